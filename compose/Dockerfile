@@ -109,7 +109,7 @@ ENTRYPOINT ["/usr/local/bin/init", "INT TERM", "node", "--disable-sigusr1", "/us
 FROM base AS distributed_client
 ARG VERSION=0.6.0
 LABEL org.opencontainers.image.title="rollcall/distributed_client" org.opencontainers.image.version="${VERSION}" \
-      org.opencontainers.image.description="Finds the application through the catalog and through DNS, and says so" \
+      org.opencontainers.image.description="Demo client that discovers the application through the catalog and DNS" \
       org.opencontainers.image.licenses="Apache-2.0"
 COPY --from=programs /rollcall/dist/distributed_client.mjs /usr/local/lib/rollcall/
 COPY --from=programs /rollcall/dist/distributed_client-parts /usr/local/lib/rollcall/distributed_client-parts
@@ -117,7 +117,7 @@ USER 10001:10001
 STOPSIGNAL SIGTERM
 ENTRYPOINT ["/usr/local/bin/init", "INT TERM", "node", "--disable-sigusr1", "/usr/local/lib/rollcall/distributed_client.mjs"]
 
-# rollcall/network: connects the containers of all hosts (docs/docker-hosts.md). Changes the network of its host, so it runs as root there.
+# rollcall/network: connects the containers of all hosts (docs/guides/private-network.md). Changes the network of its host, so it runs as root there.
 FROM ${RUNTIME_IMAGE:-${NODE_IMAGE}} AS network
 # Before anything that changes with a release, so that an upgrade needs no Debian mirror. Nor does a base image that has them.
 RUN set -e; \

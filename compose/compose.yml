@@ -58,7 +58,7 @@ services:
     hostname: "${NODE_NAME:?set NODE_NAME in compose/.env, for example host1}"
     environment:
       NODE_NAME: "${NODE_NAME}"
-      PUBLIC_IP: "${PUBLIC_IP:?set PUBLIC_IP in compose/.env to the address other hosts reach this one at}"
+      PUBLIC_IP: "${PUBLIC_IP:?set PUBLIC_IP in compose/.env to the address at which other hosts reach this host}"
       JOIN_IP: "${JOIN_IP:-}"
       SERVERS: "${SERVERS:-1}"
       RECURSOR: "${RECURSOR:-}"
@@ -106,7 +106,7 @@ services:
       - "${PUBLIC_IP}:8302:8302/udp"
       # HTTP API for programs on all hosts, as consul.service.consul:8500 or NODE_NAME.node.consul:8500.
       - "${HTTP_BIND:-0.0.0.0}:8500:8500"
-      # The same over TLS, once the cluster is protected (docs/security.md): for other hosts, and for new ones to join.
+      # The same over TLS, once the cluster is secured (docs/guides/security.md): for other hosts, and for new ones to join.
       - "${HTTP_BIND:-0.0.0.0}:${HTTPS_PORT:-8501}:8501"
       # For the command line on this host.
       - "127.0.0.1:8400:8400"
@@ -152,7 +152,7 @@ services:
         # Older images have no init.
         [ ! -e /usr/local/bin/init ] || set -- /usr/local/bin/init 'INT TERM' "$$@"
         [ ! -e $$starter ] || exec "$$@"
-        echo 'starter: this image is older than compose.yml and has none; scripts/images.sh builds it'
+        echo 'starter: this image is older than compose.yml and does not contain the starter; rebuild it with scripts/images.sh'
         trap exit TERM
         sleep 2147483647 & wait
     volumes:

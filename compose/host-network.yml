@@ -4,7 +4,7 @@
 #
 # Without the userland proxy, Docker drops packets from a container to a port that a container in another network has published,
 # even at this host's address. An agent in a container network could neither check such containers nor answer their DNS queries.
-# So the agent uses the host's network here. The host's firewall must allow the ports that docs/install.md lists: Docker opens only
+# So the agent uses the host's network here. The host's firewall must allow the ports that docs/reference/ports.md lists: Docker opens only
 # published ports by itself.
 # The profile socket-proxy does not work with this file: the registrator uses the socket directly. Nor does userns-remap.
 
@@ -36,7 +36,7 @@ services:
       options: { max-size: "10m", max-file: "3" }
     environment:
       NODE_NAME: "${NODE_NAME:?set NODE_NAME in compose/.env, for example host1}"
-      PUBLIC_IP: "${PUBLIC_IP:?set PUBLIC_IP in compose/.env to the address other hosts reach this one at}"
+      PUBLIC_IP: "${PUBLIC_IP:?set PUBLIC_IP in compose/.env to the address at which other hosts reach this host}"
       JOIN_IP: "${JOIN_IP:-}"
       SERVERS: "${SERVERS:-1}"
       RECURSOR: "${RECURSOR:-}"

@@ -1,4 +1,4 @@
-# Added to the other files on hosts whose containers are in the private network (docs/docker-hosts.md). scripts/join.sh --network writes this
+# Added to the other files on hosts whose containers are in the private network (docs/guides/private-network.md). scripts/join.sh --network writes this
 # line into .env:
 #
 #   COMPOSE_FILE=compose.yml:secure.yml:network.yml

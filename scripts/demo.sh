@@ -1,21 +1,25 @@
 #!/usr/bin/env bash
-# Shows the whole thing on this one machine: three hosts, an application on two of them, a client on the third.
+# Runs a demo cluster on this machine: three hosts, with an application on two hosts and a client on the third.
 #
+# Usage:
 #   scripts/demo.sh [--docker | --book | --loopback] [--once] [--no-install]
+#   scripts/demo.sh --down
 #
-#   --docker       three real Docker engines, set up with scripts/join.sh as three real hosts are (root; Debian's
-#                  docker.io is installed when it is missing)
-#   --book         the same engines, with the commands and logs of The Docker Book's chapter on service discovery
-#   --loopback     three agents, the application and the client as plain processes on 127.0.77.22, .16 and .17
-#                  (none given: it chooses, and says why)
-#   --once         tear everything down again at the end
-#   --no-install   install nothing on this machine; fail and name what is missing
+# Modes (by default, the script chooses a mode and explains its choice):
+#   --docker       Start three Docker daemons and set them up with scripts/join.sh, like three real hosts. Requires
+#                  root. Installs Debian's docker.io package if it is missing.
+#   --book         Start the same daemons, and follow the service discovery chapter of The Docker Book.
+#   --loopback     Run three agents, the application and the client without Docker, on 127.0.77.22, .16 and .17.
 #
-#   scripts/demo.sh --down        tear down what an earlier run left running
+# Options:
+#   --once         Stop and remove the demo when it has finished.
+#   --no-install   Do not install anything on this machine. If a requirement is missing, report it and exit.
+#   --down         Stop and remove a demo that an earlier run left running.
 #
-#   ROLLCALL_DEMO_PREFIX=127.0.78   environment: other addresses for --loopback, in place of 127.0.77
+# Environment:
+#   ROLLCALL_DEMO_PREFIX   Address prefix for --loopback, for example 127.0.78 (default: 127.0.77).
 #
-# It checks what it shows: exit 0 means that every step did what it should, anything else comes with the reason.
+# The script verifies each step. It exits with status 0 if all steps succeeded, and prints the reason otherwise.
 set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/host/needs-linux.sh"
 
@@ -39,7 +43,7 @@ fail() {
 for argument in "$@"; do
   case $argument in
     --docker | --loopback)
-      [[ -z $mode || $mode == "${argument#--}" ]] || fail '--docker or --loopback, not both'
+      [[ -z $mode || $mode == "${argument#--}" ]] || fail '--docker cannot be combined with --loopback'
       mode=${argument#--}
       ;;
     --book) story=book ;;
@@ -54,7 +58,7 @@ for argument in "$@"; do
   esac
 done
 if [[ $story == book ]]; then
-  [[ $mode != loopback ]] || fail '--book or --loopback, not both: the chapter needs Docker'
+  [[ $mode != loopback ]] || fail '--book cannot be combined with --loopback, because the chapter requires Docker'
   mode=docker
 fi
 
@@ -63,7 +67,7 @@ until_so() {
   local deadline=$((SECONDS + $1)) what=$2
   shift 2
   until "$@" >/dev/null 2>&1; do
-    ((SECONDS < deadline)) || fail "$what: not so in time"
+    ((SECONDS < deadline)) || fail "timed out waiting for $what"
     sleep 0.2
   done
 }
@@ -90,7 +94,7 @@ shows() {
   until in_order "$file" "$@"; do
     if ((SECONDS >= deadline)); then
       sed 's/^/  | /' "$file" >&$told
-      fail "$what: expected, in order, a line like /$missing_pattern/; what it said is above"
+      fail "$what: the output above has no line that matches /$missing_pattern/ in the expected order"
     fi
     sleep 0.2
   done
@@ -118,21 +122,21 @@ page_shows_four() {
   })' "$1"
 }
 
-explain_report() { note 'An "element" is one instance of the application; each of its hosts runs two.'; }
+explain_report() { note 'An "element" is one instance of the application. Each application host runs two instances.'; }
 
 # last_step ADDRESS: checks the web page there, and says how to open it. Ends the script with --once; otherwise commands to try follow.
 last_step() {
   local server
-  step 'The web page'
-  until_so 20 'the four instances on the web page' page_shows_four "http://$1/ui/services/distributed_app"
+  step 'The web UI'
+  until_so 20 'the four instances in the web UI' page_shows_four "http://$1/ui/services/distributed_app"
   if [[ $once == yes ]]; then
-    say 'It shows the four instances. Done; without --once it stays, for your browser.'
+    say 'The web UI shows all four instances. To keep the demo running and open it in your browser, omit --once.'
     exit 0
   fi
   read -r _ _ server _ <<<"${SSH_CONNECTION:-}"
   say "http://$1/ui/"
-  note "From another computer: ssh -L 8500:$1 ${SUDO_USER:-$(id -un)}@${server:-$HOSTNAME}, and open localhost:8500/ui/ there."
-  title 'It goes on running. Try:'
+  note "From another computer, run ssh -L 8500:$1 ${SUDO_USER:-$(id -un)}@${server:-$HOSTNAME} and open localhost:8500/ui/ there."
+  title 'The demo is still running. Try these commands:'
 }
 
 source "$root/scripts/tools/debian.sh"
@@ -149,22 +153,22 @@ fi
 if [[ -z $mode ]]; then
   if ((EUID != 0)); then
     mode=loopback
-    say 'Choosing --loopback: three Docker engines on one machine need root.'
+    say 'Using --loopback, because running three Docker daemons on one machine requires root.'
   elif ! PATH=$PATH:/usr/sbin:/sbin command -v dockerd >/dev/null; then
     mode=loopback
-    say 'Choosing --loopback: no Docker engine is installed here (--docker would install one).'
+    say 'Using --loopback, because Docker is not installed (--docker would install it).'
   else
     mode=docker
-    say 'Choosing --docker: you are root and a Docker engine is installed.'
+    say 'Using --docker, because you are root and Docker is installed.'
   fi
 fi
 
 # Installs Node and the npm packages, which both modes need. Leaves the system's own Node unchanged.
-[[ -d node_modules ]] || debian_need "$install" npm:'nodejs npm' || fail 'the demo needs npm'
-source "$root/scripts/node.sh" || fail 'there is no Node to run this with, see above'
+[[ -d node_modules ]] || debian_need "$install" npm:'nodejs npm' || fail 'the demo requires npm'
+source "$root/scripts/node.sh" || fail 'no suitable version of Node is available; see the error above'
 if [[ ! -e node_modules/.package-lock.json || ($install == yes && package-lock.json -nt node_modules/.package-lock.json) ]]; then
   say 'Installing the npm packages (npm ci) …'
-  patiently 'installing them' scripts/node.sh npm ci --silent || fail 'npm ci failed; the packages come from the npm registry that npm is configured with'
+  patiently 'installing the npm packages' scripts/node.sh npm ci --silent || fail 'npm ci failed; check that npm can reach its configured package registry'
   touch node_modules/.package-lock.json
 fi
 

@@ -1,13 +1,17 @@
 #!/usr/bin/env bash
-# Prints what lets this host's own resolver find names under .consul; changes nothing without --apply.
+# Configures this host's resolver to forward .consul queries to the agent. Without --apply, the script only prints
+# the configuration.
 #
-#   scripts/host-dns.sh [RESOLVER] [--address IP[:PORT]] [--domain NAME] [--apply] [--root FOLDER]
+# Usage:
+#   scripts/host-dns.sh [RESOLVER] [--address IP[:PORT]] [--domain NAME] [--apply] [--root DIRECTORY]
 #
-#   RESOLVER       systemd-resolved, dnsmasq, unbound or bind (default: the one that this host asks, or that is installed)
-#   --address      where an agent answers DNS (default: docker0's address, port 53, as compose/compose.yml has it)
-#   --domain       the agent's domain (default: consul)
-#   --apply        write it, and have the resolver read it; run again, it changes nothing
-#   --root         write below this folder and leave the resolver alone: for images, and to look at first
+#   RESOLVER       systemd-resolved, dnsmasq, unbound or bind (default: the resolver that this host uses, or else
+#                  an installed resolver).
+#   --address      DNS address of the agent (default: port 53 on the address of docker0, as in compose/compose.yml).
+#   --domain       DNS domain of the agent (default: consul).
+#   --apply        Write the configuration and restart the resolver. Does nothing if the configuration is current.
+#   --root         Write the files under this directory and do not restart the resolver. Use it to build an image
+#                  or to preview the changes.
 set -euo pipefail
 
 fail() {
@@ -24,7 +28,7 @@ while (($# > 0)); do
       ;;
     --apply) apply=yes ;;
     --address | --domain | --root)
-      [[ -n ${2:-} ]] || fail "$1 needs a value"
+      [[ -n ${2:-} ]] || fail "$1 requires a value"
       printf -v "${1#--}" %s "$2"
       shift
       ;;
@@ -42,10 +46,10 @@ domain=${domain%.}
 
 if [[ -z $address ]]; then
   address=$(ip -4 -o address show dev docker0 2>/dev/null | awk '{ sub("/.*", "", $4); print $4; exit }') || true
-  [[ -n $address ]] || fail "there is no docker0 here; say where an agent answers DNS with --address, such as 127.0.0.1:8600"
+  [[ -n $address ]] || fail "this host has no docker0 interface; pass the agent's DNS address with --address, for example 127.0.0.1:8600"
 fi
 [[ $address =~ ^(([0-9]{1,3}\.){3}[0-9]{1,3})(:([0-9]{1,5}))?$ ]] ||
-  fail "--address: expected an IPv4 address, with :PORT or without, received \"$address\""
+  fail "--address: expected an IPv4 address with an optional :PORT, received \"$address\""
 ip=${BASH_REMATCH[1]} port=${BASH_REMATCH[4]:-53}
 
 # An agent that answers DNS at an address of this host needs port 53 there. A resolver that listens at all addresses would take the
@@ -76,7 +80,7 @@ if [[ -z $resolver ]]; then
     done
   done
   for each in "${order[@]}"; do [[ -n $resolver || ! -e ${folders[$each]} ]] || resolver=$each; done
-  [[ -n $resolver ]] || fail "found no resolver on this host; name one: systemd-resolved, dnsmasq, unbound or bind"
+  [[ -n $resolver ]] || fail "cannot detect a resolver on this host; specify systemd-resolved, dnsmasq, unbound or bind"
 fi
 
 restart=(systemctl restart "$resolver") anchor_file=''
@@ -142,7 +146,7 @@ if [[ -z $apply ]]; then
     printf '\n# /etc/bind/named.conf.local\n%s\n\n# /etc/bind/named.conf.options, within options { }\n' "$include"
     printf '%s\n' "${statements[@]}"
   fi
-  echo "host-dns: nothing was changed; --apply writes this, and then: ${restart[*]}" >&2
+  echo "host-dns: nothing was changed; add --apply to write this configuration and run: ${restart[*]}" >&2
   exit 0
 fi
 
@@ -151,9 +155,9 @@ if [[ $resolver == bind ]]; then
   for statement in "${statements[@]}"; do
     if grep -qsF "$statement" "$options_file"; then continue; fi
     if grep -qsE "^[[:space:]]*${statement%% *}[[:space:]]" "$options_file"; then
-      fail "$options_file has a ${statement%% *} of its own; add to it what is in \"$statement\""
+      fail "$options_file already has a ${statement%% *} statement; merge this into it: $statement"
     fi
-    grep -qsE '^options *\{' "$options_file" || fail "found no options { in $options_file; write into it: ${statements[*]}"
+    grep -qsE '^options *\{' "$options_file" || fail "$options_file has no \"options {\" block; add a block that contains: ${statements[*]}"
   done
 fi
 
@@ -179,10 +183,10 @@ if [[ $resolver == bind ]]; then
   done
 fi
 if [[ -z $changed ]]; then
-  echo "host-dns: $resolver has this already"
+  echo "host-dns: $resolver is already configured"
 elif [[ -n $root ]]; then
   echo "host-dns: wrote $root$file"
 else
-  "${restart[@]}" || fail "wrote $file, but \"${restart[*]}\" failed: have $resolver read it again"
-  echo "host-dns: wrote $file; $resolver asks $ip port $port for names under .$domain"
+  "${restart[@]}" || fail "wrote $file, but \"${restart[*]}\" failed; restart $resolver manually"
+  echo "host-dns: wrote $file; $resolver now forwards .$domain queries to $ip port $port"
 fi

@@ -1,18 +1,22 @@
 #!/usr/bin/env bash
-# Builds our images in the engine that DOCKER_HOST names (yours, when it is not set).
+# Builds Rollcall's images on the Docker daemon at DOCKER_HOST (default: the local daemon).
 #
+# Usage:
 #   scripts/images.sh [--stand-in] [--redis] [NAME...]
-#   scripts/images.sh --older [NAME...]    only prints which of them were made from other sources than these
+#   scripts/images.sh --older [NAME...]
 #
-#   NAME         registry, registrator, distributed_app, distributed_client; all four without a name. Also: network
-#   --redis      also rollcall/redis, from Debian's package
-#   --stand-in   the base image is made here instead of pulled (scripts/base-image.sh); for engines of the demo
-#                and the tests, where no image registry can be reached
+#   NAME         registry, registrator, distributed_app, distributed_client or network (default: all except network).
+#   --older      Do not build. List the images that were built from sources other than the current sources.
+#   --redis      Also build rollcall/redis from Debian's package.
+#   --stand-in   Build the base image locally (scripts/base-image.sh) instead of pulling it. The demo and the tests
+#                use this option, because their Docker daemons cannot reach an image registry.
 #
-# With npm on this machine the programs are made first, with the Node of scripts/node.sh; building then needs no network but for
-# pulling node:24-bookworm-slim, if the engine has none. Without npm, Docker makes them, and gets the packages by itself.
+# Environment:
+#   NODE_IMAGE, RUNTIME_IMAGE, NPM_REGISTRY    Build arguments; see compose/Dockerfile.
 #
-#   NODE_IMAGE, RUNTIME_IMAGE, NPM_REGISTRY    environment: arguments of the build, see compose/Dockerfile
+# If npm is installed, the script first bundles the code with the Node from scripts/node.sh. Docker then needs the
+# network only to pull node:24-bookworm-slim, if that image is missing. Without npm, the Docker build downloads the
+# npm packages and bundles the code.
 set -euo pipefail
 any_system=yes source "$(dirname "${BASH_SOURCE[0]}")/host/needs-linux.sh"
 
@@ -46,8 +50,8 @@ for argument in "$@"; do
 done
 ((${#names[@]} > 0)) || names=("${all[@]}")
 
-command -v docker >/dev/null || fail 'found no docker command; on Debian: apt-get install -y docker.io, and docker-cli from Debian 13 on'
-docker version >/dev/null 2>&1 || fail "cannot reach the Docker engine at ${DOCKER_HOST:-/var/run/docker.sock}; is it running, and may you use it?"
+command -v docker >/dev/null || fail 'the docker command is not installed; on Debian, run: apt-get install -y docker.io (add docker-cli on Debian 13 or later)'
+docker version >/dev/null 2>&1 || fail "cannot connect to the Docker daemon at ${DOCKER_HOST:-/var/run/docker.sock}; check that it is running and that you have permission to use it"
 
 # Hash of all sources of the images. Every image carries it as a file, and as a label if this script made it.
 sources=$(scripts/source-hash.sh)
@@ -66,30 +70,30 @@ if [[ $older == yes ]]; then
 fi
 
 # The address may have a password.
-npm_wait() { echo "npm's packages from $(sed 's|//.*@|//|' <<<"${1:-its usual registry}")"; }
-other_way='Without a way there, begin with a released archive: docs/install.md'
+npm_wait() { echo "npm packages from $(sed 's|//.*@|//|' <<<"${1:-the default npm registry}")"; }
+other_way='If this host has no internet access, install from a release archive (docs/guides/install.md)'
 
 context=$(mktemp)
 trap 'rm -f "$context"' EXIT
 if command -v npm >/dev/null || { [[ -d node_modules/esbuild ]] && scripts/node.sh >/dev/null 2>&1; }; then
   if [[ ! -d node_modules/esbuild ]]; then
     echo 'images: installing the development dependencies (npm ci)'
-    awaited="it waits for $(npm_wait "$(scripts/node.sh npm config get registry 2>/dev/null)"). $other_way" \
-      logged 'installing them' scripts/node.sh npm ci --loglevel=http || { show_log; fail 'npm ci failed; the bundles need esbuild'; }
+    awaited="waiting for $(npm_wait "$(scripts/node.sh npm config get registry 2>/dev/null)"). $other_way" \
+      logged 'installing the dependencies' scripts/node.sh npm ci --loglevel=http || { show_log; fail 'npm ci failed, so esbuild is not available to bundle the code'; }
   fi
   # Bundle all four even for one image: the classic builder executes all stages before the requested one.
   # Parallel builds share dist/, so they take turns where the system has flock.
   exec 8<compose/Dockerfile
   ! command -v flock >/dev/null || flock 8
   rm -f dist/sources
-  logged 'making the programs' scripts/node.sh node scripts/bundle.ts || { show_log; fail 'could not make the programs'; }
+  logged 'bundling the code' scripts/node.sh node scripts/bundle.ts || { show_log; fail 'could not bundle the code'; }
   echo "$sources" >dist/sources
   tar -c --exclude dist/package --exclude dist/release dist compose/Dockerfile compose/image >"$context"
   exec 8<&-
-  folder=- awaited="Docker may wait for the image $image, or for Debian's packages. $other_way"
+  folder=- awaited="Docker might be waiting for the image $image or for Debian packages. $other_way"
 else
-  echo 'images: found no npm here, so Docker makes the programs'
-  folder=. awaited="Docker may wait for the image $image, or for $(npm_wait "${NPM_REGISTRY:-}"). $other_way"
+  echo 'images: npm is not installed, so the Docker build will bundle the code'
+  folder=. awaited="Docker might be waiting for the image $image or for $(npm_wait "${NPM_REGISTRY:-}"). $other_way"
 fi
 if [[ $stand_in == yes ]]; then scripts/base-image.sh >/dev/null; fi
 

@@ -1,42 +1,66 @@
 #!/usr/bin/env bash
-# Makes this host a member of the cluster. Run it on every host; run again, it changes nothing.
+# Adds this host to a cluster, or creates a cluster on the first host. You can run it again at any time.
 #
-#   scripts/join.sh [JOIN_IP] [--with app|client] [--public-ip ADDRESS] [--name NAME] [--servers N]
-#   scripts/join.sh --secure [JOIN_IP TOKEN] [the same options]
-#   scripts/join.sh [the same options] USER@HOST...
-#   scripts/join.sh --hand-out
+# Usage:
+#   scripts/join.sh [OPTIONS] [JOIN_IP]                 create a cluster, or join the cluster of JOIN_IP
+#   scripts/join.sh --secure [OPTIONS] [JOIN_IP TOKEN]  do the same for a secured cluster
+#   scripts/join.sh [OPTIONS] USER@HOST...              set up this host, then the other hosts over SSH
+#   scripts/join.sh --hand-out                          print a join command to run on another host
 #
-#   USER@HOST      further hosts, which become members or are upgraded over ssh; also ssh://[USER@]HOST[:PORT]. They need Docker alone.
-#                  --secure, --insecure, --network, --no-network, --projects and --docker-dns count for all hosts, other options for this one
-#   --network      also connects the containers of this host with those of all others, in a private network (docs/docker-hosts.md). It needs a
-#                  protected cluster, or --insecure: each host that joins an open one reaches them all. --no-network takes this host out
-#   --projects     names of Compose projects, in quotes, whose containers reach those of the same project on other hosts that name it. It
-#                  replaces this host's list, and "" takes all back. It needs --network, and a protected cluster
-#   --docker-dns   all containers of this host ask the registry for names: it writes "dns" into /etc/docker/daemon.json, and restarts Docker
-#                  once. The private network needs it from Docker 28 on, and with a resolver on loopback. On a terminal it is offered then
-#   --hand-out     prints a line that makes another host a member, or upgrades it. That host needs Docker alone: it gets files and images
-#                  from this one, within an hour. The first host of a cluster prints the line by itself
-#   --secure       the cluster is protected: hosts come in with a token, and requests need one (docs/security.md). On the first
-#                  host it prints the line for the next ones. A cluster that runs open becomes protected while it works.
-#   --insecure     a new cluster is open. Without this or --secure, the first host asks on a terminal; elsewhere it is open
-#   --yes          on a terminal, do not ask before an upgrade, or before a cluster that runs is protected
-#   TOKEN          from that line; "-" reads it from standard input and @FILE from a file, where other users do not see it
-#   JOIN_IP        address or name of any host that is already a member; none on the first host
-#   --with         also run the demo's application or its client here (may be repeated)
-#                  --with traefik runs the one Traefik for the web sites of all hosts here, until --no-traefik (docs/docker-hosts.md)
-#   --https        your mail address: Traefik gets certificates from Let's Encrypt, whose terms you accept with it. "" is plain HTTP again
-#   --public-ip    the address of this host that others reach it at, when the choice made here is not yours
-#   --name         this host's name in the cluster (default: its host name)
-#   --servers      on the first host: how many servers found the cluster (default 1: it serves at once)
+# Arguments:
+#   JOIN_IP              Address or name of any host that is already a member. Omit it on the first host.
+#   TOKEN                Join token. To hide it from other users, pass "-" to read it from standard input, or
+#                        @FILE to read it from a file.
+#   USER@HOST            Another host to add or upgrade over SSH, also written ssh://[USER@]HOST[:PORT]. The host
+#                        needs only Docker with Compose. --secure, --insecure, --network, --no-network, --projects
+#                        and --docker-dns apply to all hosts. All other options apply only to this host.
 #
-# It finds the host's public address, docker0's address and the Docker socket's group,
-# writes them to compose/.env, builds images that are missing or older than the sources, starts the project in
-# compose/ with `docker compose` or docker-compose, and waits until this host is a member. A setting in compose/.env
-# stays unless an argument changes it. `registry` and `registrator` are commands of this host afterwards.
+# Security (docs/guides/security.md):
+#   --secure             Secure the cluster: hosts need a join token, and requests need an ACL token. On the first
+#                        host, also print the join command for the next hosts. An existing unsecured cluster is
+#                        secured without downtime.
+#   --insecure           Create an unsecured cluster. If you pass neither option, the first host prompts you.
+#                        Without a terminal, it creates an unsecured cluster.
 #
-#   COMPOSE=docker-compose    environment: which of the two commands to use, when both are there
-#   CONSUL_HTTP_TOKEN         environment: the management token of a protected cluster. The line of --hand-out then has a join token
-#   ROLLCALL_BIN              environment: the folder of the two commands (default: /usr/local/bin, or ~/.local/bin without root)
+# Networking (docs/guides/private-network.md):
+#   --network            Connect this host to the private network, in which containers on all hosts can reach each
+#                        other. Requires a secured cluster or --insecure, because any host that joins an unsecured
+#                        cluster can reach all of these containers.
+#   --no-network         Remove this host from the private network.
+#   --projects "NAME..." Run these Compose projects across hosts. Projects with the same name are merged on all
+#                        hosts that list them. Replaces this host's list; pass "" to clear it. Requires --network
+#                        and a secured cluster (docs/guides/compose.md).
+#   --docker-dns         Make the agent the DNS server of all containers on this host. This sets "dns" in
+#                        /etc/docker/daemon.json and RESTARTS DOCKER once. The private network requires it with
+#                        Docker 28 or later, or if the host's resolver is on loopback. In those cases, the script
+#                        offers it on a terminal.
+#   --public-ip ADDRESS  Address at which other hosts reach this host (default: detected automatically).
+#
+# Traefik (docs/guides/traefik.md):
+#   --with traefik       Run Traefik on this host, as the reverse proxy for the websites on all hosts.
+#   --no-traefik         Remove Traefik from this host.
+#   --https EMAIL        Get certificates for Traefik from Let's Encrypt. By passing your email address, you accept
+#                        the terms of Let's Encrypt. Pass "" to return to plain HTTP.
+#
+# Other options:
+#   --name NAME          Name of this host in the cluster (default: the hostname).
+#   --servers N          On the first host, the number of servers to wait for before the cluster starts (default: 1).
+#   --with app|client    Also run the demo application or the demo client on this host. Can be repeated.
+#   --hand-out           Print a join command that adds or upgrades another host. That host needs only Docker with
+#                        Compose, because it downloads the files and images from this host. The command expires
+#                        after an hour. The first host of a cluster prints it automatically.
+#   --yes                Do not prompt before upgrading this host or securing an existing cluster.
+#
+# Environment:
+#   COMPOSE              Compose command to use if both are installed, for example COMPOSE=docker-compose.
+#   CONSUL_HTTP_TOKEN    Management token of a secured cluster. If it is set, --hand-out includes a join token.
+#   ROLLCALL_BIN         Directory for the `registry` and `registrator` commands (default: /usr/local/bin, or
+#                        ~/.local/bin if you are not root).
+#
+# The script detects the host's public address, the address of docker0 and the group of the Docker socket, and
+# saves them in compose/.env. It keeps existing settings unless an argument changes them. It then builds any
+# missing or outdated images, starts the Compose project in compose/, installs the `registry` and `registrator`
+# commands, and waits until this host has joined.
 set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/host/needs-linux.sh"
 source "$(dirname "${BASH_SOURCE[0]}")/host/common.sh"
@@ -62,7 +86,7 @@ member_seconds=90 refused_seconds=15 leader_seconds=5
 failed=''
 set -E
 trap 'failed="line $LINENO, $BASH_COMMAND"' ERR
-trap 'code=$?; ((code == 0 || code > 128)) || [[ -n $has_failed ]] || echo "scripts/join.sh: ended with code $code at $failed" >&2; disconnect' EXIT
+trap 'code=$?; ((code == 0 || code > 128)) || [[ -n $has_failed ]] || echo "scripts/join.sh: exited with status $code at $failed" >&2; disconnect' EXIT
 
 main() {
   parse_arguments "$@"
@@ -99,7 +123,7 @@ parse_arguments() {
     case $1 in
       -h | --help) show_help ;;
       --with | --public-ip | --name | --servers)
-        [[ -n ${2:-} ]] || fail "$1 needs a value"
+        [[ -n ${2:-} ]] || fail "$1 requires a value"
         case $1 in
           --with)
             for profile in ${2//,/ }; do
@@ -114,7 +138,7 @@ parse_arguments() {
         shift
         ;;
       --https)
-        (($# > 1)) && [[ $2 != -* ]] || fail '--https needs your mail address; "" is plain HTTP again'
+        (($# > 1)) && [[ $2 != -* ]] || fail '--https requires your email address; pass "" to return to plain HTTP'
         acme_email=$2
         shift
         ;;
@@ -122,18 +146,18 @@ parse_arguments() {
       --secure) secure=yes ;;
       --network | --no-network) network=$1 ;;
       --projects)
-        (($# > 1)) && [[ $2 != -* ]] || fail '--projects needs names, such as "blog forum"; "" takes all back'
+        (($# > 1)) && [[ $2 != -* ]] || fail '--projects requires project names, such as "blog forum"; pass "" to clear the list'
         name_projects "$2"
         shift
         ;;
       --insecure) insecure=yes ;;
       --yes) yes=yes ;;
       --docker-dns)
-        ((EUID == 0)) || fail "--docker-dns changes $daemon_file and restarts Docker, which needs root"
+        ((EUID == 0)) || fail "--docker-dns requires root, because it changes $daemon_file and restarts Docker"
         docker_dns=yes
         ;;
       --hand-out)
-        (($# == 1 && ${#words[@]} + ${#further_hosts[@]} == 0)) || fail '--hand-out: expected nothing else'
+        (($# == 1 && ${#words[@]} + ${#further_hosts[@]} == 0)) || fail '--hand-out cannot be combined with other arguments'
         hand_out=yes
         ;;
       -?*) fail "unknown option \"$1\"; see scripts/join.sh --help" ;;
@@ -145,16 +169,16 @@ parse_arguments() {
   join_ip=${words[0]:-}
   if [[ -n $secure ]]; then
     join_token=${words[1]:-}
-    ((${#words[@]} <= 2)) || fail "expected an address and a join token, received ${#words[@]} words"
+    ((${#words[@]} <= 2)) || fail "expected an address and a join token, received ${#words[@]} arguments"
   else
-    ((${#words[@]} <= 1)) || fail "expected one address to join, received \"${words[0]}\" and \"${words[1]}\"; the members tell it of the others"
+    ((${#words[@]} <= 1)) || fail "expected one address to join, received \"${words[0]}\" and \"${words[1]}\"; pass the address of any one member, and this host will discover the others"
   fi
-  [[ -z $servers || $servers =~ ^[1-9][0-9]*$ ]] || fail "--servers: expected a number from 1, received \"$servers\""
+  [[ -z $servers || $servers =~ ^[1-9][0-9]*$ ]] || fail "--servers: expected a number of at least 1, received \"$servers\""
 }
 
 expect_programs() {
   command -v ip >/dev/null || PATH=$PATH:/usr/sbin:/sbin
-  command -v ip >/dev/null || fail 'found no ip command; on Debian: apt-get install -y iproute2'
+  command -v ip >/dev/null || fail 'the ip command is not installed; on Debian, run: apt-get install -y iproute2'
   expect_docker
 }
 
@@ -163,7 +187,7 @@ was() { printf %s "${env_values[$1]:-}"; }
 
 read_settings() {
   use_only_env_file
-  env_read "$env_file" || fail 'cannot read compose/.env, see above'
+  env_read "$env_file" || fail 'cannot read compose/.env; see the error above'
   env_doubts "$root/compose" | while read -r doubt; do say "compose/.env: $doubt"; done
   compose_file=$(was COMPOSE_FILE)
 }
@@ -171,7 +195,7 @@ read_settings() {
 hand_out_again() {
   public_ip=$(was PUBLIC_IP | tr -d '[]') management=${CONSUL_HTTP_TOKEN:-}
   cd "$root/compose"
-  [[ -n $public_ip && -n $(container_of registry) ]] || fail 'this host is no member yet; run scripts/join.sh without --hand-out first'
+  [[ -n $public_ip && -n $(container_of registry) ]] || fail 'this host has not joined a cluster yet; run scripts/join.sh without --hand-out first'
   hand_out
   say_next_host
 }
@@ -182,7 +206,7 @@ describe_host() {
   name=${name:-$(was NODE_NAME)}
   name=${name:-$(hostname -s 2>/dev/null || hostname)}
   [[ $name =~ ^[A-Za-z0-9]([A-Za-z0-9-]*[A-Za-z0-9])?$ ]] ||
-    fail "the host name \"$name\" cannot be a node's name (letters, digits, dashes); choose one with --name"
+    fail "\"$name\" is not a valid node name; use --name to choose a name that contains only letters, digits and dashes"
 
   choose_addresses
 
@@ -191,7 +215,7 @@ describe_host() {
   if [[ $socket == /dev/null ]]; then socket=$(was PROXIED_SOCKET); fi
   if [[ -z $socket && ${DOCKER_HOST:-} == unix://* ]]; then socket=${DOCKER_HOST#unix://}; fi
   socket=${socket:-/var/run/docker.sock}
-  [[ -S $socket ]] || fail "found no Docker socket at $socket, which registrator listens at; put DOCKER_SOCKET=PATH into compose/.env"
+  [[ -S $socket ]] || fail "the registrator needs the Docker socket, but there is no socket at $socket; set DOCKER_SOCKET=PATH in compose/.env"
   gid=$(was DOCKER_GID)
   gid=${gid:-$(stat -L -c %g "$socket")}
 
@@ -203,7 +227,7 @@ describe_host() {
   fi
 
   servers=${servers:-$(was SERVERS)}
-  [[ -z $servers || $servers =~ ^[1-9][0-9]{0,3}$ ]] || fail "SERVERS in compose/.env: expected a number from 1, received \"$servers\""
+  [[ -z $servers || $servers =~ ^[1-9][0-9]{0,3}$ ]] || fail "SERVERS in compose/.env: expected a number of at least 1, received \"$servers\""
 }
 
 # Containers and data belong to a Compose project, which by default has the folder's name, and other projects may have the same. A
@@ -214,7 +238,7 @@ choose_project() {
   if ((${#projects[@]} == 0)); then
     project=${project:-rollcall}
   elif [[ " ${projects[*]} " != *" ${project:-compose} "* ]]; then
-    say "this host's registry and its data belong to the Compose project \"${projects[0]}\": that name stays"
+    say "keeping the Compose project name \"${projects[0]}\", because this host's agent and data belong to that project"
     project=${projects[0]}
   fi
 }
@@ -235,24 +259,24 @@ choose_registry_network() {
   if [[ -z $compose_file ]] && no_userland_proxy; then
     if [[ ! -e $env_file ]]; then
       compose_file=host-network.yml
-      say 'Docker has no userland proxy here: the registry uses the network of this host (compose/host-network.yml)'
+      say "Docker's userland proxy is disabled, so the agent will use the host network (compose/host-network.yml)"
     else
-      say 'Docker has no userland proxy here: checks of containers on this host cannot pass, nor can containers in networks of their own find names. COMPOSE_FILE=host-network.yml in compose/.env helps; a firewall then has to let in ports 8300 to 8302 and 8500'
+      say "warning: Docker's userland proxy is disabled, so health checks of containers on this host will fail, and containers in user-defined networks cannot resolve names. To fix this, set COMPOSE_FILE=host-network.yml in compose/.env, and allow ports 8300 to 8302 and 8500 in your firewall"
     fi
   fi
   ! uses_host_network || ! remaps_users ||
-    fail 'the registry needs the network of this host here (compose/host-network.yml), and cannot have it with userns-remap. Remove that from /etc/docker/daemon.json, or give the host IPv4 and Docker its userland proxy'
+    fail "the agent must use the host network here (compose/host-network.yml), which is not possible with userns-remap. Either remove userns-remap from /etc/docker/daemon.json, or give the host an IPv4 address and enable Docker's userland proxy"
 }
 
 # Decides about protection, Traefik, further hosts, the private network and projects.
 choose_features() {
   if [[ -z $secure$insecure$join_ip ]] && ! is_secure && ((${#projects[@]} == 0)); then offer_protection; fi
-  [[ $network != --no-network || -z ${network_projects:-} ]] || fail '--projects: they reach other hosts through the private network, which --no-network leaves'
+  [[ $network != --no-network || -z ${network_projects:-} ]] || fail '--projects cannot be combined with --no-network, because multi-host Compose projects use the private network'
   settle_traefik
   check_further_hosts
   if [[ $network == --network ]]; then
     [[ -n $secure$insecure ]] || is_secure ||
-      fail '--network: this cluster is open, so that every host can join it and reach all containers of the network. Protect it with --secure, or say --insecure'
+      fail '--network: this cluster is unsecured, so any host could join it and reach every container in the private network. Add --secure to secure the cluster, or --insecure to accept the risk'
     use_network
   elif [[ $network == --no-network ]] && has_network; then
     say_network_guests
@@ -275,7 +299,7 @@ build_needed_images() {
   if [[ -z $join_ip ]] && ((${#needed[@]} > 2)) && { has_images "${demo[@]}" || ! has_images "${needed[@]}"; }; then needed=("${demo[@]}"); fi
   ! has_network || needed+=(network)
   build_images "${needed[@]}"
-  [[ -z $build_failed ]] || say 'building did not succeed, see above; going on with the images that are here'
+  [[ -z $build_failed ]] || say 'the build failed (see above); continuing with the existing images'
 }
 
 # Writes compose/.env. Keeps the lines of other keys, and does not touch the file if nothing has changed.
@@ -299,7 +323,7 @@ write_settings() {
     env_write "$env_file" "${new[@]}" || fail "cannot write compose/.env"
     say "wrote compose/.env: $(for key in "${keys[@]}"; do [[ -z ${now[$key]} ]] || printf '%s=%s ' "$key" "${now[$key]}"; done)"
   else
-    say 'compose/.env stays as it is'
+    say 'compose/.env is unchanged'
   fi
 }
 
@@ -307,18 +331,18 @@ start_containers() { # [SERVICE]
   local taken who resolver
   ! compose_up -d "$@" || return 0
   taken=$(grep -E 'address already in use|port is already allocated' "$log" | grep -oE '[0-9.]+:[0-9]+' | head -n 1) || true
-  [[ -n $taken ]] || fail 'starting did not succeed, see above'
+  [[ -n $taken ]] || fail 'could not start the containers; see the error above'
   who=$(holder "${taken##*:}") || true
   [[ ${taken##*:} != 8501 ]] ||
-    fail "${who:-another program} has the port $taken, which HTTPS would use; put HTTPS_PORT=ANOTHER into compose/.env, and run this again"
+    fail "${who:-another process} is using $taken, which the agent needs for HTTPS; set HTTPS_PORT to a free port in compose/.env, then run this script again"
   case $who in
     named* | dnsmasq*)
       resolver=${who%% *}
       resolver=${resolver/named/bind}
-      fail "$who has the port $taken, where containers ask for names. \"scripts/host-dns.sh $resolver --apply\" has it leave that address to the registry, and ask there for names under .consul; then run this again"
+      fail "$who is using $taken, which the agent needs for DNS. Run \"scripts/host-dns.sh $resolver --apply\" to free that address and forward .consul queries to the agent, then run this script again"
       ;;
-    '') fail "another program has the port $taken; \"ss -lntup\", as root, names it" ;;
-    *) fail "$who has the port $taken; stop it, or have it listen elsewhere, and run this again" ;;
+    '') fail "another process is using $taken; run \"ss -lntup\" as root to identify it" ;;
+    *) fail "$who is using $taken; stop it or move it to another port, then run this script again" ;;
   esac
 }
 
@@ -343,7 +367,7 @@ start_project() {
   say "starting: ${compose[*]} up -d, in compose/"
   start_containers
   container=$(container_of registry)
-  [[ -n $container ]] || fail "\"${compose[*]} up -d\" started no registry; see \"${compose[*]} ps\" in compose/"
+  [[ -n $container ]] || fail "\"${compose[*]} up -d\" did not start the agent; run \"${compose[*]} ps\" in compose/ for details"
   # An interrupted scripts/leave.sh has told Docker not to start it again.
   [[ $(docker inspect --format '{{.HostConfig.RestartPolicy.Name}}' "$container") != no ]] ||
     docker update --restart=unless-stopped "$container" >/dev/null
@@ -358,7 +382,7 @@ remove_disabled_programs() {
       mapfile -t unwanted < <(docker ps -aq --filter "label=com.docker.compose.project=${project:-compose}" \
         --filter "label=com.docker.compose.service=distributed_$profile")
       if ((${#unwanted[@]} > 0)); then
-        say "removing distributed_$profile, which is not asked for here any more"
+        say "removing distributed_$profile, which is no longer enabled on this host"
         docker stop "${unwanted[@]}" >/dev/null
         docker rm -v "${unwanted[@]}" >/dev/null
       fi
@@ -390,26 +414,26 @@ await_membership() {
     # The container restarts repeatedly: waiting does not help, and its log has the reason.
     if (($(docker inspect --format '{{.RestartCount}}' "$container") >= 3)); then
       docker logs --tail 20 "$container" >&2 || true
-      fail "the registry of $name ends as soon as it is started; its last lines are above"
+      fail "the agent on $name exits immediately after it starts; see its log above"
     fi
     if [[ -n $join_ip ]]; then reason=$(refusal); fi
     # Agents up to 0.5.0 send no code.
     if [[ $reason == *'[name-taken '* || $reason == *' is taken'* ]]; then
-      ((waited < refused_seconds)) || fail "the cluster does not take this host in: $reason. Run scripts/join.sh --name ANOTHER"
+      ((waited < refused_seconds)) || fail "the cluster rejected this host: $reason. Choose another name with scripts/join.sh --name NAME"
     elif [[ $reason == *'encryption is not configured'* ]]; then
       ((waited < refused_seconds)) ||
-        fail "the cluster at $join_ip is protected, and takes hosts with a token: \"registry secure join-token -token-only\" makes one there. Then run scripts/join.sh --secure $join_ip TOKEN"
+        fail "the cluster at $join_ip is secured and requires a join token. Create a token on that host with \"registry secure join-token -token-only\", then run scripts/join.sh --secure $join_ip TOKEN here"
     elif [[ -n $met ]] && ((server_count < expected && SECONDS - met >= leader_seconds)); then
       break
     fi
     if ((waited >= member_seconds)); then
       docker logs --tail 20 "$container" >&2 || true
       if [[ -z $met && -n $join_ip ]]; then
-        fail "$name is not a member after $waited s${reason:+: $reason}; its last lines are above. It keeps trying $join_ip. Can this host reach $join_ip on 8301 (tcp and udp) and 8300, and that host $public_ip?"
+        fail "$name has not joined the cluster after $waited s${reason:+: $reason}; see the agent's log above. The agent keeps trying to join $join_ip. Check that this host can reach $join_ip on ports 8300 (TCP) and 8301 (TCP and UDP), and that $join_ip can reach $public_ip on the same ports"
       elif [[ -z $met ]]; then
-        fail "$name does not answer after $waited s; its last lines are above"
+        fail "the agent on $name is not responding after $waited s; see its log above"
       fi
-      fail "$name runs, and knows no leader after $waited s; its last lines are above"
+      fail "the agent on $name is running, but has not found a leader after $waited s; see its log above"
     fi
     if ((waited >= next_word)); then
       say "waiting for the cluster ($waited s)${reason:+: $reason}"
@@ -435,24 +459,24 @@ set_up_names() {
       use_docker_dns
       await_membership
     fi
-    if lacks_names; then say_names_blocked; else say 'all containers of this host ask the registry for names'; fi
+    if lacks_names; then say_names_blocked; else say 'all containers on this host now use the agent for DNS'; fi
   fi
 }
 
 say_membership() {
   if [[ -n $found ]]; then
-    say "$name is a member:"
+    say "$name is a member of the cluster:"
   else
-    say "$name is ready, and there is no leader yet:"
+    say "$name is ready, but the cluster has no leader yet:"
   fi
   sed 's/^/  /' <<<"$table"
   if [[ -z $found ]]; then
     if [[ -z $join_ip ]]; then
-      say "$server_count of $expected servers are here; the cluster begins with the last of them"
+      say "$server_count of $expected servers have joined; the cluster will start when all of them have joined"
     else
-      say "$server_count servers are here; a new cluster begins when there are as many as its first host waits for (SERVERS in its compose/.env)"
+      say "servers so far: $server_count. A new cluster starts when it has as many servers as its first host expects (SERVERS in that host's compose/.env)"
     fi
-    say 'until then no name is found and nothing can be written'
+    say 'until then, service names do not resolve and writes fail'
   fi
 }
 
@@ -462,27 +486,27 @@ say_next_steps() {
   # The first host hands out files when it is new or was upgraded. Should that fail, it is a member nevertheless.
   if is_handing_out || { [[ -z $join_ip${further_hosts[*]} && $container != "$former_registry" ]] && hands_out_unasked; }; then
     hand_out &
-    wait $! || say 'other hosts cannot get files from this one, see above'
+    wait $! || say 'other hosts cannot download the installation files from this host; see the error above'
   fi
   ((${#further_hosts[@]} > 0)) || say_next_host
-  say "on this one${found:+:}$([[ -n $found ]] || echo ', when it has begun:')"
+  say "commands to try on this host$([[ -n $found ]] || echo ', after the cluster has started'):"
   echo "  dig @$dns_bind consul.service.consul"
   if is_secure; then
     echo "  $(command_for registry) members -token-file=/data/security/tokens/agent"
   else
     echo "  $(command_for registry) members"
   fi
-  echo "  http://$(url_host "$page_host"):8500/ui/            (in a browser: what runs where, what is wrong, what happened)"
-  echo "  $(command_for registrator) explain $registry            (or any other container: why is it a service, or none?)"
+  echo "  http://$(url_host "$page_host"):8500/ui/            (web UI: services, problems and recent events)"
+  echo "  $(command_for registrator) explain $registry            (shows why a container is or is not registered)"
   if [[ ,$profiles, == *,client,* ]]; then echo "  docker logs -f $(container_name distributed_client)"; fi
   prove_names
   if ! is_secure; then
-    say "open: everybody who reaches $public_ip may read and change everything; scripts/join.sh --secure protects the cluster while it works"
+    say "warning: this cluster is unsecured, so anyone who can reach $public_ip can read and change all of its data. Run scripts/join.sh --secure to secure it without downtime"
   elif [[ $(ask_agent status -format=json 2>/dev/null || true) == *'"still-open"'* ]]; then
-    say 'still open: requests without a token succeed; "registry secure -require-tokens", with the management token, closes the cluster'
+    say 'warning: requests without an ACL token are still allowed. To reject them, run "registry secure -require-tokens" with the management token'
   fi
   if [[ -n $firewalled ]]; then
-    say "a firewall keeps the containers of this host from $dns_bind:53: they find no names there, and checks of published ports may fail"
+    say "a firewall blocks the containers on this host from reaching $dns_bind:53, so they cannot resolve names through the agent, and health checks of published ports might fail"
     say_firewall_rule
   fi
 }

@@ -1,17 +1,24 @@
 #!/usr/bin/env bash
-# Takes a host out of the cluster, for good.
+# Permanently removes a host from the cluster, and uninstalls Rollcall from this host.
 #
-#   scripts/leave.sh [--yes] [--purge]    this host: its vote, its services, its tokens, its containers, the commands `registry` and `registrator`
-#   scripts/leave.sh [--yes] HOST         another one that is dead, by its name in the cluster: what the cluster still has of it
+# Usage:
+#   scripts/leave.sh [--yes] [--purge]   Remove this host. The cluster deletes the host's vote, services and tokens.
+#                                        The script then removes Rollcall's containers and the `registry` and
+#                                        `registrator` commands. Your own containers keep running.
+#   scripts/leave.sh [--yes] HOST        Remove another host that is permanently down. HOST is its name in the cluster.
 #
-#   --yes      do not ask. Without a terminal this is needed where data would be lost, or nothing could be written afterwards
-#   --purge    also remove this host's data, tokens, images and compose/.env
+# Options:
+#   --yes                Do not prompt for confirmation. Without a terminal, this option is required if data would
+#                        be lost or if the cluster would lose its quorum.
+#   --purge              Also delete Rollcall's data, tokens and images on this host, and compose/.env.
 #
-# It says beforehand what this means for the cluster, and afterwards what stays. Run again at any time, it goes on where it was. Only
-# containers, volumes and images of this project are touched. scripts/join.sh makes the host a member again.
+# Environment:
+#   CONSUL_HTTP_TOKEN    Management token of a secured cluster. Required only to remove another host.
+#   ROLLCALL_BIN         Directory of the commands, if you set this variable for scripts/join.sh.
 #
-#   CONSUL_HTTP_TOKEN    environment: in a protected cluster, the management token. Only HOST needs it
-#   ROLLCALL_BIN         environment: the folder of the commands, if scripts/join.sh was given one
+# The script shows the effect on the cluster before it starts, and lists what it has kept when it finishes. It
+# removes only Rollcall's own containers, volumes and images. If it is interrupted, run it again to continue.
+# To add the host to the cluster again, run scripts/join.sh.
 set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/host/needs-linux.sh"
 source "$(dirname "${BASH_SOURCE[0]}")/host/common.sh"
@@ -36,8 +43,8 @@ for argument in "$@"; do
     --purge) purge=yes ;;
     -*) fail "unknown option \"$argument\"; see scripts/leave.sh --help" ;;
     *)
-      [[ -z $host ]] || fail "expected the name of one host, received \"$host\" and \"$argument\""
-      [[ $argument =~ ^[A-Za-z0-9._-]+$ ]] || fail "expected the name of a host, received \"$argument\"; \"registry members\" lists them"
+      [[ -z $host ]] || fail "expected one host name, received \"$host\" and \"$argument\""
+      [[ $argument =~ ^[A-Za-z0-9._-]+$ ]] || fail "expected a host name, received \"$argument\"; run \"registry members\" to list the hosts"
       host=$argument
       ;;
   esac
@@ -47,7 +54,7 @@ done
 
 expect_docker
 use_only_env_file
-env_read "$env_file" || fail 'cannot read compose/.env, see above'
+env_read "$env_file" || fail 'cannot read compose/.env; see the error above'
 # The project is the one that has our data, as in scripts/join.sh.
 project=${env_values[COMPOSE_PROJECT_NAME]:-compose} compose_file=${env_values[COMPOSE_FILE]:-}
 mapfile -t projects < <(projects_with_data)
@@ -95,9 +102,9 @@ confirm() { # QUESTION RISK
   [[ -z $yes ]] || return 0
   if [[ -t 0 ]]; then
     read -rp "$1 [y/N] " reply || true
-    [[ $reply == [yY]* ]] || fail 'nothing was changed'
+    [[ $reply == [yY]* ]] || fail 'cancelled; nothing was changed'
   elif [[ -n $2 ]]; then
-    fail "$2. Nothing was changed; with --yes it is done all the same"
+    fail "$2. Nothing was changed; add --yes to continue anyway"
   fi
 }
 
@@ -105,43 +112,43 @@ confirm() { # QUESTION RISK
 weigh() { # HOST
   risk=''
   cluster removal-risk "$1" && say "$answer" && return
-  risk=${answer:-the cluster has no leader, which could take back the vote of $1: the others go on counting it}
+  risk=${answer:-the cluster has no leader, so the vote of $1 cannot be removed, and the other servers would still count it towards the quorum}
   say "warning: $risk"
 }
 
 # --- another host
 
 say_join_ip() {
-  say "the other hosts find each other without $1. Where JOIN_IP in compose/.env has its address, they log that they cannot join it, and one"
-  say 'that loses its disk does not come in: "scripts/join.sh ADDRESS" there, with the address of a member, changes it'
+  say "the other hosts do not need $1 to find each other. However, a host whose JOIN_IP in compose/.env is the address of $1 will log join"
+  say 'errors, and cannot rejoin if it loses its data. On such a host, run "scripts/join.sh ADDRESS" with the address of a current member'
 }
 
 remove_other() {
   local risk='' kind details member server node
-  [[ -z $purge ]] || fail "--purge is for the host where it runs: run scripts/leave.sh --purge on $host"
-  [[ -n $registry ]] && cluster answers || fail 'the registry of this host does not answer; run this on another member of the cluster'
+  [[ -z $purge ]] || fail "--purge applies only to the local host; run scripts/leave.sh --purge on $host"
+  [[ -n $registry ]] && cluster answers || fail 'the agent on this host is not responding; run this script on another member of the cluster'
   operator_token=${CONSUL_HTTP_TOKEN:-}
   cluster may DELETE /v1/acl/token/00000000-0000-0000-0000-000000000001 || (($? != status_no)) ||
-    fail "this cluster is protected: it takes the management token. CONSUL_HTTP_TOKEN=… scripts/leave.sh $host"
-  cluster find-host "$host" || fail 'the cluster has no leader, who could remove a host; see docs/upgrade-and-recover.md'
+    fail "removing a host from a secured cluster requires the management token. Run: CONSUL_HTTP_TOKEN=… scripts/leave.sh $host"
+  cluster find-host "$host" || fail 'cannot remove a host while the cluster has no leader; see docs/guides/backup-and-recovery.md'
   read -r kind details <<<"$answer"
   case $kind in
-    alive) fail "$host is alive: run scripts/leave.sh there" ;;
-    unknown) fail "the cluster has no host called \"$host\". It has $details" ;;
+    alive) fail "$host is still running; run scripts/leave.sh on that host instead" ;;
+    unknown) fail "the cluster has no host named \"$host\". Its hosts are: $details" ;;
   esac
-  say "$host does not run: what the cluster still has of it is removed, which is its vote, services and tokens"
+  say "$host is down. Its vote, services and tokens will be removed from the cluster"
   say_what_if "$host" 'services locks' "without $host:" || true
   weigh "$host"
   confirm "Remove $host?" "$risk"
-  [[ $details == - ]] || cluster remove-server "$details" || fail "the vote of $host cannot be removed now: $answer"
-  if ! patiently "waiting until nothing of $host is left" until_it "$removal_seconds" cluster remove-member "$host"; then
+  [[ $details == - ]] || cluster remove-server "$details" || fail "cannot remove the vote of $host at the moment: $answer"
+  if ! patiently "waiting for $host to be removed" until_it "$removal_seconds" cluster remove-member "$host"; then
     read -r kind member server node <<<"$answer"
     [[ $kind == tokens ]] ||
-      fail "the cluster still has something of $host (as a member: $member, as a server: $server, in the catalog: $node). Run this again"
-    fail "$host is removed, but its ${answer#tokens } tokens stay: the registry here is of an older release. Run scripts/upgrade.sh, and then this again"
+      fail "$host has not been removed completely (member status: $member, server ID: $server, in the catalog: $node). Run this script again"
+    fail "$host was removed, but its ${answer#tokens } tokens were not, because the agent on this host is too old. Run scripts/upgrade.sh, then run this script again"
   fi
-  say "$host is removed"
-  say "should it be started again, it comes back by itself: run scripts/leave.sh there first, or remove its volumes"
+  say "$host was removed from the cluster"
+  say "if $host starts again, it will rejoin automatically. To prevent that, run scripts/leave.sh on $host, or delete Rollcall's volumes there"
   say_join_ip "$host"
 }
 
@@ -152,7 +159,7 @@ expect_permission() {
   for operator_token in '' "${CONSUL_HTTP_TOKEN:-}"; do
     if cluster may PUT /v1/agent/leave || (($? != status_no)); then return 0; fi
   done
-  fail "the token of this host may not have its registry leave, since that is of an older release; a token with agent:write may, such as the management token: CONSUL_HTTP_TOKEN=… scripts/leave.sh"
+  fail "the agent on this host is an older version, whose own token does not have permission to leave the cluster; use a token with agent:write, such as the management token: CONSUL_HTTP_TOKEN=… scripts/leave.sh"
 }
 
 has_left() { docker cp "$registry:/data/node.json" - 2>/dev/null | tar -xO 2>/dev/null | grep -q '"left": *true'; }
@@ -174,10 +181,10 @@ leave_cluster() {
   docker update --restart=no "$registry" >/dev/null
   if ! cluster leave && [[ -n $answer ]]; then
     docker update --restart=unless-stopped "$registry" >/dev/null
-    fail "the registry does not leave: it answers with status $answer; see docker logs $registry"
+    fail "the agent rejected the request to leave with HTTP status $answer; see docker logs $registry"
   fi
-  patiently 'waiting for the registry to leave' ends_within "$end_seconds" ||
-    fail "the registry is still running after $end_seconds s; see docker logs $registry. Run this again to go on"
+  patiently 'waiting for the agent to leave the cluster' ends_within "$end_seconds" ||
+    fail "the agent is still running after $end_seconds s; check docker logs $registry, then run this script again to continue"
   # Images up to 0.5.0 log no code.
   docker logs --since "$since" "$registry" 2>&1 | grep -E '\[leave-incomplete\]|the leader did not confirm |the tokens of this host stay' |
     sed -E 's/^.*\[WARN\] +[a-z.]+: //; s/^/leave: /' || true
@@ -196,7 +203,7 @@ remove_containers() {
 }
 
 purge_all() {
-  volumes | xargs -r docker volume rm >/dev/null || fail 'a volume is still in use, see above; run this again when its container is gone'
+  volumes | xargs -r docker volume rm >/dev/null || fail 'a volume is still in use (see above); remove the container that uses it, then run this script again'
   # Docker keeps images that containers use, and `say_what_stays` names them.
   images | xargs -r docker image rm 2>&1 >/dev/null | sed '/conflict: /d' >&2 || true
   untagged_images | xargs -r docker image rm >/dev/null 2>&1 || true
@@ -218,12 +225,12 @@ say_removed() { # KIND
 }
 
 say_what_goes() {
-  say 'this is removed from this host:'
+  say 'the following parts of Rollcall will be removed from this host:'
   containers "$programs|registry" | xargs -r docker inspect --format '{{.Name}}' | sed 's|^/||' | say_removed containers
-  docker ps -a --filter "name=^/?$traefik_container\$" --format '{{.Names}}' | say_removed 'Traefik, which serves the web sites of all hosts'
+  docker ps -a --filter "name=^/?$traefik_container\$" --format '{{.Names}}' | say_removed 'Traefik, which serves the websites of all hosts'
   installed_commands | say_removed commands
   [[ -n $purge ]] || return 0
-  volumes | say_removed 'volumes, with all data'
+  volumes | say_removed 'volumes, including all their data'
   images | say_removed images
   [[ ! -e $env_file ]] || say '  settings: compose/.env'
 }
@@ -231,22 +238,22 @@ say_what_goes() {
 say_what_stays() {
   local data images users
   data=$(volumes | paste -sd' ' -) images=$(images | paste -sd' ' -)
-  [[ -z $data ]] || say "its data and credentials stay: docker volume rm $data"
+  [[ -z $data ]] || say "kept Rollcall's data and credentials. To delete them: docker volume rm $data"
   if [[ -n $images && -n $purge ]]; then
     users=$(docker ps -a $(printf ' --filter ancestor=%s' $images) --format '{{.Names}}' | paste -sd' ' -)
-    say "images stay that other containers use${users:+ ($users)}; without these: docker image rm $images"
+    say "kept the images that other containers still use${users:+ ($users)}. To delete the images after you remove those containers: docker image rm $images"
   elif [[ -n $images ]]; then
-    say "images stay: docker image rm $images"
+    say "kept Rollcall's images. To delete them: docker image rm $images"
   fi
   [[ -z $purge || ! -d $root/registry/src || -z $(docker images -q node:24-bookworm-slim) ]] ||
-    say 'the base of the images stays, which others may use: docker image rm node:24-bookworm-slim'
-  [[ ! -e $env_file ]] || say 'its settings stay, in compose/.env'
-  [[ -d $root/registry/src ]] || say "scripts and Compose files stay: rm -r$(printf ' %q' "$root"/{scripts,compose})"
-  [[ -n $purge || (-z $data$images && ! -e $env_file) ]] || say 'scripts/leave.sh --purge removes data, images and settings'
+    say 'kept the base image, because other images might use it. To delete it: docker image rm node:24-bookworm-slim'
+  [[ ! -e $env_file ]] || say 'kept the settings in compose/.env'
+  [[ -d $root/registry/src ]] || say "kept the scripts and Compose files. To delete them: rm -r$(printf ' %q' "$root"/{scripts,compose})"
+  [[ -n $purge || (-z $data$images && ! -e $env_file) ]] || say 'to delete the data, images and settings in one step, run scripts/leave.sh --purge'
   ! grep -qsF "\"${env_values[DNS_BIND]:-172.17.0.1}\"" /etc/docker/daemon.json ||
-    say "Docker still has containers ask the registry for names: remove ${env_values[DNS_BIND]:-172.17.0.1} from \"dns\" in /etc/docker/daemon.json, and restart Docker"
+    say "Docker still uses the agent as the DNS server for containers. Remove ${env_values[DNS_BIND]:-172.17.0.1} from \"dns\" in /etc/docker/daemon.json, then restart Docker"
   resolver_files | while read -r file; do
-    say "this host's resolver still asks the registry for names: remove $file, and what scripts/host-dns.sh wrote beside it, and restart the resolver"
+    say "this host's resolver still forwards queries to the agent. Remove $file and any other changes that scripts/host-dns.sh made, then restart the resolver"
   done
 }
 
@@ -254,36 +261,36 @@ say_what_stays() {
 say_way_back() { # ADDRESS
   local words="$1"
   [[ -z $purge ]] || ! is_secure || words="--secure $1 TOKEN"
-  say "\"scripts/join.sh $words\" makes this host a member again"
+  say "to add this host to the cluster again, run \"scripts/join.sh $words\""
 }
 
 leave_here() {
   local member='' risk='' left=''
   if [[ -z $registry && -z $(containers "$programs") ]]; then
     if [[ -z $(volumes) && ! -e $env_file ]]; then
-      say 'this host is no member of a cluster: it has no container, no data and no settings of one'
+      say 'this host is not a member of a cluster: it has no Rollcall containers, data or settings'
       remove_commands
       [[ -z $purge ]] || purge_all
       return
     fi
-    say 'this host has no containers of the project any more'
+    say "Rollcall's containers have already been removed from this host"
     remove_keeper
     [[ -z $purge ]] || say_what_goes
-    [[ -z $purge ]] || confirm 'Remove its data, images and settings?' 'its data would be lost'
+    [[ -z $purge ]] || confirm "Delete Rollcall's data, images and settings?" "Rollcall's data on this host would be lost"
     remove_traefik
   else
     [[ -z $registry ]] || ! has_ended || ! has_left || left=yes
     if [[ -n $registry && -z $left ]]; then
       if has_ended; then docker start "$registry" >/dev/null 2>&1 || true; fi
-      if patiently 'waiting for the registry to answer' until_it "$answer_seconds" cluster answers; then
+      if patiently 'waiting for the agent to respond' until_it "$answer_seconds" cluster answers; then
         expect_permission
-        say "$name leaves the cluster: its vote, its services and its tokens go, and then its containers"
+        say "$name will leave the cluster. Its vote, services and tokens will be removed, followed by Rollcall's containers"
         ! cluster other-member "$name" || member=$answer
-        say 'your own containers go on running, but are not found any more'
-        say_what_if "$name" 'services locks' "without $name:" || ! cluster services || say "services with an instance here: $answer"
+        say 'your own containers will keep running, but will no longer be registered as services'
+        say_what_if "$name" 'services locks' "without $name:" || ! cluster services || say "services that have an instance on this host: $answer"
         weigh "$name"
       else
-        risk="the registry of $name does not answer, so the others keep its vote and tokens until \"scripts/leave.sh $name\" is run there"
+        risk="the agent on $name is not responding, so the cluster will keep its vote and tokens until you run \"scripts/leave.sh $name\" on another host"
         say "warning: $risk"
         left=yes
       fi
@@ -291,15 +298,15 @@ leave_here() {
     say_what_goes
     say_network_guests
     [[ $(tr -d ' \t\r\n' 2>/dev/null </etc/docker/daemon.json) != *"\"dns\":[\"${env_values[DNS_BIND]:-172.17.0.1}\"]"* ]] ||
-      say 'warning: the registry is the only name server in /etc/docker/daemon.json: containers will find no names until Docker is restarted without it'
-    confirm 'Go on?' "$risk"
+      say 'warning: the agent is the only DNS server in /etc/docker/daemon.json. Containers will not resolve any names until you remove that entry and restart Docker'
+    confirm 'Continue?' "$risk"
     end_network "$left"
     # The first host joins nobody: started again, it would begin a cluster of its own.
     if [[ -n $member && -e $env_file && -z ${env_values[JOIN_IP]:-} ]]; then env_write "$env_file" JOIN_IP "$member" || true; fi
     stop_programs
     [[ -n $left || -z $registry ]] || leave_cluster
     remove_containers
-    say "${name:-this host} is no member any more, and its containers are removed"
+    say "${name:-this host} has left the cluster. Rollcall's containers were removed; your own containers were not"
   fi
   remove_commands
   [[ -z $purge ]] || purge_all

@@ -1,12 +1,13 @@
 #!/usr/bin/env bash
-# Brings a Node new enough to run TypeScript directly (22.18, 23.6 or newer), and puts it first on PATH.
+# Provides a version of Node that can run TypeScript directly (22.18, 23.6 or later), and puts it first on PATH.
 #
-#   source scripts/node.sh     PATH of this shell then has it
-#   scripts/node.sh CMD ARGS   runs CMD with it;   scripts/node.sh  alone prints the folder
+#   source scripts/node.sh     Add that Node to the PATH of the current shell.
+#   scripts/node.sh CMD ARGS   Run CMD with that Node.
+#   scripts/node.sh            Print the directory of that Node.
 #
-# When the system's Node is new enough nothing is done. Otherwise the npm package of that exact version is
-# unpacked into .node/ in this repository, which git ignores; no install script runs and the system stays as it is.
-# Where no npm is installed at all, it says which Debian packages bring one.
+# If the system's Node is recent enough, the script uses it. Otherwise, it unpacks a pinned version from npm into
+# .node/ in this repository, which git ignores. It runs no install scripts and does not change the system.
+# If npm is not installed, the script lists the Debian packages to install.
 
 rollcall_node_version=24.21.0
 
@@ -30,7 +31,7 @@ rollcall_node() {
     x86_64) architecture=x64 ;;
     aarch64 | arm64) architecture=arm64 ;;
     *)
-      echo "scripts/node.sh: no Node is packaged for $(uname -m); install Node 22.18 or newer yourself and run this again" >&2
+      echo "scripts/node.sh: no Node package is available for $(uname -m); install Node 22.18 or later, then try again" >&2
       return 1
       ;;
   esac
@@ -38,15 +39,15 @@ rollcall_node() {
   folder=$root/.node/$rollcall_node_version-$architecture
   if [[ ! -x $folder/bin/node ]]; then
     if ! command -v npm >/dev/null; then
-      echo "scripts/node.sh: found neither Node 22.18 or newer nor npm to bring one; on Debian, as root: apt-get update && apt-get install -y --no-install-recommends nodejs npm" >&2
+      echo "scripts/node.sh: requires Node 22.18 or later, or npm to download it; on Debian, run as root: apt-get update && apt-get install -y --no-install-recommends nodejs npm" >&2
       return 1
     fi
-    echo "scripts/node.sh: bringing Node $rollcall_node_version into .node/ (the system's is older or absent)" >&2
+    echo "scripts/node.sh: downloading Node $rollcall_node_version into .node/, because the system's Node is missing or too old" >&2
     mkdir -p "$root/.node" || return 1
     stage=$(mktemp -d "$root/.node/stage.XXXXXX") || return 1
     (cd "$stage" && npm pack --silent "$package@$rollcall_node_version" >/dev/null && tar -xzf "$package-$rollcall_node_version.tgz") || {
       rm -rf "$stage"
-      echo "scripts/node.sh: could not bring $package@$rollcall_node_version through npm; install Node 22.18 or newer yourself and run this again" >&2
+      echo "scripts/node.sh: could not download $package@$rollcall_node_version with npm; install Node 22.18 or later, then try again" >&2
       return 1
     }
     # A parallel run may have created the folder first; use that one.
@@ -54,7 +55,7 @@ rollcall_node() {
     rm -rf "$stage"
   fi
   rollcall_node_is_new_enough "$folder/bin/node" || {
-    echo "scripts/node.sh: $folder/bin/node does not run on this machine; remove that folder and install Node 22.18 or newer yourself" >&2
+    echo "scripts/node.sh: $folder/bin/node does not run on this machine; delete $folder, then install Node 22.18 or later" >&2
     return 1
   }
   echo "$folder/bin"

@@ -1,17 +1,21 @@
 #!/usr/bin/env bash
-# Makes all packages of a release, and SHA256SUMS beside them, for `sha256sum -c SHA256SUMS`.
+# Builds all packages for a release, and a SHA256SUMS file to verify them with `sha256sum -c SHA256SUMS`.
 #
-#   scripts/release.sh [--images] [--untested] [FOLDER]    FOLDER is dist/release by default
+# Usage:
+#   scripts/release.sh [--images] [--untested] [DIRECTORY]
 #
-#     rollcall-VERSION.tgz                    for npm
-#     registry-linux-x64, -arm64              one file that needs no Node
-#     rollcall_VERSION_amd64.deb, _arm64.deb  for Debian
-#     rollcall-images-VERSION.tar.gz          all images, for `docker load` on hosts that build nothing
-#     rollcall-docker-VERSION.tar             the folder rollcall/ of a Docker host: scripts/join.sh, its files, and the images
+#   DIRECTORY    Output directory (default: dist/release).
+#   --images     Build only the last two packages below. Requires only Docker, and does not require a test run. To
+#                choose the base image, see scripts/images.sh --help.
+#   --untested   Build packages for your own use. Without this option, scripts/test.sh --all must have passed on
+#                exactly these files.
 #
-#   --images    only the last two. Needs Docker alone; scripts/images.sh names the variables that choose their base
-#   --untested  builds packages for your own use. A release requires that scripts/test.sh --all has passed on exactly these files;
-#               --images does not
+# Packages:
+#   rollcall-VERSION.tgz                    npm package
+#   registry-linux-x64, -arm64              standalone executables that do not require Node
+#   rollcall_VERSION_amd64.deb, _arm64.deb  Debian packages
+#   rollcall-images-VERSION.tar.gz          all images, for `docker load` on hosts that do not build them
+#   rollcall-docker-VERSION.tar             the rollcall/ directory for a Docker host: scripts, Compose files and images
 set -euo pipefail
 any_system=yes source "$(dirname "${BASH_SOURCE[0]}")/host/needs-linux.sh"
 
@@ -30,9 +34,9 @@ for argument in "$@"; do
       sed -n '2,/^set -euo/{/^set -euo/d;s/^# \{0,1\}//;p}' "${BASH_SOURCE[0]}"
       exit 0
       ;;
-    -*) fail "unknown option \"$argument\"; expected --images, --untested or a folder" ;;
+    -*) fail "unknown option \"$argument\"; expected --images, --untested or a directory" ;;
     *)
-      [[ -z $folder ]] || fail "expected one folder, received \"$folder\" and \"$argument\""
+      [[ -z $folder ]] || fail "expected one directory, received \"$folder\" and \"$argument\""
       folder=$argument
       ;;
   esac
@@ -41,18 +45,18 @@ if [[ -z $images_only$untested ]] && ! (cd "$root" && source scripts/test/releas
   fail 'a release requires that all tests have passed on these files; run scripts/test.sh --all as root, or add --untested to build packages for your own use'
 fi
 folder=${folder:-$root/dist/release}
-mkdir -p "$folder" || fail "cannot make the folder \"$folder\""
+mkdir -p "$folder" || fail "cannot create the directory \"$folder\""
 folder=$(cd "$folder" && pwd)
 cd "$root"
 source scripts/host/progress.sh
 version=$(sed -n 's/^  "version": "\(.*\)",$/\1/p' package.json)
 
 make() { # SCRIPT ARGUMENTS...
-  patiently "making it with $1" scripts/node.sh node "$@" || fail "$1 did not succeed, see above"
+  patiently "running $1" scripts/node.sh node "$@" || fail "$1 failed; see the error above"
 }
 if [[ -z $images_only ]]; then
   for script in npm-package executable debian-package; do
-    [[ -e scripts/packages/$script.ts ]] || fail "found no scripts/packages/$script.ts, which makes a part of the release"
+    [[ -e scripts/packages/$script.ts ]] || fail "scripts/packages/$script.ts is missing, and the release cannot be built without it"
   done
   make scripts/packages/npm-package.ts "$folder"
   for pair in x64:amd64 arm64:arm64; do
@@ -65,14 +69,14 @@ images=(registry registrator distributed_app distributed_client network)
 archive=rollcall-images-$version.tar.gz
 scripts/images.sh "${images[@]}"
 save() { docker save "${images[@]/#/rollcall/}" | gzip -n >"$folder/$archive.part"; }
-patiently 'saving the images' save || fail 'could not save the images, see above'
+patiently 'saving the images' save || fail 'could not save the images; see the error above'
 mv "$folder/$archive.part" "$folder/$archive"
 echo "$folder/$archive"
 
 source scripts/host/join-files.sh
 host_archive=rollcall-docker-$version.tar
 tar -cf "$folder/$host_archive" --owner=0 --group=0 --mode=a+rX,go-w --transform 's|^rollcall-images-.*|images.tar.gz|;s|^|rollcall/|' \
-  "${host_files[@]}" -C "$folder" "$archive" || fail "could not make $host_archive, see above"
+  "${host_files[@]}" -C "$folder" "$archive" || fail "could not create $host_archive; see the error above"
 echo "$folder/$host_archive"
 
 # The folder may have other files, and those of other versions.

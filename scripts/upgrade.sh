@@ -1,19 +1,24 @@
 #!/usr/bin/env bash
-# Replaces this host's registry, registrator and private network by those of these sources, while the cluster and the containers here go on.
-# scripts/join.sh calls it when other images run than the newest ones: `git pull && ./scripts/join.sh` is all that is needed.
+# Upgrades the agent, the registrator and the private network on this host. The cluster and your containers keep
+# running. scripts/join.sh runs this script when it finds newer images, so `git pull && ./scripts/join.sh` also
+# upgrades a host.
 #
+# Usage:
 #   scripts/upgrade.sh [--yes] [--now] [--no-build | --back]
 #
-#   --yes         on a terminal, do not ask before the registry is replaced
-#   --now         do not wait until the cluster can spare this server
-#   --no-build    use the images that this engine has
-#   --back        use the images that ran here before the last upgrade
+# Options:
+#   --yes         Do not prompt before replacing the agent.
+#   --now         Do not wait until the cluster can tolerate the restart of this server.
+#   --no-build    Use the existing images instead of building new images.
+#   --back        Roll back to the images that this host ran before the last upgrade.
 #
-# It builds the images, says what will change, waits for its turn (one server after the other, and only while the others are a majority
-# without it), has a copy of the catalog answer the containers' DNS queries, replaces the registry, and waits until it is healthy and
-# votes. If it does not become so, the former one is started again. Run again at any time, it goes on where it was.
+# Environment:
+#   COMPOSE       Compose command to use if both are installed, for example COMPOSE=docker-compose.
 #
-#   COMPOSE=docker-compose    environment: which of the two commands to use, when both are there
+# The script builds the images and shows what will change. It waits until no other server is being upgraded and the
+# other servers have a quorum without this server. It then starts a standby DNS server with a copy of the catalog,
+# replaces the agent, and waits until the new agent is a healthy voter. If the new agent fails, the script starts
+# the previous version again. If the script is interrupted, run it again to continue.
 set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/host/needs-linux.sh"
 source "$(dirname "${BASH_SOURCE[0]}")/host/common.sh"
@@ -40,8 +45,8 @@ done
 expect_docker
 expect_fitting_compose
 use_only_env_file
-[[ -e $env_file ]] || fail 'this host is no member yet: there is no compose/.env. scripts/join.sh makes it one'
-env_read "$env_file" || fail 'cannot read compose/.env, see above'
+[[ -e $env_file ]] || fail 'this host has not joined a cluster yet (compose/.env does not exist); run scripts/join.sh first'
+env_read "$env_file" || fail 'cannot read compose/.env; see the error above'
 name=${env_values[NODE_NAME]:-} dns_bind=${env_values[DNS_BIND]:-172.17.0.1} compose_file=${env_values[COMPOSE_FILE]:-}
 cd "$root/compose"
 services=(registry registrator)
@@ -51,12 +56,12 @@ services=(registry registrator)
 
 if [[ -n $back ]]; then
   for service in registry registrator; do
-    docker image inspect "rollcall/$service:former" >/dev/null 2>&1 || fail "there is no image rollcall/$service:former: no upgrade was made on this host"
+    docker image inspect "rollcall/$service:former" >/dev/null 2>&1 || fail "cannot roll back, because this host has not been upgraded (the image rollcall/$service:former does not exist)"
   done
 fi
 if [[ -n $build ]]; then
   build_images "${services[@]}"
-  [[ -z $build_failed ]] || fail 'building did not succeed, see above. Nothing has changed on this host; run this again when the reason is gone'
+  [[ -z $build_failed ]] || fail 'the build failed (see above), and nothing was changed on this host; fix the error, then run this script again'
 fi
 # Prints the name of the image that the service gets. A host that joined the private network later has no former image for that service.
 wanted_image() { # SERVICE
@@ -76,7 +81,7 @@ build_of() {
 }
 
 registry=$(container_of registry)
-[[ -n $registry ]] || fail 'this host has no registry; scripts/join.sh starts one'
+[[ -n $registry ]] || fail 'this host has no agent container; run scripts/join.sh to create it'
 
 # --- the turn of this host: one server after the other, and only while the others are a majority without it
 
@@ -99,22 +104,22 @@ wait_for_turn() {
     ((status == status_no_answer)) || silent_since=''
     case $status:$answer in
       0:no-cluster) return 0 ;;
-      0:too-few) say 'one or two servers cannot spare one: nothing can be written while this one is replaced' && return 0 ;;
+      0:too-few) say 'a cluster with fewer than three servers cannot tolerate a failure, so writes will fail while this agent is being replaced' && return 0 ;;
       0:lock)
         ! lock_cluster || return 0
-        obstacle='the cluster takes no lock'
+        obstacle='cannot acquire the upgrade lock'
         ;;
       "$status_no_answer":)
         # A registry that stays silent is lost to the cluster already. One failed request does not show that.
         silent_since=${silent_since:-$SECONDS}
         ((SECONDS - silent_since < 10)) || return 0
-        obstacle='the registry of this host does not answer'
+        obstacle='the agent on this host is not responding'
         ;;
       *) obstacle=$answer ;;
     esac
     waited=$((SECONDS - began))
     ((waited < turn_seconds)) ||
-      fail "$obstacle, for $waited s. Nothing has changed on this host. Run this again later, or scripts/upgrade.sh --now, which does not wait"
+      fail "stopped waiting after $waited s: $obstacle. Nothing was changed on this host. Try again later, or run scripts/upgrade.sh --now to upgrade without waiting"
     # Most obstacles are gone within seconds.
     if ((waited >= next_word + 3)); then
       say "waiting: $obstacle"
@@ -130,7 +135,7 @@ wait_for_turn() {
 does() { # EXPECTED [SECONDS]
   registry=$(container_of registry)
   cluster await-healthy "$name" "$1" "${2:-0}" && return 0
-  obstacle=${answer:-it does not answer}
+  obstacle=${answer:-it is not responding}
   return 1
 }
 
@@ -161,23 +166,23 @@ keep_former() { # SERVICE
 say_other_changes() {
   local service running
   for service in "${services[@]:1}"; do
-    ! running=$(other_image "$service") || say "its $service has build $(build_of "$running") and gets $(build_of "$(wanted_image "$service")")"
+    ! running=$(other_image "$service") || say "the $service container will change from build $(build_of "$running") to $(build_of "$(wanted_image "$service")")"
   done
 }
 
 start_registry() { # EXPECTED
   if ! compose_up -d registry; then
-    obstacle="\"${compose[*]} up -d registry\" fails"
+    obstacle="\"${compose[*]} up -d registry\" failed"
     return 1
   fi
-  patiently 'waiting for the registry' until_it "$1"
+  patiently 'waiting for the agent' until_it "$1"
 }
 
 # The newest image stays the newest, so that the next run goes on with it.
 start_former_registry() { # EXPECTED
   local started=yes
   docker logs --tail 20 "$registry" >&2 2>/dev/null || true
-  say "the new registry does not work: $obstacle. Starting the former one again"
+  say "the new agent does not work: $obstacle. Rolling back to the previous version"
   docker tag "$former_image" rollcall/registry
   start_registry "$1" || started=''
   docker tag "$new_image" rollcall/registry
@@ -189,15 +194,15 @@ replace_registry() {
   # An upgrade gives no leader to a cluster that has none.
   cluster has-leader || expected=answers
   if ! does answers && standby_running; then
-    say 'names are answered from the copy that an interrupted run has left'
+    say 'the standby DNS server from an interrupted upgrade is still answering DNS queries'
   elif ! standby_begin "$registry" "$dns_bind" "$new_image" "$before"; then
     standby_end
-    say "containers of this host may not find names for some seconds: $standby_failure"
+    say "DNS queries from containers on this host might fail for a few seconds: $standby_failure"
   fi
   start_registry "$expected" && return
   start_former_registry "$expected" ||
-    fail "the former registry does not work either: $obstacle. Its last lines: docker logs $registry"
-  fail 'the new registry did not work, see above; this host has the former one again. Run this again when the reason is gone'
+    fail "the previous version of the agent does not work either: $obstacle. See docker logs $registry"
+  fail 'the new agent did not work (see above), so this host was rolled back to the previous version. Fix the error, then run this script again'
 }
 
 # The standby goes on answering DNS if no registry does.
@@ -209,7 +214,7 @@ end_run() {
     ! standby_running || cluster await-confirmed || true
     standby_end
   else
-    say "a copy of the catalog answers names for at most $standby_minutes minutes; run this again to go on"
+    say "a standby DNS server will answer DNS queries for up to $standby_minutes minutes; run this script again to finish the upgrade"
   fi
   unlock_cluster
   exit "$code"
@@ -222,16 +227,16 @@ if is_outdated registry "$new_image" || standby_exists; then
     # An interrupted run has replaced the registry already, and has left the former image in a label of the standby.
     former_image=$(docker inspect --format '{{with index .Config.Labels "rollcall.former"}}{{.}}{{end}}' "$standby_name" 2>/dev/null) || true
     former_image=${former_image:-$before}
-    say "this host's registry of build $(build_of "$new_image") is started anew"
+    say "the agent on this host will be restarted with the same build, $(build_of "$new_image")"
   else
-    say "this host's registry runs build $(build_of "$before") and gets $(build_of "$new_image")"
+    say "the agent on this host will change from build $(build_of "$before") to $(build_of "$new_image")"
   fi
   output=$(docker run --rm --entrypoint /usr/local/bin/registry "$new_image" version 2>&1) ||
-    fail "the new image does not run: $(tail -n 1 <<<"$output"). Nothing has changed on this host"
+    fail "the new image does not run: $(tail -n 1 <<<"$output"). Nothing was changed on this host"
   say_other_changes
-  say 'data and your own containers stay, and names are answered; the HTTP API of this host pauses for seconds'
-  say_what_if "$name" 'services writes locks' "should the registry of $name stay away for more than seconds:" || true
-  [[ -n $back ]] || agrees 'upgrade: go on?' 30 || fail 'the containers of this host stay as they are; run this again to replace them'
+  say "your data and your own containers are not affected, and DNS keeps working. This host's HTTP API will be unavailable for a few seconds"
+  say_what_if "$name" 'services writes locks' "if the agent on $name were down for more than a few seconds:" || true
+  [[ -n $back ]] || agrees 'upgrade: continue?' 30 || fail 'cancelled; no containers were replaced. Run this script again when you are ready to upgrade'
   trap end_run EXIT
   trap 'exit 130' INT TERM HUP
   [[ -n $now ]] || wait_for_turn
@@ -244,5 +249,5 @@ else
   tag_wanted_images
 fi
 for service in "${services[@]:1}"; do keep_former "$service"; done
-compose_up -d || fail 'the registry is new, and other containers could not be started, see above. Run this again when the reason is gone'
-say "registry and registrator run build $(build_of "$new_image")"
+compose_up -d || fail "the agent is up to date, but Rollcall's other containers could not be started (see above). Fix the error, then run this script again"
+say "the agent and the registrator are running build $(build_of "$new_image")"

@@ -84,7 +84,7 @@ services:
     entrypoint: [/bin/sh, -c]
     command:
       - |
-        echo 'Three hosts run. Their page is http://localhost:${DEMO_PORT:-8500}, and Ctrl-C stops them. The client reports each change:'
+        echo 'Three hosts are running. Open the web UI at http://localhost:${DEMO_PORT:-8500}, or press Ctrl-C to stop. The client reports each change:'
         exec init 'INT TERM' node /usr/local/lib/rollcall/distributed_client.mjs --registry http://127.0.0.1:8500 --dns 127.0.0.1:8600 --changes
 
   # Registers this engine's containers with host3, at the address at which the agent reaches their published ports.

@@ -7,7 +7,7 @@ for (const address of process.argv.slice(2)) {
   const request = get(address, { timeout: 2500 }, (response) => {
     response.resume()
     if (response.statusCode >= 500) {
-      console.log(`${address} answered ${response.statusCode}`)
+      console.log(`${address} responded with status ${response.statusCode}`)
       process.exitCode = 1
     }
     response.on('end', () => {
@@ -15,7 +15,7 @@ for (const address of process.argv.slice(2)) {
       if (waiting === 0) process.exit()
     })
   })
-  request.on('timeout', () => request.destroy(new Error('no answer within 2.5 s')))
+  request.on('timeout', () => request.destroy(new Error('no response within 2.5 s')))
   request.on('error', (error) => {
     console.log(`${address}: ${error.message}`)
     process.exit(1)

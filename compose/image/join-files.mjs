@@ -26,7 +26,7 @@ const server = createServer(({ method, url, socket }, response) => {
   else pipeline(createReadStream(file), response, () => {})
 })
 server.maxConnections = 64
-server.listen(Number(port), () => console.log(`hands out ${names.length} files at port ${server.address().port}`))
+server.listen(Number(port), () => console.log(`serving ${names.length} files on port ${server.address().port}`))
 
 const end = setTimeout(() => process.exit(), Number(minutes) * 60_000)
 process.on('SIGHUP', () => end.refresh())

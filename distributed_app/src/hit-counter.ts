@@ -23,7 +23,7 @@ interface HitsOptions {
 export class HitCounter {
   readonly #options: HitsOptions
   #counter: { redis: string; counter: Counter } | undefined
-  #reason = 'Redis has not been looked for yet'
+  #reason = 'Redis has not been looked up yet'
 
   constructor(options: HitsOptions) {
     this.#options = options
@@ -38,7 +38,7 @@ export class HitCounter {
     try {
       address = (await this.#options.find())[0]
     } catch (error) {
-      this.#reason = `the registry could not be asked for Redis (${(error as Error).message})`
+      this.#reason = `the lookup of Redis failed (${(error as Error).message})`
       throw error
     }
     const redis = address === undefined ? undefined : textOf(address)
@@ -63,7 +63,7 @@ export class HitCounter {
     try {
       return { hits: await current.counter.increment(), redis: current.redis }
     } catch (error) {
-      return { reason: `Redis at ${current.redis} does not answer (${(error as Error).message})` }
+      return { reason: `Redis at ${current.redis} is not responding (${(error as Error).message})` }
     }
   }
 

@@ -41,7 +41,7 @@ function runMaster(options: AppOptions): void {
   // A worker that is killed cannot say so itself, and its port is closed until the next one listens there.
   const reportLoss = (number: number, how: string) => {
     // Where this fails, the check expires with its TTL.
-    client.agent.fail(checkIdOf(number), `its process ended (${how})`).catch(() => {})
+    client.agent.fail(checkIdOf(number), `its process exited (${how})`).catch(() => {})
   }
   const master = new Master({
     workers: 2,

@@ -52,7 +52,7 @@ export class Master {
   #start(number: number, wait: number): void {
     const startedAt = performance.now()
     const program = process.argv[1]
-    if (program === undefined) throw new Error('the program to start as a worker is not known')
+    if (program === undefined) throw new Error('cannot determine which script to start as a worker')
     // The IPC channel closes when the master is gone, even after a SIGKILL, and workers stop then.
     const child = spawn(process.execPath, [...process.execArgv, program, ...process.argv.slice(2)], {
       env: { ...process.env, [this.#options.variable]: String(number) },
@@ -71,7 +71,7 @@ export class Master {
       this.#options.onLost(number, how)
       const steady = performance.now() - startedAt >= steadyAfter
       const next = steady ? restartMin : wait
-      this.#options.log(`[master] worker ${number} ended (${how}), starting it again in ${next} ms`)
+      this.#options.log(`[master] worker ${number} exited (${how}), restarting it in ${next} ms`)
       const timer = setTimeout(() => {
         this.#waiting.delete(number)
         this.#start(number, Math.min(next * 2, restartMax))

@@ -18,17 +18,17 @@ export interface AppOptions {
 
 export const usage = `Usage: distributed_app [options]
 
-Two workers that register themselves as distributed_app, server1 and server2.
+Starts two workers, which register as the instances server1 and server2 of the service distributed_app.
 
-  --registry URL     the agent's HTTP address (REGISTRY_URL, CONSUL_HTTP_ADDR; http://HOSTNAME.node.consul:8500)
-  --bind ADDRESS     where the workers listen (BIND_ADDRESS; 0.0.0.0)
-  --port NUMBER      port of the first worker, the second has the next one (PORT; 2001)
-  --address ADDRESS  registered with the service (ADDRESS; the node's)
-  --dns HOST[:PORT]  ask this DNS server for Redis (DNS_SERVER; the servers of /etc/resolv.conf)
-  --redis NAME       service that keeps the hits (REDIS_SERVICE; redis)
-  --help
+  --registry URL     HTTP address of the agent (env: REGISTRY_URL, CONSUL_HTTP_ADDR; default: http://HOSTNAME.node.consul:8500)
+  --bind ADDRESS     Address on which the workers listen (env: BIND_ADDRESS; default: 0.0.0.0)
+  --port NUMBER      Port of the first worker; the second worker uses the next port (env: PORT; default: 2001)
+  --address ADDRESS  Address to register for the service (env: ADDRESS; default: the node's address)
+  --dns HOST[:PORT]  DNS server for looking up Redis (env: DNS_SERVER; default: the servers in /etc/resolv.conf)
+  --redis NAME       Name of the Redis service that stores the hit count (env: REDIS_SERVICE; default: redis)
+  --help             Show this help
 
-Tokens and certificates are in the variables that the registry's commands use, too: CONSUL_HTTP_TOKEN, CONSUL_HTTP_TOKEN_FILE,
+To use an ACL token or TLS, set the same variables as for the registry command: CONSUL_HTTP_TOKEN, CONSUL_HTTP_TOKEN_FILE,
 CONSUL_HTTP_SSL, CONSUL_CACERT, CONSUL_CLIENT_CERT, CONSUL_CLIENT_KEY, CONSUL_TLS_SERVER_NAME.
 `
 
@@ -57,12 +57,12 @@ export function parseOptions(
     if (token.kind !== 'option') continue
     if (!Object.hasOwn(known, token.name)) errors.push(`unknown option ${token.rawName}`)
     else if (token.name === 'help') help = true
-    else if (token.value === undefined || token.value === '') errors.push(`${token.rawName} needs a value`)
+    else if (token.value === undefined || token.value === '') errors.push(`${token.rawName} requires a value`)
     else given[token.name as keyof typeof known] = token.value
   }
   const text = (name: keyof typeof known) => given[name] ?? (env[known[name].env] || undefined)
   const url = text('registry')
-  if (url && !isHttpUrl(url)) errors.push(`the registry must be a URL like http://127.0.0.1:8500, got "${url}"`)
+  if (url && !isHttpUrl(url)) errors.push(`the agent address must be a URL such as http://127.0.0.1:8500, got "${url}"`)
   const port = Number(text('port') ?? 2001)
   if (!Number.isInteger(port) || port < 1 || port > 65_534) {
     errors.push(`--port must be a number from 1 to 65534, got "${text('port')}"`)
@@ -70,7 +70,7 @@ export function parseOptions(
   const dns = text('dns')
   const server = dns === undefined ? undefined : dnsServer(dns)
   if (dns !== undefined && server === undefined) {
-    errors.push(`the DNS server must be an IP address with or without a port, got "${dns}"`)
+    errors.push(`the DNS server must be an IP address with an optional port, got "${dns}"`)
   }
   if (errors.length > 0) return { errors }
   return {

@@ -35,7 +35,7 @@ export class Registration {
         // An agent that does not know the check (500 in Consul 1.8, 404 in later versions) has lost the service.
         if (!(error instanceof UnexpectedAnswer)) throw error
         this.#registered = false
-        this.#options.log(`[consul] service ${service.Name} (${service.ID}) is not known any more: ${error.message}`)
+        this.#options.log(`[consul] service ${service.Name} (${service.ID}) is no longer registered: ${error.message}`)
       }
     }
     await client.agent.registerService(service, { signal })

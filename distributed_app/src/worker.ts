@@ -58,10 +58,10 @@ export class Worker {
     const keep = (area: string, failing: string, every: Millis, work: () => Promise<void>) =>
       createLoggingReconciler({ area, failing, every, work, random, log, signal })
     this.#reconcilers = [
-      keep('consul', 'the service cannot be kept registered', ttl / 3, () => this.#registration.maintain(signal)),
+      keep('consul', 'cannot keep the service registered', ttl / 3, () => this.#registration.maintain(signal)),
       // One blocking query after the other, without a pause: the query itself waits.
-      keep('config', 'the configuration cannot be read', 0, () => settings.poll(signal)),
-      keep('redis', 'the registry cannot be asked for Redis', redisLookEvery, () => this.#hits.locateRedis()),
+      keep('config', 'cannot read the configuration', 0, () => settings.poll(signal)),
+      keep('redis', 'cannot look up Redis', redisLookEvery, () => this.#hits.locateRedis()),
     ]
   }
 
@@ -121,14 +121,14 @@ function createLoggingReconciler(options: {
     backOffMax: 4000,
     work: async () => {
       await work()
-      if (said !== undefined) log(`[${area}] the registry answers again`)
+      if (said !== undefined) log(`[${area}] the agent is responding again`)
       said = undefined
     },
     onFailure: (error) => {
       const { message } = error as Error
       if (signal.aborted || message === said) return
       said = message
-      log(`[${area}] ${failing}, trying again: ${message}`)
+      log(`[${area}] ${failing}, retrying: ${message}`)
     },
   })
 }

@@ -78,7 +78,7 @@ function resolverOf(server: string | undefined): Resolve {
       const addresses = async (type: 'A' | 'AAAA'): Promise<string[]> => {
         const { header, answers } = await ask(name, type)
         if (header.rcode !== rcodes.noError && header.rcode !== rcodes.noSuchName) {
-          throw new Error(`answered with code ${header.rcode}`)
+          throw new Error(`responded with code ${header.rcode}`)
         }
         return answers.flatMap(({ address }) => (address === undefined ? [] : [address]))
       }

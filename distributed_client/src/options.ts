@@ -17,18 +17,18 @@ export interface ReportOptions {
 
 export const usage = `Usage: distributed_client [options]
 
-Reports which instances of a service are healthy, and what DNS answers for it.
+Reports the healthy instances of a service, and the addresses that its name resolves to.
 
-  --registry URL     the registry's HTTP address (REGISTRY_URL, CONSUL_HTTP_ADDR; http://consul.service.consul:8500)
-  --dns HOST[:PORT]  ask this DNS server (DNS_SERVER; the servers of /etc/resolv.conf)
-  --service NAME     the service to look for (distributed_app)
-  --interval TIME    from report to report: 1, 0.5, 500ms, 2s, 1m (1s)
-  --once             one report; exit 1 when the registry could not be reached
-  --changes          only reports that differ from the one before, each under its time
-  --json             one JSON object per report instead of sentences
-  --help
+  --registry URL     HTTP address of the agent (env: REGISTRY_URL, CONSUL_HTTP_ADDR; default: http://consul.service.consul:8500)
+  --dns HOST[:PORT]  DNS server to query (env: DNS_SERVER; default: the servers in /etc/resolv.conf)
+  --service NAME     Service to look up (default: distributed_app)
+  --interval TIME    Time between reports, such as 1, 0.5, 500ms, 2s or 1m (default: 1s)
+  --once             Print one report and exit; the exit status is 1 if the agent is unreachable
+  --changes          Print a report, with the time, only when it differs from the previous report
+  --json             Print each report as a JSON object
+  --help             Show this help
 
-Tokens and certificates are in the variables that the registry's commands use, too: CONSUL_HTTP_TOKEN, CONSUL_HTTP_TOKEN_FILE,
+To use an ACL token or TLS, set the same variables as for the registry command: CONSUL_HTTP_TOKEN, CONSUL_HTTP_TOKEN_FILE,
 CONSUL_HTTP_SSL, CONSUL_CACERT, CONSUL_CLIENT_CERT, CONSUL_CLIENT_KEY, CONSUL_TLS_SERVER_NAME.
 `
 
@@ -60,19 +60,19 @@ export function parseOptions(
     else if (option.type === 'boolean') {
       if (token.value === undefined) switches.add(token.name)
       else errors.push(`${token.rawName} takes no value, got "${token.value}"`)
-    } else if (token.value === undefined || token.value === '') errors.push(`${token.rawName} needs a value`)
+    } else if (token.value === undefined || token.value === '') errors.push(`${token.rawName} requires a value`)
     else texts[token.name] = token.value
   }
   const url = texts.registry || env.REGISTRY_URL
-  if (url && !isHttpUrl(url)) errors.push(`the registry must be a URL like http://127.0.0.1:8500, got "${url}"`)
+  if (url && !isHttpUrl(url)) errors.push(`the agent address must be a URL such as http://127.0.0.1:8500, got "${url}"`)
   const dns = texts.dns || env.DNS_SERVER || undefined
   const server = dns === undefined ? undefined : dnsServer(dns)
   if (dns !== undefined && server === undefined) {
-    errors.push(`the DNS server must be an IP address with or without a port, got "${dns}"`)
+    errors.push(`the DNS server must be an IP address with an optional port, got "${dns}"`)
   }
   const interval = millisOf(texts.interval ?? '1s')
   if (interval === undefined) {
-    errors.push(`--interval must be a time above zero like 1, 0.5, 500ms or 2s, got "${texts.interval}"`)
+    errors.push(`--interval must be a positive duration such as 1, 0.5, 500ms or 2s, got "${texts.interval}"`)
   }
   if (errors.length > 0) return { errors }
   return {

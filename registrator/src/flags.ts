@@ -30,7 +30,7 @@ export function readFlags(
       values.set(flag.name, String(value))
     } else if (attached !== undefined) values.set(name, typedText(attached))
     else if (at + 1 < args.length) values.set(name, typedText(args[++at] as string))
-    else errors.push(`-${name} needs a value: ${flag.value}`)
+    else errors.push(`-${name} requires a value: ${flag.value}`)
   }
   rest.push(...args.slice(args[at] === '--' ? at + 1 : at))
   const late = rest.slice(1).filter((arg) => arg.startsWith('-'))

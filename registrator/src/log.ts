@@ -17,9 +17,7 @@ export interface LogOptions {
 /** Removes credentials and query from a URL: both may contain a password. */
 export function withoutSecrets(address: string): string {
   const url = URL.parse(address)
-  return url === null
-    ? 'an address that is none'
-    : `${url.protocol}//${url.host}${url.pathname === '/' ? '' : url.pathname}`
+  return url === null ? 'an invalid address' : `${url.protocol}//${url.host}${url.pathname === '/' ? '' : url.pathname}`
 }
 
 export function createLog({ minLevel, format, now, write }: LogOptions): Log {

@@ -119,9 +119,9 @@ function clientOf({ registry }: Pick<CommandLineOptions, 'registry'>): Client {
 function runSocketProxy({ host, port }: { host: string; port: number }): void {
   const log = logOf({ logLevel: 'info', logFormat: 'text' })
   const socket = exitOnError(() => socketOf(process.env.DOCKER_HOST))
-  const server = socketProxy(socket, (request) => log('warn', `refused ${request}`))
+  const server = socketProxy(socket, (request) => log('warn', `denied ${request}`))
   server.on('error', (error) => {
-    log('error', `cannot listen at ${host}:${port}: ${error.message}`)
+    log('error', `cannot listen on ${host}:${port}: ${error.message}`)
     process.exit(1)
   })
   let answeredAt = Number.NEGATIVE_INFINITY
@@ -131,7 +131,7 @@ function runSocketProxy({ host, port }: { host: string; port: number }): void {
     }),
   )
   keepHealthFile(() => answeredAt)
-  server.listen(port, host, () => log('info', `shows the containers of ${socket} at ${host}:${port}`))
+  server.listen(port, host, () => log('info', `serving read-only access to ${socket} on ${host}:${port}`))
   for (const signal of ['SIGTERM', 'SIGINT'] as const) process.on(signal, () => process.exit(0))
   exitWhenSocketIsStale([socket], log)
 }
@@ -161,7 +161,7 @@ function exitWhenSocketIsStale(sockets: readonly string[], log: Log): void {
       if (!stranded.tick(performance.now(), await isStaleSocket(socket))) return
       log(
         'error',
-        `Docker has another socket than the one that is mounted at ${socket}: ending, to be started again with it`,
+        `the Docker socket mounted at ${socket} has been replaced; exiting so that the container restarts with the new socket`,
       )
       process.exit(1)
     }, 3_000)
@@ -250,7 +250,7 @@ function mainProcessArguments(): string[] | undefined {
 async function explain(container: string, options: CommandLineOptions): Promise<number> {
   const log = logOf({ ...options, logLevel: 'error' })
   const giveUp = () => {
-    console.error(`registrator: Docker and the registry did not answer all questions within ${explainWithin / 1000} s`)
+    console.error(`registrator: timed out after ${explainWithin / 1000} s waiting for Docker and the agent`)
     process.exit(1)
   }
   setTimeout(giveUp, explainWithin).unref()
@@ -277,7 +277,7 @@ async function explain(container: string, options: CommandLineOptions): Promise<
   }
   if (failed) return 1
   console.error(
-    `registrator: no container is called "${container}", and no id begins so; docker ps -a lists those there are`,
+    `registrator: no container has the name or ID prefix "${container}"; run docker ps -a to list the containers`,
   )
   return 1
 }
@@ -305,7 +305,7 @@ async function run(options: CommandLineOptions): Promise<void> {
     const deregister = options.deregisterOnExit
     // A hanging request must not delay the exit: after 10 s the engine kills this process.
     const cut = () => {
-      if (deregister) log('warn', 'stopped before all services were taken out')
+      if (deregister) log('warn', 'stopped before all services were deregistered')
       process.exit(0)
     }
     setTimeout(cut, deregister ? 4500 : 1500).unref()
@@ -318,7 +318,7 @@ async function run(options: CommandLineOptions): Promise<void> {
     process.exit(0)
   }
   for (const signal of ['SIGTERM', 'SIGINT'] as const) process.on(signal, () => void stop())
-  log('info', `registrator ${rollcallVersion}, registry ${withoutSecrets(options.registry)}`)
+  log('info', `registrator ${rollcallVersion}, agent ${withoutSecrets(options.registry)}`)
   if (options.listen !== undefined) serveStatus(options.listen, () => registrators, log)
   const isThere = await waitForRegistry({
     // A response without a leader counts as an answer.
@@ -370,7 +370,7 @@ function serveStatus(
       const all = registrators()
       const ready =
         all.length > 0 && all.every(({ registrator }) => performance.now() - answeredAt(registrator) < readyWithin)
-      const text = ready ? 'ok\n' : 'Docker or the registry does not answer; see the log\n'
+      const text = ready ? 'ok\n' : 'Docker or the agent is not responding; see the log\n'
       return { status: ready ? 200 : 503, text }
     },
     '/metrics': () => {
@@ -388,12 +388,12 @@ function serveStatus(
   })
   server.listen(address.port, address.host, () => {
     const { address, port } = server.address() as AddressInfo
-    log('info', `metrics and health at ${address}:${port}`)
+    log('info', `serving metrics and health endpoints on ${address}:${port}`)
   })
   server.on('error', (error) => {
     log(
       'error',
-      `cannot listen at ${address.host}:${address.port}: ${error.message}; choose another place with -listen`,
+      `cannot listen on ${address.host}:${address.port}: ${error.message}; choose another address with -listen`,
     )
     process.exit(1)
   })

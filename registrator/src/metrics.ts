@@ -34,27 +34,37 @@ export class Metrics {
       values: [[labels, value]],
     })
     return [
-      plain('registrator_events_total', 'counter', 'Events about containers.', this.events),
+      plain('registrator_events_total', 'counter', 'Container events received from Docker.', this.events),
       plain(
         'registrator_event_reconnects_total',
         'counter',
-        'Event streams that ended and were begun again.',
+        'Reconnections to the Docker event stream.',
         this.streamEnds,
       ),
-      plain('registrator_reconcile_total', 'counter', 'Comparisons of engine and registry.', this.reconciliations),
+      plain(
+        'registrator_reconcile_total',
+        'counter',
+        'Reconciliations between Docker and the agent.',
+        this.reconciliations,
+      ),
       plain(
         'registrator_reconcile_seconds_total',
         'counter',
-        'How long these took together.',
+        'Total time spent on reconciliations, in seconds.',
         this.reconcileTime / 1000,
       ),
-      plain('registrator_containers', 'gauge', 'Containers of the engine, ended ones too.', this.containers),
-      plain('registrator_services', 'gauge', 'Services that these should be.', this.services),
-      plain('registrator_seconds_since_right', 'gauge', 'Since the registry last had what it should have.', since),
+      plain(
+        'registrator_containers',
+        'gauge',
+        'Containers on the Docker daemon, including stopped containers.',
+        this.containers,
+      ),
+      plain('registrator_services', 'gauge', 'Services that should be registered for the containers.', this.services),
+      plain('registrator_seconds_since_right', 'gauge', 'Seconds since the agent was last in sync with Docker.', since),
       {
         name: 'registrator_registry_writes_total',
         kind: 'counter',
-        help: 'Changes made at the registry.',
+        help: 'Write requests sent to the agent.',
         values: [...this.#writes].map(([key, value]) => [labels === '' ? key : `${labels},${key}`, value]),
       },
     ]

@@ -46,75 +46,106 @@ type ParsedCommandLine =
 const numberMax = 2 ** 31 - 1
 
 const table: readonly (Flag & { help: string })[] = [
-  { name: 'ip', value: 'ADDRESS', help: "register published ports at this address (the agent's own)" },
-  { name: 'internal', help: "register exposed ports at the container's address" },
-  { name: 'network', value: 'NAME', help: 'with -internal: the address in this network (the one it was started in)' },
-  { name: 'ipv6', help: 'register the IPv6 address of containers that have both' },
+  { name: 'ip', value: 'ADDRESS', help: "Address to register for published ports (default: the agent's address)" },
+  { name: 'internal', help: "Register exposed ports at the container's own address" },
+  {
+    name: 'network',
+    value: 'NAME',
+    help: 'With -internal, use the address in this network (default: the startup network)',
+  },
+  { name: 'ipv6', help: 'Register the IPv6 address of containers that have both IPv4 and IPv6' },
   {
     name: 'names',
     value: namingSchemes.join('|'),
-    help: 'how containers are named (as the cluster does; beside Consul: image)',
+    help: "Naming scheme for services (default: the cluster's setting; with Consul, image)",
   },
-  { name: 'explicit', help: 'register only ports that were given a name' },
-  { name: 'tags', value: 'A,B', help: "tags for every service; Go's {{templates}} see the container" },
-  { name: 'useIpFromLabel', value: 'LABEL', help: 'container label that holds the address to register' },
+  { name: 'explicit', help: 'Register only ports that have an explicit service name' },
+  {
+    name: 'tags',
+    value: 'A,B',
+    help: 'Tags to add to every service; Go {{templates}} can use the fields of the container',
+  },
+  { name: 'useIpFromLabel', value: 'LABEL', help: 'Container label that holds the address to register' },
   {
     name: 'deregister',
     value: 'always|on-success',
-    help: 'on-success: containers that failed stay registered (always)',
+    help: 'With on-success, containers that failed remain registered (default: always)',
   },
   {
     name: 'health',
     value: 'check|register|off',
-    help: "Docker's HEALTHCHECK is a check of the service; or it is one while healthy (check)",
+    help: 'Use HEALTHCHECK as a health check (default), or register only while healthy',
   },
   {
     name: 'paused',
     value: 'critical|deregister|keep',
-    help: 'what happens to the services of a paused container (critical)',
+    help: 'What to do with the services of a paused container (default: critical)',
   },
   {
     name: 'drain',
     value: 'critical|deregister|off',
-    help: 'the same from the signal to stop until the end (critical)',
+    help: 'What to do with the services of a container that is stopping (default: critical)',
   },
-  { name: 'several-names', help: 'SERVICE_NAME=a,b registers a port under both names' },
-  { name: 'prefix', value: 'PREFIX', help: `what settings in environment and labels begin with (${servicePrefix})` },
+  { name: 'several-names', help: 'Register a port under both names if SERVICE_NAME=a,b' },
+  {
+    name: 'prefix',
+    value: 'PREFIX',
+    help: `Prefix of the variables and labels that configure services (default: ${servicePrefix})`,
+  },
   {
     name: 'labels',
     value: labelPrograms.join(','),
-    help: 'register labels for these programs, too (REGISTRATOR_LABELS, else prometheus)',
+    help: 'Also register labels for these tools (default: REGISTRATOR_LABELS, or prometheus)',
   },
-  { name: 'resync', value: 'SECONDS', help: 'look at all containers again so often, 0: only when needed (60)' },
-  { name: 'ttl', value: 'SECONDS', help: 'give every service a TTL check (0: none); needs -ttl-refresh' },
-  { name: 'ttl-refresh', value: 'SECONDS', help: 'keep the TTL checks passing so often; less than -ttl' },
+  { name: 'resync', value: 'SECONDS', help: 'Seconds between full resyncs; 0 disables periodic resyncs (default: 60)' },
+  {
+    name: 'ttl',
+    value: 'SECONDS',
+    help: 'Add a check with this TTL to every service; requires -ttl-refresh (default: none)',
+  },
+  {
+    name: 'ttl-refresh',
+    value: 'SECONDS',
+    help: 'Seconds between refreshes of the TTL checks; must be less than -ttl',
+  },
   {
     name: 'retry-attempts',
     value: 'N',
-    help: 'further attempts to reach the registry at the start (-1: for ever; with -once 0)',
+    help: 'Retries to reach the agent at startup (default: -1 for unlimited; 0 with -once)',
   },
-  { name: 'retry-interval', value: 'MS', help: 'between these attempts (2000)' },
+  { name: 'retry-interval', value: 'MS', help: 'Milliseconds between these retries (default: 2000)' },
   {
     name: 'hostname',
     value: 'NAME',
-    help: "first part of service ids (this host's; in a nameless container the engine's)",
+    help: "Prefix of service IDs (default: hostname, or the Docker host's if none is set)",
   },
-  { name: 'id', value: 'NAME', help: 'another one for each of several registrators of one engine (registrator)' },
-  { name: 'adopt', help: 'take over what the original registrator left registered for this hostname' },
-  { name: 'deregister-on-exit', help: 'take all services out when stopped (they stay for the next start)' },
+  {
+    name: 'id',
+    value: 'NAME',
+    help: 'Unique name, if several registrators watch one Docker daemon (default: registrator)',
+  },
+  { name: 'adopt', help: 'Take over the services that gliderlabs/registrator registered for this hostname' },
+  { name: 'deregister-on-exit', help: 'Deregister all services on exit (by default, they remain registered)' },
   {
     name: 'docker',
     value: 'NAME=HOST,…',
-    help: 'several engines, and how ids of their services begin: a=unix:///a.sock,b=tcp://…',
+    help: 'Watch several Docker daemons; NAME prefixes service IDs: a=unix:///a.sock,b=tcp://…',
   },
-  { name: 'dry-run', help: 'say what would be done instead of doing it' },
-  { name: 'once', help: 'look once and end, with 0, with 1 when it failed, with 3 when -dry-run finds work' },
-  { name: 'listen', value: 'HOST:PORT', help: 'serve /metrics, /healthz and /readyz there (nowhere)' },
-  { name: 'log-level', value: levels.toSorted().join('|'), help: 'what is worth a line (info)' },
-  { name: 'log-format', value: 'text|json', help: 'lines for people or for programs (text)' },
-  { name: 'cleanup', help: 'accepted and always so: its own services without a container are removed' },
-  { name: 'help', help: 'this text' },
-  { name: 'version', help: 'the version' },
+  { name: 'dry-run', help: 'Print the changes instead of making them' },
+  { name: 'once', help: 'Sync once, then exit with status 0 (success), 1 (error) or 3 (-dry-run has changes)' },
+  {
+    name: 'listen',
+    value: 'HOST:PORT',
+    help: 'Serve /metrics, /healthz and /readyz on this address (default: disabled)',
+  },
+  { name: 'log-level', value: levels.toSorted().join('|'), help: 'Lowest level to log (default: info)' },
+  { name: 'log-format', value: 'text|json', help: 'Log format (default: text)' },
+  {
+    name: 'cleanup',
+    help: 'Accepted for compatibility; orphaned services are always removed',
+  },
+  { name: 'help', help: 'Show this help' },
+  { name: 'version', help: 'Show the version' },
 ]
 
 export const usage = `Usage: registrator [options] consul://HOST:PORT
@@ -122,13 +153,15 @@ export const usage = `Usage: registrator [options] consul://HOST:PORT
        registrator socket-proxy [HOST:PORT]
        registrator ready [options] [consul://HOST:PORT]
 
-Keeps the containers of this Docker engine registered at the agent; explain says what it makes of one, and why.
-socket-proxy shows the engine's containers at :2375 to a registrator without the socket, and lets nobody change them.
-ready ends with 0 when the engine and the registry answer, else with 1 and the reason.
-In the container of a registrator, explain and ready take its options.
-Also consul-tls://HOST:PORT, with CONSUL_CACERT, CONSUL_CLIENT_CERT and CONSUL_CLIENT_KEY, and consul-unix:///PATH.
-CONSUL_HTTP_TOKEN is sent as the token, or what is in the file that CONSUL_HTTP_TOKEN_FILE names.
-The engine is at DOCKER_HOST, or at /tmp/docker.sock or /var/run/docker.sock.
+Registers the containers of a Docker daemon as services with the agent, and keeps the registrations up to date.
+"explain" shows how a container is registered, or why it is not.
+"socket-proxy" gives a registrator without the Docker socket read-only access to the containers (default: :2375).
+"ready" exits with status 0 if Docker and the agent respond. Otherwise, it prints the reason and exits with status 1.
+Inside the container of a running registrator, "explain" and "ready" use the options of that registrator.
+To connect to the agent through a Unix socket, use consul-unix:///PATH.
+To connect over TLS, use consul-tls://HOST:PORT, and set CONSUL_CACERT, CONSUL_CLIENT_CERT and CONSUL_CLIENT_KEY.
+To send an ACL token, set CONSUL_HTTP_TOKEN to the token, or CONSUL_HTTP_TOKEN_FILE to a file that contains it.
+The registrator connects to Docker at DOCKER_HOST, or else at /tmp/docker.sock or /var/run/docker.sock.
 
 ${table.map(({ name, value, help }) => `  -${`${name}${value === undefined ? '' : ` ${value}`}`.padEnd(31)} ${help}`).join('\n')}
 `
@@ -162,18 +195,23 @@ export function parseOptions(argv: readonly string[], env: Record<string, string
   }
   // An IPv6 address may have the brackets that URLs and published ports need.
   const ip = text('ip')?.replace(/^\[(.*:.*)\]$/, '$1')
-  if (ip !== undefined && !isAddress(ip)) errors.push(`-ip must be an IP address that others can reach, got "${ip}"`)
+  if (ip !== undefined && !isAddress(ip))
+    errors.push(`-ip must be an IP address that other hosts can reach, got "${ip}"`)
   const ttl = number('ttl', 0, 0)
   const ttlRefresh = number('ttl-refresh', 0, 0)
   if ((ttl === 0) !== (ttlRefresh === 0)) errors.push('-ttl and -ttl-refresh must be given together')
   else if (ttl > 0 && ttl <= ttlRefresh) errors.push(`-ttl (${ttl}) must be longer than -ttl-refresh (${ttlRefresh})`)
   if (values.has('network') && !isOn('internal')) {
-    errors.push("-network needs -internal; without it a container's SERVICE_NETWORK says the network")
+    errors.push(
+      '-network requires -internal; without -internal, set SERVICE_NETWORK on a container to choose its network',
+    )
   }
   if (ttl > 0 && isOn('once'))
-    errors.push('-ttl needs a registrator that stays, for with -once nobody keeps it passing')
+    errors.push(
+      '-ttl cannot be combined with -once, because the registrator must keep running to refresh the TTL checks',
+    )
   if (values.has('docker') && values.has('hostname')) {
-    errors.push('-hostname has no effect with -docker, which names the host of each engine')
+    errors.push('-hostname has no effect with -docker, which sets a name for each Docker daemon')
   }
   const options: CommandLineOptions = {
     registry: '',
@@ -214,7 +252,7 @@ export function parseOptions(argv: readonly string[], env: Record<string, string
   const one = registries.length === 1
   if (!one) {
     const got = registries.length === 0 ? 'got none' : `got ${registries.map((item) => `"${item}"`).join(', ')}`
-    errors.push(`expected one registry address like consul://127.0.0.1:8500 after the options, ${got}`)
+    errors.push(`expected one agent address such as consul://127.0.0.1:8500 after the options, ${got}`)
   } else {
     try {
       options.registry = registryUrl(registries[0] as string, env.CONSUL_HTTP_ADDR)
@@ -263,7 +301,7 @@ function readyOptions(args: readonly string[], env: Record<string, string | unde
 }
 
 function proxyOptions(args: readonly string[]): ParsedCommandLine {
-  const errors = args.slice(1).map((word) => `unexpected "${word}" after the address of socket-proxy`)
+  const errors = args.slice(1).map((word) => `unexpected argument "${word}" after the address of socket-proxy`)
   const address = addressOf(args[0] ?? ':2375', errors)
   return address === undefined || errors.length > 0
     ? { kind: 'mistakes', errors, usage: false }
@@ -275,7 +313,9 @@ function enginesOf(text: string | undefined, errors: string[]): CommandLineOptio
   const engines = text.split(',').map((item) => /^([^=]+)=((?:unix|tcp|http|https):\/\/.+)$/.exec(item.trim()))
   const names = new Set(engines.map((match) => match?.[1]))
   if (engines.includes(null) || names.size < engines.length) {
-    errors.push(`-docker must be like a=unix:///run/a.sock,b=tcp://10.0.0.2:2375 with different names, got "${text}"`)
+    errors.push(
+      `-docker must be a list with unique names, such as a=unix:///run/a.sock,b=tcp://10.0.0.2:2375, got "${text}"`,
+    )
   }
   return engines.flatMap((match) => (match === null ? [] : [{ name: match[1], host: match[2] }]))
 }
@@ -295,7 +335,7 @@ function addressOf(text: string | undefined, errors: string[]): CommandLineOptio
   if (text === undefined) return undefined
   const [, bracketed, plain, port] = /^(?:\[([^\]]+)\]|([^:]*)):(\d{1,5})$/.exec(text) ?? []
   if (port === undefined || Number(port) > 65535) {
-    errors.push(`the place to listen must be HOST:PORT, as 127.0.0.1:9000, got "${text}"`)
+    errors.push(`the listen address must be HOST:PORT, such as 127.0.0.1:9000, got "${text}"`)
     return undefined
   }
   return { host: bracketed ?? (plain || '0.0.0.0'), port: Number(port) }
@@ -316,7 +356,7 @@ export function registryUrl(typed: string, variable = ''): string {
   const url = scheme === '' ? null : URL.parse(`http${secure ? 's' : ''}://${authority}`)
   if (url === null || url.username !== '') {
     throw new Error(
-      `the registry must be consul://HOST:PORT, consul-tls://HOST:PORT or consul-unix:///PATH, got "${text}"`,
+      `the agent address must be consul://HOST:PORT, consul-tls://HOST:PORT or consul-unix:///PATH, got "${text}"`,
     )
   }
   // The URL parser drops the scheme's default port, so test the original text.

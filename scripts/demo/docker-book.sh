@@ -35,10 +35,10 @@ WORDS
   on host1 docker stop "$container" >/dev/null
   wait "$typed" || true
   code=$(on host1 docker inspect --format '{{.State.ExitCode}}' "$container")
-  [[ $code == 0 ]] || fail "the agent stopped with exit code $code; expected 0"
+  [[ $code == 0 ]] || fail "the agent exited with status $code; expected 0"
   on host1 docker rm -v "$container" >/dev/null
-  note '"No cluster leader" is normal until the first election, here and below'
-  note 'stopped again: SIGTERM, exit code 0'
+  note '"No cluster leader" is normal before the first election, here and in the following steps'
+  note 'stopped the agent with SIGTERM; it exited with status 0'
 }
 
 three_hosts() {
@@ -51,7 +51,7 @@ docker run -d -h $HOSTNAME -p 8300:8300 -p 8301:8301 -p 8301:8301/udp -p 8302:83
 WORDS
   cat "$folder/typed"
   follow host1 host1_agent "$folder/host1_agent.log"
-  shows 'host1 alone' "$folder/host1_agent.log" \
+  shows 'the log of host1 before other hosts join' "$folder/host1_agent.log" \
     'Cluster Addr: 10\.0\.77\.22 ' 'agent: failed to sync remote state: No cluster leader'
   type_on host2 <<'WORDS'
 PUBLIC_IP="$(ifconfig ens160 | awk -F ' *|:' '/inet /{print $3}')"
@@ -60,11 +60,11 @@ docker run -d -h $HOSTNAME -p 8300:8300 -p 8301:8301 -p 8301:8301/udp -p 8302:83
   -p 8400:8400 -p 8500:8500 -p 53:53/udp --dns=172.17.0.1 --dns=8.8.8.8 --dns-search=service.consul \
   --name host2_agent rollcall/registry -server -advertise=$PUBLIC_IP -join=$JOIN_IP
 WORDS
-  shows 'host1, when host2 joins' "$folder/host1_agent.log" 'serf: EventMemberJoin: host2 10\.0\.77\.16'
+  shows 'the log of host1 when host2 joins' "$folder/host1_agent.log" 'serf: EventMemberJoin: host2 10\.0\.77\.16'
   # Wait longer than any election takes, to show that two of three servers elect no leader.
   sleep 4
-  ! grep -qE 'Election won|\[Leader\]' "$folder/host1_agent.log" || fail 'a leader was elected before the third server was there'
-  note 'host1 and host2 know each other, and nothing is elected: three are expected'
+  ! grep -qE 'Election won|\[Leader\]' "$folder/host1_agent.log" || fail 'a leader was elected before the third server joined'
+  note 'host1 and host2 are connected, but elect no leader yet, because they expect three servers'
   type_on host3 <<'WORDS'
 PUBLIC_IP="$(ifconfig ens160 | awk -F ' *|:' '/inet /{print $3}')"
 JOIN_IP=10.0.77.22
@@ -72,7 +72,7 @@ docker run -d -h $HOSTNAME -p 8300:8300 -p 8301:8301 -p 8301:8301/udp -p 8302:83
   -p 8400:8400 -p 8500:8500 -p 53:53/udp --dns=172.17.0.1 --dns=8.8.8.8 --dns-search=service.consul \
   --name host3_agent rollcall/registry -server -advertise=$PUBLIC_IP -join=$JOIN_IP
 WORDS
-  shows 'host1, when the third joins' "$folder/host1_agent.log" \
+  shows 'the log of host1 when host3 joins' "$folder/host1_agent.log" \
     'serf: EventMemberJoin: host3 10\.0\.77\.17' \
     'consul: adding LAN server host3 \(Addr: 10\.0\.77\.17:8300\) \(DC: dc1\)' \
     'consul: Attempting bootstrap with nodes: \[10\.0\.77\.22:8300 10\.0\.77\.16:8300 10\.0\.77\.17:8300\]' \
@@ -82,15 +82,15 @@ WORDS
     'raft: Election won\. Tally: 2' \
     'raft: Node at 10\.0\.77\.22:8300 \[Leader\] entering Leader state' \
     'consul: New leader elected: host1'
-  shows 'host1, leading' "$folder/host1_agent.log" \
+  shows 'the log of host1 as leader' "$folder/host1_agent.log" \
     'consul: New leader elected: host1' 'pipelining replication to peer 10\.0\.77\.1[67]:8300' \
     'pipelining replication to peer 10\.0\.77\.1[67]:8300'
   local host
   for host in host1 host2 host3; do
-    shows 'host1, leading' "$folder/host1_agent.log" 'consul: New leader elected: host1' \
+    shows 'the log of host1 as leader' "$folder/host1_agent.log" 'consul: New leader elected: host1' \
       "consul: member '$host' joined, marking health alive"
   done
-  shows 'host1, leading' "$folder/host1_agent.log" 'consul: New leader elected: host1' "agent: Synced service 'consul'"
+  shows 'the log of host1 as leader' "$folder/host1_agent.log" 'consul: New leader elected: host1' "agent: Synced service 'consul'"
   note "from host1's log:"
   sed -n '/EventMemberJoin: host3/,$p' "$folder/host1_agent.log" | sed 's/^/  /'
 }
@@ -111,7 +111,7 @@ WORDS
 }
 
 docker_registrators() {
-  step 'A registrator beside each agent'
+  step 'A registrator on each host'
   local host
   for host in host1 host2 host3; do
     type_on "$host" <<'WORDS'
@@ -120,7 +120,7 @@ docker run -d -h $HOSTNAME --group-add $(stat -c %g /var/run/docker.sock) -v /va
   --name ${HOSTNAME}_registrator rollcall/registrator -ip=$PUBLIC_IP consul://172.17.0.1:8500
 WORDS
   done
-  step 'A Redis on host3, which nobody registers but the registrator'
+  step 'Redis on host3, registered automatically by the registrator'
   type_on host3 <<'WORDS'
 docker run -d -p 10000:6379 --name redis.0 rollcall/redis
 WORDS
@@ -173,7 +173,7 @@ docker_story() {
   docker_client
   report_of "$folder/client.log"
 
-  step 'With registrators beside: exactly four instances, also after a registrator restart'
+  step 'The registrators add no duplicates: there are exactly four instances, even after a registrator restarts'
   until_so 10 'exactly four instances of distributed_app' exactly_four
   on host1 docker restart host1_registrator >/dev/null
   on host1 docker run -d -p 10001:6379 --name probe -e SERVICE_NAME=probe rollcall/redis >/dev/null
@@ -187,11 +187,11 @@ docker_story() {
   scripts/hosts.sh run host3 -- docker logs -f host3_distributed
   scripts/hosts.sh run host2 -- dig @172.17.0.1 distributed_app.service.consul SRV
   scripts/hosts.sh run host3 -- docker exec host3_agent registry members
-  scripts/hosts.sh run host3 -- docker kill redis.0        # and redis.service.consul is gone
-  scripts/hosts.sh kill host1                              # its power plug; watch the client go on
+  scripts/hosts.sh run host3 -- docker kill redis.0        # removes redis.service.consul from DNS
+  scripts/hosts.sh kill host1                              # simulates a power cut; the client keeps working
   scripts/hosts.sh start host1
   scripts/hosts.sh run host1 -- docker start host1_agent host1_registrator host1_distributed
-  scripts/hosts.sh cut host2                               # its network cable;  heal host2
-  scripts/demo.sh --down                                   # when you have seen enough
+  scripts/hosts.sh cut host2                               # disconnects its network; undo with "heal host2"
+  scripts/demo.sh --down                                   # stops and removes the demo
 WORDS
 }

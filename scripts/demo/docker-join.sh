@@ -9,7 +9,7 @@ find_compose() {
     export DOCKER_CONFIG=${DOCKER_CONFIG%/cli-plugins/*}
   else
     debian_need "$install" 'docker-compose:docker-compose-v2|docker-compose' || docker compose version >/dev/null 2>&1 ||
-      fail 'scripts/join.sh needs Docker Compose; --book does without'
+      fail 'scripts/join.sh requires Docker Compose; install it, or use --book, which does not need it'
   fi
 }
 
@@ -24,7 +24,7 @@ join_on() {
   local words=(./scripts/join.sh "${@:2}")
   say "$1\$ ${words[*]}"
   quietly "setting up $1" on "$1" env -C "$disks/$1/rollcall" JOIN_FILES_PORT=none "${words[@]}" ||
-    fail "scripts/join.sh failed on $1, see above"
+    fail "scripts/join.sh failed on $1; see the error above"
 }
 
 join_cluster() { # HOST [ADDRESS]
@@ -39,18 +39,18 @@ docker_story() {
   local client registry=registry
   find_compose
 
-  step 'One command on each host makes a cluster'
+  step 'Create a cluster with one command on each host'
   join_cluster host1
   join_cluster host2 10.0.77.22
   join_cluster host3 10.0.77.22
   until_so 60 'three servers in DNS' dns_has host3 consul.service.consul 10.0.77.22 10.0.77.16 10.0.77.17
 
-  step 'A container with a published port is a service, and every host finds it by name'
+  step 'Start a container with a published port, and resolve its name from any host'
   type_on host2 <<<'docker run -d -p 10000:6379 --name redis.0 rollcall/redis' | sed '2,$d'
   until_so 60 'redis.service.consul on host3' dns_has host3 redis.service.consul 10.0.77.16
   type_on host3 <<<'dig +short @172.17.0.1 redis.service.consul'
 
-  step 'An application on two hosts, and a client on the third that finds it'
+  step 'Run an application on two hosts, and a client that discovers it on the third'
   join_on host1 --with app
   join_on host2 --with app
   join_on host3 --with client
@@ -66,11 +66,11 @@ docker_story() {
   cat <<WORDS
   scripts/hosts.sh run host3 -- docker logs -f $client
   scripts/hosts.sh run host3 -- $registry status
-  scripts/hosts.sh run host2 -- docker stop redis.0        # and redis.service.consul is gone
-  scripts/hosts.sh kill host1                              # its power plug; the client goes on with host2
-  scripts/hosts.sh start host1                             # all of it comes back by itself
-  scripts/hosts.sh cut host2                               # its network cable;  heal host2
-  scripts/demo.sh --book                                   # instead of all this: the chapter of The Docker Book
-  scripts/demo.sh --down                                   # when you have seen enough
+  scripts/hosts.sh run host2 -- docker stop redis.0        # removes redis.service.consul from DNS
+  scripts/hosts.sh kill host1                              # simulates a power cut; the client keeps using host2
+  scripts/hosts.sh start host1                             # its services return automatically
+  scripts/hosts.sh cut host2                               # disconnects its network; undo with "heal host2"
+  scripts/demo.sh --book                                   # replaces this demo with the chapter of The Docker Book
+  scripts/demo.sh --down                                   # stops and removes the demo
 WORDS
 }

@@ -38,7 +38,7 @@ docker_stop() {
   if [[ $once == yes ]]; then
     docker_down || true
   elif [[ $code != 0 ]]; then
-    say 'The hosts are left as they are, to look at: scripts/hosts.sh status. To remove them: scripts/demo.sh --down' >&2
+    say 'The hosts are still running, so that you can inspect them with scripts/hosts.sh status. To remove them, run scripts/demo.sh --down' >&2
   fi
   exit "$code"
 }
@@ -48,9 +48,9 @@ docker_images() {
   local host pids=() pid image wanted=() images=(registry registrator distributed_app distributed_client redis)
   images=("${images[@]/#/rollcall/}")
   if ! on host1 docker image inspect "${images[@]}" >/dev/null 2>&1 || [[ -n $(on host1 scripts/images.sh --older) ]]; then
-    note 'Building the images for them, which takes a minute or two.'
+    note 'Building the images, which takes a minute or two.'
     DOCKER_HOST=$(docker_host host1) quietly 'building the images' "$root/scripts/images.sh" --stand-in --redis ||
-      fail 'could not build the images, see above'
+      fail 'could not build the images; see the error above'
   fi
   for host in host2 host3; do
     wanted=()
@@ -85,7 +85,7 @@ docker_page() {
   local switch=${ROLLCALL_HOSTS:-rollcall}-switch address
   ip netns pids "$switch" | xargs -r kill
   address=$(node "$root/scripts/demo/page-port.ts" "$switch" 10.0.77.17:8500 {told}>&-) ||
-    fail 'no port for the web page could be opened, see above'
+    fail 'could not open a port for the web UI; see the error above'
   last_step "$address"
 }
 
@@ -101,14 +101,14 @@ fresh_hosts() {
 }
 
 demo_docker() {
-  ((EUID == 0)) || fail '--docker and --book need root: they make network namespaces and start three Docker engines. Without root: --loopback'
+  ((EUID == 0)) || fail '--docker and --book require root, because they create network namespaces and start three Docker daemons. If you are not root, use --loopback'
   folder=$(mktemp -d "${TMPDIR:-/tmp}/rollcall-demo.XXXXXX")
   trap docker_stop EXIT
   trap 'exit 130' INT TERM
 
   title 'Three Docker hosts on this machine: host1 10.0.77.22, host2 10.0.77.16, host3 10.0.77.17'
-  [[ $install == no ]] || "$root/scripts/hosts.sh" install || fail 'the three hosts lack programs, see above'
-  quietly 'starting the hosts' fresh_hosts || fail 'the three hosts did not come up, see above'
+  [[ $install == no ]] || "$root/scripts/hosts.sh" install || fail 'required packages are missing; see the error above'
+  quietly 'starting the hosts' fresh_hosts || fail 'the three hosts did not start; see the error above'
   docker_images
   docker_story
 }

@@ -41,7 +41,7 @@ loopback_down() {
   done
   case $folder in */rollcall-demo.*) rm -rf "$folder" ;; esac
   rm -f "$loopback_state"
-  if [[ $found == yes ]]; then say 'The processes of the loopback demo have ended and their data is removed.'; fi
+  if [[ $found == yes ]]; then say 'Stopped the loopback demo and removed its data.'; fi
 }
 
 loopback_stop() {
@@ -59,7 +59,7 @@ expect_running() {
     [[ $name == folder ]] && continue
     if ! still_runs "$pid" "$start"; then
       sed "s/^/  | /" "$folder/$name.log" >&$told
-      fail "$name ended; its last words are above"
+      fail "$name exited; see its log above"
     fi
   done <"$loopback_state"
 }
@@ -99,7 +99,7 @@ demo_loopback() {
     dns='dig'
   else
     dns="dig -p $dns_port"
-    say "DNS is on port $dns_port: port 53 needs root, or somebody has it."
+    say "Using port $dns_port for DNS, because port 53 requires root or is already in use."
   fi
   for host in host1 host2 host3; do
     address=${loopback_addresses[$host]}
@@ -109,8 +109,8 @@ demo_loopback() {
     say "$host\$ ${words[*]}"
     launch "${host}_agent" "${words[@]}"
   done
-  until_so 60 'three agents that know one another' three_members
-  until_so 60 'a leader, elected once the third was there' has_leader
+  until_so 60 'the three agents to join' three_members
+  until_so 60 'the election of a leader' has_leader
   note "leader: $leader"
 
   step 'The application on host1 and host2, the client on host3'
@@ -138,8 +138,8 @@ demo_loopback() {
   curl http://$loopback_prefix.22:2001/
   curl -X PUT -d 'Hello from the key-value store!' http://$loopback_prefix.17:8500/v1/kv/distributed_app/config/greeting
   registry/bin/registry members -http-addr=$loopback_prefix.16:8500
-  kill -9 $(awk '$1 == "host1_agent" { print $2 }' "$loopback_state")                    # host1's agent; watch the others go on
+  kill -9 $(awk '$1 == "host1_agent" { print $2 }' "$loopback_state")                    # kills host1's agent; the other agents keep working
   logs and data: $folder
-  scripts/demo.sh --down                    # when you have seen enough
+  scripts/demo.sh --down                    # stops and removes the demo
 WORDS
 }

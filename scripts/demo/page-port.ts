@@ -52,7 +52,7 @@ if (process.send !== undefined) {
     process.exit()
   })
   inside.once('exit', (code) => {
-    console.error(`page-port.ts: the process in ${namespace} ended with ${code}`)
+    console.error(`page-port.ts: the process in ${namespace} exited with status ${code}`)
     process.exit(1)
   })
 }

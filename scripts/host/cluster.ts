@@ -30,8 +30,8 @@ export function canSpare(health: Health | undefined, host: string): Result {
   if (health === undefined) return [no, 'the cluster has no leader']
   if (health.FailureTolerance > 0 || !health.Servers.some((each) => each.Name === host && each.Voter)) return [yes]
   const unhealthy = health.Servers.filter((each) => !each.Healthy).map((each) => each.Name)
-  const reason = unhealthy.length > 0 ? `, as ${unhealthy.join(' and ')} is not healthy` : ''
-  return [no, `the cluster can lose no server${reason}`]
+  const reason = unhealthy.length > 0 ? ` (unhealthy: ${unhealthy.join(', ')})` : ''
+  return [no, `the cluster cannot tolerate a server failure${reason}`]
 }
 
 /** Whether the cluster keeps a quorum after the host's vote is removed, which also makes the quorum smaller. */
@@ -40,21 +40,26 @@ export function quorumAfterRemoval(servers: Server[], host: string): Result {
   const others = voters.filter((each) => each.Name !== host)
   const healthy = others.filter((each) => each.Healthy).length
   const quorum = Math.floor(others.length / 2) + 1
-  if (others.length === voters.length) return [yes, `it has no vote: the ${voters.length} servers decide as before`]
+  if (others.length === voters.length) {
+    return [yes, `${host} is not a voter, so the quorum of the ${voters.length} servers does not change`]
+  }
   if (others.length === 0) {
-    return [no, `${host} is the last server: with it the cluster ends, and its keys, services and tokens`]
+    return [no, `${host} is the last server, so removing it would end the cluster, with all keys, services and tokens`]
   }
   if (healthy < quorum) {
-    const counts = `only ${healthy} of the ${others.length} other servers answer, and ${quorum} have to`
-    return [no, `${counts}: nothing could be written any more`]
+    const counts = `${healthy} of ${others.length} would be healthy, and ${quorum} must be`
+    return [no, `the remaining servers would have no quorum (${counts}), so all writes would fail`]
   }
   if (others.length === 1) {
-    const danger = 'while it is down no name is found and nothing can be written'
-    return [yes, `warning: 1 of 2 servers remains. It has the only copy of all data, and ${danger}`]
+    const danger = 'Whenever it is down, service names will not resolve and writes will fail'
+    return [yes, `warning: 1 of 2 servers will remain, with the only copy of all data. ${danger}`]
   }
-  const remaining = `${others.length} of ${voters.length} servers remain`
-  if (healthy > quorum) return [yes, `${remaining}: ${healthy - quorum} may fail`]
-  return [yes, `${remaining}: none of them may fail, or nothing can be written until it is back`]
+  const remaining = `${others.length} of ${voters.length} servers will remain`
+  const tolerated = healthy - quorum
+  if (tolerated > 0) {
+    return [yes, `${remaining}. The cluster will be able to tolerate ${tolerated} failure${tolerated === 1 ? '' : 's'}`]
+  }
+  return [yes, `${remaining}. The cluster will not tolerate a failure: writes will fail while a server is down`]
 }
 
 /** Whether a host is removed completely. Older agents remove everything except the tokens. */
@@ -147,7 +152,7 @@ async function checkTurn(host: string): Promise<Result> {
   const holder = Buffer.from(lock.Value ?? '', 'base64').toString()
   if (holder !== host) return [no, `${holder} is being upgraded`]
   await send('PUT', `/v1/session/destroy/${lock.Session}`)
-  return [no, 'the lock of an interrupted run ends']
+  return [no, 'the lock of an interrupted upgrade is being released']
 }
 
 async function checkHealth(host: string, goal: string): Promise<Result> {
@@ -155,11 +160,11 @@ async function checkHealth(host: string, goal: string): Promise<Result> {
   if (!readFileSync('/proc/net/udp', 'utf8').includes(':0035 ')) return [noAnswer]
   await read('/v1/status/leader')
   if (goal === 'answers') return [yes]
-  if (!(await optional(read('/v1/catalog/nodes')))) return [no, 'it finds no leader']
+  if (!(await optional(read('/v1/catalog/nodes')))) return [no, 'it cannot find a leader']
   const server = (await optional(readHealth()))?.Servers.find(
     (each) => each.Name === host && each.Voter && each.Healthy,
   )
-  return server ? [yes] : [no, 'the leader does not find it healthy']
+  return server ? [yes] : [no, 'the leader does not report it as a healthy voter']
 }
 
 const commands: Record<string, (...args: string[]) => Promise<Result>> = {
@@ -210,7 +215,7 @@ const commands: Record<string, (...args: string[]) => Promise<Result>> = {
   async 'removal-risk'(host) {
     const health = await optional(readHealth())
     if (health) return quorumAfterRemoval(health.Servers, host)
-    return (await countPeers()) === 0 ? [yes, 'it belongs to no cluster yet'] : [noAnswer]
+    return (await countPeers()) === 0 ? [yes, 'this host is not part of a cluster yet'] : [noAnswer]
   },
   /** Prints `alive`, `unknown` and the members' names, or `dead` and the server's ID. */
   async 'find-host'(host) {

@@ -27,7 +27,7 @@ run_program() { # FILE COMMAND...
   ((status != 0 && status != status_no)) || return "$status"
   if ((status == status_crashed)); then
     printf '%s\n' "$answer" >&2
-    fail "scripts/host/$1 crashed, see above; this is a bug, so please report the output"
+    fail "scripts/host/$1 crashed (see above); this is a bug, so please report it and include the output"
   fi
   answer=''
   return "$status_no_answer"

@@ -13,12 +13,12 @@ export function withRegistry(
   // `trim` also removes a byte order mark.
   const settings = JSON.parse(file.trim() || '{}')
   if (settings?.constructor !== Object || !Array.isArray(settings.dns ?? [])) {
-    throw new SyntaxError('expected an object, with a list as dns')
+    throw new SyntaxError('expected a JSON object in which "dns" is an array')
   }
   const present: string[] = (settings.dns ?? []).filter((each: string) => each !== registry)
   if (recursor === '' && present.some((each) => !hostServers.includes(each))) {
     throw new RangeError(
-      `containers ask ${present.join(', ')} now, and the registry would ask other servers for them. To keep these, put RECURSOR=${present} into compose/.env; for those of this host, remove "dns" from the file. Then run this again`,
+      `containers currently use the DNS servers ${present.join(', ')}, but the agent would forward their queries to other servers. To keep the current servers, set RECURSOR=${present} in compose/.env. To use this host's DNS servers instead, remove "dns" from this file. Then run this script again`,
     )
   }
   return { ...settings, dns: [registry, ...(present.length > 0 ? present : hostServers.slice(0, 2))] }

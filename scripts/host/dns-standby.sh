@@ -8,7 +8,7 @@
 # answers at another port of DNS_BIND, and a NAT rule in front of Docker's leads port 53 there. Both end by themselves, should this
 # script be killed: the names are then found until that time, whatever became of the registry.
 #
-# Containers of the private network (docs/docker-hosts.md) find other addresses, and get them at a port of their own. Their bridge leads all
+# Containers of the private network (docs/guides/private-network.md) find other addresses, and get them at a port of their own. Their bridge leads all
 # queries to the registry, by a chain of `registrator network`. It empties that chain while the registry is away.
 
 standby_name=rollcall-dns-standby standby_port=8653 standby_network_port=8655 standby_minutes=15 standby_failure=''
@@ -81,11 +81,11 @@ standby_begin() {
   [[ $(network_names) != led ]] || standby_bridge=rollcall0
   standby_start "${agent:-127.0.0.1}" "$bind" "${@:3}" || return 1
   if ! standby_answers "$bind:$standby_port"; then
-    standby_failure="containers get no answer from $bind:$standby_port; does a firewall on this host keep them from it?"
+    standby_failure="containers get no response from $bind:$standby_port; check whether a firewall on this host blocks that port"
     return 1
   fi
   if [[ -n $standby_bridge ]] && ! standby_answers "$bind:$standby_network_port" rollcall; then
-    standby_failure="containers of the private network get no answer from $bind:$standby_network_port; does a firewall on this host keep them from it?"
+    standby_failure="containers in the private network get no response from $bind:$standby_network_port; check whether a firewall on this host blocks that port"
     return 1
   fi
   end_time=$(TZ=UTC printf '%(%Y-%m-%dT%H:%M:%S)T' $(($(date +%s) + standby_minutes * 60)))
@@ -98,7 +98,7 @@ standby_begin() {
   standby_answers "$bind:53" || true
   output=$(standby_rules count "$standby_chain")
   if ! awk '$3 == "DNAT" { packets += $1 } END { exit packets == 0 }' <<<"$output"; then
-    standby_failure='a NAT rule is set, and the queries of containers do not pass it'
+    standby_failure='DNS queries from containers bypass the NAT rule for the standby DNS server'
     return 1
   fi
 }

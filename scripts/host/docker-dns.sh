@@ -31,9 +31,9 @@ forget_former_recursor() {
   first=$(host_nameservers | awk -v any="${recursor//[^:]/}" '(any != "" || !/:/) && !found { print; found = 1 }')
   if [[ $recursor == "$first" || $recursor == 2001:4860:4860::8888 ]] || ! answers_dns "$recursor"; then
     { env_read "$root/compose/.env" && env_write "$root/compose/.env" RECURSOR '' FORMER_RECURSOR "$recursor"; } || fail 'cannot write compose/.env'
-    say "the registry follows the name servers of this host from now on; RECURSOR=$recursor in compose/.env would keep it to that one"
+    say "the agent now forwards other queries to this host's current DNS servers. To keep using only $recursor, set RECURSOR=$recursor in compose/.env"
   else
-    say "RECURSOR=$recursor in compose/.env stays, and is the only server for other names now. Without it the registry follows those of this host"
+    say "keeping RECURSOR=$recursor in compose/.env, which is now the only upstream DNS server. Remove the setting to use this host's DNS servers instead"
   fi
 }
 
@@ -45,9 +45,9 @@ is_firewalled() {
 
 # The same rules as in registry/src/diagnosis/problems/docker-host-problems.ts.
 say_firewall_rule() {
-  local rule='iptables -I INPUT -i $each -j ACCEPT' note='as root, and in the settings of the firewall for the next boot'
+  local rule='iptables -I INPUT -i $each -j ACCEPT' note='as root, and add the rules to your firewall configuration so that they survive a reboot'
   if grep -qs '^ENABLED=yes' /etc/ufw/ufw.conf; then rule='ufw allow in on $each' note='as root'; fi
-  say "let in what comes from Docker's networks, $note:"
+  say "to allow traffic from Docker's networks, run this $note:"
   echo "  for each in docker0 br-+ rollcall+; do $rule; done"
 }
 
@@ -62,14 +62,14 @@ lost_containers() {
 
 agrees_to_docker_dns() {
   local reply lost
-  say "containers of the private network find no names yet: Docker has to be told to ask the registry ($dns_bind), in $daemon_file, and then restarted"
+  say "containers in the private network cannot resolve names yet. To fix this, the agent ($dns_bind) must be set as the DNS server in $daemon_file, and Docker must be restarted"
   lost=$(lost_containers)
-  say "that restarts all containers of this host${lost:+, and ends those that were started with --rm: $lost}"
+  say "warning: this restarts all containers on this host${lost:+, and removes the containers that were started with --rm: $lost}"
   if [[ -t 0 && -t 1 ]] && ((EUID == 0)); then
-    read -rp 'join: do it now? [y/N] ' reply || reply=''
+    read -rp 'join: change the file and restart Docker now? [y/N] ' reply || reply=''
     [[ ${reply,,} != y && ${reply,,} != yes ]] || return 0
   fi
-  say "\"scripts/join.sh --docker-dns\", as root, does it; until then start containers with --dns $dns_bind"
+  say "to do this later, run \"scripts/join.sh --docker-dns\" as root. Until then, start containers with --dns $dns_bind"
   return 1
 }
 
@@ -80,7 +80,7 @@ daemon_settings() {
     [[ -z $answer ]] || echo "$daemon_file: $answer" >&2
     return 1
   }
-  [[ $answer != '0 '* ]] || say 'this host has no name server that containers reach: they find no names at all while the registry is down' >&2
+  [[ $answer != '0 '* ]] || say 'warning: this host has no DNS server that containers can reach, so they cannot resolve any names while the agent is down' >&2
   settings=${answer#* }
 }
 
@@ -105,13 +105,13 @@ start_again() { # ID...
   local id
   for id; do
     [[ $(docker inspect --format '{{.State.Running}}' "$id" 2>/dev/null) == false ]] || continue
-    docker start "$id" >/dev/null || say "the container $id ran, and does not start again, see above" || true
+    docker start "$id" >/dev/null || say "could not restart the container $id; see the error above" || true
   done
 }
 
 use_docker_dns() {
   local settings running failure='' before=$daemon_file.before-rollcall
-  daemon_settings || fail "nothing was changed in $daemon_file, see above"
+  daemon_settings || fail "$daemon_file was not changed; see the error above"
   # The oldest first: others may depend on it.
   running=$(docker ps -q | tac)
   # A lost terminal must not leave the containers stopped.
@@ -119,22 +119,22 @@ use_docker_dns() {
   mkdir -p "${daemon_file%/*}"
   if [[ -e $daemon_file ]]; then cp -p "$daemon_file" "$before"; else echo '{}' >"$before"; fi
   printf '%s\n' "$settings" >"$daemon_file"
-  say "wrote \"dns\" into $daemon_file; the former file is $before. Restarting Docker" || true
+  say "set \"dns\" in $daemon_file, and saved the previous file as $before. Restarting Docker" || true
   if ! patiently 'restarting Docker' restart_engine; then
-    failure='Docker did not start with it.'
+    failure='Docker did not start with the new setting.'
   elif ! docker_asks_registry; then
-    failure='Docker does not use it.'
+    failure='Docker ignored the new setting.'
   fi
   if [[ -n $failure ]]; then
     cat "$before" >"$daemon_file"
-    docker version >/dev/null 2>&1 || patiently 'restarting Docker' restart_engine || failure+=' Nor does it run now: see "journalctl -u docker".'
+    docker version >/dev/null 2>&1 || patiently 'restarting Docker' restart_engine || failure+=' Docker is still not running; see "journalctl -u docker".'
   fi
   start_again $running
   trap - INT TERM HUP PIPE
   [[ -z $failure ]] ||
-    fail "$daemon_file is as it was: $failure It may be a snap, or have --dns or --config-file in its command line. Give it $dns_bind as its first DNS server by hand"
+    fail "restored the previous $daemon_file. $failure Docker might be installed as a snap, or be started with --dns or --config-file. Set $dns_bind as its first DNS server manually"
   if [[ $(docker info --format '{{.LiveRestoreEnabled}}') == true ]]; then
     container_of network | xargs -r docker restart >/dev/null
-    say 'containers that ran went on (live-restore); each asks the registry from its next start on'
+    say 'running containers were not restarted (live-restore); each container will use the agent for DNS after its next restart'
   fi
 }

@@ -22,7 +22,7 @@ env_read() { # FILE
   env_values=() env_unlike=() env_texts=() env_keys=()
   [[ -e $1 ]] || return 0
   if [[ $(od -An -tx1 -N2 -- "$1") =~ ^\ (ff fe|fe ff)$ ]] || [[ $(tr -d '\0' <"$1" | wc -c) != $(wc -c <"$1") ]]; then
-    echo "$1 is not UTF-8 text, which is what Docker Compose reads; save it as UTF-8" >&2
+    echo "$1 is not UTF-8 text, so Docker Compose cannot read it; save it as UTF-8" >&2
     return 1
   fi
   # Command substitution removes trailing newlines; an appended full stop preserves them.
@@ -138,11 +138,11 @@ env_doubts() { # FOLDER
   local key name
   local -a names
   for key in "${!env_values[@]}"; do
-    if [[ $key != "${key^^}" ]] && grep -qsx -- "#\?${key^^}=.*" "$1/.env.example"; then echo "$key has no effect: write ${key^^}"; fi
+    if [[ $key != "${key^^}" ]] && grep -qsx -- "#\?${key^^}=.*" "$1/.env.example"; then echo "$key has no effect; did you mean ${key^^}?"; fi
   done
   IFS=, read -ra names <<<"$(env_profiles "${env_values[COMPOSE_PROFILES]:-}")"
   for name in "${names[@]}"; do
     cat "$1"/*.y*ml | grep -A3 profiles: | grep -wF -- "$name" >/dev/null ||
-      echo "COMPOSE_PROFILES has \"$name\", which no Compose file here has: expected app, client or socket-proxy"
+      echo "COMPOSE_PROFILES contains \"$name\", which no Compose file defines; expected app, client or socket-proxy"
   done
 }

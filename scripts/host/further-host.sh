@@ -13,8 +13,8 @@ privileges() {
   if ((EUID == 0)) || ! command -v docker >/dev/null || { is_enough && [[ ! -e /opt/rollcall || -w /opt/rollcall ]]; }; then echo fit
   elif sudo -n true 2>/dev/null; then echo sudo
   elif is_enough; then echo fit
-  elif [[ -n $docker_dns ]]; then echo "--docker-dns needs root, and sudo is missing or asks $(id -un) for a password; log in as root"
-  else echo "$(id -un) may not use Docker, and sudo is missing or asks for a password; log in as root, or there: sudo usermod -aG docker $(id -un)"
+  elif [[ -n $docker_dns ]]; then echo "--docker-dns requires root, but sudo is not installed or prompts $(id -un) for a password; log in as root"
+  else echo "$(id -un) does not have permission to use Docker, and sudo is not installed or prompts for a password; log in as root, or run this on that host: sudo usermod -aG docker $(id -un)"
   fi
 }
 
@@ -23,9 +23,9 @@ facts() {
   # shellcheck source-path=SCRIPTDIR source=env-file.sh
   source <(cat)
   env_read "$1/compose/.env" || exit 1
-  command -v ip >/dev/null || fail 'found no ip command; on Debian: apt-get install -y iproute2'
+  command -v ip >/dev/null || fail 'the ip command is not installed; on Debian, run: apt-get install -y iproute2'
   address=${env_values[PUBLIC_IP]:-$(ip -o route get "$2" | sed -n 's/.* src \([0-9a-f.:]*\).*/\1/p')}
-  [[ -n $address ]] || fail "it has no route to $2; --public-ip chooses another address of the host where you type"
+  [[ -n $address ]] || fail "the host has no route to $2; use --public-ip to choose another address of the host on which you run scripts/join.sh"
   printf 'fact %s\n' "address ${address//[][]/}" "name ${env_values[NODE_NAME]:-$(hostname -s 2>/dev/null || hostname)}" \
     "network_port ${env_values[NETWORK_PORT]:-51820}" "network $(ip link show dev rollcall >/dev/null 2>&1 && echo yes)"
 }

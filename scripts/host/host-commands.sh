@@ -30,12 +30,12 @@ install_commands() {
     if (umask 022 && mkdir -p "$folder") 2>/dev/null && [[ -w $folder ]]; then break; fi
   done < <(command_folders)
   if [[ -z $folder ]]; then
-    say "\"registry\" is no command here: this user cannot write to $(command_folders | paste -sd' ' -); ROLLCALL_BIN=FOLDER chooses another place"
+    say "the \"registry\" command was not installed, because you cannot write to $(command_folders | paste -sd' ' -); set ROLLCALL_BIN to another directory"
     return
   fi
   for name in registry registrator; do
     if other=$(foreign_command "$name" "$folder"); then
-      say "\"$name\" stays the program that this host has, $other"
+      say "the \"$name\" command was not installed, because this host already has $other"
     elif [[ $(cat "$folder/$name" 2>/dev/null) != "$text" ]]; then
       # A new file: a shell may be reading the former one.
       rm -f "$folder/$name" && printf '%s\n' "$text" >"$folder/$name" && chmod 755 "$folder/$name" || continue
@@ -44,8 +44,8 @@ install_commands() {
   done
   ((${#written[@]} > 0)) || return 0
   other=''
-  [[ :$PATH: == *":$folder:"* ]] || other=". It is not in PATH yet: export PATH=$(printf %q "$folder"):\$PATH"
-  say "new commands in $folder: ${written[*]}$other"
+  [[ :$PATH: == *":$folder:"* ]] || other=". To add that directory to your PATH, run: export PATH=$(printf %q "$folder"):\$PATH"
+  say "installed commands in $folder: ${written[*]}$other"
 }
 
 command_for() {
@@ -62,6 +62,6 @@ installed_commands() {
 remove_commands() {
   local file
   installed_commands | while read -r file; do
-    rm -f "$file" 2>/dev/null || say "a command stays, which this user cannot remove: rm $(printf %q "$file")"
+    rm -f "$file" 2>/dev/null || say "you do not have permission to remove a command; run as root: rm $(printf %q "$file")"
   done
 }

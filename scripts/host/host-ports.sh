@@ -36,6 +36,6 @@ say_closed_member_ports() {
     for port in 8300 8301 ${secure:+8501}; do targets+=("$address/$port/tcp"); done
   done
   closed_ports 0 "${targets[@]}" && [[ -n $answer ]] || return 0
-  say "this host does not reach $(sed -E 's|/| at |' <<<"$answer" | paste -sd, - | sed 's/,/, /g')"
-  say "if a member runs there, let these ports and 8301/udp through the firewalls, in both directions; this host goes on trying"
+  say "this host cannot reach $(sed -E 's|/| on port |' <<<"$answer" | paste -sd, - | sed 's/,/, /g')"
+  say "if a member is running at that address, allow these ports and 8301/udp through the firewalls in both directions. This host will keep trying to join"
 }

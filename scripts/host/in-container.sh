@@ -34,9 +34,9 @@ if [[ "$program ${1:-}" == 'registry wait' ]]; then
 fi
 
 container=$(docker ps -q --filter "label=com.docker.compose.project=$project" --filter "label=com.docker.compose.service=$program" \
-  --filter label=com.docker.compose.oneoff=False) || fail 'it runs in a container, and Docker cannot be used, see above; that takes root or the group docker'
+  --filter label=com.docker.compose.oneoff=False) || fail 'this command runs in a container, but cannot use Docker (see above); run it as root or as a member of the docker group'
 container=${container%%$'\n'*}
-[[ -n $container ]] || fail "its container does not run on this host; \"docker ps -a\" shows it, and scripts/join.sh starts it"
+[[ -n $container ]] || fail "the $program container is not running on this host; check it with \"docker ps -a\", or start it with scripts/join.sh"
 
 # --- standard input, and a file
 
@@ -61,7 +61,7 @@ if [[ -z $reads ]] && (($# > 2)); then
 fi
 # The program cannot ask: its input is the file.
 if [[ -n $input && "$1 $2" == 'snapshot restore' && -t 0 && -t 2 && ! " $* " =~ \ --?yes(=true)?\  ]]; then
-  read -rt 60 -p "All that the cluster has now is replaced by $input. Type \"yes\" to do it: " reply && [[ $reply == yes ]] || fail 'nothing was done'
+  read -rt 60 -p "This replaces all cluster state with the contents of $input. Type \"yes\" to continue: " reply && [[ $reply == yes ]] || fail 'cancelled; nothing was changed'
 fi
 if [[ -n $input ]]; then exec <"$input" || exit 1; fi
 
@@ -73,7 +73,7 @@ fi
 
 # The file has its name when it is whole, and is for its owner alone.
 if [[ -n $output ]]; then
-  [[ ! -e $output || -f $output ]] || fail "$output is a folder, a device or a pipe: expected the name of a file, or \"-\" for standard output"
+  [[ ! -e $output || -f $output ]] || fail "$output is a directory, a device or a pipe; pass a file name, or \"-\" for standard output"
   unverified=$(mktemp -- "$output.XXXXXX") || exit 1
   trap 'rm -f -- "$unverified"' EXIT
   exec >"$unverified"

@@ -73,7 +73,7 @@ hand_out() {
     --entrypoint node rollcall/registry /usr/local/lib/rollcall/join-files.mjs /files "$port" 60 2>&1) || fail "$output"
   sum=$(awk '{ print $1 }' <<<"$images" | xargs docker save | gzip -1 | docker run --rm -i --network none --user 0 --volumes-from "$handing_out" \
     --entrypoint sh rollcall/registry -c 'cat >/files/images.tar.gz && sha256sum /files/images.tar.gz') ||
-    not_handed_out 'could not pack the images, see above; this takes twice their size in the folder of Docker for a moment'
+    not_handed_out 'could not pack the images (see above); Docker temporarily needs twice their size in free disk space'
   stage=$(mktemp -d)
   (
     cd "$root"
@@ -87,43 +87,43 @@ hand_out() {
   [[ -z $sum ]] || return 0
   if [[ $output == *'already '* ]]; then
     holder=$(holder "$port") || true
-    output="${holder:-another program} has the port $port, at which new hosts get their files; put JOIN_FILES_PORT=ANOTHER into compose/.env and run scripts/join.sh --hand-out"
+    output="${holder:-another process} is using port $port; set JOIN_FILES_PORT to a free port in compose/.env, then run scripts/join.sh --hand-out"
   fi
-  not_handed_out "could not hand out files: $output"
+  not_handed_out "could not serve the installation files to new hosts: $output"
 }
 
 # The words of the other host's join.sh end both lines.
 say_next_host() {
-  local words='' network='' note='--with app or --with client runs the demo programs there'
+  local words='' network='' note='add --with app or --with client to run the demo there'
   ! has_network || network=' --network'
   if is_secure; then
     make_host_token
     words="--secure $host_token$network"
-    note='for 2 hosts, within a day'
-    [[ $host_token != - ]] || note='it asks for a join token: "registry secure join-token -token-only", with the management token, makes one'
+    note='the join token is valid for 2 hosts and expires in 24 hours'
+    [[ $host_token != - ]] || note='prompts for a join token; to create a token, run "registry secure join-token -token-only" with the management token'
   fi
   [[ -n $words || -z $network ]] || network+=' --insecure'
   words=${words:-$network}
   if is_handing_out; then
-    say 'on another host, where Docker is enough, within an hour:'
+    say 'to add another host, run this join command on it within an hour (the host needs only Docker):'
     print_join_line $words
-    say 'or there, from a copy of this repository:'
+    say 'or run this in a copy of the repository on that host:'
   else
-    say 'on another host, from its own copy of this repository ("scripts/join.sh --hand-out" prints a line for hosts without one):'
+    say 'to add another host, run this in a copy of the repository on that host (if it has no copy, get a join command with "scripts/join.sh --hand-out"):'
   fi
   if [[ $words == --secure* ]]; then words="--secure $public_ip${words#--secure}"; else words="$public_ip$words"; fi
   echo "  scripts/join.sh $words            ($note)"
   # Projects are not in the line, which also upgrades hosts that have named others.
-  [[ -z ${network_projects:-} ]] || say "add --projects $network_projects where a host is to have parts of these"
+  [[ -z ${network_projects:-} ]] || say "add --projects $network_projects on each host that will run part of these projects"
 }
 
 # The line works in each shell. Its program gets the file `join`, compares its hash, and runs it.
 print_join_line() {
   local sum program url
-  sum=$(docker exec "$handing_out" sha256sum /files/join | cut -c1-64) || fail "the container $handing_out ended; docker logs $handing_out"
+  sum=$(docker exec "$handing_out" sha256sum /files/join | cut -c1-64) || fail "the container $handing_out has exited; see docker logs $handing_out"
   program='f=$(mktemp); if command -v curl >/dev/null; then curl -fsSm9 $0; else wget -t1 -T9 -qO- $0; fi >$f; '
   program+='if echo "$1  $f" | sha256sum -c >/dev/null 2>&1; then shift; exec sh $f "$@"; fi; '
-  program+="echo \"Got no such file. Is port $(files_port) of $public_ip open to this host? After an hour, scripts/join.sh --hand-out there prints a new line\"; exit 1"
+  program+="echo \"Download failed. Check that this host can reach port $(files_port) on $public_ip. Join commands expire after an hour; run scripts/join.sh --hand-out there to get a new command\"; exit 1"
   url=$(files_url)/join
   # Zsh takes the brackets of an IPv6 address for a pattern of file names.
   [[ $url != *\[* ]] || url="'$url'"

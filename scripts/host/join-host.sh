@@ -27,14 +27,14 @@ url=$(field url) member=$(field member) architecture=$(field architecture) quest
 
 # --- requirements
 
-command -v bash >/dev/null || fail 'found no bash; on Alpine: apk add bash'
-command -v docker >/dev/null || fail 'found no docker command; on Debian: apt-get install -y docker.io docker-compose, and docker-cli from Debian 13 on; on Alpine: apk add docker docker-cli-compose'
+command -v bash >/dev/null || fail 'bash is not installed; on Alpine, run: apk add bash'
+command -v docker >/dev/null || fail 'the docker command is not installed; on Debian, run: apt-get install -y docker.io docker-compose (add docker-cli on Debian 13 or later). On Alpine, run: apk add docker docker-cli-compose'
 engine=$(docker version --format '{{.Server.Arch}}' 2>&1) ||
-  fail "cannot use Docker, which has to run, and takes root or members of the group docker: $(echo "$engine" | tail -n 1)"
+  fail "cannot use Docker: $(echo "$engine" | tail -n 1). Check that Docker is running, and that you are root or a member of the docker group"
 [ "$engine" = "$architecture" ] ||
-  fail "the images are for $architecture, and Docker is for $engine here: they cannot run. Build them from a clone of the repository on this host"
+  fail "the images are built for $architecture, but Docker on this host runs on $engine. Build the images from a clone of the repository on this host"
 ${COMPOSE:-docker compose} version >/dev/null 2>&1 || docker-compose version >/dev/null 2>&1 ||
-  fail 'found neither "docker compose" nor docker-compose; on Debian: apt-get install -y docker-compose, or docker-compose-plugin where Docker comes from its own repository; on Alpine: apk add docker-cli-compose'
+  fail 'Docker Compose is not installed; on Debian, run: apt-get install -y docker-compose (or docker-compose-plugin if you use the Docker apt repository). On Alpine, run: apk add docker-cli-compose'
 
 # --- the folder: that of the registry which this host has
 
@@ -56,14 +56,14 @@ if [ -z "$folder" ]; then
   if [ "$(id -u)" = 0 ]; then folder=/opt/rollcall; else folder=$HOME/rollcall; fi
   folder=${ROLLCALL_FOLDER:-$folder}
 elif [ "${ROLLCALL_FOLDER:-$folder}" != "$folder" ]; then
-  fail "this host was set up in $folder, not in ROLLCALL_FOLDER=$ROLLCALL_FOLDER; leave that out"
+  fail "this host was set up in $folder, not in ROLLCALL_FOLDER=$ROLLCALL_FOLDER; unset ROLLCALL_FOLDER"
 fi
 [ ! -d "$folder/registry/src" ] ||
-  fail "this host runs from the sources in $folder; to upgrade it: cd $folder && git pull && scripts/join.sh"
+  fail "this host was installed from the sources in $folder; to upgrade it, run: cd $folder && git pull && scripts/join.sh"
 nearest=$folder
 while [ ! -e "$nearest" ]; do nearest=$(dirname "$nearest"); done
 [ -d "$nearest" ] && [ -w "$nearest" ] ||
-  fail "cannot write to $folder; run this as root, or with ROLLCALL_FOLDER=FOLDER in its environment"
+  fail "cannot write to $folder; run this command as root, or set ROLLCALL_FOLDER to another directory"
 
 image_key() { docker image inspect --format '{{.RootFS.Layers}} {{json .Config.Labels}}' "$1" 2>/dev/null | sha256sum | cut -c1-64; }
 has_images() {
@@ -89,14 +89,14 @@ mkdir -p "$new"
 trap 'rm -rf "$new"' EXIT
 trap 'exit 130' INT TERM HUP
 
-again="scripts/join.sh --hand-out on $member prints a new line"
+again="scripts/join.sh --hand-out on $member to get a new join command"
 get() { # NAME
   mkdir -p "$new/$(dirname "$1")"
   if command -v curl >/dev/null; then
     curl -fsS --connect-timeout 9 -o "$new/$1" "$url/$1"
   else
     wget -T 9 -q -O "$new/$1" "$url/$1"
-  fi || fail "could not get $1 from $url.$(little_space) The files are handed out for an hour; $again"
+  fi || fail "could not download $1 from $url.$(little_space) The files are available for only an hour; run $again"
 }
 little_space() {
   df -Pk "$folder" | awk 'NR == 2 && $4 < 512000 { printf " Only %d MB are free in %s.", $4 / 1024, $6 }'
@@ -107,14 +107,14 @@ hash_of() { sha256sum "$1" 2>/dev/null | cut -c1-64; }
 while read -r hash name; do
   if [ "$name" = images.tar.gz ]; then
     ! has_images || continue
-    say "getting the images from $member"
+    say "downloading the images from $member"
   elif [ "$(hash_of "$folder/$name")" = "$hash" ]; then
     rm -f "$new/$name"
     continue
   fi
   [ -z "$url" ] || get "$name"
   [ "$(hash_of "$new/$name")" = "$hash" ] ||
-    fail "$name is not what $member has listed: it was changed on its way, or $member hands out other files by now. Nothing was started; $again"
+    fail "the checksum of $name is wrong, so nothing was started. Either the file was changed in transit, or $member now serves other files; run $again"
 done <<FILES
 $files
 FILES

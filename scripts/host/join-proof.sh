@@ -7,8 +7,8 @@ prove_names() {
   other=$(awk -v name="$name" '$3 == "alive" && $1 != name && !found { print $1; found = 1 }' <<<"$table")
   [[ -n $other && -n $found && -z $firewalled ]] || return 0
   if ! probe registrator bridge resolve "$dns_bind" "$other.node.consul" "$family"; then
-    say "a container on $name asked $dns_bind for $other.node.consul, and got no address; \"registry doctor\" looks for the reason"
+    say "DNS test failed: a container on $name could not resolve $other.node.consul through $dns_bind; run \"registry doctor\" to find the cause"
   else
-    say "names work: a container on $name asked for $other.node.consul, and got $answer"
+    say "DNS works: a container on $name resolved $other.node.consul to $answer"
   fi
 }

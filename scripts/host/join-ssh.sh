@@ -51,10 +51,10 @@ check_further_host() { # NUMBER
   obstacle=''
   if ! ssh -nT -S "$connections/$1" -o ControlMaster=yes -o ControlPersist=1h -o ServerAliveInterval=30 -o RemoteCommand=none \
     -- "$target" true >/dev/null 2>"$connections/errors"; then
-    obstacle="$(tail -n 1 "$connections/errors" | tr -d '\r') (\"ssh $target\" has to work for $(id -un) on this host)"
+    obstacle="$(tail -n 1 "$connections/errors" | tr -d '\r') (\"ssh $target\" must work for $(id -un) on this host)"
     return 0
   fi
-  output=$(examine_host "$1" privileges "$docker_dns" </dev/null) || output="cannot run bash there (on Alpine: apk add bash): ${output##*$'\n'}"
+  output=$(examine_host "$1" privileges "$docker_dns" </dev/null) || output="cannot run bash on the host (on Alpine, run: apk add bash): ${output##*$'\n'}"
   case ${output##*$'\n'} in
     fit) ;;
     sudo) sudo_on[$1]='sudo -n ' ;;
@@ -63,7 +63,7 @@ check_further_host() { # NUMBER
   output=$(run_join_host "$1" '' facts </dev/null 2>&1) && store_facts "$1" "$output" &&
     output=$(examine_host "$1" facts "${facts[$1 folder]}" "$public_ip" <"$root/scripts/host/env-file.sh") && store_facts "$1" "$output" && return
   obstacle=${output##*$'\n'} obstacle=${obstacle#join: }
-  obstacle=${obstacle:-its check ended without a reason}
+  obstacle=${obstacle:-checking the host failed without an error message}
 }
 
 # Sets `obstacle` if that host does not go with those before it.
@@ -71,24 +71,24 @@ compare_further_host() { # NUMBER
   local other its_name=${facts[$1 name]}
   for ((other = 0; other < $1; other++)); do
     if [[ ${facts[$1 address]} == "${facts[$other address]:-}" ]]; then
-      obstacle="it has the address ${facts[$1 address]}, as ${further_hosts[other]:-this host} has; name each further host once"
+      obstacle="the host has the same address as ${further_hosts[other]:-this host} (${facts[$1 address]}); list each host only once, and do not list this host"
     elif [[ ${its_name,,} == "$(tr A-Z a-z <<<"${facts[$other name]:-}")" ]]; then
-      obstacle="it is called $its_name, as ${further_hosts[other]:-this host} is; give it another name: hostnamectl set-hostname NAME"
+      obstacle="the host has the same name as ${further_hosts[other]:-this host} ($its_name); rename it with: hostnamectl set-hostname NAME"
     fi
   done
   [[ $its_name =~ ^[A-Za-z0-9]([A-Za-z0-9-]*[A-Za-z0-9])?$ ]] ||
-    obstacle="\"$its_name\" cannot be a node's name (letters, digits, dashes); give it another: hostnamectl set-hostname NAME"
+    obstacle="\"$its_name\" is not a valid node name (use only letters, digits and dashes); rename the host with: hostnamectl set-hostname NAME"
   if [[ -n ${facts[$1 cluster]} && -z ${facts[0 cluster]} && -n $join_ip ]]; then
-    obstacle='it is a member of a cluster, which may be another than the one that this host is about to join. Run this without it first'
+    obstacle='the host already belongs to a cluster, which might not be the cluster that this host is about to join. Run this script without that host first'
   elif [[ -n ${facts[$1 cluster]} && ${facts[$1 cluster]} != "${facts[0 cluster]}" ]]; then
-    obstacle='it is a member of another cluster. Run scripts/join.sh there with this host, or take it out: scripts/leave.sh --purge there'
+    obstacle='the host belongs to another cluster. To add this host to that cluster, run scripts/join.sh there with this host as an argument. To remove that host from its cluster, run scripts/leave.sh --purge there'
   fi
 }
 
 check_further_hosts() {
   local number obstacle obstacles='' has_new='' registry
   ((${#further_hosts[@]} > 0)) || return 0
-  command -v ssh >/dev/null || fail 'found no ssh command; on Debian: apt-get install -y openssh-client'
+  command -v ssh >/dev/null || fail 'the ssh command is not installed; on Debian, run: apt-get install -y openssh-client'
   # The folder is not in TMPDIR: the path of a socket has to be short.
   connections=$(mktemp -d /tmp/rollcall-ssh.XXXXXX)
   registry=$(container_of registry)
@@ -104,26 +104,26 @@ check_further_hosts() {
     [[ -z $obstacle ]] || obstacles+=$'\n'"  ${further_hosts[number]}: $obstacle"
     [[ -n ${facts[$number cluster]:-} ]] || has_new=yes
   done
-  [[ -z $obstacles ]] || fail "no host was changed, since not all are ready:$obstacles"
+  [[ -z $obstacles ]] || fail "no host was changed, because some hosts are not ready:$obstacles"
   # A cluster that becomes protected in this run makes its management token.
   if [[ -n $has_new ]] && { [[ -n $join_token ]] || { is_secure && [[ -n ${facts[0 cluster]} ]]; }; }; then expect_management; fi
   # The options are fixed here: a later yes to the question about Docker's DNS counts for this host alone.
   further_options=(${docker_dns:+--docker-dns} ${insecure:+--insecure})
   [[ -z ${projects_named:-} ]] || further_options+=(--projects "$network_projects")
-  say "ready over ssh: $(for number in "${!further_hosts[@]}"; do echo "${facts[$number name]} (${facts[$number address]})"; done | paste -sd, - | sed 's/,/, /g')"
+  say "connected over SSH to $(for number in "${!further_hosts[@]}"; do echo "${facts[$number name]} (${facts[$number address]})"; done | paste -sd, - | sed 's/,/, /g')"
 }
 
 expect_management() {
   local operator_token
   management=${CONSUL_HTTP_TOKEN:-}
   if [[ -z $management && -t 0 ]]; then
-    read -rsp 'join: new hosts of a protected cluster need its management token: ' management || true
+    read -rsp 'join: enter the management token, to add hosts to this secured cluster: ' management || true
     echo >&2
   fi
-  [[ -n $management ]] || fail 'no host was changed: new hosts of a protected cluster need its management token, in CONSUL_HTTP_TOKEN'
+  [[ -n $management ]] || fail 'no host was changed, because adding hosts to a secured cluster requires the management token; set CONSUL_HTTP_TOKEN to that token'
   operator_token=$management
   cluster may PUT /v1/rollcall/security/join-token strict || (($? != status_no)) ||
-    fail 'no host was changed: this token may not let hosts in; expected the management token'
+    fail 'no host was changed, because this token does not have permission to add hosts; use the management token'
 }
 
 send_images() { # NUMBER
@@ -131,8 +131,8 @@ send_images() { # NUMBER
   images=$(host_images)
   ! run_join_host "$1" "$images" has_images </dev/null || return 0
   say "${facts[$1 name]}: copying the images"
-  awk '{ print $1 }' <<<"$images" | xargs docker save | gzip -1 | patiently 'copying them' on_host "$1" docker load -q >/dev/null ||
-    fail "could not copy the images to ${further_hosts[$1]}, see above"
+  awk '{ print $1 }' <<<"$images" | xargs docker save | gzip -1 | patiently 'copying the images' on_host "$1" docker load -q >/dev/null ||
+    fail "could not copy the images to ${further_hosts[$1]}; see the error above"
 }
 
 # A port that a program of ours has already is tested only over TCP, and only from new hosts: it would not answer our UDP.
@@ -153,7 +153,7 @@ test_further_ports() {
     output=$({
       { ((${#published[@]} == 0)) || listen_at "$to" "${facts[$to address]}" published "${published[@]}"; } &&
         { ((${#own[@]} == 0)) || listen_at "$to" "${facts[$to address]}" host "${own[@]}"; }
-    } 2>&1) || fail "nothing was started: ${facts[$to name]} cannot listen at $(echo ${free[to]}). \"ss -lntup\" there, as root, names programs that do. $output"
+    } 2>&1) || fail "nothing was started, because ${facts[$to name]} cannot listen on $(echo ${free[to]}). Run \"ss -lntup\" as root on that host to see which processes use these ports. $output"
   done
   for from in "${hosts[@]}"; do
     targets=()
@@ -163,7 +163,7 @@ test_further_ports() {
     done
     ((${#targets[@]} > 0)) || continue
     is_tested=yes
-    closed_ports "$from" "${targets[@]}" || fail "could not test the ports from ${facts[$from name]}, see above"
+    closed_ports "$from" "${targets[@]}" || fail "could not test the ports from ${facts[$from name]}; see the error above"
     for to in "${hosts[@]}"; do
       port=$(awk -F/ -v address="${facts[$to address]}" '$1 == address { printf "%s%s/%s", separator, $2, $3; separator = ", " }' <<<"$answer")
       [[ -z $port ]] || closed+=$'\n'"  from ${facts[$from name]} (${facts[$from address]}) to ${facts[$to name]} (${facts[$to address]}): $port"
@@ -171,8 +171,8 @@ test_further_ports() {
   done
   for to in $listening; do end_listening "$to"; done
   listening=''
-  [[ -z $closed ]] || fail "nothing was started, since ports between the hosts are closed:$closed
-Let them in, in the firewall of your provider and in those of the hosts (ufw allow from ADDRESS to any port PORT), and run this again"
+  [[ -z $closed ]] || fail "nothing was started, because these ports are blocked between the hosts:$closed
+Allow these ports in your provider's firewall and in the firewall of each host (ufw allow from ADDRESS to any port PORT), then run this script again"
   [[ -z $is_tested ]] || say 'the ports between the hosts are open'
 }
 
@@ -183,7 +183,7 @@ gets_network() { [[ $network == --network ]] || { [[ -z ${facts[$1 cluster]} ]] 
 relay() { # NAME
   local line
   while IFS= read -r line; do
-    [[ $line =~ ^join:\ (containers\ (ask\ for|of\ .*\ reach\ (each|those))|wrote\ compose/) ]] || say "$1: ${line#join: }"
+    [[ $line =~ ^join:\ (the\ DNS\ address\ for|containers\ .*\ can\ reach\ each\ other|wrote\ compose/) ]] || say "$1: ${line#join: }"
   done
 }
 
@@ -196,7 +196,7 @@ set_up_further_hosts() {
       words+=("$public_ip" ${secure:+-})
       [[ -z $secure ]] || token=$(CONSUL_HTTP_TOKEN=${management:-${CONSUL_HTTP_TOKEN:-}} docker exec -u 10001 -e CONSUL_HTTP_TOKEN \
         "$(container_of registry)" registry secure join-token -token-only) ||
-        fail "got no join token for $its_name, see above; run this again with the management token in CONSUL_HTTP_TOKEN"
+        fail "could not create a join token for $its_name (see above); set CONSUL_HTTP_TOKEN to the management token, then run this script again"
     fi
     if gets_network "$number"; then
       words+=(--network)
@@ -209,7 +209,7 @@ set_up_further_hosts() {
       tar -cC "$root" "${host_files[@]}" | run_join_host "$number" && printf '%s\n' "$token" |
         on_host "$number" env JOIN_OVER_SSH=yes bash "${facts[$number folder]}/scripts/join.sh" "${words[@]}" "${further_options[@]}"
     } 2>&1 | relay "$its_name" ||
-      fail "$its_name did not succeed, see above; the hosts after it were left alone. Run again, this goes on there"
+      fail "setting up $its_name failed (see above), and the hosts after it were skipped. Run this script again to continue from $its_name"
   done
   await_membership
 }
@@ -218,7 +218,7 @@ end_if_over_ssh() {
   [[ -n ${JOIN_OVER_SSH:-} ]] || return 0
   prove_names
   if [[ -n $firewalled ]]; then
-    say "a firewall keeps its containers from $dns_bind:53, so that they find no names"
+    say "a firewall blocks the containers on this host from reaching $dns_bind:53, so they cannot resolve names"
     say_firewall_rule
   fi
   exit 0

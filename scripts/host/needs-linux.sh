@@ -2,12 +2,12 @@
 # With `any_system=yes` before `source`, only bash counts. Runs in the bash 3.2 of macOS, and starts no program.
 
 case ${any_system:+linux}$OSTYPE:$BASH_VERSION in
-  linux*:[123].*) lack="bash 4 or newer, and found $BASH_VERSION" ;;
+  linux*:[123].*) lack="bash 4 or later, but found $BASH_VERSION" ;;
   linux*) return 0 ;;
-  darwin*) lack='Linux, and found macOS' ;;
-  msys* | cygwin*) lack='Linux, and found Windows' ;;
-  *) lack="Linux, and found $OSTYPE" ;;
+  darwin*) lack='Linux, but this system is macOS' ;;
+  msys* | cygwin*) lack='Linux, but this system is Windows' ;;
+  *) lack="Linux, but this system is $OSTYPE" ;;
 esac
-echo "scripts/${0##*/} needs $lack; with Docker alone, the demo runs anywhere:" >&2
+echo "scripts/${0##*/} requires $lack. To try Rollcall on any system that has Docker, run the demo:" >&2
 echo '  docker compose -f compose/demo/compose.yml up' >&2
 exit 1

@@ -1,4 +1,4 @@
-# Sourced by scripts/join.sh and scripts/leave.sh: the private network of the containers of all hosts (docs/docker-hosts.md).
+# Sourced by scripts/join.sh and scripts/leave.sh: the private network of the containers of all hosts (docs/guides/private-network.md).
 #
 #   use_network              adds it to `compose_file`
 #   name_projects NAMES      for --projects: sets `network_projects`, separated by commas
@@ -15,17 +15,17 @@ use_network() {
   expect_network_ports
   has_network && return
   [[ ,$profiles, != *,socket-proxy,* ]] ||
-    fail '--network: it makes a Docker network, and COMPOSE_PROFILES=socket-proxy in compose/.env lets our programs only read; remove that, and REGISTRATOR_ENGINE, DOCKER_SOCKET and PROXIED_SOCKET with it'
+    fail '--network must create a Docker network, but the socket-proxy profile gives Rollcall read-only access to Docker; remove socket-proxy from COMPOSE_PROFILES in compose/.env, and also remove REGISTRATOR_ENGINE, DOCKER_SOCKET and PROXIED_SOCKET'
   ! uses_host_network || file=on-host-network.yml
   compose_file=${compose_file:-compose.yml}:$file
-  say 'containers of all hosts reach each other in the Docker network "rollcall"; a firewall has to let UDP '"$hosts_port through between the hosts"
+  say "containers on all hosts can reach each other in the Docker network \"rollcall\"; your firewall must allow UDP port $hosts_port between the hosts"
 }
 
 name_projects() {
   local names each
   read -rd '' -a names <<<"${1//,/ }" || true
   for each in "${names[@]}"; do
-    [[ ${each,,} =~ ^[a-z0-9][a-z0-9_-]*$ ]] || fail "--projects: expected names as \"docker compose ls\" shows them, received \"$each\""
+    [[ ${each,,} =~ ^[a-z0-9][a-z0-9_-]*$ ]] || fail "--projects: expected project names as listed by \"docker compose ls\", received \"$each\""
   done
   network_projects=$(IFS=, && echo "${names[*],,}") projects_named=yes
 }
@@ -38,10 +38,10 @@ settle_projects() {
   fi
   [[ -n $network_projects ]] || return 0
   [[ -n $secure ]] || is_secure ||
-    fail '--projects: this cluster is open, so that any host could join it and pose as the database of a project. Add --secure, on each host: a cluster that runs becomes protected while it works (docs/security.md)'
-  has_network || fail '--projects: they reach other hosts through the private network; add --network'
-  [[ ,$network_projects, != *,"${project:-compose}",* ]] || fail "--projects: \"$project\" is the project of the registry itself; name others"
-  say "containers of ${network_projects//,/, } reach those of their project on all hosts that name it"
+    fail "--projects: this cluster is unsecured, so any host could join it and impersonate a project's database. Add --secure on each host, which secures an existing cluster without downtime (docs/guides/security.md)"
+  has_network || fail '--projects requires the private network; add --network'
+  [[ ,$network_projects, != *,"${project:-compose}",* ]] || fail "--projects: \"$project\" is Rollcall's own Compose project; remove it from the list"
+  say "containers within each of these projects can reach each other on all hosts that list the project: ${network_projects//,/, }"
 }
 
 # Succeeds if a program listens at the port, at this address or at all of them.
@@ -59,16 +59,16 @@ expect_network_ports() {
   names_port=${names_port:-8654} hosts_port=${hosts_port:-51820}
   for each in "$names_port" "$hosts_port"; do
     [[ $each =~ ^[1-9][0-9]{0,4}$ && $each -le 65535 ]] ||
-      fail "NETWORK_DNS_PORT and NETWORK_PORT in compose/.env: expected ports, received \"$each\""
+      fail "NETWORK_DNS_PORT and NETWORK_PORT in compose/.env: expected port numbers, received \"$each\""
   done
   registry=$(docker inspect --format '{{.State.Running}} {{json .Config.Env}}' "$(container_of registry)" 2>/dev/null) || true
   if [[ $registry != "true "*"\"NETWORK_DNS_PORT=$names_port\""* ]] && is_taken "tcp|udp" "$names_port" "$dns_bind"; then
     who=$(holder "$names_port") || true
-    fail "${who:-another program} has the port $dns_bind:$names_port, where containers of the private network ask for names; put NETWORK_DNS_PORT=ANOTHER into compose/.env, and run this again"
+    fail "${who:-another process} is using $dns_bind:$names_port, which the private network needs for DNS; set NETWORK_DNS_PORT to a free port in compose/.env, then run this script again"
   fi
   if ! ip link show dev rollcall >/dev/null 2>&1 && is_taken udp "$hosts_port" any; then
     who=$(holder "$hosts_port") || true
-    fail "${who:-another program} has the UDP port $hosts_port, where the other hosts reach the private network; put NETWORK_PORT=ANOTHER into compose/.env, and run this again. They learn of it by themselves, and a firewall has to let it through"
+    fail "${who:-another process} is using UDP port $hosts_port, which the private network needs for WireGuard; set NETWORK_PORT to a free port in compose/.env, allow that port in your firewall, then run this script again. The other hosts learn the new port automatically"
   fi
 }
 
@@ -77,7 +77,7 @@ await_network() {
   until [[ -n $(ip link show up dev rollcall 2>/dev/null) ]] && docker network inspect rollcall >/dev/null 2>&1; do
     ((SECONDS < deadline)) || {
       docker logs --tail 5 "$(container_of network)" >&2 || true
-      say 'the private network does not work yet; the last lines of the container that makes it are above. It goes on trying'
+      say 'the private network is not ready yet; see the log of the network container above. That container will keep trying'
       return 1
     }
     sleep 0.3
@@ -91,7 +91,7 @@ network_finds_names() {
 }
 
 say_names_blocked() {
-  say "containers of the private network ask the registry, and find no names: does a firewall keep them from $dns_bind?"
+  say "containers in the private network use the agent for DNS, but cannot resolve names; a firewall might be blocking $dns_bind"
   say_firewall_rule
 }
 
@@ -103,8 +103,8 @@ say_network_guests() {
   [[ -n $(container_of network) ]] || return 0
   guests=$(docker ps -a --filter network=rollcall --format '{{.Names}}' | sed '/^rollcall-network-keeper$/d; /^rollcall-traefik$/d' | paste -sd' ' -)
   [[ -n $guests ]] || return 0
-  say "the private network goes, and these containers are in it: $guests. Stopped, they could not start again, and would have to be made anew"
-  say '"docker network disconnect rollcall NAME" takes one out, and keeps it'
+  say "the private network will be removed, but these containers are attached to it: $guests. They would not be able to start again, and you would have to recreate them"
+  say 'to keep a container, detach it first with "docker network disconnect rollcall NAME"'
 }
 
 end_network() {
@@ -122,9 +122,9 @@ end_network() {
     if [[ -z ${1:-} || -n $(docker network ls -q --filter label=rollcall.network=yes) ]]; then
       docker start "$container" >/dev/null
       docker network connect rollcall "$traefik_container" 2>/dev/null || true
-      fail "the private network of this host stays: $output"
+      fail "could not remove the private network from this host: $output"
     fi
-    say "the registry could not be told that this host leaves the private network: $output"
+    say "could not tell the agent that this host has left the private network: $output"
   }
   docker rm -v "$container" >/dev/null
 }

@@ -17,7 +17,7 @@ patiently() {
     exec >/dev/null
     round=0
     while read -rt "$progress_seconds"; (($? > 128)); do
-      ((++round != 6)) || [[ -z ${awaited:-} ]] || printf "$start  … %s\n" "$awaited${is_logged:+. Its output is in $log}" >&2
+      ((++round != 6)) || [[ -z ${awaited:-} ]] || printf "$start  … %s\n" "$awaited${is_logged:+. The output is in $log}" >&2
       ((round > 6 && round % 6 > 0)) && [[ -z $start ]] || printf "$start  … still %s (%d s)$end" "$words" $((SECONDS - began)) >&2
     done
   )
@@ -39,5 +39,5 @@ show_log() {
   [[ -n $log ]] || return 0
   # Leaves out Compose's lines about steps that went well.
   sed -E '/^ *(Container|Network|Volume) .* (Creat|Recreat|Start|Stopp|Runn|Wait)(ing|ed) *$/d' "$log" | tail -n 20 >&2
-  echo "  (all output is in $log)" >&2
+  echo "  (the full output is in $log)" >&2
 }

@@ -29,18 +29,18 @@ has_network() { [[ ${compose_file:-} =~ (^|:)(on-host-)?network\.yml(:|$) ]]; }
 
 expect_docker() {
   local docker_error
-  command -v docker >/dev/null || fail 'found no docker command; on Debian: apt-get install -y docker.io, and docker-cli from Debian 13 on'
+  command -v docker >/dev/null || fail 'the docker command is not installed; on Debian, run: apt-get install -y docker.io (add docker-cli on Debian 13 or later)'
   docker_error=$(docker version 2>&1 >/dev/null) ||
-    fail "cannot use the Docker engine at ${DOCKER_HOST:-/var/run/docker.sock}: $(tail -n 1 <<<"$docker_error")"
+    fail "cannot use the Docker daemon at ${DOCKER_HOST:-/var/run/docker.sock}: $(tail -n 1 <<<"$docker_error")"
   if [[ -n ${COMPOSE:-} ]]; then
     read -ra compose <<<"$COMPOSE"
-    "${compose[@]}" version >/dev/null 2>&1 || fail "COMPOSE=\"$COMPOSE\" does not run"
+    "${compose[@]}" version >/dev/null 2>&1 || fail "cannot run the command in COMPOSE=\"$COMPOSE\""
   elif docker compose version >/dev/null 2>&1; then
     compose=(docker compose)
   elif command -v docker-compose >/dev/null; then
     compose=(docker-compose)
   else
-    fail 'found neither "docker compose" nor docker-compose; on Debian: apt-get install -y docker-compose, or docker-compose-plugin where Docker comes from its own repository'
+    fail 'Docker Compose is not installed; on Debian, run: apt-get install -y docker-compose (or docker-compose-plugin if you use the Docker apt repository)'
   fi
 }
 
@@ -51,7 +51,7 @@ expect_fitting_compose() {
   local release
   release=$(engine_release)
   ((${release:-0} < 26)) || [[ $("${compose[@]}" version --short) != 1.* ]] ||
-    fail "docker-compose 1 cannot replace containers of Docker $release. Install \"docker compose\": the package docker-compose-plugin of Docker's repository, or docker-compose-v2 on Ubuntu"
+    fail "docker-compose 1 cannot recreate containers on Docker $release. Install \"docker compose\", which is the package docker-compose-plugin in Docker's repository, or docker-compose-v2 on Ubuntu"
 }
 
 remaps_users() { [[ $(docker info --format '{{.SecurityOptions}}' 2>/dev/null) == *name=userns* ]]; }
@@ -73,7 +73,7 @@ agrees() {
   is_asked || return 0
   while true; do
     if ! read -r ${2:+-t "$2"} -p "$1 [Y/n${2:+; yes in $2 s}] " reply; then
-      [[ -n ${2:-} ]] || fail 'got no answer; run this again'
+      [[ -n ${2:-} ]] || fail 'no answer was entered; run this script again'
       echo >&2
       return 0
     fi
@@ -91,9 +91,9 @@ compose_up() { logged 'starting containers' "${compose[@]}" up "$@" || { show_lo
 load_images() {
   local made_for engine
   say 'loading the images of this release'
-  logged 'loading them' docker load -i "$root/images.tar.gz" || { show_log; fail "Docker could not load $root/images.tar.gz, see above; unpack the archive again"; }
+  logged 'loading the images' docker load -i "$root/images.tar.gz" || { show_log; fail "Docker could not load $root/images.tar.gz (see above); unpack the release archive again"; }
   made_for=$(docker image inspect --format '{{.Architecture}}' rollcall/registry) engine=$(docker version --format '{{.Server.Arch}}')
-  [[ $made_for == "$engine" ]] || fail "the images are for $made_for, and Docker is for $engine here; build them from a clone of the repository on this host"
+  [[ $made_for == "$engine" ]] || fail "the images are built for $made_for, but Docker on this host runs on $engine; build the images from a clone of the repository on this host"
   rm -f "$root/images.tar.gz"
 }
 
@@ -105,15 +105,15 @@ build_images() {
     docker image inspect "rollcall/$image" >/dev/null 2>&1 || missing+=("$image")
   done
   if ((${#missing[@]} > 0)); then
-    [[ -x $root/scripts/images.sh ]] || fail "this engine has no image rollcall/${missing[0]}, and this folder no sources. On a host with a clone of the repository run scripts/images.sh ${missing[0]} && scripts/join.sh --hand-out, and give the new line here; or unpack a released archive again"
+    [[ -x $root/scripts/images.sh ]] || fail "the image rollcall/${missing[0]} is missing, and this directory has no sources to build it from. On a host that has a clone of the repository, run scripts/images.sh ${missing[0]} && scripts/join.sh --hand-out, then run the new join command here. Alternatively, unpack the release archive again"
     say "building ${missing[*]} (once per host)"
-    "$root/scripts/images.sh" "${missing[@]}" || fail 'building did not succeed, see above'
+    "$root/scripts/images.sh" "${missing[@]}" || fail 'the build failed; see the error above'
   fi
   # A host whose images came from `docker load` may lack the tools to build them.
   if [[ -d $root/registry/src ]]; then
     mapfile -t older < <("$root/scripts/images.sh" --older "$@")
     if ((${#older[@]} > 0)); then
-      say "building ${older[*]} anew: they were made from other sources than these"
+      say "rebuilding ${older[*]}, because the sources have changed"
       "$root/scripts/images.sh" "${older[@]}" || build_failed=yes
     fi
   fi

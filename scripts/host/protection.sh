@@ -24,9 +24,9 @@ offer_protection() {
   # An open cluster must not be the result of --yes.
   local yes=''
   is_asked || return 0
-  say 'this host begins a new cluster. In an open one, everybody who reaches a host may read and change everything; in a protected one, hosts and'
-  say 'requests need tokens, and names are found without. --secure and --insecure answer beforehand'
-  if agrees 'join: protect it?'; then secure=yes; fi
+  say 'this host will create a new cluster. If the cluster is unsecured, anyone who can reach a host can read and change all of its data.'
+  say 'If it is secured, new hosts and API requests need tokens, but DNS queries do not. To skip this prompt, pass --secure or --insecure'
+  if agrees 'join: secure the cluster?'; then secure=yes; fi
 }
 
 preview_protection() {
@@ -34,16 +34,16 @@ preview_protection() {
   [[ -n $registry_container && -z $join_token ]] && ! is_secure || return 0
   case $(data_state) in
     open)
-      say '--secure changes this, while the cluster works:'
-      say '  all hosts get certificates and encrypt what they send to each other; new hosts need a join token'
-      say '  you get the management token, which is shown once'
-      say "  Rollcall's other containers on this host are started anew, with tokens; yours go on running"
-      say '  requests without a token succeed until "registry secure -require-tokens"'
-      say '  there is no way back to an open cluster'
-      agrees 'join: go on?' 30 || fail 'the cluster stays open'
+      say '--secure will make these changes, without downtime:'
+      say '  all hosts get certificates and encrypt the traffic between their agents; new hosts need a join token'
+      say '  the management token is created and shown only once'
+      say "  Rollcall's other containers on this host are recreated with ACL tokens; your own containers keep running"
+      say '  requests without a token are still allowed until you run "registry secure -require-tokens"'
+      say '  you cannot undo this: a secured cluster cannot become unsecured again'
+      agrees 'join: continue?' 30 || fail 'cancelled; the cluster remains unsecured'
       yes=yes
       ;;
-    protected) say "the cluster is protected already: Rollcall's other containers on this host are started anew, with tokens; yours go on running" ;;
+    protected) say "the cluster is already secured. Rollcall's other containers on this host will be recreated with ACL tokens; your own containers keep running" ;;
   esac
 }
 
@@ -51,14 +51,14 @@ prepare_protection() {
   local state
   registry_container=$(container_of registry)
   if [[ -z $registry_container ]]; then
-    compose_up --no-start registry || fail 'the container of the registry could not be made, see above'
+    compose_up --no-start registry || fail 'could not create the agent container; see the error above'
     registry_container=$(container_of registry)
   fi
   state=$(data_state)
   case $state in
     new)
       [[ $secure != stays || -n $join_ip ]] ||
-        fail "compose/.env says that this host belongs to a protected cluster, and its data is gone. To come back: scripts/join.sh --secure ADDRESS TOKEN, with the address of a member, where \"registry secure join-token\" makes the token. To begin a new cluster: scripts/join.sh --secure"
+        fail "according to compose/.env this host belongs to a secured cluster, but its data is missing. To rejoin, create a token on a member with \"registry secure join-token\", then run scripts/join.sh --secure ADDRESS TOKEN with that member's address. To create a new cluster instead, run scripts/join.sh --secure"
       # The registry may be running, and waiting for a cluster that does not take it.
       docker stop "$registry_container" >/dev/null
       if [[ -n $join_ip ]]; then join_protected; else begin_protected; fi
@@ -66,17 +66,17 @@ prepare_protection() {
       ;;
     open)
       [[ -z $join_token ]] ||
-        fail "this host runs in a cluster that is open: scripts/join.sh --secure, without an address, protects that. To join another cluster, remove the volume of the registry first"
+        fail "this host already belongs to an unsecured cluster. To secure that cluster, run scripts/join.sh --secure without an address. To join another cluster, delete the agent's data volume first"
       ;;
     protected)
       # With a new token a host comes back after its certificate has expired.
       if [[ -n $join_token && $(docker inspect --format '{{.State.Running}}' "$registry_container") == false ]]; then
         join_protected
       elif [[ -n $join_token ]]; then
-        say 'this host belongs to a protected cluster already; the token was not used'
+        say 'this host already belongs to a secured cluster, so the join token was not used'
       fi
       ;;
-    *) fail "cannot look into the data of the registry: $state" ;;
+    *) fail "cannot read the agent's data directory: $state" ;;
   esac
   start_registry
   if [[ $state == open ]]; then protect_cluster; fi
@@ -93,16 +93,16 @@ begin_protected() {
 join_protected() {
   local output
   [[ -n $join_token ]] ||
-    fail "a protected cluster takes hosts with a token: \"registry secure join-token\" makes one on ${joined[0]}, with the management token"
+    fail "joining a secured cluster requires a join token; to create a token, run \"registry secure join-token\" on ${joined[0]} with the management token"
   output=$(join_token_text | in_data host registry secure join -data-dir=/data "-node=$name" "${joined[0]}" - 2>&1) ||
     fail "$output"
-  say "${joined[0]} has let $name in"
+  say "${joined[0]} accepted the join token for $name"
 }
 
 join_token_text() {
   case $join_token in
     -)
-      [[ ! -t 0 ]] || echo 'Join token (made on a member by "registry secure join-token -token-only", with the management token):' >&2
+      [[ ! -t 0 ]] || echo 'Enter the join token (to create a token, run "registry secure join-token -token-only" on a member with the management token):' >&2
       head -n 1
       ;;
     @*) cat -- "${join_token#@}" ;;
@@ -118,7 +118,7 @@ start_registry() {
 # The cluster works meanwhile. The command prints the management token.
 protect_cluster() {
   local output deadline=$((SECONDS + token_seconds))
-  say 'protecting the cluster, which works meanwhile'
+  say 'securing the cluster, which remains available'
   until output=$(docker exec -u 10001 "$registry_container" registry secure 2>&1); do
     ((SECONDS < deadline)) || fail "$output"
     sleep 0.5
@@ -134,7 +134,7 @@ give_tokens() {
     sh -c 'until [ -e /data/security/tokens/distributed_client ]; do sleep 0.3; done' 2>/dev/null; do
     ((SECONDS < deadline)) || {
       docker logs --tail 20 "$registry_container" >&2 || true
-      fail "the cluster gave no tokens to this host in $token_seconds s; the last lines of its registry are above"
+      fail "this host did not receive its ACL tokens within $token_seconds s; see the agent's log above"
     }
     sleep 0.3
   done
@@ -149,11 +149,11 @@ give_tokens() {
       volume=network-credentials owner=0
     fi
     docker volume create --label "com.docker.compose.project=$project_name" --label "com.docker.compose.volume=$volume" \
-      "${project_name}_$volume" >/dev/null || fail "could not make the volume $volume"
+      "${project_name}_$volume" >/dev/null || fail "could not create the volume $volume"
     docker exec -u 10001 "$registry_container" cat "/data/security/tokens/$service" |
       docker run --rm -i --network none $users --user 0 -v "${project_name}_$volume:/credentials" --entrypoint sh rollcall/registry -c \
         'umask 077 && cat >/credentials/new && [ -s /credentials/new ] && chown -R "$1:$1" /credentials && mv /credentials/new /credentials/token' sh "$owner" ||
-      fail "could not give $service its token"
+      fail "could not store the ACL token for $service"
   done
   use_credentials
 }

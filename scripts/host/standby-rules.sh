@@ -4,7 +4,7 @@
 #   list|count|remove CHAIN
 #   add CHAIN PROJECTS_CHAIN END_TIME DNS_BIND PORT BRIDGE BRIDGE_PORT NETWORK_DNS_PORT     BRIDGE is empty without a private network
 PATH=$PATH:/usr/sbin:/sbin
-command -v iptables >/dev/null || { echo 'this host has no iptables' && exit 1; }
+command -v iptables >/dev/null || { echo 'iptables is not installed on this host' && exit 1; }
 chain=$2 projects_chain=$3 end_time=$4 address=$5 port=$6 bridge=$7 bridge_port=$8 network_dns_port=$9
 
 redirect() { # FROM_PORT TO_PORT MATCH_OPTION MATCH_VALUE

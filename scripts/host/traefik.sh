@@ -1,4 +1,4 @@
-# Sourced by scripts/join.sh and scripts/leave.sh: the one Traefik for the containers of all hosts (docs/docker-hosts.md).
+# Sourced by scripts/join.sh and scripts/leave.sh: the one Traefik for the containers of all hosts (docs/guides/traefik.md).
 #
 #   settle_traefik    from `traefik` (yes, no, or empty: as it is), `acme_email`, the environment and compose/.env. Fails where it cannot run
 #   start_traefik     writes its settings into compose/.env, and starts, replaces or removes its container
@@ -14,23 +14,23 @@ settle_traefik() {
   local port who ports=(80)
   [[ -n $traefik || $(was TRAEFIK) != yes ]] || traefik=yes
   if [[ $traefik != yes ]]; then
-    [[ -z ${acme_email:-} ]] || fail '--https: the certificates are those of Traefik; add --with traefik'
+    [[ -z ${acme_email:-} ]] || fail '--https requires Traefik; add --with traefik'
     return 0
   fi
   acme_email=${acme_email-$(was ACME_EMAIL)}
   acme_server=${ACME_SERVER:-$(was ACME_SERVER)} acme_ca_file=${ACME_CA_FILE:-$(was ACME_CA_FILE)}
   [[ -z $acme_email || $acme_email =~ ^[^@[:space:]]+@[^@[:space:]]+$ ]] ||
-    fail "--https: expected your mail address, for the account at Let's Encrypt, received \"$acme_email\""
+    fail "--https: expected an email address for your Let's Encrypt account, received \"$acme_email\""
   [[ -z $acme_ca_file || ($acme_ca_file == /* && -f $acme_ca_file) ]] ||
-    fail "ACME_CA_FILE: expected the full path of a file with certificates, received \"$acme_ca_file\""
+    fail "ACME_CA_FILE: expected the absolute path of a certificate file, received \"$acme_ca_file\""
   [[ $(was HTTP_BIND) != 127.* ]] ||
-    fail "Traefik asks the registry from a container, which HTTP_BIND=$(was HTTP_BIND) in compose/.env keeps out; make that $dns_bind"
+    fail "Traefik runs in a container, so it cannot reach the agent at HTTP_BIND=$(was HTTP_BIND); set HTTP_BIND=$dns_bind in compose/.env"
   [[ -z $acme_email ]] || ports+=(443)
   for port in "${ports[@]}"; do
     who=$(holder "$port") || true
     # Docker lists a container for a port that it has inside, too.
     if [[ $who != *"$traefik_container"* ]] && is_taken tcp "$port" any; then
-      fail "${who:-another program} has the port $port, which Traefik needs; stop it, or run Traefik on another host"
+      fail "${who:-another process} is using port $port, which Traefik needs; stop it, or run Traefik on another host"
     fi
   done
 }
@@ -58,7 +58,7 @@ describe_traefik() {
 
 write_traefik_settings() { # KEY VALUE...
   local changes=()
-  env_read "$env_file" || fail 'cannot read compose/.env, see above'
+  env_read "$env_file" || fail 'cannot read compose/.env; see the error above'
   while (($# > 0)); do
     [[ $(was "$1") == "$2" ]] || changes+=("$1" "$2")
     shift 2
@@ -71,7 +71,7 @@ start_traefik() {
   if [[ $traefik == no ]]; then
     write_traefik_settings TRAEFIK ''
     remove_traefik
-    say 'Traefik does not run here any more'
+    say 'Traefik has been removed from this host'
   fi
   [[ $traefik == yes ]] || return 0
   write_traefik_settings TRAEFIK yes ACME_EMAIL "$acme_email" ACME_SERVER "$acme_server" ACME_CA_FILE "$acme_ca_file"
@@ -79,15 +79,15 @@ start_traefik() {
   read -ra more <<<"$(was TRAEFIK_OPTIONS)"
   image=$(was TRAEFIK_IMAGE)
   image=${image:-traefik:v3}
-  docker image inspect "$image" >/dev/null 2>&1 || output=$(patiently "getting $image" docker pull -q "$image" 2>&1) ||
-    fail "could not get the image $image: $(tail -n 1 <<<"$output"). TRAEFIK_IMAGE in compose/.env names another"
+  docker image inspect "$image" >/dev/null 2>&1 || output=$(patiently "pulling $image" docker pull -q "$image" 2>&1) ||
+    fail "could not pull the image $image: $(tail -n 1 <<<"$output"). To use another image, set TRAEFIK_IMAGE in compose/.env"
   # Traefik reads its token once, and a restored cluster gives a new one.
   key=$({
     echo "${options[*]} ${flags[*]} ${more[*]} $(has_network && echo network) $(docker image inspect --format '{{.Id}}' "$image")"
     docker exec -u 10001 "$(container_of registry)" cat /data/security/tokens/distributed_client 2>/dev/null || true
   } | sha256sum | cut -c1-64)
   if [[ $(docker inspect --format '{{.State.Status}} {{index .Config.Labels "rollcall.settings"}}' "$traefik_container" 2>/dev/null) != "running $key" ]]; then
-    ! has_network || await_network || fail 'Traefik needs the private network; run this again when that works'
+    ! has_network || await_network || fail 'Traefik needs the private network, which is not ready; run this script again when it is ready'
     remove_traefik
     [[ -z $acme_email ]] || docker volume create --label "com.docker.compose.project=${project:-compose}" --label com.docker.compose.volume=traefik-acme \
       "${project:-compose}_traefik-acme" >/dev/null
@@ -98,12 +98,12 @@ start_traefik() {
   fi
   await_traefik
   if [[ -n $acme_email ]]; then
-    say "Traefik serves the sites of all hosts with HTTPS; their names have to lead to this host, at ports 80 and 443"
+    say "Traefik serves the websites of all hosts over HTTPS; their domain names must resolve to this host, and ports 80 and 443 must be reachable"
   else
-    say "Traefik serves the sites of all hosts at http://$(url_host "$public_ip"); \"--https you@example.com\" adds certificates"
+    say "Traefik serves the websites of all hosts at http://$(url_host "$public_ip"); to enable HTTPS, add \"--https you@example.com\""
   fi
   [[ ,$(was REGISTRATOR_LABELS), == *,traefik,* ]] ||
-    say 'it gets no sites of this host: put REGISTRATOR_LABELS=traefik,prometheus into compose/.env, and run this again'
+    say 'Traefik labels of containers on this host are ignored; set REGISTRATOR_LABELS=traefik,prometheus in compose/.env, then run this script again'
 }
 
 # Traefik ends at once when it gets an option that it does not know.
@@ -112,7 +112,7 @@ await_traefik() {
   until docker run --rm --network "container:$traefik_container" --no-healthcheck --entrypoint bash rollcall/registrator -c ': </dev/tcp/127.0.0.1/80' 2>/dev/null; do
     if ((SECONDS >= deadline)) || [[ $(docker inspect --format '{{.State.Restarting}}' "$traefik_container") == true ]]; then
       docker logs --tail 3 "$traefik_container" >&2 || true
-      fail 'Traefik does not listen; its last lines are above'
+      fail 'Traefik is not listening on port 80; see its log above'
     fi
     sleep 0.3
   done

@@ -32,13 +32,13 @@ function fail(name, reason) {
 module.exports = function launch(name) {
   const [major, minor] = process.versions.node.split('.').map(Number)
   if (major < 22 || (major === 22 && minor < 18)) {
-    fail(name, `needs Node 22.18 or newer, and ${process.execPath} is Node ${process.versions.node}`)
+    fail(name, `requires Node 22.18 or later, but ${process.execPath} is Node ${process.versions.node}`)
   }
   const program = pathOf(name)
   if (program === undefined) {
     const isCheckout = existsSync(join(__dirname, 'prepare.sh'))
     const cure = isCheckout ? `run npm run prepack in ${join(__dirname, '../..')}` : 'pack or install it without --ignore-scripts'
-    fail(name, `was not built, as npm ran no scripts: ${cure}`)
+    fail(name, `the package was not built, because npm did not run its scripts; ${cure}`)
   }
   // A link with the name `consul` gives Consul's output.
   process.env.ROLLCALL_CALLED_AS = basename(process.argv[1])

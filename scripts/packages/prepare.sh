@@ -3,7 +3,7 @@
 # tells the two apart by npm_package_resolved. `npm pack` calls this twice, as `prepack`, which other package managers need, and as `prepare`,
 # which npm 9 and 10 run even with --ignore-scripts.
 if [ ! -d node_modules/esbuild ]; then
-  echo "rollcall: its packages are not installed. Run scripts/node.sh npm ci in $PWD" >&2
+  echo "rollcall: the dependencies are not installed. Run scripts/node.sh npm ci in $PWD" >&2
   exit 1
 fi
 # Options of this `npm pack` are in the environment, and scripts/node.sh may bring Node with another one.

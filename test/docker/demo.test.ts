@@ -92,7 +92,7 @@ describe('the demo on three Docker engines', () => {
     const output = demo('--docker')
     assert.ok(output.split('\n').filter((line) => line !== '').length <= 40, output)
     assert.doesNotMatch(output, /\b(err|warn|fail|cannot)/i)
-    assert.match(output, /^host2\$ \.\/scripts\/join\.sh 10\.0\.77\.22\njoin: .*host2/m)
+    assert.match(output, /^host2\$ \.\/scripts\/join\.sh 10\.0\.77\.22\nhost2 has joined the cluster$/m)
     assert.equal(output.match(/^Application .* found on node/gm)?.length, 4, output)
     assert.equal(output.match(/^We can also resolve DNS/gm)?.length, 1, output)
     assert.equal(settings(), before)

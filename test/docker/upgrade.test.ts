@@ -103,7 +103,7 @@ describe('hosts of release 0.1.0', () => {
       const assertStandbyAnswered = watchDnsStandby(hosts, host)
       const { code, output } = hosts.try(host, `${home(host)}/scripts/join.sh`)
       assert.equal(code, 0, output)
-      assert.notDeepEqual(linesMentioning(output, 'registry', '0.1.0', rollcallVersion), [], output)
+      assert.notDeepEqual(linesMentioning(output, 'agent', '0.1.0', rollcallVersion), [], output)
       assertMentions(output, 'RECURSOR=10.0.77.1')
       assert.match(hosts.type(host, `cat ${home(host)}/compose/.env`), /^RECURSOR=$/m)
       await assertStandbyAnswered()

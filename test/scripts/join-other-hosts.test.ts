@@ -32,7 +32,7 @@ describe('scripts/join.sh sets up another host', () => {
   it('over ssh', () => {
     const { code, output } = host.run({ file: settings, words: 'user@host2', answers })
     assert.equal(code, 0, output)
-    assertMentions(linesWith(output, 'ssh'), 'host2', '10.0.78.6')
+    assertMentions(linesWith(output, 'SSH'), 'host2', '10.0.78.6')
     assertMember()
   })
 

@@ -55,7 +55,7 @@ describe('scripts/join.sh on a terminal', () => {
     const { code, output } = run('', answers, 'n\n')
     assert.deepEqual([code, existsSync(host.path('bin/docker.started'))], [1, false], output)
     const changes = linesWith(output.slice(0, output.indexOf('Y/n')), /0\.4\.0.*0\.5\.0/)
-    assertMentions(changes, /\bregistry\b/, 'registrator')
+    assertMentions(changes, /\bagent\b/, 'registrator')
     assertMentions(output, 'Y/n')
   })
 })

@@ -1,7 +1,7 @@
 parseOptions of the application says every mistake at once:
   - - unknown option --bogus
     - unexpected argument "word"
-    - --bind needs a value
-    - the registry must be a URL like http://127.0.0.1:8500, got "host1:8500"
+    - --bind requires a value
+    - the agent address must be a URL such as http://127.0.0.1:8500, got "host1:8500"
     - --port must be a number from 1 to 65534, got "0"
-    - the DNS server must be an IP address with or without a port, got "host1"
+    - the DNS server must be an IP address with an optional port, got "host1"

@@ -128,20 +128,20 @@ export class ContainerWatch {
   /** Log messages about containers and services that could not be inspected. */
   get warnings(): string[] {
     const services = [...this.#services.values()]
-    const stays = 'its services stay as they are'
+    const stays = 'so its services are left unchanged'
     return [
       ...[...this.#inspectErrors].map(([id, message]) => {
         const { name = id } = this.#listed.get(id) ?? {}
-        return `container ${name}: Docker does not say what it is, ${stays}; see docker inspect ${name}: ${message}`
+        return `container ${name}: cannot inspect the container, ${stays}; try docker inspect ${name}: ${message}`
       }),
       ...[...this.#services].flatMap(([id, service]) =>
         service instanceof InspectError
-          ? [`swarm service ${id}: Docker does not say what it is, ${stays}: ${service.message}`]
+          ? [`swarm service ${id}: cannot inspect the service, ${stays}: ${service.message}`]
           : [],
       ),
       ...(services.includes(undefined)
         ? [
-            'this engine does not manage its swarm: ports that the swarm publishes are unknown; run one at a manager as well',
+            'this Docker daemon is not a swarm manager, so the ports that the swarm publishes are unknown; also run a registrator on a manager',
           ]
         : []),
     ]
@@ -204,8 +204,8 @@ export class ContainerWatch {
     this.#activeAt = clock()
     this.#needsFullScan = true
     const identity = await engine.identity()
-    if (this.#identity?.id !== identity.id) log('info', `watching engine ${identity.id} of ${identity.name}`)
-    else log('info', 'watching Docker again')
+    if (this.#identity?.id !== identity.id) log('info', `watching Docker daemon ${identity.id} on ${identity.name}`)
+    else log('info', 'reconnected to Docker')
     this.setUp = await engine.setUp()
     this.#identity = identity
   }
@@ -229,7 +229,7 @@ export class ContainerWatch {
       },
       (reason) => {
         metrics.streamEnds++
-        log('warn', `lost Docker: ${reason.message}`)
+        log('warn', `lost the connection to Docker: ${reason.message}`)
         this.#subscription = undefined
         this.isDisconnected = true
         this.#options.onStreamEnd?.()

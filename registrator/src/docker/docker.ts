@@ -177,7 +177,7 @@ function serviceOf({ ID, Spec, Endpoint }: InspectedService): SwarmService {
 /** Path of the engine's socket: from DOCKER_HOST, else the first default that exists. @throws Error when DOCKER_HOST is no socket */
 export function socketOf(host: string | undefined): string {
   const path = /^unix:\/\/(.*)$/.exec(host || 'unix://')?.[1]
-  if (path === undefined) throw new Error(`a socket is needed, DOCKER_HOST=unix:///path or nothing, got "${host}"`)
+  if (path === undefined) throw new Error(`DOCKER_HOST must be unset or a socket such as unix:///path, got "${host}"`)
   return path || (sockets.find(existsSync) ?? sockets[1]!)
 }
 
@@ -215,7 +215,9 @@ function engineAddressOf(host: string | undefined): EngineAddress {
   if (!host || host.startsWith('unix://')) return { socketPath: socketOf(host) }
   const url = URL.parse(host)
   if (url === null || !['tcp:', 'http:', 'https:'].includes(url.protocol) || url.hostname === '') {
-    throw new Error(`the engine must be at unix:///path or tcp://host:port, got "${host}" (DOCKER_HOST or -docker)`)
+    throw new Error(
+      `the Docker address (DOCKER_HOST or -docker) must be unix:///path or tcp://host:port, got "${host}"`,
+    )
   }
   const { DOCKER_TLS_VERIFY: verify, DOCKER_CERT_PATH: folder } = process.env
   const secure = Boolean(verify) || url.protocol === 'https:' || url.port === '2376'
@@ -234,7 +236,7 @@ function certificate(path: string): Buffer {
     return readFileSync(path)
   } catch (error) {
     throw new Error(
-      `for TLS to Docker, DOCKER_CERT_PATH must have ca.pem, cert.pem and key.pem: ${(error as Error).message}`,
+      `to connect to Docker over TLS, DOCKER_CERT_PATH must contain ca.pem, cert.pem and key.pem: ${(error as Error).message}`,
     )
   }
 }
@@ -299,7 +301,7 @@ async function withDeadline<T>(deadline: Millis, call: Call<T>): Promise<T> {
   let timer: NodeJS.Timeout | undefined
   const end = new Promise<never>((_, reject) => {
     timer = setTimeout(() => {
-      reject(new EngineTimeout(`no answer from Docker within ${deadline} ms`))
+      reject(new EngineTimeout(`Docker did not respond within ${deadline} ms`))
       abort.abort()
     }, deadline)
   })
@@ -325,9 +327,9 @@ function adviceOnTls(code: string | undefined): string | undefined {
     case 'DEPTH_ZERO_SELF_SIGNED_CERT':
     case 'UNABLE_TO_GET_ISSUER_CERT_LOCALLY':
     case 'UNABLE_TO_VERIFY_LEAF_SIGNATURE':
-      return "who signed the engine's certificate must be in ca.pem in DOCKER_CERT_PATH"
+      return "ca.pem in DOCKER_CERT_PATH must contain the CA that signed the Docker daemon's certificate"
     case 'EPROTO':
-      return 'the engine speaks no TLS there, or not with this certificate; see DOCKER_TLS_VERIFY and DOCKER_CERT_PATH'
+      return 'the Docker daemon does not use TLS at this address, or does not accept this certificate; check DOCKER_TLS_VERIFY and DOCKER_CERT_PATH'
     default:
       return undefined
   }
@@ -336,23 +338,23 @@ function adviceOnTls(code: string | undefined): string | undefined {
 function adviceOnSocket(code: string | undefined, path: string): string | undefined {
   switch (code) {
     case 'ENOENT':
-      return `there is no socket; in a container mount it with -v /var/run/docker.sock:${path}, or set DOCKER_HOST`
+      return `the socket does not exist; in a container, mount it with -v /var/run/docker.sock:${path}, or set DOCKER_HOST`
     case 'EACCES':
       return (
-        'the socket is not for this user; run it with the socket\'s group: docker run --group-add "$(stat -c %g ' +
-        '/var/run/docker.sock)", with Compose that number as DOCKER_GID in .env'
+        'this user does not have permission to use the socket; add the group of the socket with docker run --group-add "$(stat -c %g ' +
+        '/var/run/docker.sock)", or with Compose, set DOCKER_GID in .env to that group ID'
       )
     case 'ECONNREFUSED':
       if (isUnlinkedSocket(path)) {
         return (
-          'the engine was stopped or started again, and what is mounted is its former socket: restart this container, as a ' +
-          'restart policy does by itself; or mount the folder that has the socket'
+          'the Docker daemon was stopped or restarted, and this container still has the old socket mounted; restart this container ' +
+          '(a restart policy does this automatically), or mount the directory that contains the socket'
         )
       }
       return statSync(path, { throwIfNoEntry: false })?.isDirectory()
-        ? 'this is a folder: Docker makes one where a socket is mounted that does not exist. Remove it on the host, start ' +
-            'the engine, and make this container anew; or mount the folder that has the socket'
-        : 'the engine does not run'
+        ? 'this path is a directory, which Docker creates when you mount a socket that does not exist. Remove the directory on the host, start ' +
+            'the Docker daemon and recreate this container, or mount the directory that contains the socket'
+        : 'the Docker daemon is not running'
     default:
       return undefined
   }

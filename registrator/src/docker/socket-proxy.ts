@@ -28,7 +28,7 @@ export function socketProxy(socket: string, onRefusal: (request: string) => void
     const { method = '', url = '' } = incoming
     if (!isAllowed(method, url)) {
       onRefusal(`${method} ${url}`)
-      return refuse(response, 403, `${method} ${url} is refused: this socket shows containers and changes nothing`)
+      return refuse(response, 403, `${method} ${url} is not allowed: this proxy gives only read access to containers`)
     }
     forward(incoming, response, socket)
   })
@@ -46,7 +46,7 @@ function forward(incoming: IncomingMessage, response: ServerResponse, socketPath
   })
   outgoing.on('error', (error) => {
     if (response.headersSent) response.destroy()
-    else refuse(response, 502, `the engine at ${socketPath} does not answer: ${withAdvice(error).message}`)
+    else refuse(response, 502, `the Docker daemon at ${socketPath} is not responding: ${withAdvice(error).message}`)
   })
   response.on('close', () => outgoing.destroy())
   outgoing.end()

@@ -95,14 +95,14 @@ export class DockerNetwork {
   async #remove({ Labels, Containers, IPAM }: InspectedNetwork): Promise<void> {
     if (Labels?.[networkLabel] !== 'yes') {
       throw new Error(
-        `Docker has a network "${networkName}" already, made by somebody else; "docker network rm ${networkName}" removes it`,
+        `a Docker network named "${networkName}" already exists and was not created by Rollcall; remove it with "docker network rm ${networkName}"`,
       )
     }
     const names = Object.values(Containers ?? {}).flatMap(({ Name }) => (Name === placeholderName ? [] : [Name]))
     if (names.length > 0) {
       const range = IPAM.Config?.[0]?.Subnet
       throw new Error(
-        `containers are in the network "${networkName}" (${range}), which has to go: stop ${names.join(', ')}`,
+        `the network "${networkName}" (${range}) must be removed, but containers are still attached to it; stop ${names.join(', ')}`,
       )
     }
     await this.placeholder.remove()

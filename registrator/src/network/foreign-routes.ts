@@ -29,8 +29,8 @@ export function conflictingRoute(subnet: Subnet, routes: readonly Route[]): Rout
 /** Why no subnet is free, and what helps. */
 export function noSubnetText(routes: readonly Route[]): string {
   const range = subnetText(pool)
-  if (routes.length === 0) return `no subnet is free for this host: others have all of ${range}`
+  if (routes.length === 0) return `no subnet is free for this host: other hosts use all of ${range}`
   const listed = routes.map(({ subnet, device }) => `${subnetText(subnet)} to ${device}`).join(', ')
   const first = routes[0] as Route
-  return `no subnet is free for this host: the network needs addresses of ${range}, and this host routes ${listed}. Remove that route ("ip route delete ${subnetText(first.subnet)} dev ${first.device}"), or have it lead to the addresses alone that are there: a /24 of the network has to be left`
+  return `no subnet is free for this host: the private network uses ${range}, but this host routes ${listed}. Remove that route ("ip route delete ${subnetText(first.subnet)} dev ${first.device}"), or narrow it so that at least one /24 of the range is free`
 }

@@ -22,7 +22,7 @@ export class HostRegistration {
     const wanted = registrationOf(claim, this.#meta(), this.#health)
     const actual = (await client.agent.services()).value[wanted.ID]
     if (isSameEntry(wanted, actual)) return
-    if (actual === undefined) log('info', `the containers of this host have addresses of ${subnetText(claim.subnet)}`)
+    if (actual === undefined) log('info', `containers on this host use the subnet ${subnetText(claim.subnet)}`)
     await this.withdraw(wanted.ID)
     await client.agent.registerService(wanted)
   }

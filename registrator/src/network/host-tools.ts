@@ -84,7 +84,7 @@ export class HostTools {
     if (failure === undefined) return (await this.state()).tunnel as Tunnel
     this.#log(
       'warn',
-      `this kernel has no WireGuard (${failure}): wireguard-go does its work, at a fraction of the speed`,
+      `this kernel does not support WireGuard (${failure}); using wireguard-go instead, which is much slower`,
     )
     const program = spawn('wireguard-go', ['--foreground', tunnel], {
       stdio: ['ignore', 'ignore', 'inherit'],
@@ -92,13 +92,13 @@ export class HostTools {
     })
     this.#userspace = program
     const ended = Promise.race([
-      once(program, 'exit').then(([code]) => `it ended with code ${code}`),
+      once(program, 'exit').then(([code]) => `it exited with status ${code}`),
       once(program, 'error'),
     ])
     for (;;) {
       const outcome = await Promise.race([ended, new Promise((next) => setTimeout(next, 50, 'waiting'))])
       if (outcome !== 'waiting')
-        throw new Error(`wireguard-go does not run: ${outcome}, see above. It needs /dev/net/tun`)
+        throw new Error(`wireguard-go did not start: ${outcome} (see above). It requires /dev/net/tun`)
       // Each poll starts processes, which the new one would have to share the processor with.
       const made = existsSync(userspaceSocket) ? await this.state().catch(() => undefined) : undefined
       if (made?.tunnel !== undefined) return made.tunnel
@@ -168,7 +168,8 @@ async function run(program: string, args: readonly string[], input = ''): Promis
     Promise.all([text(child.stdout), text(child.stderr), ended]),
     failed,
   ])
-  const subject = program === 'sh' ? 'reading routes, rules and tunnel' : `"${program} ${args.join(' ')}"`
-  if (code !== 0) throw new Error(`${subject} failed: ${errors.trim() || `code ${code}`}`)
+  const subject =
+    program === 'sh' ? 'reading the routes, firewall rules and tunnel state' : `"${program} ${args.join(' ')}"`
+  if (code !== 0) throw new Error(`${subject} failed: ${errors.trim() || `exit status ${code}`}`)
   return output
 }

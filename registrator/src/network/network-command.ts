@@ -23,15 +23,16 @@ import { slotsFileOf } from './projects/tunnel-addresses.ts'
 export const networkUsage = `Usage: registrator network [options] consul://HOST:PORT
        registrator network remove [options] consul://HOST:PORT
 
-Connects the Docker network "rollcall" of this host with those of all other hosts, encrypted by WireGuard. Runs in the host's network with the
-capability NET_ADMIN and the engine's socket. remove takes away all that it made.
+Connects the Docker network "rollcall" on this host to the same network on all other hosts, through WireGuard tunnels.
+Run it in the host network, with the NET_ADMIN capability and access to the Docker socket.
+"remove" deletes everything that this command has created.
 
-  -port N               UDP port of WireGuard on this host, which the others learn of (51820)
-  -dns ADDRESS:PORT     where containers of the network ask for names (the host's own resolver)
-  -mtu N                of the tunnel: 80 less than what the way to the other hosts carries (1420)
-  -token-file FILE      a token with node:write for this host and service:write, where the file exists (CONSUL_HTTP_TOKEN)
-  -projects NAMES       Compose projects whose containers reach those of the same project on other hosts; needs -dns and a token (NETWORK_PROJECTS)
-  -key FILE             the private key of this host (/data/network/private-key)`
+  -port N               UDP port for WireGuard on this host; other hosts learn it automatically (default: 51820)
+  -dns ADDRESS:PORT     DNS server for containers in the network (default: the host's resolver)
+  -mtu N                MTU of the tunnel; use the path MTU to the other hosts minus 80 (default: 1420)
+  -token-file FILE      File with an ACL token that has service:write, and node:write for this host (default, or if the file is missing: CONSUL_HTTP_TOKEN)
+  -projects NAMES       Compose projects to run across hosts; requires -dns and an ACL token (default: NETWORK_PROJECTS)
+  -key FILE             File with this host's WireGuard private key (default: /data/network/private-key)`
 
 const flags = { port: 'N', dns: 'ADDRESS:PORT', mtu: 'N', 'token-file': 'FILE', projects: 'NAMES', key: 'FILE' }
 const flagTable = [{ name: 'help' }, ...Object.entries(flags).map(([name, value]) => ({ name, value }))]
@@ -41,7 +42,7 @@ const retryMax: Millis = 1_000
 /** A DNS query waits this long for Docker to report its container. Docker itself waits 4 s for the answer. */
 const queryTimeout: Millis = 2_000
 const openClusterText =
-  'its projects stay on this host: in an open cluster any host could pose as their database. "scripts/join.sh --secure" protects the cluster'
+  'multi-host Compose projects are disabled on this host: in an unsecured cluster, any host could impersonate their databases. Run "scripts/join.sh --secure" to secure the cluster'
 
 interface NetworkOptions {
   remove: boolean
@@ -64,20 +65,20 @@ export function parseNetworkOptions(args: readonly string[], env: NodeJS.Process
   const [registry, ...rest] = positionals.slice(remove ? 1 : 0)
   if (registry === undefined || rest.length > 0) {
     throw new Error(
-      `expected one registry address like consul://127.0.0.1:8500, received ${positionals.length === 0 ? 'none' : positionals.join(' ')}`,
+      `expected one agent address such as consul://127.0.0.1:8500, received ${positionals.length === 0 ? 'none' : positionals.join(' ')}`,
     )
   }
   const [, address = '', dnsPort] = /^(.*):(\d{1,5})$/.exec(dns ?? '') ?? []
   if (dns !== undefined && (parseIp(address)?.length !== 4 || Number(dnsPort) > 65535)) {
-    throw new Error(`-dns: expected an IPv4 address and a port like 172.17.0.1:53, received "${dns}"`)
+    throw new Error(`-dns: expected an IPv4 address and a port, such as 172.17.0.1:53, received "${dns}"`)
   }
   const names = values.get('projects') ?? env.NETWORK_PROJECTS ?? ''
   const projects = [...new Set(names.toLowerCase().split(/[\s,]+/))].filter((name) => name !== '')
   const wrong = projects.find((name) => !isProjectName(name))
   if (wrong !== undefined)
-    throw new Error(`-projects: expected names as "docker compose ls" shows them, received "${wrong}"`)
+    throw new Error(`-projects: expected project names as listed by "docker compose ls", received "${wrong}"`)
   if (projects.length > 0 && dns === undefined)
-    throw new Error('-projects needs -dns, where the registry answers containers')
+    throw new Error('-projects requires -dns, the address at which the agent serves DNS to containers')
   return {
     projects,
     remove,
@@ -110,7 +111,7 @@ export async function runNetwork(options: NetworkOptions, client: Client, log: L
   const onChange = coalesced(async () => {
     await network
       .reconnect()
-      .catch((error: Error) => log('warn', `not in line with the containers yet: ${error.message}`))
+      .catch((error: Error) => log('warn', `cannot apply the latest container changes yet: ${error.message}`))
     monitor.notify()
   })
   const context: NetworkContext = {
@@ -125,25 +126,33 @@ export async function runNetwork(options: NetworkOptions, client: Client, log: L
   const stopped = new AbortController()
   for (const signal of ['SIGTERM', 'SIGINT'] as const) process.on(signal, () => stopped.abort())
   const monitor = new InterfaceMonitor()
-  await network.restore().catch((error: Error) => log('warn', `not as it was: ${error.message}`))
+  await network
+    .restore()
+    .catch((error: Error) => log('warn', `cannot restore the previous network state: ${error.message}`))
   let last = ''
   for (let failures = 0; !stopped.signal.aborted; ) {
     try {
       const hasChanged = monitor.takeChange()
       await network.round(AbortSignal.any([stopped.signal, monitor.signal]), hasChanged)
-      if (last !== '') log('info', 'the network is as it has to be')
+      if (last !== '') log('info', 'the private network is working again')
       last = ''
       failures = 0
     } catch (error) {
       if (stopped.signal.aborted) break
       if (monitor.signal.aborted) continue
       const { message } = error as Error
-      if (message !== last) log('error', `trying again: ${message}`)
+      if (message !== last) log('error', `cannot update the private network, retrying: ${message}`)
       last = message
-      await network.offlineRound().catch((reason) => log('error', `without the registry: ${(reason as Error).message}`))
+      await network
+        .offlineRound()
+        .catch((reason) =>
+          log('error', `cannot maintain the private network without the agent: ${(reason as Error).message}`),
+        )
       if (!hadToken && hasToken(options)) {
         tools.stop()
-        throw new Error(`there is a token in ${options.tokenFile}: ending, to be started again with it`)
+        throw new Error(
+          `a token has appeared in ${options.tokenFile}; exiting so that the container restarts and uses it`,
+        )
       }
       await pause(Math.min(retryMin * 2 ** failures++, retryMax), undefined, { signal: stopped.signal }).catch(() => {})
     }

@@ -71,25 +71,25 @@ export function peerReachability(input: ReachabilityInput): Reachability {
       return []
     }
     if (conflict !== undefined) {
-      warnings.push(`${host} is routed elsewhere`)
+      warnings.push(`${host} has a conflicting route`)
       const range = subnetText(conflict.subnet)
-      const part = conflict.subnet.bits > subnet.bits ? 'only partly' : 'not'
-      return `${name} is ${part} reached: this host routes ${range} to ${conflict.device}. Remove that route, "ip route delete ${range} dev ${conflict.device}", or the network that it belongs to`
+      const part = conflict.subnet.bits > subnet.bits ? 'partly unreachable' : 'unreachable'
+      return `${name} is ${part}, because this host routes ${range} to ${conflict.device}. Remove that route ("ip route delete ${range} dev ${conflict.device}") or the network that it belongs to`
     }
     if (isConnected) {
-      warnings.push(`${host} gets no large packets`)
-      return `${name} gets no large packets: the way there loses what is longer than ${size} bytes in the tunnel, so connections open and then hang. Set NETWORK_MTU=${size} in compose/.env of both hosts, and run scripts/join.sh there`
+      warnings.push(`${host} does not receive large packets`)
+      return `${name} does not receive large packets: tunnel packets over ${size} bytes are dropped in transit, so connections open and then hang. Set NETWORK_MTU=${size} in compose/.env on both hosts, then run scripts/join.sh on both`
     }
-    warnings.push(alive.has(host) ? `${host} is silent` : `${host} is away`)
+    warnings.push(alive.has(host) ? `${host} is unreachable` : `${host} is down`)
     return alive.has(host)
-      ? `${name} is silent, though its registry answers. Does a firewall let UDP ${port} through to ${address}, and back?`
-      : `${name} is silent, and so is its registry: the host is off, or cut off from this one`
+      ? `${name} is unreachable through the tunnel, although its agent is alive. Check that the firewalls allow UDP port ${port} to and from ${address}.`
+      : `${name} and its agent are both unreachable: the host is down or disconnected from this host`
   })
   if (others.length === 0) lines.push('No other host is in the private network yet.')
   if (input.lacksNames === true) {
-    warnings.push('its containers find no names')
+    warnings.push('containers cannot resolve names')
     lines.push(
-      'Containers of this host find no names in the network, unless they are started with --dns. Run scripts/join.sh --docker-dns here, which restarts Docker. If that was done: does a firewall keep containers from this host?',
+      'Containers on this host cannot resolve names in the private network unless they are started with --dns. Run scripts/join.sh --docker-dns on this host, which restarts Docker. If you have already done that, check whether a firewall blocks containers from reaching this host.',
     )
   }
   for (const warning of input.projectWarnings ?? []) {
@@ -98,7 +98,7 @@ export function peerReachability(input: ReachabilityInput): Reachability {
   }
   // Warnings come first: an event or a problem shows only the beginning.
   const output = [...lines, ...reached].join('\n')
-  const notes = `To ${others.map(({ host }) => host).join(', ') || 'nobody yet'}${warnings.map((each) => `; ${each}`).join('')}`
+  const notes = `Tunnels to ${others.map(({ host }) => host).join(', ') || 'no hosts yet'}${warnings.map((each) => `; ${each}`).join('')}`
   return { status: warnings.length === 0 ? 'passing' : 'warning', output, notes, liveness }
 }
 

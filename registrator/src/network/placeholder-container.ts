@@ -55,7 +55,7 @@ export class PlaceholderContainer {
     await once((await lookup.start({})).resume(), 'end')
     const { ExitCode } = await lookup.inspect()
     // 2 is getent's "not found".
-    if (ExitCode !== 0 && ExitCode !== 2) throw new Error(`getent ended with ${ExitCode}`)
+    if (ExitCode !== 0 && ExitCode !== 2) throw new Error(`getent exited with status ${ExitCode}`)
     return ExitCode === 0
   }
 

@@ -43,7 +43,11 @@ export class PlaceholderMonitor {
     } catch (error) {
       const { message, syscall } = error as NodeJS.ErrnoException
       if (syscall === 'connect') throw error
-      if (message !== this.#startFailure) log('warn', `"docker network prune" may remove the network: ${message}`)
+      if (message !== this.#startFailure)
+        log(
+          'warn',
+          `cannot start the placeholder container, so "docker network prune" could remove the network: ${message}`,
+        )
       this.#startFailure = message
       this.#startAt = now() + startRetry
       return

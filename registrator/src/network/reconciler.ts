@@ -67,7 +67,7 @@ export class Reconciler {
         this.#projectError = undefined
       } catch (error) {
         if (projects === undefined) throw error
-        const message = `its projects stay on this host: ${(error as Error).message}`
+        const message = `multi-host Compose projects are disabled on this host: ${(error as Error).message}`
         if (message !== this.#projectError) log('error', message)
         this.#projectError = message
         // The network works without projects. Some of the commands may have run.

@@ -30,7 +30,7 @@ export function configuredCheck(
     const text = values.get(`check_${key}`)
     if (!text) return undefined
     const { value, mistake: error } = typedDuration(text)
-    if (error !== undefined) onError(`check_${key}`, `${error}; it is left out`)
+    if (error !== undefined) onError(`check_${key}`, `${error}; the setting is ignored`)
     return value
   }
   const how = checkMethod(values, target, duration('ttl'))
@@ -43,7 +43,7 @@ export function configuredCheck(
   const status = statuses.find((each) => each === given?.toLowerCase())
   if (status !== undefined) check.Status = status
   else if (given)
-    onError('check_initial_status', `must be passing, warning or critical, got "${given}"; it is left out`)
+    onError('check_initial_status', `must be passing, warning or critical, got "${given}"; the setting is ignored`)
   const deregisterAfter = duration('deregister_after')
   if (deregisterAfter !== undefined) check.DeregisterCriticalServiceAfter = deregisterAfter
   return check

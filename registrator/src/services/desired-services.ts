@@ -147,18 +147,17 @@ function ignoreReason(
 ): string | undefined {
   const { prefix, explicit } = rules
   const { values, ofPort } = port.metadata
-  if (isTrue(values.get('ignore'))) return `${prefix}IGNORE`
-  if (explicit && !values.get('name')) return `it has no ${prefix}NAME, and only what has one counts (-explicit)`
+  if (isTrue(values.get('ignore'))) return `${prefix}IGNORE is set`
+  if (explicit && !values.get('name')) return `-explicit is set, and the port has no ${prefix}NAME`
   if (port.unreachable !== undefined || port.isPublished) return port.unreachable
-  if (composeServiceOf(container)?.isOneOff)
-    return '"docker compose run" made it, for another command than the service has'
+  if (composeServiceOf(container)?.isOneOff) return 'this is a one-off container from "docker compose run"'
   // A Redis that is called `queue` serves.
   const server = databasePorts.has(port.containerPort) ? undefined : neighbours.serverOf(container)
   if (server === undefined || ofPort.size > 0 || typedTruth(values.get('ignore') ?? '').value === false)
     return undefined
   const name = values.get('name')
   if (name && name !== metadataOf(server, port, prefix).values.get('name')) return undefined
-  return `it seems to be a worker, and the port to be that of ${server.name}, which has the same image; ${prefix}IGNORE=false registers it`
+  return `this container appears to be a worker that does not use the port, because ${server.name} has the same image and serves it; set ${prefix}IGNORE=false to register it`
 }
 
 interface ServicesContext {
@@ -178,7 +177,7 @@ function addServices(examined: Examined, namesOf: PortNames, context: ServicesCo
   try {
     if (ignoreReasons.size > 0) common = context.commonTagsOf(container)
   } catch (error) {
-    warn(`it goes without what -tags says: ${(error as Error).message}`)
+    warn(`cannot apply -tags, so the container is registered without those tags: ${(error as Error).message}`)
   }
   if (common === undefined) desired.retained.add(container.id)
   const names = new Map([...ignoreReasons].map(([port, reason]) => [port, reason ?? namesOf(port)]))
@@ -190,33 +189,39 @@ function addServices(examined: Examined, namesOf: PortNames, context: ServicesCo
   const shared = neighbours.sharedAliasOf(container)
   if (shared !== undefined) {
     warn(
-      `the name ${shared.alias} may lead it to ${shared.other.name} of another project, which is in the network rollcall, too: leave a project's own parts out of that network`,
+      `the name ${shared.alias} might resolve to ${shared.other.name}, which belongs to another project and is also in the network rollcall; do not attach a project's internal services to that network`,
     )
   }
   for (const [port, found] of names) {
     const text = portText(port)
     const decide = (outcome: Decision['outcome']) =>
       desired.decisions.push({ container: container.id, port: text, addressRule: port.addressRule, outcome })
-    if (condition === 'absent') decide({ ignored: 'it is paused, stopping or not healthy yet' })
+    if (condition === 'absent') decide({ ignored: 'the container is paused, stopping or not healthy yet' })
     else if (typeof found === 'string') decide({ ignored: found })
-    else if (common === undefined) decide({ ignored: 'it waits for a page that -tags asks for' })
+    else if (common === undefined) decide({ ignored: 'waiting for a URL that the -tags template fetches' })
     if (condition === 'absent' || typeof found === 'string' || common === undefined) continue
     let firstId: string | undefined
     for (const [index, name] of found.entries()) {
       const id = idOf(container, port, index === 0 ? undefined : name.text, rules, ids)
       const wanted = port.metadata.values.get('id')
       if (wanted && wanted !== id && index === 0) {
-        const instead = id === undefined ? 'this port is no service' : `this port is ${id}`
-        desired.warnings.push(`container ${container.name}, port ${text}: id ${wanted} is taken, and ${instead}`)
+        const instead = id === undefined ? 'this port is not registered' : `this port is registered as ${id}`
+        desired.warnings.push(
+          `container ${container.name}, port ${text}: the ID ${wanted} is already in use, so ${instead}`,
+        )
       }
       if (id === undefined) continue
       if (isUnsafeInPath(id)) {
-        warn(`Consul's own agents never take out a service with the id "${id}", which no path can name; ours do`)
+        warn(
+          `the service ID "${id}" cannot be used in a URL path; Rollcall agents can deregister the service, but Consul agents cannot`,
+        )
       }
       ids.add(id)
       firstId ??= id
       if (!/^[\w-]{1,63}$/.test(name.text)) {
-        warn(`DNS cannot ask for the name "${name.text}": give it letters, digits and dashes with ${rules.prefix}NAME`)
+        warn(
+          `"${name.text}" is not a valid DNS name; set ${rules.prefix}NAME to a name that contains only letters, digits and dashes`,
+        )
       }
       const parts = {
         id,
@@ -281,12 +286,12 @@ function serviceOf(
     (tag) => /^[^=]*[\s;[\]"]/.test(tag) && !/^(traefik\.|urlprefix-)/.test(tag),
   )
   if (odd !== undefined)
-    warn(`${JSON.stringify(odd)} is one tag: separate those of ${rules.prefix}TAGS by commas alone`)
+    warn(`${JSON.stringify(odd)} is treated as one tag; use only commas to separate the tags in ${rules.prefix}TAGS`)
   const { meta, withheld } = serviceMeta({ metadata, attributes, marks }, rules, warn)
   if (withheld.length > 0 && rules.naming !== 'project') {
     const variables = withheld.map((key) => rules.prefix + key.toUpperCase()).join(', ')
     warn(
-      `variables that look secret are not published: ${variables}. Former releases published them: see "Secrets" in docs/registrator.md`,
+      `these variables look like secrets and are not published: ${variables}. Earlier releases published them; see docs/guides/upgrade.md`,
     )
   }
   const service = {
@@ -417,7 +422,7 @@ function weightsOf(
     const text = values.get(key)
     if (!text) return undefined
     if (/^\d{1,5}$/.test(text) && Number(text) >= least && Number(text) <= 65535) return Number(text)
-    warn(`${key} must be a number from ${least} to 65535, got "${text}": it counts as 1`)
+    warn(`${key} must be a number from ${least} to 65535, got "${text}"; using 1 instead`)
     return undefined
   }
   const [passing, warning] = [read('weight_passing', 1), read('weight_warning', 0)]

@@ -49,14 +49,17 @@ export function dockerCheckResult(
   if (holder !== undefined && holder.networkMode !== 'host' && isLater(holder.startedAt, startedAt)) {
     return {
       status: 'critical',
-      output: `${holder.name} started after it, and it is still in the former network: docker restart ${name}`,
+      output: `${holder.name} was restarted, and this container still uses its old network; run docker restart ${name}`,
     }
   }
   if (health === undefined || rules.health === 'off') return undefined
   if (rules.health === 'register') return health.status === 'healthy' ? undefined : 'absent'
   const passing = health.status === 'healthy'
   const message = health.status === 'starting' ? startingOutput : health.output
-  return { status: passing ? 'passing' : 'critical', output: message || `Docker says ${health.status}` }
+  return {
+    status: passing ? 'passing' : 'critical',
+    output: message || `Docker reports the container as ${health.status}`,
+  }
 }
 
 /** Compares two times of one engine. It writes them in one zone, and leaves out zeros at the end of the fraction. */

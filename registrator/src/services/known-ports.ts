@@ -62,5 +62,5 @@ export function portRanges<Port extends ExposedPort>(sorted: readonly Port[], le
 
 /** Why the ports of a range are no services. @param example one of them */
 export function rangeReason(range: readonly ExposedPort[], prefix: string, example = range[0]): string {
-  return `it is one of the range ${range[0]?.containerPort}-${range.at(-1)?.containerPort}; ${prefix}${example?.containerPort}_NAME makes a service of such a port`
+  return `the port is part of the range ${range[0]?.containerPort}-${range.at(-1)?.containerPort}; to register a port of a range, give it a name, for example with ${prefix}${example?.containerPort}_NAME`
 }

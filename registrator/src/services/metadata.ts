@@ -84,9 +84,10 @@ export function misspelledSettings({ env, labels }: Configured, prefix: string):
   return [...env.map((line) => line.split('=', 1)[0] as string), ...Object.keys(labels)].flatMap((name) => {
     if (!name.toLowerCase().startsWith(prefix.toLowerCase())) return []
     const rest = name.slice(prefix.length)
-    if (/^(\d+_)?tag$/i.test(rest)) return `${name} is no setting: write ${prefix}${rest.toUpperCase()}S`
+    if (/^(\d+_)?tag$/i.test(rest))
+      return `${name} is not a known setting; did you mean ${prefix}${rest.toUpperCase()}S?`
     const isMeant = !name.startsWith(prefix) && /^(\d+_)?(name|tags|ignore|check_\w+)$/i.test(rest)
-    return isMeant ? `${name} is no setting: write ${prefix}${rest.toUpperCase()}` : []
+    return isMeant ? `${name} is not a known setting; did you mean ${prefix}${rest.toUpperCase()}?` : []
   })
 }
 

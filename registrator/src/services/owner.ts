@@ -33,8 +33,8 @@ export function isOfOtherEngine(meta: Meta, owner: Owner): boolean {
 /** A log text: why a service with another owner is not changed, and how to take it over. */
 export function foreignOwnerText(meta: Meta, owner: Owner): string {
   return isOfOtherEngine(meta, owner)
-    ? `registered for another engine, ${meta?.[engineKey]}, and left alone; -adopt takes over what a Docker that was replaced left`
-    : 'registered by somebody else and left alone; -adopt takes over what the original registrator left'
+    ? `registered for another Docker daemon (${meta?.[engineKey]}) and was left unchanged; if this daemon replaced that daemon, use -adopt to take over its services`
+    : 'registered by another client and was left unchanged; use -adopt to take over services from gliderlabs/registrator'
 }
 
 /** Whether the service was registered by hand, by itself, or by another program. */

@@ -31,7 +31,7 @@ export function prometheusAttributes(labels: Container['labels'], ports: readonl
   return {
     attributesOf: ({ containerPort, protocol }) =>
       containerPort === scraped?.containerPort && protocol === scraped.protocol ? attributes : none,
-    warnings: isMissed ? [`its labels for Prometheus have no effect${missingPort(named)}`] : [],
+    warnings: isMissed ? [`its Prometheus labels have no effect${missingPort(named)}`] : [],
   }
 }
 
@@ -42,5 +42,5 @@ const isSwitchedOff = (labels: Container['labels']) =>
 
 const missingPort = (named: string) =>
   named === ''
-    ? ', for it has no port that other hosts reach: publish one, or use the private network'
-    : `: other hosts reach no tcp port ${named} of this container; publish it`
+    ? ', because other hosts cannot reach any of its ports; publish a port, or use the private network'
+    : `, because other hosts cannot reach its tcp port ${named}; publish that port`

@@ -56,15 +56,15 @@ export function serviceMeta(
   const meta: Record<string, string> = {}
   for (const [key, value] of new Map([...published, ...attributes, ...published])) {
     if (key === '') {
-      warn(`an attribute without a name is left out: ${prefix} alone says nothing`)
+      warn(`${prefix} is ignored, because it has no attribute name after the prefix`)
       continue
     }
     if (Object.keys(meta).length === metaPairsMax) {
-      warn(`more than ${metaPairsMax} attributes, ${key} and later ones are left out`)
+      warn(`a service can have at most ${metaPairsMax} attributes, so ${key} and all later attributes are ignored`)
       break
     }
     if (legalKey(key) !== key) warn(`attribute ${key} is registered as ${legalKey(key)}`)
-    if (Buffer.byteLength(value) > metaValueMax) warn(`attribute ${key} is cut at ${metaValueMax} bytes`)
+    if (Buffer.byteLength(value) > metaValueMax) warn(`attribute ${key} is truncated to ${metaValueMax} bytes`)
     meta[legalKey(key)] = legalValue(value)
   }
   for (const [mark, value] of Object.entries({ ...marks, variables: variables.join(',') || undefined })) {

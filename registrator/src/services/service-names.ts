@@ -91,8 +91,8 @@ export function serviceNames(candidates: readonly Candidate[], rules: NamingRule
   }
   const without = (port: ServicePort) =>
     port.isBare && rules.naming === 'image'
-      ? `names by image count it as "${port.containerPort}/tcp" under "expose:", and not without the protocol`
-      : 'its name still leads to another application, until "registry names project"'
+      ? `with the naming scheme "image", the port must be listed with its protocol; write "${port.containerPort}/tcp" under "expose:"`
+      : 'its name still resolves to another application until you run "registry names project"'
   const former = claimants.flatMap((claimant) => claimant.ports.flatMap((port) => byImage(claimant, port)))
   const ending = new Set(former.flatMap(({ text, marks }) => (marks.newName === undefined ? [] : text)))
   // A former name goes on leading where it led, and nowhere else.
@@ -115,7 +115,10 @@ function claimantOf(candidate: Candidate, { prefix }: NamingRules): Claimant {
     compose === undefined ? imageName(container.image).replaceAll('.', '-') : joinedWords(compose.words),
   )
   const unnamed = new Map(
-    [...lentPorts].map(([port, guest]) => [port, `${guest} listens there, in the network of this container`]),
+    [...lentPorts].map(([port, guest]) => [
+      port,
+      `the port belongs to ${guest}, which shares the network of this container`,
+    ]),
   )
   const ranges = portRanges(ports, rangeLengthMin)
   const plain = (port: ServicePort) => chosenName(container, port, prefix) ?? name
@@ -196,14 +199,15 @@ function namesByProject(
   if (reason !== undefined) return reason
   const isPlain = port.containerPort === claimant.mainPort || ownName(port) !== undefined
   const suffix = isPlain ? '' : `-${port.containerPort}`
-  const why = isPlain ? '' : `, and the port, as ${claimant.mainPort} is the main one`
+  const why = isPlain ? '' : `, plus the port number, because the main port is ${claimant.mainPort}`
   const chosen = chosenNames(port, suffix, why, rules)
   if (chosen !== undefined) return chosen
   const compose = composeServiceOf(container)
-  const origin = compose === undefined ? 'the image' : `project and service, ${compose.words.join(' and ')}`
+  const origin =
+    compose === undefined ? 'the image' : `the Compose project and service (${compose.words.join(' and ')})`
   if (!isApart) return [{ text: dnsLabel(name, suffix), rule: origin + why, isAdded: false, marks: { application } }]
   const text = dnsLabel(name, `-${shortHash(application)}${suffix}`)
-  const rule = `another application has the name ${name}; give ${compose ? 'the project another name, or ' : ''}this container a ${rules.prefix}NAME`
+  const rule = `another application already has the name ${name}; ${compose ? 'rename the project, or ' : ''}set ${rules.prefix}NAME on this container`
   return [{ text, rule, isAdded: false, marks: { application, takenName: name } }]
 }
 
@@ -213,7 +217,7 @@ function namesByImage(
   rules: NamingRules,
 ): ServiceName[] {
   const suffix = severalPorts && !port.metadata.ofPort.has('name') ? `-${port.containerPort}` : ''
-  const why = suffix === '' ? '' : ', and the port, as there are several'
+  const why = suffix === '' ? '' : ', plus the port number, because the container has several ports'
   const byImage = { text: imageName(container.image) + suffix, rule: `the image${why}`, isAdded: false }
   return chosenNames(port, suffix, why, rules) ?? [{ ...byImage, marks: { application } }]
 }

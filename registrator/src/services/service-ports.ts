@@ -120,7 +120,7 @@ type PortEndpoints = { endpoints: PortAddress[]; warning?: string }
 
 /** In the host's network every exposed port is a port of the host. */
 function hostNetworkEndpoints({ rules }: PortContext, { containerPort }: ExposedPort): PortEndpoints {
-  const ofNode = { address: '', addressRule: "the node's, for it has the host's network" }
+  const ofNode = { address: '', addressRule: "the node's address, because the container uses the host network" }
   return { endpoints: [{ ...(rules.internal ? ofNode : addressOfHost(rules)), reachablePort: containerPort }] }
 }
 
@@ -144,19 +144,19 @@ function bridgeEndpoints(
     const endpoints = (isTrue(values.get('all_bindings')) ? bindings : [first]).map((published, binding) => ({
       ...(published.address === ''
         ? addressOfHost(rules)
-        : { address: published.address, addressRule: 'it is published at this address' }),
+        : { address: published.address, addressRule: 'the address on which the port is published' }),
       reachablePort: published.hostPort,
       privateAddress: privateNetwork?.address,
       binding,
       isPublished: true,
       unreachable: isOnlyHere(published)
-        ? `it is published at ${published.address}, which only this host reaches; ${rules.prefix}IP gives it another address`
+        ? `the port is published on ${published.address}, which other hosts cannot reach; set ${rules.prefix}IP to register another address`
         : undefined,
     }))
     return { endpoints }
   }
   if (!inside && privateNetwork !== undefined) {
-    const addressRule = `its address in the private network ${privateNetwork.name}`
+    const addressRule = `the container's address in the private network ${privateNetwork.name}`
     return { endpoints: [{ address: privateNetwork.address, reachablePort, addressRule }] }
   }
   if (!inside && holder === container) return { endpoints: [] }
@@ -165,22 +165,27 @@ function bridgeEndpoints(
     // An address from a label works without a network.
     if (addressFromLabel(container, rules) !== undefined)
       return { endpoints: [{ address: '', reachablePort, addressRule: '' }] }
-    return wanted === undefined ? { endpoints: [] } : { endpoints: [], warning: `it is not in the network ${wanted}` }
+    return wanted === undefined
+      ? { endpoints: [] }
+      : { endpoints: [], warning: `it is not attached to the network ${wanted}` }
   }
   const { name, address: ipv4, address6: ipv6 } = network
   const address = (rules.ipv6 && ipv6) || ipv4 || ipv6
-  const whose = holder === container ? 'its address' : `the address of ${holder.name}, whose network it shares,`
+  const whose =
+    holder === container ? "the container's address" : `the address of ${holder.name}, whose network it shares,`
   const dualStack = ipv4 !== '' && ipv6 !== '' ? { ipv4, ipv6 } : undefined
   // The port stays in the list, since the names of images depend on the number of ports.
-  const unreachable = inside ? undefined : `${holder.name}, whose network it shares, does not publish it`
+  const unreachable = inside
+    ? undefined
+    : `this container shares the network of ${holder.name}, which does not publish the port`
   const addressRule = `${whose} in the network ${name}`
   const isPublished = bindings.length > 0
   return { endpoints: [{ address, reachablePort, dualStack, addressRule, isPublished, unreachable }] }
 }
 
 function addressOfHost({ ip, hostAddress }: AddressRules): Pick<ServicePort, 'address' | 'addressRule'> {
-  if (ip !== undefined) return { address: ip, addressRule: 'the option -ip' }
-  return { address: hostAddress, addressRule: "the host's address, as the agent has it" }
+  if (ip !== undefined) return { address: ip, addressRule: 'the -ip option' }
+  return { address: hostAddress, addressRule: "the host's address, as reported by the agent" }
 }
 
 /** An address from a setting (`SERVICE_IP`) or from the label of `-useIpFromLabel` overrides the computed one. */
@@ -211,7 +216,7 @@ function withAddressOverride(
   if (host !== undefined) return at(host, `${rules.prefix}IP`)
   if (said)
     warn(
-      `${rules.prefix}IP ${typedHost(said).mistake ?? `must be an address that others reach, got "${said}"`}; it is left out`,
+      `${rules.prefix}IP ${typedHost(said).mistake ?? `must be an address that other hosts can reach, got "${said}"`}; the setting is ignored`,
     )
   const label = addressFromLabel(container, rules)
   return label === undefined ? port : at(label, `the label ${rules.ipLabel}`)

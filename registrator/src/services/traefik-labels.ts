@@ -77,7 +77,7 @@ export function traefikTags(
   for (const key of own.filter((each) => switchPattern.test(each))) {
     const value = goBoolean(typedText(labels[key] as string))
     if (value === undefined) {
-      warnings.push(`its labels for Traefik have no effect: ${key} must be true or false, got "${labels[key]}"`)
+      warnings.push(`its Traefik labels have no effect: ${key} must be true or false, got "${labels[key]}"`)
       return result
     }
     switches.push(`${key.toLowerCase()}=${value}`)
@@ -140,7 +140,7 @@ function claimsOf(
     if (service !== '' || services.size <= 1) {
       routers.push({ labels, service: service || services.keys().next().value })
     } else {
-      const problem = `it must name one of the ${services.size} services`
+      const problem = `the router must specify one of the ${services.size} services`
       warnings.push(`traefik.${protocol}.routers.${name} has no effect: ${problem}`)
     }
   }
@@ -171,7 +171,7 @@ function claimsOf(
 
 function unreached(protocol: Protocol, port = ''): string {
   const text = `${transportOf(protocol)} port${port === '' ? '' : ` ${port}`}`
-  return `has no effect: other hosts reach no ${text} of this container; publish it`
+  return `has no effect, because other hosts cannot reach ${port === '' ? 'any ' : ''}${text} of this container; publish the port`
 }
 
 /** The options of a service, without its own port. */
@@ -185,7 +185,9 @@ function serviceTags(
   const named = settingOf(service, healthCheckPort)
   const checked = named ? portNamed(ports, protocol, named) : port
   if (checked === undefined) {
-    warnings.push(`Traefik does not check the health of this container: other hosts do not reach its port ${named}`)
+    warnings.push(
+      `Traefik cannot check the health of this container, because other hosts cannot reach its port ${named}`,
+    )
   }
   return service.flatMap((label) => {
     const property = label.property.toLowerCase()

@@ -45,15 +45,13 @@ export class FailedContainers {
     const name = Name.slice(1)
     try {
       await this.#ask('POST', `/containers/${id}/start`)
-      this.#say(`${name} runs; Docker had given it up: ${reasonOf(State.Error)}`)
+      this.#say(`started ${name}, which Docker had failed to start: ${reasonOf(State.Error)}`)
       this.#loggedReasons.delete(name)
     } catch (error) {
       if (!(error instanceof Refusal)) throw error
       const reason = reasonOf(error.message)
       if (this.#loggedReasons.get(name) !== reason) {
-        this.#say(
-          `${name} cannot start yet: ${reason}. Trying again every few seconds, until this container is stopped`,
-        )
+        this.#say(`cannot start ${name} yet: ${reason}. Retrying every few seconds until the starter is stopped`)
       }
       this.#loggedReasons.set(name, reason)
     }
@@ -71,7 +69,7 @@ export class FailedContainers {
           else reject(new Refusal(messageOf(text)))
         })
       })
-      asked.on('timeout', () => asked.destroy(new Error('no answer within a minute')))
+      asked.on('timeout', () => asked.destroy(new Error('no response within a minute')))
       asked.on('error', reject)
       asked.end()
     })

@@ -41,7 +41,7 @@ export class HostNameservers {
     let news: string
     try {
       const servers = this.#current()
-      if (servers.length === 0) throw new Error('/etc/resolv.conf names none, or the registry alone')
+      if (servers.length === 0) throw new Error('/etc/resolv.conf lists no DNS servers other than the agent')
       this.#servers = servers
       const text = servers.map((address) => `nameserver ${address}\n`).join('')
       if (text !== this.#copied) {
@@ -49,9 +49,9 @@ export class HostNameservers {
         renameSync(`${copy}.new`, copy)
         this.#copied = text
       }
-      news = `the name servers of this host: ${servers.join(', ')}`
+      news = `this host's DNS servers: ${servers.join(', ')}`
     } catch (error) {
-      news = `the name servers of this host are not known: ${(error as Error).message}`
+      news = `cannot determine this host's DNS servers: ${(error as Error).message}`
     }
     if (news !== this.#said) say(news)
     this.#said = news

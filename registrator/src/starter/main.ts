@@ -30,7 +30,7 @@ async function relayNameservers(root: string): Promise<void> {
   const nameservers = new HostNameservers({ root, copy: resolvFile, own: DNS_BIND, say })
   // The relay starts first, so that the registry never finds servers without the way to them.
   await dnsRelay(relayOf(resolvFile), (address) => nameservers.has(address)).catch((error: Error) =>
-    say(`the registry has to ask name servers itself: ${error.message}`),
+    say(`cannot start the DNS relay, so the agent must query the DNS servers directly: ${error.message}`),
   )
   nameservers.update()
   setInterval(() => nameservers.update(), every)
@@ -57,8 +57,8 @@ async function startFailedContainers(socketPath: string): Promise<never> {
       () => undefined,
       (error: NodeJS.ErrnoException) => error,
     )
-    const group = failure?.code === 'EACCES' ? '; DOCKER_GID in .env has to be the group of that socket' : ''
-    const message = failure === undefined ? '' : `the engine does not answer: ${failure.message}${group}`
+    const group = failure?.code === 'EACCES' ? '; set DOCKER_GID in .env to the group ID of that socket' : ''
+    const message = failure === undefined ? '' : `the Docker daemon is not responding: ${failure.message}${group}`
     if (message !== '' && message !== said) say(message)
     said = message
     // A restarted engine has a new socket, which only a restart of this container mounts.
@@ -71,7 +71,9 @@ async function main(): Promise<void> {
   if (AGENT_URL !== '') watchForwarding()
   const socketPath = process.argv.slice(2).find((path) => statSync(path, { throwIfNoEntry: false })?.isSocket())
   if (socketPath !== undefined) return startFailedContainers(socketPath)
-  say(`none of ${process.argv.slice(2).join(', ')} is a socket; containers that Docker gives up stay off`)
+  say(
+    `none of ${process.argv.slice(2).join(', ')} is a socket, so containers that Docker fails to start will not be restarted`,
+  )
   setInterval(() => {}, 2 ** 31 - 1)
 }
 

@@ -16,5 +16,5 @@ export async function reportToAgent(agent: string, env: NodeJS.ProcessEnv, notic
   const sent = request(`${agent}/v1/rollcall/notices/starter`, options).on('error', () => {})
   const [response] = (await once(sent.end(body), 'response')) as [IncomingMessage]
   const { statusCode: status } = response.resume()
-  if (status !== 200) throw Object.assign(new Error(`the agent answers ${status}`), { status })
+  if (status !== 200) throw Object.assign(new Error(`the agent responded with status ${status}`), { status })
 }

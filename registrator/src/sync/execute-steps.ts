@@ -75,16 +75,16 @@ export function stepDescription(step: Step): string {
   switch (step.kind) {
     case 'register': {
       const { ID, Name, Address, Port } = step.service
-      return `register ${ID} as ${Name} at ${Address || 'the node'}:${Port}: ${step.reason}`
+      return `register ${ID} as ${Name} at ${Address || "the node's address"}:${Port}: ${step.reason}`
     }
     case 'deregister':
       return `deregister ${step.id} (${step.name}): ${step.reason}`
     case 'tell':
-      return `tell that ${step.id} is ${step.condition.status}: ${step.condition.output.split('\n')[0]}`
+      return `mark ${step.id} as ${step.condition.status}: ${step.condition.output.split('\n')[0]}`
     case 'forget':
-      return `forget what Docker said of ${step.id}`
+      return `remove the Docker check of ${step.id}`
     case 'check':
-      return `${step.check === undefined ? 'end' : 'begin'} the default check of ${step.id}`
+      return `${step.check === undefined ? 'remove' : 'add'} the default check of ${step.id}`
     default:
       return step satisfies never
   }

@@ -32,8 +32,8 @@ export function explanation(
   // A container that could not be inspected appears only in a warning.
   if (container === undefined) return saidOf(which).length > 0 ? saidOf(which) : undefined
   const { id, name, image, state, networkMode, exposed, published } = container
-  const life = state.running ? (state.paused ? 'paused' : 'running') : `ended with ${state.exitCode}`
-  const lines = [`${name} (${id.slice(0, 12)}) of ${image}, ${life}, network ${networkMode}`]
+  const life = state.running ? (state.paused ? 'paused' : 'running') : `exited with code ${state.exitCode}`
+  const lines = [`${name} (${id.slice(0, 12)}), image ${image}, ${life}, network ${networkMode}`]
   const own = decisions.filter((decision) => decision.container === id)
   const ignored = new Map<string, string[]>()
   const ignore = (port: string, reason: string) => ignored.get(reason)?.push(port) ?? ignored.set(reason, [port])
@@ -45,7 +45,7 @@ export function explanation(
     const { service, nameRule, withheld } = outcome
     const { ID, Name, Address, Port, Tags } = service
     const tags = Tags.length > 0 ? `, tags ${Tags.join(', ')}` : ''
-    lines.push(`  ${port}  ${Name} at ${Address || 'the node'}:${Port}, id ${ID}${tags}`)
+    lines.push(`  ${port}  ${Name} at ${Address || "the node's address"}:${Port}, id ${ID}${tags}`)
     const condition = dockerChecks.get(ID)
     const details = [
       ...absence(service, registered, refusals.get(ID)),
@@ -54,7 +54,7 @@ export function explanation(
       `name: ${nameRule}`,
       ...metaLines(service, withheld, prefix),
       ...checkLines(service, prefix, checks),
-      ...(condition === undefined ? [] : [`Docker says ${condition.status}: ${condition.output}`]),
+      ...(condition === undefined ? [] : [`the Docker check is ${condition.status}: ${condition.output}`]),
     ]
     lines.push(...details.map((line) => `    ${line}`))
   }
@@ -74,16 +74,18 @@ export function explanation(
   if (lines.length === 1) {
     const advice =
       networkMode === 'host'
-        ? `: name the port with ${prefix}8080_NAME=…, or with expose: ["8080/tcp"] in its Compose file`
+        ? `; name the port with ${prefix}8080_NAME=…, or add expose: ["8080/tcp"] to the Compose file`
         : ''
-    lines.push(state.running ? `  no port is published or exposed${advice}` : '  what does not run is no service')
+    lines.push(
+      state.running ? `  no port is published or exposed${advice}` : '  not registered: the container is not running',
+    )
   }
   if (!programs.has('traefik') && Object.keys(container.labels).some((key) => key.startsWith('traefik.'))) {
-    lines.push('  labels for Traefik are not registered: -labels=traefik,prometheus does that')
+    lines.push('  Traefik labels are not registered; to register them, use -labels=traefik,prometheus')
   }
   if (desired.localSites.includes(id)) {
     lines.push(
-      '  its labels for Traefik count for a Traefik on this host alone; for one elsewhere, publish its port or use the private network',
+      '  its Traefik labels work only with a Traefik on this host; for a Traefik on another host, publish the port or use the private network',
     )
   }
   const ofAll = warnings.filter((warning) => !warning.startsWith('container '))
@@ -106,9 +108,11 @@ export async function projectExplanation(container: string, client: Client): Pro
 /** Why the service is not registered; nothing while the agent has it under this name. */
 function absence({ ID, Name }: DesiredService, registered: Registered | undefined, refusal = ''): string[] {
   if (registered === undefined) return []
-  if (refusal !== '') return [`not registered: the agent refuses it: ${refusal}`]
+  if (refusal !== '') return [`not registered: the agent rejected the service: ${refusal}`]
   if (registered.services[ID]?.Service === Name) return []
-  return ["not registered: the agent does not have it. The registrator's log says why, if one runs with these options"]
+  return [
+    'not registered: the agent does not have this service. If a registrator is running with these options, check its log for the reason',
+  ]
 }
 
 /** The Meta that comes from the container, which everybody who reaches an agent may read. */
@@ -120,7 +124,9 @@ function metaLines({ Meta }: DesiredService, withheld: readonly string[], prefix
   const names = withheld.map((key) => prefix + key.toUpperCase())
   return [
     ...(pairs.length === 0 ? [] : [`Meta: ${pairs.join(', ')}`]),
-    ...(names.length === 0 ? [] : [`not published: ${names.join(', ')}; a label of that name would be`]),
+    ...(names.length === 0
+      ? []
+      : [`not published: ${names.join(', ')}; to publish a value, set it as a label instead of a variable`]),
   ]
 }
 
@@ -139,7 +145,7 @@ function checkLines({ ID, Checks }: DesiredService, prefix: string, checks: Regi
   const own = Checks.flatMap(({ CheckID = '', Name: _, ...check }) => {
     const actual = checks[CheckID]
     if (CheckID === defaultCheckId(ID)) {
-      const line = `check: by default, a connection to ${check.TCP} every ${check.Interval}; ${prefix}CHECK_TCP=false ends it`
+      const line = `check: default TCP check of ${check.TCP} every ${check.Interval}; set ${prefix}CHECK_TCP=false to disable it`
       return actual === undefined ? [line] : [line, `  ${resultOf(actual)}`]
     }
     return [
@@ -157,7 +163,7 @@ function checkLines({ ID, Checks }: DesiredService, prefix: string, checks: Regi
     ...own,
     ...others.map(
       (check) =>
-        `${check.ServiceID === '' ? 'check of the node' : 'check by others'}, ${check.Name || check.CheckID}: ${resultOf(check)}`,
+        `${check.ServiceID === '' ? 'node check' : 'additional check'} "${check.Name || check.CheckID}": ${resultOf(check)}`,
     ),
   ]
 }
@@ -172,8 +178,8 @@ function resultOf({ Status, Output, Notes }: CheckShape): string {
 function adviceOn({ Status, Output }: CheckShape): string[] {
   if (Status !== 'critical' || !/refused|time[do ]*out|deadline|no route|unreachable/i.test(Output)) return []
   return [
-    '  If other hosts reach it: a firewall may keep containers from their own host; "registry status" then names the rule.',
-    '  So does Docker before 29 with "userland-proxy": false. Then give the agent the network of the host (compose/host-network.yml).',
+    '  If other hosts can reach this port, a firewall might block containers from reaching their own host; "registry status" then shows the rule to add.',
+    '  Docker before version 29 has the same effect with "userland-proxy": false. In that case, run the agent in the host network (compose/host-network.yml).',
   ]
 }
 
@@ -181,8 +187,8 @@ function adviceOn({ Status, Output }: CheckShape): string[] {
 function unreachableReason(container: Container, containers: readonly Container[]): string {
   if (container.networkMode === 'none') return 'the container has no network'
   const holder = new Neighbours(containers).networkHolderOf(container)
-  if (holder === undefined) return 'the container whose network it shares no longer exists: make this one anew'
+  if (holder === undefined) return 'the container whose network it shares no longer exists; recreate this container'
   return holder.state.running
-    ? 'it is exposed and not published (docker run -p, or -internal here)'
-    : 'the container whose network it shares does not run'
+    ? 'the port is exposed but not published; publish it with docker run -p, or run the registrator with -internal'
+    : 'the container whose network it shares is not running'
 }

@@ -71,7 +71,7 @@ export function plan(
   const wanted = new Set(desired.services.map((service) => service.ID))
   for (const actual of Object.values(services)) {
     if (wanted.has(actual.ID) || !ours(actual) || desired.retained.has(containerIdOf(actual.Meta))) continue
-    steps.push({ kind: 'deregister', id: actual.ID, name: actual.Service, reason: 'no container has it' })
+    steps.push({ kind: 'deregister', id: actual.ID, name: actual.Service, reason: 'no container provides it' })
   }
   return { steps, conflicts }
 }
@@ -116,9 +116,10 @@ function difference(
   actual: AgentServiceShape,
   checks: Readonly<Record<string, CheckShape>>,
 ): string | undefined {
-  if (actual.Service !== desired.Name) return `its name is ${actual.Service}`
-  if (actual.Port !== desired.Port) return `its port is ${actual.Port}`
-  if (actual.Address !== (desired.Address ?? '')) return `its address is ${actual.Address}`
+  if (actual.Service !== desired.Name) return `its registered name was ${actual.Service}`
+  if (actual.Port !== desired.Port) return `its registered port was ${actual.Port}`
+  if (actual.Address !== (desired.Address ?? ''))
+    return `its registered address was ${actual.Address || "the node's address"}`
   if (actual.EnableTagOverride !== (desired.EnableTagOverride ?? false)) return 'its tag override differs'
   // With EnableTagOverride, other clients may change the tags after the registration.
   if (!actual.EnableTagOverride && !sameSet(actual.Tags ?? [], desired.Tags)) return 'its tags differ'
@@ -128,11 +129,11 @@ function difference(
   // Agents add tagged addresses of their own.
   for (const [tag, { Address, Port }] of Object.entries(desired.TaggedAddresses ?? {})) {
     const there = actual.TaggedAddresses?.[tag]
-    if (there?.Address !== Address || there.Port !== Port) return `its address ${tag} differs`
+    if (there?.Address !== Address || there.Port !== Port) return `its tagged address ${tag} differs`
   }
   const isPrivate = ({ TaggedAddresses }: Pick<DesiredService, 'TaggedAddresses'>) =>
     TaggedAddresses?.[privateNetworkTag]
-  if (isPrivate(actual) && !isPrivate(desired)) return 'it is not in the private network any more'
+  if (isPrivate(actual) && !isPrivate(desired)) return 'it is no longer in the private network'
   // Compare only checks with our own ids; other clients may have attached more checks to the service.
   const ids = [`service:${desired.ID}`, heartbeatId(desired.ID)]
   const present = ids.filter((id) => checks[id]?.ServiceID === desired.ID)

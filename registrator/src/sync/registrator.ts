@@ -33,7 +33,7 @@ export interface RegistratorOptions extends SyncOptions {
 }
 
 /** Permissions in Consul's notation. */
-const tokenAdvice = 'CONSUL_HTTP_TOKEN must be a token with service:write and, without -ip, agent:read'
+const tokenAdvice = 'CONSUL_HTTP_TOKEN must be a token with service:write, and also agent:read unless you pass -ip'
 
 export class Registrator {
   readonly metrics = new Metrics()
@@ -77,7 +77,7 @@ export class Registrator {
       backOffMin: 2000,
       backOffMax: 30_000,
       random,
-      onFailure: (error) => options.log('debug', `telling notices: ${(error as Error).message}`),
+      onFailure: (error) => options.log('debug', `cannot send notices to the agent: ${(error as Error).message}`),
     })
   }
 
@@ -144,7 +144,7 @@ export class Registrator {
     const startedAt = clock()
     try {
       await this.#sync.run()
-      if (this.#failure !== undefined) log('info', 'all is well again')
+      if (this.#failure !== undefined) log('info', 'synchronization succeeded again')
       this.#failure = undefined
       this.metrics.inSyncAt = this.#now
       this.metrics.answeredAt = this.#now
@@ -162,6 +162,9 @@ export class Registrator {
   #logFailure(message: string): void {
     if (message === this.#failure) return
     this.#failure = message
-    this.#options.log('error', `trying again: ${message}${/ code: 403 /.test(message) ? `; ${tokenAdvice}` : ''}`)
+    this.#options.log(
+      'error',
+      `synchronization failed, retrying: ${message}${/ code: 403 /.test(message) ? `; ${tokenAdvice}` : ''}`,
+    )
   }
 }

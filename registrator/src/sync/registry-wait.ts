@@ -35,11 +35,11 @@ export async function waitForRegistry({
       const { message } = error as Error
       if (attempts >= 0) {
         const isLast = attempt >= attempts
-        log('error', `${message}${isLast ? '' : `, trying again every ${interval} ms`}`)
+        log('error', `${message}${isLast ? '' : `, retrying every ${interval} ms`}`)
         if (isLast) return false
       } else {
         const isOrdinary = clock() - startedAt < startupGrace
-        const line = `${isOrdinary ? 'waiting for the registry' : 'still waiting for the registry'}: ${message}`
+        const line = `${isOrdinary ? 'waiting for the agent' : 'still waiting for the agent'}: ${message}`
         if (line !== logged) log(isOrdinary ? 'info' : 'error', line)
         logged = line
       }

@@ -124,7 +124,9 @@ export class ServiceSync {
     this.#watch = new ContainerWatch({ engine, log, metrics, clock, keepInspected, onChange, onStreamEnd })
     this.#names = new NameLookup(options.client)
     this.#notices = new ContainerNotices(options.client, options)
-    this.#pages = new PageCache(fetchPage, (url, error) => log('warn', `no page at ${url} for -tags: ${error.message}`))
+    this.#pages = new PageCache(fetchPage, (url, error) =>
+      log('warn', `cannot fetch ${url} for -tags: ${error.message}`),
+    )
   }
 
   tick(now: number): void {
@@ -316,7 +318,7 @@ export class ServiceSync {
     desired.warnings.push(...this.#watch.warnings, ...this.#addressWarnings(desired))
     if (!this.awaitsNaming) return desired
     const ignored =
-      'the agent has not told how the cluster names containers: it knows no cluster yet, or does not answer'
+      "the cluster's naming scheme is not known yet, because the agent has not joined a cluster or is not responding"
     return {
       ...nothingDesired(),
       retained: new Set([...desired.retained, ...desired.services.map(({ Meta }) => containerIdOf(Meta))]),
@@ -350,8 +352,8 @@ export class ServiceSync {
     const isHere = names.some((name) => isSameHost(name, agent.name))
     if (isHere || !services.some(({ Address }) => Address === agent.address)) return []
     return [
-      `ports of this engine, on ${engine.name}, are registered at ${agent.address}, the address of the agent ${agent.name}: if ` +
-        "that is another host, use this host's own agent, or give this host's address with -ip",
+      `the ports of the Docker daemon on ${engine.name} are registered at ${agent.address}, which is the address of the agent ${agent.name}; if ` +
+        "that agent runs on another host, use this host's agent, or pass this host's address with -ip",
     ]
   }
 
@@ -387,7 +389,7 @@ export class ServiceSync {
     this.#unregistered = steps.filter(({ kind }) => kind === 'register').map(stepServiceId)
     for (const service of conflicts) {
       desired.warnings.push(
-        `container ${this.#containerNameOf(service)}: its id ${service.ID} is ` +
+        `container ${this.#containerNameOf(service)}: its service ID ${service.ID} is ` +
           foreignOwnerText(services[service.ID]?.Meta, identity.owner),
       )
     }
@@ -445,8 +447,8 @@ export class ServiceSync {
     this.#hasLoggedLocalSites = true
     this.#options.log(
       'info',
-      `${count === 1 ? '1 container has' : `${count} containers have`} labels for Traefik and no port that other hosts reach: ` +
-        'only a Traefik on this host can serve such sites. "registrator explain" says more',
+      `${count === 1 ? '1 container has' : `${count} containers have`} Traefik labels but no port that other hosts can reach, so ` +
+        'only a Traefik on this host can serve these sites. Run "registrator explain CONTAINER" for details',
     )
   }
 }

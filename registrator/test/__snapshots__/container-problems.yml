@@ -18,5 +18,5 @@ a registration that the agent refuses is a problem of the token until the regist
   - - The agent on golden refuses the token of a registrator
     - "The reason: the token does not have permission to register services. Containers that start are not registered. scripts/join.sh gives the registrator of a host its token; another one needs CONSUL_HTTP_TOKEN, with write on all services."
 the default check follows the cluster's setting, leaves maintenance alone, and is shown by `explain`:
-  - "info: begin the default check of host1:c1:6379"
-  - "    check: by default, a connection to 10.0.0.5:10000 every 30s; SERVICE_CHECK_TCP=false ends it"
+  - "info: add the default check of host1:c1:6379"
+  - "    check: default TCP check of 10.0.0.5:10000 every 30s; set SERVICE_CHECK_TCP=false to disable it"

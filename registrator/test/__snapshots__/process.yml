@@ -1,5 +1,5 @@
 the registrator as a process explains a container, and says what it would do, without doing it:
-  - - "    not registered: the agent does not have it. The registrator's log says why, if one runs with these options"
-    - "    address: the option -ip"
+  - - "    not registered: the agent does not have this service. If a registrator is running with these options, check its log for the reason"
+    - "    address: the -ip option"
 the registrator as a process in the private network, ends to be started again when it gets its first token:
-  - "there is a token in /token: ending, to be started again with it"
+  - a token has appeared in /token; exiting so that the container restarts and uses it

@@ -1,5 +1,5 @@
 scripts/release.sh names what is missing, and what did not succeed:
   - |
-    scripts/release.sh: scripts/packages/npm-package.ts did not succeed, see above
+    scripts/release.sh: scripts/packages/npm-package.ts failed; see the error above
   - |
-    scripts/release.sh: found no scripts/packages/debian-package.ts, which makes a part of the release
+    scripts/release.sh: scripts/packages/debian-package.ts is missing, and the release cannot be built without it

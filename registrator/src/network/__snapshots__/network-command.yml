@@ -1,5 +1,5 @@
 the options of "registrator network" are rejected if they are unknown, have no value or have an invalid value:
   - "Error: unknown option -prot"
-  - "Error: -port needs a value: N"
+  - "Error: -port requires a value: N"
   - 'Error: -mtu: expected a number from 576 to 65535, received "9"'
-  - "Error: expected one registry address like consul://127.0.0.1:8500, received remove"
+  - "Error: expected one agent address such as consul://127.0.0.1:8500, received remove"

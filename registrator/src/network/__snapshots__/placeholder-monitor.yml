@@ -1,2 +1,2 @@
 the placeholder container that cannot start is tried twice a minute, and named once:
-  - '"docker network prune" may remove the network: No such image'
+  - 'cannot start the placeholder container, so "docker network prune" could remove the network: No such image'

@@ -42,7 +42,9 @@ export class NameListener {
 
   /** Why the kernel redirects no queries to this listener. */
   get warnings(): string[] {
-    return this.#leaseError ? [`containers of projects find no names of other hosts: ${this.#leaseError}`] : []
+    return this.#leaseError
+      ? [`containers in multi-host projects cannot resolve names on other hosts: ${this.#leaseError}`]
+      : []
   }
 
   /**

@@ -47,7 +47,7 @@ export function remoteContainers(
     )
     if (conflict !== undefined) {
       found.warnings.push(
-        `the projects of ${host} (${subnetText(block)}) are not reached: this host routes ${subnetText(conflict.subnet)} to ${conflict.device}`,
+        `the project containers on ${host} (${subnetText(block)}) are unreachable: this host routes ${subnetText(conflict.subnet)} to ${conflict.device}`,
       )
       continue
     }

@@ -50,11 +50,11 @@ export function planProjects(
   )
   const { remote, blocks, warnings } = remoteContainers(names, others, routes)
   if (resolver.options.some(isNdots) && local.some(({ nameFault }) => nameFault === 'ndots'))
-    warnings.push(`containers of projects get ndots from this host: ${nameFaultTexts.ndots}`)
+    warnings.push(`containers in multi-host projects inherit ndots from this host: ${nameFaultTexts.ndots}`)
   const excess = Math.max(leftOut, attached.length - addressCount)
   if (excess > 0)
     warnings.push(
-      `${excess} containers of projects are unknown to other hosts: this host has too many. Remove some, or name fewer projects`,
+      `${excess} project containers are not visible to other hosts: this host has too many. Remove some containers, or list fewer projects in --projects`,
     )
   const listener = ports instanceof Error ? undefined : { address: dnsAddress, ...ports, servers: resolver.servers }
   const rules = { ...projectRules(local, remote, bridges, listener), blocks }

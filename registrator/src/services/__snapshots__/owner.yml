@@ -1,4 +1,4 @@
 services of others an id somebody else has stays theirs; it says so once:
-  - "  warning: container redis.0: its id host1:redis.0:6379 is registered by somebody else and left alone; -adopt takes over what the original registrator left"
+  - "  warning: container redis.0: its service ID host1:redis.0:6379 is registered by another client and was left unchanged; use -adopt to take over services from gliderlabs/registrator"
 services of others takes over what it left under the id of an engine that was installed anew, when told to:
-  - "warn: container redis.0: its id host1:redis.0:6379 is registered for another engine, FORMER, and left alone; -adopt takes over what a Docker that was replaced left"
+  - "warn: container redis.0: its service ID host1:redis.0:6379 is registered for another Docker daemon (FORMER) and was left unchanged; if this daemon replaced that daemon, use -adopt to take over its services"

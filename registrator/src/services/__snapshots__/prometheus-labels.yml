@@ -1,3 +1,3 @@
 attributes from labels for Prometheus are missed with a reason:
-  - - "its labels for Prometheus have no effect: other hosts reach no tcp port 9100 of this container; publish it"
-    - "its labels for Prometheus have no effect, for it has no port that other hosts reach: publish one, or use the private network"
+  - - its Prometheus labels have no effect, because other hosts cannot reach its tcp port 9100; publish that port
+    - its Prometheus labels have no effect, because other hosts cannot reach any of its ports; publish a port, or use the private network

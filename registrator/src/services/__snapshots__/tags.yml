@@ -5,11 +5,11 @@ tags for every service say what is wrong with a template:
   - 'BadTemplate: function "nothing" not defined'
   - "BadTemplate: there is no field Nmae in {0a11611614e971e06fe731266cc7c11e9e58112"
   - "BadTemplate: sIndex: expected a whole number, got a"
-  - "BadTemplate: index: index 9 is out of range: there are 3"
+  - "BadTemplate: index: index 9 is out of range: the length is 3"
   - 'BadTemplate: undefined variable "$x"'
   - 'BadTemplate: unexpected "1" in an action'
   - 'BadTemplate: template "a" not defined'
-  - 'BadTemplate: template "a" is within 100 others'
+  - 'BadTemplate: template "a" is nested more than 100 levels deep'
   - "BadTemplate: {{define}} needs a name in quotes"
   - 'BadTemplate: {{block "a"}} has no {{end}}'
   - "BadTemplate: matchFirstElement: error parsing regexp: missing closing ): `(`"

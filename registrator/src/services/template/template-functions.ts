@@ -60,7 +60,7 @@ function elementAt(value: Value, key: Value): Value {
   const list = listFrom(value)
   const at = integerFrom(key)
   if (at >= 0 && at < list.length) return list[at]
-  throw new Error(`index ${at} is out of range: there are ${list.length}`)
+  throw new Error(`index ${at} is out of range: the length is ${list.length}`)
 }
 
 function compare(one: Value, other: Value): number {

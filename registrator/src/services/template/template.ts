@@ -173,7 +173,7 @@ class Parser {
     while (this.#tokens[0]?.kind === 'pipe') {
       this.#tokens.shift()
       const into = this.#command()
-      if (into.kind !== 'call') throw new BadTemplate('only a function can stand after |')
+      if (into.kind !== 'call') throw new BadTemplate('only a function can follow |')
       value = { kind: 'pipe', from: value, into }
     }
     return value
@@ -269,7 +269,8 @@ function render(nodes: readonly Node[], scope: Scope, out: string[]): 'break' | 
         const { templates, depth } = scope
         const body = templates.get(node.name)
         if (body === undefined) throw new BadTemplate(`template "${node.name}" not defined`)
-        if (depth === depthMax) throw new BadTemplate(`template "${node.name}" is within ${depthMax} others`)
+        if (depth === depthMax)
+          throw new BadTemplate(`template "${node.name}" is nested more than ${depthMax} levels deep`)
         render(body, rootScope(evaluate(node.dot, scope), templates, depth + 1), out)
         break
       }
@@ -311,7 +312,7 @@ function entriesOf(value: Value): [Value, Value][] {
   if (value === null || value === undefined) return []
   if (Array.isArray(value)) return value.map((item: Value, index) => [index, item])
   if (value instanceof Map) return [...value].sort(([one], [other]) => (one < other ? -1 : 1))
-  throw new BadTemplate(`range cannot go over ${valueText(value)}`)
+  throw new BadTemplate(`range cannot iterate over ${valueText(value)}`)
 }
 
 function childScope(scope: Scope): Scope {
