@@ -50,7 +50,7 @@ make_files() {
   fi
   stage=$(mktemp -d "$cache/stage.XXXXXX")
   trap 'rm -rf "$stage"' EXIT
-  echo "making a Debian root file system with Node $("$node_folder/node" --version) (once; kept in ${cache#"$root/"})" >&2
+  echo "building a Debian root file system with Node $("$node_folder/node" --version) (cached in ${cache#"$root/"})" >&2
   debian_rootfs "$stage/base" "$cache" "${packages[@]}" || fail "found no way to download Debian's packages"
   ln -sf dash "$stage/base/usr/bin/sh"
   ln -sf mawk "$stage/base/usr/bin/awk"

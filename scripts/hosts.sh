@@ -299,7 +299,7 @@ up() {
     pids+=($!)
   done
   for pid in "${pids[@]}"; do wait "$pid" || fail 'not every host came up'; done
-  for host in "${hosts[@]}"; do say "$host ${addresses[$host]} runs; DOCKER_HOST=$(docker_host "$host")"; done
+  for host in "${hosts[@]}"; do say "$host ${addresses[$host]} is running; DOCKER_HOST=$(docker_host "$host")"; done
 }
 
 down() {
@@ -312,7 +312,7 @@ down() {
   fi
   rm -rf --one-file-system "$folder"
   rmdir "$(dirname "$folder")" 2>/dev/null || true
-  say 'down; nothing is left'
+  say 'all hosts have been removed'
 }
 
 cut() {

@@ -23,7 +23,7 @@ debian_need() {
     missing=$(debian_missing "$@")
   fi
   [[ -z $missing ]] || {
-    echo "missing; on Debian, as root: apt-get update && apt-get install -y --no-install-recommends" $(debian_choices $missing) >&2
+    echo "packages are missing; on Debian, run as root: apt-get update && apt-get install -y --no-install-recommends" $(debian_choices $missing) >&2
     return 1
   }
 }
@@ -50,10 +50,10 @@ debian_choices() {
 debian_install() {
   local log deadline=$((SECONDS + 900))
   log=$(mktemp --tmpdir rollcall-install.XXXXXX) || return 1
-  echo "installing $* (Debian packages; their services stay off)" >&2
+  echo "installing $* (Debian packages; their services will not be started)" >&2
   if ! patiently 'installing them' debian_install_updated "$@"; then
     tail -n 10 "$log" >&2
-    echo "could not install $*; all that apt said is in $log" >&2
+    echo "could not install $*; the output of apt is in $log" >&2
     return 1
   fi
   rm -f "$log"

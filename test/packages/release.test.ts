@@ -66,7 +66,7 @@ describe('scripts/release.sh', () => {
       .toString()
       .trim()
     const built = readFileSync(join(folder, 'built'), 'utf8').trim()
-    assert.match(built, /^registry registrator .*network$/, 'docs/docker-hosts.md needs the last one')
+    assert.match(built, /^registry registrator .*network$/, 'docs/guides/private-network.md needs the last one')
     assert.equal(images, `save ${built.replaceAll(/\w+/g, 'rollcall/$&')}`)
   })
 

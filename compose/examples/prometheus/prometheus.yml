@@ -11,7 +11,7 @@ scrape_configs:
       - names: [consul.service.consul]
         type: A
         port: 8500
-    # In a cluster with tokens: one that may read agents, as docs/security.md has it.
+    # In a secured cluster, use a token that may read agents. See docs/guides/security.md.
     # authorization: { credentials_file: /etc/prometheus/token }
   - job_name: containers
     consul_sd_configs:

@@ -1,4 +1,4 @@
-# One Traefik for the containers of all hosts: docs/docker-hosts.md.
+# One Traefik for the containers of all hosts: docs/guides/traefik.md.
 #
 #   ACME_EMAIL=you@example.com docker-compose up -d        on the host to which the names of your sites lead
 #

@@ -226,7 +226,7 @@ export class ServiceSync {
   async deregisterAll(): Promise<void> {
     const identity = this.#identity
     if (identity === undefined) return
-    const cause = 'the registrator ends, and takes its services along'
+    const cause = 'the registrator stopped and deregistered its services'
     await this.#applyDesired(nothingDesired(), identity, await this.#fetchRegistered(), true, cause)
   }
 

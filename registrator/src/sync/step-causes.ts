@@ -43,7 +43,7 @@ export class StepCauses {
     const { id, name, image, startedAt } = container
     // The first look finds containers that may have run for long.
     const isNew = this.#before !== undefined && this.#before.get(id)?.startedAt !== startedAt
-    return `container ${name} (${image}) ${isNew ? 'started' : 'runs'}`
+    return `container ${name} (${image}) ${isNew ? 'started' : 'is running'}`
   }
 
   #removal(id: string): string {
@@ -52,14 +52,14 @@ export class StepCauses {
 }
 
 function stopText({ name, stop }: Container): string {
-  const time = Number.isFinite(stop.timeout) ? `${stop.timeout / 1000} s` : 'all the time it wants'
-  return `container ${name} was told to stop, and has ${time} to finish`
+  const timeout = Number.isFinite(stop.timeout) ? `a timeout of ${stop.timeout / 1000} s` : 'no timeout'
+  return `container ${name} is stopping, with ${timeout}`
 }
 
 function departure({ name, state }: Container): string {
   if (state.running) {
     if (state.stopping === true) return `container ${name} is being stopped`
-    return `container ${name} ${state.paused ? 'is paused' : 'does not offer it any more'}`
+    return `container ${name} ${state.paused ? 'is paused' : 'no longer provides this service'}`
   }
   const signal = signalName(state.exitCode - 128)
   return `container ${name} exited with code ${state.exitCode}${signal === undefined ? '' : ` (${signal})`}`

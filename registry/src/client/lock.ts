@@ -1,5 +1,5 @@
 /**
- * Acquires a lock or a place in a semaphore, reports when it is lost, and releases it. `docs/locks.md` has the
+ * Acquires a lock or a place in a semaphore, reports when it is lost, and releases it. `docs/guides/locks.md` has the
  * guarantees, and what no lock can guarantee.
  */
 import type { Index, Millis } from '../model.ts'
