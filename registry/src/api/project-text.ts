@@ -8,11 +8,12 @@ import {
 } from './projects.ts'
 
 export const nameFaultTexts: Readonly<Record<NameFault, string>> = {
-  'own-dns': 'with a name server of its own, a container finds no names of other hosts. Remove its "dns"',
+  'own-dns':
+    'a container with a custom DNS server cannot resolve the names of containers on other hosts. Remove "dns" from the service',
   ndots:
-    'with the option ndots, Docker hands on no single word, and a container finds no names of other hosts. Remove it, and a search domain of the registry with it, from "dns_opt" of the service, "dns-opts" of /etc/docker/daemon.json or /etc/resolv.conf',
+    'with the ndots option set, Docker does not forward single-label names, so the container cannot resolve the names of containers on other hosts. Remove the option, and any Rollcall search domain, from the service\'s "dns_opt", from "dns-opts" in /etc/docker/daemon.json, or from /etc/resolv.conf',
   search:
-    'with a search domain of the registry, a name that is not found leads to the service of that name, which may be another project\'s. Remove it from "dns_search" of the service, "dns-search" of /etc/docker/daemon.json or /etc/resolv.conf',
+    'with a Rollcall search domain, a name that is not found in the project resolves to the service of that name, which might belong to another project. Remove the domain from the service\'s "dns_search", from "dns-search" in /etc/docker/daemon.json, or from /etc/resolv.conf',
 }
 
 export interface ProjectOverview {
@@ -31,7 +32,9 @@ export function projectOverviews(all: readonly HostProjects[]): ProjectOverview[
       .map(({ host, containers }) => ({ host, containers: containers.filter((each) => each.project === project) }))
     const containers = hosts.flatMap((each) => each.containers)
     const alone =
-      hosts.length > 1 ? [] : [`Only ${hosts[0]?.host} has named it: "scripts/join.sh --projects" on the others, too.`]
+      hosts.length > 1
+        ? []
+        : [`Only ${hosts[0]?.host} lists this project. Run "scripts/join.sh --projects" on the other hosts as well.`]
     const faults = Object.entries(nameFaultTexts).flatMap(([fault, text]) => {
       const found = containers.filter(({ isRunning, nameFault }) => isRunning && nameFault === fault)
       return found.length === 0 ? [] : `${found.map(({ name, host }) => `${name} on ${host}`).join(', ')}: ${text}.`
@@ -52,7 +55,7 @@ function doubleNotes(containers: readonly ProjectContainer[]): string[] {
   return [...Map.groupBy(containers, serviceOf)].flatMap(([service, instances]) => {
     const hosts = [...new Set(instances.map(({ host }) => host))]
     if (service === '' || hosts.length < 2) return []
-    return `${service} is on ${hosts.join(' and ')}: containers there get their own host's, also while it is stopped. If one is too many: "docker compose rm -sf ${service}" on its host, and start the others with "up -d --no-deps NAME" or "up -d --scale ${service}=0".`
+    return `${service} exists on ${hosts.join(' and ')}. Containers on these hosts always use the local ${service}, even while it is stopped. To remove an unwanted copy, run "docker compose rm -sf ${service}" on its host, and start the other services there with "up -d --no-deps NAME" or "up -d --scale ${service}=0".`
   })
 }
 
@@ -62,7 +65,7 @@ export function destinationLines(asker: ProjectContainer, all: readonly ProjectC
   const destinations = destinationsOf(asker, ownProject)
   const services = [...new Set(ownProject.map(serviceOf))].filter((name) => name !== '' && name !== serviceOf(asker))
   return [
-    `project ${asker.project} spans hosts; its address at the tunnel: ${placeText(asker)}`,
+    `multi-host project ${asker.project}; this container's tunnel address: ${placeText(asker)}`,
     ...(asker.nameFault === undefined ? [] : [`  ${nameFaultTexts[asker.nameFault]}`]),
     ...services.sort().map((name) => {
       const elsewhere = ownProject.filter((each) => serviceOf(each) === name && each.host !== asker.host)
@@ -72,24 +75,24 @@ export function destinationLines(asker: ProjectContainer, all: readonly ProjectC
 }
 
 function destinationText(destination: Destination | undefined, elsewhere: readonly ProjectContainer[]): string {
-  if (destination === undefined) return 'is not found: the two share no network'
+  if (destination === undefined) return 'does not resolve: the containers do not share a network'
   const { outcome, containers } = destination
   const listed = containers
     .map(({ name, host, address }) => `${name} on ${host}${outcome === 'other-hosts' ? ` (${address})` : ''}`)
     .join(', ')
   switch (outcome) {
     case 'other-hosts':
-      return `leads to ${listed}: they share a network, and no container of this host has the name`
+      return `resolves to ${listed}: the containers share a network, and no container on this host has that name`
     case 'own-host': {
       const hidden =
         elsewhere.length === 0
           ? ''
-          : `; it hides that of ${elsewhere[0]?.host} until it is removed ("docker compose rm -sf")`
-      return `${containers.some(({ isRunning }) => isRunning) ? 'leads to' : 'is not found, as it is stopped:'} ${listed}, the own host${hidden}`
+          : `; this container hides the container on ${elsewhere[0]?.host} until you remove it ("docker compose rm -sf")`
+      return `${containers.some(({ isRunning }) => isRunning) ? 'resolves to' : 'does not resolve because the container is stopped:'} ${listed} (this host)${hidden}`
     }
     case 'stopped':
-      return `is not found, as it is stopped: ${listed}`
+      return `does not resolve because the container is stopped: ${listed}`
     case 'internal':
-      return `is not found: it shares only an internal network with ${listed}, and those reach no other host`
+      return `does not resolve: the only network shared with ${listed} is internal, and internal networks do not span hosts`
   }
 }

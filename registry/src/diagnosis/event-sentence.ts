@@ -15,7 +15,7 @@ export type TokenLink = (accessor: string) => Phrase
 /** Names a token by the beginning of its accessor. */
 export const shortToken: TokenLink = (accessor) => `token ${accessor.slice(0, 8)}`
 
-/** `web on host2 left DNS — its container is being stopped` @param about is not named, since the reader knows it */
+/** `web started draining on host2 — its container is being stopped` @param about is not named, since the reader knows it */
 export function eventSentence(event: ClusterEvent, tokenLink = shortToken, about?: 'service' | 'host'): Phrase {
   const { words } = storyOf(event)
   const { service, node } = event
@@ -23,7 +23,7 @@ export function eventSentence(event: ClusterEvent, tokenLink = shortToken, about
   const host = node !== '' && about !== 'host' && hostLink(node)
   const subject = service === '' ? host : about !== 'service' && serviceLink(service)
   const location = service !== '' && host !== false && [' on ', host]
-  const sentence = subject === false ? [startingUpper(words), location] : [subject, location, ' ', words]
+  const sentence = [subject === false ? startingUpper(words) : [subject, ' ', words], location]
   return [sentence, details.length > 0 && [' ', { span: 'aside', text: ['— ', joined(details)] }]]
 }
 
@@ -43,35 +43,37 @@ function storyOf(event: ClusterEvent): Story {
   const isRepeated = event.count > 1
   switch (kind) {
     case 'service-registered':
-      return isRepeated ? story('warn', 'ended and began again') : story('good', 'began')
+      return isRepeated ? story('warn', 're-registered') : story('good', 'registered')
     case 'service-changed':
       return story(undefined, 'changed')
     case 'service-deregistered':
-      return story(isCrash(event) ? 'bad' : undefined, 'ended')
+      return story(isCrash(event) ? 'bad' : undefined, 'deregistered')
     case 'check-changed':
       return checkStory(event)
     case 'draining':
-      return story('warn', 'left DNS')
+      return story('warn', 'started draining')
     case 'maintenance':
-      return story('warn', 'went into maintenance')
+      return story('warn', 'entered maintenance mode')
     case 'maintenance-ended':
-      return story('good', 'came back from maintenance')
+      return story('good', 'left maintenance mode')
     case 'member-joined':
-      return story('good', 'joined')
+      return story('good', 'joined the cluster')
     case 'member-failed':
       return story('bad', 'failed')
     case 'member-returned':
-      return isRepeated ? story('warn', 'failed and came back') : story('good', 'came back')
+      return isRepeated ? story('warn', 'failed and recovered') : story('good', 'recovered')
     case 'member-left':
-      return story(undefined, 'left')
+      return story(undefined, 'left the cluster')
     case 'leader-elected':
-      return story('good', 'leads')
+      return story('good', 'became the leader')
     case 'server-added':
       return story('good', 'became a server')
     case 'server-removed':
-      return story(undefined, 'is no server any more')
+      return story(undefined, 'is no longer a server')
     case 'lock-lost':
-      return key === '' ? story('warn', 'lost more locks') : story('warn', 'lost the lock ', link(keyAddress(key), key))
+      return key === ''
+        ? story('warn', 'lost more locks')
+        : story('warn', 'lost the lock on ', link(keyAddress(key), key))
     case 'token-created':
     case 'policy-created':
     case 'role-created':
@@ -93,7 +95,7 @@ function storyOf(event: ClusterEvent): Story {
     case 'logout':
       return story(undefined, `${kind} with auth method ${event.aclName}`)
     case 'events-skipped':
-      return story(undefined, 'more happened at once than the log keeps')
+      return story(undefined, 'too many events occurred at once')
     default:
       return story(undefined, unknownText(kind satisfies never))
   }
@@ -117,20 +119,20 @@ export const isStart = ({ cause }: ClusterEvent) =>
 function checkStory(event: ClusterEvent): Story {
   const { status, check, checkName, count } = event
   if (isStart(event)) {
-    if (status === 'passing') return story('good', 'passes its first health check')
-    return story(undefined, 'waits for its first health check')
+    if (status === 'passing') return story('good', 'passed its first health check')
+    return story(undefined, 'is waiting for its first health check')
   }
   const name = quotedCheck({ name: checkName, id: check })
   switch (status) {
     case 'passing':
-      if (count > 1) return story('warn', 'failed its check ', name, ' and passes it again')
-      return story('good', 'passes its check ', name, ' again')
+      if (count > 1) return story('warn', 'failed check ', name, ' and recovered')
+      return story('good', 'passed check ', name, ' again')
     case 'critical':
-      return story('bad', 'fails its check ', name)
+      return story('bad', 'failed check ', name)
     case 'warning':
-      return story('warn', 'has a warning from its check ', name)
+      return story('warn', 'got a warning from check ', name)
     default:
-      return story('warn', `has the status "${status}" from its check `, name)
+      return story('warn', `got the status "${status}" from check `, name)
   }
 }
 
@@ -143,7 +145,7 @@ function detailsOf(event: ClusterEvent, tokenLink: TokenLink): Phrase[] {
   const cause = causeOf(event)
   const why = by === '' ? cause : [cause, cause !== '' && ', ', 'by ', tokenLink(by)]
   // Here `count` is the number of skipped events, not of repetitions.
-  if (kind === 'events-skipped') return [`${count.toLocaleString('en-US')} are not in it`]
+  if (kind === 'events-skipped') return [`${count.toLocaleString('en-US')} were not recorded`]
   if (count === 1 || (kind === 'lock-lost' && key === '')) return why === '' ? [] : [why]
   const repetitions = [repetitionText(kind, count.toLocaleString('en-US')), ' since ', time(since)]
   if (why === '') return [repetitions]
@@ -156,12 +158,12 @@ const ownWords: ReadonlyMap<string, string> = new Map([
   [startingOutput, ''],
   [startedCause, ''],
   ['Agent alive and reachable', ''],
-  ['Agent not live or unreachable', 'it answers no other agent'],
+  ['Agent not live or unreachable', 'no other agent can reach it'],
 ])
 
 /** The cause, with the instance that it is about: a host may have several of a service. */
-function causeOf({ cause, service, instance }: ClusterEvent): string {
-  const words = ownWords.get(cause) ?? maintenanceReason({ notes: describeCause(shownCause(cause)) })
+function causeOf({ kind, cause, service, instance }: ClusterEvent): string {
+  const words = ownWords.get(cause) ?? maintenanceReason({ notes: describeCause(kind, shownCause(cause)) })
   const name = instanceName(instance)
   if (name === service || service === privateNetworkService || words.includes(name)) return words
   return words === '' ? name : `${name}: ${words}`
@@ -169,9 +171,9 @@ function causeOf({ cause, service, instance }: ClusterEvent): string {
 
 function repetitionText(kind: string, count: string): string {
   const [subject] = kind.split('-', 1)
-  if (subject === 'check') return `turned ${count} times`
+  if (subject === 'check') return `changed status ${count} times`
   if (subject === 'leader') return `${count} elections`
-  if (subject === 'service' || subject === 'member') return `came or went ${count} times`
+  if (subject === 'service' || subject === 'member') return `${count} changes`
   if (subject === 'token') return `${count} tokens`
   return `${count} times`
 }

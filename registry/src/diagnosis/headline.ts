@@ -2,28 +2,27 @@
 
 import { count, listed, spelled } from '../lib/counts.ts'
 import type { ClusterApi, ClusterState, ServiceCounts } from './cluster-state.ts'
+import { toleranceText } from './labels.ts'
 import { code, phrase } from './phrase.ts'
 import type { Problem } from './problems/problem.ts'
 
 export function headline({ services }: ClusterState, { length }: readonly Problem[]): string {
-  if (length > 0) return `${spelled(length)} ${length === 1 ? 'thing needs' : 'things need'} attention`
+  if (length > 0) return `${spelled(length)} ${length === 1 ? 'problem needs' : 'problems need'} attention`
   if (services.size === 0) return 'Ready for the first service'
   // Without a problem, an instance that does not answer is one that starts.
   const isSure = [...services.values()].every((each) => each.unchecked === 0 && each.answering === each.instances)
-  return isSure ? 'Everything answers' : 'Everything runs'
+  return isSure ? 'All services are healthy' : 'All services are running'
 }
 
-export function summary({ hosts, services, servers: { voters, spare } }: ClusterState): string {
+export function summary({ hosts, services, servers: { spare } }: ClusterState): string {
   const sum = (field: keyof ServiceCounts) => [...services.values()].reduce((total, each) => total + each[field], 0)
   const [instances, answering, unchecked] = [sum('instances'), sum('answering'), sum('unchecked')]
-  if (instances === 0)
-    return `${spelled(hosts.length)} ${hosts.length === 1 ? 'host runs' : 'hosts run'}, and nothing is registered yet.`
-  const are = (number: number) => `${count(number, 'instance')} ${number === 1 ? 'is' : 'are'}`
+  if (instances === 0) return `${count(hosts.length, 'host')}. No services are registered yet.`
   return [
     `${count(services.size, 'service')}, ${count(instances, 'instance')}, ${count(hosts.length, 'host')}.`,
-    answering < instances && `${are(answering)} in DNS.`,
-    unchecked > 0 && `${are(unchecked)} not checked.`,
-    answering === instances && spare > 0 && `${spelled(spare)} of the ${voters} servers may fail.`,
+    answering < instances && `${count(answering, 'instance is', 'instances are')} in DNS.`,
+    unchecked > 0 && `${count(unchecked, 'instance has', 'instances have')} no health check.`,
+    answering === instances && spare > 0 && `The cluster ${toleranceText(spare)}.`,
   ]
     .filter((sentence) => sentence !== false)
     .join(' ')
@@ -32,11 +31,15 @@ export function summary({ hosts, services, servers: { voters, spare } }: Cluster
 export function serviceHeadline(name: string, counts: ServiceCounts & { starting: number }): string {
   const { instances, answering, unchecked, starting } = counts
   if (starting === instances) return `${name} is starting`
-  if (answering === 0) return `${name} does not answer`
-  const all = count(instances, 'instance')
-  const location = answering < instances ? ` on ${answering} of ${all}` : instances === 1 ? '' : ` on all ${all}`
-  if (unchecked === 0) return `${name} answers${location}`
-  return `${name} runs${location}, ${unchecked < answering ? `${unchecked} of them ` : ''}not checked`
+  if (answering === 0) return `${name} is down`
+  if (answering < instances) {
+    const rest = unchecked === 0 ? '' : `, ${unchecked} without a health check`
+    return `${answering} of ${instances} instances of ${name} ${answering === 1 ? 'is' : 'are'} ${unchecked === 0 ? 'healthy' : 'running'}${rest}`
+  }
+  if (unchecked === 0 && instances === 1) return `${name} is healthy`
+  if (unchecked === 0) return `${instances === 2 ? 'Both' : `All ${instances}`} instances of ${name} are healthy`
+  if (unchecked === instances) return `${name} is running, but has no health check`
+  return `${name} is running, but ${unchecked} of ${instances} instances ${unchecked === 1 ? 'has' : 'have'} no health check`
 }
 
 interface NoClusterText {
@@ -53,21 +56,21 @@ export function noClusterText({ hosts }: ClusterState, api: ClusterApi): NoClust
   const missing = expected - servers.length
   if (missing <= 0) {
     return {
-      headline: `${api.identity.name} has not found a cluster yet`,
-      summary: 'It goes on looking for one. Names of services do not resolve here until then.',
+      headline: `${api.identity.name} has not joined a cluster yet`,
+      summary: 'The agent is still looking for a cluster. Service names do not resolve on this host until it joins.',
       missing,
     }
   }
   const names = listed(hosts.map(({ node }) => node.name))
   return {
     headline: `Waiting for ${spelled(missing).toLowerCase()} more ${missing === 1 ? 'server' : 'servers'}`,
-    summary: `${names} ${hosts.length === 1 ? 'is' : 'are'} here. The cluster begins as soon as ${count(expected, 'server')} have found each other.`,
+    summary: `${names} ${hosts.length === 1 ? 'has' : 'have'} joined so far. The cluster starts as soon as ${count(expected, 'server')} have joined.`,
     missing,
   }
 }
 
 /** Shown instead of services or hosts of which the reader may see none, although some may exist. */
 export const nothingVisibleText = {
-  headline: 'You may see no service here',
-  summary: phrase`It takes a token with rules about hosts and services: ${code('node_prefix')} and ${code('service_prefix')}.`,
+  headline: 'You do not have permission to see any services',
+  summary: phrase`You need an ACL token that can read hosts and services, with rules such as ${code('node_prefix')} and ${code('service_prefix')}.`,
 }

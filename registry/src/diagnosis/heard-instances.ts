@@ -24,7 +24,7 @@ export function heardInstances(instances: readonly Instance[], api: ClusterApi):
 /** @param lost instances of lost hosts that are still in DNS */
 export function lostSentence(lost: readonly Instance[]): string {
   const hosts = [...new Set(lost.map(({ node }) => node.name))]
-  const [verb, whose] = hosts.length === 1 ? ['has', 'Its'] : ['have', 'Their']
-  const subject = lost.length === 1 ? `${whose} instance stays` : `${whose} ${count(lost.length, 'instance')} stay`
-  return `${listed(hosts)} ${verb} not been heard from. ${subject} in DNS until a leader takes note.`
+  const [verb, whose] = hosts.length === 1 ? ['is', 'Its'] : ['are', 'Their']
+  const subject = lost.length === 1 ? `${whose} instance remains` : `${whose} ${count(lost.length, 'instance')} remain`
+  return `${listed(hosts)} ${verb} unreachable. ${subject} in DNS until the cluster has a leader.`
 }

@@ -6,16 +6,16 @@ import { outputLine } from './output-line.ts'
 /** A clause: `the check "docker" on host3 is critical: connection refused`. */
 export function leftOutReason({ node, checks }: Pick<Instance, 'node' | 'checks'>): string {
   const { word, cause } = healthOf(checks)
-  if (word === 'host silent') return `${node.name} has not been heard from`
+  if (word === 'host silent') return `${node.name} is unreachable`
   if (word === 'stopping') return `the container on ${node.name} is being stopped`
-  if (word === 'starting') return `the container on ${node.name} waits for its first health check`
+  if (word === 'starting') return `the container on ${node.name} is waiting for its first health check`
   const [said, subject] = [
     outputLine(cause?.output ?? ''),
-    cause?.serviceId === '' ? node.name : `the one on ${node.name}`,
+    cause?.serviceId === '' ? node.name : `the instance on ${node.name}`,
   ]
   if (word === 'in maintenance') {
     const notes = outputLine(cause?.notes ?? '')
-    return `${subject} is in maintenance${notes === '' ? '' : `: ${notes}`}`
+    return `${subject} is in maintenance mode${notes === '' ? '' : `: ${notes}`}`
   }
   const verdict = word === 'warning' ? 'has a warning' : `is ${word}`
   return `the check ${quotedCheck(cause as Check)} on ${node.name} ${verdict}${said === '' ? '' : `: ${said}`}`

@@ -25,7 +25,7 @@ export interface MissingName {
   hosts: NodeName[]
   /** The name has been asked for over minutes, and still is. */
   isPersistent: boolean
-  /** `Asked at least 100 times since 14:02:11, by 172.17.0.5 on host1.` */
+  /** `Queried at least 100 times since 14:02:11 by 172.17.0.5 on host1.` */
   asked: Phrase
   /** Explains the absence in sentences. Lazy, since comparing names costs time. */
   why: () => string
@@ -81,25 +81,25 @@ function missingName(
   const lacking = matching.length > 0 ? 'health' : reported
   const times = askings.reduce((sum, { notice }) => sum + (Number(notice.facts.times) || 1), 0)
   const since = Math.min(...askings.map(({ notice }) => notice.since))
-  const often = times < 10 ? 'once or a few times' : `at least ${count(times, 'time')}`
+  const often = times < 10 ? 'at least once' : `at least ${count(times, 'time')}`
   return {
     ...{ name, wanted, lacking, times, since },
     hosts: askings.map(({ host }) => host),
     isPersistent: askings.some(({ notice }) => notice.facts.persistent === 'true'),
-    asked: phrase`Asked ${often} since ${time(since)}, by ${shortened(askings.flatMap(clientsOf))}.`,
+    asked: phrase`Queried ${often} since ${time(since)} by ${shortened(askings.flatMap(clientsOf))}.`,
     why: () => (lacking === 'health' ? leftOut(matching) : reason({ lacking, wanted, tag, domain }, instances, state)),
   }
 }
 
 function clientsOf({ host, notice }: Asking): string[] {
-  return (notice.facts.clients?.match(/\S+/g) ?? ['a program']).map((client) => `${client} on ${host}`)
+  return (notice.facts.clients?.match(/\S+/g) ?? ['an application']).map((client) => `${client} on ${host}`)
 }
 
 function leftOut(instances: readonly PlacedInstance[]): string {
   const [{ host, checks }] = instances as [PlacedInstance]
   const reason = leftOutReason({ node: host.node, checks: [...host.checks, ...checks] })
-  const subject = instances.length === 1 ? 'Its only instance is' : `All ${instances.length} instances are`
-  return `${subject} left out of DNS: ${reason.replace(/\.$/, '')}.`
+  const subject = instances.length === 1 ? 'The only instance is' : `All ${instances.length} instances are`
+  return `${subject} excluded from DNS: ${reason.replace(/\.$/, '')}.`
 }
 
 const tagsMax = 4
@@ -120,12 +120,12 @@ function reason(
   )
   switch (lacking) {
     case 'service': {
-      if (instances.length === 0) return `No service is called ${wanted}.${thereAre(services)}`
+      if (instances.length === 0) return `There is no service named ${wanted}.${thereAre(services)}`
       if (portNameIn(tag) !== undefined) {
         const others = namesInsteadOfPort({ service: wanted, tag, domain }, instances, (name) =>
           state.services.has(name),
         )
-        return `No instance of ${wanted} has a port called ${portNameIn(tag)}.${thereAre(others)}`
+        return `No instance of ${wanted} has a port named ${portNameIn(tag)}.${thereAre(others)}`
       }
       const tags = [...new Set(instances.flatMap(({ service }) => service.tags.map(shownTag)))].filter(hasDnsName)
       const tagged = [...new Set([...nearNames(tag, tags), ...tags])].slice(0, tagsMax)
@@ -133,21 +133,21 @@ function reason(
       return `No instance of ${wanted} has the tag ${tag}.${thereAre(names)}`
     }
     case 'node':
-      return `No host is called ${wanted}.${thereAre(hosts)}`
+      return `There is no host named ${wanted}.${thereAre(hosts)}`
     case 'form':
-      return `Names end in service.${domain} or node.${domain}.${thereAre([...services, ...hosts])}`
+      return `The name must end in service.${domain} or node.${domain}.${thereAre([...services, ...hosts])}`
     case 'datacenter':
-      return `No datacenter has that name.${thereAre(services)}`
+      return `There is no datacenter with that name.${thereAre(services)}`
     case 'query':
-      return `No prepared query is called ${wanted}.${thereAre(services)}`
+      return `There is no prepared query named ${wanted}.${thereAre(services)}`
     case 'permission':
-      return 'It exists, but the token of DNS may not read it.'
+      return 'The name exists, but the ACL token that the agent uses for DNS does not have permission to read it.'
     default:
       // An agent of a newer build knows more reasons.
-      return 'Nobody has this name.'
+      return 'The name does not exist.'
   }
 }
 
-/** Lists the names, after a space; '' without names. */
+/** Suggests the names, after a space; '' without names. */
 export const thereAre = (names: readonly string[]): string =>
-  names.length === 0 ? '' : ` There ${names.length === 1 ? 'is' : 'are'} ${names.join(', ')}.`
+  names.length === 0 ? '' : ` Did you mean ${names.join(' or ')}?`

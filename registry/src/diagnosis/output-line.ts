@@ -1,4 +1,5 @@
 /** A check's output within a sentence, without terminal escape sequences and without secrets in URLs. */
+import { describeOutput } from '../api/event-causes.ts'
 import { shownText } from '../api/secrets.ts'
 
 const escapeCharacter = String.fromCharCode(27)
@@ -9,7 +10,7 @@ const terminalSequence = new RegExp(
 )
 
 export const plainOutput = (output: string) =>
-  shownText(output).replaceAll(terminalSequence, '').replaceAll(/\r\n?/g, '\n').trim()
+  shownText(describeOutput(output)).replaceAll(terminalSequence, '').replaceAll(/\r\n?/g, '\n').trim()
 
 const lineMax = 160
 

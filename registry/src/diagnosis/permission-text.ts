@@ -1,11 +1,11 @@
-/** Permissions in words: `change the key app/a`, `keys that begin with app/`. */
+/** Permissions in words: `write the key app/a`, `keys that start with app/`. */
 import type { Access, RequiredPermission, Resource } from '../acl/access.ts'
 import { isNameless, type Rule } from '../acl/rules.ts'
 
 /** Words for resources with names: for one, for all, and for those with a prefix. */
 const named: Readonly<Record<Exclude<Resource, keyof typeof nameless>, readonly [string, string, string]>> = {
   agent: ['the agent', 'all agents', 'agents'],
-  event: ['the event', 'all events that users fire', 'events'],
+  event: ['the user event', 'all user events', 'user events'],
   intention: ['intentions for', 'all intentions', 'intentions for services'],
   key: ['the key', 'all keys', 'keys'],
   node: ['the host', 'all hosts', 'hosts'],
@@ -16,24 +16,24 @@ const named: Readonly<Record<Exclude<Resource, keyof typeof nameless>, readonly 
 
 const nameless = {
   acl: 'tokens, policies and roles',
-  keyring: 'the keys of gossip',
-  mesh: 'the settings of a service mesh',
-  operator: 'the servers and their settings',
+  keyring: 'gossip encryption keys',
+  mesh: 'service mesh settings',
+  operator: 'the server configuration',
 }
 
 export function subjectText({ resource, name, isPrefix }: Pick<Rule, 'resource' | 'name' | 'isPrefix'>): string {
   if (isNameless(resource)) return nameless[resource]
   const [one, all, some] = named[resource]
   if (!isPrefix) return `${one} ${name}`
-  return name === '' ? all : `${some} that begin with ${name}`
+  return name === '' ? all : `${some} that start with ${name}`
 }
 
-const verbs: Readonly<Record<Access, string>> = { read: 'read', list: 'list', write: 'change' }
+const verbs: Readonly<Record<Access, string>> = { read: 'read', list: 'list', write: 'write' }
 
 /** Whether the name is a prefix that stands for many; '' for all. */
 const isAboutMany = ({ access, name }: RequiredPermission) => access === 'list' || name === ''
 
-/** `change the key app/a` */
+/** `write the key app/a` */
 export function permissionPhrase({ resource, access, name }: RequiredPermission): string {
   return `${verbs[access]} ${subjectText({ resource, name, isPrefix: isAboutMany({ resource, access, name }) })}`
 }
@@ -41,8 +41,8 @@ export function permissionPhrase({ resource, access, name }: RequiredPermission)
 export const accessLabels: Readonly<Record<Rule['level'], string>> = {
   read: 'read',
   list: 'read and list',
-  write: 'read and change',
-  deny: 'nothing',
+  write: 'read and write',
+  deny: 'denied',
 }
 
 /** A line for a policy: `key "app/a" { policy = "write" }`. */

@@ -11,7 +11,9 @@ export function plainText(text: Phrase, now?: Millis): string {
 
 /** The title without its moments: a message has its own time, and a phone little room. */
 export function plainTitle(title: Phrase): string {
-  return rendered(title, () => '').trim()
+  return rendered(title, () => '')
+    .replace(/ \(\)$/, '')
+    .trim()
 }
 
 function rendered(text: Phrase, say: (moment: Moment) => string): string {

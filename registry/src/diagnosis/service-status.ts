@@ -69,7 +69,7 @@ function lastEvent(view: EventReads, name: string, now: number): string {
 
 function headlineOf(name: string, counts: ServiceCounts & { starting: number }, isHidden: boolean): string {
   if (counts.instances > 0) return serviceHeadline(name, counts)
-  return isHidden ? `You may see no instance of ${name}` : `No service is called ${name}`
+  return isHidden ? `You do not have permission to see any instances of ${name}` : `There is no service named ${name}`
 }
 
 function instanceShape({ node, service, checks }: Instance, times: ChangeTimes) {

@@ -56,7 +56,7 @@ function errors(asked: readonly string[], { hosts }: ClusterState): string[] {
     .map((name) => {
       const meant = hosts.find(({ node }) => node.address === name)?.node.name ?? nearNames(name, names)[0]
       const advice = meant === undefined ? `Known hosts: ${shortened(names) || 'none'}.` : `Did you mean ${meant}?`
-      return plainText(`No host is called "${name}". ${advice}`)
+      return plainText(`There is no host named "${name}". ${advice}`)
     })
 }
 
@@ -83,18 +83,18 @@ function serversWithout(api: ClusterApi, { servers }: ClusterState, gone: readon
 
 function serviceText(services: WhatIfShape['Services']): Consequence[] {
   const Topic = 'services'
-  if (services.length === 0) return [{ Topic, Status: 'passing', Text: 'No service loses an instance.' }]
+  if (services.length === 0) return [{ Topic, Status: 'passing', Text: 'No service would lose an instance.' }]
   const lost = services.filter(({ Elsewhere }) => Elsewhere.length === 0).map(({ Name }) => Name)
   const others = services
     .filter(({ Elsewhere }) => Elsewhere.length > 0)
     .map(({ Name, Elsewhere }) => `${Name} (${shortened(Elsewhere)})`)
   const words: Consequence[] = []
   if (lost.length > 0) {
-    const Text = `${count(lost.length, 'service has', 'services have')} no instance left: ${listed(lost)}.`
+    const Text = `${count(lost.length, 'service')} would have no instances left: ${listed(lost)}.`
     words.push({ Topic, Status: 'critical', Text })
   }
   if (others.length > 0) {
-    const Text = `${count(others.length, 'service goes', 'services go')} on elsewhere: ${shortened(others, namedMax)}.`
+    const Text = `${count(others.length, 'service')} would keep running on other hosts: ${shortened(others, namedMax)}.`
     words.push({ Topic, Status: 'passing', Text })
   }
   return words
@@ -102,19 +102,23 @@ function serviceText(services: WhatIfShape['Services']): Consequence[] {
 
 function writeText({ Voters, Answering, Needed }: WhatIfShape['Servers'], losesLeader: boolean): Consequence {
   const Topic = 'writes'
-  if (Voters === 0) return { Topic, Status: 'critical', Text: 'Nothing can be written: there is no cluster yet.' }
-  const left = `${Answering} of ${count(Voters, 'server')} ${Answering === 1 ? 'answers' : 'answer'}`
-  const numbers = `${left}, and ${count(Needed, 'is', 'are')} needed`
+  if (Voters === 0) return { Topic, Status: 'critical', Text: 'Writes would fail: there is no cluster yet.' }
+  const left = `${Answering} of ${count(Voters, 'server')} would remain`
+  const numbers = `${left}, and a quorum requires ${Needed}`
   if (Answering < Needed) {
     // Only a leader takes the instances of a silent host out of the catalog.
-    const names = Answering > 0 ? ' DNS goes on handing out the lost instances.' : ''
-    return { Topic, Status: 'critical', Text: `Nothing can be written: ${numbers}.${names}` }
+    const names = Answering > 0 ? ' DNS would keep returning the unreachable instances.' : ''
+    return { Topic, Status: 'critical', Text: `Writes would fail: ${numbers}.${names}` }
   }
-  return { Topic, Status: 'passing', Text: `Writes go on${losesLeader ? ' after an election' : ''}: ${numbers}.` }
+  return {
+    Topic,
+    Status: 'passing',
+    Text: `Writes would continue${losesLeader ? ' after a leader election' : ''}: ${numbers}.`,
+  }
 }
 
 function lockText(keys: readonly string[]): Consequence[] {
   if (keys.length === 0) return []
-  const Text = `${count(keys.length, 'lock is', 'locks are')} held from there, and may be lost: ${shortened(keys, namedMax)}.`
+  const Text = `${count(keys.length, 'lock')} could be released: ${shortened(keys, namedMax)}.`
   return [{ Topic: 'locks', Status: 'warning', Text }]
 }

@@ -15,14 +15,14 @@ export function messageText({ news, more = 0 }: NotificationMessage): MessageTex
   const fresh = news.filter(({ state }) => state === 'new')
   const over = news.length - fresh.length
   const parts = [
-    fresh.length > 0 && `${things(fresh.length)} ${fresh.length === 1 ? 'needs' : 'need'} attention`,
-    over > 0 && `${things(over)} ${over === 1 ? 'is' : 'are'} over`,
+    fresh.length > 0 && `${problems(fresh.length)} ${fresh.length === 1 ? 'needs' : 'need'} attention`,
+    over > 0 && `${problems(over)} resolved`,
   ]
   const ordered = [...fresh, ...news.filter(({ state }) => state === 'over')]
   const paragraphs = ordered.map((each) =>
     [lineOf(each), detailOf(each), historyOf(each)].filter((line) => line !== '').join('\n'),
   )
-  if (more > 0) paragraphs.push(`And ${things(more)} more: see the web page.`)
+  if (more > 0) paragraphs.push(`See the web UI for ${more} more.`)
   return { title: parts.filter(Boolean).join(', '), text: paragraphs.join('\n\n') }
 }
 
@@ -33,13 +33,13 @@ export function messageStatus({ news }: NotificationMessage): 'critical' | 'warn
   return fresh.length > 0 ? 'warning' : 'passing'
 }
 
-const things = (number: number) => (number === 1 ? '1 thing' : `${number} things`)
+const problems = (number: number) => (number === 1 ? '1 problem' : `${number} problems`)
 /** The detail is left out once the problem is over: it described the problem when it was new. */
 const detailOf = ({ state, detail }: ProblemChange) => (state === 'over' ? '' : detail)
-const lineOf = ({ state, title }: ProblemChange) => (state === 'over' ? `Over: ${title}` : title)
+const lineOf = ({ state, title }: ProblemChange) => (state === 'over' ? `Resolved: ${title}` : title)
 
 function historyOf({ state, since, until = since, times }: ProblemChange): string {
-  const often = times > 1 ? `It came ${times} times.` : ''
+  const often = times > 1 ? `It occurred ${times} times.` : ''
   return state === 'over' ? `It lasted ${durationText(until - since)}. ${often}`.trim() : often
 }
 

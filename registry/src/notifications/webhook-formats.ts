@@ -113,7 +113,7 @@ function shortened(text: string, bytesMax: number): string {
     .replace(/\ufffd+$/, '')}…`
 }
 
-const signature = ({ node, datacenter }: MessageSender) => `${datacenter}, told by ${node}`
+const signature = ({ node, datacenter }: MessageSender) => `${datacenter}, reported by ${node}`
 
 const chatMarks = { critical: '🔴', warning: '🟡', passing: '🟢' }
 const chatLengthMax = 12_000

@@ -62,13 +62,13 @@ export function body(page: Page, section: Section | undefined, state: FrameState
   const names = Object.entries(sections).filter(([name]) => name !== 'Access' || reader?.readsAcls === true)
   const link = ([name, path]: [string, string]) =>
     html`<li><a href="${path === '' ? './' : path}" ${name === section && html`aria-current="page"`}>${name}</a></li>`
-  return html`<a class="skip" href="${shown.address}#main">Skip to the content</a>
+  return html`<a class="skip" href="${shown.address}#main">Skip to content</a>
 <header><a class="brand" href="./">Rollcall</a>
 <nav aria-label="Pages"><ul>${names.map(link)}</ul></nav>
 <form role="search" action="search" data-live><input type="hidden" name="go" value="1"><input type="search" name="q" value="${shown.search}" placeholder="Search" aria-label="Search services, hosts, tags and keys" aria-keyshortcuts="/" autocomplete="off" spellcheck="false"></form>
 <p class="live" id="live" role="status" data-build="${build}"><span id="connection"></span>${datacenter}<span class="wide">${leaderText(state)}</span></p>${reader && readerLink(reader, shown)}</header>
 ${staleness(state, section)}${section !== undefined && reader && limits(reader, shown)}
-<aside class="notice bad" id="lost" aria-label="Connection" data-own hidden>${mark('bad')} <span><strong role="alert">${state.agent} does not answer.</strong> Shown is what it said <span class="age"></span> ago. This page goes on by itself as soon as the agent is back.</span></aside>
+<aside class="notice bad" id="lost" aria-label="Connection" data-own hidden>${mark('bad')} <span><strong role="alert">${state.agent} is not responding.</strong> Last updated <span class="age"></span> ago. This page will reconnect automatically.</span></aside>
 <main id="main" tabindex="-1">${page.content}</main>
 <footer id="zone" class="soft" data-own></footer>
 ${keys}`
@@ -76,7 +76,7 @@ ${keys}`
 
 function leaderText({ leader, reader }: FrameState): string {
   if (reader?.extent === 'nothing') return ' · signed out'
-  return leader === '' ? '' : ` · ${leader} leads`
+  return leader === '' ? '' : ` · leader: ${leader}`
 }
 
 /** The address of the sign-in, which leads back to the page that is shown. */
@@ -84,7 +84,7 @@ const signInAddress = (shown: ShownAddress) => address('sign-in', { to: shown.ad
 
 function readerLink({ signIn, name }: Reader, shown: ShownAddress): Html {
   if (signIn === 'present')
-    return html`<a class="reader" href="sign-in" title="${name}: what this token may do, and the way out">${name}</a>`
+    return html`<a class="reader" href="sign-in" title="${name}: view permissions or sign out">${name}</a>`
   return html`<a class="reader" href="${signInAddress(shown)}">Sign in</a>`
 }
 
@@ -92,20 +92,20 @@ function readerLink({ signIn, name }: Reader, shown: ShownAddress): Html {
 function limits({ signIn, extent, name }: Reader, shown: ShownAddress): Html | undefined {
   if (extent !== 'part') return undefined
   if (signIn === 'present')
-    return html`<aside class="notice soft" aria-label="What is shown">Shown is what “${name}” may read.</aside>`
-  return html`<aside class="notice soft" aria-label="What is shown"><span>Shown is what everybody may read. There may be more: <a href="${signInAddress(shown)}">sign in</a></span></aside>`
+    return html`<aside class="notice soft" aria-label="Limited view">You see only what “${name}” has permission to read.</aside>`
+  return html`<aside class="notice soft" aria-label="Limited view"><span>You see only what can be read without a token. <a href="${signInAddress(shown)}">Sign in to see more</a></span></aside>`
 }
 
 /** The list of keyboard shortcuts, which `browser/shortcuts.ts` shows. */
 const keys = html`<p class="unseen" id="said" role="status" data-own></p>
-<dialog id="help" aria-labelledby="help-title" data-own><h2 id="help-title">Keys</h2>
-<dl><dt><kbd>/</kbd></dt><dd>search everything</dd><dt><kbd>g</kbd> <kbd>s</kbd></dt><dd>go to Services; the first letter of each page works</dd><dt><kbd>j</kbd> <kbd>k</kbd></dt><dd>next and previous row</dd><dt><kbd>?</kbd></dt><dd>this list</dd></dl>
-<form method="dialog"><label><input type="checkbox" checked> Keys are on</label> <button>Close</button></form></dialog>`
+<dialog id="help" aria-labelledby="help-title" data-own><h2 id="help-title">Keyboard shortcuts</h2>
+<dl><dt><kbd>/</kbd></dt><dd>search everything</dd><dt><kbd>g</kbd> <kbd>s</kbd></dt><dd>go to Services; use the first letter of any other page to go there</dd><dt><kbd>j</kbd> <kbd>k</kbd></dt><dd>next and previous row</dd><dt><kbd>?</kbd></dt><dd>show this list</dd></dl>
+<form method="dialog"><label><input type="checkbox" checked> Enable shortcuts</label> <button>Close</button></form></dialog>`
 
 /** A line above everything while this agent may show stale data. Overview and Cluster say it themselves. */
 function staleness({ agent, leader, isFounding }: FrameState, section: Section | undefined): Html | undefined {
   if (leader !== '' || isFounding || section === 'Overview' || section === 'Cluster') return undefined
-  return html`<p class="notice warn" role="status">${mark('warn')} <span><strong>The cluster has no leader that ${agent} can reach.</strong> Shown is what ${agent} knew last. Names still resolve; nothing can be written. <a href="cluster">See the servers</a></span></p>`
+  return html`<p class="notice warn" role="status">${mark('warn')} <span><strong>${agent} cannot reach a leader.</strong> This page shows the last known state. DNS names still resolve, but writes fail. <a href="cluster">View servers</a></span></p>`
 }
 
 /** @param version the version of the page's body, which live updates begin with */

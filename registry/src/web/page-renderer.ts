@@ -60,7 +60,7 @@ export class PageRenderer {
       if (error instanceof AclNotFound && present.access.extent === 'nothing')
         return this.#framed(undefined, signInPrompt(present), present)
       if (error instanceof PermissionDenied) return this.#framed(definition, this.#denied(error, context), context)
-      this.#services.log('error', 'web', `the page ${definition.path} failed: ${(error as Error).stack}`)
+      this.#services.log('error', 'web', `could not render the page ${definition.path}: ${(error as Error).stack}`)
       return { ...this.#framed(definition, failedPage(error as Error), context), status: 500 }
     }
   }
@@ -143,8 +143,8 @@ function findPage(address: string): { definition: PageDefinition | undefined; na
 }
 
 const missingPage: Page = {
-  title: 'No such page',
-  content: html`<h1>There is no such page</h1><p class="sub">The address may be mistyped. <a href="./">Go to the overview</a></p>`,
+  title: 'Page not found',
+  content: html`<h1>Page not found</h1><p class="sub">Check the address for typos. <a href="./">Go to the overview</a></p>`,
   topics: [],
   status: 404,
 }
@@ -153,10 +153,10 @@ function failedPage(error: Error): Page {
   const next =
     error instanceof NoLeader
       ? 'Nothing was changed. Try again when the cluster has a leader.'
-      : 'The log of this agent says more. Reload the page to try again.'
+      : 'See the agent log for details. Reload the page to try again.'
   return {
-    title: 'That did not work',
-    content: html`<h1>That did not work</h1><p class="sub">${error.message}</p><p>${next}</p>`,
+    title: 'Something went wrong',
+    content: html`<h1>Something went wrong</h1><p class="sub">${error.message}</p><p>${next}</p>`,
     topics: [],
   }
 }

@@ -27,6 +27,6 @@ ${isRefused && problemList(withPoolProblems(api, []))}`,
 }
 
 const others = (address: string): Html =>
-  html`<li><span class="mark">+</span><div><strong>On each of the other hosts</strong><p>In a clone of the repository, or with an agent of its own.</p>${copyButton(`./scripts/join.sh ${shellWord(address)}`)} ${copyButton(`registry agent -server -retry-join ${shellWord(address)} -data-dir DIR`)}</div></li>`
+  html`<li><span class="mark">+</span><div><strong>On each of the other hosts</strong><p>Run the first command in a clone of the repository, or use the second command to start an agent directly.</p>${copyButton(`./scripts/join.sh ${shellWord(address)}`)} ${copyButton(`registry agent -server -retry-join ${shellWord(address)} -data-dir DIR`)}</div></li>`
 
-const joining = html`<li><span class="mark">+</span><div><strong>Tell it a member of the cluster</strong><p>Or start it with <code>-retry-join</code>. The first server of all begins a cluster with <code>-bootstrap-expect</code>.</p>${copyButton('registry join ADDRESS')}</div></li>`
+const joining = html`<li><span class="mark">+</span><div><strong>Join an existing cluster</strong><p>Run this command with the address of any cluster member, or start the agent with <code>-retry-join</code>. To create a new cluster, start the first server with <code>-bootstrap-expect</code>.</p>${copyButton('registry join ADDRESS')}</div></li>`

@@ -59,7 +59,7 @@ export function webApp(api: AgentApi, options: WebOptions): Hono<{ Bindings: Web
     const { host } = context.env
     if (isOwnHost(host, hostNames)) return next()
     return context.text(
-      `This page answers to IP addresses, localhost and its own names, not to "${host}".\n` +
+      `The web UI does not accept the host name "${host}". It accepts only IP addresses, localhost and the names configured for this agent.\n` +
         `To allow this name, start the agent with -ui-host-name=${host?.replace(/:\d+$/, '')}\n`,
       421,
     )
@@ -88,12 +88,14 @@ export function webApp(api: AgentApi, options: WebOptions): Hono<{ Bindings: Web
   const formBytesMax = 8 * options.valueBytesMax + 64 * 1024
   app.post(`${root}*`, bodyLimit({ maxSize: formBytesMax }), async (context) => {
     if (!isOwnForm(context.env.host, context.req.raw.headers))
-      return context.text('Forms of other sites are not accepted.\n', 403)
+      return context.text('Forms from other sites are not accepted.\n', 403)
     const client = clientOf(context)
     const address = below(context)
     if (!client.mayWrite && renderer.writes(address)) return context.text('Access is restricted\n', 403)
     const result = await renderer.submit(address, client, new URLSearchParams(await context.req.text()))
-    return result === undefined ? context.text('This page takes no forms.\n', 405) : respond(context, result, true)
+    return result === undefined
+      ? context.text('This page does not accept forms.\n', 405)
+      : respond(context, result, true)
   })
   return app
 }

@@ -11,6 +11,7 @@ import { usageInstances } from '../../src/cli/commands/operator-usage-instances.
 import { services } from '../../src/cli/commands/services.ts'
 import { status } from '../../src/cli/commands/status.ts'
 import { explainCommand } from '../../src/diagnosis/dns-names.ts'
+import { toleranceText } from '../../src/diagnosis/labels.ts'
 import { answered } from './answered.ts'
 import { lineWith } from './output.ts'
 
@@ -28,10 +29,15 @@ const well: ClusterStatusShape = {
   ...{ Agent: 'host1', Datacenter: 'dc1', Time: '2026-01-31T03:00:00Z' },
   Leader: { Node: 'host1', Address: '10.0.0.1:8300', Term: 4, Since: '2026-01-31T01:00:00Z' },
   Servers: { Voters: 3, Answering: 3, Spare: 1, Away: [] },
-  ...{ Headline: 'Everything answers', Summary: '10 services, 30 instances, 3 hosts.', Problems: [] },
+  ...{ Headline: 'All services are healthy', Summary: '10 services, 30 instances, 3 hosts.', Problems: [] },
   Hosts: many(3, host),
   Services: many(10, service),
-  Events: many(8, (ID) => ({ ID, Time: '2026-01-31T02:56:00Z', Status: 'passing', Text: `web on host${ID} began` })),
+  Events: many(8, (ID) => ({
+    ID,
+    Time: '2026-01-31T02:56:00Z',
+    Status: 'passing',
+    Text: `web registered on host${ID}`,
+  })),
   ...{ Backup: null, ResultsFilteredByACLs: false },
 }
 const leaderless: ClusterStatusShape = {
@@ -52,13 +58,15 @@ describe('status', () => {
     assert.deepEqual(out.slice(0, 2), [well.Headline, well.Summary])
     assertMentions(out[2], 'host1', 2, 3, 1)
     assertMentions(out, /^service10 +3 +3 +0 +0 +host1, host2, host3$/m)
-    assertMentions(out.at(-1), 4, 'web on host2 began')
+    assertMentions(out.at(-1), 4, 'web registered on host2')
     matchSnapshot(out.join('\n'))
   })
 
-  it('says once how many servers may be lost', async () => {
-    const { out } = await shown({ Summary: '10 services, 30 instances, 3 hosts. One of the 3 servers may fail.' })
-    assert.deepEqual(out, (await shown({})).out)
+  it('reports the fault tolerance once, also with the summary of an older agent', async () => {
+    for (const tolerance of [`The cluster ${toleranceText(1)}.`, 'One of the 3 servers may fail.']) {
+      const { out } = await shown({ Summary: `${well.Summary} ${tolerance}` })
+      assert.deepEqual(out, (await shown({})).out)
+    }
   })
 
   it('cuts long events on a screen, and not in a pipe', async () => {
@@ -73,13 +81,18 @@ describe('status', () => {
     const Services = [...many(999, service), service(1000, { Status: 'critical', Passing: 0, Critical: 3 })]
     const { out } = await shown({ Hosts, Services })
     assert.ok(out.length < 24)
-    assertMentions(lineWith(out, /^host200 +10\.0\.0\.200 +server +host silent /), 0, 10)
+    assertMentions(lineWith(out, /^host200 +10\.0\.0\.200 +server +unreachable /), 0, 10)
     assertMentions(out, /^service1000 +3 +0 +0 +3 /m)
     matchSnapshot([lineWith(out, 298, 'registry members -health'), lineWith(out, 999, 'registry services')])
   })
 
   it('names the next step below each problem, and ends with 2', async () => {
-    const Next = { Label: 'How to end it', Page: 'hosts/host2', Command: 'registry maint -disable', Node: 'host2' }
+    const Next = {
+      Label: 'How to end maintenance',
+      Page: 'hosts/host2',
+      Command: 'registry maint -disable',
+      Node: 'host2',
+    }
     const problem = { ID: 'a', Status: 'warning' as const, Title: 'host2 is in maintenance', Detail: 'New disk.', Next }
     const { code, out } = await shown({ Problems: [problem] })
     assert.equal(code, 2)
@@ -117,7 +130,7 @@ describe('services', () => {
   const instance = { ID: 'web-1', Node: 'host1', Address: 'fd00::1', Port: 80, Tags: [], Answering: false }
   const found = {
     ...{ Agent: 'host1', Leader: well.Leader, Servers: well.Servers, Time: well.Time, Name: 'web' },
-    ...{ Headline: 'web does not answer', DNSNames: ['web.service.consul'], NearNames: [] },
+    ...{ Headline: 'web is down', DNSNames: ['web.service.consul'], NearNames: [] },
     Instances: [
       { ...instance, Status: 'critical', Health: 'in maintenance', Reason: 'new disk', Since: '2026-01-31T02:00:00Z' },
     ],
@@ -154,28 +167,33 @@ describe('services', () => {
   })
 
   it('does not promise a list to a token that sees nothing', async () => {
-    const hidden = { ...found, Instances: [], Headline: 'You may see no instance of web', ResultsFilteredByACLs: true }
+    const hidden = {
+      ...found,
+      Instances: [],
+      Headline: 'You do not have permission to see any instances of web',
+      ResultsFilteredByACLs: true,
+    }
     const { err } = await answered(services, { '/v1/rollcall/instances': hidden }, { args: ['web'] })
-    assert.deepEqual(err, ['You may see no instance of web.'])
+    assert.deepEqual(err, ['You do not have permission to see any instances of web.'])
   })
 
   it('shows an instance without a port by its address alone', async () => {
     const Instances = [{ ...instance, Port: 0, Status: 'passing', Health: 'passing', Reason: '', Since: '' }]
     const { out } = await answered(services, { '/v1/rollcall/instances': { ...found, Instances } }, { args: ['web'] })
-    assert.match(out.at(-1) ?? '', /^host1 +fd00::1 +web-1 +passing$/)
+    assert.match(out.at(-1) ?? '', /^host1 +fd00::1 +web-1 +healthy$/)
   })
 
   it('shows the instances of one, with the reason why some do not answer', async () => {
     const { code, out, asked } = await answered(services, { '/v1/rollcall/instances': found }, { args: ['web'] })
     assert.equal(code, 0)
     assert.deepEqual(asked, ['/v1/rollcall/instances?service=web'])
-    assert.deepEqual(out.slice(0, 2), ['web does not answer', 'web.service.consul'])
+    assert.deepEqual(out.slice(0, 2), ['web is down', 'web.service.consul'])
     assertMentions(out.at(-1), /^host1 +\[fd00::1\]:80 +web-1 +in maintenance/, 1, 'new disk')
     matchSnapshot(out)
   })
 
   it('names others for an unknown one, and ends with 2', async () => {
-    const unknown = { ...found, Instances: [], Headline: 'No service is called wbe', NearNames: ['web'] }
+    const unknown = { ...found, Instances: [], Headline: 'There is no service named wbe', NearNames: ['web'] }
     const { code, out, err } = await answered(services, { '/v1/rollcall/instances': unknown }, { args: ['wbe'] })
     assert.deepEqual([code, out], [2, []])
     assertMentions(err, unknown.Headline, 'web', explainCommand)

@@ -20,27 +20,36 @@ const retryPause: Millis = 1_000
 export const events = defineCommand({
   usage: 'events [options]',
   takesNoArguments: true,
-  help: `Hosts that failed or came back, services that were registered or went, checks that turned, leaders, maintenance, lost locks:
-each with its cause, the newest at the end. What happens again and again is one line with a count.
+  help: `Lists cluster events and their causes, oldest first: host failures and recoveries, service registrations, health check changes,
+leader elections, maintenance and lost locks. A repeated event is shown as one line with a count.
 
     $ registry events -since=8h
     $ registry events -f -service=web`,
   errorPrefix: 'Error reading events',
   flags: [
-    booleanFlag(
-      'f',
-      'Follow: show what happens from now on, too, until a signal. With -format=json, each event is a line.',
+    booleanFlag('f', 'Keep printing new events until interrupted. With -format=json, prints one event per line.'),
+    stringFlag(
+      'since',
+      'duration|time',
+      'Show only events since this duration or time, for example 1h30m or 2026-01-31T03:00:00Z.',
     ),
-    stringFlag('since', 'duration|time', 'Only events that are not older: 1h30m, or 2026-01-31T03:00:00Z.'),
-    stringFlag('service', 'name', 'Only events of this service.'),
-    stringFlag('node', 'name', 'Only events of this host.'),
-    stringFlag('kind', 'value', `Only these, separated by commas: ${clusterEventKinds.join(', ')}.`),
+    stringFlag('service', 'name', 'Show only events for this service.'),
+    stringFlag('node', 'name', 'Show only events for this host.'),
+    stringFlag(
+      'kind',
+      'value',
+      `Show only these kinds of events, separated by commas: ${clusterEventKinds.join(', ')}.`,
+    ),
     stringFlag(
       'filter',
       'expression',
-      "Only events that match, as in the HTTP API: 'Status == critical and Node != host1'.",
+      "Show only events that match this filter expression, as in the HTTP API. For example: 'Status == critical and Node != host1'.",
     ),
-    stringFlag('limit', 'number', `The latest so many. Default: ${limitDefault}, and all of them with -since.`),
+    stringFlag(
+      'limit',
+      'number',
+      `Show only this many of the most recent events. Default: ${limitDefault}, or no limit with -since.`,
+    ),
     datacenterFlag,
     staleFlag,
     formatFlag,
@@ -82,14 +91,14 @@ async function follow(
   while (!signal.aborted) {
     try {
       const { value, index: now } = await read({ index, wait: pollWait, signal })
-      if (isLost) err('The agent answers again.')
+      if (isLost) err('Reconnected to the agent.')
       isLost = false
       show(value)
       index = Math.max(1, nextIndex(index, now))
     } catch (error) {
       if (signal.aborted) return
       if (error instanceof UnexpectedAnswer && error.status < 500) throw error
-      if (!isLost) err(`${(error as Error).message}; waiting for it`)
+      if (!isLost) err(`${(error as Error).message}; retrying`)
       isLost = true
       await timing.pause(retryPause, signal).catch(() => undefined)
     }
@@ -125,15 +134,15 @@ function happening(event: ClusterEventShape): string {
     'service-deregistered': `${instance} deregistered`,
     'check-changed': `${instance === '' ? '' : `${instance}: `}${CheckName || CheckID} ${containerPhase({ output: event.Cause }) === 'starting' && Status === 'critical' ? 'starting' : Status}`,
     draining: `${instance} draining`,
-    maintenance: `${instance || 'host'} in maintenance`,
-    'maintenance-ended': `${instance || 'host'} out of maintenance`,
+    maintenance: `${instance || 'host'} entered maintenance mode`,
+    'maintenance-ended': `${instance || 'host'} left maintenance mode`,
     'member-joined': 'joined',
     'member-failed': 'failed',
-    'member-returned': 'came back',
+    'member-returned': 'recovered',
     'member-left': 'left',
-    'leader-elected': 'leads',
-    'server-added': 'is a server',
-    'server-removed': 'is no server any more',
+    'leader-elected': 'became the leader',
+    'server-added': 'became a server',
+    'server-removed': 'is no longer a server',
     'lock-lost': Key === '' ? 'locks lost' : `lock on ${Key} lost`,
     'token-created': `${acl} created`,
     'token-changed': `${acl} changed`,
@@ -150,7 +159,7 @@ function happening(event: ClusterEventShape): string {
     'method-deleted': `auth ${acl} deleted`,
     login: `login with auth method ${ACLName}`,
     logout: `logout with auth method ${ACLName}`,
-    'events-skipped': `${Count} more, not kept`,
+    'events-skipped': `${Count} more events not recorded`,
   }
   // A newer agent may know more kinds.
   return words[event.Kind as ClusterEventKind] ?? event.Kind
@@ -158,7 +167,7 @@ function happening(event: ClusterEventShape): string {
 
 function why({ Kind, Cause, Count, Since, By = '' }: ClusterEventShape): string {
   const repeated = Count === 1 || Kind === 'events-skipped' ? '' : `(${Count} times since ${localTime(Since)})`
-  return [describeCause(Cause), By && `(by token ${By})`, repeated].filter((part) => part !== '').join(' ')
+  return [describeCause(Kind, Cause), By && `(by token ${By})`, repeated].filter((part) => part !== '').join(' ')
 }
 
 function localTime(time: string): string {
@@ -185,7 +194,7 @@ async function noEventsText(
   const unknown = (kind: string, name: string | undefined, rows: readonly { Name: string }[]) => {
     const names = rows.map(({ Name }) => oneLine(Name))
     if (!name || names.length === 0 || names.some((each) => each.toLowerCase() === name.toLowerCase())) return ''
-    return ` No ${kind} is called ${name}.${thereAre(nearNames(name, names))}`
+    return ` There is no ${kind} named ${name}.${thereAre(nearNames(name, names))}`
   }
-  return `Nothing happened that these options ask for.${unknown('service', service, Services)}${unknown('host', node, Hosts)}`
+  return `No matching events.${unknown('service', service, Services)}${unknown('host', node, Hosts)}`
 }

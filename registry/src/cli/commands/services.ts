@@ -3,6 +3,7 @@ import { namedPort, portsText } from '../../api/port-names.ts'
 import type { InstanceStatusShape, ServiceInstancesShape } from '../../api/shapes.ts'
 import type { Client } from '../../client/client.ts'
 import { datacenterFlag } from '../../client/node/connection-flags.ts'
+import { healthLabel } from '../../diagnosis/labels.ts'
 import { addressText } from '../../io/address.ts'
 import { oneLine } from '../../lib/one-line.ts'
 import { instanceFilter } from '../../web/pages/services/service-search.ts'
@@ -118,7 +119,7 @@ function healthText(
   now: string,
   { health }: TextStyle,
 ): string {
-  const text = health(tones[Status], Health)
+  const text = health(tones[Status], healthLabel(Health))
   return `${text}${sinceText(Since, now)}${Reason === '' ? '' : `: ${oneLine(Reason)}`}`
 }
 

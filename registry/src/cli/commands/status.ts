@@ -2,16 +2,18 @@
  * `status`: one screen about the cluster, in the words and the order of the web page. A few hosts and services are all
  * listed; where there are many, the healthy ones are only counted.
  */
+
 import type { ClusterProblemShape, ClusterStatusShape, HostStatusShape } from '../../api/shapes.ts'
 import { datacenterFlag } from '../../client/node/connection-flags.ts'
+import { healthLabel, remainingToleranceText, roleLabel } from '../../diagnosis/labels.ts'
 import { wrap } from '../../formats/flags.ts'
 import { ageText } from '../../lib/age.ts'
-import { allOf, capitalized, count } from '../../lib/counts.ts'
+import { count } from '../../lib/counts.ts'
 import { oneLine } from '../../lib/one-line.ts'
 import type { TextStyle } from '../colour.ts'
 import { defineCommand } from '../command.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'
-import { absence, leaderlessNote, sinceText } from '../known-servers.ts'
+import { absence, leaderlessNote } from '../known-servers.ts'
 import { unservedReason, unservedTitle } from '../unserved-agent.ts'
 import { namedColumns, serviceTable, tones } from './shared/service-table.ts'
 import { upgradeAdvice } from './shared/upgrade-advice.ts'
@@ -23,16 +25,17 @@ const unwellMax = 10
 const width = 78
 const eventsMin = 2
 const blankLine = 1
-/** A sentence of the summary that the line about the servers repeats. */
-const spareSentence = / \w+ of the \d+ servers may fail\./
+/** The summary's sentence that `serverLines` repeats. Agents up to 0.5.0 send the second wording. */
+const spareSentence = / (?:The cluster can tolerate \d+ server failures?|\w+ of the \d+ servers may fail)\./
 
 export const status = defineCommand({
   usage: 'status [options]',
   takesNoArguments: true,
-  help: `Ends with 2 when something needs attention, and with 1 when that cannot be told. Below each problem stands the command for the next step. The agent answers from what it
-knows itself, so this works without a leader, too.
+  help: `Shows the cluster's problems, hosts, services and recent events. Each problem is followed by the command to run next.
+The agent responds from its local state, so this command also works without a leader.
+Exits with status 2 if a problem needs attention, or with status 1 if the status cannot be determined.
 
-    $ registry status || notify-somebody`,
+    $ registry status || send-alert`,
   errorPrefix: 'Error reading the status',
   reportsHiddenRows: true,
   flags: [datacenterFlag, formatFlag],
@@ -52,7 +55,7 @@ knows itself, so this works without a leader, too.
     const lines = [
       style.out.strong(found.Headline),
       ...wrap(found.Summary.replace(spareSentence, ''), width, '').split('\n'),
-      ...wrap(serversLine(found), width, '').split('\n'),
+      ...serverLines(found).flatMap((line) => wrap(line, width, '').split('\n')),
       ...found.Problems.flatMap((problem) => ['', ...problemLines(problem, style.out)]),
       ...(found.Hosts.length > 0 ? ['', ...hostLines(found.Hosts, style.out)] : []),
     ]
@@ -81,17 +84,19 @@ function exitCodeOf({ Problems, Hosts, ResultsFilteredByACLs }: ClusterStatusSha
 const isRefused = ({ Leader, Servers, Problems }: ClusterStatusShape): boolean =>
   (Leader === null || Servers.Spare < 0) && Problems.some(({ ID }) => ID.startsWith('refused-'))
 
-/** The line that names the leader, and how many servers may be lost. */
-function serversLine(found: ClusterStatusShape): string {
+/** The leader, and how many servers can fail without a loss of quorum. */
+function serverLines(found: ClusterStatusShape): string[] {
   const { Leader, Servers, Time } = found
   const { Voters, Spare } = Servers
-  const leader =
-    Leader === null ? 'No server leads.' : `${Leader.Node || Leader.Address} leads${sinceText(Leader.Since, Time)}.`
-  if (Voters === 0 || isRefused(found)) return leader
-  const present =
-    absence(found) ??
-    (Voters === 1 ? 'It is the only server' : capitalized(allOf(Voters, 'server', ['answers', 'answer'])))
-  return Spare < 0 ? `${leader} ${present}.` : `${leader} ${present}; ${Spare === 0 ? 'none' : Spare} may be lost.`
+  const elected = Leader?.Since ? ` (elected ${ageText(Date.parse(Time) - Date.parse(Leader.Since))} ago)` : ''
+  const leader = Leader === null ? 'There is no leader.' : `Leader: ${Leader.Node || Leader.Address}${elected}.`
+  if (Voters === 0 || isRefused(found)) return [leader]
+  const unreachable = absence(found)
+  if (unreachable === undefined) {
+    const tolerance = Spare > 0 ? `can tolerate ${count(Spare, 'failure')}` : 'cannot tolerate a failure'
+    return [`${leader} ${count(Voters, 'server')}; ${tolerance}.`]
+  }
+  return [`${leader} ${unreachable}.`, ...(Spare < 0 ? [] : [`The cluster ${remainingToleranceText(Spare)}.`])]
 }
 
 function problemLines({ Status, Title, Detail, Next }: ClusterProblemShape, { health, strong }: TextStyle): string[] {
@@ -117,8 +122,8 @@ function hostLines(hosts: readonly HostStatusShape[], { health }: TextStyle): st
   const isWell = ({ Status }: HostStatusShape) => Status === 'passing'
   const { shown, rest } = collapsed(hosts, allMax.hosts, isWell)
   const rows = shown.map(({ Name, Address, Role, Status, Health, Instances, Answering }) => [
-    ...[oneLine(Name), Address, Role, health(tones[Status], Health)],
-    Answering === Instances ? String(Instances) : `${Answering} of ${Instances} answer`,
+    ...[oneLine(Name), Address, roleLabel(Role), health(tones[Status], healthLabel(Health))],
+    Answering === Instances ? String(Instances) : `${Answering} of ${Instances} healthy`,
   ])
   const table = rows.length === 0 ? [] : namedColumns([['Host', 'Address', 'Role', 'Health', 'Instances'], ...rows])
   return [...table, ...restLines(rest, 'host', hosts.filter(isWell).length, 'registry members -health')]
@@ -136,8 +141,8 @@ function serviceLines({ Services }: ClusterStatusShape, room: number, style: Tex
 function restLines(rest: number, what: string, well: number, command: string): string[] {
   if (rest === 0) return []
   const unwell = rest - well
-  const others = unwell === 0 ? '' : `, and ${count(unwell, `more ${what}`)} that ${unwell === 1 ? 'is' : 'are'} not`
-  return [`${count(well, what)} ${well === 1 ? 'is' : 'are'} well${others}: ${command}`]
+  const others = unwell === 0 ? '' : `; ${unwell} more ${unwell === 1 ? 'is' : 'are'} unhealthy`
+  return [`${count(well, what)} ${well === 1 ? 'is' : 'are'} healthy${others}. To list them all, run "${command}".`]
 }
 
 function eventLines({ Events, Time }: ClusterStatusShape, max: number, lineMax: number, { soft }: TextStyle): string[] {

@@ -14,9 +14,9 @@ const width = 76
 
 export const whatIf = defineCommand({
   usage: 'what-if [options] [HOST...]',
-  help: `Which services would have no instance left, which go on elsewhere, whether writes go on, and which locks are held from there.
-Without HOST it is the host of the agent. Changes nothing. Ends with 2 when a service or the writes would be lost, and with 1 when
-that cannot be told.
+  help: `Shows what would happen if the given hosts went down: which services would have no instances left, which would keep running
+on other hosts, whether writes would continue, and which locks could be released. HOST defaults to the agent's host. Changes nothing.
+Exits with status 2 if a service would have no instances left or writes would fail, or with status 1 if that cannot be determined.
 
     $ registry what-if host2 host3
     $ registry what-if && reboot`,
@@ -37,5 +37,5 @@ that cannot be told.
 
 export function whatIfLines({ Hosts, Consequences }: WhatIfShape, { strong, health }: TextStyle): string[] {
   const lines = Consequences.map(({ Status, Text }) => `  ${health(tones[Status], wrap(Text, width, '    ').trim())}`)
-  return [strong(`Without ${oneLine(listed(Hosts))}:`), ...lines]
+  return [strong(`If ${oneLine(listed(Hosts))} went down:`), ...lines]
 }

@@ -23,9 +23,9 @@ const stillOpen: Problem = {
   id: 'still-open',
   topic: 'access',
   tone: 'warn',
-  title: 'The cluster is still open: requests without a token succeed',
-  detail: phrase`Its protection lacks the last step, which takes the management token in ${code('CONSUL_HTTP_TOKEN')}. ${code('registry secure')} lists the clients that need a token before.`,
-  next: { address: 'access', label: 'See who may do what', command: 'registry secure -require-tokens' },
+  title: 'The cluster is not fully secured: requests without a token are still allowed',
+  detail: phrase`Run ${code('registry secure')} to list the clients that still send no token, and give each of them a token. Then require tokens, with the management token in ${code('CONSUL_HTTP_TOKEN')}.`,
+  next: { address: 'access', label: 'View permissions', command: 'registry secure -require-tokens' },
 }
 
 export function accessProblems({ acl, view, identity }: Pick<AgentApi, 'acl' | 'view' | 'identity'>): Problem[] {
@@ -41,11 +41,11 @@ export function accessProblems({ acl, view, identity }: Pick<AgentApi, 'acl' | '
       id: 'anonymous-writes',
       topic: 'access',
       tone: 'warn',
-      title: 'Everybody may change something without a token',
-      detail: `It is about ${listed([...new Set(open.map(subjectText))])}, because of ${first.source}.`,
+      title: 'Requests without a token have write access',
+      detail: `The anonymous token can write ${listed([...new Set(open.map(subjectText))])}, because of ${first.source}.`,
       next: policy
-        ? { address: policyAddress(policy), label: 'See the policy' }
-        : { address: tokenAddress(anonymousAccessor), label: 'See the anonymous token' },
+        ? { address: policyAddress(policy), label: 'View policy' }
+        : { address: tokenAddress(anonymousAccessor), label: 'View anonymous token' },
     },
   ]
 }
@@ -54,7 +54,7 @@ const allowedByDefault: Problem = {
   id: 'default-allow',
   topic: 'access',
   tone: 'warn',
-  title: 'Requests without a token may still change everything',
-  detail: phrase`When every client has a token, set ${code('acl.default_policy = "deny"')} on every agent and start it again, servers first.`,
-  next: { address: tokenAddress(anonymousAccessor), label: 'See what they may do' },
+  title: 'Requests without a token still have full write access',
+  detail: phrase`When every client has a token, set ${code('acl.default_policy = "deny"')} on every agent and restart the agents, servers first.`,
+  next: { address: tokenAddress(anonymousAccessor), label: 'View anonymous token' },
 }

@@ -15,18 +15,21 @@ export function backupProblems(agent: string, { backup, clock }: Pick<OwnFacts, 
   const { every, last, since, error, undeleted } = state
   const isOverdue = clock.wall() - (last ?? since) > every + Math.min(every, delayMax)
   if (!isOverdue && error === undefined) return undeleted === undefined ? [] : [pilingUp(agent, undeleted)]
-  const former = last === undefined ? 'There is none yet.' : phrase`The last good one was made ${time(last, 'ago')}.`
+  const former =
+    last === undefined
+      ? 'There has been no successful backup yet.'
+      : phrase`The last successful backup was ${time(last, 'ago')}.`
   return [
     {
       id: 'backup',
       topic: 'host',
       host: agent,
       tone: isOverdue ? 'bad' : 'warn',
-      title: isOverdue ? `The backup of ${agent} is overdue` : `The backup of ${agent} has failed`,
+      title: isOverdue ? `The backup on ${agent} is overdue` : `The backup on ${agent} failed`,
       detail: phrase`${error !== undefined && `The last attempt failed${outputEnd(error)} `}${former}`,
       next: {
         address: 'cluster',
-        label: 'See the cluster',
+        label: 'View cluster',
         command: 'registry snapshot save - >backup.snap',
         on: agent,
       },
@@ -39,7 +42,7 @@ const pilingUp = (agent: string, { file, reason }: UndeletedFile): Problem => ({
   topic: 'host',
   host: agent,
   tone: 'warn',
-  title: `The backup of ${agent} is saved, but older ones cannot be deleted`,
-  detail: `${file}: ${reason}. The folder grows until the agent may delete the file, or you do.`,
-  next: { address: 'cluster', label: 'See the cluster', command: `rm -r ${shellWord(file)}`, on: agent },
+  title: `Old backups on ${agent} cannot be deleted`,
+  detail: `${file}: ${reason}. New backups are still saved, so the directory keeps growing. Give the agent permission to delete the file, or delete it yourself.`,
+  next: { address: 'cluster', label: 'View cluster', command: `rm -r ${shellWord(file)}`, on: agent },
 })

@@ -29,16 +29,18 @@ function problemOf(agent: string, { file, notAfter }: PresentedCertificate, now:
   const day = rfc3339Time(notAfter).slice(0, 10)
   const remedy =
     file === undefined
-      ? 'The cluster should have renewed it: the log of the agent says why it did not.'
-      : phrase`Make a new one with ${code('registry tls cert create')} and put it in place of ${code(file)}: the agent reads it by itself.`
+      ? 'The certificate should have been renewed automatically. Check the agent log for the reason.'
+      : phrase`Create a new certificate with ${code('registry tls cert create')} and save it as ${code(file)}. The agent reloads the file automatically.`
   return {
     id: `certificate-${file ?? 'issued'}`,
     topic: 'host',
     host: agent,
     tone: isOver ? 'bad' : 'warn',
-    title: isOver ? `The certificate of ${agent} ended on ${day}` : `The certificate of ${agent} ends on ${day}`,
-    detail: phrase`${isOver ? 'Others refuse its connections.' : 'From then on, others refuse its connections.'} ${remedy}`,
-    next: { address: 'cluster', label: 'See the cluster' },
+    title: isOver
+      ? `The TLS certificate of ${agent} expired on ${day}`
+      : `The TLS certificate of ${agent} expires on ${day}`,
+    detail: phrase`${isOver ? 'Other agents reject connections from this host.' : 'After that date, other agents will reject connections from this host.'} ${remedy}`,
+    next: { address: 'cluster', label: 'View cluster' },
   }
 }
 
@@ -49,8 +51,8 @@ function notValidYet(agent: string, { file, notBefore }: PresentedCertificate): 
     topic: 'host',
     host: agent,
     tone: 'bad',
-    title: `The certificate of ${agent} is not valid yet`,
-    detail: phrase`It begins at ${time(notBefore)}. Either the clock of this host is behind, or that of the host that made the certificate was ahead.`,
-    next: { address: 'cluster', label: 'See the cluster', command: 'date -u', on: agent },
+    title: `The TLS certificate of ${agent} is not valid yet`,
+    detail: phrase`The certificate is valid from ${time(notBefore)}. Either the clock of this host is behind, or the clock of the host that issued the certificate was ahead.`,
+    next: { address: 'cluster', label: 'View cluster', command: 'date -u', on: agent },
   }
 }

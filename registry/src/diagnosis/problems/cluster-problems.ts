@@ -7,23 +7,24 @@ import type { ClusterState, HostState } from '../cluster-state.ts'
 import { syncRemedies } from './host-problems.ts'
 import type { Problem } from './problem.ts'
 
-const seeServers = { address: 'cluster', label: 'See the servers' }
+const seeServers = { address: 'cluster', label: 'View servers' }
 
 /** One problem for all reasons for which nothing can be written here. It names this host if the reason lies with it. */
 export function leaderProblems(state: ClusterState): Problem[] {
   if (state.hasLeader && !state.isolation?.isHeard) return []
   const { voters, answering } = state.servers
-  const effect = `${voters === 0 ? 'Until then names do not resolve, and' : 'Names still resolve;'} nothing can be written.`
-  const present = `${answering} of ${count(voters, 'server')} ${answering === 1 ? 'answers' : 'answer'}`
+  const effect =
+    voters === 0 ? 'Until then, DNS names do not resolve and writes fail.' : 'DNS names still resolve, but writes fail.'
+  const present = `${answering} of ${count(voters, 'server')} ${answering === 1 ? 'is' : 'are'} reachable`
   const own = state.hosts.find(({ isOwn }) => isOwn)
   const cause =
     voters === 0
-      ? 'This agent has not found a cluster yet.'
+      ? 'This agent has not joined a cluster yet.'
       : answering < majority(voters)
-        ? `${present}, and ${majority(voters)} are needed.`
+        ? `${present}, but a quorum requires ${majority(voters)}.`
         : own?.syncProblem === undefined
-          ? `${present}. They should elect one within seconds.`
-          : `${present}, and yet this agent has known no leader for half a minute: see that the server port (8300) is open.`
+          ? `${present}. They should elect a leader within seconds.`
+          : `${present}, but this agent has had no leader for 30 seconds. Check that the server port (8300) is open.`
   const general: Problem = {
     id: 'leader',
     topic: 'leader',
@@ -36,7 +37,7 @@ export function leaderProblems(state: ClusterState): Problem[] {
 }
 
 const blockedNetwork =
-  "A reload of the firewall takes Docker's rules away: systemctl restart docker brings them back. Containers also need net.ipv4.ip_forward = 1."
+  'Reloading the firewall removes Docker\'s rules; run "systemctl restart docker" to restore them. Containers also need net.ipv4.ip_forward = 1.'
 
 /** A host that refuses a connection has been reached. The texts are those of Go's dial errors. */
 const isSilence = (reason: string) => /i\/o timeout|no route to host|network is unreachable/.test(reason)
@@ -50,23 +51,23 @@ function ownCause(own: HostState, state: ClusterState, detail: string): Partial<
   if (isolation?.isHeard) {
     return {
       host,
-      title: `${host} reaches no other agent, while they reach it`,
-      detail: `The fault is probably on this host, where nothing can be written. ${blockedNetwork}`,
+      title: `${host} cannot reach other agents, although they can reach it`,
+      detail: `The problem is probably on ${host}, and writes from this host fail. ${blockedNetwork}`,
       next: step('iptables -S; sysctl net.ipv4.ip_forward', host),
     }
   }
   if (own.syncProblem?.kind === 'certificate') {
     return {
       host,
-      title: `${host} reaches no server`,
-      detail: `${own.syncProblem.words} Make a token on a server, stop this agent, and give the token to "registry secure join" here.`,
+      title: `${host} cannot reach any server`,
+      detail: `${own.syncProblem.words} Create a join token on a server. Then stop the agent on ${host}, and run "registry secure join" there with the token.`,
       next: { ...seeServers, ...syncRemedies.certificate(host), ...(other !== undefined && { on: other }) },
     }
   }
   if (isolation === undefined) {
     if (servers.voters > 0 || own.role !== 'agent' || other === undefined) return {}
     // This agent has joined already.
-    const reason = `It hears ${other}: either the servers have not begun a cluster, or their server port (8300) is closed to it.`
+    const reason = `This agent can see ${other} through gossip. Either the servers have not formed a cluster yet, or the server port (8300) is blocked.`
     return { detail: `${detail} ${reason}`, next: step('registry status', other) }
   }
   const { tried } = isolation
@@ -74,19 +75,19 @@ function ownCause(own: HostState, state: ClusterState, detail: string): Partial<
   if (formerAddress !== ownAddress) {
     return {
       host,
-      detail: `${detail} This host was ${formerAddress} and is ${ownAddress} now; the others are not at their former addresses either. The command takes the new addresses of all of them.`,
+      detail: `${detail} The address of this host changed from ${formerAddress} to ${ownAddress}, and the other hosts are not at their previous addresses either. Run "registry join" with the new addresses of all other hosts.`,
       next: step('registry join ADDRESS'),
     }
   }
   if (servers.voters === 0) {
     const addresses = shortened(tried.map(({ address }) => address))
-    return { detail: `${detail} It goes on trying ${addresses} (${listed(triedReasons(isolation))}).` }
+    return { detail: `${detail} The agent keeps trying to join ${addresses} (${listed(triedReasons(isolation))}).` }
   }
   // The loss of a single other host is as likely as a fault of this one.
   if (tried.length < 2 || other === undefined || !tried.every(({ reason }) => isSilence(reason))) return {}
   return {
     host,
-    detail: `${detail} ${host} reaches no other host at all. If they are off, start them. If they run, the fault is probably on this one. ${blockedNetwork}`,
+    detail: `${detail} ${host} cannot reach any other host. If the other hosts are down, start them. If they are running, the problem is probably on ${host}. ${blockedNetwork}`,
     next: step('registry status', other),
   }
 }
@@ -100,11 +101,11 @@ export function serverProblems({
   if (!hasLeader || isolation?.isHeard || voters < 2 || spare > 0) return []
   // The problem of the silent host covers this.
   if (answering < voters && hosts.some(({ isSilent, role }) => isSilent && role !== 'agent')) return []
-  const title = 'The cluster can lose no server'
+  const title = 'The cluster cannot tolerate a server failure'
   const detail =
     answering < voters
-      ? `${answering} of ${voters} servers answer, and all of these are needed.`
-      : `It has ${voters} servers, and they agree only together. With a third one, any of them may fail.`
+      ? `${answering} of ${voters} servers are reachable, which is the minimum for a quorum.`
+      : `The cluster has ${voters} servers and needs both for a quorum. Add a third server to tolerate one failure.`
   return [{ id: 'spare', topic: 'leader', tone: 'warn', title, detail, next: seeServers }]
 }
 
@@ -118,9 +119,9 @@ export function buildProblems({ hosts }: ClusterState): Problem[] {
       id: 'builds',
       topic: 'members',
       tone: 'warn',
-      title: 'Agents run different versions of Rollcall',
-      detail: `${groups.join('; ')}. The newer ones keep to what the oldest one knows until it is upgraded.`,
-      next: { address: 'hosts?sort=version', label: 'See the hosts' },
+      title: 'Agents are running different versions of Rollcall',
+      detail: `${groups.join('; ')}. The newer agents use only the features of the oldest version until every agent is upgraded.`,
+      next: { address: 'hosts?sort=version', label: 'View hosts' },
     },
   ]
 }

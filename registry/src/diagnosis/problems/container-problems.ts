@@ -28,15 +28,15 @@ export function containerProblems({ hosts, services }: ClusterState): Problem[] 
   for (const { service } of loops) last.delete(caseFolded(service))
   return [
     ...ofKind('token').map(refusedToken),
-    ...collapseAbove([...last.values()], crash, many('crashed', 'service', 'have no instance any more')),
+    ...collapseAbove([...last.values()], crash, many('crashed', 'service', 'have no instances left')),
     ...collapseAbove(loops, (each) => crashLoop(each, hosts), many('crashing', 'container', 'keep crashing')),
-    ...collapseAbove(ofKind('refusal'), refusal, many('unregistered', 'container', 'are refused by their agents')),
+    ...collapseAbove(ofKind('refusal'), refusal, many('unregistered', 'container', 'could not be registered')),
   ]
 }
 
 function about({ host, service, since }: HostNotice, command: string) {
   const { name } = host.node
-  const next = { address: hostAddress(name), label: 'See the host', command, on: name }
+  const next = { address: hostAddress(name), label: 'View host', command, on: name }
   return { topic: 'services', tone: 'bad', host: name, service, since, next } as const
 }
 
@@ -45,7 +45,9 @@ const containerAddress = ({ host, subject }: HostNotice) => `${hostAddress(host.
 
 export function endOf({ facts }: Notice): string {
   if (facts.outOfMemory !== undefined) return 'ran out of memory'
-  return facts.exitCode === '137' ? 'was killed' : `exited with ${facts.exitCode ?? 'an error'}`
+  return facts.exitCode === '137'
+    ? 'was killed'
+    : `exited with ${facts.exitCode === undefined ? 'an error' : `status ${facts.exitCode}`}`
 }
 
 function crash(notice: HostNotice): Problem {
@@ -54,8 +56,8 @@ function crash(notice: HostNotice): Problem {
   return {
     ...about(notice, logsOf(notice)),
     id: `crashed/${serviceAddress(service)}`,
-    title: `${service} has no instance any more`,
-    detail: phrase`Its container on ${host.node.name} ${endOf(notice)} ${time(since, 'ago')}. ${docker('start')} starts it again; if it is not needed any more, ${docker('rm')} ends this problem.`,
+    title: `${service} has no instances left`,
+    detail: phrase`Its container on ${host.node.name} ${endOf(notice)} (${time(since, 'ago')}). Run ${docker('start')} to restart the container. If you no longer need it, run ${docker('rm')} to clear this problem.`,
   }
 }
 
@@ -70,7 +72,7 @@ function crashLoop(notice: HostNotice, hosts: ClusterState['hosts']): Problem {
     id: `crashing/${containerAddress(notice)}`,
     tone: others.length === 0 ? 'bad' : 'warn',
     title: `${service} on ${host.node.name} keeps crashing`,
-    detail: `Its container ${subject} ${endOf(notice)}, and is started again and again. This ends once it has run for a minute, or is stopped.`,
+    detail: `The container ${subject} ${endOf(notice)} and is restarting repeatedly. This problem clears when the container has run for a minute, or when you stop it.`,
   }
 }
 
@@ -80,7 +82,7 @@ function refusal(notice: HostNotice): Problem {
     ...about(notice, `registrator explain ${shellWord(subject)}`),
     id: `unregistered/${containerAddress(notice)}`,
     title: `${service} on ${host.node.name} is not registered`,
-    detail: `The agent refuses its container ${subject}${outputEnd(reason)} The registrator goes on trying.`,
+    detail: `The agent refused to register the container ${subject}${outputEnd(reason)} The registrator keeps retrying.`,
   }
 }
 
@@ -92,9 +94,9 @@ function refusedToken({ host: { node }, reason, since }: HostNotice): Problem {
     tone: 'bad',
     host: node.name,
     since,
-    title: `The agent on ${node.name} refuses the token of a registrator`,
-    detail: phrase`The reason: ${reason}. Containers that start are not registered. ${code('scripts/join.sh')} gives the registrator of a host its token; another one needs ${code('CONSUL_HTTP_TOKEN')}, with write on all services.`,
-    next: { address: hostAddress(node.name), label: 'See the host', command, on: node.name },
+    title: `The agent on ${node.name} rejects a registrator's ACL token`,
+    detail: phrase`Reason: ${reason}. New containers are not registered. Run ${code('scripts/join.sh')} to give the host's registrator a token. If you started the registrator yourself, set ${code('CONSUL_HTTP_TOKEN')} to a token with write access to all services.`,
+    next: { address: hostAddress(node.name), label: 'View host', command, on: node.name },
   }
 }
 
@@ -108,6 +110,6 @@ const many =
       tone: 'bad',
       title: `${count(notices.length, noun)} ${text}`,
       detail: `${shortened(notices.map(({ service, host }) => `${service} on ${host.node.name}`))}${outputEnd(first.reason)}`,
-      next: { address: address('events'), label: 'See the events', command: 'docker ps -a', on: first.host.node.name },
+      next: { address: address('events'), label: 'View events', command: 'docker ps -a', on: first.host.node.name },
     }
   }

@@ -13,7 +13,7 @@ const isFull = ({ free, size }: DiskSpace) => free < Math.min(size / 50, giga / 
 export function diskProblems(agent: string, { disk }: Pick<OwnFacts, 'disk'>): Problem[] {
   const space = disk?.()
   if (space === undefined || !isNearlyFull(space)) return []
-  const left = `${sizeText(space.free)} of ${sizeText(space.size)} are free where the agent keeps its data`
+  const left = `The disk that holds the agent's data directory has ${sizeText(space.free)} of ${sizeText(space.size)} free`
   const isBad = isFull(space)
   return [
     {
@@ -21,9 +21,9 @@ export function diskProblems(agent: string, { disk }: Pick<OwnFacts, 'disk'>): P
       topic: 'host',
       host: agent,
       tone: isBad ? 'bad' : 'warn',
-      title: `The disk of ${agent} is ${isBad ? 'full' : 'nearly full'}`,
-      detail: `${left}. Make room there: ${isBad ? 'without it' : 'when it is full'}, this agent can save nothing.`,
-      next: { address: hostAddress(agent), label: 'See the host', command: 'df -h', on: agent },
+      title: `The disk on ${agent} is ${isBad ? 'full' : 'nearly full'}`,
+      detail: `${left}. Free up some space: the agent cannot save data ${isBad ? 'until you do' : 'once the disk is full'}.`,
+      next: { address: hostAddress(agent), label: 'View host', command: 'df -h', on: agent },
     },
   ]
 }
@@ -35,16 +35,16 @@ export function slowDisks({ hosts, servers }: ClusterState): Problem[] {
   )
   const effect =
     slow.length > servers.spare
-      ? 'Every change in the cluster waits for a slow disk.'
-      : 'Changes in the cluster will wait for it when other servers fail.'
+      ? 'A slow disk is delaying every write in the cluster.'
+      : 'If other servers fail, this disk will delay every write in the cluster.'
   return slow.map(({ name, since, facts }) => ({
     id: `slowdisk/${hostAddress(name)}`,
     topic: 'host',
     host: name,
     since,
     tone: 'warn',
-    title: `The disk of ${name} takes ${(Number(facts.millis) / 1000).toFixed(1)} s for each write`,
-    detail: `${effect} Look for another program that keeps the disk busy, or move the data directory to a faster one.`,
-    next: { address: hostAddress(name), label: 'See the host', command: 'vmstat 1 5', on: name },
+    title: `The disk on ${name} takes ${(Number(facts.millis) / 1000).toFixed(1)} s per write`,
+    detail: `${effect} Look for another process that keeps the disk busy, or move the data directory to a faster disk.`,
+    next: { address: hostAddress(name), label: 'View host', command: 'vmstat 1 5', on: name },
   }))
 }

@@ -18,55 +18,55 @@ interface ProblemText extends Pick<Problem, 'topic' | 'tone'> {
 }
 
 const cutOff =
-  'Its agent and its containers reach no other host. If the others seem to be away from there, they are not: recover nothing.'
+  'The agent and the containers on this host cannot reach other hosts. Other hosts may appear to be down from this host. Do not run "registry recover".'
 
 /** The words for each kind of notice. */
 const problems: Readonly<Record<string, ProblemText>> = {
   'forwarding-off': {
     topic: 'docker',
     tone: 'bad',
-    title: (where) => `Forwarding of packets is off on ${where}`,
+    title: (where) => `IP forwarding is disabled on ${where}`,
     detail: () =>
-      phrase`${code('net.ipv4.ip_forward')} is 0. ${cutOff} Switch it on, and remove a line that says 0 from /etc/sysctl.conf and /etc/sysctl.d.`,
+      phrase`${code('net.ipv4.ip_forward')} is 0. ${cutOff} Enable IP forwarding, and remove any line that sets it to 0 from /etc/sysctl.conf and /etc/sysctl.d.`,
     command: 'sysctl -w net.ipv4.ip_forward=1',
   },
   'docker-rules-gone': {
     topic: 'docker',
     tone: 'bad',
-    title: (where) => `Docker's firewall rules are gone on ${where}`,
+    title: (where) => `Docker's firewall rules are missing on ${where}`,
     detail: () =>
-      `A reload of the firewall removes them. ${cutOff} Docker makes them again when it is restarted, which restarts its containers, too.`,
+      `Reloading the firewall removes these rules. ${cutOff} Restart Docker to restore the rules. This also restarts the containers on the host.`,
     command: 'systemctl restart docker',
   },
   'dns-blocked': {
     topic: 'docker',
     tone: 'bad',
-    title: (where) => `A firewall keeps containers from the registry on ${where}`,
+    title: (where) => `A firewall blocks containers from reaching the agent on ${where}`,
     detail: ({ subject }) =>
-      phrase`They get no answer from ${subject}:53 and find no names there, and checks of published ports may fail. Let in what comes from Docker's networks. A rule of iptables lasts until the next boot; with ufw, type ${code('ufw allow in on $each')} in its place.`,
+      phrase`Containers get no response from ${subject}:53, so they cannot resolve DNS names. Health checks of published ports may also fail. Allow incoming traffic from Docker's networks. An iptables rule lasts only until the next reboot. If you use ufw, replace the iptables command with ${code('ufw allow in on $each')}.`,
     // The interfaces of Docker's networks, and of the private one. `scripts/host/docker-dns.sh` prints the same.
     command: 'for each in docker0 br-+ rollcall+; do iptables -I INPUT -i $each -j ACCEPT; done',
   },
   'engine-unusable': {
     topic: 'docker',
     tone: 'bad',
-    title: (where) => `The registrator cannot use Docker on ${where}`,
+    title: (where) => `The registrator cannot reach the Docker daemon on ${where}`,
     detail: ({ subject, reason }) =>
-      phrase`Containers that start or end go unnoticed. ${subject === '' ? 'The reason' : subject}: ${reason}.${
+      phrase`The registrator does not notice when containers start or stop. ${subject === '' ? 'Reason' : subject}: ${reason}.${
         reason.includes('EACCES') &&
-        phrase` With userns-remap it needs ${code('--userns=host')}, too. The command shows that, and the group of the socket.`
+        phrase` If Docker uses userns-remap, the registrator also needs ${code('--userns=host')}. Check whether userns-remap is enabled, and which group owns the socket.`
       }`,
     command: 'docker info | grep userns; ls -ln /var/run/docker.sock',
   },
   'recursors-silent': {
     topic: 'host',
     tone: 'warn',
-    title: (where) => `No name server answers the agent on ${where}`,
+    title: (where) => `Upstream DNS servers are not responding on ${where}`,
     detail: ({ facts: { servers, origin } }) =>
-      phrase`Programs that ask it find the names of the cluster, and no others. ${
+      phrase`Applications that use the agent for DNS can resolve only the cluster's names. ${
         origin === 'host'
-          ? `It asks those of its host (${servers || 'none'}): mend the host's network, or its /etc/resolv.conf.`
-          : phrase`It was told to ask ${servers}. To follow the servers of its host, remove RECURSOR from compose/.env and run ${code('scripts/join.sh')}; without Docker, start it with ${code('-resolv-file=/etc/resolv.conf')} in place of its recursors.`
+          ? `The agent forwards other queries to the host's DNS servers (${servers || 'none'}). Fix the host's network or its /etc/resolv.conf.`
+          : phrase`The agent is configured to forward other queries to ${servers}. To use the host's DNS servers instead, remove RECURSOR from compose/.env and run ${code('scripts/join.sh')}. Without Docker, replace the agent's recursors with ${code('-resolv-file=/etc/resolv.conf')}.`
       }`,
     command: 'cat /etc/resolv.conf',
   },
@@ -84,9 +84,9 @@ export function dockerHostProblems({ hosts }: ClusterState): Problem[] {
       tone,
       host: name,
       since: notice.since,
-      title: phrase`${title(name)} ${time(notice.since, 'since')}`,
+      title: phrase`${title(name)} (${time(notice.since, 'since')})`,
       detail: detail(notice),
-      next: { address: hostAddress(name), label: 'See the host', command, on: name },
+      next: { address: hostAddress(name), label: 'View host', command, on: name },
     })
     return collapseAbove(found, each, () => {
       const first = each(found[0] as (typeof found)[number])
@@ -95,8 +95,8 @@ export function dockerHostProblems({ hosts }: ClusterState): Problem[] {
         topic,
         tone,
         title: title(count(found.length, 'host')),
-        detail: phrase`${shortened(found.map(({ name }) => name))}. On the first: ${first.detail}`,
-        next: { ...first.next, address: address('hosts'), label: 'See the hosts' },
+        detail: phrase`${shortened(found.map(({ name }) => name))}. On ${first.host}: ${first.detail}`,
+        next: { ...first.next, address: address('hosts'), label: 'View hosts' },
       }
     })
   })

@@ -6,6 +6,7 @@ import { shellWord } from '../../lib/shell-word.ts'
 import type { Check, NodeName } from '../../model.ts'
 import type { ChangeTimes, ClusterState, HostState } from '../cluster-state.ts'
 import { failedRegistratorCheck, maintenanceReason, quotedCheck } from '../health.ts'
+import { remainingToleranceText } from '../labels.ts'
 import { address, hostAddress } from '../links.ts'
 import { outputEnd } from '../output-line.ts'
 import { phrase, time } from '../phrase.ts'
@@ -23,7 +24,7 @@ export function silentHosts(state: ClusterState, times: ChangeTimes): Problem[] 
       host: host.node.name,
       since: at,
       tone: 'bad',
-      title: phrase`${host.node.name} has not been heard from${at !== undefined && phrase` ${time(at, 'since')}`}`,
+      title: phrase`${host.node.name} is unreachable${at !== undefined && phrase` (${time(at, 'since')})`}`,
       detail: consequences([host], state),
       next: hostStep(host, 'What to do'),
     }
@@ -32,16 +33,16 @@ export function silentHosts(state: ClusterState, times: ChangeTimes): Problem[] 
     id: 'silent',
     topic: 'members',
     tone: 'bad',
-    title: `${count(silent.length, 'host')} have not been heard from`,
+    title: `${count(silent.length, 'host')} are unreachable`,
     detail: phrase`${namesOf(silent)}. ${consequences(silent, state)}`,
-    next: { address: address('hosts', { health: 'silent' }), label: 'See the hosts' },
+    next: { address: address('hosts', { health: 'silent' }), label: 'View hosts' },
   }))
   // Without a leader, the catalog is outdated.
   const own = state.hosts.filter(({ isSilent, isOwn }) => isSilent && isOwn && state.hasLeader)
   const unheard = (host: HostState): Problem => ({
     ...each(host),
-    title: `Other agents do not hear ${host.node.name}`,
-    detail: `Its agent runs. Firewalls have to let its gossip port (8301) through, TCP and UDP. ${effectOn(host.instances)}`,
+    title: `Other agents cannot reach ${host.node.name}`,
+    detail: `The agent is running. Make sure that firewalls allow TCP and UDP traffic to its gossip port (8301). ${effectOn(host.instances)}`,
   })
   return [...own.map(unheard), ...others]
 }
@@ -57,13 +58,13 @@ export function consequences(hosts: readonly HostState[], state: ClusterState): 
         ? [`${whose} only instance`, 'is']
         : [`${whose} ${count(instances.length, 'instance')}`, 'are']
     const outcome = instances.every(({ isLeftOut }) => isLeftOut)
-      ? `${verb} out of DNS`
-      : `${verb === 'is' ? 'stays' : 'stay'} in DNS until a leader takes note`
+      ? `${verb} excluded from DNS`
+      : `${verb === 'is' ? 'remains' : 'remain'} in DNS until a leader records the failure`
     sentences.push(`${subject} ${outcome}.`)
     const alone = [...new Set(instances.map(({ service }) => service.name))].filter(
       (name) => state.services.get(name)?.answering === 0,
     )
-    if (alone.length > 0) sentences.push(`Nothing else answers for ${shortened(alone)}.`)
+    if (alone.length > 0) sentences.push(`There are no other healthy instances of ${shortened(alone)}.`)
   }
   if (hosts.some(({ role }) => role === 'server' || role === 'leader')) sentences.push(...agreement(state))
   return sentences.join(' ')
@@ -71,7 +72,7 @@ export function consequences(hosts: readonly HostState[], state: ClusterState): 
 
 function agreement({ servers: { voters, answering, spare }, hasLeader }: ClusterState): string[] {
   if (!hasLeader || answering === voters || spare < 0) return []
-  return [`The cluster still agrees: ${answering} of ${voters} servers, and can lose ${spare === 0 ? 'none' : spare}.`]
+  return [`The cluster still has a quorum (${answering} of ${voters} servers) and ${remainingToleranceText(spare)}.`]
 }
 
 const namesOf = (hosts: readonly HostState[]) => shortened(hosts.map(({ node }) => node.name))
@@ -93,11 +94,11 @@ export function unsyncedHosts({ hosts, hasLeader }: ClusterState): Problem[] {
       topic: 'members',
       host: node.name,
       tone: 'bad',
-      title: `${node.name} runs, but cannot write to the catalog`,
+      title: `${node.name} is running, but cannot write to the catalog`,
       detail: `${text} ${effectOn(instances)}`.trim(),
       next: {
         address: hostAddress(node.name),
-        label: 'See the host',
+        label: 'View host',
         ...syncRemedies[syncProblem?.kind ?? 'servers'](node.name),
       },
     }
@@ -106,9 +107,9 @@ export function unsyncedHosts({ hosts, hasLeader }: ClusterState): Problem[] {
     id: 'unsynced',
     topic: 'members',
     tone: 'bad',
-    title: `${count(unsynced.length, 'host')} run, but cannot write to the catalog`,
-    detail: phrase`${namesOf(unsynced)}. The first: ${each(unsynced[0] as HostState).detail}`,
-    next: { address: address('hosts'), label: 'See the hosts' },
+    title: `${count(unsynced.length, 'host')} are running, but cannot write to the catalog`,
+    detail: phrase`${namesOf(unsynced)}. On ${unsynced[0]?.node.name}: ${each(unsynced[0] as HostState).detail}`,
+    next: { address: address('hosts'), label: 'View hosts' },
   }))
 }
 
@@ -121,9 +122,9 @@ export function unwellHosts({ hosts }: ClusterState): Problem[] {
     id: 'unwell',
     topic: 'members',
     tone: unwell.some(({ health }) => health.tone === 'bad') ? 'bad' : 'warn',
-    title: `${count(unwell.length, 'host')} do not pass their own checks`,
+    title: `${count(unwell.length, 'host')} have host checks that are not passing`,
     detail: `${namesOf(unwell)}.`,
-    next: { address: address('hosts', { health: 'unwell' }), label: 'See the hosts' },
+    next: { address: address('hosts', { health: 'unwell' }), label: 'View hosts' },
   }))
 }
 
@@ -138,21 +139,20 @@ function unwellHost(host: HostState): Problem {
     host: node.name,
     tone: tone === 'bad' ? 'bad' : 'warn',
     title: isMaintained
-      ? `${node.name} is in maintenance`
-      : `${node.name} ${cause?.status === 'critical' ? 'fails' : 'has a warning from'} its check ${quotedCheck(cause as Check)}`,
-    detail: [
-      text.trim() !== '' && `${isMaintained ? 'The reason' : 'It says'}${outputEnd(text)} `,
-      effectOn(instances),
-    ],
-    next: hostStep(host, isMaintained ? 'How to end it' : 'See the check'),
+      ? `${node.name} is in maintenance mode`
+      : `${node.name} ${cause?.status === 'critical' ? 'is failing' : 'has a warning from'} check ${quotedCheck(cause as Check)}`,
+    detail: [text.trim() !== '' && `${isMaintained ? 'Reason' : 'Output'}${outputEnd(text)} `, effectOn(instances)],
+    next: hostStep(host, isMaintained ? 'How to end maintenance' : 'View check'),
   }
 }
 
 function effectOn(instances: HostState['instances']): string {
   const leftOut = instances.filter(({ isLeftOut }) => isLeftOut).length
   if (instances.length === 0) return ''
-  if (leftOut === 0) return 'Its instances stay in DNS.'
-  return leftOut === instances.length ? `DNS leaves out its ${count(leftOut, 'instance')}.` : ''
+  if (leftOut === 0) return 'Its instances remain in DNS.'
+  return leftOut === instances.length
+    ? `Its ${leftOut === 1 ? 'only instance is' : `${count(leftOut, 'instance')} are`} excluded from DNS.`
+    : ''
 }
 
 /** The page of the host, and the first command of those that it advises. */

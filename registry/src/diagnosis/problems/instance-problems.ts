@@ -80,12 +80,12 @@ export function instanceProblems(state: ClusterState, times: ChangeTimes, now: M
     instances: collapseAbove(
       someFail,
       (group) => failingInstances(group, times),
-      (groups) => manyServices(groups, 'failing', 'have instances that are out of DNS'),
+      (groups) => manyServices(groups, 'failing', 'have unhealthy instances'),
     ),
     planned: collapseAbove(
       groupsOf(kinds.planned, state),
       (group) => plannedInstances(group, times),
-      (groups) => manyServices(groups, 'planned', 'have instances that are being stopped or in maintenance'),
+      (groups) => manyServices(groups, 'planned', 'have instances that are being stopped or are in maintenance mode'),
     ),
     warnings: collapseAbove(
       groupsOf(kinds.warnings, state),
@@ -108,7 +108,7 @@ function groupsOf(unwell: readonly Unwell[], { services }: ClusterState): Group[
 }
 
 /** The place, start time and link of one service's problem. */
-function about(kind: string, { service, unwell }: Group, times: ChangeTimes, label = 'See the check') {
+function about(kind: string, { service, unwell }: Group, times: ChangeTimes, label = 'View check') {
   const [{ host, health }] = unwell as [Unwell]
   // A service may have the name of an option or a subcommand.
   const argument = `${/^(-.*|register|deregister|help)$/s.test(service) ? '-- ' : ''}${shellWord(service)}`
@@ -134,20 +134,21 @@ function manyServices(groups: readonly Group[], kind: keyof typeof filters, what
     detail: `${shortened(groups.map(({ service }) => service))}.`,
     next: {
       address: address('services', { health: filters[kind] }),
-      label: 'See the services',
+      label: 'View services',
       command: 'registry services',
     },
   }
 }
 
-const manyDead = (groups: readonly Group[]) => manyServices(groups, 'dead', 'have no healthy instance')
+const manyDead = (groups: readonly Group[]) => manyServices(groups, 'dead', 'have no healthy instances')
 
-/** `It has failed its check "docker" for 4 minutes: connection refused.` */
+/** `The instance has been failing check "docker" for 4 minutes: connection refused.` */
 function failure(subject: string, { health }: Unwell, times: ChangeTimes): Phrase {
   const check = health.cause as Check
   const at = times.checkTurned(check)
   const name = quotedCheck(check)
-  const text = at === undefined ? `fails its check ${name}` : phrase`has failed its check ${name} ${time(at, 'since')}`
+  const text =
+    at === undefined ? `is failing check ${name}` : phrase`has been failing check ${name} ${time(at, 'since')}`
   return phrase`${subject} ${text}${outputEnd(check.output)}`
 }
 
@@ -158,18 +159,21 @@ function deadService(group: Group, times: ChangeTimes): Problem {
   return {
     ...about('dead', group, times),
     tone: 'bad',
-    title: `${service} does not answer`,
+    title: `${service} is down`,
     detail:
       counts.instances === 1
         ? failure(`Its only instance, on ${host},`, first, times)
-        : [`None of its ${count(counts.instances, 'instance')} is healthy. `, failure(`One on ${host}`, first, times)],
+        : [
+            `None of its ${count(counts.instances, 'instance')} is healthy. `,
+            failure(`An instance on ${host}`, first, times),
+          ],
   }
 }
 
-/** `2 other instances answer.` */
+/** `2 other instances are healthy.` */
 function othersAnswer({ service, counts: { answering } }: Group): string {
-  if (answering === 0) return `Nothing else answers for ${service}.`
-  return `${count(answering, 'other instance')} ${answering === 1 ? 'answers' : 'answer'}.`
+  if (answering === 0) return `There are no other healthy instances of ${service}.`
+  return `${count(answering, 'other instance')} ${answering === 1 ? 'is' : 'are'} healthy.`
 }
 
 function failingInstances(group: Group, times: ChangeTimes): Problem {
@@ -181,9 +185,9 @@ function failingInstances(group: Group, times: ChangeTimes): Problem {
     ...about('failing', group, times),
     tone: 'bad',
     title: isOne
-      ? `${service} on ${host} is out of DNS`
-      : `${unwell.length} of ${count(counts.instances, 'instance')} of ${service} are out of DNS`,
-    detail: [failure(isOne ? 'It' : `One on ${host}`, first, times), ' ', othersAnswer(group)],
+      ? `${service} on ${host} is unhealthy and excluded from DNS`
+      : `${unwell.length} of ${count(counts.instances, 'instance')} of ${service} are unhealthy and excluded from DNS`,
+    detail: [failure(isOne ? 'The instance' : `An instance on ${host}`, first, times), ' ', othersAnswer(group)],
   }
 }
 
@@ -192,11 +196,11 @@ function plannedInstances(group: Group, times: ChangeTimes): Problem {
   const [{ host, health }] = unwell as [Unwell]
   const check = health.cause as Check
   const at = times.checkTurned(check)
-  const text = health.word === 'stopping' ? 'being stopped' : 'in maintenance'
-  const since = phrase`Out of DNS${at !== undefined && phrase` since ${time(at)}`}`
-  const reason = health.word === 'stopping' ? ', while its container finishes.' : outputEnd(maintenanceReason(check))
+  const text = health.word === 'stopping' ? 'being stopped' : 'in maintenance mode'
+  const since = phrase`Excluded from DNS${at !== undefined && phrase` since ${time(at)}`}`
+  const reason = health.word === 'stopping' ? ' while the container shuts down.' : outputEnd(maintenanceReason(check))
   return {
-    ...about('planned', group, times, 'See the instance'),
+    ...about('planned', group, times, 'View instance'),
     tone: 'warn',
     title:
       unwell.length === 1
@@ -217,7 +221,7 @@ function warnedInstances(group: Group, times: ChangeTimes): Problem {
     title: isOne
       ? `${service} on ${host.node.name} has a warning`
       : `${count(unwell.length, 'instance')} of ${service} have a warning`,
-    detail: `It comes from the check ${quotedCheck(check)}${outputEnd(check.output)} DNS ${instance.isLeftOut ? 'leaves out' : 'still answers with'} ${isOne ? 'it' : 'them'}.`,
+    detail: `The check ${quotedCheck(check)} reports a warning${outputEnd(check.output)} ${isOne ? 'The instance is' : 'The instances are'} ${instance.isLeftOut ? 'excluded from' : 'still in'} DNS.`,
   }
 }
 
@@ -226,7 +230,7 @@ function silentRegistrator(host: HostState, instances: readonly InstanceState[],
   const problem = failedRegistratorCheck(instances) as Check
   const mark = isUnconfirmed(problem)
   const at = times.checkTurned(problem)
-  const reason = mark ? 'Docker or the host has stopped, and containers may have other ports now. ' : ''
+  const reason = mark ? 'Docker or the host was stopped, so container ports may have changed. ' : ''
   const names = [...new Set(instances.map(({ service }) => service.name))]
   return {
     id: `registrator/${hostAddress(node.name)}`,
@@ -235,7 +239,7 @@ function silentRegistrator(host: HostState, instances: readonly InstanceState[],
     since: at,
     tone: 'bad',
     title: phrase`The registrator on ${node.name} has not reported${at !== undefined && phrase` ${time(at, 'since')}`}`,
-    detail: `${reason}${mark ? 'Until the registrator has seen them' : 'Until it does'}, DNS leaves out its ${count(instances.length, 'instance')} there: ${shortened(names)}.`,
+    detail: `${reason}${mark ? 'Until the registrator confirms the containers' : 'Until the registrator reports again'}, ${count(instances.length, 'instance')} on this host ${instances.length === 1 ? 'is' : 'are'} excluded from DNS: ${shortened(names)}.`,
     next: hostStep(host, 'What to do'),
   }
 }

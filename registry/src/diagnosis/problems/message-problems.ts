@@ -17,9 +17,9 @@ export function messageProblems(agent: string, { undelivered, clock }: OwnFacts)
       host: agent,
       since: failure.since,
       tone: 'warn',
-      title: `Messages of ${agent} about problems do not arrive`,
-      detail: phrase`They have waited ${time(failure.since, 'since')}: ${failure.reason}.`,
-      next: { address: 'cluster', label: 'See the cluster', command: 'registry notify test', on: agent },
+      title: `Notifications from ${agent} are not being delivered`,
+      detail: phrase`Delivery has been failing ${time(failure.since, 'since')}: ${failure.reason}.`,
+      next: { address: 'cluster', label: 'View cluster', command: 'registry notify test', on: agent },
     },
   ]
 }

@@ -28,9 +28,9 @@ export function missingNameProblems(state: ClusterState, others: readonly Proble
       id: 'missing-names',
       topic: 'services',
       tone: 'warn',
-      title: `Programs ask in vain for ${count(all.length, 'name')}`,
+      title: `DNS queries for ${count(all.length, 'name')} keep failing`,
       detail: `${shortened(all.map(({ name }) => name))}.`,
-      next: { address: address('dns'), label: 'See the names', command: 'registry dns' },
+      next: { address: address('dns'), label: 'View names', command: 'registry dns' },
     }),
   )
 }
@@ -42,17 +42,17 @@ function askedInVain(missing: MissingName, state: ClusterState): Problem {
     lacking === 'permission'
       ? ['', `registry acl why ${argument}`]
       : lacking === 'datacenter'
-        ? [' Correct the name in the program.', 'registry catalog datacenters']
-        : [' Correct the name in the program, or start what it needs.', `registry dns ${argument}`]
+        ? [' Correct the name in the application.', 'registry catalog datacenters']
+        : [' Correct the name in the application, or start the missing service.', `registry dns ${argument}`]
   return {
     id: `missing-name/${name}`,
     topic: 'services',
     tone: 'warn',
     host: hosts.length === 1 ? hosts[0] : undefined,
     since,
-    title: `Programs ask in vain for ${name}`,
+    title: `DNS queries for ${name} keep failing`,
     detail: phrase`${why()} ${asked}${advice}${shortNameAdvice(missing, state)}`,
-    next: { address: address('dns', { name }), label: 'See the answer', command },
+    next: { address: address('dns', { name }), label: 'View DNS response', command },
   }
 }
 
@@ -62,5 +62,5 @@ function shortNameAdvice({ name, wanted, hosts }: MissingName, state: ClusterSta
     .flatMap(({ node, instances }) => (hosts.includes(node.name) ? instances : []))
     .some(({ service }) => markOf(service, 'application')?.toLowerCase().endsWith(`/${wanted}`))
   if (!isOfCompose || !name.startsWith(`${wanted}.service.`)) return ''
-  return ` If it asks for ${wanted} of its own Compose project, a search domain sends it here first: write "${wanted}.", with the dot.`
+  return ` If the application is looking for ${wanted} in its own Compose project, a search domain makes it try this name first. To avoid that, use "${wanted}." with the trailing dot.`
 }

@@ -40,7 +40,7 @@ export function nameProblems(state: ClusterState): Problem[] {
       (all) =>
         many(
           'mixed-names',
-          `${count(all.length, 'name')} each stand for several applications`,
+          `${count(all.length, 'name')} are each shared by several applications`,
           all.map(([name]) => name),
           isByImage ? 'registry names' : undefined,
         ),
@@ -48,7 +48,7 @@ export function nameProblems(state: ClusterState): Problem[] {
     ...collapseAbove([...apart.values()], takenName, (all) =>
       many(
         'taken-names',
-        `${count(all.length, 'application')} do not have their names`,
+        `${count(all.length, 'application')} were renamed because their names were taken`,
         all.map(({ name }) => name),
       ),
     ),
@@ -60,13 +60,13 @@ export function nameProblems(state: ClusterState): Problem[] {
 function aboutService(kind: string, service: string): Pick<Problem, 'id' | 'topic' | 'tone' | 'service' | 'next'> {
   const next = {
     address: serviceAddress(service),
-    label: 'See the instances',
+    label: 'View instances',
     command: `registry services ${shellWord(service)}`,
   }
   return { id: `${kind}/${serviceAddress(service)}`, topic: 'services', tone: 'warn', service, next }
 }
 
-const allServices = { address: address('services'), label: 'See the services' }
+const allServices = { address: address('services'), label: 'View services' }
 
 function many(id: string, title: string, names: readonly string[], command = 'registry services'): Problem {
   const next = { ...allServices, command }
@@ -79,11 +79,11 @@ const described = (service: Service) => `${markOf(service, 'application') ?? ima
 function mixedName(name: string, services: readonly Service[], { naming }: ClusterState): Problem {
   const byProject =
     naming.scheme === 'image' &&
-    phrase` ${code('registry names both')} names containers of Compose after their projects.`
+    phrase` ${code('registry names both')} includes the project name in the service names of Compose containers.`
   return {
     ...aboutService('mixed-name', name),
-    title: `${name} stands for ${services.length} applications`,
-    detail: phrase`A program that asks for it reaches any of them: ${shortened(services.map(described))}. Give each a ${code('SERVICE_NAME')}: one of its own, or the same if they belong together.${byProject}`,
+    title: `${name} is shared by ${services.length} applications`,
+    detail: phrase`A DNS query for this name can return any of them: ${shortened(services.map(described))}. Give each application a different ${code('SERVICE_NAME')}. If they are one service, give them the same ${code('SERVICE_NAME')}.${byProject}`,
   }
 }
 
@@ -92,8 +92,8 @@ function takenName(service: Service): Problem {
   return {
     ...aboutService('taken-name', service.name),
     host: service.node,
-    title: `Two applications want the name ${taken}`,
-    detail: phrase`Another project, image or port had it first, so ${described(service)} is called ${service.name}. Give it a ${code('SERVICE_NAME')}, or its project another ${code('name:')}; if both are one application, give both ${code(`SERVICE_NAME=${taken}`)}. If the other one is gone, restart this one.`,
+    title: `Two applications claim the name ${taken}`,
+    detail: phrase`Another project, image or port had the name first, so ${described(service)} is registered as ${service.name}. Set ${code('SERVICE_NAME')} on the container, or change the ${code('name:')} of its project. If both are the same application, set ${code(`SERVICE_NAME=${taken}`)} on both. If the other application no longer exists, restart this container.`,
   }
 }
 
@@ -105,9 +105,9 @@ function sharedAlias(service: Service): Problem {
     topic: 'docker',
     tone: 'warn',
     host: node,
-    title: `${alias} leads to containers of several projects on ${node}`,
-    detail: phrase`Docker gives each container in the network rollcall the name of its Compose service, so ${service.name} may reach the ${alias} of another project. Leave a project's own parts out of that network, or call the service differently.`,
-    next: { address: hostAddress(node), label: 'See the host', command: 'docker network inspect rollcall', on: node },
+    title: `${alias} resolves to containers from several projects on ${node}`,
+    detail: phrase`On the rollcall network, Docker resolves each container by its Compose service name, so ${service.name} might connect to another project's ${alias}. Keep a project's internal services off that network, or rename the service.`,
+    next: { address: hostAddress(node), label: 'View host', command: 'docker network inspect rollcall', on: node },
   }
 }
 
@@ -120,8 +120,8 @@ function formerNames({ naming: { uses } }: ClusterState): Problem[] {
       id: 'former-names',
       topic: 'services',
       tone: 'warn',
-      title: `Programs still ask for former names: ${names}`,
-      detail: phrase`The latest was ${latest.client} on ${latest.node}, for ${latest.name}, ${time(latest.askedAt, 'ago')}. These names end with ${code('registry names project')}.`,
+      title: `Applications still query old service names: ${names}`,
+      detail: phrase`The most recent query was for ${latest.name}, from ${latest.client} on ${latest.node}, ${time(latest.askedAt, 'ago')}. The old names will stop resolving when you run ${code('registry names project')}.`,
       next: { ...allServices, command: 'registry names' },
     },
   ]

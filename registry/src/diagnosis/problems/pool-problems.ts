@@ -7,8 +7,8 @@ import { shellWord } from '../../lib/shell-word.ts'
 import type { ClusterApi } from '../cluster-state.ts'
 import type { Problem } from './problem.ts'
 
-const seeHosts = { address: 'hosts', label: 'See the hosts' }
-const seeDatacenters = { address: 'cluster', label: 'See the servers', command: 'registry members -wan' }
+const seeHosts = { address: 'hosts', label: 'View hosts' }
+const seeDatacenters = { address: 'cluster', label: 'View servers', command: 'registry members -wan' }
 
 /** The given problems, plus those of the gossip pool, as the overview shows them. */
 export function withPoolProblems(api: ClusterApi, others: readonly Problem[]): Problem[] {
@@ -49,7 +49,7 @@ interface Remedy {
 }
 
 const rejoinProtected =
-  'In a cluster that protects itself, "registry secure join-token" on a server lets a host join again.'
+  'In a cluster secured with "registry secure", run "registry secure join-token" on a server to let the host join again.'
 
 /** Consul's messages for a missing or wrong gossip encryption key. */
 const gossipKeyMismatch = /remote state is (not )?encrypted|No installed keys/i
@@ -59,37 +59,37 @@ const remedies: readonly Remedy[] = [
   {
     reason: /^x509: /,
     advice:
-      'This agent does not accept the certificate of that server. It has to be valid now, name server.DATACENTER.DOMAIN, and be signed by ' +
-      'an authority of ca_file here. Correct cert_file there or ca_file here, and reload that agent.',
+      "This agent does not accept the server's certificate. The certificate must be currently valid, include the name server.DATACENTER.DOMAIN, " +
+      "and be signed by a CA in this agent's ca_file. Fix the server's cert_file or this agent's ca_file, then reload the agent that you changed.",
     command: 'registry reload',
   },
   {
     reason: /tls: |\(verify_incoming\)/,
     advice:
-      'Both need TLS, and this agent a valid certificate for clientAuth that an authority of ca_file there has signed. Correct ca_file, ' +
-      `cert_file, key_file or verify_outgoing, and reload that agent. ${rejoinProtected}`,
+      "Both agents must use TLS, and this agent needs a valid clientAuth certificate signed by a CA in the server's ca_file. Fix ca_file, " +
+      `cert_file, key_file or verify_outgoing, then reload the agent that you changed. ${rejoinProtected}`,
     command: 'registry reload',
   },
   {
     reason: gossipKeyMismatch,
     advice:
-      'On the host that lacks the gossip key of the cluster: stop the agent, delete serf/*.keyring in its data directory, and start it ' +
-      `with -encrypt and the key that the others list. ${rejoinProtected}`,
+      "On the host that does not have the cluster's gossip encryption key, stop the agent and delete serf/*.keyring in its data directory. " +
+      `Then start the agent with -encrypt and the key that the other hosts list. ${rejoinProtected}`,
     command: 'registry keyring -list',
     isThere: true,
   },
   {
     reason: 'same-node-id',
     advice:
-      'If this host only got another address, that ends by itself. A copy needs a name of its own: start it with -node.',
+      'If only the address of this host changed, the problem clears automatically. If this host is a clone of another host, start its agent with a different -node name.',
     command: 'registry members',
     isThere: true,
   },
   {
     reason: 'duplicate-node-id',
     advice:
-      'A copy without a log takes a new id by itself within three minutes, unless -node-id gives it. A copy of a server that had a ' +
-      'cluster does not: stop it, delete node.json and raft/ in its data directory, and start it with -retry-join.',
+      'A cloned agent with no Raft log generates a new node ID within three minutes, unless -node-id is set. A clone of a server that ' +
+      'was in a cluster does not: stop it, delete node.json and raft/ in its data directory, and start it with -retry-join.',
     command: 'registry members -detailed',
     isThere: true,
   },
@@ -117,11 +117,11 @@ function refusalProblems({ identity: { name } }: ClusterApi, { refusals }: PoolS
       host: name,
       tone: 'bad',
       title: isTheirs
-        ? `${name} is not let in by the agent at ${address}`
-        : `${name} has no TLS connection to the server at ${address}`,
+        ? `${name} is rejected by the agent at ${address}`
+        : `${name} cannot establish a TLS connection to the server at ${address}`,
       detail: [
-        `${isTheirs ? 'It says' : 'The reason'}: ${sentence(reason)}`,
-        others.length > 0 && ` Also at ${shortened(others)}.`,
+        `Reason: ${sentence(reason)}`,
+        others.length > 0 && ` The same applies to ${shortened(others)}.`,
         advice !== '' && ` ${advice}`,
       ],
       next: { ...seeHosts, command, ...(isTheirs && { on: parseAddress(address).host }) },
@@ -135,11 +135,11 @@ export function withRefusalReason(problem: Problem, { refusedMembers }: PoolStat
   if (!refused) return problem
   return {
     ...problem,
-    title: `${refused.name} runs, but is not let in`,
+    title: `${refused.name} is running, but is not allowed to join`,
     detail: [
       gossipKeyMismatch.test(refused.reason)
-        ? 'It has other gossip keys than this host. '
-        : `The reason: ${sentence(refused.reason)} `,
+        ? 'Its gossip encryption keys do not match the keys on this host. '
+        : `Reason: ${sentence(refused.reason)} `,
       problem.detail,
     ],
     next: { ...problem.next, command: 'registry status', on: refused.name },
@@ -155,8 +155,8 @@ function memberProblems({ nameConflicts, withoutDatagrams }: PoolState): Problem
         topic: 'members',
         host: name,
         tone: 'bad',
-        title: `Two agents are called ${name}`,
-        detail: `The one at ${owner} has the name, and the one at ${other} does not get in: start that with another -node.`,
+        title: `Two agents are named ${name}`,
+        detail: `The agent at ${owner} already has this name, so the agent at ${other} cannot join. Start the second agent with a different -node name.`,
         next,
       }),
     ),
@@ -166,10 +166,10 @@ function memberProblems({ nameConflicts, withoutDatagrams }: PoolState): Problem
         topic: 'members',
         host: name,
         tone: 'warn',
-        title: `${name} is reached over TCP, but not over UDP`,
+        title: `${name} is reachable over TCP, but not over UDP`,
         detail:
-          'Failures are then noticed late. After a restart of Docker, a stale entry of connection tracking does this, and it ends by ' +
-          `itself. Otherwise firewalls and published ports have to let UDP port ${address.port} through, both ways.`,
+          'Failure detection is slower without UDP. After a Docker restart, a stale connection tracking entry can cause this, and the problem ' +
+          `clears automatically. Otherwise, make sure that firewalls and published ports allow UDP port ${address.port} in both directions.`,
         next,
       }),
     ),
@@ -185,8 +185,8 @@ function datacenterProblems({ namesakes, lostDatacenters }: PoolState): Problem[
         id: `namesakes-${dc}`,
         topic: 'members',
         tone: 'bad',
-        title: `Two clusters are called ${dc}`,
-        detail: `${one} and ${other} are not of one cluster, and requests of other datacenters for ${dc} go to either. Start the agents of one with another -datacenter.`,
+        title: `Two clusters use the datacenter name ${dc}`,
+        detail: `${one} and ${other} belong to different clusters, so requests from other datacenters for ${dc} can go to either cluster. Start the agents of one cluster with a different -datacenter.`,
         next: seeDatacenters,
       }
     }),
@@ -196,10 +196,10 @@ function datacenterProblems({ namesakes, lostDatacenters }: PoolState): Problem[
         id: `datacenter-${name}`,
         topic: 'members',
         tone: 'bad',
-        title: `The datacenter ${name} cannot be reached`,
+        title: `Datacenter ${name} is unreachable`,
         detail:
-          `None of its servers answers: ${shortened(names)}. Requests and names for it fail. Servers have to reach each other at ports ` +
-          `8300 and 8302. If it is gone for good, "registry force-leave ${shellWord(names[0] ?? '')}" removes a server.`,
+          `None of its servers responds: ${shortened(names)}. Requests and DNS queries for this datacenter fail. Servers must be able to reach each other on ports ` +
+          `8300 and 8302. If the datacenter was shut down permanently, remove each of its servers, for example with "registry force-leave ${shellWord(names[0] ?? '')}".`,
         next: seeDatacenters,
       }
     }),

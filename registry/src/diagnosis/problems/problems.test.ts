@@ -31,7 +31,7 @@ describe('problems', () => {
       reader.register({ name: 'host1', services: [{ name: 'web', id: 'web', checks }] })
       await assertProblems(reader, [])
       for (const page of ['services', 'services/web', 'hosts/host1'])
-        assertMentions(await reader.read(page), '○ runs, not checked')
+        assertMentions(await reader.read(page), '○ no health check')
     }
   })
 

@@ -22,8 +22,8 @@ export function registrationProblems({ hosts }: ClusterState): Problem[] {
     ({ tone, host = '' }) => tone === 'bad' || !unsynced.has(host),
   )
   return [
-    ...collapsed('tokenless', missing, `Tokens of ${count(missing.length, 'host')} do not exist`),
-    ...collapsed('unwritten', refused, `${count(refused.length, 'registration')} may not be written to the catalog`),
+    ...collapsed('tokenless', missing, `${count(missing.length, 'host')} use ACL tokens that do not exist`),
+    ...collapsed('unwritten', refused, `${count(refused.length, 'registration')} were denied by access control`),
   ]
 }
 
@@ -41,16 +41,17 @@ function collapsed(id: string, problems: readonly Problem[], title: string): Pro
         tone: first.tone,
         title,
         detail,
-        next: { ...first.next, address: address('hosts'), label: 'See the hosts' },
+        next: { ...first.next, address: address('hosts'), label: 'View hosts' },
       }
     },
   )
 }
 
 const effects: Readonly<Record<WatchedToken, string>> = {
-  dns: 'DNS answers no names there.',
-  agent: 'The agent cannot keep its host up to date in the catalog.',
-  default: 'Requests without a token fail there, and so does DNS unless it has its own.',
+  dns: 'DNS names do not resolve on this host.',
+  agent: 'The agent cannot update its host in the catalog.',
+  default:
+    'Requests without a token fail on this host. DNS queries also fail, unless the agent has a separate DNS token.',
 }
 
 function missingToken({ node: { name } }: HostState, { facts, since }: Notice): Problem {
@@ -62,11 +63,11 @@ function missingToken({ node: { name } }: HostState, { facts, since }: Notice): 
     tone: 'bad',
     host: name,
     since,
-    title: `${name} has a token that does not exist`,
-    detail: `${kinds.map((kind) => effects[kind]).join(' ')} The token in ${options} was deleted, has expired, or is not in a restored snapshot. Give the agent another one, also in its configuration.`,
+    title: `${name} uses an ACL token that does not exist`,
+    detail: `${kinds.map((kind) => effects[kind]).join(' ')} The token in ${options} was deleted, has expired, or was not in a restored snapshot. Give the agent a new token, and update its configuration to match.`,
     next: {
       address: hostAddress(name),
-      label: 'See the host',
+      label: 'View host',
       command: kinds.map((kind) => `registry acl set-agent-token ${kind} SECRET`).join('; '),
       on: name,
     },
@@ -85,12 +86,13 @@ function refusedWrite({ node }: HostState, { subject, service, facts, since }: N
     ? ['', `${kind}-identity=${shellWord(service || `${name}:${node.datacenter}`)}`]
     : [`registry acl policy create -name=${policy} -rules=${shellWord(rule)}; `, `policy-name=${policy}`]
   const locations: Record<RefusedWrite['origin'], Phrase> = {
-    file: phrase`write its secret into the definition as ${code('token')}; then run ${code('registry reload')} on ${node.name}`,
-    request: 'register it again with that. The registrator does so when the container is restarted',
-    agent: phrase`run ${code('registry acl set-agent-token agent SECRET')} on ${node.name}; ${code(tokenOptions.agent)} keeps it`,
+    file: phrase`put its secret in the service definition as ${code('token')}. Then run ${code('registry reload')} on ${node.name}`,
+    request: 'repeat the registration with the new token. The registrator does this when you restart the container',
+    agent: phrase`run ${code('registry acl set-agent-token agent SECRET')} on ${node.name}. To keep the token after a restart, also set ${code(tokenOptions.agent)}`,
   }
-  const reason = token === 'ended' ? 'Its token does not exist any more' : 'It has no token'
-  const what = origin === 'agent' ? 'its own node' : `the ${subject}`
+  const reason =
+    token === 'ended' ? 'The token used for the registration no longer exists' : 'The registration has no token'
+  const what = origin === 'agent' ? 'its node entry' : `the ${subject}`
   const isNamed = service === '' || subject === `service ${service}`
   return {
     id: `unwritten/${hostAddress(node.name)}/${subject}`,
@@ -99,14 +101,14 @@ function refusedWrite({ node }: HostState, { subject, service, facts, since }: N
     host: node.name,
     ...(service !== '' && { service }),
     since,
-    title: `${node.name} may not write ${what}${isNamed ? '' : ` of ${service}`} to the catalog`,
+    title: `${node.name} does not have permission to write ${what}${isNamed ? '' : ` of ${service}`} to the catalog`,
     detail:
       token === 'denied'
-        ? phrase`Its token lacks the rule ${code(rule)}. The agent tries again as soon as the token changes.`
-        : phrase`${reason}. Make one, and ${Object.hasOwn(locations, origin) ? locations[origin] : locations.request}.`,
+        ? phrase`The token is missing the rule ${code(rule)}. The agent retries as soon as the token changes.`
+        : phrase`${reason}. Create a token, and ${Object.hasOwn(locations, origin) ? locations[origin] : locations.request}.`,
     next: {
       address: hostAddress(node.name),
-      label: 'See the host',
+      label: 'View host',
       command: `${preparation}registry acl token ${token === 'denied' ? `update -id=${shellWord(accessor ?? '')} -append-` : 'create -'}${grant}`,
     },
   }

@@ -44,7 +44,7 @@ export function reportedProblems(api: ClusterApi, state: ClusterState, facts: Ow
     state.servers.voters === 0 || isKeptOut(api, problems) ? [] : all.filter(({ id }) => id === leaderId)
   // Nobody else reports lost hosts while there is no leader.
   const lost = state.hosts.filter(({ isSilent, isOwn }) => isSilent && !isOwn).map(({ node }) => node.name)
-  if (lost.length > 0) for (const problem of leaderless) problem.detail += ` Not heard from: ${shortened(lost)}.`
+  if (lost.length > 0) for (const problem of leaderless) problem.detail += ` Unreachable hosts: ${shortened(lost)}.`
   const isFirst = state.hasLeader && caseFolded(speakers[0] ?? '') === caseFolded(name)
   const pool = withPoolProblems(api, []).flatMap(reported)
   const isOwn = ({ id }: ReportedProblem) => id.startsWith('refused-')

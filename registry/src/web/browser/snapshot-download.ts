@@ -8,16 +8,16 @@ export function listenForSnapshots(): void {
     const { address = '', file = '' } = form.dataset
     const secret = form.querySelector('input')?.value.trim() ?? ''
     form.reset()
-    say('The snapshot is on its way.')
+    say('Downloading the snapshot…')
     try {
       const response = await fetch(address, { headers: { 'X-Consul-Token': secret }, cache: 'no-store' })
       if (!response.ok) throw new Error(await response.text())
       const href = URL.createObjectURL(await response.blob())
       Object.assign(document.createElement('a'), { href, download: file }).click()
       URL.revokeObjectURL(href)
-      say(`The browser saves it as ${file}.`)
+      say(`The snapshot is being saved as ${file}.`)
     } catch (error) {
-      say(`There is no snapshot: ${(error as Error).message}`)
+      say(`Could not download the snapshot: ${(error as Error).message}`)
     }
   })
 }

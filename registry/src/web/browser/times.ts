@@ -17,7 +17,7 @@ function clockText(at: Date, now: Date): string {
 /** Tells the server the user's time zone, so that it groups events by the user's days. */
 export function sendTimeZone(): void {
   const { timeZone } = exact.resolvedOptions()
-  document.getElementById('zone')?.append(`Times are those of this browser: ${timeZone}.`)
+  document.getElementById('zone')?.append(`Times are shown in your browser's time zone: ${timeZone}.`)
   const path = new URL(document.baseURI).pathname
   // biome-ignore lint/suspicious/noDocumentCookie: the Cookie Store API needs HTTPS
   document.cookie = `${timeZoneCookie}=${encodeURIComponent(timeZone)};path=${path};samesite=strict;max-age=31536000`

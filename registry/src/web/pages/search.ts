@@ -27,11 +27,11 @@ function searchResults({ view, query, api }: PageContext): Page | Redirect {
   }
 }
 
-const hints = html`<h1>Search everything</h1><p class="sub">Part of a name is enough: of a service, a tag, a host, a container, a check, a key or a session. Addresses, settings of services and DNS names are found, too. Services can be selected as on their page: <code>tag:v1</code>, <code>host:host1</code>, <code>meta.team:a</code>, <code>web|api</code>.</p>`
+const hints = html`<h1>Search everything</h1><p class="sub">Enter part of the name of a service, tag, host, container, check, key or session. You can also search for addresses, service metadata and DNS names. The filters from the Services page work here as well: <code>tag:v1</code>, <code>host:host1</code>, <code>meta.team:a</code>, <code>web|api</code>.</p>`
 
 function nothing(searchText: string, nearest: string | undefined): Html {
-  return html`<h1>Nothing is called “${searchText}”</h1>
-<p class="sub">${nearest === undefined ? 'Part of a name is enough; values of keys and output of checks are not searched.' : html`Did you mean <a href="${address('search', { q: nearest, go: 1 })}">${nearest}</a>?`}</p>`
+  return html`<h1>No matches for “${searchText}”</h1>
+<p class="sub">${nearest === undefined ? 'Try part of a name. Key values and check output are not searched.' : html`Did you mean <a href="${address('search', { q: nearest, go: 1 })}">${nearest}</a>?`}</p>`
 }
 
 /** @param only the result to which Enter leads */
@@ -39,7 +39,7 @@ function found(searchText: string, groups: readonly SearchGroup[], only: SearchR
   const all = groups.reduce((sum, group) => sum + group.count, 0)
   const isPartial = groups.some((group) => group.isPartial)
   return html`<h1>${isPartial && 'At least '}${count(all, 'match', 'matches')} for “${searchText}”</h1>
-<p class="sub">${only === undefined ? 'Those that are called most like it come first.' : html`Enter opens <a href="${only.address}">${only.title}</a>.`}</p>
+<p class="sub">${only === undefined ? 'The closest matches are listed first.' : html`Press Enter to open <a href="${only.address}">${only.title}</a>.`}</p>
 ${groups.map(section)}`
 }
 
@@ -47,7 +47,7 @@ function section({ title, results, count: all, isPartial, all: list }: SearchGro
   const isMore = all > results.length || isPartial
   const more =
     list === undefined
-      ? html`<p class="soft">${results.length} of ${all.toLocaleString('en-US')}: type more to see others.</p>`
+      ? html`<p class="soft">Showing ${results.length} of ${all.toLocaleString('en-US')}. Refine your search to see others.</p>`
       : html`<p><a href="${list}">${isPartial ? 'More' : `All ${all.toLocaleString('en-US')}`} in ${title}</a></p>`
   return html`<section id="found-${title}"><h2>${title}</h2><ul class="found ${title === 'Keys' && 'mono'}">${results.map(row)}</ul>${isMore && more}</section>`
 }

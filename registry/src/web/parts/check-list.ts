@@ -25,14 +25,14 @@ export function checkList(checks: readonly Check[], options: CheckListOptions): 
   const collapsed =
     options.isExplained &&
     failing.length > 1 &&
-    html`<details id="failing-checks"><summary>${count(failing.length, 'check')} do not pass</summary>${list(failing, options)}</details>`
+    html`<details id="failing-checks"><summary>${count(failing.length, 'check')} not passing</summary>${list(failing, options)}</details>`
   return html`${collapsed || (failing.length > 0 && list(failing, options))}
-${passing.length > 0 && html`<details id="passing-checks"><summary>${count(passing.length, 'check')} ${passing.length === 1 ? 'passes' : 'pass'}</summary>${list(passing, options)}</details>`}`
+${passing.length > 0 && html`<details id="passing-checks"><summary>${count(passing.length, 'check')} passing</summary>${list(passing, options)}</details>`}`
 }
 
 function list(checks: readonly Check[], options: CheckListOptions): Html {
   return html`<ul class="checks">${checks.slice(0, checksMax).map((check) => item(check, options))}</ul>
-${checks.length > checksMax && html`<p class="soft">${checksMax} of ${count(checks.length, 'check')}.</p>`}`
+${checks.length > checksMax && html`<p class="soft">Showing ${checksMax} of ${count(checks.length, 'check')}.</p>`}`
 }
 
 function item(check: Check, { placeOf, sinceOf }: CheckListOptions): Html {

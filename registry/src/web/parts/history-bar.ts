@@ -9,11 +9,11 @@ import { type Html, html } from '../html.ts'
 
 /** Where a cell has several conditions, the one listed later shows: a short failure is seen in a month's bar. */
 const conditionLabels = {
-  answered: 'answered',
-  unknown: 'not known',
-  absent: 'absent',
-  partly: 'failed in part',
-  failed: 'failed',
+  answered: 'healthy',
+  unknown: 'unknown',
+  absent: 'not running',
+  partly: 'degraded',
+  failed: 'down',
 } satisfies Record<Condition, string>
 const conditions = Object.keys(conditionLabels) as Condition[]
 
@@ -88,17 +88,16 @@ export function incidents(periods: readonly Period[]): Period[] {
 
 export const isFailure = ({ condition }: Period) => condition === 'failed' || condition === 'partly'
 
-/** `failed twice and was absent once`. */
+/** `down twice and not running once`. */
 export function historyText(periods: readonly Period[]): string {
   const began = beginning(periods)
-  if (began < 0) return 'not known to have answered'
+  if (began < 0) return 'no record of a healthy instance'
   const own = incidents(periods.slice(began))
   const isGone = own.at(-1)?.condition === 'absent' && own.pop() !== undefined
   const times = (['failed', 'partly', 'absent'] as const).flatMap((wanted) => {
     const number = own.filter(({ condition }) => condition === wanted).length
-    const text = wanted === 'absent' ? 'was absent' : conditionLabels[wanted]
-    return number === 0 ? [] : `${text} ${['once', 'twice'][number - 1] ?? count(number, 'time')}`
+    return number === 0 ? [] : `${conditionLabels[wanted]} ${['once', 'twice'][number - 1] ?? count(number, 'time')}`
   })
   const hasGaps = periods.slice(1).some(({ condition }) => condition === 'unknown')
-  return `${listed(times) || 'answered without a failure'}${hasGaps ? ', as far as is known' : ''}${isGone ? '; it is absent now' : ''}`
+  return `${listed(times) || 'no failures'}${hasGaps ? ', as far as the event log shows' : ''}${isGone ? '; not running now' : ''}`
 }

@@ -13,25 +13,25 @@ import { copyButton } from './copy.ts'
 export const tokenName = (token: Pick<TokenAccess, 'accessor' | 'description'> & { name?: string }): string =>
   token.description || token.name || token.accessor
 
-/** `“deploy” may not change the key app/a` */
+/** `“deploy” does not have permission to write the key app/a` */
 function refusalHeadline(need: RequiredPermission, { token, signIn }: PageAccess): string {
-  if (signIn !== 'present' || token === undefined) return `Without a sign-in you may not ${permissionPhrase(need)}`
-  return `“${tokenName(token)}” may not ${permissionPhrase(need)}`
+  if (signIn !== 'present' || token === undefined) return `You must sign in to ${permissionPhrase(need)}`
+  return `“${tokenName(token)}” does not have permission to ${permissionPhrase(need)}`
 }
 
 /** The rule that decided, in a sentence. */
 function refusalReason(need: RequiredPermission, { token }: PageAccess): Content {
   if (token === undefined) return undefined
   const { rule, source } = token.authorizer.decision(need)
-  if (rule === undefined) return 'None of its rules is about that, and what no rule allows is refused.'
-  return html`<code>${rule}</code> of ${source ?? ''} decides.`
+  if (rule === undefined) return 'No rule of the token matches, and access is denied by default.'
+  return html`The matching rule is <code>${rule}</code> in ${source ?? ''}.`
 }
 
 /** How the reader can get the permission. */
 function refusalRemedy(need: RequiredPermission, { signIn }: PageAccess): Html {
   const rule = copyButton(allowingRule(need))
   if (signIn !== 'present') return html`<p><a href="sign-in">Sign in</a> with a token that has this rule: ${rule}</p>`
-  return html`<p>Somebody who may change policies can give it this rule: ${rule}</p>`
+  return html`<p>Ask an administrator to add this rule to one of the token's policies: ${rule}</p>`
 }
 
 /** A sentence in place of a button; undefined if the action is allowed. */
@@ -49,7 +49,7 @@ function shownPermission({ need }: PermissionDenied, { token }: PageAccess): Req
 export function refusalText(error: PermissionDenied, access: PageAccess): Content {
   const need = shownPermission(error, access)
   if (need === undefined) return `${error.message}.`
-  return [`${refusalHeadline(need, access)}. `, refusalReason(need, access), ' What you typed is still here.']
+  return [`${refusalHeadline(need, access)}. `, refusalReason(need, access), ' Your text is still here.']
 }
 
 /** The answer to a page request or a form that the token has no permission for. */
@@ -57,7 +57,7 @@ export function deniedPage(error: PermissionDenied, access: PageAccess): Page {
   const need = shownPermission(error, access)
   const title = need === undefined ? error.message : refusalHeadline(need, access)
   return {
-    title: 'Not allowed',
+    title: 'Permission denied',
     content: html`<h1>${title}</h1>${
       need !== undefined && html`<p class="sub">${refusalReason(need, access)}</p>${refusalRemedy(need, access)}`
     }`,

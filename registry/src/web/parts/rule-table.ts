@@ -9,5 +9,5 @@ export function ruleTable(rules: readonly Rule[], sourceOf = (source: string): H
     const subject = subjectText(rule)
     return html`<tr><td>${subject.charAt(0).toUpperCase()}${subject.slice(1)}</td><td>${accessLabels[rule.level]}</td><td class="wide soft">${sourceOf(rule.source)}</td></tr>`
   }
-  return html`<table><thead><tr><th scope="col">About</th><th scope="col">May</th><th scope="col" class="wide">Because of</th></tr></thead><tbody>${rules.map(row)}</tbody></table>`
+  return html`<table><thead><tr><th scope="col">Resource</th><th scope="col">Access</th><th scope="col" class="wide">Source</th></tr></thead><tbody>${rules.map(row)}</tbody></table>`
 }

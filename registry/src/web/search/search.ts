@@ -8,6 +8,7 @@ import { withoutSecrets } from '../../api/secrets.ts'
 import type { Tone } from '../../diagnosis/health.ts'
 import { healthOf } from '../../diagnosis/health.ts'
 import { instanceName } from '../../diagnosis/instance-names.ts'
+import { healthLabel } from '../../diagnosis/labels.ts'
 import { address, hostAddress, keyAddress, serviceAddress, sessionAddress } from '../../diagnosis/links.ts'
 import { isHealthy } from '../../health/worst-status.ts'
 import { count } from '../../lib/counts.ts'
@@ -106,9 +107,9 @@ function serviceGroup(
 function answers(instances: readonly Instance[], onlyPassing: boolean): { tone: Tone; words: string } {
   const { length } = instances
   const answering = instances.filter((instance) => isHealthy(instance, onlyPassing)).length
-  if (answering === 0) return { tone: 'bad', words: 'no instance answers' }
+  if (answering === 0) return { tone: 'bad', words: 'no healthy instances' }
   if (answering === length) return { tone: 'good', words: count(length, 'instance') }
-  return { tone: 'warn', words: `${answering} of ${length} instances ${answering === 1 ? 'answers' : 'answer'}` }
+  return { tone: 'warn', words: `${answering} of ${length} instances healthy` }
 }
 
 function hostGroup(matcher: NameMatcher, view: CatalogReads): ResultCollector {
@@ -121,7 +122,7 @@ function hostGroup(matcher: NameMatcher, view: CatalogReads): ResultCollector {
       return {
         address: hostAddress(name),
         title: name,
-        detail: tone === 'good' ? address : `${address}, ${word}`,
+        detail: tone === 'good' ? address : `${address}, ${healthLabel(word)}`,
         tone,
       }
     })
@@ -194,7 +195,7 @@ function checkGroup(matcher: NameMatcher, checks: Iterable<Check>): ResultCollec
     group.add('other', () => ({
       address: serviceName === '' ? hostAddress(node) : serviceAddress(serviceName),
       title,
-      detail: `of ${owner}`,
+      detail: `check on ${owner}`,
     }))
   }
   return group
@@ -215,8 +216,8 @@ const pageWords: readonly [path: string, title: string, detail: string][] = [
   ['./', 'Overview', 'problems and what runs where'],
   ['services', 'Services', 'names, tags, instances'],
   ['hosts', 'Hosts', 'nodes, agents, members'],
-  ['keys', 'Keys', 'settings, key-value store'],
-  ['dns', 'DNS', 'ask any name as a container would'],
+  ['keys', 'Keys', 'settings, key/value store, key-value, kv'],
+  ['dns', 'DNS', 'test a query, resolve a name'],
   ['events', 'Events', 'history, log, failures'],
   ['cluster', 'Cluster', 'servers, leader, raft, backup, snapshot, versions, upgrade, datacenters'],
   ['sessions', 'Sessions', 'locks'],
@@ -232,7 +233,7 @@ function pageGroup(matcher: NameMatcher, domain: string): ResultCollector {
     return rank === 'part' ? undefined : rank
   }
   if (text.toLowerCase().replace(/\.$/, '').endsWith(`.${domain}`))
-    group.add('exact', () => ({ address: address('dns', { name: text }), title: text, detail: 'what DNS answers' }))
+    group.add('exact', () => ({ address: address('dns', { name: text }), title: text, detail: 'test this DNS query' }))
   for (const [path, title, detail] of pageWords) {
     const rank = wordRank(title) ?? (text.length > 2 && wordRank(detail) !== undefined ? 'other' : undefined)
     if (rank !== undefined) group.add(rank, () => ({ address: path, title, detail }))

@@ -12,7 +12,7 @@ commands that lead on kv delete -recurse counts the keys, and names those beside
   - No keys matched the prefix.
 commands that lead on events corrects a name, maint says that there is nothing, and acl names the way to tokens:
   - |
-    Nothing happened that these options ask for.
+    No matching events.
   - |
     Nothing is in maintenance mode on this host. Run "registry status" to check all hosts.
 commands that lead on a restore and dns name hosts whose instances nobody checks:

@@ -1,13 +1,13 @@
 status fits a screen of 80 by 24 with three hosts and ten services:
   - |-
-    Everything answers
+    All services are healthy
     10 services, 30 instances, 3 hosts.
-    host1 leads for 2 hours. All 3 servers answer; 1 may be lost.
+    Leader: host1 (elected 2 hours ago). 3 servers; can tolerate 1 failure.
 
     Host   Address   Role    Health   Instances
-    host1  10.0.0.1  leader  passing  10
-    host2  10.0.0.2  server  passing  10
-    host3  10.0.0.3  server  passing  10
+    host1  10.0.0.1  leader  healthy  10
+    host2  10.0.0.2  server  healthy  10
+    host3  10.0.0.3  server  healthy  10
 
     Service    Instances  Passing  Warning  Critical  Hosts
     service1   3          3        0        0         host1, host2, host3
@@ -21,19 +21,19 @@ status fits a screen of 80 by 24 with three hosts and ten services:
     service9   3          3        0        0         host1, host2, host3
     service10  3          3        0        0         host1, host2, host3
 
-    4 minutes ago  web on host1 began
-    4 minutes ago  web on host2 began
+    4 minutes ago  web registered on host1
+    4 minutes ago  web registered on host2
 status counts what is well of many hosts and services, and shows the others:
-  - - "298 hosts are well: registry members -health"
-    - "999 services are well: registry services"
+  - - 298 hosts are healthy. To list them all, run "registry members -health".
+    - 999 services are healthy. To list them all, run "registry services".
 status names the next step below each problem, and ends with 2:
   - "  > on host2: registry maint -disable"
 status speaks of one server and of two as people do:
-  - - host1 leads for 2 hours. It is the only server; none may be lost.
-    - host1 leads for 2 hours. Both servers answer; none may be lost.
+  - - "Leader: host1 (elected 2 hours ago). 1 server; cannot tolerate a failure."
+    - "Leader: host1 (elected 2 hours ago). 2 servers; cannot tolerate a failure."
   - The cluster has no leader, so this output is based on the local data of host1 and may be out of date. The only known server is reachable. An election may be in progress.
 status says what one agent knows while there is no leader:
-  - - "No server leads. 2 of 3 servers are down: host2, host3."
+  - - "There is no leader. 2 of 3 servers are down: host2, host3."
     - "The cluster has no leader, so this output is based on the local data of host1 and may be out of date. 2 of 3 servers are down: host2, host3. Electing a leader requires 2 running servers."
 status is the answer of the agent with -format=json, and names the upgrade that an older agent needs:
   - "Error: the agent runs Consul or an older Rollcall release, which does not support this command; upgrade the agent"
@@ -41,13 +41,13 @@ services lists all with the health of their instances:
   - - Service   Instances  Passing  Warning  Critical  Hosts
     - service1  3          3        0        0         1, 2, 3, 4, 5, 6 and 24 more
 services shows the instances of one, with the reason why some do not answer:
-  - - web does not answer
+  - - web is down
     - web.service.consul
     - ""
     - Host   Address       Instance  Health
     - "host1  [fd00::1]:80  web-1     in maintenance for 1 hour: new disk"
 services names others for an unknown one, and ends with 2:
-  - - No service is called wbe. Did you mean web?
+  - - There is no service named wbe. Did you mean web?
     - "If the container is running, run this on its host to see why it is not registered: registrator explain CONTAINER"
 leader is missing for a reason, and the command ends with 1:
   - "The agent on host1 reports no leader. 2 of 3 servers are down: host2, host3. Electing a leader requires 2 running servers."

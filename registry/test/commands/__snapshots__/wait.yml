@@ -6,8 +6,8 @@ wait takes no container that is unconfirmed, or whose port has not answered yet:
 wait says that the token may not see the service, and ends at once for a token that does not exist:
   - "Waiting for db: your token cannot see the service: it needs service:read on \"db\" and node:read on the service's host"
 wait blocks at the index of its last answer, and gives up with 2, the reason and the name that was probably meant:
-  - - "Waiting for blgo-db: the service is not registered. There is blog-db."
-    - "Timed out after 1ms waiting for blgo-db: the service is not registered. There is blog-db."
+  - - "Waiting for blgo-db: the service is not registered. Did you mean blog-db?"
+    - "Timed out after 1ms waiting for blgo-db: the service is not registered. Did you mean blog-db?"
 wait takes no container of a host that has restarted, while the catalog may have it from before:
   - - "Waiting for db: the agent on host2 has restarted and has not confirmed its containers yet"
     - db is running (no health check) on host2

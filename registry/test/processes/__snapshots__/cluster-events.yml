@@ -1,2 +1,2 @@
 events of a cluster reach a follower once each, also while its agent restarts and the leader is killed:
-  - The agent answers again.
+  - Reconnected to the agent.

@@ -6,7 +6,7 @@ events is a table that reads as sentences do:
     - 2026-01-31 03:05:07  host1  lock on leader lost
     - 2026-01-31 03:05:07  host1  of-tomorrow
 events calls a start no failure, and has calls of the API in words:
-  - - 2026-01-31 03:05:07  host1  Docker starting          Docker's HEALTHCHECK has not passed yet
-    - 2026-01-31 03:05:07  host1  host out of maintenance  requested through the API from 10.0.0.7
+  - - 2026-01-31 03:05:07  host1  Docker starting             Docker's HEALTHCHECK has not passed yet
+    - 2026-01-31 03:05:07  host1  host left maintenance mode  requested through the API from 10.0.0.7
 events asks for the latest 50, or for all since a time:
-  - - Nothing happened that these options ask for.
+  - - No matching events.

@@ -1,31 +1,31 @@
 a cluster that has become protected says on its pages that it is still open, until it requires tokens:
-  - - One thing needs attention
-    - One host runs, and nothing is registered yet.
+  - - One problem needs attention
+    - 1 host. No services are registered yet.
     - "!"
-    - "The cluster is still open: requests without a token succeed"
-    - Its protection lacks the last step, which takes the management token in CONSUL_HTTP_TOKEN. registry secure lists the clients that need a token before.
-    - See who may do what
-  - - One server decides alone
-    - golden leads. If it is lost, nothing can be written until it is back. With three servers, one may fail.
+    - "The cluster is not fully secured: requests without a token are still allowed"
+    - Run registry secure to list the clients that still send no token, and give each of them a token. Then require tokens, with the management token in CONSUL_HTTP_TOKEN.
+    - View permissions
+  - - The cluster has a single server
+    - golden is the leader. If this server went down, writes would fail until it came back. A cluster with three servers can tolerate one failure.
     - Servers
-    - Server Part Health Log Round trip to the leader
-    - golden 127.0.0.1:18300 leads ✓ well since 2026-11-22 10:05:39 UTC up to date term 2, index 133
-    - When a server is lost
-    - It comes back
-    - Start it again, also at another address. It goes on where it was.
-    - Its disk is gone
-    - Start it with an empty data directory and -retry-join. It gets everything, and votes when it has been well for a while.
-    - It stays away
-    - Start another server, which takes its place. Until then the lost one may stay in this list, which costs nothing.
+    - Server Role Health Log Round trip to the leader
+    - golden 127.0.0.1:18300 leader ✓ healthy since 2026-11-22 10:05:39 UTC up to date term 2, index 133
+    - If a server fails
+    - Temporary failure
+    - Restart the server, at the same address or a new address. It catches up automatically.
+    - Lost disk
+    - Start the server with an empty data directory and -retry-join. It copies the state from the leader, and becomes a voter after it has been healthy for a while.
+    - Permanent failure
+    - Start a new server to replace it. Until then, you can safely leave the failed server in this list.
     - Versions
-    - The only agent runs Rollcall 0.2.0.
-    - What they store and send each other is at level 7, the highest that they know.
-    - Also in this cluster
+    - The agent runs Rollcall 0.2.0.
+    - The cluster uses data format level 7, the highest level that its agents support.
+    - Cluster details
     - Sessions
-    - none, so no locks
+    - none
     - Datacenters
     - dc1 only
     - TLS
-    - "off: what agents send each other can be read on its way. registry secure turns it on"
+    - "disabled: traffic between agents can be read in transit. Run registry secure to enable TLS"
     - Access
-    - "by token: what its rules allow"
+    - controlled by ACL tokens

@@ -1,26 +1,26 @@
 certificates are a problem four weeks before their end, with the command that makes a new one:
-  - - One thing needs attention
-    - One host runs, and nothing is registered yet.
+  - - One problem needs attention
+    - 1 host. No services are registered yet.
     - "!"
-    - The certificate of golden ends on 2027-01-31
-    - "From then on, others refuse its connections. Make a new one with registry tls cert create and put it in place of /tls/agent.pem: the agent reads it by itself."
-    - See the cluster
-  - - One thing needs attention
-    - One host runs, and nothing is registered yet.
+    - The TLS certificate of golden expires on 2027-01-31
+    - After that date, other agents will reject connections from this host. Create a new certificate with registry tls cert create and save it as /tls/agent.pem. The agent reloads the file automatically.
+    - View cluster
+  - - One problem needs attention
+    - 1 host. No services are registered yet.
     - ✕
-    - The certificate of golden ended on 2027-01-31
-    - "Others refuse its connections. Make a new one with registry tls cert create and put it in place of /tls/agent.pem: the agent reads it by itself."
-    - See the cluster
-  - - One thing needs attention
-    - One host runs, and nothing is registered yet.
+    - The TLS certificate of golden expired on 2027-01-31
+    - Other agents reject connections from this host. Create a new certificate with registry tls cert create and save it as /tls/agent.pem. The agent reloads the file automatically.
+    - View cluster
+  - - One problem needs attention
+    - 1 host. No services are registered yet.
     - "!"
-    - The certificate of golden ends on 2027-01-31
-    - "From then on, others refuse its connections. The cluster should have renewed it: the log of the agent says why it did not."
-    - See the cluster
+    - The TLS certificate of golden expires on 2027-01-31
+    - After that date, other agents will reject connections from this host. The certificate should have been renewed automatically. Check the agent log for the reason.
+    - View cluster
 certificates are a problem before they begin, which is what a host with a wrong clock sees:
-  - - One thing needs attention
-    - One host runs, and nothing is registered yet.
+  - - One problem needs attention
+    - 1 host. No services are registered yet.
     - ✕
-    - The certificate of golden is not valid yet
-    - It begins at 2026-01-31 00:00:00 UTC. Either the clock of this host is behind, or that of the host that made the certificate was ahead.
-    - See the cluster
+    - The TLS certificate of golden is not valid yet
+    - The certificate is valid from 2026-01-31 00:00:00 UTC. Either the clock of this host is behind, or the clock of the host that issued the certificate was ahead.
+    - View cluster

@@ -1,37 +1,37 @@
 faults of a Docker host are problems for as long as their notices last:
-  - - One thing needs attention
-    - 1 service, 1 instance, 1 host. 1 instance is not checked.
+  - - One problem needs attention
+    - 1 service, 1 instance, 1 host. 1 instance has no health check.
     - ✕
-    - Forwarding of packets is off on golden since 1970-01-01 00:00:00 UTC
-    - "net.ipv4.ip_forward is 0. Its agent and its containers reach no other host. If the others seem to be away from there, they are not: recover nothing. Switch it on, and remove a line that says 0 from /etc/sysctl.conf and /etc/sysctl.d."
-    - See the host
-  - - One thing needs attention
-    - 1 service, 1 instance, 1 host. 1 instance is not checked.
+    - IP forwarding is disabled on golden (since 1970-01-01 00:00:00 UTC)
+    - net.ipv4.ip_forward is 0. The agent and the containers on this host cannot reach other hosts. Other hosts may appear to be down from this host. Do not run "registry recover". Enable IP forwarding, and remove any line that sets it to 0 from /etc/sysctl.conf and /etc/sysctl.d.
+    - View host
+  - - One problem needs attention
+    - 1 service, 1 instance, 1 host. 1 instance has no health check.
     - ✕
-    - Docker's firewall rules are gone on golden since 1970-01-01 00:00:00 UTC
-    - "A reload of the firewall removes them. Its agent and its containers reach no other host. If the others seem to be away from there, they are not: recover nothing. Docker makes them again when it is restarted, which restarts its containers, too."
-    - See the host
-  - - One thing needs attention
-    - 1 service, 1 instance, 1 host. 1 instance is not checked.
+    - Docker's firewall rules are missing on golden (since 1970-01-01 00:00:00 UTC)
+    - Reloading the firewall removes these rules. The agent and the containers on this host cannot reach other hosts. Other hosts may appear to be down from this host. Do not run "registry recover". Restart Docker to restore the rules. This also restarts the containers on the host.
+    - View host
+  - - One problem needs attention
+    - 1 service, 1 instance, 1 host. 1 instance has no health check.
     - ✕
-    - A firewall keeps containers from the registry on golden since 1970-01-01 00:00:00 UTC
-    - They get no answer from 172.17.0.1:53 and find no names there, and checks of published ports may fail. Let in what comes from Docker's networks. A rule of iptables lasts until the next boot; with ufw, type ufw allow in on $each in its place.
-    - See the host
-  - - One thing needs attention
-    - 1 service, 1 instance, 1 host. 1 instance is not checked.
+    - A firewall blocks containers from reaching the agent on golden (since 1970-01-01 00:00:00 UTC)
+    - Containers get no response from 172.17.0.1:53, so they cannot resolve DNS names. Health checks of published ports may also fail. Allow incoming traffic from Docker's networks. An iptables rule lasts only until the next reboot. If you use ufw, replace the iptables command with ufw allow in on $each.
+    - View host
+  - - One problem needs attention
+    - 1 service, 1 instance, 1 host. 1 instance has no health check.
     - ✕
-    - The registrator cannot use Docker on golden since 1970-01-01 00:00:00 UTC
-    - "Containers that start or end go unnoticed. The reason: connect EACCES. With userns-remap it needs --userns=host, too. The command shows that, and the group of the socket."
-    - See the host
-  - - One thing needs attention
-    - 1 service, 1 instance, 1 host. 1 instance is not checked.
+    - The registrator cannot reach the Docker daemon on golden (since 1970-01-01 00:00:00 UTC)
+    - "The registrator does not notice when containers start or stop. Reason: connect EACCES. If Docker uses userns-remap, the registrator also needs --userns=host. Check whether userns-remap is enabled, and which group owns the socket."
+    - View host
+  - - One problem needs attention
+    - 1 service, 1 instance, 1 host. 1 instance has no health check.
     - "!"
-    - No name server answers the agent on golden since 1970-01-01 00:00:00 UTC
-    - Programs that ask it find the names of the cluster, and no others. It was told to ask 10.0.0.1. To follow the servers of its host, remove RECURSOR from compose/.env and run scripts/join.sh; without Docker, start it with -resolv-file=/etc/resolv.conf in place of its recursors.
-    - See the host
-  - - One thing needs attention
-    - 1 service, 1 instance, 1 host. 1 instance is not checked.
+    - Upstream DNS servers are not responding on golden (since 1970-01-01 00:00:00 UTC)
+    - Applications that use the agent for DNS can resolve only the cluster's names. The agent is configured to forward other queries to 10.0.0.1. To use the host's DNS servers instead, remove RECURSOR from compose/.env and run scripts/join.sh. Without Docker, replace the agent's recursors with -resolv-file=/etc/resolv.conf.
+    - View host
+  - - One problem needs attention
+    - 1 service, 1 instance, 1 host. 1 instance has no health check.
     - "!"
-    - No name server answers the agent on golden since 1970-01-01 00:00:00 UTC
-    - "Programs that ask it find the names of the cluster, and no others. It asks those of its host (10.0.0.1): mend the host's network, or its /etc/resolv.conf."
-    - See the host
+    - Upstream DNS servers are not responding on golden (since 1970-01-01 00:00:00 UTC)
+    - Applications that use the agent for DNS can resolve only the cluster's names. The agent forwards other queries to the host's DNS servers (10.0.0.1). Fix the host's network or its /etc/resolv.conf.
+    - View host

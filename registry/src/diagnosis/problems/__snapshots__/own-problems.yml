@@ -1,39 +1,39 @@
 what an agent knows of itself is a problem when its disk is nearly full, and a greater one when it is full:
-  - - One thing needs attention
-    - One host runs, and nothing is registered yet.
+  - - One problem needs attention
+    - 1 host. No services are registered yet.
     - "!"
-    - The disk of golden is nearly full
-    - "1.5 GB of 20 GB are free where the agent keeps its data. Make room there: when it is full, this agent can save nothing."
-    - See the host
-  - - One thing needs attention
-    - One host runs, and nothing is registered yet.
+    - The disk on golden is nearly full
+    - "The disk that holds the agent's data directory has 1.5 GB of 20 GB free. Free up some space: the agent cannot save data once the disk is full."
+    - View host
+  - - One problem needs attention
+    - 1 host. No services are registered yet.
     - ✕
-    - The disk of golden is full
-    - "0 kB of 20 GB are free where the agent keeps its data. Make room there: without it, this agent can save nothing."
-    - See the host
+    - The disk on golden is full
+    - "The disk that holds the agent's data directory has 0 kB of 20 GB free. Free up some space: the agent cannot save data until you do."
+    - View host
 what an agent knows of itself is a problem when a backup failed or did not come:
-  - - One thing needs attention
-    - One host runs, and nothing is registered yet.
+  - - One problem needs attention
+    - 1 host. No services are registered yet.
     - "!"
-    - The backup of golden has failed
-    - "The last attempt failed: no space left on device. The last good one was made at 1970-01-04 18:00:00 UTC."
-    - See the cluster
-  - - One thing needs attention
-    - One host runs, and nothing is registered yet.
+    - The backup on golden failed
+    - "The last attempt failed: no space left on device. The last successful backup was at 1970-01-04 18:00:00 UTC."
+    - View cluster
+  - - One problem needs attention
+    - 1 host. No services are registered yet.
     - ✕
-    - The backup of golden is overdue
-    - The last good one was made at 1970-01-03 22:00:00 UTC.
-    - See the cluster
-  - - One thing needs attention
-    - One host runs, and nothing is registered yet.
+    - The backup on golden is overdue
+    - The last successful backup was at 1970-01-03 22:00:00 UTC.
+    - View cluster
+  - - One problem needs attention
+    - 1 host. No services are registered yet.
     - ✕
-    - The backup of golden is overdue
-    - There is none yet.
-    - See the cluster
+    - The backup on golden is overdue
+    - There has been no successful backup yet.
+    - View cluster
 what an agent knows of itself is a problem when messages do not arrive:
-  - - One thing needs attention
-    - One host runs, and nothing is registered yet.
+  - - One problem needs attention
+    - 1 host. No services are registered yet.
     - "!"
-    - Messages of golden about problems do not arrive
-    - "They have waited since 1970-01-05 03:00:00 UTC: the receiver refused the connection."
-    - See the cluster
+    - Notifications from golden are not being delivered
+    - "Delivery has been failing since 1970-01-05 03:00:00 UTC: the receiver refused the connection."
+    - View cluster

@@ -1,111 +1,111 @@
 problems are none where everything answers:
-  - - Everything answers
-    - 1 service, 1 instance, 3 hosts. One of the 3 servers may fail.
+  - - All services are healthy
+    - 1 service, 1 instance, 3 hosts. The cluster can tolerate 1 server failure.
 problems are none where instances have no check that counts, and nothing says that these answer:
-  - - Everything runs
-    - 1 service, 1 instance, 2 hosts. 1 instance is not checked.
-  - - Everything runs
-    - 1 service, 1 instance, 2 hosts. 1 instance is not checked.
-  - - Everything runs
-    - 1 service, 1 instance, 2 hosts. 1 instance is not checked.
+  - - All services are running
+    - 1 service, 1 instance, 2 hosts. 1 instance has no health check.
+  - - All services are running
+    - 1 service, 1 instance, 2 hosts. 1 instance has no health check.
+  - - All services are running
+    - 1 service, 1 instance, 2 hosts. 1 instance has no health check.
 problems tell of a host that is silent with what follows, as one problem:
-  - - One thing needs attention
-    - 3 services, 4 instances, 3 hosts. 1 instance is in DNS. 1 instance is not checked.
+  - - One problem needs attention
+    - 3 services, 4 instances, 3 hosts. 1 instance is in DNS. 1 instance has no health check.
     - ✕
-    - host3 has not been heard from since 1970-01-01 00:00:00 UTC
-    - "Its 3 instances are out of DNS. Nothing else answers for grafana and redis. The cluster still agrees: 2 of 3 servers, and can lose none."
+    - host3 is unreachable (since 1970-01-01 00:00:00 UTC)
+    - Its 3 instances are excluded from DNS. There are no other healthy instances of grafana and redis. The cluster still has a quorum (2 of 3 servers) and cannot tolerate another failure.
     - What to do
 problems name the check of a service that does not answer:
-  - - One thing needs attention
+  - - One problem needs attention
     - 1 service, 1 instance, 2 hosts. 0 instances are in DNS.
     - ✕
-    - redis does not answer
-    - 'Its only instance, on host1, has failed its check "docker" since 1970-01-01 00:00:00 UTC: connection refused.'
-    - See the check
+    - redis is down
+    - 'Its only instance, on host1, has been failing check "docker" since 1970-01-01 00:00:00 UTC: connection refused.'
+    - View check
 problems tell of instances that are out of DNS on purpose, with what answers instead:
-  - - Two things need attention
-    - 2 services, 3 instances, 3 hosts. 1 instance is in DNS. 1 instance is not checked.
+  - - Two problems need attention
+    - 2 services, 3 instances, 3 hosts. 1 instance is in DNS. 1 instance has no health check.
     - "!"
     - web on host1 is being stopped
-    - Out of DNS since 1970-01-01 00:00:00 UTC, while its container finishes. 1 other instance answers.
-    - See the instance
+    - Excluded from DNS since 1970-01-01 00:00:00 UTC while the container shuts down. 1 other instance is healthy.
+    - View instance
     - "!"
-    - redis on host2 is in maintenance
-    - "Out of DNS since 1970-01-01 00:00:00 UTC: new disk. Nothing else answers for redis."
-    - See the instance
+    - redis on host2 is in maintenance mode
+    - "Excluded from DNS since 1970-01-01 00:00:00 UTC: new disk. There are no other healthy instances of redis."
+    - View instance
 problems tell of the registrator instead of each instance that it does not report:
-  - - One thing needs attention
+  - - One problem needs attention
     - 2 services, 2 instances, 2 hosts. 0 instances are in DNS.
     - ✕
     - The registrator on host1 has not reported
-    - "Until it does, DNS leaves out its 2 instances there: redis and web."
+    - "Until the registrator reports again, 2 instances on this host are excluded from DNS: redis and web."
     - What to do
 problems tell of a check of a host instead of each instance on it:
-  - - One thing needs attention
+  - - One problem needs attention
     - 2 services, 2 instances, 2 hosts. 0 instances are in DNS.
     - ✕
-    - host1 fails its check "disk"
-    - "It says: full. DNS leaves out its 2 instances."
-    - See the check
+    - host1 is failing check "disk"
+    - "Output: full. Its 2 instances are excluded from DNS."
+    - View check
 problems are one row for many of a kind:
-  - - One thing needs attention
+  - - One problem needs attention
     - 6 services, 6 instances, 2 hosts. 0 instances are in DNS.
     - ✕
-    - 6 services have no healthy instance
+    - 6 services have no healthy instances
     - a, b, c and 3 more.
-    - See the services
+    - View services
 problems come with the servers that are needed while there is no leader:
-  - - One thing needs attention
-    - One host runs, and nothing is registered yet.
+  - - One problem needs attention
+    - 1 host. No services are registered yet.
     - ✕
     - The cluster has no leader
-    - 1 of 3 servers answers, and 2 are needed. Names still resolve; nothing can be written.
-    - See the servers
+    - 1 of 3 servers is reachable, but a quorum requires 2. DNS names still resolve, but writes fail.
+    - View servers
 problems warn of two servers, which agree only together, and not of one that was meant to be alone:
-  - - One thing needs attention
-    - Two hosts run, and nothing is registered yet.
+  - - One problem needs attention
+    - 2 hosts. No services are registered yet.
     - "!"
-    - The cluster can lose no server
-    - It has 2 servers, and they agree only together. With a third one, any of them may fail.
-    - See the servers
+    - The cluster cannot tolerate a server failure
+    - The cluster has 2 servers and needs both for a quorum. Add a third server to tolerate one failure.
+    - View servers
 problems name the hosts with each version of Rollcall while there are several:
-  - - One thing needs attention
-    - Three hosts run, and nothing is registered yet.
+  - - One problem needs attention
+    - 3 hosts. No services are registered yet.
     - "!"
-    - Agents run different versions of Rollcall
-    - 0.2.0 on golden and host1; 0.3.0 on host2. The newer ones keep to what the oldest one knows until it is upgraded.
-    - See the hosts
+    - Agents are running different versions of Rollcall
+    - 0.2.0 on golden and host1; 0.3.0 on host2. The newer agents use only the features of the oldest version until every agent is upgraded.
+    - View hosts
 problems give the reason for the maintenance of a host, if there is one:
-  - - One thing needs attention
-    - One host runs, and nothing is registered yet.
+  - - One problem needs attention
+    - 1 host. No services are registered yet.
     - "!"
-    - golden is in maintenance
-    - How to end it
-  - - One thing needs attention
-    - One host runs, and nothing is registered yet.
+    - golden is in maintenance mode
+    - How to end maintenance
+  - - One problem needs attention
+    - 1 host. No services are registered yet.
     - "!"
-    - golden is in maintenance
-    - "The reason: new disk."
-    - How to end it
+    - golden is in maintenance mode
+    - "Reason: new disk."
+    - How to end maintenance
 problems do not speak of the only instance on a host where there are more:
-  - - One thing needs attention
-    - 1 service, 3 instances, 2 hosts. 1 instance is in DNS. 1 instance is not checked.
+  - - One problem needs attention
+    - 1 service, 3 instances, 2 hosts. 1 instance is in DNS. 1 instance has no health check.
     - ✕
-    - 2 of 3 instances of web are out of DNS
-    - One on host1 fails its check "a-up". 1 other instance answers.
-    - See the check
+    - 2 of 3 instances of web are unhealthy and excluded from DNS
+    - An instance on host1 is failing check "a-up". 1 other instance is healthy.
+    - View check
 problems name agents that do not let this one in, ask for the name of another, or get no datagrams:
-  - - Three things need attention
-    - Three hosts run, and nothing is registered yet.
+  - - Three problems need attention
+    - 3 hosts. No services are registered yet.
     - ✕
-    - golden is not let in by the agent at 10.0.0.8:8301
-    - "It says: it is full."
-    - See the hosts
+    - golden is rejected by the agent at 10.0.0.8:8301
+    - "Reason: it is full."
+    - View hosts
     - ✕
-    - Two agents are called host3
-    - "The one at 10.0.0.3:8301 has the name, and the one at 10.0.0.9:8301 does not get in: start that with another -node."
-    - See the hosts
+    - Two agents are named host3
+    - The agent at 10.0.0.3:8301 already has this name, so the agent at 10.0.0.9:8301 cannot join. Start the second agent with a different -node name.
+    - View hosts
     - "!"
-    - host2 is reached over TCP, but not over UDP
-    - Failures are then noticed late. After a restart of Docker, a stale entry of connection tracking does this, and it ends by itself. Otherwise firewalls and published ports have to let UDP port 8301 through, both ways.
-    - See the hosts
+    - host2 is reachable over TCP, but not over UDP
+    - Failure detection is slower without UDP. After a Docker restart, a stale connection tracking entry can cause this, and the problem clears automatically. Otherwise, make sure that firewalls and published ports allow UDP port 8301 in both directions.
+    - View hosts

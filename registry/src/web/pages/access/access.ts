@@ -39,9 +39,9 @@ function access(context: PageContext): Page {
   return {
     title: 'Access',
     content: html`<h1>${headline(context)}</h1>
-<p class="sub">${listed([count(tokens.length, 'token'), count(acl.policies().length, 'policy', 'policies'), count(acl.roles().length, 'role')])}. They are changed with <code>registry acl</code>.</p>
+<p class="sub">${listed([count(tokens.length, 'token'), count(acl.policies().length, 'policy', 'policies'), count(acl.roles().length, 'role')])}. Manage them with <code>registry acl</code>.</p>
 ${problemList(accessProblems(api))}
-<h2>Who may do what</h2>${questionForm(query, 'a token', 'access')}
+<h2>Check permissions</h2>${questionForm(query, 'any token', 'access')}
 ${need === undefined ? lists(tokens, acl, (query.get('q') ?? '').trim()) : answers(tokens, need, context)}`,
     topics: [{ kind: 'acl' }],
   }
@@ -50,13 +50,13 @@ ${need === undefined ? lists(tokens, acl, (query.get('q') ?? '').trim()) : answe
 export const readingAcls: RequiredPermission = { resource: 'acl', access: 'read', name: '' }
 
 function headline({ api: { acl, identity }, view }: PageContext): string {
-  if (acl.defaultPolicy === 'allow') return 'Everybody may do what no rule forbids'
+  if (acl.defaultPolicy === 'allow') return 'Requests are allowed unless a rule denies them'
   const anonymous = view.acl.token(anonymousAccessor)
   const rules = anonymous === undefined ? [] : tokenRules(anonymous, view.acl, identity.datacenter)
-  if (rules.some(({ level }) => level === 'write')) return 'Without a token, some things may be changed'
+  if (rules.some(({ level }) => level === 'write')) return 'Requests without a token have some write access'
   return rules.some(({ level }) => level !== 'deny')
-    ? 'Without a token, some things may be read'
-    : 'Nobody gets in without a token'
+    ? 'Requests without a token have some read access'
+    : 'Every request requires a token'
 }
 
 function answers(tokens: readonly AclToken[], need: RequiredPermission, context: PageContext): Html {
@@ -67,8 +67,8 @@ function answers(tokens: readonly AclToken[], need: RequiredPermission, context:
     const { word, reason } = answer(decision)
     return html`<tr id="may-${token.accessor}"><td>${tokenLink(token)}</td><td class="short">${word}</td><td>${reason}</td></tr>`
   }
-  return html`<p>${allowed === 0 ? 'No token' : count(allowed, 'token')} may ${permissionPhrase(need)}. <a href="access">See all tokens</a></p>
-<table><thead><tr><th scope="col">Token</th><th scope="col">May it?</th><th scope="col">Because</th></tr></thead><tbody>${sorted.slice(0, rowsMax).map(row)}</tbody></table>`
+  return html`<p>${allowed === 0 ? 'No token' : count(allowed, 'token')} can ${permissionPhrase(need)}. <a href="access">View all tokens</a></p>
+<table><thead><tr><th scope="col">Token</th><th scope="col">Allowed</th><th scope="col">Reason</th></tr></thead><tbody>${sorted.slice(0, rowsMax).map(row)}</tbody></table>`
 }
 
 const tokenLink = (token: AclToken): Html => html`<a href="${tokenAddress(token.accessor)}">${tokenName(token)}</a>`
@@ -81,10 +81,10 @@ function lists(tokens: readonly AclToken[], acl: AclView, description: string): 
   const policies = acl.policies().filter(({ id, name, description, rules }) => isFound(id, name, description, rules))
   const roles = acl.roles().filter((role) => isFound(role.id, role.name, role.description, ...namesOf(role, acl)))
   return html`<form class="filters" data-live method="get" action="access"><input type="text" name="q" value="${description}" placeholder="Find tokens, policies and roles" aria-label="Find tokens, policies and roles" autocomplete="off" spellcheck="false"></form>
-${description !== '' && found.length + policies.length + roles.length === 0 && html`<p>No token, policy or role has “${description}” in it.</p>`}
-${section('Tokens', ['Token', 'May do', 'Expires'], found, (token) => tokenRow(token, acl))}
-${section('Policies', ['Policy', 'About', 'Used by'], sorted(policies), (policy) => policyRow(policy, acl))}
-${section('Roles', ['Role', 'May do', 'Used by'], sorted(roles), (role) => roleRow(role, acl))}`
+${description !== '' && found.length + policies.length + roles.length === 0 && html`<p>No token, policy or role matches “${description}”.</p>`}
+${section('Tokens', ['Token', 'Permissions', 'Expires'], found, (token) => tokenRow(token, acl))}
+${section('Policies', ['Policy', 'Description', 'Used by'], sorted(policies), (policy) => policyRow(policy, acl))}
+${section('Roles', ['Role', 'Permissions', 'Used by'], sorted(roles), (role) => roleRow(role, acl))}`
 }
 
 const sorted = <Row extends { name: string }>(rows: readonly Row[]) =>
@@ -108,11 +108,11 @@ function section<Row>(
 ): Html | undefined {
   if (rows.length === 0) return undefined
   return html`<h2>${title}</h2><table class="access"><thead><tr>${heads.map((head, at) => html`<th scope="col" ${at === 2 && html`class="wide"`}>${head}</th>`)}</tr></thead><tbody>${rows.slice(0, rowsMax).map(row)}</tbody></table>
-${rows.length > rowsMax && html`<p class="soft">${rowsMax} of ${count(rows.length, 'row')}: search for part of a name to see others.</p>`}`
+${rows.length > rowsMax && html`<p class="soft">Showing ${rowsMax} of ${count(rows.length, 'row')}. Search for part of a name to see others.</p>`}`
 }
 
 function tokenRow(token: AclToken, acl: AclView): Html {
-  const note = token.accessor === anonymousAccessor ? 'of requests without a token' : token.accessor
+  const note = token.accessor === anonymousAccessor ? 'used for requests without a token' : token.accessor
   return html`<tr id="token-${token.accessor}"><td>${tokenLink(token)}<small class="mono">${note}</small></td><td>${grantLinks(token, acl)}</td><td class="wide">${token.expires === 0 ? 'never' : time(token.expires)}</td></tr>`
 }
 
@@ -129,5 +129,5 @@ function usersText(id: string, kind: 'policies' | 'roles', acl: AclView): string
   const tokens = acl.tokens().filter((token) => token[kind].includes(id)).length
   const roles = kind === 'roles' ? 0 : acl.roles().filter(({ policies }) => policies.includes(id)).length
   const parts = [...(tokens > 0 ? [count(tokens, 'token')] : []), ...(roles > 0 ? [count(roles, 'role')] : [])]
-  return parts.length === 0 ? 'nobody' : listed(parts)
+  return parts.length === 0 ? 'not used' : listed(parts)
 }

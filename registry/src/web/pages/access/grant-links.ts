@@ -9,11 +9,11 @@ export function grantLinks(grants: Grants & Partial<Pick<AclToken, 'roles'>>, ac
   const parts: Content[] = [
     ...policies.map((id) => policyLink(acl.policy(id)?.name ?? id)),
     ...roles.map((id) => html`role ${roleLink(acl.role(id)?.name ?? id)}`),
-    ...serviceIdentities.map(({ service }) => html`what ${serviceLink(service)} needs`),
-    ...nodeIdentities.map(({ node }) => html`what the agent of ${hostLink(node)} needs`),
+    ...serviceIdentities.map(({ service }) => html`service identity ${serviceLink(service)}`),
+    ...nodeIdentities.map(({ node }) => html`node identity ${hostLink(node)}`),
     ...templatedPolicies.map((use) => html`template <code>${templateText(use)}</code>`),
   ]
-  return html`${parts.length === 0 ? 'nothing' : parts.map((part, at) => [at > 0 && ', ', part])}`
+  return html`${parts.length === 0 ? 'none' : parts.map((part, at) => [at > 0 && ', ', part])}`
 }
 
 /** A link to the source of a rule: `policy ops`, `service identity web`. */

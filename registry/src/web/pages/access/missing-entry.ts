@@ -9,7 +9,7 @@ export const accessCrumb = (list: string): Html => html`<p class="crumb"><a href
 export function missingEntry(kind: 'token' | 'policy' | 'role', name: string): Page {
   return {
     title: name,
-    content: html`${accessCrumb(lists[kind])}<h1>No ${kind} is called ${name}</h1><p class="sub">It was deleted, or never was. <a href="access">See those that there are</a></p>`,
+    content: html`${accessCrumb(lists[kind])}<h1>There is no ${kind} named ${name}</h1><p class="sub">It may have been deleted. <a href="access">View all tokens, policies and roles</a></p>`,
     topics: [{ kind: 'acl' }],
     status: 404,
   }

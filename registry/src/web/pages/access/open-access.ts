@@ -9,11 +9,11 @@ export function openAccess(api: AgentApi): Page {
   const isOutside = isReachedFromOutside(api)
   return {
     title: 'Access',
-    content: html`<h1>Whoever reaches this agent may do everything</h1>
-<p class="sub">${isOutside ? 'Programs on this host and on every host that reaches it can read and change keys, services and sessions.' : 'That is programs on this host alone: the API listens on no other address.'}</p>
-<div class="text"><p>This protects the running cluster, without a pause. Connections between hosts are encrypted, and you get a first token, which may do everything:</p>
+    content: html`<h1>Anyone who can reach this agent has full access</h1>
+<p class="sub">${isOutside ? 'Any application on this host, or on a host that can reach it, can read and write keys, services and sessions.' : 'The API listens only on loopback, so only applications on this host have access.'}</p>
+<div class="text"><p>Run this command to secure the cluster without downtime. It encrypts connections between hosts and prints a management token, which has full access:</p>
 <p>${copyButton('registry secure')}</p>
-<p>Clients go on as before until you require tokens: ${copyButton('registry secure -require-tokens')}</p></div>`,
+<p>Clients keep working without a token until you require tokens: ${copyButton('registry secure -require-tokens')}</p></div>`,
     topics: [],
   }
 }

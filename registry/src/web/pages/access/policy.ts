@@ -26,10 +26,10 @@ function policy(context: PageContext): Page {
   return {
     title: found.name,
     content: html`${accessCrumb('Policies')}<h1>${headline(found.name, rules)}</h1>
-<p class="sub">${found.description}${found.datacenters.length > 0 && ` It counts in ${listed(found.datacenters)} only.`}</p>
+<p class="sub">${found.description}${found.datacenters.length > 0 && ` The policy applies in ${listed(found.datacenters)} only.`}</p>
 <ul class="names"><li>${copyButton(found.id)}</li></ul>
-<div class="two"><section><h2>In words</h2>${ruleTable(rules)}</section>
-<section><h2>As it is written</h2><pre>
+<div class="two"><section><h2>Permissions</h2>${ruleTable(rules)}</section>
+<section><h2>Rules</h2><pre>
 ${found.rules}</pre></section></div>
 <h2>Used by</h2>${tokenUsers(tokens)}${roles.length > 0 && html`<p>Roles: ${roles.map((each, at) => [at > 0 && ', ', roleLink(each.name)])}</p>`}`,
     topics: [{ kind: 'acl' }],
@@ -37,8 +37,6 @@ ${found.rules}</pre></section></div>
 }
 
 function headline(name: string, rules: readonly Rule[]): string {
-  if (rules.some(({ level }) => level === 'write')) return `${name} lets a token change some things`
-  return rules.some(({ level }) => level !== 'deny')
-    ? `${name} lets a token read, and change nothing`
-    : `${name} allows nothing`
+  if (rules.some(({ level }) => level === 'write')) return `${name} grants some write access`
+  return rules.some(({ level }) => level !== 'deny') ? `${name} grants read-only access` : `${name} grants no access`
 }

@@ -8,7 +8,7 @@ import type { PageContext } from '../../page.ts'
 import { mark } from '../../parts/marks.ts'
 import { sourceLink } from './grant-links.ts'
 
-const verbs: Readonly<Record<Access, string>> = { read: 'read', list: 'list all below', write: 'change' }
+const verbs: Readonly<Record<Access, string>> = { read: 'read', list: 'list', write: 'write' }
 
 const subjects: Readonly<Record<Resource, string>> = {
   key: 'the key',
@@ -20,9 +20,9 @@ const subjects: Readonly<Record<Resource, string>> = {
   agent: 'the agent',
   intention: 'intentions for the service',
   acl: 'tokens and policies',
-  operator: 'the servers',
-  keyring: 'gossip keys',
-  mesh: 'settings of a service mesh',
+  operator: 'the server configuration',
+  keyring: 'gossip encryption keys',
+  mesh: 'service mesh settings',
 }
 
 /** The permission that the query asks about, if any. */
@@ -35,17 +35,17 @@ export function checkedPermission(query: URLSearchParams): RequiredPermission | 
   return name === '' ? undefined : { resource, access: resource === 'key' || access !== 'list' ? access : 'read', name }
 }
 
-/** @param who `it`, `which token` @param action the page that answers */
+/** @param who `this token`, `any token` @param action the page that answers */
 export function questionForm(query: URLSearchParams, who: string, action: string): Html {
   const options = (texts: Readonly<Record<string, string>>, chosen: string) =>
     Object.entries(texts).map(
       ([value, label]) => html`<option value="${value}" ${value === chosen && html`selected`}>${label}</option>`,
     )
-  return html`<form class="filters question" data-live method="get" action="${action}"><span>May ${who}</span>
-<select name="to" aria-label="Do what">${options(verbs, query.get('to') ?? 'read')}</select>
-<select name="what" aria-label="With what">${options(subjects, query.get('what') ?? 'key')}</select>
+  return html`<form class="filters question" data-live method="get" action="${action}"><span>Can ${who}</span>
+<select name="to" aria-label="Action">${options(verbs, query.get('to') ?? 'read')}</select>
+<select name="what" aria-label="Resource">${options(subjects, query.get('what') ?? 'key')}</select>
 <input type="text" name="on" value="${query.get('on') ?? ''}" placeholder="Name" aria-label="Name" autocomplete="off" autocapitalize="off" spellcheck="false">
-<noscript><button>Ask</button></noscript></form>`
+<noscript><button>Check</button></noscript></form>`
 }
 
 export function tokenDecision(
@@ -64,7 +64,7 @@ export function answer({ allowed, rule, source }: Decision): { word: Html; reaso
     word: html`${mark(allowed ? 'good' : 'bad')} ${allowed ? 'yes' : 'no'}`,
     reason:
       rule === undefined
-        ? html`no rule is about it; the default policy is <code>${allowed ? 'allow' : 'deny'}</code>`
+        ? html`no rule matches, and the default policy is <code>${allowed ? 'allow' : 'deny'}</code>`
         : html`<code>${rule}</code> in ${sourceLink(source ?? '')}`,
   }
 }

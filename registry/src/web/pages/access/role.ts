@@ -21,9 +21,9 @@ function role(context: PageContext): Page {
   const tokens = acl.tokens().filter(({ roles }) => roles.includes(found.id))
   return {
     title: found.name,
-    content: html`${accessCrumb('Roles')}<h1>${found.name} is the role of ${tokens.length === 0 ? 'no token' : count(tokens.length, 'token')}</h1>
+    content: html`${accessCrumb('Roles')}<h1>${found.name} is ${tokens.length === 0 ? 'not assigned to any token' : `assigned to ${count(tokens.length, 'token')}`}</h1>
 <p class="sub">${found.description}</p><ul class="names"><li>${copyButton(found.id)}</li></ul>
-<h2>What it allows</h2><p>It has ${grantLinks(found, acl)}.</p><h2>Used by</h2>${tokenUsers(tokens)}`,
+<h2>Permissions</h2><p>Grants: ${grantLinks(found, acl)}.</p><h2>Used by</h2>${tokenUsers(tokens)}`,
     topics: [{ kind: 'acl' }],
   }
 }

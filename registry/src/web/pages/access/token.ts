@@ -31,9 +31,9 @@ function token(context: PageContext): Page {
     content: html`${accessCrumb('Tokens')}
 <h1>${headline(found, rules)}</h1><p class="sub">${summary(found)}</p>
 <ul class="names"><li>${copyButton(found.accessor)}</li></ul>
-${questionForm(query, 'it', tokenAddress(found.accessor))}
+${questionForm(query, 'this token', tokenAddress(found.accessor))}
 ${need && decision(need, found, context)}
-<h2>What it may do</h2><p>It has ${grantLinks(found, view.acl)}.</p>${rules.length > 0 && ruleTable(rules, sourceLink)}`,
+<h2>Permissions</h2><p>Grants: ${grantLinks(found, view.acl)}.</p>${rules.length > 0 && ruleTable(rules, sourceLink)}`,
     topics: [{ kind: 'acl' }],
   }
 }
@@ -41,18 +41,18 @@ ${need && decision(need, found, context)}
 function decision(need: NonNullable<ReturnType<typeof checkedPermission>>, token: AclToken, context: PageContext) {
   const accessDecision = tokenDecision(token, need, context)
   const { allowed } = accessDecision
-  return html`<p class="answer" role="status">${mark(allowed ? 'good' : 'bad')} <strong>It ${allowed ? 'may' : 'may not'} ${permissionPhrase(need)}</strong>: ${answer(accessDecision).reason}.</p>`
+  return html`<p class="answer" role="status">${mark(allowed ? 'good' : 'bad')} <strong>This token ${allowed ? 'can' : 'cannot'} ${permissionPhrase(need)}</strong>: ${answer(accessDecision).reason}.</p>`
 }
 
 function headline(token: AclToken, rules: readonly Rule[]): string {
   const name = tokenName(token)
-  if (token.policies.includes(managementPolicyId)) return `${name} may do everything`
-  if (rules.some(({ level }) => level === 'write')) return `${name} may change some things`
-  return rules.some(({ level }) => level !== 'deny') ? `${name} may only read` : `${name} has no permission`
+  if (token.policies.includes(managementPolicyId)) return `${name} has full access`
+  if (rules.some(({ level }) => level === 'write')) return `${name} has some write access`
+  return rules.some(({ level }) => level !== 'deny') ? `${name} has read-only access` : `${name} has no permissions`
 }
 
 function summary({ accessor, created, expires, local, name, authMethod }: AclToken) {
   if (accessor === anonymousAccessor)
-    return 'It counts for requests without a token, unless the agent has a default token.'
-  return html`${name !== undefined && html`Its name is “${name}”. `}Made ${time(created, 'ago')}${authMethod !== undefined && ` by a login at ${authMethod}`}. ${expires === 0 ? 'It never expires' : html`It expires ${time(expires)}`}${local && ', and counts in this datacenter only'}.`
+    return 'This token is used for requests without a token, unless the agent has a default token.'
+  return html`${name !== undefined && html`Name: “${name}”. `}Created ${time(created, 'ago')}${authMethod !== undefined && ` by a login with auth method ${authMethod}`}. ${expires === 0 ? 'The token never expires' : html`The token expires at ${time(expires)}`}${local && ', and is valid in this datacenter only'}.`
 }

@@ -20,15 +20,15 @@ export function backup(
   if (token !== undefined && !token.authorizer.allows('acl', 'write', '')) return undefined
   const file = `rollcall-${identity.datacenter}.snap`
   const address = hasLeader ? '/v1/snapshot' : '/v1/snapshot?stale'
-  const what = 'of all keys with their values, services, sessions and prepared queries, as they are at one moment'
+  const what = 'of all keys and values, services, sessions and prepared queries'
   const take =
     token === undefined
       ? html`<a href="${address}" download="${file}">Download a snapshot</a> ${what}.`
-      : html`This takes a snapshot ${what}, and of tokens: ${copyButton(`registry snapshot save ${hasLeader ? '' : '-stale '}- >${shellWord(file)}`)}`
+      : html`Save a snapshot ${what}, including ACL tokens: ${copyButton(`registry snapshot save ${hasLeader ? '' : '-stale '}- >${shellWord(file)}`)}`
   return html`<section><h2>Backup</h2><p>${take}</p>
 ${token !== undefined && download(address, file, isConfidential)}
-<p>Keep it as safe as the secrets in it.</p>${savedByItself(identity.name, saved?.())}
-<p>This puts it back, on all servers at once, and what was written since is gone: ${copyButton(`registry snapshot restore - <${shellWord(file)}`)}</p></section>`
+<p>A snapshot can contain secrets, so store it securely.</p>${savedByItself(identity.name, saved?.())}
+<p>Restoring a snapshot replaces the state on all servers, and discards everything written after the snapshot was taken. To restore, run: ${copyButton(`registry snapshot restore - <${shellWord(file)}`)}</p></section>`
 }
 
 /**
@@ -36,14 +36,14 @@ ${token !== undefined && download(address, file, isConfidential)}
  * not be enough for one. The field has no name: the form itself sends nothing.
  */
 function download(address: string, file: string, isConfidential: boolean): Html {
-  return html`<form class="tools scripted" id="snapshot" method="post" data-address="${address}" data-file="${file}"><input type="password" required placeholder="Secret of your token" aria-label="Secret of your token, once more" autocomplete="current-password"><button>Download a snapshot</button></form>
-<p id="snapshot-outcome" role="status" data-own></p>${!isConfidential && html`<p class="scripted">Over plain HTTP, secret and snapshot can be read on their way.</p>`}`
+  return html`<form class="tools scripted" id="snapshot" method="post" data-address="${address}" data-file="${file}"><input type="password" required placeholder="Token secret" aria-label="Re-enter your token secret" autocomplete="current-password"><button>Download a snapshot</button></form>
+<p id="snapshot-outcome" role="status" data-own></p>${!isConfidential && html`<p class="scripted">This connection uses plain HTTP, so the secret and the snapshot can be read in transit.</p>`}`
 }
 
 function savedByItself(agent: string, state: BackupState | undefined): Html {
   if (state === undefined)
-    return html`<p>With <code>backup.interval</code>, servers save snapshots by themselves. ${agent} does not.</p>`
+    return html`<p>${agent} does not save snapshots automatically. To schedule backups, set <code>backup.interval</code> on a server.</p>`
   const { every, last } = state
-  const latest = last === undefined ? 'there is none yet' : html`the last one was made ${time(last, 'ago')}`
-  return html`<p>${agent} saves one every ${duration(every)} by itself; ${latest}.</p>`
+  const latest = last === undefined ? 'None has been saved yet' : html`The last snapshot was saved ${time(last, 'ago')}`
+  return html`<p>${agent} saves a snapshot every ${duration(every)}. ${latest}.</p>`
 }

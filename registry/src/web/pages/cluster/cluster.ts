@@ -2,8 +2,9 @@
 
 import type { AgentApi, SelfApi } from '../../../agent/agent-api.ts'
 import { clusterState } from '../../../diagnosis/cluster-state.ts'
+import { remainingToleranceText, toleranceText } from '../../../diagnosis/labels.ts'
 import { isStillOpen } from '../../../diagnosis/problems/access-problems.ts'
-import { count, listed, spelled } from '../../../lib/counts.ts'
+import { allOf, capitalized, count, listed } from '../../../lib/counts.ts'
 import { answerOrUndefined } from '../../answer-or-undefined.ts'
 import { type Html, html } from '../../html.ts'
 import type { Page, PageContext, PageDefinition } from '../../page.ts'
@@ -41,24 +42,25 @@ ${state.servers.length > 0 && [html`<h2>Servers</h2>`, serverTable(state, view, 
 }
 
 function headline({ voters, agreeing, needed, hasLeader }: ServersState): string {
-  if (!hasLeader) return 'No server leads, so nothing can be written'
-  if (voters === 1) return 'One server decides alone'
+  if (!hasLeader) return 'The cluster has no leader, so writes fail'
+  if (voters === 1) return 'The cluster has a single server'
   const spare = agreeing - needed
-  const who = agreeing === voters ? spelled(voters) : `${spelled(agreeing)} of ${spelled(voters).toLowerCase()}`
-  return `${who} servers agree. ${spare <= 0 ? 'None' : spelled(spare)} may fail.`
+  if (agreeing === voters)
+    return `${capitalized(allOf(voters, 'server', ['is healthy', 'are healthy']))}. The cluster ${toleranceText(spare)}.`
+  return `${agreeing} of ${voters} servers are healthy. The cluster ${remainingToleranceText(spare)}.`
 }
 
 function summary({ voters, agreeing, needed, hasLeader, servers }: ServersState, { identity }: AgentApi): string {
   if (!hasLeader && agreeing >= needed)
-    return `${identity.name} hears ${agreeing} of ${count(voters, 'server')}: they should elect a leader within seconds.`
+    return `${identity.name} can reach ${agreeing} of ${count(voters, 'server')}. They should elect a leader within seconds.`
   if (!hasLeader)
-    return `${identity.name} hears ${agreeing} of ${count(voters, 'server')}, and ${needed} ${needed === 1 ? 'is' : 'are'} needed. Names still resolve from what is known.`
+    return `${identity.name} can reach ${agreeing} of ${count(voters, 'server')}, but a quorum requires ${needed}. DNS names still resolve from the last known state.`
   const leader = servers.find(({ leads }) => leads)?.name
-  const leads = leader === undefined ? '' : `${leader} leads. `
+  const leads = leader === undefined ? '' : `${leader} is the leader. `
   if (voters === 1)
-    return `${leads}If it is lost, nothing can be written until it is back. With three servers, one may fail.`
-  if (voters === 2) return `${leads}They agree only together. With a third server, any of them may fail.`
-  return `${leads}A change counts when ${needed} of the ${voters} have it on disk.`
+    return `${leads}If this server went down, writes would fail until it came back. A cluster with three servers can tolerate one failure.`
+  if (voters === 2) return `${leads}A quorum requires both servers. Add a third server to tolerate one failure.`
+  return `${leads}A write is committed when ${needed} of the ${voters} servers have saved it to disk.`
 }
 
 function facts(api: AgentApi, datacenters: readonly string[] | undefined, certificates: number): Html {
@@ -67,10 +69,10 @@ function facts(api: AgentApi, datacenters: readonly string[] | undefined, certif
   const locks = sessions.reduce((sum, { id }) => sum + view.lockedKeys(id).length, 0)
   const encrypted = api.statistics().serf_lan?.encrypted
   const others = datacenters?.filter((name) => name !== identity.datacenter)
-  return html`<section><h2>Also in this cluster</h2><dl class="facts">
-<dt>Sessions</dt><dd>${sessions.length === 0 ? 'none, so no locks' : html`<a href="sessions">${count(sessions.length, 'session')}</a> ${sessions.length === 1 ? 'holds' : 'hold'} ${locks === 0 ? 'no lock' : count(locks, 'lock')}`}</dd>
-<dt>Datacenters</dt><dd>${identity.datacenter}${others === undefined ? '; others are not known yet' : others.length === 0 ? ' only' : `, joined with ${listed(others)}`}</dd>
-${encrypted !== undefined && html`<dt>Gossip</dt><dd>${encrypted === 'true' ? 'encrypted: an agent needs the key to join' : 'not encrypted: any agent that reaches these hosts can join'}</dd>`}
+  return html`<section><h2>Cluster details</h2><dl class="facts">
+<dt>Sessions</dt><dd>${sessions.length === 0 ? 'none' : html`<a href="sessions">${count(sessions.length, 'session')}</a> ${sessions.length === 1 ? 'holds' : 'hold'} ${locks === 0 ? 'no locks' : count(locks, 'lock')}`}</dd>
+<dt>Datacenters</dt><dd>${identity.datacenter}${others === undefined ? '; other datacenters are not known yet' : others.length === 0 ? ' only' : `, joined with ${listed(others)}`}</dd>
+${encrypted !== undefined && html`<dt>Gossip</dt><dd>${encrypted === 'true' ? 'encrypted: an agent needs the gossip encryption key to join' : 'not encrypted: any agent that can reach these hosts can join'}</dd>`}
 <dt>TLS</dt><dd>${tlsText(api, certificates)}</dd>
 <dt>Access</dt><dd>${accessText(api)}</dd>
 </dl></section>`
@@ -78,19 +80,20 @@ ${encrypted !== undefined && html`<dt>Gossip</dt><dd>${encrypted === 'true' ? 'e
 
 /** @param certificates how many this agent shows to others */
 function tlsText(api: SelfApi, certificates: number): Html | string {
-  if (certificates > 0) return 'this agent has a certificate'
-  if (api.configuration().VerifyOutgoing === true) return 'this agent speaks it to servers'
-  return html`off: what agents send each other can be read on its way. <code>registry secure</code> turns it on`
+  if (certificates > 0) return 'enabled: this agent has a certificate'
+  if (api.configuration().VerifyOutgoing === true) return 'enabled for connections from this agent to servers'
+  return html`disabled: traffic between agents can be read in transit. Run <code>registry secure</code> to enable TLS`
 }
 
 /** The state of access control. It is no problem on the overview: many clusters are open on purpose. */
 function accessText(api: AgentApi): Html | string {
   const { enabled, defaultPolicy } = api.acl
-  if (enabled && defaultPolicy === 'deny') return 'by token: what its rules allow'
+  if (enabled && defaultPolicy === 'deny') return 'controlled by ACL tokens'
   if (isStillOpen(api)) {
-    return html`still open: requests without a token succeed. <code>registry secure -require-tokens</code> closes it`
+    return html`not fully secured: requests without a token are still allowed. Run <code>registry secure -require-tokens</code> to deny them`
   }
-  if (enabled) return html`open: requests without a token succeed. <a href="access">How to change that</a>`
-  const who = isReachedFromOutside(api) ? 'whoever reaches the API of an agent' : 'programs on this host'
-  return html`open: ${who} may do everything. <a href="access">How to change that</a>`
+  if (enabled)
+    return html`unsecured: requests without a token are allowed. <a href="access">How to secure the cluster</a>`
+  const who = isReachedFromOutside(api) ? 'anyone who can reach the API' : 'any application on this host'
+  return html`unsecured: ${who} has full access. <a href="access">How to secure the cluster</a>`
 }

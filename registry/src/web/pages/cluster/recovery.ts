@@ -1,4 +1,4 @@
-/** Recovery from lost servers, for the cluster's current state: the steps of `docs/upgrade-and-recover.md`. */
+/** Recovery from lost servers, for the cluster's current state: the steps of `docs/guides/backup-and-recovery.md`. */
 
 import { listed } from '../../../lib/counts.ts'
 import { shellWord } from '../../../lib/shell-word.ts'
@@ -14,14 +14,14 @@ export function recoverySteps(state: ServersState, agent: string, dataDirectory:
   const lost = servers.filter(({ isWell, votes }) => votes && !isWell).map(({ name }) => name)
   if (agreeing >= needed)
     return steps(
-      html`<li><b>Wait some seconds.</b> ${agreeing} of ${voters} servers answer, which is enough to elect a leader.</li>
-<li><b>It takes longer.</b> The servers do not reach each other at their server ports, or a disk is full: their logs say which. ${copyButton('registry monitor')}</li>`,
+      html`<li><b>Wait a few seconds.</b> ${agreeing} of ${voters} servers are reachable, which is enough to elect a leader.</li>
+<li><b>If no leader is elected, check the server logs.</b> The servers may be unable to reach each other on the server port, or a disk may be full. ${copyButton('registry monitor')}</li>`,
     )
   return steps(
-    html`<li><b>Start ${listed(lost)} again.</b> As soon as ${needed} of the ${voters} servers run, everything goes on where it was: nothing that was acknowledged is lost. If they run, and <code>registry status</code> there names a leader, the fault is on ${agent}, and none of the following is needed.</li>
-<li><b>Meanwhile, save what ${agent} knows.</b> ${copyButton('registry snapshot save -stale - >backup.snap')}</li>
-<li><b>They cannot come back, since their disks are gone.</b> If one server is left, let it go on alone: stop its agent, then run this, which shows what it will do and asks. ${copyButton(`registry recover -data-dir ${shellWord(dataDirectory)}`)} On a host of <code>scripts/join.sh</code>, these two do both: ${copyButton(`docker stop ${container}`)}${copyButton(`docker run --rm -it --volumes-from ${container} --entrypoint registry rollcall/registry recover -data-dir=/data`)} Start the agent, and then others with empty data directories, which join it. What a lost server alone had acknowledged is lost with it.</li>
-<li><b>Several servers are left.</b> Stop all of them and write the same <code>raft/peers.json</code> into their data directories; <code>raft/peers.info</code> beside it says how.</li>`,
+    html`<li><b>Restart ${listed(lost)}.</b> As soon as ${needed} of the ${voters} servers are running, the cluster resumes with no committed writes lost. If the other servers are already running and <code>registry status</code> on them shows a leader, the problem is on ${agent}. In that case, do not follow the remaining steps.</li>
+<li><b>Meanwhile, save a snapshot from ${agent}.</b> ${copyButton('registry snapshot save -stale - >backup.snap')}</li>
+<li><b>If the failed servers have lost their disks and only one server is left, recover that server.</b> Writes that had not reached the remaining server will be lost. Stop its agent, then run this command, which shows what it will do and asks for confirmation. ${copyButton(`registry recover -data-dir ${shellWord(dataDirectory)}`)} On a host set up with <code>scripts/join.sh</code>, use these two commands instead: ${copyButton(`docker stop ${container}`)}${copyButton(`docker run --rm -it --volumes-from ${container} --entrypoint registry rollcall/registry recover -data-dir=/data`)} Start the agent again. Then join new servers with empty data directories.</li>
+<li><b>If several servers are left, recover them together.</b> Stop all of them, and write the same <code>raft/peers.json</code> into their data directories. The file <code>raft/peers.info</code> explains the format.</li>`,
   )
 }
 
@@ -30,8 +30,8 @@ const steps = (items: Html) => html`<h2>What to do</h2><ol class="steps">${items
 /** Advice on lost servers for a cluster that still works. */
 export function lossAdvice({ servers }: ServersState): Html {
   const lost = servers.filter(({ isWell }) => !isWell).map(({ name }) => name)
-  return html`<section><h2>${lost.length === 0 ? 'When a server is lost' : `What to do about ${listed(lost)}`}</h2><dl class="facts">
-<dt>It comes back</dt><dd>Start it again, also at another address. It goes on where it was.</dd>
-<dt>Its disk is gone</dt><dd>Start it with an empty data directory and <code>-retry-join</code>. It gets everything, and votes when it has been well for a while.</dd>
-<dt>It stays away</dt><dd>Start another server, which takes its place. Until then the lost one may stay in this list, which costs nothing.</dd></dl></section>`
+  return html`<section><h2>${lost.length === 0 ? 'If a server fails' : `What to do about ${listed(lost)}`}</h2><dl class="facts">
+<dt>Temporary failure</dt><dd>Restart the server, at the same address or a new address. It catches up automatically.</dd>
+<dt>Lost disk</dt><dd>Start the server with an empty data directory and <code>-retry-join</code>. It copies the state from the leader, and becomes a voter after it has been healthy for a while.</dd>
+<dt>Permanent failure</dt><dd>Start a new server to replace it. Until then, you can safely leave the failed server in this list.</dd></dl></section>`
 }

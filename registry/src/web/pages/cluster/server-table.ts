@@ -16,7 +16,7 @@ export function serverTable({ servers }: ServersState, view: StoreView, now: num
   // Without a leader nobody knows the logs of the others.
   const ofLogs = leader?.report === undefined ? undefined : logCells(leader, view)
   const heads = ofLogs && html`<th scope="col">Log</th><th scope="col" class="wide">Round trip to the leader</th>`
-  return html`<table class="servers"><thead><tr><th scope="col">Server</th><th scope="col">Part</th><th scope="col">Health</th>${heads}</tr></thead>
+  return html`<table class="servers"><thead><tr><th scope="col">Server</th><th scope="col">Role</th><th scope="col">Health</th>${heads}</tr></thead>
 <tbody>${servers.map(
     (server) =>
       html`<tr id="server-${server.address}"><td>${nameOf(server)}</td><td class="part">${partOf(server)}</td>
@@ -29,23 +29,23 @@ function nameOf({ name, address }: ServerState): Content {
 }
 
 function partOf({ leads, votes }: ServerState): Content {
-  if (leads) return 'leads'
-  return votes ? 'votes' : html`learns <small>it votes when it has been well for a while</small>`
+  if (leads) return 'leader'
+  return votes ? 'follower' : html`non-voter <small>becomes a voter after it has been healthy for a while</small>`
 }
 
 function healthOf({ isWell, report }: ServerState, now: number): Content {
-  if (report === undefined) return isWell ? 'is there' : 'is silent'
-  if (isWell) return html`well <small>${time(report.stableSince, 'since')}</small>`
-  return html`not well <small>${reasonOf(report, now)}</small>`
+  if (report === undefined) return isWell ? 'reachable' : 'unreachable'
+  if (isWell) return html`healthy <small>${time(report.stableSince, 'since')}</small>`
+  return html`unhealthy <small>${reasonOf(report, now)}</small>`
 }
 
 /** A server counts as silent after this time, which is more than a busy server needs. */
 const silence: Millis = 2_000
 
 function reasonOf({ lastContact, serfStatus }: NonNullable<ServerState['report']>, now: number): Content {
-  if (lastContact === undefined) return 'it has not answered this leader'
-  if (lastContact > silence) return html`last answer ${time(1000 * Math.round((now - lastContact) / 1000), 'ago')}`
-  return serfStatus === 'alive' ? 'it answers late or is behind' : 'it answers the leader, but not the probes'
+  if (lastContact === undefined) return 'has not responded to the current leader'
+  if (lastContact > silence) return html`last response ${time(1000 * Math.round((now - lastContact) / 1000), 'ago')}`
+  return serfStatus === 'alive' ? 'responds slowly or is behind' : 'responds to the leader, but not to gossip probes'
 }
 
 /** A lag of up to this many entries is normal during writes. */
@@ -61,7 +61,7 @@ function logCells(leader: ServerState, view: StoreView): (server: ServerState) =
     const progress = lag <= (isWell ? inFlight : 0) ? 'up to date' : `${count(lag, 'entry', 'entries')} behind`
     // The leader learns a server's index with its first answer.
     const isKnown = report !== undefined && (server === leader || report.lastContact !== undefined)
-    return html`<td>${!isKnown ? 'not known' : html`${progress} <small class="wide">term ${report.lastTerm}, index ${report.lastIndex.toLocaleString('en-US')}</small>`}</td>
+    return html`<td>${!isKnown ? 'unknown' : html`${progress} <small class="wide">term ${report.lastTerm}, index ${report.lastIndex.toLocaleString('en-US')}</small>`}</td>
 <td class="wide">${distance !== undefined && roundTripText(distance)}</td>`
   }
 }

@@ -29,10 +29,10 @@ export function leftOutNotes({ instances }: Pick<DnsAnswer, 'instances'>, all: r
   const [crowded, ...others] = instances.filter(({ leftOutBy }) => leftOutBy === 'room')
   const notes = unfit.slice(0, reasonsMax).map(({ where, node, id, leftOutBy, why }) => {
     const instance = leftOutBy === 'check' && all.find((each) => each.service.id === id && each.node.name === node)
-    return html`<li><b class="mono">${where}</b> is ${instance ? `left out: ${leftOutReason(instance)}` : why}</li>`
+    return html`<li><b class="mono">${where}</b> is ${instance ? `excluded: ${leftOutReason(instance)}` : why}</li>`
   })
   if (unfit.length > reasonsMax)
-    notes.push(html`<li>${count(unfit.length - reasonsMax, 'more instance')} left out</li>`)
+    notes.push(html`<li>${count(unfit.length - reasonsMax, 'more instance')} excluded</li>`)
   if (crowded !== undefined) {
     const more = others.length + 1
     notes.push(html`<li><b>${count(more, 'more instance')}</b> ${more === 1 ? 'is' : 'are'} ${crowded.why}</li>`)
@@ -48,28 +48,28 @@ export function answerNotes(typed: string, answer: DnsAnswer, circumstances: Cir
   const notes =
     about.kind === 'service' ? serviceNotes(about, answer, circumstances) : otherNotes(about, answer, circumstances)
   if (response?.isTruncated)
-    notes.push(html`<li>The whole answer is too long for UDP. Resolvers ask again over TCP.</li>`)
+    notes.push(html`<li>The full response is too large for UDP. Resolvers retry over TCP.</li>`)
   if (response?.rcode === 'NXDOMAIN' && /[A-Z]/.test(typed)) {
-    notes.push(html`<li>Capital letters are not the reason: in DNS they are the same as small ones.</li>`)
+    notes.push(html`<li>DNS names are case-insensitive, so the capital letters are not the cause.</li>`)
   }
   if (about.kind === 'service' && !typed.includes('.')) {
     notes.push(
-      html`<li>A container that asks for <b>${typed}</b> alone needs <code>--dns-search service.${domain}</code>, and on Alpine also <code>--dns-opt ndots:1</code>.</li>`,
+      html`<li>To resolve the short name <b>${typed}</b>, a container needs <code>--dns-search service.${domain}</code>, and on Alpine also <code>--dns-opt ndots:1</code>.</li>`,
     )
   }
   return notes
 }
 
 function failureNote({ askedAt, about }: DnsAnswer, { view }: Circumstances): Html {
-  if (askedAt !== undefined) return html`<li>None of the servers that were asked gave an answer.</li>`
+  if (askedAt !== undefined) return html`<li>None of the servers that were queried responded.</li>`
   const instances = about.kind === 'service' ? view.instances(about.service).value : []
   const waiting = instances.find(({ checks }) => checks.some(isUnconfirmed))
   if (waiting !== undefined) {
-    return html`<li>Docker or the host ${waiting.node.name} has stopped, and its registrator has not seen the container since. Programs are told to try again.</li>`
+    return html`<li>Docker or the host ${waiting.node.name} was stopped, and the registrator has not confirmed the container since. The response tells clients to retry.</li>`
   }
   return view.index === 0
-    ? html`<li>This agent has not heard from a leader yet, so it knows no names.</li>`
-    : html`<li>What this agent knows is older than <code>dns_config.max_stale</code> allows, or from before a reboot, and it reaches no leader.</li>`
+    ? html`<li>This agent has not contacted a leader yet, so it cannot resolve any names.</li>`
+    : html`<li>This agent cannot reach a leader, and its data is older than <code>dns_config.max_stale</code> allows or dates from before a reboot.</li>`
 }
 
 function serviceNotes(
@@ -81,9 +81,9 @@ function serviceNotes(
   if (answer.instances.length === 0) {
     const near = nearNames(service, [...view.services().value.keys()]).map((each) => `${each}.service.${domain}`)
     return [
-      html`<li>No service is called <b>${service}</b>.${meant(near)}</li>`,
+      html`<li>There is no service named <b>${service}</b>.${meant(near)}</li>`,
       ...underscoreNotes(service, domain),
-      html`<li>If its container runs, this says on that host why it is no service: ${copyButton(explainCommand)}</li>`,
+      html`<li>If the container is running, run this on its host to see why it is not registered: ${copyButton(explainCommand)}</li>`,
     ]
   }
   const instances = view.instances(service).value
@@ -96,7 +96,7 @@ function serviceNotes(
         (name) => view.instances(name).value.length > 0,
       )
       return [
-        html`<li>No instance of <b>${service}</b> has a port called <b>${portNameIn(tag)}</b>.${meant(others)}</li>`,
+        html`<li>No instance of <b>${service}</b> has a port named <b>${portNameIn(tag)}</b>.${meant(others)}</li>`,
       ]
     }
     const near = tags.slice(0, 5).map((each) => `${each}.${service}.service.${domain}`)
@@ -104,21 +104,21 @@ function serviceNotes(
       html`<li>No instance of <b>${service}</b> has the tag <b>${tag}</b>.${meant([`${service}.service.${domain}`, ...near])}</li>`,
     ]
   }
-  const srv = onlySrv && answer.type !== 'SRV' ? [html`<li>Such a name has SRV records only.</li>`] : []
+  const srv = onlySrv && answer.type !== 'SRV' ? [html`<li>Names of this form have only SRV records.</li>`] : []
   return [...leftOutNotes(answer, instances), ...srv]
 }
 
 function datacenterNote(datacenter: string, { response, needsOthers }: DnsAnswer): Html {
   return response?.rcode === 'NXDOMAIN' && !needsOthers
-    ? html`<li>No datacenter is called <b>${datacenter}</b>.</li>`
-    : html`<li>The name is about the datacenter <b>${datacenter}</b>.</li>`
+    ? html`<li>There is no datacenter named <b>${datacenter}</b>.</li>`
+    : html`<li>The name refers to the datacenter <b>${datacenter}</b>.</li>`
 }
 
 function underscoreNotes(service: string, domain: string): Html[] {
   if (!service.startsWith('_')) return []
   const bare = service.replace(/^_+/, '')
   return [
-    html`<li>Names for ports have two parts with an underscore: ${link(`_${bare}._tcp.service.${domain}`, 'SRV')}</li>`,
+    html`<li>An SRV name needs two labels that start with an underscore: ${link(`_${bare}._tcp.service.${domain}`, 'SRV')}</li>`,
   ]
 }
 
@@ -134,31 +134,31 @@ function otherNotes(
   const isMissing = response?.rcode === 'NXDOMAIN'
   switch (about.kind) {
     case 'node': {
-      if (!isMissing) return [html`<li>It is the address of the host <b>${about.node}</b>.</li>`]
+      if (!isMissing) return [html`<li>This is the address of the host <b>${about.node}</b>.</li>`]
       const near = nearNames(
         about.node,
         view.nodes().value.map((node) => node.name),
       )
       return [
-        html`<li>No host is called <b>${about.node}</b>.${meant(near.map((each) => `${each}.node.${domain}`))}</li>`,
+        html`<li>There is no host named <b>${about.node}</b>.${meant(near.map((each) => `${each}.node.${domain}`))}</li>`,
       ]
     }
     case 'query':
       return [
-        html`<li>${isMissing ? 'There is no such prepared query, or it finds nothing.' : 'A prepared query found this.'}</li>`,
+        html`<li>${isMissing ? 'The prepared query does not exist, or returns no instances.' : 'This is the result of a prepared query.'}</li>`,
       ]
     case 'address':
-      return [html`<li>The name itself says the address.</li>`]
+      return [html`<li>The address is encoded in the name.</li>`]
     case 'reverse':
       return [
-        html`<li>Hosts with this address come first, then services${(recursors.length > 0 || followsHost) && ', then what recursors say'}.</li>`,
+        html`<li>A reverse lookup tries hosts with this address first, then services${(recursors.length > 0 || followsHost) && ', then the upstream DNS servers'}.</li>`,
       ]
     case 'outside':
       return outsideNotes(name, circumstances)
     case 'emptyNonTerminal':
     case 'unknown':
       return [
-        html`<li>Below <b>${domain}</b> there are <code>NAME.service</code>, <code>TAG.NAME.service</code>, <code>PORT.port.NAME.service</code>, <code>_NAME._tcp.service</code> for ports, <code>HOST.node</code> and <code>NAME.query</code>.</li>`,
+        html`<li>Valid names under <b>${domain}</b> are <code>NAME.service</code>, <code>TAG.NAME.service</code>, <code>PORT.port.NAME.service</code>, <code>_NAME._tcp.service</code> for ports, <code>HOST.node</code> and <code>NAME.query</code>.</li>`,
       ]
     default:
       return about satisfies never
@@ -168,10 +168,10 @@ function otherNotes(
 function outsideNotes(name: string, { view, facts: { domain, recursors, followsHost } }: Circumstances): Html[] {
   const isOne = recursors.length === 1
   const others = followsHost
-    ? 'the name servers of this host answer it'
+    ? 'the query is forwarded to the DNS servers of this host'
     : recursors.length === 0
-      ? 'this agent has no recursors (-recursor) and refuses to answer, so containers need another --dns for such names'
-      : `the ${isOne ? 'recursor' : 'recursors'} ${listed(recursors)} ${isOne ? 'answers' : 'answer'} it`
+      ? 'this agent has no recursors (-recursor) and refuses the query, so containers need an additional --dns server for such names'
+      : `the query is forwarded to the ${isOne ? 'recursor' : 'recursors'} ${listed(recursors)}`
   const completed = withDomain(name.replace(/\.$/, '').toLowerCase(), view, domain)
   return [
     html`<li>The name does not end in <b>${domain}</b>: ${others}.${meant(completed === undefined ? [] : [completed])}</li>`,
@@ -187,10 +187,7 @@ function withDomain(name: string, view: CatalogReads, domain: string): string | 
 
 /** Suggests names to ask for instead. */
 function meant(names: readonly string[]): Content {
-  return (
-    names.length > 0 &&
-    html` There ${names.length === 1 ? 'is' : 'are'} ${names.map((name, at) => [at > 0 && ', ', link(name)])}.`
-  )
+  return names.length > 0 && html` Did you mean ${names.map((name, at) => [at > 0 && ' or ', link(name)])}?`
 }
 
 const link = (name: string, type = ''): Html => html`<a href="${address('dns', { name, type })}">${name}</a>`

@@ -42,7 +42,7 @@ async function dns(context: PageContext): Promise<Page | Redirect> {
   const example = `${service ?? consulServiceId}.service.${facts.domain}`
   return {
     title: 'DNS',
-    content: html`<h1>${typeof answer === 'object' ? headline(answer) : 'What a container gets when it asks'}</h1>
+    content: html`<h1>${typeof answer === 'object' ? headline(answer) : 'Test a DNS query'}</h1>
 <p class="sub">${introduction(answer, facts)}</p>
 ${form(inquiry, example)}
 ${typeof answer === 'object' && answerSections(inquiry, answer, context, facts)}
@@ -59,37 +59,37 @@ function nameToTry({ about, instances }: DnsAnswer, example: string, { domain }:
 
 function headline({ name, type, about, response, instances }: DnsAnswer): string {
   const shown = name.replace(/\.$/, '')
-  if (response === undefined) return `${shown} is for other servers to answer`
+  if (response === undefined) return `${shown} is resolved by other servers`
   const { rcode, records } = response
   // The name does not exist for a resolver, but that would mislead a person who knows the service.
   if (rcode === 'NXDOMAIN' && instances.some(({ leftOutBy }) => leftOutBy === 'check'))
-    return `${shown} leads to no instance now`
+    return `${shown} has no healthy instances`
   if (rcode === 'NXDOMAIN') return `${shown} does not exist`
-  if (rcode === 'REFUSED') return `${shown} gets no answer here`
-  if (rcode !== 'NOERROR') return `${shown} cannot be answered now`
+  if (rcode === 'REFUSED') return `This agent refuses queries for ${shown}`
+  if (rcode !== 'NOERROR') return `${shown} cannot be resolved right now`
   if (records.length === 0) return `${shown} has no ${type} record`
   if (about.kind !== 'service' || instances.length === 0) return `${shown} has ${count(records.length, 'record')}`
   const answered = instances.filter((each) => each.answered).length
-  return `${shown} leads to ${answered === instances.length ? '' : `${answered} of `}${count(instances.length, 'instance')}`
+  return `${shown} resolves to ${answered === instances.length ? '' : `${answered} of `}${count(instances.length, 'instance')}`
 }
 
 function introduction(answer: DnsAnswer | string | undefined, facts: DnsFacts): Html | string {
   const { port } = facts
   if (typeof answer === 'string') return `${answer}.`
   if (port < 0) {
-    return html`The DNS port of this agent is off, so containers cannot ask it; <code>-dns-port 53</code> turns it on. It would answer as shown here.`
+    return html`DNS is disabled on this agent, so containers cannot query it. Enable DNS with <code>-dns-port 53</code>. This page shows how the agent would respond.`
   }
   if (answer === undefined)
-    return 'Type a name, a service alone or an address: the answer comes with the reasons for it.'
-  if (answer.askedAt !== undefined) return html`Other servers were asked ${time(answer.askedAt, 'ago')}.`
-  if (answer.needsOthers) return `Press Enter to ask ${othersOf(answer.about, facts)}.`
-  return 'Answered from what this agent knows now, with the settings of its DNS port.'
+    return 'Enter a DNS name, a service name or an IP address to see the response that a container would get, and why.'
+  if (answer.askedAt !== undefined) return html`Other servers were queried ${time(answer.askedAt, 'ago')}.`
+  if (answer.needsOthers) return `Press Enter to query ${othersOf(answer.about, facts)}.`
+  return 'This response is based on the current state and DNS settings of this agent.'
 }
 
 /** The other servers that can answer the question. */
 function othersOf(about: DnsSubject, { recursors, followsHost }: DnsFacts): string {
   if ('datacenter' in about && about.datacenter !== undefined) return `the datacenter ${about.datacenter}`
-  if (about.kind !== 'query' && followsHost) return 'the name servers of this host'
+  if (about.kind !== 'query' && followsHost) return 'the DNS servers of this host'
   return about.kind === 'query' || recursors.length === 0 ? 'other datacenters' : listed(recursors)
 }
 
@@ -98,16 +98,16 @@ function form({ name, type, transport }: DnsInquiry, example: string): Html {
     html`<option value="${value}" ${chosen && html`selected`}>${label}</option>`
   return html`<form class="filters" data-live method="get" action="dns">
 <input type="text" name="name" value="${name}" placeholder="${example}" aria-label="Name or address" autocomplete="off" autocapitalize="off" spellcheck="false">
-<select name="type" aria-label="Type of record">${recordTypes.map((each) => option(each === 'A' ? '' : each, each, each === type.toUpperCase()))}</select>
+<select name="type" aria-label="Record type">${recordTypes.map((each) => option(each === 'A' ? '' : each, each, each === type.toUpperCase()))}</select>
 <select name="over" aria-label="Transport">${option('', 'over UDP', transport === 'udp')}${option('tcp', 'over TCP', transport === 'tcp')}</select>
-<button name="go" value="1">Ask</button></form>`
+<button name="go" value="1">Query</button></form>`
 }
 
 function answerSections(inquiry: DnsInquiry, answer: DnsAnswer, { view }: PageContext, facts: DnsFacts): Html {
   const notes = answerNotes(inquiry.name, answer, { view, facts })
   const { response, name, type } = answer
   const command = digCommand(name.replace(/\.$/, ''), type, inquiry.transport, facts)
-  return html`<div class="two"><section><h2>The answer</h2>
+  return html`<div class="two"><section><h2>Response</h2>
 <pre><i>$ ${command}</i>${response === undefined ? '' : `\n${response.lines.join('\n')}`}</pre></section>
-<section><h2>Why</h2><ul class="why prose">${notes.length === 0 ? html`<li>All instances are healthy, and all are in the answer.</li>` : notes}</ul></section></div>`
+<section><h2>Explanation</h2><ul class="why prose">${notes.length === 0 ? html`<li>All instances are healthy and included in the response.</li>` : notes}</ul></section></div>`
 }

@@ -7,7 +7,7 @@ import { type Html, html } from '../../html.ts'
 export function askedInVain(state: ClusterState): Html | undefined {
   const names = listedMissingNames(state)
   if (names.length === 0) return undefined
-  return html`<h2>Asked in vain</h2><ul class="why prose">${names.map(
+  return html`<h2>Failed queries</h2><ul class="why prose">${names.map(
     ({ name, why, asked }) => html`<li><a href="${address('dns', { name })}">${name}</a>: ${why()} ${asked}</li>`,
   )}</ul>`
 }

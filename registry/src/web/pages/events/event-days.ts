@@ -31,7 +31,7 @@ export function eventDays(
   const markMoment = (at: number) => {
     beginDay(at)
     endList()
-    parts.push(html`<p class="moment" id="moment">${time(at, 'time')} <span>is the time you asked for</span></p>`)
+    parts.push(html`<p class="moment" id="moment">${time(at, 'time')} <span>(selected time)</span></p>`)
   }
   for (const [position, event] of events.entries()) {
     if (position === moment?.place) markMoment(moment.at)

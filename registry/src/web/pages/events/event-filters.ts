@@ -6,10 +6,10 @@ import { addressOf, type EventGroupName, type EventSelection, eventGroups } from
 
 const periods: readonly [since: string, words: string][] = [
   ['', 'Any time'],
-  ['1h', 'The last hour'],
-  ['8h', 'The last 8 hours'],
-  ['24h', 'The last day'],
-  ['168h', 'The last week'],
+  ['1h', 'Last hour'],
+  ['8h', 'Last 8 hours'],
+  ['24h', 'Last 24 hours'],
+  ['168h', 'Last 7 days'],
 ]
 
 export function eventFilters(selection: EventSelection, log: readonly ClusterEvent[], zone: TimeZone): Html {
@@ -24,7 +24,7 @@ export function eventFilters(selection: EventSelection, log: readonly ClusterEve
 <label>Go to <input type="datetime-local" name="at" value="${at !== undefined && zone.localText(at)}"></label>
 <noscript><button>Show</button></noscript></form>
 ${names('event-services', log, ({ service }) => service)}${names('event-hosts', log, ({ node }) => node)}
-<ul class="filter" aria-label="Kinds of events">${Object.entries(eventGroups).map(
+<ul class="filter" aria-label="Event types">${Object.entries(eventGroups).map(
     ([name, { title }]) =>
       html`<li><a href="${addressOf({ ...selection, what: name as EventGroupName, before: undefined })}" ${name === what && html`aria-current="true"`}>${title}</a></li>`,
   )}</ul>`

@@ -20,7 +20,7 @@ interface EventGroup {
 
 /** Groups of events, by their names in the address. */
 export const eventGroups = {
-  '': { title: 'Everything' },
+  '': { title: 'All' },
   failures: {
     title: 'Failures',
     filter: [

@@ -45,11 +45,11 @@ ${log.length === 0 ? nothingYet(view.level) : [eventFilters(selection, log, zone
 function latestHeadline(about: readonly ClusterEvent[], { service, host }: EventSelection): Html {
   const oldest = about.at(-1)
   const subject = service === '' ? host : host === '' ? service : `${service} on ${host}`
-  if (oldest === undefined) return html`<h1>Nothing has happened${subject !== '' && ` to ${subject}`} yet</h1>`
+  if (oldest === undefined) return html`<h1>No events${subject !== '' && ` for ${subject}`} yet</h1>`
   const failure = about.find(isFailure)
   if (failure === undefined) {
-    const text = subject === '' ? 'Nothing has failed' : `${subject} has not failed`
-    return html`<h1>${text} ${time(oldest.since, 'since')}</h1><p class="sub">The latest: ${eventSentence(about[0] as ClusterEvent)}</p>`
+    const text = subject === '' ? 'No failures' : `${subject} has had no failures`
+    return html`<h1>${text} ${time(oldest.since, 'since')}</h1><p class="sub">Latest event: ${eventSentence(about[0] as ClusterEvent)}</p>`
   }
   const text = subject === '' ? 'The last failure was' : `${subject} last failed`
   return html`<h1>${text} ${time(failure.at, 'ago')}</h1><p class="sub">${eventSentence(failure)}</p>`
@@ -64,15 +64,15 @@ function momentHeadline(about: readonly ClusterEvent[], at: number): Html {
   const [nearest] = failures.sort((one, other) => distance(one) - distance(other))
   const answer: Content =
     nearest === undefined
-      ? 'Nothing failed in the hour before it or after it.'
-      : html`The nearest failure, at ${time(nearest.at)}: ${eventSentence(nearest)}`
-  return html`<h1>What happened around ${time(at)}</h1><p class="sub">${answer}</p>`
+      ? 'There were no failures within an hour of this time.'
+      : html`The closest failure was at ${time(nearest.at)}: ${eventSentence(nearest)}`
+  return html`<h1>Events around ${time(at)}</h1><p class="sub">${answer}</p>`
 }
 
 function nothingYet(level: number): Html {
   if (level >= eventsFormat)
-    return html`<p>Hosts that fail, services that come and go and checks that turn will be here, with their causes.</p>`
-  return html`<p>The cluster remembers events from level ${eventsFormat} on, and it is at level ${level}. <a href="cluster">See what it waits for</a></p>`
+    return html`<p>Host failures, service registrations and health check changes will appear here, with their causes.</p>`
+  return html`<p>Recording events requires data format level ${eventsFormat}, but the cluster is at level ${level}. <a href="cluster">View versions</a></p>`
 }
 
 function list(
@@ -81,7 +81,7 @@ function list(
   { zone, tokenLink }: { zone: TimeZone; tokenLink: TokenLink },
 ): Html {
   const { at, before } = selection
-  if (found.length === 0) return html`<p>Nothing fits. <a href="events">Show everything</a></p>`
+  if (found.length === 0) return html`<p>No matching events. <a href="events">Show all events</a></p>`
   const isPast = (event: ClusterEvent) =>
     before !== undefined ? event.id < before : at === undefined || event.at <= at
   const first = found.findIndex(isPast)
@@ -92,7 +92,7 @@ function list(
   const later = start > 0 && newest !== undefined && addressOf({ ...selection, at: newest.at, before: undefined })
   const isMore = start + rowsMax < found.length && oldest !== undefined
   const moment = at === undefined || before !== undefined ? undefined : { at, place: past - start }
-  return html`${later && html`<p class="pages"><a href="${later}">${count(start, 'later event')}</a> · <a href="${addressOf({ ...selection, at: undefined, before: undefined })}">To the latest</a></p>`}
+  return html`${later && html`<p class="pages"><a href="${later}">${count(start, 'later event')}</a> · <a href="${addressOf({ ...selection, at: undefined, before: undefined })}">Jump to latest</a></p>`}
 <div class="log">${eventDays(shown, { zone, tokenLink }, moment)}</div>
 ${isMore && html`<p class="pages"><a href="${addressOf({ ...selection, at: undefined, before: oldest.id })}">${count(found.length - start - rowsMax, 'earlier event')}</a></p>`}`
 }
@@ -100,6 +100,6 @@ ${isMore && html`<p class="pages"><a href="${addressOf({ ...selection, at: undef
 /** @param isGuarded the API needs a token, which a link does not have */
 function footer(log: readonly ClusterEvent[], selection: EventSelection, isGuarded: boolean): Html {
   const oldest = log.at(-1) as ClusterEvent
-  return html`<h2>The whole log</h2><p>${count(log.length, 'event')} since ${time(oldest.since)}; the latest 10,000 are kept. ${!isGuarded && html`<a href="${apiAddress(selection)}" download="events.json">Download these as JSON</a>`}</p>
-<p>On any host: ${copyButton(commandOf(selection))}</p>`
+  return html`<h2>Event log</h2><p>${count(log.length, 'event')} since ${time(oldest.since)}. The latest 10,000 are kept. ${!isGuarded && html`<a href="${apiAddress(selection)}" download="events.json">Download the matching events as JSON</a>`}</p>
+<p>To list the matching events, run this on any host: ${copyButton(commandOf(selection))}</p>`
 }

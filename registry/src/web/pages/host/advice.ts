@@ -18,22 +18,23 @@ export function advice(host: HostState, state: ClusterState, api: AgentApi): Htm
 const steps = (items: Html) => html`<h2>What to do</h2><ol class="steps">${items}</ol>`
 
 function silence({ node, role }: HostState, { hasLeader }: ClusterState): Html {
-  const outcome = role === 'agent' ? '' : 'As a server it is counted until then, or until another one takes its place.'
-  return steps(html`<li><b>See whether the host runs,</b> and whether others reach it. ${copyButton(`ping ${shellWord(node.address)}`)}</li>
-<li><b>Start its agent again.</b> It comes back with its instances, also at another address. On a host that <code>scripts/join.sh</code> has set up: ${copyButton('./scripts/join.sh')}</li>
-<li><b>It will not come back.</b> ${hasLeader ? html`Let it go, and its instances with it. After three days that happens by itself. ${outcome} ${copyButton(`registry force-leave ${shellWord(node.name)}`)}` : html`<a href="cluster">See how the others go on without it</a>: first they need a leader.`}</li>`)
+  const outcome =
+    role === 'agent' ? '' : 'The host counts as a server until it is removed or another server replaces it.'
+  return steps(html`<li><b>Check that the host is running</b> and that other hosts can reach it. ${copyButton(`ping ${shellWord(node.address)}`)}</li>
+<li><b>Restart its agent.</b> The host rejoins with its instances, even if its address has changed. On a host set up with <code>scripts/join.sh</code>, run: ${copyButton('./scripts/join.sh')}</li>
+<li><b>If the host will not come back, remove it.</b> ${hasLeader ? html`This also deregisters its instances. Otherwise, the host is removed automatically after three days. ${outcome} ${copyButton(`registry force-leave ${shellWord(node.name)}`)}` : html`The cluster needs a leader first. <a href="cluster">View recovery steps</a>`}</li>`)
 }
 
 /** How to remove a host that was registered through the API: only its author knows whether it comes back. */
 function removal({ node }: HostState, api: AgentApi): Html {
   const body = shellWord(JSON.stringify({ Node: node.name }))
-  return steps(html`<li><b>No agent runs there.</b> The host was registered through the API, and the program that did so has to say that it is well again.</li>
-<li><b>It is gone.</b> Remove it and its instances. ${copyButton(`${curl(api)} -X PUT ${agentUrl(api)}/v1/catalog/deregister -d ${body}`)}</li>`)
+  return steps(html`<li><b>This host has no agent.</b> It was registered through the API, so the application that registered it must update its health status.</li>
+<li><b>If the host no longer exists, deregister it.</b> This also deregisters its instances. ${copyButton(`${curl(api)} -X PUT ${agentUrl(api)}/v1/catalog/deregister -d ${body}`)}</li>`)
 }
 
 function maintenance({ node }: HostState): Html {
   return steps(
-    html`<li><b>When it is done,</b> say so on ${node.name}. Its instances are in DNS again at once. ${copyButton('registry maint -disable')}</li>`,
+    html`<li><b>When you have finished, disable maintenance mode</b> on ${node.name}. Its instances return to DNS immediately. ${copyButton('registry maint -disable')}</li>`,
   )
 }
 
@@ -41,6 +42,6 @@ function maintenance({ node }: HostState): Html {
 const container = '"$(docker ps -aqf name=registrator | head -1)"'
 
 function silentRegistrator({ node }: HostState): Html {
-  return steps(html`<li><b>See what the registrator on ${node.name} says.</b> ${copyButton(`docker logs --tail 20 ${container}`)}</li>
-<li><b>Start it again.</b> It compares what runs with what is registered, and nothing has to be done by hand. ${copyButton(`docker restart ${container}`)}</li>`)
+  return steps(html`<li><b>Check the registrator log on ${node.name}.</b> ${copyButton(`docker logs --tail 20 ${container}`)}</li>
+<li><b>Restart the registrator.</b> It automatically brings the registrations in line with the running containers. ${copyButton(`docker restart ${container}`)}</li>`)
 }

@@ -12,9 +12,9 @@ import { type Content, type Html, html } from '../../html.ts'
 import { roundTripText } from '../../parts/durations.ts'
 
 const roleText = {
-  leader: 'server, leads the cluster',
+  leader: 'server (leader)',
   server: 'server',
-  agent: 'agent',
+  agent: 'client agent',
   external: 'no agent: registered through the API',
 } satisfies Record<HostState['role'], string>
 
@@ -22,9 +22,9 @@ export function facts(host: HostState, times: ChangeTimes): Html {
   const { node, role, build } = host
   const rows: [name: string, value: Content][] = [
     ['Role', roleText[role]],
-    ['Rollcall', build || 'not known'],
+    ['Rollcall', build || 'unknown'],
     ['Registrator', registrator(host, times)],
-    ...(node.id === '' ? [] : [['Id', html`<code>${node.id}</code>`] as [string, Content]]),
+    ...(node.id === '' ? [] : [['ID', html`<code>${node.id}</code>`] as [string, Content]]),
     ...Object.entries(node.meta ?? {}).filter(([key, value]) => value !== '' && key !== versionMetaKey),
   ]
   return html`<dl class="facts">${rows.map(([name, value]) => html`<dt>${name}</dt><dd>${value}</dd>`)}</dl>`
@@ -39,10 +39,10 @@ function registrator({ instances }: HostState, times: ChangeTimes): Content {
     const at = times.checkTurned(silent)
     return html`has not reported${at !== undefined && html` ${time(at, 'since')}`}`
   }
-  if (instances.some(({ checks }) => checks.some(isHeartbeat))) return 'reports'
+  if (instances.some(({ checks }) => checks.some(isHeartbeat))) return 'running'
   const own = instances.filter(({ service }) => service.meta?.[ownerKey] !== undefined)
-  if (own.length === 0) return 'has registered nothing here'
-  return html`has registered ${count(own.length, 'instance')}. With <code>-ttl 30 -ttl-refresh 10</code> it also reports that it works.`
+  if (own.length === 0) return 'has not registered any instances on this host'
+  return html`has registered ${count(own.length, 'instance')}. To monitor the registrator itself, start it with <code>-ttl 30 -ttl-refresh 10</code>.`
 }
 
 const neighboursMax = 12
@@ -60,8 +60,8 @@ export function distances(view: StoreView, { node }: HostState): Html | undefine
     .sort((one, other) => one.roundTrip - other.roundTrip)
   if (others.length === 0) return undefined
   const shown = others.slice(0, neighboursMax)
-  return html`<h2>Round trips</h2><dl class="facts">${shown.map(({ name, roundTrip }) => html`<dt>${roundTripText(roundTrip)}</dt><dd>${hostLink(name)}</dd>`)}</dl>
-${others.length > shown.length && html`<p class="soft">The nearest ${shown.length} of ${count(others.length, 'host')}.</p>`}`
+  return html`<h2>Round-trip times</h2><dl class="facts">${shown.map(({ name, roundTrip }) => html`<dt>${roundTripText(roundTrip)}</dt><dd>${hostLink(name)}</dd>`)}</dl>
+${others.length > shown.length && html`<p class="soft">Showing the nearest ${shown.length} of ${count(others.length, 'host')}.</p>`}`
 }
 
 const sessionsMax = 10
@@ -72,7 +72,7 @@ export function sessions(view: SessionReads, { node }: HostState): Html | undefi
   if (all.length === 0) return undefined
   const row = ({ id, name }: (typeof all)[number]) => {
     const locks = view.lockedKeys(id).length
-    return html`<li id="session-${id}"><a href="${sessionAddress(id)}">${name || id}</a> holds ${locks === 0 ? 'no lock' : count(locks, 'lock')}</li>`
+    return html`<li id="session-${id}"><a href="${sessionAddress(id)}">${name || id}</a> holds ${locks === 0 ? 'no locks' : count(locks, 'lock')}</li>`
   }
   return html`<h2>Sessions</h2><ul class="prose">${all.slice(0, sessionsMax).map(row)}</ul>
 ${all.length > sessionsMax && html`<p><a href="${address('sessions', { q: node.name })}">All ${all.length} sessions</a></p>`}`

@@ -8,6 +8,7 @@ import {
   type HostState,
   type InstanceState,
 } from '../../../diagnosis/cluster-state.ts'
+import { healthLabel } from '../../../diagnosis/labels.ts'
 import { address, hostLink, serviceLink } from '../../../diagnosis/links.ts'
 import { nearNames } from '../../../diagnosis/near-names.ts'
 import { time } from '../../../diagnosis/phrase.ts'
@@ -49,20 +50,20 @@ function host({ view, api, name, access }: PageContext): Page {
     title: node.name,
     content: html`${crumb(node.name)}<h1>${headline(host, times)}</h1>
 <p class="sub">${host.isSilent ? consequences([host], state) : summary(host, state)}</p>
-<ul class="names" aria-label="Address and name in DNS, click to copy">${names(host, api.identity.domain).map((each) => html`<li>${copyButton(each)}</li>`)}</ul>
+<ul class="names" aria-label="Address and DNS name, click to copy">${names(host, api.identity.domain).map((each) => html`<li>${copyButton(each)}</li>`)}</ul>
 ${advice(host, state, api)}
 <h2>Instances</h2>${instanceTable(host)}
 <div class="two"><section><h2>Checks</h2>${checkList(checks, {
-      placeOf: ({ serviceName }) => (serviceName === '' ? 'of the host' : serviceName),
+      placeOf: ({ serviceName }) => (serviceName === '' ? 'host check' : serviceName),
       sinceOf: (check) => {
         const at = times.checkTurned(check)
         return at === undefined ? undefined : time(at, 'since')
       },
     })}
-<h2>What happened</h2>${eventList(eventsOf(view.clusterEvents().value, node.name), { limit: eventsMax, about: 'host', tokenLink: tokenLinks({ access, view }) })}
-<p><a href="${address('events', { host: node.name })}">All events of ${node.name}</a></p></section>
-<section><h2>Data</h2>${facts(host, times)}${distances(view, host)}${sessions(view, host)}
-<p>${copyButton(`${curl(api)} ${shellWord(`${agentUrl(api)}${path}`)}`)}</p>${!api.acl.enabled && html`<p><a href="${path}">Show the JSON</a></p>`}</section></div>`,
+<h2>Recent events</h2>${eventList(eventsOf(view.clusterEvents().value, node.name), { limit: eventsMax, about: 'host', tokenLink: tokenLinks({ access, view }) })}
+<p><a href="${address('events', { host: node.name })}">All events for ${node.name}</a></p></section>
+<section><h2>Details</h2>${facts(host, times)}${distances(view, host)}${sessions(view, host)}
+<p>${copyButton(`${curl(api)} ${shellWord(`${agentUrl(api)}${path}`)}`)}</p>${!api.acl.enabled && html`<p><a href="${path}">View as JSON</a></p>`}</section></div>`,
     topics: [
       { kind: 'node', node: node.name },
       { kind: 'sessions' },
@@ -75,31 +76,31 @@ ${advice(host, state, api)}
 
 function headline(host: HostState, times: ChangeTimes): Content {
   const { node, isSilent, health, instances } = host
-  if (isSilent && host.isOwn) return `Other agents do not hear ${node.name}`
+  if (isSilent && host.isOwn) return `Other agents cannot reach ${node.name}`
   if (isSilent) {
     const at = times.hostLost(node)
-    return html`${node.name} has not been heard from${at !== undefined && html` ${time(at, 'since')}`}`
+    return at === undefined
+      ? `${node.name} is unreachable`
+      : html`${node.name} has been unreachable ${time(at, 'since')}`
   }
-  if (health.word === 'in maintenance' || health.word === 'joining') return `${node.name} is ${health.word}`
+  if (health.word === 'in maintenance') return `${node.name} is in maintenance mode`
+  if (health.word === 'joining') return `${node.name} is joining`
   if (health.tone !== 'good')
-    return `${node.name} ${health.cause?.status === 'critical' ? 'fails' : 'has a warning from'} its check "${health.cause?.name || health.cause?.id}"`
+    return `${node.name} ${health.cause?.status === 'critical' ? 'is failing' : 'has a warning from'} check "${health.cause?.name || health.cause?.id}"`
   const out = instances.filter(({ isLeftOut }) => isLeftOut).length
-  if (out === 0) return `${node.name} answers`
-  return `${node.name} answers, and ${out === instances.length ? 'none' : `${instances.length - out}`} of its ${count(instances.length, 'instance')} ${instances.length - out === 1 ? 'does' : 'do'}`
+  if (out === 0) return `${node.name} is healthy`
+  if (instances.length === 1) return `${node.name} is reachable, but its only instance is excluded from DNS`
+  return `${node.name} is reachable, but ${out} of its ${count(instances.length, 'instance')} ${out === 1 ? 'is' : 'are'} excluded from DNS`
 }
 
 function summary({ role, instances }: HostState, { servers }: ClusterState): string {
   const part = {
-    leader: `It leads the cluster${servers.voters > 1 ? ` of ${servers.voters} servers` : ''}.`,
-    server: `One of ${servers.voters} servers.`,
-    agent: 'An agent that is no server.',
-    external: 'It was registered through the API, without an agent.',
+    leader: `This host is the leader${servers.voters > 1 ? ` of ${servers.voters} servers` : ''}.`,
+    server: `This host is one of ${servers.voters} servers.`,
+    agent: 'This host runs a client agent.',
+    external: 'This host was registered through the API and has no agent.',
   }
-  const runs =
-    instances.length === 0
-      ? 'Nothing runs'
-      : `${count(instances.length, 'instance')} ${instances.length === 1 ? 'runs' : 'run'}`
-  return `${part[role]} ${runs} there.`
+  return `${part[role]} It has ${instances.length === 0 ? 'no instances' : count(instances.length, 'instance')}.`
 }
 
 /** A valid DNS label. */
@@ -114,19 +115,19 @@ function names({ node }: HostState, domain: string): string[] {
 function instanceTable({ node, instances: unsorted }: HostState): Html {
   const instances = unsorted.toSorted(byService)
   if (instances.length === 0)
-    return html`<p class="soft">None: no container with a published port runs here, and nothing was registered by hand.</p>`
+    return html`<p class="soft">No instances. No container with a published port is running on this host, and no service was registered manually.</p>`
   const row = ({ service, health }: InstanceState) => {
     // The host's own failure is shown above.
     const cause = health.cause?.serviceId === '' ? undefined : health.cause
     const isAtHost = service.address === '' || service.address === node.address
-    return html`<tr id="instance-${service.id}"><td class="health">${healthMark(health)} ${health.word}${cause && html`<small>${cause.name || cause.id}</small>`}</td>
+    return html`<tr id="instance-${service.id}"><td class="health">${healthMark(health)} ${healthLabel(health.word)}${cause && html`<small>${cause.name || cause.id}</small>`}</td>
 <td>${serviceLink(service.name)}</td><td class="${isAtHost ? 'short' : 'address'}"><code>${isAtHost ? service.port || 'none' : endpointOf({ node, service })}</code></td>
 <td class="wide instance">${instanceTitle(service.id, service, node.name)}${service.tags.length > 0 && html`<small>${service.tags.join(', ')}</small>`}</td></tr>`
   }
   const unwellFirst = ['bad', 'warn', 'good'].flatMap((tone) => instances.filter(({ health }) => health.tone === tone))
   return html`<table><thead><tr><th scope="col">Health</th><th scope="col">Service</th><th scope="col">Port</th><th scope="col" class="wide">Instance</th></tr></thead>
 <tbody>${unwellFirst.slice(0, rowsMax).map(row)}</tbody></table>
-${instances.length > rowsMax && html`<p class="soft">${rowsMax} of ${count(instances.length, 'instance')}, those that need attention first.</p>`}`
+${instances.length > rowsMax && html`<p class="soft">Showing ${rowsMax} of ${count(instances.length, 'instance')}, unhealthy instances first.</p>`}`
 }
 
 function* eventsOf(events: Iterable<ClusterEvent>, host: string): Generator<ClusterEvent> {
@@ -139,11 +140,11 @@ function missingHost(name: string, hosts: readonly HostState[], events: Iterable
     hosts.map(({ node }) => node.name),
   )
   const [last] = eventsOf(events, name)
-  const headline = last === undefined ? `No host is called ${name}` : html`${last.node} has left the cluster`
+  const headline = last === undefined ? `There is no host named ${name}` : html`${last.node} has left the cluster`
   const hint =
     last === undefined
-      ? near.length > 0 && html`There is ${near.map((each, at) => [at > 0 && ', ', hostLink(each)])}.`
-      : html`The last news of it came ${time(last.at, 'ago')}. <a href="${address('events', { host: name })}">See what happened</a>.`
+      ? near.length > 0 && html`Did you mean ${near.map((each, at) => [at > 0 && ' or ', hostLink(each)])}?`
+      : html`Its last event was ${time(last.at, 'ago')}. <a href="${address('events', { host: name })}">View its events</a>.`
   return {
     title: name,
     content: html`${crumb(name)}<h1>${headline}</h1><p class="sub">${hint} <a href="hosts">Show all hosts</a></p>`,

@@ -4,7 +4,7 @@ import { type ProjectOverview, placeText, projectOverviews } from '../../../api/
 import { readProjects } from '../../../api/projects.ts'
 import type { HostState, InstanceState } from '../../../diagnosis/cluster-state.ts'
 import { hostLink } from '../../../diagnosis/links.ts'
-import { shortened, spelled } from '../../../lib/counts.ts'
+import { shortened } from '../../../lib/counts.ts'
 import { type Check, privateNetworkService } from '../../../model.ts'
 import { type Html, html } from '../../html.ts'
 import { checkList } from '../../parts/check-list.ts'
@@ -18,7 +18,7 @@ export function networkWays(hosts: readonly HostState[]): Html | undefined {
   if (members.length === 0) return undefined
   const subnets = new Map(members.map(({ host, instance }) => [host.node.name, subnetOf(instance)]))
   const checks = members.flatMap(({ host, instance }) => (host.isSilent ? [] : instance.checks))
-  return html`<h2 id="network">Private network of containers</h2><p>${headline(members)}</p>
+  return html`<h2 id="network">Private network</h2><p>${headline(members)}</p>
 ${checkList(checks, { placeOf: ({ node }: Check) => html`${hostLink(node)}, containers in ${subnets.get(node)}` })}
 ${projectOverviews(members.map(({ host, instance }) => readProjects(host.node.name, instance.service.meta))).map(projectPart)}`
 }
@@ -26,7 +26,7 @@ ${projectOverviews(members.map(({ host, instance }) => readProjects(host.node.na
 function projectPart({ project, hosts, notes }: ProjectOverview): Html {
   const items = hosts.map(({ host, containers }) => {
     const listed = containers.map((each) => `${each.name} (${placeText(each)})`).join(', ')
-    return html`<li>${hostLink(host)}: ${listed || 'no container'}</li>`
+    return html`<li>${hostLink(host)}: ${listed || 'no containers'}</li>`
   })
   return html`<h3>Project ${project}</h3><ul>${items}</ul>${notes.map((note) => html`<p>${note}</p>`)}`
 }
@@ -39,10 +39,10 @@ function headline(members: readonly { host: HostState; instance: InstanceState }
   const cut = members.filter(({ host, instance }) => !host.isSilent && instance.health.tone !== 'good')
   const nameOf = ({ host }: { host: HostState }) => host.node.name
   const sentences = [
-    silent.length > 0 && `${shortened(silent.map(nameOf))} ${silent.length === 1 ? 'is' : 'are'} silent.`,
-    cut.length > 0 && `${shortened(cut.map(nameOf))} ${cut.length === 1 ? 'does' : 'do'} not reach all others.`,
+    silent.length > 0 && `${shortened(silent.map(nameOf))} ${silent.length === 1 ? 'is' : 'are'} unreachable.`,
+    cut.length > 0 && `${shortened(cut.map(nameOf))} cannot reach some of the other hosts.`,
   ].filter((sentence) => sentence !== false)
   if (sentences.length > 0) return sentences.join(' ')
-  if (members.length === 1) return `${shortened(members.map(nameOf))} is the only host in it.`
-  return `${spelled(members.length)} hosts reach each other.`
+  if (members.length === 1) return `${shortened(members.map(nameOf))} is the only host in the private network.`
+  return `${members.length === 2 ? 'Both' : `All ${members.length}`} hosts can reach each other.`
 }

@@ -3,10 +3,11 @@
 import { roundTripsFrom } from '../../../agent/queries/sort-by-round-trip.ts'
 import { ChangeTimes, type ClusterState, clusterState, type HostState } from '../../../diagnosis/cluster-state.ts'
 import type { Tone } from '../../../diagnosis/health.ts'
+import { healthLabel, roleLabel, toleranceText } from '../../../diagnosis/labels.ts'
 import { address, hostLink } from '../../../diagnosis/links.ts'
 import { time } from '../../../diagnosis/phrase.ts'
 import { hostIn } from '../../../formats/typed-values.ts'
-import { count, listed, shortened, spelled } from '../../../lib/counts.ts'
+import { allOf, capitalized, count, listed, shortened, spelled } from '../../../lib/counts.ts'
 import type { Millis } from '../../../model.ts'
 import { type Content, type Html, html } from '../../html.ts'
 import type { Page, PageContext, PageDefinition } from '../../page.ts'
@@ -30,9 +31,9 @@ interface HostRow {
 
 /** The states of hosts, the most urgent first. */
 const states = {
-  silent: { tone: 'bad', words: 'silent' },
+  silent: { tone: 'bad', words: 'unreachable' },
   unwell: { tone: 'warn', words: 'with problems' },
-  well: { tone: 'good', words: 'well' },
+  well: { tone: 'good', words: 'healthy' },
 } satisfies Record<string, { tone: Tone; words: string }>
 type StateName = keyof typeof states
 const stateNames = Object.keys(states) as StateName[]
@@ -109,16 +110,16 @@ function stateOf({ isSilent, health }: HostState): StateName {
 function headline(rows: readonly HostRow[]): string {
   const unheard = rows.filter(({ state }) => state === 'silent').map(({ host }) => host)
   const silent = unheard.filter(({ isOwn }) => !isOwn).map(({ node }) => node.name)
-  if (silent.length === 0 && unheard[0] !== undefined) return `Other agents do not hear ${unheard[0].node.name}`
+  if (silent.length === 0 && unheard[0] !== undefined) return `Other agents cannot reach ${unheard[0].node.name}`
   if (silent.length === 0) {
-    const all = rows.length === 1 ? 'The one host answers' : `All ${count(rows.length, 'host')} answer`
+    const all = capitalized(allOf(rows.length, 'host', ['is reachable', 'are reachable']))
     const unwell = rows.filter(({ state }) => state === 'unwell').map(({ host }) => host.node.name)
     return unwell.length === 0
       ? all
       : `${all}, but ${shortened(unwell)} ${unwell.length === 1 ? 'needs' : 'need'} attention`
   }
-  if (silent.length > 2) return `${spelled(silent.length)} of ${count(rows.length, 'host')} have not been heard from`
-  return `${listed(silent)} ${silent.length === 1 ? 'has' : 'have'} not been heard from`
+  if (silent.length > 2) return `${spelled(silent.length)} of ${count(rows.length, 'host')} are unreachable`
+  return `${listed(silent)} ${silent.length === 1 ? 'is' : 'are'} unreachable`
 }
 
 function summary({ hosts, servers: { voters, answering, spare } }: ClusterState): string {
@@ -127,9 +128,9 @@ function summary({ hosts, servers: { voters, answering, spare } }: ClusterState)
   if (voters < 3) return `${total}.`
   const reserve =
     spare < 0
-      ? `${spelled(answering)} of them ${answering === 1 ? 'answers' : 'answer'}, which is not enough to write anything`
-      : `${spare === 0 ? 'None' : spelled(spare)} of them may fail`
-  return `${total}, of which ${voters} are servers. ${reserve}.`
+      ? `Only ${count(answering, 'server is', 'servers are')} reachable, which is not a quorum, so writes fail`
+      : `The cluster ${toleranceText(spare)}`
+  return `${total}, including ${voters} servers. ${reserve}.`
 }
 
 function list(rows: readonly HostRow[], selection: Selection, times: ChangeTimes, agent: string): Html {
@@ -156,7 +157,7 @@ ${state && html`<input type="hidden" name="health" value="${state}">`}${sort !==
 </form>
 <ul class="filter" aria-label="Filter by health">${filter(undefined, count(found.length, 'host'))}${filters}</ul>
 ${shown.length === 0 ? html`<p>No host ${state === undefined ? 'matches' : 'in this state matches'} <code>${search}</code>. <a href="hosts">Show all hosts</a></p>` : html`<table>${columnHeads(columns, sort, (column) => addressOf({ sort: column }))}<tbody>${shown.map((row) => tableRow(row, times, agent))}</tbody></table>`}
-${sorted.length > shown.length && html`<p class="soft">${shown.length} of ${count(sorted.length, 'host')}: search for part of a name, an address or a service to see others.</p>`}`
+${sorted.length > shown.length && html`<p class="soft">Showing ${shown.length} of ${count(sorted.length, 'host')}. Search for part of a name, an address or a service to see others.</p>`}`
 }
 
 function isFound({ host: { node, instances } }: HostRow, search: string): boolean {
@@ -170,8 +171,8 @@ function tableRow(row: HostRow, times: ChangeTimes, agent: string): Html {
   const { node, role, instances, build } = host
   const distance = node.name === agent ? 'this agent' : roundTrip === undefined ? '' : roundTripText(roundTrip)
   return html`<tr id="host-${node.name}"><td class="health">${mark(states[state].tone)} ${healthText(row, times)}</td>
-<td>${hostLink(node.name)}<small class="mono">${node.address}</small></td><td class="wide">${role === 'external' ? 'no agent' : role}</td>
-<td class="short">${instances.length}${out > 0 && html`<small>${state === 'well' && [mark('warn'), ' ']}${out === instances.length ? 'all' : out} out of DNS</small>`}</td>
+<td>${hostLink(node.name)}<small class="mono">${node.address}</small></td><td class="wide">${role === 'external' ? 'no agent' : roleLabel(role)}</td>
+<td class="short">${instances.length}${out > 0 && html`<small>${state === 'well' && [mark('warn'), ' ']}${out === instances.length ? 'none' : `${out} not`} in DNS</small>`}</td>
 <td class="wide">${build}</td><td class="wide">${distance}</td></tr>`
 }
 
@@ -179,10 +180,10 @@ function healthText({ host, state }: HostRow, times: ChangeTimes): Content {
   const { node, health, role, checks } = host
   if (state === 'silent') {
     const at = times.hostLost(node)
-    return html`silent${at !== undefined && html`<small>${time(at, 'since')}</small>`}`
+    return html`unreachable${at !== undefined && html`<small>${time(at, 'since')}</small>`}`
   }
   if (health.word === 'joining') return 'joining'
-  if (role === 'external' && checks.length === 0) return 'not checked'
-  if (state === 'well') return 'answers'
-  return html`${health.word}<small>${health.cause?.name || health.cause?.id}</small>`
+  if (role === 'external' && checks.length === 0) return 'no health check'
+  if (state === 'well') return 'healthy'
+  return html`${healthLabel(health.word)}<small>${health.cause?.name || health.cause?.id}</small>`
 }

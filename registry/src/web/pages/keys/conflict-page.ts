@@ -25,9 +25,9 @@ export function conflictPage(draft: Draft, present: KvPair | undefined, note?: s
     draft.folder !== undefined && html`<input type="hidden" name="name" value="${key.slice(draft.folder.length)}">`
   }`
   return {
-    title: `${key}: changed meanwhile`,
+    title: `${key}: edit conflict`,
     content: html`${crumbs(key)}<h1>${headline(draft, present)}</h1>
-<p class="sub">${note} Nothing of yours is lost, and nothing is saved yet. ${parts && advice(parts)}</p>
+<p class="sub">${note} Your changes are kept below, but have not been saved yet. ${parts && advice(parts)}</p>
 <form method="post" class="merge">${fields}${parts === undefined ? wholeChoice(draft, present) : placeChoices(draft, parts)}</form>`,
     topics: [],
   }
@@ -40,8 +40,8 @@ export function partsOf({ before, text }: Draft, present: KvPair): MergePart[] |
 }
 
 function headline({ key, before }: Draft, present: KvPair | undefined): string {
-  if (present === undefined) return `${nameOf(key)} was deleted while you edited it`
-  return before === undefined ? `There is a key ${key} already` : `${nameOf(key)} was changed while you edited it`
+  if (present === undefined) return `${nameOf(key)} was deleted while you were editing it`
+  return before === undefined ? `The key ${key} already exists` : `${nameOf(key)} was changed while you were editing it`
 }
 
 const collisionsIn = (parts: readonly MergePart[]) => parts.filter(({ kind }) => kind === 'collision').length
@@ -49,8 +49,8 @@ const collisionsIn = (parts: readonly MergePart[]) => parts.filter(({ kind }) =>
 function advice(parts: readonly MergePart[]): string {
   const collisions = collisionsIn(parts)
   return collisions === 0
-    ? 'You changed other lines, so both fit together.'
-    : `Choose which ${collisions === 1 ? 'version stays' : `versions stay in ${count(collisions, 'place')}`}.`
+    ? 'The changes affect different lines, so they can be merged.'
+    : `Choose which version to keep${collisions === 1 ? '' : ` for each of the ${collisions} conflicts`}.`
 }
 
 const button = (resolution: Resolution, label: string, attributes: Content = '') =>
@@ -58,10 +58,10 @@ const button = (resolution: Resolution, label: string, attributes: Content = '')
 
 /** The choice between whole versions, where there is nothing to compare. */
 function wholeChoice({ key, text }: Draft, present: KvPair | undefined): Html {
-  return html`<h2>Yours</h2><pre>
-${text}</pre><div class="tools">${button('mine', present === undefined ? 'Create it again with your text' : 'Replace theirs with your text')}<a class="button" href="${
+  return html`<h2>Your version</h2><pre>
+${text}</pre><div class="tools">${button('mine', present === undefined ? 'Recreate the key with your text' : 'Overwrite with your version')}<a class="button" href="${
     present === undefined ? keyAddress(folderOf(key)) : valueAddress(key)
-  }">${present === undefined ? 'Leave it deleted' : 'Keep theirs, which is not text'}</a></div>`
+  }">${present === undefined ? 'Leave it deleted' : 'Keep their version (binary)'}</a></div>`
 }
 
 function placeChoices({ key, folder }: Draft, parts: readonly MergePart[]): Html {
@@ -75,8 +75,8 @@ function placeChoices({ key, folder }: Draft, parts: readonly MergePart[]): Html
   // These buttons take one version as a whole, whatever is chosen above.
   const whole = html`formnovalidate`
   return html`${sections}
-<div class="tools"><button class="main" name="do" value="merge">${collisions === 0 ? 'Save both changes' : 'Save what is chosen'}</button>${button('edit', 'Edit it first')}</div>
-<div class="tools"><span class="soft">Or take one version as a whole:</span> <a class="button" href="${valueAddress(key)}">Keep theirs</a>${button('mine', 'Replace theirs with yours', whole)}${
+<div class="tools"><button class="main" name="do" value="merge">${collisions === 0 ? 'Save both changes' : 'Save selected changes'}</button>${button('edit', 'Edit before saving')}</div>
+<div class="tools"><span class="soft">Or use one version in full:</span> <a class="button" href="${valueAddress(key)}">Keep their version</a>${button('mine', 'Overwrite with your version', whole)}${
     folder !== undefined && button('rename', 'Choose another name', whole)
   }</div>`
 }
@@ -93,10 +93,10 @@ function settled(part: Exclude<MergePart, { kind: 'collision' }>, line: number):
     const { lines } = part
     const hidden = lines.length - 2 * contextLines
     if (hidden < 2) return html`<div class="lines">${textOfLines(lines)}</div>`
-    return html`<div class="lines">${textOfLines(lines.slice(0, contextLines))}<span class="soft">${count(hidden, 'line')} that nobody changed</span>
+    return html`<div class="lines">${textOfLines(lines.slice(0, contextLines))}<span class="soft">${count(hidden, 'unchanged line')}</span>
 ${textOfLines(lines.slice(-contextLines))}</div>`
   }
-  const by = { theirs: 'They changed', mine: 'You changed', both: 'Both of you changed' }[part.by]
+  const by = { theirs: 'Someone else changed', mine: 'You changed', both: 'Both of you changed' }[part.by]
   return html`<section class="place"><h2>${by} line ${line}</h2><div class="lines">${
     part.before.length > 0 && html`<del>${textOfLines(part.before)}</del>`
   }${part.lines.length > 0 && html`<ins>${textOfLines(part.lines)}</ins>`}</div></section>`
@@ -109,12 +109,12 @@ function collision(
 ): Html {
   const option = (value: 'theirs' | 'mine', label: string, lines: readonly string[]) =>
     html`<label><span><input type="radio" name="place-${at}" value="${value}" required> ${label}</span><span class="lines">${
-      lines.length === 0 ? html`<span class="soft">nothing</span>` : textOfLines(lines)
+      lines.length === 0 ? html`<span class="soft">no lines</span>` : textOfLines(lines)
     }</span></label>`
-  return html`<fieldset class="place"><legend>Line ${line} differs</legend>${
+  return html`<fieldset class="place"><legend>Conflict at line ${line}</legend>${
     before.length > 0 &&
-    html`<div><span class="soft">Before</span><span class="lines">${textOfLines(before)}</span></div>`
-  }${option('theirs', 'Theirs', theirs)}${option('mine', 'Yours', mine)}</fieldset>`
+    html`<div><span class="soft">Original</span><span class="lines">${textOfLines(before)}</span></div>`
+  }${option('theirs', 'Their version', theirs)}${option('mine', 'Your version', mine)}</fieldset>`
 }
 
 /** Each line ends in a line break, so that an empty one is seen. */

@@ -9,7 +9,7 @@ export function crumbs(key: string): Html {
   const folders: string[] = []
   for (let folder = folderOf(key); folder !== ''; folder = folderOf(folder)) folders.unshift(folder)
   const links = folders.map((folder) => html` / <a href="${keyAddress(folder)}">${folderName(folder)}</a>`)
-  return html`<nav class="crumb" aria-label="Folders"><a href="keys">Keys</a>${links}</nav>`
+  return html`<nav class="crumb" aria-label="Directories"><a href="keys">Keys</a>${links}</nav>`
 }
 
 /** A name can be empty: between two slashes, or before the first one. */

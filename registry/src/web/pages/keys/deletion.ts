@@ -41,8 +41,8 @@ export function deletionPage(context: PageContext, key: string, note?: Content):
   const amount = keys.length === 1 ? 'this key' : `these ${count(keys.length, 'key')}`
   return {
     title: `Delete ${key}`,
-    content: html`${crumbs(key)}<h1>${isFolder ? `Delete ${key} with ${count(keys.length, 'key')}?` : `Delete ${key}?`}</h1>
-<p class="sub">${note ?? 'Keys and values are gone then, in the whole cluster.'}</p>
+    content: html`${crumbs(key)}<h1>${isFolder ? `Delete ${key} and its ${count(keys.length, 'key')}?` : `Delete ${key}?`}</h1>
+<p class="sub">${note ?? 'The data will be permanently deleted from the whole cluster.'}</p>
 ${lockWarning(view, keys)}${isFolder && keyList(keys, key)}
 <form method="post" class="tools"><input type="hidden" name="index" value="${view.index}"><button class="danger">Delete ${amount}</button><a class="button" href="${isFolder ? keyAddress(key) : valueAddress(key)}">Cancel</a></form>`,
     topics: [],
@@ -53,7 +53,7 @@ function keyList(keys: readonly ListedKey[], folder: string): Html {
   const more = keys.length - rowsMax
   return html`<ul class="lines" tabindex="0" aria-label="Keys that will be deleted">${keys.slice(0, rowsMax).map(({ key }) => html`<li>${key}</li>`)}</ul>${
     more > 0 &&
-    html`<p>${count(more, 'more key')} in ${folder}. <a href="${actionAddress('list', folder)}" download>Save the whole list</a></p>`
+    html`<p>${count(more, 'more key')} in ${folder}. <a href="${actionAddress('list', folder)}" download>Download the full list</a></p>`
   }`
 }
 
@@ -66,14 +66,14 @@ function lockWarning(view: SessionReads, keys: readonly ListedKey[]): Html | und
   if (holders.length === 0) return undefined
   return html`<ul class="problems">${holders.map(
     ({ node, locked }) =>
-      html`<li class="warn">${mark('warn')}<div><strong>${locked.length === 1 ? locked[0] : count(locked.length, 'key')} ${locked.length === 1 ? 'is' : 'are'} locked by ${hostLink(node)}</strong><p>The program there loses the lock and is not asked.</p></div></li>`,
+      html`<li class="warn">${mark('warn')}<div><strong>${locked.length === 1 ? locked[0] : count(locked.length, 'key')} ${locked.length === 1 ? 'is' : 'are'} locked by ${hostLink(node)}</strong><p>The application on that host will lose the lock without warning.</p></div></li>`,
   )}</ul>`
 }
 
 function nothingLeft(key: string, note: Content): Page {
   return {
     title: `Delete ${key}`,
-    content: html`${crumbs(key)}<h1>There is nothing to delete</h1><p class="sub">${note} No key ${key.endsWith('/') ? 'begins with' : 'is called'} ${key}.</p>`,
+    content: html`${crumbs(key)}<h1>There is nothing to delete</h1><p class="sub">${note} No key ${key.endsWith('/') ? 'starts with' : 'is named'} ${key}.</p>`,
     topics: [],
   }
 }
@@ -89,7 +89,7 @@ export async function submitDeletion(request: FormRequest, key: string): Promise
     return deletionPage(
       request,
       key,
-      `${failure} ${deleted === 0 ? 'Nothing' : count(deleted, 'key')} ${deleted > 1 ? 'were' : 'was'} deleted. These are there:`,
+      `${failure} ${deleted === 0 ? 'Nothing' : count(deleted, 'key')} ${deleted > 1 ? 'were' : 'was'} deleted. These keys remain:`,
     )
   const kept = [...found.filter(({ modifyIndex }) => modifyIndex > index), ...changed]
   if (kept.length > 0) return keptPage(key, deleted, kept)
@@ -125,7 +125,8 @@ async function deleteKeys({ api }: FormRequest, keys: readonly ListedKey[]): Pro
       rest.unshift(...batch.filter((_, at) => !refused.has(at)))
     } catch (error) {
       if (error instanceof NoLeader) return { ...outcome, failure: 'The cluster has no leader.' }
-      if (error instanceof LeadershipLost) return { ...outcome, failure: 'The cluster lost its leader meanwhile.' }
+      if (error instanceof LeadershipLost)
+        return { ...outcome, failure: 'The cluster lost its leader during the deletion.' }
       throw error
     }
   }
@@ -137,9 +138,9 @@ function keptPage(key: string, deleted: number, kept: readonly ListedKey[]): Pag
   return {
     title: `Delete ${key}`,
     content: html`${crumbs(key)}<h1>${count(kept.length, 'key')} ${one ? 'was' : 'were'} not deleted</h1>
-<p class="sub">${one ? 'It was' : 'They were'} changed or created after you saw the list. ${deleted === 0 ? 'No other key' : count(deleted, 'other key')} ${deleted > 1 ? 'were' : 'was'} deleted.</p>
+<p class="sub">${one ? 'It was' : 'They were'} changed or created after the list was loaded. ${deleted === 0 ? 'No other key' : count(deleted, 'other key')} ${deleted > 1 ? 'were' : 'was'} deleted.</p>
 <ul class="lines">${kept.slice(0, rowsMax).map((each) => html`<li><a href="${valueAddress(each.key)}">${each.key}</a></li>`)}</ul>
-<div class="tools"><a class="button" href="${actionAddress('delete', key)}">See what is there</a></div>`,
+<div class="tools"><a class="button" href="${actionAddress('delete', key)}">Review the remaining keys</a></div>`,
     topics: [],
   }
 }

@@ -9,11 +9,10 @@ export function warningsAbout({ key, before, text }: Draft): string[] {
 function warningsAboutName(key: string): string[] {
   const parts = key.split('/')
   const warnings: string[] = []
-  if (parts.some((part) => part !== part.trim()))
-    warnings.push('The name has a blank at the beginning or the end of a part.')
+  if (parts.some((part) => part !== part.trim())) warnings.push('A segment of the name starts or ends with whitespace.')
   if (!isPath(key))
     warnings.push(
-      'Most programs cannot read a key of this name: in the path of a request, empty parts and parts of dots are dropped.',
+      'Most applications cannot read a key with this name, because empty segments and the segments "." and ".." are removed from request paths.',
     )
   return warnings
 }

@@ -24,9 +24,9 @@ export function editPage({ view }: PageContext, key: string): Page {
 /** The page for a value that a form would damage. */
 function noTextPage(key: string): Page {
   const content: Html = html`${crumbs(key)}<h1>${nameOf(key)} cannot be edited here</h1>
-<p class="sub">It is not text in UTF-8 or UTF-16, or has characters that a text field loses.</p>
-<p>Save it as a file, change that, and put it back:</p>
-<div class="tools"><a class="button" href="${actionAddress('file', key)}" download>Save as a file</a>${copyButton(writeCommand(key, nameOf(key)))}</div>`
+<p class="sub">The value is not UTF-8 or UTF-16 text, or contains characters that a text field would lose.</p>
+<p>Download the value, edit the file, and upload it with this command:</p>
+<div class="tools"><a class="button" href="${actionAddress('file', key)}" download>Download</a>${copyButton(writeCommand(key, nameOf(key)))}</div>`
   return { title: key, content, topics: [] }
 }
 
@@ -45,13 +45,13 @@ export async function submitEdit(request: FormRequest, address: string): Promise
 async function resolve(request: FormRequest, draft: Draft, resolution: Resolution): Promise<FormResult> {
   const present = request.view.kv(draft.key).value
   if (resolution === 'rename') return editorPage({ ...draft, before: undefined, index: 0, flags: '0' })
-  if ((present?.modifyIndex ?? 0) !== draft.index) return conflictPage(draft, present, 'It has changed once more.')
+  if ((present?.modifyIndex ?? 0) !== draft.index) return conflictPage(draft, present, 'The key has changed again.')
   if (resolution === 'mine' || present === undefined)
     return save(request, draft, editedValue(draft.text, present?.value ?? draft.before))
   const parts = partsOf(draft, present) ?? []
   const sections = parts.filter(({ kind }) => kind === 'collision').map((_, at) => request.form.get(`place-${at}`))
   const text = chosenText(parts, sections)
-  if (text === undefined) return conflictPage(draft, present, 'One choice is missing.')
+  if (text === undefined) return conflictPage(draft, present, 'Choose a version for every conflict.')
   const merged = draftOf(present, text)
   return resolution === 'edit' ? editorPage(merged) : save(request, merged, editedValue(text, present.value))
 }

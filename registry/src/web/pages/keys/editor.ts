@@ -23,14 +23,14 @@ export function editorPage(draft: Draft, notes: EditorNotes = {}): Page {
   const isNew = folder !== undefined
   return {
     title: isNew ? 'New key' : `${key}: edit`,
-    content: html`${crumbs(isNew ? `${folder}.` : key)}<h1>${isNew ? 'A new key' : `Edit ${nameOf(key)}`}</h1>
-<p class="sub">${isNew ? 'It is there for all applications as soon as it is saved.' : 'Applications that watch the key get the new value as soon as it is saved.'}</p>
+    content: html`${crumbs(isNew ? `${folder}.` : key)}<h1>${isNew ? 'New key' : `Edit ${nameOf(key)}`}</h1>
+<p class="sub">${isNew ? 'The key is available to applications as soon as you save it.' : 'Applications that watch the key get the new value as soon as you save it.'}</p>
 ${notesBlock(notes)}
 <form method="post" class="editor">${hiddenFields(draft)}${isNew && nameField(folder, key.slice(folder.length))}
 <label for="text">Value</label><textarea id="text" name="value" rows="${Math.min(rows.max, Math.max(rows.min, linesIn(text) + 2))}" spellcheck="false" autocapitalize="off" aria-keyshortcuts="Control+Enter" ${!isNew && html`autofocus`}>
 ${text}</textarea>
 <div class="tools"><button class="main">Save</button>${
-      notes.warnings && notes.warnings.length > 0 && html`<button name="insist" value="1">Save it as it is</button>`
+      notes.warnings && notes.warnings.length > 0 && html`<button name="insist" value="1">Save anyway</button>`
     }<a class="button" href="${isNew ? keyAddress(folder) : valueAddress(key)}">Cancel</a><span class="soft scripted wide"><kbd>Ctrl</kbd> <kbd>Enter</kbd> saves</span></div></form>`,
     // The form follows the key until the user begins to type.
     topics: isNew ? [] : [{ kind: 'key', key }],
@@ -47,5 +47,5 @@ function notesBlock({ problem, warnings = [] }: EditorNotes): Html | undefined {
 
 function nameField(folder: string, name: string): Html {
   return html`<label for="name">Name</label><span class="path"><span class="mono">${folder}</span><input id="name" name="name" value="${name}" required autofocus autocomplete="off" autocapitalize="off" spellcheck="false" aria-describedby="name-hint"></span>
-<p class="soft" id="name-hint">A <code>/</code> begins a folder: <code>web/port</code> is the key <code>port</code> in the folder <code>web/</code>.</p>`
+<p class="soft" id="name-hint">Use <code>/</code> to create a directory: <code>web/port</code> is the key <code>port</code> in the directory <code>web/</code>.</p>`
 }

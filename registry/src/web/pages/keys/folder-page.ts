@@ -56,16 +56,16 @@ function level({ view, query, mayWrite, access }: PageContext, folder: string): 
     content: html`<h1>${folder === '' ? capital(amount) : `${folder} has ${amount}`}</h1>
 <p class="sub">${
       from !== folder
-        ? `Those from ${from} on.`
+        ? `Showing keys from ${from} onwards.`
         : !isWhole
           ? `The first ${rowsMax} rows are shown.`
           : keys > shown.length
-            ? `${capital(all)} with those in folders.`
-            : 'Settings and locks that applications share. Every agent has them.'
+            ? `${capital(all)} in total, including subdirectories.`
+            : 'The key/value store holds settings and locks that applications share. It is available on every agent.'
     }</p>
 ${tools(folder, mayWrite)}${keyTable(view, rows, folder)}${
   next !== undefined &&
-  html`<p><a href="${address('keys', { key: folder, from: next })}">Show the next ones</a>, or search for part of a name.</p>`
+  html`<p><a href="${address('keys', { key: folder, from: next })}">Show the next page</a>, or search for part of a name.</p>`
 }`,
   }
 }
@@ -74,11 +74,14 @@ const isFolder = (entry: string, folder: string) => entry.endsWith('/') && entry
 
 const capital = (text: string) => text.charAt(0).toUpperCase() + text.slice(1)
 
-/** `2 folders and 5 keys`. */
+/** `2 directories and 5 keys`. */
 function entriesText(entries: readonly string[], folder: string): string {
   const folders = entries.filter((entry) => isFolder(entry, folder)).length
   const keys = entries.length - folders
-  return listed([...(folders > 0 ? [count(folders, 'folder')] : []), ...(keys > 0 ? [count(keys, 'key')] : [])])
+  return listed([
+    ...(folders > 0 ? [count(folders, 'directory', 'directories')] : []),
+    ...(keys > 0 ? [count(keys, 'key')] : []),
+  ])
 }
 
 function tools(folder: string, mayWrite: boolean, searchText = ''): Html {
@@ -90,7 +93,7 @@ function tools(folder: string, mayWrite: boolean, searchText = ''): Html {
       ? html`<a class="button" href="${actionAddress('new', folder)}">New key</a>${
           folder !== '' && html`<a class="button" href="${actionAddress('delete', folder)}">Delete…</a>`
         }`
-      : html`<span class="soft">From your address, keys can only be read.</span>`
+      : html`<span class="soft">Keys are read-only from your IP address.</span>`
   }</div>`
 }
 
@@ -101,7 +104,7 @@ function matches({ view, query, mayWrite }: PageContext, folder: string, searchT
   const where = folder === '' ? '' : html` in ${folder}`
   return {
     content: html`<h1>${found}${where} ${keys.length < 2 ? 'has' : 'have'} “${searchText}” in the name</h1>
-<p class="sub">Folders below are searched, too.</p>
+<p class="sub">The search includes subdirectories.</p>
 ${tools(folder, mayWrite, searchText)}${
   keys.length > 0 &&
   keyTable(
@@ -111,7 +114,7 @@ ${tools(folder, mayWrite, searchText)}${
   )
 }${
   next !== undefined &&
-  html`<p>There are more keys than one search looks at. <a href="${address('keys', { key: folder, q: searchText, from: next })}">Search on from ${next}</a></p>`
+  html`<p>There are too many keys for a single search. <a href="${address('keys', { key: folder, q: searchText, from: next })}">Continue searching from ${next}</a></p>`
 }`,
   }
 }
@@ -121,20 +124,20 @@ function emptyFolder(folder: string, mayWrite: boolean, isSure: boolean): Part {
   const create = mayWrite && html`<a class="button" href="${actionAddress('new', folder)}">New key</a>`
   if (folder !== '')
     return {
-      content: html`<h1>There is nothing ${!isSure && 'that you may read '}in ${folder}</h1><p class="sub">A folder is there as long as a key begins with its name.</p>
+      content: html`<h1>There are no keys ${!isSure && 'that you can read '}in ${folder}</h1><p class="sub">A directory exists only while it contains at least one key.</p>
 <div class="tools">${create}</div>`,
       status: 404,
     }
   return {
-    content: html`<h1>${isSure ? 'There are no keys yet' : 'There is no key that you may read'}</h1>
-<p class="sub">Applications keep settings and locks here, and every agent has them.</p>
+    content: html`<h1>${isSure ? 'There are no keys yet' : 'There are no keys that you can read'}</h1>
+<p class="sub">The key/value store holds settings and locks that applications share. It is available on every agent.</p>
 <div class="tools">${create}${copyButton('registry kv put apps/web/color blue')}</div>`,
   }
 }
 
 function endOfFolder(folder: string): Part {
   return {
-    content: html`<h1>Nothing more is in ${folder === '' ? 'the list' : folder}</h1>
-<p class="sub"><a href="${address('keys', { key: folder })}">Back to its beginning</a></p>`,
+    content: html`<h1>There are no more keys in ${folder === '' ? 'the list' : folder}</h1>
+<p class="sub"><a href="${address('keys', { key: folder })}">Back to the first page</a></p>`,
   }
 }

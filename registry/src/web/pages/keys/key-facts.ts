@@ -20,15 +20,15 @@ export function keyFacts(api: KeyFactsApi, pair: KvPair, text: ValueText | undef
   const { view } = api
   const call = readCall(api, key)
   const changedAt = timeAt(view, modifyIndex)
-  const indexes = createIndex === modifyIndex ? '' : `, created at ${createIndex}`
+  const indexes = createIndex === modifyIndex ? '' : `, created at index ${createIndex}`
   const hasFolder = !key.endsWith('/') && countKeys(view, `${key}/`, 0).isMore
-  return html`<h2>About it</h2><dl>
+  return html`<h2>Details</h2><dl>
 <dt>Key</dt><dd>${copyButton(key)}</dd>
 <dt>Size</dt><dd>${count(value.length, 'byte')}${text !== undefined && value.length > 0 && small(formatOf(text))}</dd>
-<dt>Changed</dt><dd>${changedAt === undefined ? `at index ${modifyIndex}${indexes}` : [changedAt, small(`index ${modifyIndex}${indexes}`)]}</dd>
+<dt>Modified</dt><dd>${changedAt === undefined ? `at index ${modifyIndex}${indexes}` : [changedAt, small(`index ${modifyIndex}${indexes}`)]}</dd>
 ${flags !== '0' && html`<dt>Flags</dt><dd>${flags}</dd>`}
-${hasFolder && html`<dt>Folder</dt><dd><a href="${keyAddress(`${key}/`)}">${key}/</a> has the same name</dd>`}
-<dt>Read it</dt><dd>${copyButton(readCommand(key))}${call !== undefined && [' ', copyButton(call)]}</dd></dl>`
+${hasFolder && html`<dt>Directory</dt><dd><a href="${keyAddress(`${key}/`)}">${key}/</a> has the same name</dd>`}
+<dt>Read with</dt><dd>${copyButton(readCommand(key))}${call !== undefined && [' ', copyButton(call)]}</dd></dl>`
 }
 
 const small = (text: string) => html`<br><span class="soft">${text}</span>`
@@ -36,14 +36,14 @@ const small = (text: string) => html`<br><span class="soft">${text}</span>`
 /** The key's lock; undefined if no session holds it and any may. */
 export function lockFacts(view: StoreView, { key, session }: KvPair): Content {
   const holder = session && view.session(session).value
-  if (holder) return html`<h2>Its lock</h2><p>${lockText(view, holder)}</p>`
+  if (holder) return html`<h2>Lock</h2><p>${lockText(view, holder)}</p>`
   const delay = view.lockDelays().find((each) => each.key === key)
   if (delay === undefined) return undefined
   const seconds = count(Math.ceil(delay.lasts / 1e9), 'second')
-  return html`<h2>Its lock</h2><p>Its last holder was lost, so nobody gets the lock for up to ${seconds}.</p>`
+  return html`<h2>Lock</h2><p>The session that held the lock was invalidated. Because of the lock delay, the lock cannot be acquired for up to ${seconds}.</p>`
 }
 
 function lockText(view: StoreView, { id, node, name, createIndex, ...session }: Session): Html {
   const since = timeAt(view, createIndex)
-  return html`Held by ${hostLink(node)}${name !== '' && ` for “${name}”`}. Its session began ${since ?? `at index ${createIndex}`}, and ends ${endings({ id, node, name, createIndex, ...session }).join(', or ')}. Until then no other program gets the lock; a plain change of the value still works. <a href="${sessionAddress(id)}">Take the lock away</a>`
+  return html`Held by ${hostLink(node)}${name !== '' && ` for “${name}”`}. The session was created ${since ?? `at index ${createIndex}`}, and ends ${endings({ id, node, name, createIndex, ...session }).join(', or ')}. Until then, no other session can acquire the lock, but the value can still be changed. <a href="${sessionAddress(id)}">Release the lock</a>`
 }

@@ -25,7 +25,7 @@ const headlineMax = 40
 export function keyPage({ api, view, query, mayWrite, access }: PageContext, key: string): Page {
   const readOnlyReason = mayWrite
     ? hindrance({ resource: 'key', access: 'write', name: key }, access)
-    : 'From your address, keys can only be read.'
+    : 'Keys are read-only from your IP address.'
   expectPermission(access, { resource: 'key', access: 'read', name: key })
   const pair = view.kv(key).value
   const topics: Page['topics'] = [{ kind: 'key', key }, { kind: 'sessions' }]
@@ -49,7 +49,7 @@ ${tools(key, readOnlyReason)}
 function tools(key: string, readOnlyReason: string | undefined): Html {
   return html`<div class="tools">${
     readOnlyReason === undefined && html`<a class="button" href="${actionAddress('edit', key)}">Edit</a>`
-  }<a class="button" href="${actionAddress('file', key)}" download>Save as a file</a>${
+  }<a class="button" href="${actionAddress('file', key)}" download>Download</a>${
     readOnlyReason === undefined
       ? html`<a class="button" href="${deletionAddress(key)}">Delete…</a>`
       : html`<span class="soft">${readOnlyReason}</span>`
@@ -59,10 +59,10 @@ function tools(key: string, readOnlyReason: string | undefined): Html {
 function headline({ key, value }: KvPair, text: ValueText | undefined): Html {
   const name = nameOf(key)
   if (value.length === 0) return html`${name} is empty`
-  if (text === undefined) return html`${name} holds ${count(value.length, 'byte')} that are not text`
+  if (text === undefined) return html`${name} contains ${count(value.length, 'byte')} of binary data`
   const line = text.text.trim()
   if (line !== '' && line.length <= headlineMax && !/[\r\n]|^[[{]/.test(line)) return html`${name} is ${line}`
-  return html`${name} holds ${formattedJson(text.text) === undefined ? count(linesIn(text.text), 'line') : 'JSON'}`
+  return html`${name} contains ${formattedJson(text.text) === undefined ? count(linesIn(text.text), 'line') : 'JSON'}`
 }
 
 function valueBlock({ key, value }: KvPair, text: ValueText | undefined, pretty: string | undefined): Content {
@@ -70,7 +70,7 @@ function valueBlock({ key, value }: KvPair, text: ValueText | undefined, pretty:
   if (text === undefined) {
     const rest = value.length - dumpedBytesMax
     return html`<pre class="dump" tabindex="0">${hexDump(value.subarray(0, dumpedBytesMax))}</pre>${
-      rest > 0 && html`<p class="soft">${count(rest, 'more byte')} follow.</p>`
+      rest > 0 && html`<p class="soft">${count(rest, 'more byte')} not shown.</p>`
     }`
   }
   const views =
@@ -78,8 +78,8 @@ function valueBlock({ key, value }: KvPair, text: ValueText | undefined, pretty:
       ? undefined
       : html`<p>${
           pretty === undefined
-            ? html`<a href="${address('keys/value', { key, formatted: 1 })}">Show it formatted</a>`
-            : html`Formatted for reading. <a href="${valueAddress(key)}">Show it as it is stored</a>`
+            ? html`<a href="${address('keys/value', { key, formatted: 1 })}">Show formatted</a>`
+            : html`Formatted for reading. <a href="${valueAddress(key)}">Show raw value</a>`
         }</p>`
   // The first line break in a <pre> is not part of it.
   return html`<pre>
@@ -89,16 +89,16 @@ ${pretty ?? text.text}</pre>${views}`
 function summary(view: SessionReads, { session, value }: KvPair, text: ValueText | undefined): Content {
   const holder = session && view.session(session).value
   if (holder) return html`Locked by ${hostLink(holder.node)}${holder.name !== '' && ` for “${holder.name}”`}.`
-  if (value.length === 0) return 'Some applications only look whether the key is there.'
-  return `${count(value.length, 'byte')}${text === undefined ? '' : ` in ${count(linesIn(text.text), 'line')}`}. Nobody holds its lock.`
+  if (value.length === 0) return 'Some applications only check whether a key exists.'
+  return `${count(value.length, 'byte')}${text === undefined ? '' : ` in ${count(linesIn(text.text), 'line')}`}. Not locked.`
 }
 
 function missingKey(view: StoreView, key: string): Html {
   const below = countKeys(view, `${key}/`, 1).keys > 0
-  return html`${crumbs(key)}<h1>There is no key ${key}</h1>
+  return html`${crumbs(key)}<h1>There is no key named ${key}</h1>
 <p class="sub">${
     below
-      ? html`There is a folder of that name: <a href="${keyAddress(`${key}/`)}">${key}/</a>`
-      : 'It may have been deleted, or never set.'
+      ? html`There is a directory with that name: <a href="${keyAddress(`${key}/`)}">${key}/</a>`
+      : 'The key may have been deleted.'
   }</p>`
 }

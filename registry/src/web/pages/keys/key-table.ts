@@ -40,13 +40,13 @@ function keyRow(view: KeyReads & SessionReads, key: string, folder: string): Htm
   const holder = session && view.session(session).value
   const excerpt = excerptOf(value, excerptLength)
   return html`<tr id="${idOf(key)}"><td><a class="mono" href="${valueAddress(key)}">${key === folder ? key : key.slice(folder.length)}</a>${
-    key === folder && html`<small>the key of this name</small>`
+    key === folder && html`<small>key with the same name as the directory</small>`
   }${holder && html`<small>locked by ${hostLink(holder.node)}</small>`}</td>
 <td>${
     value.length === 0
       ? html`<span class="soft">empty</span>`
       : excerpt === undefined
-        ? html`<span class="soft">not text</span>`
+        ? html`<span class="soft">binary</span>`
         : html`<code>${excerpt}</code>`
   }</td><td class="wide soft">${count(value.length, 'byte')}</td></tr>`
 }

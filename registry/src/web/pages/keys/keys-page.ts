@@ -57,8 +57,8 @@ function render(context: PageContext): RenderResult {
 function readOnlyPage(key: string): Page {
   return {
     title: 'Keys',
-    content: html`${crumbs(key)}<h1>From your address, keys can only be read</h1>
-<p class="sub">This agent lets others write: its setting <code>allow_write_http_from</code> says which addresses.</p>`,
+    content: html`${crumbs(key)}<h1>Keys are read-only from your IP address</h1>
+<p class="sub">This agent accepts writes only from the addresses in its <code>allow_write_http_from</code> setting.</p>`,
     topics: [],
   }
 }

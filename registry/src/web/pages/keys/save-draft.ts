@@ -19,7 +19,7 @@ export async function save(
   const { key, folder, flags, index } = draft
   const { valueBytesMax } = services
   if (value.length > valueBytesMax) {
-    const size = `The value has ${count(value.length, 'byte')}, and this agent takes ${valueBytesMax.toLocaleString('en-US')} at most`
+    const size = `The value is ${count(value.length, 'byte')}, but this agent accepts at most ${valueBytesMax.toLocaleString('en-US')}`
     return editorPage(draft, { problem: `${size} (kv_max_value_size).` })
   }
   try {
@@ -39,10 +39,10 @@ export async function save(
 /** The failure and its remedy; undefined for errors that the user cannot act on. */
 function failureText(error: unknown): string | undefined {
   if (error instanceof NoLeader)
-    return 'The cluster has no leader, so nothing can be written. What you typed is still here: save it when there is one again.'
+    return 'The cluster has no leader, so writes fail. Your text is still here. Save it again when the cluster has a leader.'
   if (error instanceof LeadershipLost)
-    return 'The cluster lost its leader at that moment, and the value may have been saved or not. Save it again: that does no harm.'
-  if (error instanceof Busy) return 'The cluster has too much to write. Save again in a moment.'
+    return 'The cluster lost its leader during the write, so the value may or may not have been saved. It is safe to save again.'
+  if (error instanceof Busy) return 'The cluster is too busy to accept the write. Try again in a moment.'
   if (error instanceof TooLarge || error instanceof Refused || error instanceof BadRequest) return `${error.message}.`
   return undefined
 }

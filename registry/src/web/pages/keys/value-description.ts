@@ -7,7 +7,7 @@ export function formatOf({ text, encoding, hasMark }: ValueText): string {
   const breaks = new Set(text.match(/\r\n|\r|\n/g))
   const details = [
     ...(hasMark ? ['a byte-order mark'] : []),
-    ...(breaks.size > 1 ? ['different kinds of line breaks'] : breaks.has('\r\n') ? ['Windows line breaks'] : []),
+    ...(breaks.size > 1 ? ['mixed line breaks'] : breaks.has('\r\n') ? ['Windows line breaks'] : []),
     ...(breaks.size > 0 && !/[\r\n]$/.test(text) ? ['no line break at the end'] : []),
   ]
   return `${count(linesIn(text), 'line')} in ${encoding}${details.length > 0 ? `, with ${details.join(' and ')}` : ''}`

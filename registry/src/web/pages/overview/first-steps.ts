@@ -1,6 +1,8 @@
 /** Shown while there are no services: the steps that are done, and the commands for the next ones. */
+
 import type { AgentApi } from '../../../agent/agent-api.ts'
 import type { ClusterState } from '../../../diagnosis/cluster-state.ts'
+import { toleranceText } from '../../../diagnosis/labels.ts'
 import { count } from '../../../lib/counts.ts'
 import { type Html, html } from '../../html.ts'
 import { copyButton } from '../../parts/copy.ts'
@@ -17,12 +19,12 @@ export function firstSteps({ hosts, servers: { voters, spare }, hasLeader }: Clu
   const { domain } = api.identity
   const reserve =
     spare > 0
-      ? `${count(hosts.length, 'host')}. Of its ${voters} servers ${spare === 1 ? 'any one' : `any ${spare}`} may fail.`
-      : `${count(hosts.length, 'host')} so far. With three servers, any one of them may fail.`
+      ? `${count(hosts.length, 'host')}. With ${voters} servers, the cluster ${toleranceText(spare)}.`
+      : `${count(hosts.length, 'host')} so far. A cluster with three servers can tolerate one failure.`
   return html`<h2>First steps</h2>
 <ol class="problems">
-${hasLeader && html`<li>${mark('good')}<div><strong>The cluster works</strong><p>${reserve}</p></div></li>`}
-<li><span class="mark">1</span><div><strong>Start a registrator on each host</strong><p>It makes a service of every container that publishes a port. After <code>scripts/join.sh</code> it runs already.</p>${copyButton(registrator)}</div></li>
-<li><span class="mark">2</span><div><strong>Start the first service</strong><p>It appears here at once, and answers as <code>web.service.${domain}</code>.</p>${firstService(api)}</div></li>
+${hasLeader && html`<li>${mark('good')}<div><strong>The cluster is running</strong><p>${reserve}</p></div></li>`}
+<li><span class="mark">1</span><div><strong>Start a registrator on each host</strong><p>The registrator registers every container that publishes a port as a service. If you used <code>scripts/join.sh</code>, it is already running.</p>${copyButton(registrator)}</div></li>
+<li><span class="mark">2</span><div><strong>Start the first service</strong><p>The service appears here immediately, with the DNS name <code>web.service.${domain}</code>.</p>${firstService(api)}</div></li>
 </ol>`
 }

@@ -6,6 +6,7 @@
 import { byService, type ChangeTimes, type HostState, type InstanceState } from '../../../diagnosis/cluster-state.ts'
 import type { Tone } from '../../../diagnosis/health.ts'
 import { unchecked } from '../../../diagnosis/health.ts'
+import { healthLabel } from '../../../diagnosis/labels.ts'
 import { hostAddress, hostLink, serviceLink } from '../../../diagnosis/links.ts'
 import { time } from '../../../diagnosis/phrase.ts'
 import { count } from '../../../lib/counts.ts'
@@ -20,7 +21,7 @@ export function hostMap(hosts: readonly HostState[], times: ChangeTimes): Html {
   if (hosts.length <= cardsMax) return html`<ul class="hosts">${hosts.map((host) => card(host, times))}</ul>`
   const shown = chosen(hosts, tilesMax, toneOfHost)
   return html`<ul class="hosts many">${shown.map((host) => tile(host, times))}</ul>
-${hosts.length > shown.length && html`<p class="soft">${shown.length} of ${count(hosts.length, 'host')}. <a href="hosts">Search all hosts</a></p>`}`
+${hosts.length > shown.length && html`<p class="soft">Showing ${shown.length} of ${count(hosts.length, 'host')}. <a href="hosts">Search all hosts</a></p>`}`
 }
 
 /** Up to `max` items, in their order: the unhealthy ones are chosen first, then the first of the others. */
@@ -44,19 +45,25 @@ function tile(host: HostState, times: ChangeTimes): Html {
   const out = instances.filter(({ isLeftOut }) => isLeftOut).length
   const all = count(instances.length, 'instance')
   return html`<li class="chip ${toneOfHost(host)}" id="${hostAddress(node.name)}">${mark(toneOfHost(host))}${hostLink(node.name)}<span>${
-    isSilent ? silentText(host, times) : out === 0 ? all : `${out} of ${all} out`
+    isSilent ? silentText(host, times) : out === 0 ? all : `${instances.length - out} of ${all} in DNS`
   }</span></li>`
 }
 
 function silentText({ node }: HostState, times: ChangeTimes): Content {
   const at = times.hostLost(node)
-  return at === undefined ? 'silent' : html`silent ${time(at, 'since')}`
+  return at === undefined ? 'unreachable' : html`unreachable ${time(at, 'since')}`
 }
 
 function card(host: HostState, times: ChangeTimes): Html {
   const { node, isSilent, role, health } = host
   const isPlain = role === 'agent' || role === 'external'
-  const text = isSilent ? silentText(host, times) : health.tone !== 'good' ? health.word : isPlain ? '' : role
+  const text = isSilent
+    ? silentText(host, times)
+    : health.tone !== 'good'
+      ? healthLabel(health.word)
+      : isPlain
+        ? ''
+        : role
   return html`<li class="host ${isSilent && 'gone'}" id="${hostAddress(node.name)}"><h3>${hostLink(node.name)} <small>${text}</small></h3><p>${node.address}</p>${chips(host)}</li>`
 }
 
@@ -65,7 +72,7 @@ type ChipGroup = [InstanceState, ...InstanceState[]]
 
 function chips(host: HostState): Html {
   const instances = host.instances.toSorted(byService)
-  if (instances.length === 0) return html`<p class="soft">Nothing runs here.</p>`
+  if (instances.length === 0) return html`<p class="soft">No instances.</p>`
   const groups: ChipGroup[] = instances.length <= chipsMax ? instances.map((each) => [each]) : groupsOf(instances)
   const shown = chosen(groups, chipsMax, toneOfGroup)
   const hidden = groups.filter((group) => !shown.includes(group))
@@ -92,8 +99,8 @@ function chip({ node, isSilent }: HostState, group: ChipGroup): Html {
   const [{ service, health }] = group
   const tone = toneOfGroup(group)
   const out = group.filter(({ isLeftOut }) => isLeftOut).length
-  const single = tone === 'good' || isSilent ? String(service.port) : health.word
+  const single = tone === 'good' || isSilent ? String(service.port) : healthLabel(health.word)
   const sign = tone === 'good' && group.some((each) => each.health === unchecked) ? uncheckedMark : mark(tone)
-  const several = out === 0 || isSilent ? `${group.length} ×` : `${out} of ${group.length} out`
+  const several = out === 0 || isSilent ? `${group.length} ×` : `${group.length - out} of ${group.length} in DNS`
   return html`<li class="chip ${tone}" id="${hostAddress(node.name)}/${encodeURIComponent(service.id)}">${sign}${serviceLink(service.name)}<span>${group.length === 1 ? single : several}</span></li>`
 }

@@ -34,8 +34,8 @@ function overview({ view, api, access, services, timeZone }: PageContext): Page 
     content: html`<h1>${headline(state, problems)}</h1><p class="sub">${summary(state)}</p>
 ${problemList(problems)}
 ${isEmpty && access.extent === 'everything' && firstSteps(state, api)}
-<h2>Where everything runs</h2>${hostMap(state.hosts, times)}
-<h2>What happened</h2><div class="log">${eventDays(latest, { zone: new TimeZone(timeZone), tokenLink: tokenLinks({ access, view }), heading: 'h3' })}</div>
+<h2>Instances by host</h2>${hostMap(state.hosts, times)}
+<h2>Recent events</h2><div class="log">${eventDays(latest, { zone: new TimeZone(timeZone), tokenLink: tokenLinks({ access, view }), heading: 'h3' })}</div>
 <p><a href="events">All events</a></p>`,
     topics: [
       { kind: 'nodes' },

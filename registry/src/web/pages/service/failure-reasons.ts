@@ -63,17 +63,20 @@ const item = ({ tone }: Pick<Health, 'tone'>, title: string, rest: Content) =>
 
 /** `source` goes on with the hosts. */
 function wordsOf({ word }: Health, check: Check): { reason: string; source: string } {
-  if (word === 'host silent') return { reason: word, source: 'Nothing is heard from' }
+  if (word === 'host silent') return { reason: 'host unreachable', source: 'No response from' }
   if (word === 'stopping') return { reason: 'being stopped', source: 'On' }
   if (word === 'starting') return { reason: 'waiting for the first health check', source: 'On' }
   const isOfHost = check.serviceId === ''
   if (word === 'in maintenance') {
     const why = outputLine(maintenanceReason(check))
-    return { reason: `${word}${why && `, ${why}`}`, source: isOfHost ? 'With all of' : 'On' }
+    return {
+      reason: `in maintenance mode${why && ` (${why})`}`,
+      source: isOfHost ? 'Maintenance mode is enabled for the whole of' : 'On',
+    }
   }
   const verdict = word === 'warning' ? 'has a warning' : `is ${word}`
   const source = `The ${isOfHost ? "host's " : ''}check ${quotedCheck(check)} ${verdict} on`
-  return { reason: gist(check.output) || 'the check gives no reason', source }
+  return { reason: gist(check.output) || 'the check has no output', source }
 }
 
 /** As for problems, one crash does not count while the service has another instance. */
@@ -83,7 +86,7 @@ function crashes(name: string, lists: readonly NoticeList[], isGone: boolean): H
       .filter((notice) => isCrashNotice(notice) && caseFolded(notice.service) === caseFolded(name))
       .filter(({ kind }) => isGone || kind === containerNotices.crashLoop)
       .map((notice) => {
-        const again = notice.kind === containerNotices.crashLoop ? ', again and again' : ''
+        const again = notice.kind === containerNotices.crashLoop ? ' and keeps restarting' : ''
         return item(
           { tone: isGone ? 'bad' : 'warn' },
           `The container ${notice.subject} ${endOf(notice)}${again}`,
@@ -112,6 +115,6 @@ export function withShortCauses(events: readonly ClusterEvent[]): ClusterEvent[]
     if (event.kind !== 'check-changed' || eventTone(event) !== 'bad') return event
     const [before, cause] = [last, gist(event.cause)]
     last = cause
-    return { ...event, cause: cause !== '' && cause === before ? 'the same reason' : cause }
+    return { ...event, cause: cause !== '' && cause === before ? 'same reason' : cause }
   })
 }

@@ -23,12 +23,12 @@ export function history(periods: readonly Period[], scale: TimeScale): Html {
   const row = ({ condition, from, length = 'until now' }: (typeof rows)[number]) =>
     html`<li><span>${conditionSample(condition)}</span> ${time(from)} <span>${length}</span></li>`
   return html`<section class="past"><h2>History</h2>
-<p>${capitalized(historyText(periods))}.${failure && html` The last failure began ${time(failure.from, 'ago')}${failure.length && ` and lasted ${failure.length}`}.`}</p>
+<p>${capitalized(historyText(periods))}.${failure && html` The last failure started ${time(failure.from, 'ago')}${failure.length && ` and lasted ${failure.length}`}.`}</p>
 ${historyBar(periods, scale)}
-<p class="axis"><span>${time(scale.from)}, where the events begin</span> <span>now</span></p>
+<p class="axis"><span>${time(scale.from)} (start of the event log)</span> <span>now</span></p>
 <p class="legend" aria-hidden="true">${legend([...rows, ...periods.slice(-1)])}</p>
 <details id="periods"><summary>${rows.length > rowsMax && `The last ${rowsMax} of `}${count(rows.length, 'period')}</summary><ul>${rows.slice(0, rowsMax).map(row)}</ul>
-<p class="soft">In part: some instances failed, or one did on and off. Absent: none ran, or they were starting, stopping or in maintenance. Not known: the events do not tell.</p></details></section>`
+<p class="soft">Degraded: some instances were unhealthy, or an instance was flapping. Not running: there were no instances, or all were starting, stopping or in maintenance mode. Unknown: the event log has no data for the period.</p></details></section>`
 }
 
 /** The periods with a known beginning, the newest first; without a length where no end is known. */

@@ -21,12 +21,12 @@ export function missingService(
   const others =
     near.length === 0
       ? html`<a href="services">Show all services</a>`
-      : html`There ${near.length === 1 ? 'is' : 'are'} ${near.map((each, at) => [at > 0 && ', ', serviceLink(each)])}.`
-  return html`<h1>${events.length > 0 ? `${name} has no instance any more` : `No service is called ${name}`}</h1>
+      : html`Did you mean ${near.map((each, at) => [at > 0 && ' or ', serviceLink(each)])}?`
+  return html`<h1>${events.length > 0 ? `${name} has no instances left` : `There is no service named ${name}`}</h1>
 <p class="sub">${end(events, view)}${others}</p>
 ${reasons(name, [], view.notices)}${history}
-${events.length > 0 && html`<h2>What happened</h2>${eventList(events, { limit: events.length, about: 'service' })}`}
-<h2>Register it</h2>
+${events.length > 0 && html`<h2>Recent events</h2>${eventList(events, { limit: events.length, about: 'service' })}`}
+<h2>Register this service</h2>
 ${firstService(api, name)}`
 }
 
@@ -34,9 +34,10 @@ ${firstService(api, name)}`
 function end([last, ...earlier]: readonly ClusterEvent[], view: EventReads): Html | undefined {
   if (last === undefined) return undefined
   const gone = [last, ...earlier].find(({ kind }) => kind === 'service-deregistered')
-  if (last === gone) return html`The last one ended ${time(gone.at, 'ago')}. `
+  if (last === gone) return html`The last instance was deregistered ${time(gone.at, 'ago')}. `
   for (const { kind, node, at } of view.clusterEvents().value) {
-    if (kind === 'member-left' && node === last.node) return html`The last one went with ${node} ${time(at, 'ago')}. `
+    if (kind === 'member-left' && node === last.node)
+      return html`The last instance was deregistered when ${node} left the cluster ${time(at, 'ago')}. `
   }
   return undefined
 }

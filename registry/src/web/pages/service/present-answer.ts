@@ -21,11 +21,11 @@ export async function presentAnswer(
   // Instances that checks keep out are explained at the top of the page.
   const unexplained = answer.instances.filter(({ leftOutBy }) => leftOutBy !== 'check')
   const shown = records.length > 0 ? records : lines.slice(0, 1)
-  return html`<h2>What a container gets when it asks</h2>
+  return html`<h2>DNS response</h2>
 <pre><i>$ dig ${asked}${type !== 'A' && ` ${type}`}</i>${shown.map((line) => `\n${line}`)}</pre>
 <ul class="why prose">${leftOutNotes({ instances: unexplained }, instances)}
-<li>${portsOf(instances)} <a href="${address('dns', { name: asked, type: 'SRV' })}">Ask for ports</a></li>
-${facts.port < 0 && html`<li>The DNS port of this agent is off, so no container asks it.</li>`}</ul>`
+<li>${portsOf(instances)} <a href="${address('dns', { name: asked, type: 'SRV' })}">Query SRV records</a></li>
+${facts.port < 0 && html`<li>DNS is disabled on this agent, so containers cannot query it.</li>`}</ul>`
 }
 
 /** Programs ask for both kinds of addresses; IPv6 is shown where there is no other. */

@@ -21,10 +21,10 @@ export function serviceData(name: string, instances: readonly Instance[], api: A
   }
   const rows = [...values].slice(0, keysMax).map(([key, different]) => {
     const rest = different.size - valuesMax
-    return html`<dt>${key}</dt><dd>${[...different].slice(0, valuesMax).join(', ')}${rest > 0 && ` and ${rest} more`}${variables.has(key) && html` <small>from a variable of the container</small>`}</dd>`
+    return html`<dt>${key}</dt><dd>${[...different].slice(0, valuesMax).join(', ')}${rest > 0 && ` and ${rest} more`}${variables.has(key) && html` <small>from a container environment variable</small>`}</dd>`
   })
   const path = `/v1/health/service/${encodeURIComponent(name)}?pretty`
-  return html`<h2>Meta</h2>${rows.length > 0 ? html`<dl>${rows}</dl>` : html`<p class="soft">The instances have none.</p>`}
-<h2>For programs</h2><p>${api.acl.enabled ? 'All of this as JSON, in a shell:' : html`<a href="${path}">All of this as JSON</a>, or in a shell:`}</p>
+  return html`<h2>Metadata</h2>${rows.length > 0 ? html`<dl>${rows}</dl>` : html`<p class="soft">No metadata.</p>`}
+<h2>API</h2><p>${api.acl.enabled ? 'To get this data as JSON, run:' : html`<a href="${path}">View as JSON</a>, or run:`}</p>
 <p>${copyButton(`${curl(api)} ${shellWord(`${agentUrl(api)}${path}`)}`)}</p>`
 }

@@ -95,15 +95,21 @@ function* eventsOf(view: EventReads, name: ServiceName, max: number): Generator<
 }
 
 function happened(name: string, events: readonly ClusterEvent[], tokenLink: TokenLink): Html {
-  return html`<h2>What happened</h2>${eventList(events, { limit: eventsMax, about: 'service', tokenLink })}
-<p><a href="${address('events', { service: name })}">All events of ${name}</a></p>`
+  return html`<h2>Recent events</h2>${eventList(events, { limit: eventsMax, about: 'service', tokenLink })}
+<p><a href="${address('events', { service: name })}">All events for ${name}</a></p>`
 }
 
 /** @param all how many instances there are */
 function leftOutSentence(leftOut: readonly Instance[], all: number, changes: LastChanges): Phrase {
   const at = leftOut.length === 1 ? changes.of(leftOut[0] as Instance) : undefined
-  const number = leftOut.length < all ? spelled(leftOut.length) : all === 1 ? 'Its only instance' : 'All'
-  return phrase`${number} ${leftOut.length === 1 ? 'is' : 'are'} left out of DNS${at !== undefined && phrase` since ${time(at)}`}.`
+  const subject =
+    leftOut.length < all
+      ? `${spelled(leftOut.length)} ${leftOut.length === 1 ? 'instance' : 'instances'}`
+      : all === 1
+        ? 'The only instance'
+        : 'All instances'
+  if (at !== undefined) return phrase`${subject} has been excluded from DNS since ${time(at)}.`
+  return `${subject} ${leftOut.length === 1 ? 'is' : 'are'} excluded from DNS.`
 }
 
 /** The sentence for instances that are all in DNS; some may have a warning. */
@@ -111,16 +117,17 @@ function everywhere(instances: readonly Instance[]): string {
   const hosts = new Set(instances.map(({ node }) => node.name)).size
   const locations = `${count(instances.length, 'instance')} on ${count(hosts, 'host')}.`
   const isWarned = instances.some(({ checks }) => checks.some(({ status }) => status !== 'passing'))
-  return isWarned ? `${locations} A warning does not take an instance out of DNS.` : locations
+  return isWarned ? `${locations} Instances with a warning remain in DNS.` : locations
 }
 
 function checks(instances: readonly Instance[], times: ChangeTimes): Html {
   // A check of a host counts for each of its instances.
   const all = [...new Set(instances.flatMap((each) => each.checks))]
-  if (all.length === 0) return html`<p class="soft">There are none, so the instances always count as healthy.</p>`
+  if (all.length === 0)
+    return html`<p class="soft">This service has no health checks, so its instances are always treated as healthy.</p>`
   return checkList(all, {
     isExplained: true,
-    placeOf: ({ serviceId, node }) => (serviceId === '' ? `of ${node}` : `${instanceName(serviceId)} on ${node}`),
+    placeOf: ({ serviceId, node }) => (serviceId === '' ? `host ${node}` : `${instanceName(serviceId)} on ${node}`),
     sinceOf: (check) => {
       const at = times.checkTurned(check)
       return at === undefined ? undefined : time(at, 'since')
@@ -133,13 +140,13 @@ function dashboardLink(template: string, name: string, datacenter: string): Html
   const address = template
     .replaceAll('{{Service.Name}}', () => encodeURIComponent(name))
     .replaceAll('{{Datacenter}}', () => encodeURIComponent(datacenter))
-  return html`<p><a href="${address}" rel="noreferrer">Open the dashboard of ${name}</a></p>`
+  return html`<p><a href="${address}" rel="noreferrer">Open the dashboard for ${name}</a></p>`
 }
 
 function names(name: string, instances: readonly Instance[], domain: string): Html {
   if (hasDnsName(name)) {
     const buttons = dnsNames(name, instances, domain).map((each) => html`<li>${copyButton(each)}</li>`)
-    return html`<ul class="names" aria-label="Names in DNS, click to copy">${buttons}</ul>`
+    return html`<ul class="names" aria-label="DNS names, click to copy">${buttons}</ul>`
   }
-  return html`<p>DNS cannot ask for this name. Register the service with at most 63 letters, digits and dashes; for a container, <code>SERVICE_NAME</code> says its name. Over HTTP it is found as it is.</p>`
+  return html`<p>This service name is not valid in DNS, so the service can be found only through the HTTP API. To use DNS, register the service with a name of at most 63 letters, digits and hyphens. For a container, set <code>SERVICE_NAME</code>.</p>`
 }

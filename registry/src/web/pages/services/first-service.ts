@@ -10,6 +10,6 @@ export function firstService(api: Pick<AgentApi, 'acl' | 'configuration'>, name 
   const body = JSON.stringify({ Name: name, Port: 8080 })
   const container = `docker run -d -p 8080:80 -e ${shellWord(`SERVICE_NAME=${name}`)} nginx`
   const call = `${curl(api)} -X PUT ${agentUrl(api)}/v1/agent/service/register -d ${shellWord(body)}`
-  return html`<dl class="commands"><dt>A container, where a registrator runs</dt><dd>${copyButton(container)}</dd>
-<dt>Anything else on this host</dt><dd>${copyButton(call)}</dd></dl>`
+  return html`<dl class="commands"><dt>A container, on a host with a registrator</dt><dd>${copyButton(container)}</dd>
+<dt>Any other service on this host</dt><dd>${copyButton(call)}</dd></dl>`
 }

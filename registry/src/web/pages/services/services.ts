@@ -36,7 +36,7 @@ const columns = {
   health: { title: 'Health', order: (one, other) => urgency(other) - urgency(one) },
   service: { title: 'Service', order: (one, other) => byName(one.name, other.name) },
   instances: {
-    title: 'Answering',
+    title: 'In DNS',
     isDescending: true,
     order: (one, other) => other.answering - one.answering || other.instances.length - one.instances.length,
   },
@@ -57,12 +57,12 @@ const urgency = ({ state }: ServiceSummary) => Math.max(0, states.indexOf('unche
 
 /** How each state shows: in a row, and after a number of services. */
 const stateTexts = {
-  down: { mark: mark('bad'), word: 'no answer', ofServices: 'without an answer' },
-  partly: { mark: mark('warn'), word: 'partly', ofServices: 'answering partly' },
+  down: { mark: mark('bad'), word: 'down', ofServices: 'down' },
+  partly: { mark: mark('warn'), word: 'degraded', ofServices: 'degraded' },
   warning: { mark: mark('warn'), word: 'warning', ofServices: 'with a warning' },
   starting: { mark: uncheckedMark, word: 'starting', ofServices: 'starting' },
-  unchecked: { mark: uncheckedMark, word: 'runs, not checked', ofServices: 'not checked' },
-  passing: { mark: mark('good'), word: 'passing', ofServices: 'passing' },
+  unchecked: { mark: uncheckedMark, word: 'no health check', ofServices: 'without a health check' },
+  passing: { mark: mark('good'), word: 'healthy', ofServices: 'healthy' },
 } satisfies Record<ServiceState, { mark: Html; word: string; ofServices: string }>
 
 /** The selection in the page's address. */
@@ -160,28 +160,27 @@ function crashedServices(view: StoreView): ServiceSummary[] {
 
 /** The headline: what is wrong, the worst first. */
 function headline(all: readonly ServiceSummary[]): string {
-  if (all.length === 0) return 'No service is registered yet'
+  if (all.length === 0) return 'No services are registered yet'
   const down = all.filter(({ state }) => state === 'down')
   const partly = all.filter(({ state }) => state === 'partly')
   const names = listed(down.map(({ name }) => name))
   if (down.length > 0 && down.length <= 2 && names.length <= 60) {
-    return `${names} ${down.length === 1 ? 'does' : 'do'} not answer`
+    return `${names} ${down.length === 1 ? 'is' : 'are'} down`
   }
-  if (down.length > 0) return `${spelled(down.length)} services do not answer`
+  if (down.length > 0) return `${spelled(down.length)} services are down`
   const [one] = partly
-  const verb = all.some(({ state }) => state === 'unchecked' || state === 'starting') ? 'run' : 'answer'
+  const word = all.some(({ state }) => state === 'unchecked' || state === 'starting') ? 'running' : 'healthy'
   if (one === undefined)
-    return all.length === 1 ? `The one service ${verb}s` : `All ${count(all.length, 'service')} ${verb}`
+    return all.length === 1 ? `The only service is ${word}` : `All ${count(all.length, 'service')} are ${word}`
   if (partly.length === 1)
-    return `${one.name} answers on ${one.answering} of ${count(one.instances.length, 'instance')}`
-  return `${spelled(partly.length)} services answer on some of their instances only`
+    return `${one.answering} of ${count(one.instances.length, 'instance')} of ${one.name} ${one.answering === 1 ? 'is' : 'are'} healthy`
+  return `${spelled(partly.length)} services are degraded`
 }
 
 function totals(all: readonly ServiceSummary[], view: CatalogReads): string {
   const sum = (of: (summary: ServiceSummary) => number) => all.reduce((total, each) => total + of(each), 0)
   const [instances, answering] = [sum((each) => each.instances.length), sum((each) => each.answering)]
-  const rest =
-    answering === instances ? 'all of them in DNS' : `${count(instances - answering, 'instance')} left out of DNS`
+  const rest = answering === instances ? 'all in DNS' : `${count(instances - answering, 'instance')} excluded from DNS`
   return `${count(all.length, 'service')} with ${count(instances, 'instance')} on ${count(view.nodes().value.length, 'host')}, ${rest}.`
 }
 
@@ -196,7 +195,7 @@ ${state && html`<input type="hidden" name="health" value="${state}">`}${sort !==
 </form>
 ${healthFilter(found, selection)}
 ${shown.length === 0 ? nothingFound(selection) : table(shown, selection, past)}
-${sorted.length > rowsMax && html`<p class="soft">${rowsMax} of ${count(sorted.length, 'service')}: search for part of a name, a tag or a host to see others.</p>`}`
+${sorted.length > rowsMax && html`<p class="soft">Showing ${rowsMax} of ${count(sorted.length, 'service')}. Search for part of a name, a tag or a host to see others.</p>`}`
 }
 
 /** Links with the number of matching services in each state. */
@@ -218,7 +217,7 @@ function addressOf({ search, state, sort }: Selection): string {
 
 function nothingFound({ search, state }: Selection): Html {
   return html`<p>No service ${state === undefined ? 'matches' : 'in this state matches'} <code>${search}</code>. <a href="services">Show all services</a></p>
-<p class="soft">Words are looked for in names and tags. <code>tag:v1</code>, <code>host:host1</code> and <code>meta.color:blue</code> match exactly, <code>tag:v*</code> a beginning, <code>a|b</code> either.</p>`
+<p class="soft">Search terms match names and tags. <code>tag:v1</code>, <code>host:host1</code> and <code>meta.color:blue</code> match exactly, <code>tag:v*</code> matches a prefix, and <code>a|b</code> matches either term.</p>`
 }
 
 function table(shown: readonly ServiceSummary[], selection: Selection, past: Past): Html {
@@ -236,6 +235,6 @@ function row(summary: ServiceSummary, { histories, scale }: Past): Html {
 }
 
 function serversLine({ instances: { length }, answering }: ServiceSummary): Html {
-  const health = answering === length ? 'all answer' : `${answering} answer`
-  return html`<p class="soft">The servers of this cluster are a service, too: ${serviceLink(consulServiceId)}, ${count(length, 'instance')}, ${health}.</p>`
+  const health = answering === length ? 'all healthy' : `${answering} healthy`
+  return html`<p class="soft">The cluster's servers are registered as the service ${serviceLink(consulServiceId)}: ${count(length, 'instance')}, ${health}.</p>`
 }

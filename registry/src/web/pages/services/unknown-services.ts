@@ -4,6 +4,6 @@ import type { Page } from '../../page.ts'
 
 export const unknownServices: Page = {
   title: 'Services',
-  content: html`<h1>The services are not known yet</h1><p class="sub">This agent has not heard from a leader. <a href="cluster">See the servers</a></p>`,
+  content: html`<h1>The service list is not available yet</h1><p class="sub">This agent has not contacted a leader yet. <a href="cluster">View servers</a></p>`,
   topics: [{ kind: 'services' }],
 }

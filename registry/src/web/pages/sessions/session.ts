@@ -21,14 +21,14 @@ function session({ view, name, mayWrite, access, api }: PageContext, warning?: H
   const { id, node } = session
   const reason = mayWrite
     ? hindrance({ resource: 'session', access: 'write', name: node }, access)
-    : html`Your address may not write here (<code>allow_write_http_from</code>).`
+    : html`Writes are not allowed from your IP address (<code>allow_write_http_from</code>).`
   return {
     title: session.name || id,
-    content: html`${crumb}<h1>${session.name || 'This session'} holds ${keys.length === 0 ? 'no lock' : count(keys.length, 'lock')}</h1>
-<p class="sub">On ${hostLink(node)}. It ends ${endings(session).join(', or ')}.</p>
+    content: html`${crumb}<h1>${session.name || 'This session'} holds ${keys.length === 0 ? 'no locks' : count(keys.length, 'lock')}</h1>
+<p class="sub">The session belongs to ${hostLink(node)}. It ends ${endings(session).join(', or ')}.</p>
 <ul class="names"><li>${copyButton(id)}</li></ul>
 ${keys.length > 0 && html`<section><h2>Locks</h2>${lockList(keys)}</section>`}
-<h2>End it</h2>${warning}<p class="text">${consequence(session, keys.length)}</p>${reason === undefined ? endForm(session, keys) : html`<p>${reason} On the host: ${copyButton(`${curl(api)} -X PUT ${agentUrl(api)}/v1/session/destroy/${id}`)}</p>`}`,
+<h2>End this session</h2>${warning}<p class="text">${consequence(session, keys.length)}</p>${reason === undefined ? endForm(session, keys) : html`<p>${reason} To end the session, run this on the host: ${copyButton(`${curl(api)} -X PUT ${agentUrl(api)}/v1/session/destroy/${id}`)}</p>`}`,
     topics: [{ kind: 'sessions' }, { kind: 'prefix', prefix: '' }],
   }
 }
@@ -42,7 +42,7 @@ function endForm({ behavior }: Session, keys: readonly string[]): Html {
 function ended(name: string): Page {
   return {
     title: 'Session',
-    content: html`${crumb}<h1>There is no such session</h1><p class="sub">${name} has ended, or never was. <a href="sessions">See those that there are</a></p>`,
+    content: html`${crumb}<h1>Session not found</h1><p class="sub">${name} has ended or never existed. <a href="sessions">View all sessions</a></p>`,
     topics: [{ kind: 'sessions' }],
     status: 404,
   }
@@ -52,19 +52,20 @@ const keysMax = 200
 
 function lockList(keys: readonly string[]): Content {
   return html`<ul class="found">${keys.slice(0, keysMax).map((key) => html`<li id="lock-${key}"><a href="${keyAddress(key)}" class="mono">${key}</a></li>`)}</ul>
-${keys.length > keysMax && html`<p class="soft">${keysMax} of ${count(keys.length, 'lock')}.</p>`}`
+${keys.length > keysMax && html`<p class="soft">Showing ${keysMax} of ${count(keys.length, 'lock')}.</p>`}`
 }
 
 function consequence({ node, behavior, lockDelay }: Session, locks: number): string {
-  const program = `The program on ${node} is not asked: it may go on and believe that it still has ${locks === 1 ? 'the lock' : 'its locks'}.`
-  if (locks === 0) return 'It holds nothing, so nothing is released.'
-  const [which, verb] = locks === 1 ? ['The key above', 'is'] : [`The ${locks} keys above`, 'are']
+  const program = `The application on ${node} will get no warning, and might keep running as if it still held ${locks === 1 ? 'the lock' : 'its locks'}.`
+  if (locks === 0) return 'The session holds no locks, so ending it releases nothing.'
+  const which = locks === 1 ? 'The key above' : `The ${locks} keys above`
   const outcome =
     behavior === 'delete'
-      ? `${verb} deleted with ${locks === 1 ? 'its value' : 'their values'}`
-      : `${verb} released and ${locks === 1 ? 'keeps its value' : 'keep their values'}`
+      ? `will be deleted with ${locks === 1 ? 'its value' : 'their values'}`
+      : `will be unlocked and keep ${locks === 1 ? 'its value' : 'their values'}`
   const seconds = Math.min(60, Math.ceil(lockDelay / 1e9))
-  const delay = seconds > 0 ? ` Others can lock ${locks === 1 ? 'it' : 'them'} ${count(seconds, 'second')} later.` : ''
+  const delay =
+    seconds > 0 ? ` Other sessions can lock ${locks === 1 ? 'it' : 'them'} ${count(seconds, 'second')} later.` : ''
   return `${which} ${outcome}.${delay} ${program}`
 }
 
@@ -78,7 +79,7 @@ async function end(request: FormRequest): Promise<FormResult> {
   if (form.get('locks') !== fingerprint(view.lockedKeys(found.id)))
     return session(
       request,
-      html`<p role="alert">Its locks have changed since you saw them, so it goes on. These are the present ones.</p>`,
+      html`<p role="alert">The session was not ended, because its locks changed after you loaded the page. Review the current locks, and try again.</p>`,
     )
   await api.write({ type: 'session.destroy', id: found.id })
   return { location: 'sessions' }

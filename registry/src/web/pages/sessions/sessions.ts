@@ -26,18 +26,18 @@ function sessions({ view, query }: PageContext): Page {
   return {
     title: 'Sessions',
     content: html`<p class="crumb"><a href="cluster">Cluster</a> / Sessions</p>
-<h1>${headline(all.length, locks)}</h1><p class="sub">A session holds locks on keys for a program. It ends when the program, its host or one of its checks fails, and others can take the locks.</p>
+<h1>${headline(all.length, locks)}</h1><p class="sub">A session holds locks on keys for an application. When the application, its host or one of the session's health checks fails, the session ends and other sessions can acquire the locks.</p>
 ${all.length === 0 ? howToLock : [filter(wanted), table(found, wanted)]}`,
     topics: [{ kind: 'sessions' }, { kind: 'prefix', prefix: '' }],
   }
 }
 
 function headline(sessions: number, locks: number): string {
-  if (sessions === 0) return 'Nobody holds a lock'
-  return `${count(sessions, 'session')} ${sessions === 1 ? 'holds' : 'hold'} ${locks === 0 ? 'no lock' : count(locks, 'lock')}`
+  if (sessions === 0) return 'There are no sessions or locks'
+  return `${count(sessions, 'session')} ${sessions === 1 ? 'holds' : 'hold'} ${locks === 0 ? 'no locks' : count(locks, 'lock')}`
 }
 
-const howToLock = html`<p>This runs a command while it holds a lock, on one host at a time:</p><pre>registry lock jobs/backup ./backup.sh</pre><p>The command runs where <code>registry</code> does: on a host of <code>scripts/join.sh</code>, that is in the agent's container.</p>`
+const howToLock = html`<p>To run a command on only one host at a time, run it under a lock:</p><pre>registry lock jobs/backup ./backup.sh</pre><p>The command runs in the same place as <code>registry</code>. On a host set up with <code>scripts/join.sh</code>, that is inside the agent's container.</p>`
 
 function isWanted({ session, keys }: Holder, wanted: string): boolean {
   return [session.id, session.name, session.node, ...keys].some((text) => text.toLowerCase().includes(wanted))
@@ -50,7 +50,7 @@ function table(found: readonly Holder[], wanted: string): Html {
   if (found.length === 0) return html`<p>No session has “${wanted}” in its name, its host or its keys.</p>`
   return html`<table><thead><tr><th scope="col">Session</th><th scope="col">Host</th><th scope="col">Locks</th><th scope="col" class="wide">Ends</th></tr></thead>
 <tbody>${found.slice(0, rowsMax).map(row)}</tbody></table>
-${found.length > rowsMax && html`<p class="soft">${rowsMax} of ${count(found.length, 'session')}: search for part of a name, a host or a key.</p>`}`
+${found.length > rowsMax && html`<p class="soft">Showing ${rowsMax} of ${count(found.length, 'session')}. Search for part of a name, a host or a key.</p>`}`
 }
 
 const keysShown = 3

@@ -13,14 +13,14 @@ export function ownToken(token: TokenAccess, { view, api }: PageContext): Page {
   const rules = row === undefined ? [] : tokenRules(row, view.acl, api.identity.datacenter)
   const isUseless = row !== undefined && rules.length === 0
   return {
-    title: 'Your sign-in',
-    content: html`<h1>You are “${tokenName(token)}”</h1>
-<p class="sub">${isUseless ? 'No rule says what this token may do. Give it a policy, or sign in with another one.' : 'What you see and change here is what the rules of this token allow.'}${
-      row !== undefined && row.expires !== 0 && html` It expires ${time(row.expires)}.`
+    title: 'Your token',
+    content: html`<h1>Signed in as “${tokenName(token)}”</h1>
+<p class="sub">${isUseless ? 'This token has no permissions. Attach a policy to it, or sign in with another token.' : 'The rules of this token determine what you can see and change.'}${
+      row !== undefined && row.expires !== 0 && html` The token expires at ${time(row.expires)}.`
     }</p>
 <ul class="names"><li>${copyButton(token.accessor)}</li></ul>
 <form method="post" action="sign-in" id="sign-out" class="tools"><button name="sign-out" value="1">Sign out</button></form>
-${rules.length > 0 && [html`<h2>What it may do</h2>`, ruleTable(rules)]}`,
+${rules.length > 0 && [html`<h2>Permissions</h2>`, ruleTable(rules)]}`,
     topics: [],
   }
 }

@@ -20,7 +20,7 @@ export const signInPage: PageDefinition = {
 
 const unneeded: Page = {
   title: 'Sign in',
-  content: html`<h1>No sign-in is needed</h1><p class="sub">Access control is off at this agent. <a href="access">See what that means</a></p>`,
+  content: html`<h1>You do not need to sign in</h1><p class="sub">Access control is disabled on this agent. <a href="access">Learn more</a></p>`,
   topics: [],
 }
 
@@ -37,20 +37,20 @@ function form({ access, api, isConfidential }: PageContext, to: string, problem?
   const isLost = access.signIn === 'lost'
   return {
     title: 'Sign in',
-    content: html`<h1>${isLost ? 'Your token is gone' : `Sign in to ${datacenter}`}</h1>
-<p class="sub">${isLost ? 'It was deleted, or has expired. Sign in with another one.' : 'With the secret of a token. What you see and change is what its rules allow.'}</p>
-${problem !== undefined && html`<div role="alert"><ul class="problems"><li class="bad">${mark('bad')}<div><strong>Not signed in</strong><p>${problem}</p></div></li></ul></div>`}
+    content: html`<h1>${isLost ? 'Your token is no longer valid' : `Sign in to ${datacenter}`}</h1>
+<p class="sub">${isLost ? 'The token was deleted or has expired. Sign in with another token.' : 'Enter the secret of an ACL token. The rules of the token determine what you can see and change.'}</p>
+${problem !== undefined && html`<div role="alert"><ul class="problems"><li class="bad">${mark('bad')}<div><strong>Sign-in failed</strong><p>${problem}</p></div></li></ul></div>`}
 ${!isConfidential && exposed}
 <form method="post" action="sign-in" id="sign-in" class="sign-in"><input type="hidden" name="to" value="${to}"><input type="text" name="username" value="Rollcall ${datacenter}" autocomplete="username" hidden>
-<label for="secret">Secret of the token</label><input type="password" id="secret" name="secret" required autofocus autocomplete="current-password" spellcheck="false">
+<label for="secret">Token secret</label><input type="password" id="secret" name="secret" required autofocus autocomplete="current-password" spellcheck="false">
 <button class="main">Sign in</button></form>
-${isLost && html`<form method="post" action="sign-in" id="sign-out"><button name="sign-out" value="1">Go on without a token</button></form>`}
-<p class="soft text">Tokens are made with <code>registry acl token create</code>, which shows the secret. This browser keeps a key made from it until it is closed or you sign out.</p>`,
+${isLost && html`<form method="post" action="sign-in" id="sign-out"><button name="sign-out" value="1">Continue without a token</button></form>`}
+<p class="soft text">To create a token, run <code>registry acl token create</code>, which prints the secret. Your browser stores a key derived from the secret until you close the browser or sign out.</p>`,
     topics: [],
   }
 }
 
-const exposed: Html = html`<ul class="problems"><li class="warn">${mark('warn')}<div><strong>The secret can be read on its way</strong><p>This page came over plain HTTP from another host. Open it over HTTPS, or on the host itself, unless you trust the network between.</p></div></li></ul>`
+const exposed: Html = html`<ul class="problems"><li class="warn">${mark('warn')}<div><strong>The secret can be read in transit</strong><p>This page was loaded from another host over plain HTTP. Unless you trust the network, use HTTPS or open the page on the agent's host.</p></div></li></ul>`
 
 async function submit(request: FormRequest): Promise<FormResult> {
   const { form: sent, api, services, clientAddress, signInAttempts } = request
@@ -58,16 +58,16 @@ async function submit(request: FormRequest): Promise<FormResult> {
   const to = sent.get('to') ?? ''
   const pause = Math.ceil(signInAttempts.pause(clientAddress) / 1000)
   if (pause > 0)
-    return form(request, to, `Too many secrets from your address were wrong. Try again in ${pause} seconds.`)
+    return form(request, to, `Too many failed sign-in attempts from your IP address. Try again in ${pause} seconds.`)
   const secret = (sent.get('secret') ?? '').trim()
   const token = tokenWith(secret, request)
   if (token === undefined) {
     signInAttempts.countWrong(clientAddress)
-    services.log('warn', 'acl', 'Sign-in at the web page refused: there is no such token', { client: clientAddress })
-    return form(request, to, 'No token has this secret. It may have been deleted, or have expired.')
+    services.log('warn', 'acl', 'Web UI sign-in failed: token not found', { client: clientAddress })
+    return form(request, to, 'No token has this secret. The token may have expired or been deleted.')
   }
   const { accessor, description } = token
-  services.log('info', 'acl', 'Signed in at the web page', {
+  services.log('info', 'acl', 'Signed in to the web UI', {
     client: clientAddress,
     accessorID: accessor,
     token: description,

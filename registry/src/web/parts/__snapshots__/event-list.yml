@@ -1,47 +1,47 @@
 event list tells each kind as a sentence with its cause:
-  - "service-registered: web on host2 began — container web.1"
-  - "service-deregistered: web on host2 ended — it exited"
-  - 'check-changed: web on host2 fails its check "docker" — connection refused'
-  - 'check-changed: web on host2 passes its check "docker" again'
-  - 'check-changed: web on host2 has a warning from its check "docker"'
-  - 'check-changed: web on host2 has the status "odd" from its check "docker"'
-  - 'check-changed: host2 fails its check "disk"'
-  - "draining: web on host2 left DNS — its container is being stopped"
-  - "maintenance: host2 went into maintenance — new disk"
-  - "maintenance: host2 went into maintenance"
-  - "check-changed: web on host2 waits for its first health check"
-  - "check-changed: web on host2 passes its first health check"
-  - "maintenance-ended: web on host2 came back from maintenance — requested through the API from 127.0.0.1"
-  - "service-changed: web on host2 changed — written into the catalog; new port 1"
-  - 'check-changed: rollcall-network on host2 passes its check "Ways" again'
-  - 'check-changed: rollcall-network on host2 has a warning from its check "Ways" — host3 (10.210.3.0/24) is silent'
-  - "maintenance-ended: web on host2 came back from maintenance"
-  - "member-joined: host3 joined"
+  - "service-registered: web registered on host2 — container web.1"
+  - "service-deregistered: web deregistered on host2 — it exited"
+  - 'check-changed: web failed check "docker" on host2 — connection refused'
+  - 'check-changed: web passed check "docker" again on host2'
+  - 'check-changed: web got a warning from check "docker" on host2'
+  - 'check-changed: web got the status "odd" from check "docker" on host2'
+  - 'check-changed: host2 failed check "disk"'
+  - "draining: web started draining on host2 — its container is being stopped"
+  - "maintenance: host2 entered maintenance mode — new disk"
+  - "maintenance: host2 entered maintenance mode"
+  - "check-changed: web is waiting for its first health check on host2"
+  - "check-changed: web passed its first health check on host2"
+  - "maintenance-ended: web left maintenance mode on host2 — requested through the API from 127.0.0.1"
+  - "service-changed: web changed on host2 — written to the catalog; new port 1"
+  - 'check-changed: rollcall-network passed check "Ways" again on host2'
+  - 'check-changed: rollcall-network got a warning from check "Ways" on host2 — host3 (10.210.3.0/24) is silent'
+  - "maintenance-ended: web left maintenance mode on host2"
+  - "member-joined: host3 joined the cluster"
   - "member-failed: host3 failed — no answer to 5 probes"
-  - "member-returned: host3 came back"
-  - "member-left: host3 left"
-  - "leader-elected: host1 leads — elected in term 4"
+  - "member-returned: host3 recovered"
+  - "member-left: host3 left the cluster"
+  - "leader-elected: host1 became the leader — elected in term 4"
   - "server-added: host3 became a server"
-  - "server-removed: host3 is no server any more"
-  - "lock-lost: host1 lost the lock jobs/a"
+  - "server-removed: host3 is no longer a server"
+  - "lock-lost: host1 lost the lock on jobs/a"
   - "lock-lost: host1 lost more locks — 3 more keys"
   - "policy-changed: Policy ops was changed — by token accessor"
   - "token-created: Token new was created — policies ops, by token old"
   - "role-deleted: Role ci was deleted"
   - "token-expired: Token for a day expired"
   - "token-expired: Tokens expired — 3 tokens since 2026-11-22 14:02:11 UTC"
-  - "events-skipped: More happened at once than the log keeps — 1,500 are not in it"
+  - "events-skipped: Too many events occurred at once — 1,500 were not recorded"
   - 'disk-full: host1 reported "disk full" — no room'
 event list names the container, or else the instance, unless its service or the cause does:
-  - "web on host2 began — web.1: new port 1"
-  - web on host2 began — web.1
-  - web on host2 began — container web.1
-  - web on host2 began — web-b
+  - "web registered on host2 — web.1: new port 1"
+  - web registered on host2 — web.1
+  - web registered on host2 — container web.1
+  - web registered on host2 — web-b
 event list leaves out the name of the service or host that the page is about:
-  - Began on host2
-  - Fails its check "docker" on host2
-  - web began
+  - Registered on host2
+  - Failed check "docker" on host2
+  - web registered
   - Failed
 event list says how often something happened and since when, and the last failure also when all is well:
-  - web on host2 fails its check "docker" — connection refused; turned 12 times since 2026-11-22 14:01:11 UTC
-  - web on host2 failed its check "docker" and passes it again — connection refused; turned 12 times since 2026-11-22 14:01:11 UTC
+  - web failed check "docker" on host2 — connection refused; changed status 12 times since 2026-11-22 14:01:11 UTC
+  - web failed check "docker" and recovered on host2 — connection refused; changed status 12 times since 2026-11-22 14:01:11 UTC

@@ -1,98 +1,98 @@
 the pages Access list tokens, policies and roles, and find them by name:
-  - - Nobody gets in without a token
-    - 3 tokens, 4 policies and 0 roles. They are changed with registry acl.
-  - - Nobody gets in without a token
-    - 3 tokens, 4 policies and 0 roles. They are changed with registry acl.
-    - Who may do what
-    - May a token read list all below change the key the service the host sessions on the host the prepared query the user event the agent intentions for the service tokens and policies the servers gossip keys settings of a service mesh Ask
-    - No token, policy or role has “nobody” in it.
+  - - Every request requires a token
+    - 3 tokens, 4 policies and 0 roles. Manage them with registry acl.
+  - - Every request requires a token
+    - 3 tokens, 4 policies and 0 roles. Manage them with registry acl.
+    - Check permissions
+    - Can any token read list write the key the service the host sessions on the host the prepared query the user event the agent intentions for the service tokens and policies the server configuration gossip encryption keys service mesh settings Check
+    - No token, policy or role matches “nobody”.
 the pages Access show the name and the templates of a token, and a policy with a slash in its name:
   - - Access / Tokens
-    - <job> may change some things
-    - Its name is “<job>”. Made at 1970-01-01 00:00:00 UTC. It never expires.
+    - <job> has some write access
+    - "Name: “<job>”. Created at 1970-01-01 00:00:00 UTC. The token never expires."
     - 00000000-0000-4000-a000-000000000001
-    - May it read list all below change the key the service the host sessions on the host the prepared query the user event the agent intentions for the service tokens and policies the servers gossip keys settings of a service mesh Ask
-    - What it may do
-    - It has builtin/global-read-only, template builtin/node n1.
-    - About May Because of
+    - Can this token read list write the key the service the host sessions on the host the prepared query the user event the agent intentions for the service tokens and policies the server configuration gossip encryption keys service mesh settings Check
+    - Permissions
+    - "Grants: builtin/global-read-only, template builtin/node n1."
+    - Resource Access Source
     - Tokens, policies and roles read policy builtin/global-read-only
     - All agents read policy builtin/global-read-only
-    - All events that users fire read policy builtin/global-read-only
+    - All user events read policy builtin/global-read-only
     - All keys read policy builtin/global-read-only
-    - The keys of gossip read policy builtin/global-read-only
+    - Gossip encryption keys read policy builtin/global-read-only
     - All hosts read policy builtin/global-read-only
-    - The servers and their settings read policy builtin/global-read-only
+    - The server configuration read policy builtin/global-read-only
     - All prepared queries read policy builtin/global-read-only
     - All services read policy builtin/global-read-only
     - All intentions read policy builtin/global-read-only
     - All sessions read policy builtin/global-read-only
-    - The host n1 read and change templated policy builtin/node n1
+    - The host n1 read and write templated policy builtin/node n1
     - All services read templated policy builtin/node n1
     - All intentions read templated policy builtin/node n1
-  - builtin/global-read-only lets a token read, and change nothing
+  - builtin/global-read-only grants read-only access
 the pages Access answer which token may do something, and which rule decides:
-  - - Nobody gets in without a token
-    - 3 tokens, 4 policies and 0 roles. They are changed with registry acl.
-    - Who may do what
-    - May a token read list all below change the key the service the host sessions on the host the prepared query the user event the agent intentions for the service tokens and policies the servers gossip keys settings of a service mesh Ask
-    - 1 token may change the key apps/color. See all tokens
-    - Token May it? Because
+  - - Every request requires a token
+    - 3 tokens, 4 policies and 0 roles. Manage them with registry acl.
+    - Check permissions
+    - Can any token read list write the key the service the host sessions on the host the prepared query the user event the agent intentions for the service tokens and policies the server configuration gossip encryption keys service mesh settings Check
+    - 1 token can write the key apps/color. View all tokens
+    - Token Allowed Reason
     - deploy ✓ yes key_prefix "apps/" = "write" in policy deploy
-    - Anonymous Token ✕ no no rule is about it; the default policy is deny
-    - auditor ✕ no no rule is about it; the default policy is deny
+    - Anonymous Token ✕ no no rule matches, and the default policy is deny
+    - auditor ✕ no no rule matches, and the default policy is deny
   - - Access / Tokens
-    - deploy may change some things
-    - Made at 2023-11-14 22:13:20 UTC. It never expires.
+    - deploy has some write access
+    - Created at 2023-11-14 22:13:20 UTC. The token never expires.
     - 00000000-0000-4000-8000-000000001003
-    - May it read list all below change the key the service the host sessions on the host the prepared query the user event the agent intentions for the service tokens and policies the servers gossip keys settings of a service mesh Ask
-    - '✕ It may not change the key apps/root: key "apps/root" = "read" in policy deploy.'
+    - Can this token read list write the key the service the host sessions on the host the prepared query the user event the agent intentions for the service tokens and policies the server configuration gossip encryption keys service mesh settings Check
+    - '✕ This token cannot write the key apps/root: key "apps/root" = "read" in policy deploy.'
 the pages Access say what a token may do in words, and who has a policy:
   - - Access / Tokens
-    - deploy may only read
-    - Made at 2023-11-14 22:13:20 UTC. It never expires.
+    - deploy has read-only access
+    - Created at 2023-11-14 22:13:20 UTC. The token never expires.
     - 00000000-0000-4000-8000-000000001003
-    - May it read list all below change the key the service the host sessions on the host the prepared query the user event the agent intentions for the service tokens and policies the servers gossip keys settings of a service mesh Ask
-    - What it may do
-    - It has deploy.
-    - About May Because of
+    - Can this token read list write the key the service the host sessions on the host the prepared query the user event the agent intentions for the service tokens and policies the server configuration gossip encryption keys service mesh settings Check
+    - Permissions
+    - "Grants: deploy."
+    - Resource Access Source
     - All services read policy deploy
     - All intentions read policy deploy
-    - The servers and their settings read policy deploy
+    - The server configuration read policy deploy
   - - Access / Policies
-    - deploy lets a token read, and change nothing
+    - deploy grants read-only access
     - 00000000-0000-4000-8000-000000000004
-    - In words
-    - About May Because of
+    - Permissions
+    - Resource Access Source
     - All services read policy deploy
     - All intentions read policy deploy
-    - The servers and their settings read policy deploy
-    - As it is written
+    - The server configuration read policy deploy
+    - Rules
     - service_prefix "" { policy = "read" } operator = "read"
     - Used by
     - deploy 00000000-0000-4000-8000-000000001003
 the pages Access are for those who may read ACLs:
-  - “deploy” may not read tokens, policies and roles
-  - “deploy” may not read tokens, policies and roles
-  - “deploy” may not read tokens, policies and roles
-  - “deploy” may not read tokens, policies and roles
+  - “deploy” does not have permission to read tokens, policies and roles
+  - “deploy” does not have permission to read tokens, policies and roles
+  - “deploy” does not have permission to read tokens, policies and roles
+  - “deploy” does not have permission to read tokens, policies and roles
 the pages Access name doors that stand open:
-  - - Everybody may do what no rule forbids
-    - 2 tokens, 3 policies and 0 roles. They are changed with registry acl.
+  - - Requests are allowed unless a rule denies them
+    - 2 tokens, 3 policies and 0 roles. Manage them with registry acl.
     - "!"
-    - Requests without a token may still change everything
-    - When every client has a token, set acl.default_policy = "deny" on every agent and start it again, servers first.
-    - See what they may do
-  - - Nobody gets in without a token
-    - 2 tokens, 3 policies and 0 roles. They are changed with registry acl.
-  - - Without a token, some things may be changed
-    - 2 tokens, 4 policies and 0 roles. They are changed with registry acl.
+    - Requests without a token still have full write access
+    - When every client has a token, set acl.default_policy = "deny" on every agent and restart the agents, servers first.
+    - View anonymous token
+  - - Every request requires a token
+    - 2 tokens, 3 policies and 0 roles. Manage them with registry acl.
+  - - Requests without a token have some write access
+    - 2 tokens, 4 policies and 0 roles. Manage them with registry acl.
     - "!"
-    - Everybody may change something without a token
-    - It is about keys that begin with shared/, because of policy everybody.
-    - See the policy
+    - Requests without a token have write access
+    - The anonymous token can write keys that start with shared/, because of policy everybody.
+    - View policy
 the pages Access explain access control while it is off:
-  - - Whoever reaches this agent may do everything
-    - "That is programs on this host alone: the API listens on no other address."
-    - "This protects the running cluster, without a pause. Connections between hosts are encrypted, and you get a first token, which may do everything:"
+  - - Anyone who can reach this agent has full access
+    - The API listens only on loopback, so only applications on this host have access.
+    - "Run this command to secure the cluster without downtime. It encrypts connections between hosts and prints a management token, which has full access:"
     - registry secure
-    - "Clients go on as before until you require tokens: registry secure -require-tokens"
+    - "Clients keep working without a token until you require tokens: registry secure -require-tokens"

@@ -1,239 +1,239 @@
 the page Cluster says how many servers agree and how many may fail:
-  - - One server decides alone
-    - a leads. If it is lost, nothing can be written until it is back. With three servers, one may fail.
-  - - Two servers agree. None may fail.
-    - a leads. They agree only together. With a third server, any of them may fail.
-  - - Three servers agree. One may fail.
-    - a leads. A change counts when 2 of the 3 have it on disk.
-  - - Two of three servers agree. None may fail.
-    - a leads. A change counts when 2 of the 3 have it on disk.
-  - - Five servers agree. Two may fail.
-    - a leads. A change counts when 3 of the 5 have it on disk.
+  - - The cluster has a single server
+    - a is the leader. If this server went down, writes would fail until it came back. A cluster with three servers can tolerate one failure.
+  - - Both servers are healthy. The cluster cannot tolerate a server failure.
+    - a is the leader. A quorum requires both servers. Add a third server to tolerate one failure.
+  - - All 3 servers are healthy. The cluster can tolerate 1 server failure.
+    - a is the leader. A write is committed when 2 of the 3 servers have saved it to disk.
+  - - 2 of 3 servers are healthy. The cluster cannot tolerate another failure.
+    - a is the leader. A write is committed when 2 of the 3 servers have saved it to disk.
+  - - All 5 servers are healthy. The cluster can tolerate 2 server failures.
+    - a is the leader. A write is committed when 3 of the 5 servers have saved it to disk.
 the page Cluster says without a leader which servers to start, and how to go on when they are gone, and does not ask for one:
-  - - No server leads, so nothing can be written
-    - golden hears 1 of 3 servers, and 2 are needed. Names still resolve from what is known.
+  - - The cluster has no leader, so writes fail
+    - golden can reach 1 of 3 servers, but a quorum requires 2. DNS names still resolve from the last known state.
     - What to do
-    - "Start b and c again. As soon as 2 of the 3 servers run, everything goes on where it was: nothing that was acknowledged is lost. If they run, and registry status there names a leader, the fault is on golden, and none of the following is needed."
-    - Meanwhile, save what golden knows. registry snapshot save -stale - >backup.snap
-    - "They cannot come back, since their disks are gone. If one server is left, let it go on alone: stop its agent, then run this, which shows what it will do and asks. registry recover -data-dir /data On a host of scripts/join.sh, these two do both: docker stop rollcall-registry-1 docker run --rm -it --volumes-from rollcall-registry-1 --entrypoint registry rollcall/registry recover -data-dir=/data Start the agent, and then others with empty data directories, which join it. What a lost server alone had acknowledged is lost with it."
-    - Several servers are left. Stop all of them and write the same raft/peers.json into their data directories; raft/peers.info beside it says how.
+    - Restart b and c. As soon as 2 of the 3 servers are running, the cluster resumes with no committed writes lost. If the other servers are already running and registry status on them shows a leader, the problem is on golden. In that case, do not follow the remaining steps.
+    - Meanwhile, save a snapshot from golden. registry snapshot save -stale - >backup.snap
+    - "If the failed servers have lost their disks and only one server is left, recover that server. Writes that had not reached the remaining server will be lost. Stop its agent, then run this command, which shows what it will do and asks for confirmation. registry recover -data-dir /data On a host set up with scripts/join.sh, use these two commands instead: docker stop rollcall-registry-1 docker run --rm -it --volumes-from rollcall-registry-1 --entrypoint registry rollcall/registry recover -data-dir=/data Start the agent again. Then join new servers with empty data directories."
+    - If several servers are left, recover them together. Stop all of them, and write the same raft/peers.json into their data directories. The file raft/peers.info explains the format.
     - Servers
-    - Server Part Health
-    - a 10.0.0.1:8300 votes ✓ is there
-    - b 10.0.0.2:8300 votes ✕ is silent
-    - c 10.0.0.3:8300 votes ✕ is silent
+    - Server Role Health
+    - a 10.0.0.1:8300 follower ✓ reachable
+    - b 10.0.0.2:8300 follower ✕ unreachable
+    - c 10.0.0.3:8300 follower ✕ unreachable
     - Backup
-    - Download a snapshot of all keys with their values, services, sessions and prepared queries, as they are at one moment.
-    - Keep it as safe as the secrets in it.
-    - With backup.interval, servers save snapshots by themselves. golden does not.
-    - "This puts it back, on all servers at once, and what was written since is gone: registry snapshot restore - <rollcall-dc1.snap"
+    - Download a snapshot of all keys and values, services, sessions and prepared queries.
+    - A snapshot can contain secrets, so store it securely.
+    - golden does not save snapshots automatically. To schedule backups, set backup.interval on a server.
+    - "Restoring a snapshot replaces the state on all servers, and discards everything written after the snapshot was taken. To restore, run: registry snapshot restore - <rollcall-dc1.snap"
     - Versions
-    - The only agent runs Rollcall 0.2.0.
-    - What they store and send each other is at level 7, the highest that they know.
-    - Also in this cluster
+    - The agent runs Rollcall 0.2.0.
+    - The cluster uses data format level 7, the highest level that its agents support.
+    - Cluster details
     - Sessions
-    - none, so no locks
+    - none
     - Datacenters
     - dc1 only
     - TLS
-    - "off: what agents send each other can be read on its way. registry secure turns it on"
+    - "disabled: traffic between agents can be read in transit. Run registry secure to enable TLS"
     - Access
-    - "open: programs on this host may do everything. How to change that"
+    - "unsecured: any application on this host has full access. How to secure the cluster"
 the page Cluster waits for nobody when enough servers are there to elect a leader:
-  - - No server leads, so nothing can be written
-    - "golden hears 2 of 3 servers: they should elect a leader within seconds."
+  - - The cluster has no leader, so writes fail
+    - golden can reach 2 of 3 servers. They should elect a leader within seconds.
     - What to do
-    - Wait some seconds. 2 of 3 servers answer, which is enough to elect a leader.
-    - "It takes longer. The servers do not reach each other at their server ports, or a disk is full: their logs say which. registry monitor"
+    - Wait a few seconds. 2 of 3 servers are reachable, which is enough to elect a leader.
+    - If no leader is elected, check the server logs. The servers may be unable to reach each other on the server port, or a disk may be full. registry monitor
     - Servers
-    - Server Part Health
-    - a 10.0.0.1:8300 votes ✓ is there
-    - b 10.0.0.2:8300 votes ✓ is there
-    - c 10.0.0.3:8300 votes ✕ is silent
+    - Server Role Health
+    - a 10.0.0.1:8300 follower ✓ reachable
+    - b 10.0.0.2:8300 follower ✓ reachable
+    - c 10.0.0.3:8300 follower ✕ unreachable
     - Backup
-    - Download a snapshot of all keys with their values, services, sessions and prepared queries, as they are at one moment.
-    - Keep it as safe as the secrets in it.
-    - With backup.interval, servers save snapshots by themselves. golden does not.
-    - "This puts it back, on all servers at once, and what was written since is gone: registry snapshot restore - <rollcall-dc1.snap"
+    - Download a snapshot of all keys and values, services, sessions and prepared queries.
+    - A snapshot can contain secrets, so store it securely.
+    - golden does not save snapshots automatically. To schedule backups, set backup.interval on a server.
+    - "Restoring a snapshot replaces the state on all servers, and discards everything written after the snapshot was taken. To restore, run: registry snapshot restore - <rollcall-dc1.snap"
     - Versions
-    - The only agent runs Rollcall 0.2.0.
-    - What they store and send each other is at level 7, the highest that they know.
-    - Also in this cluster
+    - The agent runs Rollcall 0.2.0.
+    - The cluster uses data format level 7, the highest level that its agents support.
+    - Cluster details
     - Sessions
-    - none, so no locks
+    - none
     - Datacenters
     - dc1 only
     - TLS
-    - "off: what agents send each other can be read on its way. registry secure turns it on"
+    - "disabled: traffic between agents can be read in transit. Run registry secure to enable TLS"
     - Access
-    - "open: programs on this host may do everything. How to change that"
+    - "unsecured: any application on this host has full access. How to secure the cluster"
 the page Cluster says on an agent without a cluster how it finds one:
-  - golden has not found a cluster yet
+  - golden has not joined a cluster yet
 the page Cluster waits on the first host for as many servers as Overview does:
   - - Waiting for two more servers
-    - golden is here. The cluster begins as soon as 3 servers have found each other.
+    - golden has joined so far. The cluster starts as soon as 3 servers have joined.
     - ✓
     - golden
     - 127.0.0.1
     - +
     - On each of the other hosts
-    - In a clone of the repository, or with an agent of its own.
+    - Run the first command in a clone of the repository, or use the second command to start an agent directly.
     - ./scripts/join.sh 127.0.0.1 registry agent -server -retry-join 127.0.0.1 -data-dir DIR
 the page Cluster shows of each server how far behind it is, since when it is well or when it last answered:
-  - - Two of three servers agree. None may fail.
-    - a leads. A change counts when 2 of the 3 have it on disk.
+  - - 2 of 3 servers are healthy. The cluster cannot tolerate another failure.
+    - a is the leader. A write is committed when 2 of the 3 servers have saved it to disk.
     - Servers
-    - Server Part Health Log Round trip to the leader
-    - a 10.0.0.1:8300 leads ✓ well since 1970-01-01 00:00:00 UTC up to date term 4, index 1,000
-    - b 10.0.0.2:8300 votes ✓ well since 1970-01-01 00:00:00 UTC 600 entries behind term 4, index 400
-    - c 10.0.0.3:8300 votes ✕ not well last answer at 1970-01-01 00:59:00 UTC 1 entry behind term 4, index 999
-    - d 10.0.0.4:8300 learns it votes when it has been well for a while ✓ well since 1970-01-01 00:00:00 UTC up to date term 4, index 995
+    - Server Role Health Log Round trip to the leader
+    - a 10.0.0.1:8300 leader ✓ healthy since 1970-01-01 00:00:00 UTC up to date term 4, index 1,000
+    - b 10.0.0.2:8300 follower ✓ healthy since 1970-01-01 00:00:00 UTC 600 entries behind term 4, index 400
+    - c 10.0.0.3:8300 follower ✕ unhealthy last response at 1970-01-01 00:59:00 UTC 1 entry behind term 4, index 999
+    - d 10.0.0.4:8300 non-voter becomes a voter after it has been healthy for a while ✓ healthy since 1970-01-01 00:00:00 UTC up to date term 4, index 995
     - What to do about c
-    - It comes back
-    - Start it again, also at another address. It goes on where it was.
-    - Its disk is gone
-    - Start it with an empty data directory and -retry-join. It gets everything, and votes when it has been well for a while.
-    - It stays away
-    - Start another server, which takes its place. Until then the lost one may stay in this list, which costs nothing.
+    - Temporary failure
+    - Restart the server, at the same address or a new address. It catches up automatically.
+    - Lost disk
+    - Start the server with an empty data directory and -retry-join. It copies the state from the leader, and becomes a voter after it has been healthy for a while.
+    - Permanent failure
+    - Start a new server to replace it. Until then, you can safely leave the failed server in this list.
     - Backup
-    - Download a snapshot of all keys with their values, services, sessions and prepared queries, as they are at one moment.
-    - Keep it as safe as the secrets in it.
-    - With backup.interval, servers save snapshots by themselves. golden does not.
-    - "This puts it back, on all servers at once, and what was written since is gone: registry snapshot restore - <rollcall-dc1.snap"
+    - Download a snapshot of all keys and values, services, sessions and prepared queries.
+    - A snapshot can contain secrets, so store it securely.
+    - golden does not save snapshots automatically. To schedule backups, set backup.interval on a server.
+    - "Restoring a snapshot replaces the state on all servers, and discards everything written after the snapshot was taken. To restore, run: registry snapshot restore - <rollcall-dc1.snap"
     - Versions
-    - The only agent runs Rollcall 0.2.0.
-    - What they store and send each other is at level 7, the highest that they know.
-    - Also in this cluster
+    - The agent runs Rollcall 0.2.0.
+    - The cluster uses data format level 7, the highest level that its agents support.
+    - Cluster details
     - Sessions
-    - none, so no locks
+    - none
     - Datacenters
     - dc1 only
     - TLS
-    - "off: what agents send each other can be read on its way. registry secure turns it on"
+    - "disabled: traffic between agents can be read in transit. Run registry secure to enable TLS"
     - Access
-    - "open: programs on this host may do everything. How to change that"
+    - "unsecured: any application on this host has full access. How to secure the cluster"
 the page Cluster says which agents keep the cluster from a newer level, and how it rises:
-  - - One server decides alone
-    - a leads. If it is lost, nothing can be written until it is back. With three servers, one may fail.
+  - - The cluster has a single server
+    - a is the leader. If this server went down, writes would fail until it came back. A cluster with three servers can tolerate one failure.
     - Servers
-    - Server Part Health
-    - a 10.0.0.1:8300 leads ✓ is there
-    - When a server is lost
-    - It comes back
-    - Start it again, also at another address. It goes on where it was.
-    - Its disk is gone
-    - Start it with an empty data directory and -retry-join. It gets everything, and votes when it has been well for a while.
-    - It stays away
-    - Start another server, which takes its place. Until then the lost one may stay in this list, which costs nothing.
+    - Server Role Health
+    - a 10.0.0.1:8300 leader ✓ reachable
+    - If a server fails
+    - Temporary failure
+    - Restart the server, at the same address or a new address. It catches up automatically.
+    - Lost disk
+    - Start the server with an empty data directory and -retry-join. It copies the state from the leader, and becomes a voter after it has been healthy for a while.
+    - Permanent failure
+    - Start a new server to replace it. Until then, you can safely leave the failed server in this list.
     - Backup
-    - Download a snapshot of all keys with their values, services, sessions and prepared queries, as they are at one moment.
-    - Keep it as safe as the secrets in it.
-    - With backup.interval, servers save snapshots by themselves. golden does not.
-    - "This puts it back, on all servers at once, and what was written since is gone: registry snapshot restore - <rollcall-dc1.snap"
+    - Download a snapshot of all keys and values, services, sessions and prepared queries.
+    - A snapshot can contain secrets, so store it securely.
+    - golden does not save snapshots automatically. To schedule backups, set backup.interval on a server.
+    - "Restoring a snapshot replaces the state on all servers, and discards everything written after the snapshot was taken. To restore, run: registry snapshot restore - <rollcall-dc1.snap"
     - Versions
     - 0.2.0
     - "1 agent: a"
     - 0.1.0
     - "1 agent: b"
-    - "The cluster stays at level 1 of 3, so that all of them understand each other:"
+    - "The cluster remains at data format level 1 of 3 for these reasons:"
     - "b runs Rollcall 0.1.0: upgrade it"
-    - Also in this cluster
+    - Cluster details
     - Sessions
-    - none, so no locks
+    - none
     - Datacenters
     - dc1 only
     - TLS
-    - "off: what agents send each other can be read on its way. registry secure turns it on"
+    - "disabled: traffic between agents can be read in transit. Run registry secure to enable TLS"
     - Access
-    - "open: programs on this host may do everything. How to change that"
+    - "unsecured: any application on this host has full access. How to secure the cluster"
 the page Cluster says whether this agent saves snapshots by itself, and when it last did:
-  - - One server decides alone
-    - a leads. If it is lost, nothing can be written until it is back. With three servers, one may fail.
+  - - The cluster has a single server
+    - a is the leader. If this server went down, writes would fail until it came back. A cluster with three servers can tolerate one failure.
     - Servers
-    - Server Part Health
-    - a 10.0.0.1:8300 leads ✓ is there
-    - When a server is lost
-    - It comes back
-    - Start it again, also at another address. It goes on where it was.
-    - Its disk is gone
-    - Start it with an empty data directory and -retry-join. It gets everything, and votes when it has been well for a while.
-    - It stays away
-    - Start another server, which takes its place. Until then the lost one may stay in this list, which costs nothing.
+    - Server Role Health
+    - a 10.0.0.1:8300 leader ✓ reachable
+    - If a server fails
+    - Temporary failure
+    - Restart the server, at the same address or a new address. It catches up automatically.
+    - Lost disk
+    - Start the server with an empty data directory and -retry-join. It copies the state from the leader, and becomes a voter after it has been healthy for a while.
+    - Permanent failure
+    - Start a new server to replace it. Until then, you can safely leave the failed server in this list.
     - Backup
-    - Download a snapshot of all keys with their values, services, sessions and prepared queries, as they are at one moment.
-    - Keep it as safe as the secrets in it.
-    - With backup.interval, servers save snapshots by themselves. golden does not.
-    - "This puts it back, on all servers at once, and what was written since is gone: registry snapshot restore - <rollcall-dc1.snap"
+    - Download a snapshot of all keys and values, services, sessions and prepared queries.
+    - A snapshot can contain secrets, so store it securely.
+    - golden does not save snapshots automatically. To schedule backups, set backup.interval on a server.
+    - "Restoring a snapshot replaces the state on all servers, and discards everything written after the snapshot was taken. To restore, run: registry snapshot restore - <rollcall-dc1.snap"
     - Versions
-    - The only agent runs Rollcall 0.2.0.
-    - What they store and send each other is at level 7, the highest that they know.
-    - Also in this cluster
+    - The agent runs Rollcall 0.2.0.
+    - The cluster uses data format level 7, the highest level that its agents support.
+    - Cluster details
     - Sessions
-    - none, so no locks
+    - none
     - Datacenters
     - dc1 only
     - TLS
-    - "off: what agents send each other can be read on its way. registry secure turns it on"
+    - "disabled: traffic between agents can be read in transit. Run registry secure to enable TLS"
     - Access
-    - "open: programs on this host may do everything. How to change that"
-  - - One server decides alone
-    - a leads. If it is lost, nothing can be written until it is back. With three servers, one may fail.
+    - "unsecured: any application on this host has full access. How to secure the cluster"
+  - - The cluster has a single server
+    - a is the leader. If this server went down, writes would fail until it came back. A cluster with three servers can tolerate one failure.
     - Servers
-    - Server Part Health
-    - a 10.0.0.1:8300 leads ✓ is there
-    - When a server is lost
-    - It comes back
-    - Start it again, also at another address. It goes on where it was.
-    - Its disk is gone
-    - Start it with an empty data directory and -retry-join. It gets everything, and votes when it has been well for a while.
-    - It stays away
-    - Start another server, which takes its place. Until then the lost one may stay in this list, which costs nothing.
+    - Server Role Health
+    - a 10.0.0.1:8300 leader ✓ reachable
+    - If a server fails
+    - Temporary failure
+    - Restart the server, at the same address or a new address. It catches up automatically.
+    - Lost disk
+    - Start the server with an empty data directory and -retry-join. It copies the state from the leader, and becomes a voter after it has been healthy for a while.
+    - Permanent failure
+    - Start a new server to replace it. Until then, you can safely leave the failed server in this list.
     - Backup
-    - Download a snapshot of all keys with their values, services, sessions and prepared queries, as they are at one moment.
-    - Keep it as safe as the secrets in it.
-    - golden saves one every 24 hours by itself; the last one was made at 1970-01-01 00:00:00 UTC.
-    - "This puts it back, on all servers at once, and what was written since is gone: registry snapshot restore - <rollcall-dc1.snap"
+    - Download a snapshot of all keys and values, services, sessions and prepared queries.
+    - A snapshot can contain secrets, so store it securely.
+    - golden saves a snapshot every 24 hours. The last snapshot was saved at 1970-01-01 00:00:00 UTC.
+    - "Restoring a snapshot replaces the state on all servers, and discards everything written after the snapshot was taken. To restore, run: registry snapshot restore - <rollcall-dc1.snap"
     - Versions
-    - The only agent runs Rollcall 0.2.0.
-    - What they store and send each other is at level 7, the highest that they know.
-    - Also in this cluster
+    - The agent runs Rollcall 0.2.0.
+    - The cluster uses data format level 7, the highest level that its agents support.
+    - Cluster details
     - Sessions
-    - none, so no locks
+    - none
     - Datacenters
     - dc1 only
     - TLS
-    - "off: what agents send each other can be read on its way. registry secure turns it on"
+    - "disabled: traffic between agents can be read in transit. Run registry secure to enable TLS"
     - Access
-    - "open: programs on this host may do everything. How to change that"
+    - "unsecured: any application on this host has full access. How to secure the cluster"
 the page Cluster does not guess how much of the log a server has that has not answered this leader:
-  - - Two of three servers agree. None may fail.
-    - a leads. A change counts when 2 of the 3 have it on disk.
+  - - 2 of 3 servers are healthy. The cluster cannot tolerate another failure.
+    - a is the leader. A write is committed when 2 of the 3 servers have saved it to disk.
     - Servers
-    - Server Part Health Log Round trip to the leader
-    - a 10.0.0.1:8300 leads ✓ well since 1970-01-01 00:00:00 UTC up to date term 4, index 1,000
-    - b 10.0.0.2:8300 votes ✓ well since 1970-01-01 00:00:00 UTC up to date term 4, index 1,000
-    - c 10.0.0.3:8300 votes ✕ not well it has not answered this leader not known
+    - Server Role Health Log Round trip to the leader
+    - a 10.0.0.1:8300 leader ✓ healthy since 1970-01-01 00:00:00 UTC up to date term 4, index 1,000
+    - b 10.0.0.2:8300 follower ✓ healthy since 1970-01-01 00:00:00 UTC up to date term 4, index 1,000
+    - c 10.0.0.3:8300 follower ✕ unhealthy has not responded to the current leader unknown
     - What to do about c
-    - It comes back
-    - Start it again, also at another address. It goes on where it was.
-    - Its disk is gone
-    - Start it with an empty data directory and -retry-join. It gets everything, and votes when it has been well for a while.
-    - It stays away
-    - Start another server, which takes its place. Until then the lost one may stay in this list, which costs nothing.
+    - Temporary failure
+    - Restart the server, at the same address or a new address. It catches up automatically.
+    - Lost disk
+    - Start the server with an empty data directory and -retry-join. It copies the state from the leader, and becomes a voter after it has been healthy for a while.
+    - Permanent failure
+    - Start a new server to replace it. Until then, you can safely leave the failed server in this list.
     - Backup
-    - Download a snapshot of all keys with their values, services, sessions and prepared queries, as they are at one moment.
-    - Keep it as safe as the secrets in it.
-    - With backup.interval, servers save snapshots by themselves. golden does not.
-    - "This puts it back, on all servers at once, and what was written since is gone: registry snapshot restore - <rollcall-dc1.snap"
+    - Download a snapshot of all keys and values, services, sessions and prepared queries.
+    - A snapshot can contain secrets, so store it securely.
+    - golden does not save snapshots automatically. To schedule backups, set backup.interval on a server.
+    - "Restoring a snapshot replaces the state on all servers, and discards everything written after the snapshot was taken. To restore, run: registry snapshot restore - <rollcall-dc1.snap"
     - Versions
-    - The only agent runs Rollcall 0.2.0.
-    - What they store and send each other is at level 7, the highest that they know.
-    - Also in this cluster
+    - The agent runs Rollcall 0.2.0.
+    - The cluster uses data format level 7, the highest level that its agents support.
+    - Cluster details
     - Sessions
-    - none, so no locks
+    - none
     - Datacenters
     - dc1 only
     - TLS
-    - "off: what agents send each other can be read on its way. registry secure turns it on"
+    - "disabled: traffic between agents can be read in transit. Run registry secure to enable TLS"
     - Access
-    - "open: programs on this host may do everything. How to change that"
+    - "unsecured: any application on this host has full access. How to secure the cluster"

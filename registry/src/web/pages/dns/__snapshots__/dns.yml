@@ -1,141 +1,141 @@
 the page DNS shows the answer as dig prints it, and why each instance is missing:
-  - - web.service.consul leads to 1 of 2 instances
-    - Answered from what this agent knows now, with the settings of its DNS port.
-    - A AAAA SRV TXT ANY PTR over UDP over TCP Ask
-    - The answer
+  - - web.service.consul resolves to 1 of 2 instances
+    - This response is based on the current state and DNS settings of this agent.
+    - A AAAA SRV TXT ANY PTR over UDP over TCP Query
+    - Response
     - "$ dig @172.17.0.1 -p 8600 web.service.consul ;; NOERROR, authoritative ;; ANSWER SECTION: web.service.consul. 0 IN A 10.0.0.1"
-    - Why
-    - '10.0.0.2:8080 is left out: the check "up" on host1 is critical: connection refused'
+    - Explanation
+    - '10.0.0.2:8080 is excluded: the check "up" on host1 is critical: connection refused'
 the page DNS does not say that a name is missing while its instances are only left out:
-  - v1.web.service.consul leads to no instance now
+  - v1.web.service.consul has no healthy instances
   - v2.web.service.consul does not exist
 the page DNS takes a name without its end for a service, and says what a container needs for that:
-  - - web.service.consul leads to 1 of 2 instances
-    - Answered from what this agent knows now, with the settings of its DNS port.
-    - A AAAA SRV TXT ANY PTR over UDP over TCP Ask
-    - The answer
+  - - web.service.consul resolves to 1 of 2 instances
+    - This response is based on the current state and DNS settings of this agent.
+    - A AAAA SRV TXT ANY PTR over UDP over TCP Query
+    - Response
     - "$ dig @172.17.0.1 -p 8600 web.service.consul ;; NOERROR, authoritative ;; ANSWER SECTION: web.service.consul. 0 IN A 10.0.0.1"
-    - Why
-    - '10.0.0.2:8080 is left out: the check "up" on host1 is critical: connection refused'
-    - A container that asks for web alone needs --dns-search service.consul, and on Alpine also --dns-opt ndots:1.
+    - Explanation
+    - '10.0.0.2:8080 is excluded: the check "up" on host1 is critical: connection refused'
+    - To resolve the short name web, a container needs --dns-search service.consul, and on Alpine also --dns-opt ndots:1.
 the page DNS says why there is no answer, and what may have been meant:
   - - wep.service.consul does not exist
-    - Answered from what this agent knows now, with the settings of its DNS port.
-    - A AAAA SRV TXT ANY PTR over UDP over TCP Ask
-    - The answer
+    - This response is based on the current state and DNS settings of this agent.
+    - A AAAA SRV TXT ANY PTR over UDP over TCP Query
+    - Response
     - "$ dig @172.17.0.1 -p 8600 wep.service.consul ;; NXDOMAIN, authoritative ;; AUTHORITY SECTION: consul. 0 IN SOA ns.consul. hostmaster.consul. 8 3600 600 86400 0"
-    - Why
-    - No service is called wep. There is web.service.consul.
-    - "If its container runs, this says on that host why it is no service: registrator explain CONTAINER"
+    - Explanation
+    - There is no service named wep. Did you mean web.service.consul?
+    - "If the container is running, run this on its host to see why it is not registered: registrator explain CONTAINER"
   - - v2.web.service.consul does not exist
-    - Answered from what this agent knows now, with the settings of its DNS port.
-    - A AAAA SRV TXT ANY PTR over UDP over TCP Ask
-    - The answer
+    - This response is based on the current state and DNS settings of this agent.
+    - A AAAA SRV TXT ANY PTR over UDP over TCP Query
+    - Response
     - "$ dig @172.17.0.1 -p 8600 v2.web.service.consul ;; NXDOMAIN, authoritative ;; AUTHORITY SECTION: consul. 0 IN SOA ns.consul. hostmaster.consul. 8 3600 600 86400 0"
-    - Why
-    - No instance of web has the tag v2. There are web.service.consul, v1.web.service.consul.
+    - Explanation
+    - No instance of web has the tag v2. Did you mean web.service.consul or v1.web.service.consul?
   - - _web.service.consul does not exist
-    - Answered from what this agent knows now, with the settings of its DNS port.
-    - A AAAA SRV TXT ANY PTR over UDP over TCP Ask
-    - The answer
+    - This response is based on the current state and DNS settings of this agent.
+    - A AAAA SRV TXT ANY PTR over UDP over TCP Query
+    - Response
     - "$ dig @172.17.0.1 -p 8600 _web.service.consul ;; NXDOMAIN, authoritative ;; AUTHORITY SECTION: consul. 0 IN SOA ns.consul. hostmaster.consul. 8 3600 600 86400 0"
-    - Why
-    - No service is called _web. There is web.service.consul.
-    - "Names for ports have two parts with an underscore: _web._tcp.service.consul"
-    - "If its container runs, this says on that host why it is no service: registrator explain CONTAINER"
+    - Explanation
+    - There is no service named _web. Did you mean web.service.consul?
+    - "An SRV name needs two labels that start with an underscore: _web._tcp.service.consul"
+    - "If the container is running, run this on its host to see why it is not registered: registrator explain CONTAINER"
   - - WEP.service.consul does not exist
-    - Answered from what this agent knows now, with the settings of its DNS port.
-    - A AAAA SRV TXT ANY PTR over UDP over TCP Ask
-    - The answer
+    - This response is based on the current state and DNS settings of this agent.
+    - A AAAA SRV TXT ANY PTR over UDP over TCP Query
+    - Response
     - "$ dig @172.17.0.1 -p 8600 WEP.service.consul ;; NXDOMAIN, authoritative ;; AUTHORITY SECTION: consul. 0 IN SOA ns.consul. hostmaster.consul. 8 3600 600 86400 0"
-    - Why
-    - No service is called wep. There is web.service.consul.
-    - "If its container runs, this says on that host why it is no service: registrator explain CONTAINER"
-    - "Capital letters are not the reason: in DNS they are the same as small ones."
+    - Explanation
+    - There is no service named wep. Did you mean web.service.consul?
+    - "If the container is running, run this on its host to see why it is not registered: registrator explain CONTAINER"
+    - DNS names are case-insensitive, so the capital letters are not the cause.
   - - host2.node.consul does not exist
-    - Answered from what this agent knows now, with the settings of its DNS port.
-    - A AAAA SRV TXT ANY PTR over UDP over TCP Ask
-    - The answer
+    - This response is based on the current state and DNS settings of this agent.
+    - A AAAA SRV TXT ANY PTR over UDP over TCP Query
+    - Response
     - "$ dig @172.17.0.1 -p 8600 host2.node.consul ;; NXDOMAIN, authoritative ;; AUTHORITY SECTION: consul. 0 IN SOA ns.consul. hostmaster.consul. 8 3600 600 86400 0"
-    - Why
-    - No host is called host2. There is host1.node.consul.
-  - - web.service gets no answer here
-    - Answered from what this agent knows now, with the settings of its DNS port.
-    - A AAAA SRV TXT ANY PTR over UDP over TCP Ask
-    - The answer
+    - Explanation
+    - There is no host named host2. Did you mean host1.node.consul?
+  - - This agent refuses queries for web.service
+    - This response is based on the current state and DNS settings of this agent.
+    - A AAAA SRV TXT ANY PTR over UDP over TCP Query
+    - Response
     - $ dig @172.17.0.1 -p 8600 web.service ;; REFUSED
-    - Why
-    - "The name does not end in consul: this agent has no recursors (-recursor) and refuses to answer, so containers need another --dns for such names. There is web.service.consul."
-  - - v1.web gets no answer here
-    - Answered from what this agent knows now, with the settings of its DNS port.
-    - A AAAA SRV TXT ANY PTR over UDP over TCP Ask
-    - The answer
+    - Explanation
+    - "The name does not end in consul: this agent has no recursors (-recursor) and refuses the query, so containers need an additional --dns server for such names. Did you mean web.service.consul?"
+  - - This agent refuses queries for v1.web
+    - This response is based on the current state and DNS settings of this agent.
+    - A AAAA SRV TXT ANY PTR over UDP over TCP Query
+    - Response
     - $ dig @172.17.0.1 -p 8600 v1.web ;; REFUSED
-    - Why
-    - "The name does not end in consul: this agent has no recursors (-recursor) and refuses to answer, so containers need another --dns for such names. There is v1.web.service.consul."
-  - - example.com gets no answer here
-    - Answered from what this agent knows now, with the settings of its DNS port.
-    - A AAAA SRV TXT ANY PTR over UDP over TCP Ask
-    - The answer
+    - Explanation
+    - "The name does not end in consul: this agent has no recursors (-recursor) and refuses the query, so containers need an additional --dns server for such names. Did you mean v1.web.service.consul?"
+  - - This agent refuses queries for example.com
+    - This response is based on the current state and DNS settings of this agent.
+    - A AAAA SRV TXT ANY PTR over UDP over TCP Query
+    - Response
     - $ dig @172.17.0.1 -p 8600 example.com ;; REFUSED
-    - Why
-    - "The name does not end in consul: this agent has no recursors (-recursor) and refuses to answer, so containers need another --dns for such names."
+    - Explanation
+    - "The name does not end in consul: this agent has no recursors (-recursor) and refuses the query, so containers need an additional --dns server for such names."
   - - web.service.dc9.consul does not exist
-    - Answered from what this agent knows now, with the settings of its DNS port.
-    - A AAAA SRV TXT ANY PTR over UDP over TCP Ask
-    - The answer
+    - This response is based on the current state and DNS settings of this agent.
+    - A AAAA SRV TXT ANY PTR over UDP over TCP Query
+    - Response
     - "$ dig @172.17.0.1 -p 8600 web.service.dc9.consul ;; NXDOMAIN, authoritative ;; AUTHORITY SECTION: consul. 0 IN SOA ns.consul. hostmaster.consul. 8 3600 600 86400 0"
-    - Why
-    - No datacenter is called dc9.
+    - Explanation
+    - There is no datacenter named dc9.
   - - web.consul does not exist
-    - Answered from what this agent knows now, with the settings of its DNS port.
-    - A AAAA SRV TXT ANY PTR over UDP over TCP Ask
-    - The answer
+    - This response is based on the current state and DNS settings of this agent.
+    - A AAAA SRV TXT ANY PTR over UDP over TCP Query
+    - Response
     - "$ dig @172.17.0.1 -p 8600 web.consul ;; NXDOMAIN, authoritative ;; AUTHORITY SECTION: consul. 0 IN SOA ns.consul. hostmaster.consul. 8 3600 600 86400 0"
-    - Why
-    - Below consul there are NAME.service, TAG.NAME.service, PORT.port.NAME.service, _NAME._tcp.service for ports, HOST.node and NAME.query.
-  - - What a container gets when it asks
+    - Explanation
+    - Valid names under consul are NAME.service, TAG.NAME.service, PORT.port.NAME.service, _NAME._tcp.service for ports, HOST.node and NAME.query.
+  - - Test a DNS query
     - Expected a DNS name whose labels are 1 to 63 bytes long, received "a..b".
-    - A AAAA SRV TXT ANY PTR over UDP over TCP Ask
+    - A AAAA SRV TXT ANY PTR over UDP over TCP Query
 the page DNS knows no names while it has not heard from a leader:
-  - - web.service.consul cannot be answered now
-    - Answered from what this agent knows now, with the settings of its DNS port.
-    - A AAAA SRV TXT ANY PTR over UDP over TCP Ask
-    - The answer
+  - - web.service.consul cannot be resolved right now
+    - This response is based on the current state and DNS settings of this agent.
+    - A AAAA SRV TXT ANY PTR over UDP over TCP Query
+    - Response
     - $ dig @172.17.0.1 -p 8600 web.service.consul ;; SERVFAIL, authoritative
-    - Why
-    - This agent has not heard from a leader yet, so it knows no names.
+    - Explanation
+    - This agent has not contacted a leader yet, so it cannot resolve any names.
 the page DNS asks for any type, over UDP or TCP, and for the name of an address:
   - - 9.0.0.10.in-addr.arpa has 1 record
-    - Answered from what this agent knows now, with the settings of its DNS port.
-    - A AAAA SRV TXT ANY PTR over UDP over TCP Ask
-    - The answer
+    - This response is based on the current state and DNS settings of this agent.
+    - A AAAA SRV TXT ANY PTR over UDP over TCP Query
+    - Response
     - "$ dig @172.17.0.1 -p 8600 9.0.0.10.in-addr.arpa PTR ;; NOERROR, authoritative ;; ANSWER SECTION: 9.0.0.10.in-addr.arpa. 0 IN PTR host1.node.dc1.consul."
-    - Why
-    - Hosts with this address come first, then services.
+    - Explanation
+    - A reverse lookup tries hosts with this address first, then services.
 the page DNS has the questions that find most reasons, with their commands:
-  - - What a container gets when it asks
-    - "Type a name, a service alone or an address: the answer comes with the reasons for it."
-    - A AAAA SRV TXT ANY PTR over UDP over TCP Ask
-    - When a container does not find a name
+  - - Test a DNS query
+    - Enter a DNS name, a service name or an IP address to see the response that a container would get, and why.
+    - A AAAA SRV TXT ANY PTR over UDP over TCP Query
+    - If a container cannot resolve a name
     - "1"
-    - Does this agent answer?
-    - Ask it on its host. If nothing comes back, its port is not published there, or a firewall is in between.
+    - Does this agent respond?
+    - Run this on the host of the agent. If there is no response, the DNS port is not published or a firewall is blocking it.
     - dig @172.17.0.1 -p 8600 web.service.consul
     - "2"
-    - Does the host's own resolver ask this agent?
-    - "If this prints nothing, it does not: scripts/host-dns.sh shows what it needs."
+    - Does the host's resolver use this agent?
+    - If this command prints nothing, the host does not use the agent for DNS. Run scripts/host-dns.sh to see what to change.
     - getent hosts web.service.consul
     - "3"
-    - Which server does the container ask?
-    - It should say nameserver 172.17.0.1, or 127.0.0.11, which is Docker's own and passes questions on to 172.17.0.1 after docker run --dns 172.17.0.1. It has to find this agent at port 53 there, as resolv.conf has no ports; the agent itself listens at 8600.
+    - Which DNS server does the container use?
+    - The output should contain nameserver 172.17.0.1 or 127.0.0.11. The second address is Docker's embedded DNS server, which forwards queries to 172.17.0.1 if you start the container with docker run --dns 172.17.0.1. The agent listens on port 8600, but must be reachable on port 53 at that address, because resolv.conf cannot specify a port.
     - docker exec CONTAINER cat /etc/resolv.conf
 the page DNS says that the DNS port is off, and answers all the same:
-  - - web.service.consul leads to 1 of 2 instances
-    - The DNS port of this agent is off, so containers cannot ask it; -dns-port 53 turns it on. It would answer as shown here.
-    - A AAAA SRV TXT ANY PTR over UDP over TCP Ask
-    - The answer
+  - - web.service.consul resolves to 1 of 2 instances
+    - DNS is disabled on this agent, so containers cannot query it. Enable DNS with -dns-port 53. This page shows how the agent would respond.
+    - A AAAA SRV TXT ANY PTR over UDP over TCP Query
+    - Response
     - "$ dig @172.17.0.1 web.service.consul ;; NOERROR, authoritative ;; ANSWER SECTION: web.service.consul. 0 IN A 10.0.0.1"
-    - Why
-    - '10.0.0.2:8080 is left out: the check "up" on host1 is critical: connection refused'
-    - A container that asks for web alone needs --dns-search service.consul, and on Alpine also --dns-opt ndots:1.
+    - Explanation
+    - '10.0.0.2:8080 is excluded: the check "up" on host1 is critical: connection refused'
+    - To resolve the short name web, a container needs --dns-search service.consul, and on Alpine also --dns-opt ndots:1.

@@ -1,8 +1,8 @@
 the page Events begins with the last failure, of what it is asked about:
   - - The last failure was at 2026-11-22 02:40:00 UTC
-    - host1 fails its check "disk" — no room
-    - Any time The last hour The last 8 hours The last day The last week Go to Show
-    - Everything
+    - host1 failed check "disk" — no room
+    - Any time Last hour Last 8 hours Last 24 hours Last 7 days Go to Show
+    - All
     - Failures
     - Services
     - Checks
@@ -11,14 +11,14 @@ the page Events begins with the last failure, of what it is asked about:
     - Locks
     - Access
   - host1 last failed at 2026-11-22 02:40:00 UTC
-  - host2 has not failed since 2026-11-22 03:00:00 UTC
+  - host2 has had no failures since 2026-11-22 03:00:00 UTC
 the page Events counts no start of a container as a failure, however many there are:
-  - Nothing has failed since 1970-01-01 00:00:00 UTC
+  - No failures since 1970-01-01 00:00:00 UTC
 the page Events shows what was around a moment, the nearest failure first:
-  - - What happened around 2026-11-22 02:45:00 UTC
-    - 'The nearest failure, at 2026-11-22 02:40:00 UTC: host1 fails its check "disk" — no room'
-    - Any time The last hour The last 8 hours The last day The last week Go to Show
-    - Everything
+  - - Events around 2026-11-22 02:45:00 UTC
+    - 'The closest failure was at 2026-11-22 02:40:00 UTC: host1 failed check "disk" — no room'
+    - Any time Last hour Last 8 hours Last 24 hours Last 7 days Go to Show
+    - All
     - Failures
     - Services
     - Checks
@@ -27,19 +27,19 @@ the page Events shows what was around a moment, the nearest failure first:
     - Locks
     - Access
     - Sunday 22 November 2026, UTC
-    - 02:50:00✓host1 passes its check "disk" again
-    - 2026-11-22 02:45:00 UTC is the time you asked for
-    - 02:40:00✕host1 fails its check "disk" — no room
-    - 02:30:00✓host1 joined
+    - 02:50:00✓host1 passed check "disk" again
+    - 2026-11-22 02:45:00 UTC (selected time)
+    - 02:40:00✕host1 failed check "disk" — no room
+    - 02:30:00✓host1 joined the cluster
     - Thursday 1 January 1970, UTC
-    - 00:00:00✓golden joined
-    - The whole log
-    - 4 events since 1970-01-01 00:00:00 UTC; the latest 10,000 are kept. Download these as JSON
-    - "On any host: registry events"
-  - - What happened around 2026-11-21 02:45:00 UTC
-    - Nothing failed in the hour before it or after it.
-    - Any time The last hour The last 8 hours The last day The last week Go to Show
-    - Everything
+    - 00:00:00✓golden joined the cluster
+    - Event log
+    - 4 events since 1970-01-01 00:00:00 UTC. The latest 10,000 are kept. Download the matching events as JSON
+    - "To list the matching events, run this on any host: registry events"
+  - - Events around 2026-11-21 02:45:00 UTC
+    - There were no failures within an hour of this time.
+    - Any time Last hour Last 8 hours Last 24 hours Last 7 days Go to Show
+    - All
     - Failures
     - Services
     - Checks
@@ -49,9 +49,9 @@ the page Events shows what was around a moment, the nearest failure first:
     - Access
 the page Events groups events by the day of the reader, whose times it understands:
   - - The last failure was at 2026-11-22 02:40:00 UTC
-    - host1 fails its check "disk" — no room
-    - Any time The last hour The last 8 hours The last day The last week Go to Show
-    - Everything
+    - host1 failed check "disk" — no room
+    - Any time Last hour Last 8 hours Last 24 hours Last 7 days Go to Show
+    - All
     - Failures
     - Services
     - Checks
@@ -60,18 +60,18 @@ the page Events groups events by the day of the reader, whose times it understan
     - Locks
     - Access
     - Sunday 22 November 2026, UTC
-    - 02:50:00✓host1 passes its check "disk" again
-    - 02:40:00✕host1 fails its check "disk" — no room
-    - 02:30:00✓host1 joined
+    - 02:50:00✓host1 passed check "disk" again
+    - 02:40:00✕host1 failed check "disk" — no room
+    - 02:30:00✓host1 joined the cluster
     - Thursday 1 January 1970, UTC
-    - 00:00:00✓golden joined
-    - The whole log
-    - 4 events since 1970-01-01 00:00:00 UTC; the latest 10,000 are kept. Download these as JSON
-    - "On any host: registry events"
+    - 00:00:00✓golden joined the cluster
+    - Event log
+    - 4 events since 1970-01-01 00:00:00 UTC. The latest 10,000 are kept. Download the matching events as JSON
+    - "To list the matching events, run this on any host: registry events"
   - - The last failure was at 2026-11-22 02:40:00 UTC
-    - host1 fails its check "disk" — no room
-    - Any time The last hour The last 8 hours The last day The last week Go to Show
-    - Everything
+    - host1 failed check "disk" — no room
+    - Any time Last hour Last 8 hours Last 24 hours Last 7 days Go to Show
+    - All
     - Failures
     - Services
     - Checks
@@ -80,18 +80,18 @@ the page Events groups events by the day of the reader, whose times it understan
     - Locks
     - Access
     - Saturday 21 November 2026, UTC-5
-    - 21:50:00✓host1 passes its check "disk" again
-    - 21:40:00✕host1 fails its check "disk" — no room
-    - 21:30:00✓host1 joined
+    - 21:50:00✓host1 passed check "disk" again
+    - 21:40:00✕host1 failed check "disk" — no room
+    - 21:30:00✓host1 joined the cluster
     - Wednesday 31 December 1969, UTC-5
-    - 19:00:00✓golden joined
-    - The whole log
-    - 4 events since 1970-01-01 00:00:00 UTC; the latest 10,000 are kept. Download these as JSON
-    - "On any host: registry events"
+    - 19:00:00✓golden joined the cluster
+    - Event log
+    - 4 events since 1970-01-01 00:00:00 UTC. The latest 10,000 are kept. Download the matching events as JSON
+    - "To list the matching events, run this on any host: registry events"
 the page Events shows failures, a service or host, a kind and a period, and the command for the same:
-  - - Nothing has happened to it's yet
-    - Any time The last hour The last 8 hours The last day The last week Go to Show
-    - Everything
+  - - No events for it's yet
+    - Any time Last hour Last 8 hours Last 24 hours Last 7 days Go to Show
+    - All
     - Failures
     - Services
     - Checks
@@ -99,9 +99,9 @@ the page Events shows failures, a service or host, a kind and a period, and the 
     - Servers
     - Locks
     - Access
-    - Nothing fits. Show everything
-    - The whole log
-    - 4 events since 1970-01-01 00:00:00 UTC; the latest 10,000 are kept. Download these as JSON
-    - "On any host: registry events '-service=it'\\''s'"
+    - No matching events. Show all events
+    - Event log
+    - 4 events since 1970-01-01 00:00:00 UTC. The latest 10,000 are kept. Download the matching events as JSON
+    - "To list the matching events, run this on any host: registry events '-service=it'\\''s'"
 the page Events says below the level of events what the cluster waits for:
-  - Nothing has happened yet
+  - No events yet

@@ -1,130 +1,130 @@
 page of a host says what follows when it is silent, and how to bring it back or let it go:
   - - Hosts / host 3
-    - host 3 has not been heard from since 1970-01-01 00:00:00 UTC
-    - Its only instance is out of DNS. Nothing else answers for web.
+    - host 3 has been unreachable since 1970-01-01 00:00:00 UTC
+    - Its only instance is excluded from DNS. There are no other healthy instances of web.
     - 10.0.0.9
     - What to do
-    - See whether the host runs, and whether others reach it. ping 10.0.0.9
-    - "Start its agent again. It comes back with its instances, also at another address. On a host that scripts/join.sh has set up: ./scripts/join.sh"
-    - It will not come back. Let it go, and its instances with it. After three days that happens by itself. As a server it is counted until then, or until another one takes its place. registry force-leave 'host 3'
+    - Check that the host is running and that other hosts can reach it. ping 10.0.0.9
+    - "Restart its agent. The host rejoins with its instances, even if its address has changed. On a host set up with scripts/join.sh, run: ./scripts/join.sh"
+    - If the host will not come back, remove it. This also deregisters its instances. Otherwise, the host is removed automatically after three days. The host counts as a server until it is removed or another server replaces it. registry force-leave 'host 3'
     - Instances
     - Health Service Port Instance
-    - ✕ host silent web 80 web
+    - ✕ unreachable web 80 web
     - Checks
     - ✕
-    - Serf Health Status critical · of the host
-    - What happened
+    - Serf Health Status critical · host check
+    - Recent events
     - 1970-01-01 00:00:00 UTC✕Failed
-    - 1970-01-01 00:00:00 UTC✓web began
-    - 1970-01-01 00:00:00 UTC✓Joined
-    - All events of host 3
-    - Data
+    - 1970-01-01 00:00:00 UTC✓web registered
+    - 1970-01-01 00:00:00 UTC✓Joined the cluster
+    - All events for host 3
+    - Details
     - Role
     - server
     - Rollcall
     - 0.1.0
     - Registrator
-    - has registered nothing here
+    - has not registered any instances on this host
     - curl 'http://127.0.0.1:8500/v1/health/node/host%203?pretty'
-    - Show the JSON
+    - View as JSON
 page of a host shows each check with what it said as text, and a long output folded:
   - - Hosts / host1
-    - host1 has a warning from its check "disk"
-    - It was registered through the API, without an agent. 1 instance runs there.
+    - host1 has a warning from check "disk"
+    - This host was registered through the API and has no agent. It has 1 instance.
     - 10.0.0.9
     - host1.node.consul
     - Instances
     - Health Service Port Instance
-    - ✕ critical http web 80 web
+    - ✕ unhealthy http web 80 web
     - Checks
     - "!"
-    - disk warning since 1970-01-01 00:00:00 UTC · of the host
+    - disk warning since 1970-01-01 00:00:00 UTC · host check
     - line · 100 lines
     - line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line
     - ✕
     - http critical since 1970-01-01 00:00:00 UTC · web
     - <b>refused</b>
-    - 1 check passes
+    - 1 check passing
     - ✓
-    - Serf Health Status passing · of the host
-    - What happened
-    - 1970-01-01 00:00:00 UTC✕web fails its check "http" — <b>refused</b>
-    - 1970-01-01 00:00:00 UTC✓web began
-    - 1970-01-01 00:00:00 UTC!Has a warning from its check "disk" — line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line…
-    - 1970-01-01 00:00:00 UTC✓Joined
-    - All events of host1
-    - Data
+    - Serf Health Status passing · host check
+    - Recent events
+    - 1970-01-01 00:00:00 UTC✕web failed check "http" — <b>refused</b>
+    - 1970-01-01 00:00:00 UTC✓web registered
+    - 1970-01-01 00:00:00 UTC!Got a warning from check "disk" — line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line…
+    - 1970-01-01 00:00:00 UTC✓Joined the cluster
+    - All events for host1
+    - Details
     - Role
     - "no agent: registered through the API"
     - Rollcall
-    - not known
+    - unknown
     - Registrator
-    - has registered nothing here
+    - has not registered any instances on this host
     - curl 'http://127.0.0.1:8500/v1/health/node/host1?pretty'
-    - Show the JSON
+    - View as JSON
 page of a host shows whether its registrator reports:
   - - Hosts / host1
-    - host1 answers
-    - It was registered through the API, without an agent. 1 instance runs there.
+    - host1 is healthy
+    - This host was registered through the API and has no agent. It has 1 instance.
     - 10.0.0.9
     - host1.node.consul
     - Instances
     - Health Service Port Instance
-    - ○ runs, not checked web 80 web
+    - ○ no health check web 80 web
     - Checks
-    - 2 checks pass
+    - 2 checks passing
     - ✓
-    - Serf Health Status passing · of the host
+    - Serf Health Status passing · host check
     - ✓
     - service:web:heartbeat passing · web
-    - What happened
-    - 1970-01-01 00:00:00 UTC✓web began
-    - 1970-01-01 00:00:00 UTC✓Joined
-    - All events of host1
-    - Data
+    - Recent events
+    - 1970-01-01 00:00:00 UTC✓web registered
+    - 1970-01-01 00:00:00 UTC✓Joined the cluster
+    - All events for host1
+    - Details
     - Role
     - "no agent: registered through the API"
     - Rollcall
-    - not known
+    - unknown
     - Registrator
-    - reports
+    - running
     - curl 'http://127.0.0.1:8500/v1/health/node/host1?pretty'
-    - Show the JSON
+    - View as JSON
   - - Hosts / host1
-    - host1 answers, and none of its 1 instance do
-    - It was registered through the API, without an agent. 1 instance runs there.
+    - host1 is reachable, but its only instance is excluded from DNS
+    - This host was registered through the API and has no agent. It has 1 instance.
     - 10.0.0.9
     - host1.node.consul
     - What to do
-    - See what the registrator on host1 says. docker logs --tail 20 "$(docker ps -aqf name=registrator | head -1)"
-    - Start it again. It compares what runs with what is registered, and nothing has to be done by hand. docker restart "$(docker ps -aqf name=registrator | head -1)"
+    - Check the registrator log on host1. docker logs --tail 20 "$(docker ps -aqf name=registrator | head -1)"
+    - Restart the registrator. It automatically brings the registrations in line with the running containers. docker restart "$(docker ps -aqf name=registrator | head -1)"
     - Instances
     - Health Service Port Instance
-    - ✕ critical service:web:heartbeat web 80 web
+    - ✕ unhealthy service:web:heartbeat web 80 web
     - Checks
     - ✕
     - service:web:heartbeat critical since 1970-01-01 00:00:00 UTC · web
-    - 1 check passes
+    - 1 check passing
     - ✓
-    - Serf Health Status passing · of the host
-    - What happened
-    - 1970-01-01 00:00:00 UTC✕web fails its check "service:web:heartbeat"
-    - 1970-01-01 00:00:00 UTC✓web began
-    - 1970-01-01 00:00:00 UTC✓Joined
-    - All events of host1
-    - Data
+    - Serf Health Status passing · host check
+    - Recent events
+    - 1970-01-01 00:00:00 UTC✕web failed check "service:web:heartbeat"
+    - 1970-01-01 00:00:00 UTC✓web registered
+    - 1970-01-01 00:00:00 UTC✓Joined the cluster
+    - All events for host1
+    - Details
     - Role
     - "no agent: registered through the API"
     - Rollcall
-    - not known
+    - unknown
     - Registrator
     - has not reported since 1970-01-01 00:00:00 UTC
     - curl 'http://127.0.0.1:8500/v1/health/node/host1?pretty'
-    - Show the JSON
+    - View as JSON
 page of a host has the nearest names for one that no host has, and news of a host that left:
   - - Hosts / hots1
-    - No host is called hots1
-    - There is host1. Show all hosts
+    - There is no host named hots1
+    - Did you mean host1? Show all hosts
   - - Hosts / host1
     - host1 has left the cluster
-    - The last news of it came at 1970-01-01 00:00:00 UTC. See what happened. Show all hosts
+    - Its last event was at 1970-01-01 00:00:00 UTC. View its events. Show all hosts

@@ -1,68 +1,68 @@
 page Hosts does not say of its own host that it has not been heard from:
-  - host10 has not been heard from
-  - Other agents do not hear golden
+  - host10 is unreachable
+  - Other agents cannot reach golden
 page Hosts says first which host is silent, and keeps it at its place:
-  - - host10 has not been heard from
-    - 3 instances on 3 hosts, of which 3 are servers. None of them may fail.
+  - - host10 is unreachable
+    - 3 instances on 3 hosts, including 3 servers. The cluster cannot tolerate a server failure.
     - 3 hosts
-    - ✕ 1 silent
-    - ✓ 2 well
+    - ✕ 1 unreachable
+    - ✓ 2 healthy
     - Health Host Role Instances Rollcall Round trip
-    - ✓ answers golden 127.0.0.1 leader 0 0.1.0 this agent
-    - ✓ answers host2 10.0.0.9 server 2 0.1.0
-    - ✕ silent since 1970-01-01 00:00:00 UTC host10 10.0.0.9 server 1 all out of DNS 0.1.0
+    - ✓ healthy golden 127.0.0.1 leader 0 0.1.0 this agent
+    - ✓ healthy host2 10.0.0.9 server 2 0.1.0
+    - ✕ unreachable since 1970-01-01 00:00:00 UTC host10 10.0.0.9 server 1 none in DNS 0.1.0
 page Hosts tells the health of a host from that of its instances:
-  - - All 2 hosts answer
+  - - Both hosts are reachable
     - 1 instance on 2 hosts.
     - 2 hosts
-    - ✓ 2 well
+    - ✓ 2 healthy
     - Health Host Role Instances Rollcall Round trip
-    - ✓ answers golden 127.0.0.1 leader 0 0.1.0 this agent
-    - ✓ answers host1 10.0.0.9 no agent 1 ! all out of DNS
-  - - All 2 hosts answer, but host1 needs attention
+    - ✓ healthy golden 127.0.0.1 leader 0 0.1.0 this agent
+    - ✓ healthy host1 10.0.0.9 no agent 1 ! none in DNS
+  - - Both hosts are reachable, but host1 needs attention
     - 1 instance on 2 hosts.
     - 2 hosts
     - "! 1 with problems"
-    - ✓ 1 well
+    - ✓ 1 healthy
 page Hosts is sorted and searched by its address:
-  - - host10 has not been heard from
-    - 3 instances on 3 hosts, of which 3 are servers. None of them may fail.
+  - - host10 is unreachable
+    - 3 instances on 3 hosts, including 3 servers. The cluster cannot tolerate a server failure.
     - 0 hosts
     - No host matches nothing. Show all hosts
 page Hosts says how to see the others when there are too many:
-  - "200 of 205 hosts: search for part of a name, an address or a service to see others."
+  - Showing 200 of 205 hosts. Search for part of a name, an address or a service to see others.
 page Hosts shows which hosts of the private network reach each other, and what one says that does not:
-  - - All 3 hosts answer
+  - - All 3 hosts are reachable
     - 2 instances on 3 hosts.
     - 3 hosts
-    - ✓ 3 well
+    - ✓ 3 healthy
     - Health Host Role Instances Rollcall Round trip
-    - ✓ answers golden 127.0.0.1 leader 0 0.1.0 this agent
-    - ✓ answers host1 10.0.0.9 no agent 1
-    - ✓ answers host2 10.0.0.9 no agent 1
-    - Private network of containers
-    - Two hosts reach each other.
-    - 2 checks pass
+    - ✓ healthy golden 127.0.0.1 leader 0 0.1.0 this agent
+    - ✓ healthy host1 10.0.0.9 no agent 1
+    - ✓ healthy host2 10.0.0.9 no agent 1
+    - Private network
+    - Both hosts can reach each other.
+    - 2 checks passing
     - ✓
     - ways-host1 passing · host1, containers in 10.210.1.0/24
     - host2 at 10.0.0.2
     - ✓
     - ways-host2 passing · host2, containers in 10.210.2.0/24
     - host1 at 10.0.0.1
-  - - All 3 hosts answer
+  - - All 3 hosts are reachable
     - 2 instances on 3 hosts.
     - 3 hosts
-    - ✓ 3 well
+    - ✓ 3 healthy
     - Health Host Role Instances Rollcall Round trip
-    - ✓ answers golden 127.0.0.1 leader 0 0.1.0 this agent
-    - ✓ answers host1 10.0.0.9 no agent 1
-    - ✓ answers host2 10.0.0.9 no agent 1
-    - Private network of containers
-    - host2 does not reach all others.
+    - ✓ healthy golden 127.0.0.1 leader 0 0.1.0 this agent
+    - ✓ healthy host1 10.0.0.9 no agent 1
+    - ✓ healthy host2 10.0.0.9 no agent 1
+    - Private network
+    - host2 cannot reach some of the other hosts.
     - "!"
     - ways-host2 warning · host2, containers in 10.210.2.0/24
     - host1 is silent. Is UDP 51820 open?
-    - 1 check passes
+    - 1 check passing
     - ✓
     - ways-host1 passing · host1, containers in 10.210.1.0/24
     - host2 at 10.0.0.2

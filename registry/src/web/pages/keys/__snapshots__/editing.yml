@@ -1,33 +1,33 @@
 a client that may not write reads keys, and is told why there is no form:
   - - 1 key
-    - Settings and locks that applications share. Every agent has them.
-    - From your address, keys can only be read.
+    - The key/value store holds settings and locks that applications share. It is available on every agent.
+    - Keys are read-only from your IP address.
     - Name Value Size
     - key x 1 byte
   - - Keys
     - key is x
-    - 1 byte in 1 line. Nobody holds its lock.
-    - Save as a fileFrom your address, keys can only be read.
+    - 1 byte in 1 line. Not locked.
+    - DownloadKeys are read-only from your IP address.
     - Value
     - x
-    - About it
+    - Details
     - Key
     - key
     - Size
     - 1 byte 1 line in UTF-8
-    - Changed
+    - Modified
     - after 1970-01-01 00:00:00 UTC index 6
-    - Read it
+    - Read with
     - registry kv get key curl 'http://127.0.0.1:8500/v1/kv/key?raw'
   - - Keys
-    - From your address, keys can only be read
-    - "This agent lets others write: its setting allow_write_http_from says which addresses."
+    - Keys are read-only from your IP address
+    - This agent accepts writes only from the addresses in its allow_write_http_from setting.
   - - Keys
-    - From your address, keys can only be read
-    - "This agent lets others write: its setting allow_write_http_from says which addresses."
+    - Keys are read-only from your IP address
+    - This agent accepts writes only from the addresses in its allow_write_http_from setting.
   - - Keys
-    - From your address, keys can only be read
-    - "This agent lets others write: its setting allow_write_http_from says which addresses."
+    - Keys are read-only from your IP address
+    - This agent accepts writes only from the addresses in its allow_write_http_from setting.
 a key that somebody edits is saved with what was typed, and keeps its flags:
   - motd is good morning
 a key that somebody edits is not offered as text where that would damage it, and is a file with the same bytes:
@@ -37,39 +37,39 @@ a key that somebody edits is not offered as text where that would damage it, and
   - key cannot be edited here
 a key that somebody edits and that somebody else changed in other lines gets both changes:
   - - Keys
-    - config was changed while you edited it
-    - Nothing of yours is lost, and nothing is saved yet. You changed other lines, so both fit together.
-    - They changed line 1
+    - config was changed while you were editing it
+    - Your changes are kept below, but have not been saved yet. The changes affect different lines, so they can be merged.
+    - Someone else changed line 1
     - color=blue color=red
     - limit=3
     - You changed line 3
     - name=web name=api
-    - Save both changes Edit it first
-    - "Or take one version as a whole: Keep theirs Replace theirs with yours"
+    - Save both changes Edit before saving
+    - "Or use one version in full: Keep their version Overwrite with your version"
 a key that somebody edits and that somebody else changed in the same line waits for a choice:
   - - Keys
-    - config was changed while you edited it
-    - Nothing of yours is lost, and nothing is saved yet. Choose which version stays.
-    - Line 1 differs
-    - Beforecolor=blue
-    - Theirscolor=red Yourscolor=green
+    - config was changed while you were editing it
+    - Your changes are kept below, but have not been saved yet. Choose which version to keep.
+    - Conflict at line 1
+    - Originalcolor=blue
+    - Their versioncolor=red Your versioncolor=green
   - - Keys
-    - config was changed while you edited it
-    - One choice is missing. Nothing of yours is lost, and nothing is saved yet. Choose which version stays.
-    - Line 1 differs
-    - Beforecolor=blue
-    - Theirscolor=red Yourscolor=green
+    - config was changed while you were editing it
+    - Choose a version for every conflict. Your changes are kept below, but have not been saved yet. Choose which version to keep.
+    - Conflict at line 1
+    - Originalcolor=blue
+    - Their versioncolor=red Your versioncolor=green
 a key that somebody edits and that changes once more while a person chooses is shown once more:
   - - Keys
-    - key was changed while you edited it
-    - It has changed once more. Nothing of yours is lost, and nothing is saved yet. Choose which version stays.
-    - Line 1 differs
-    - Beforeone
-    - Theirsthree Yoursmine
-    - Save what is chosen Edit it first
-    - "Or take one version as a whole: Keep theirs Replace theirs with yours"
+    - key was changed while you were editing it
+    - The key has changed again. Your changes are kept below, but have not been saved yet. Choose which version to keep.
+    - Conflict at line 1
+    - Originalone
+    - Their versionthree Your versionmine
+    - Save selected changes Edit before saving
+    - "Or use one version in full: Keep their version Overwrite with your version"
 a key that somebody edits and that somebody deleted meanwhile comes back only when asked for:
-  - key was deleted while you edited it
+  - key was deleted while you were editing it
 a new key is created below the folder, and may be empty:
   - port is 80
   - flag is empty
@@ -77,106 +77,106 @@ a new key is created below the folder, and may be empty:
   - apps/db/ has 1 key
 a new key needs a name:
   - - Keys / apps
-    - A new key
-    - It is there for all applications as soon as it is saved.
+    - New key
+    - The key is available to applications as soon as you save it.
     - ✕
     - Not saved
     - The key needs a name.
     - Name apps/
-    - "A / begins a folder: web/port is the key port in the folder web/."
+    - "Use / to create a directory: web/port is the key port in the directory web/."
     - Value
     - Save Cancel Ctrl Enter saves
 a new key never replaces one that is there:
-  - There is a key apps/web already
+  - The key apps/web already exists
 a new key with a name that most programs cannot read is created when somebody insists:
   - - Keys / apps
-    - A new key
-    - It is there for all applications as soon as it is saved.
+    - New key
+    - The key is available to applications as soon as you save it.
     - "!"
     - Not saved yet
-    - "Most programs cannot read a key of this name: in the path of a request, empty parts and parts of dots are dropped."
+    - Most applications cannot read a key with this name, because empty segments and the segments "." and ".." are removed from request paths.
     - Name apps/
-    - "A / begins a folder: web/port is the key port in the folder web/."
+    - "Use / to create a directory: web/port is the key port in the directory web/."
     - Value
-    - Save Save it as it is Cancel Ctrl Enter saves
+    - Save Save anyway Cancel Ctrl Enter saves
   - - Keys / apps
-    - A new key
-    - It is there for all applications as soon as it is saved.
+    - New key
+    - The key is available to applications as soon as you save it.
     - "!"
     - Not saved yet
-    - "Most programs cannot read a key of this name: in the path of a request, empty parts and parts of dots are dropped."
+    - Most applications cannot read a key with this name, because empty segments and the segments "." and ".." are removed from request paths.
     - Name apps/
-    - "A / begins a folder: web/port is the key port in the folder web/."
+    - "Use / to create a directory: web/port is the key port in the directory web/."
     - Value
-    - Save Save it as it is Cancel Ctrl Enter saves
+    - Save Save anyway Cancel Ctrl Enter saves
   - - Keys / apps
-    - A new key
-    - It is there for all applications as soon as it is saved.
+    - New key
+    - The key is available to applications as soon as you save it.
     - "!"
     - Not saved yet
-    - "Most programs cannot read a key of this name: in the path of a request, empty parts and parts of dots are dropped."
+    - Most applications cannot read a key with this name, because empty segments and the segments "." and ".." are removed from request paths.
     - Name apps/
-    - "A / begins a folder: web/port is the key port in the folder web/."
+    - "Use / to create a directory: web/port is the key port in the directory web/."
     - Value
-    - Save Save it as it is Cancel Ctrl Enter saves
+    - Save Save anyway Cancel Ctrl Enter saves
   - - Keys / apps
-    - A new key
-    - It is there for all applications as soon as it is saved.
+    - New key
+    - The key is available to applications as soon as you save it.
     - "!"
     - Not saved yet
-    - The name has a blank at the beginning or the end of a part.
+    - A segment of the name starts or ends with whitespace.
     - Name apps/
-    - "A / begins a folder: web/port is the key port in the folder web/."
+    - "Use / to create a directory: web/port is the key port in the directory web/."
     - Value
-    - Save Save it as it is Cancel Ctrl Enter saves
+    - Save Save anyway Cancel Ctrl Enter saves
   - - Keys / apps
-    - A new key
-    - It is there for all applications as soon as it is saved.
+    - New key
+    - The key is available to applications as soon as you save it.
     - "!"
     - Not saved yet
-    - The name has a blank at the beginning or the end of a part.
+    - A segment of the name starts or ends with whitespace.
     - Name apps/
-    - "A / begins a folder: web/port is the key port in the folder web/."
+    - "Use / to create a directory: web/port is the key port in the directory web/."
     - Value
-    - Save Save it as it is Cancel Ctrl Enter saves
+    - Save Save anyway Cancel Ctrl Enter saves
 "a value that cannot be saved is still in the form: it is too long, or the cluster has no leader":
   - - Keys
-    - A new key
-    - It is there for all applications as soon as it is saved.
+    - New key
+    - The key is available to applications as soon as you save it.
     - ✕
     - Not saved
-    - The value has 101 bytes, and this agent takes 100 at most (kv_max_value_size).
+    - The value is 101 bytes, but this agent accepts at most 100 (kv_max_value_size).
     - Name
-    - "A / begins a folder: web/port is the key port in the folder web/."
+    - "Use / to create a directory: web/port is the key port in the directory web/."
     - Value xxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxx
     - Save Cancel Ctrl Enter saves
   - - Keys
-    - A new key
-    - It is there for all applications as soon as it is saved.
+    - New key
+    - The key is available to applications as soon as you save it.
     - ✕
     - Not saved
-    - "The cluster has no leader, so nothing can be written. What you typed is still here: save it when there is one again."
+    - The cluster has no leader, so writes fail. Your text is still here. Save it again when the cluster has a leader.
     - Name
-    - "A / begins a folder: web/port is the key port in the folder web/."
+    - "Use / to create a directory: web/port is the key port in the directory web/."
     - Value typed
     - Save Cancel Ctrl Enter saves
   - key is typed
 "a value that cannot be saved has a mistake in JSON: its place is named, and it can be saved nevertheless":
   - - Keys
-    - A new key
-    - It is there for all applications as soon as it is saved.
+    - New key
+    - The key is available to applications as soon as you save it.
     - "!"
     - Not saved yet
     - "This is not valid JSON: Expected double-quoted property name in line 2, column 1."
     - Name
-    - "A / begins a folder: web/port is the key port in the folder web/."
+    - "Use / to create a directory: web/port is the key port in the directory web/."
     - 'Value {"a": 1, }'
-    - Save Save it as it is Cancel Ctrl Enter saves
+    - Save Save anyway Cancel Ctrl Enter saves
   - - Keys
     - Edit was-json
-    - Applications that watch the key get the new value as soon as it is saved.
+    - Applications that watch the key get the new value as soon as you save it.
     - "!"
     - Not saved yet
     - "This is not valid JSON: Expected ',' or ']' after array element in line 1, column 3."
     - Value [1
-    - Save Save it as it is Cancel Ctrl Enter saves
+    - Save Save anyway Cancel Ctrl Enter saves

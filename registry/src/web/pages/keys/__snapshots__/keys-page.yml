@@ -1,7 +1,7 @@
 the pages about keys say what is missing, and which folder has that name:
   - - Keys
-    - There is no key ключ
-    - "There is a folder of that name: ключ/"
+    - There is no key named ключ
+    - "There is a directory with that name: ключ/"
 the pages about keys show the first keys of a long folder, the way to the next ones, and find the others:
   - 14 keys in long/ have “KEY 44” in the name
   - No key has “none-such” in the name
@@ -9,40 +9,40 @@ the pages about keys say who holds the lock of a key, until when, and where it c
   - - Keys / jobs
     - lock is host1
     - Locked by golden for “backup”.
-    - EditSave as a fileDelete…
+    - EditDownloadDelete…
     - Value
     - host1
-    - Its lock
-    - Held by golden for “backup”. Its session began after 1970-01-01 00:00:00 UTC, and ends when it is not renewed for 30 seconds, or when golden fails. Until then no other program gets the lock; a plain change of the value still works. Take the lock away
-    - About it
+    - Lock
+    - Held by golden for “backup”. The session was created after 1970-01-01 00:00:00 UTC, and ends when it is not renewed for 30 seconds, or when golden fails. Until then, no other session can acquire the lock, but the value can still be changed. Release the lock
+    - Details
     - Key
     - jobs/lock
     - Size
     - 5 bytes 1 line in UTF-8
-    - Changed
+    - Modified
     - after 1970-01-01 00:00:00 UTC index 474
-    - Read it
+    - Read with
     - registry kv get jobs/lock curl 'http://127.0.0.1:8500/v1/kv/jobs/lock?raw'
   - - Keys
     - jobs/ has 1 key
-    - Settings and locks that applications share. Every agent has them.
+    - The key/value store holds settings and locks that applications share. It is available on every agent.
     - New keyDelete…
     - Name Value Size
     - lock locked by golden host1 5 bytes
   - - Keys / jobs
     - lock is host1
-    - 5 bytes in 1 line. Nobody holds its lock.
-    - EditSave as a fileDelete…
+    - 5 bytes in 1 line. Not locked.
+    - EditDownloadDelete…
     - Value
     - host1
-    - Its lock
-    - Its last holder was lost, so nobody gets the lock for up to 15 seconds.
-    - About it
+    - Lock
+    - The session that held the lock was invalidated. Because of the lock delay, the lock cannot be acquired for up to 15 seconds.
+    - Details
     - Key
     - jobs/lock
     - Size
     - 5 bytes 1 line in UTF-8
-    - Changed
-    - after 1970-01-01 00:00:00 UTC index 475, created at 474
-    - Read it
+    - Modified
+    - after 1970-01-01 00:00:00 UTC index 475, created at index 474
+    - Read with
     - registry kv get jobs/lock curl 'http://127.0.0.1:8500/v1/kv/jobs/lock?raw'

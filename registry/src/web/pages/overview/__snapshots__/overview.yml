@@ -1,68 +1,68 @@
 page Overview has the first steps with their commands while there is no service:
   - - Ready for the first service
-    - One host runs, and nothing is registered yet.
+    - 1 host. No services are registered yet.
     - First steps
     - ✓
-    - The cluster works
-    - 1 host so far. With three servers, any one of them may fail.
+    - The cluster is running
+    - 1 host so far. A cluster with three servers can tolerate one failure.
     - "1"
     - Start a registrator on each host
-    - It makes a service of every container that publishes a port. After scripts/join.sh it runs already.
+    - The registrator registers every container that publishes a port as a service. If you used scripts/join.sh, it is already running.
     - docker run -d --name registrator --restart unless-stopped -h "$(hostname)" --group-add "$(stat -c %g /var/run/docker.sock)" -v /var/run/docker.sock:/var/run/docker.sock rollcall/registrator consul://172.17.0.1:8500
     - "2"
     - Start the first service
-    - It appears here at once, and answers as web.service.consul.
-    - A container, where a registrator runs
+    - The service appears here immediately, with the DNS name web.service.consul.
+    - A container, on a host with a registrator
     - docker run -d -p 8080:80 -e SERVICE_NAME=web nginx
-    - Anything else on this host
+    - Any other service on this host
     - curl -X PUT http://127.0.0.1:8500/v1/agent/service/register -d '{"Name":"web","Port":8080}'
-    - Where everything runs
+    - Instances by host
     - golden leader
     - 127.0.0.1
-    - Nothing runs here.
-    - What happened
+    - No instances.
+    - Recent events
     - Thursday 1 January 1970, UTC
-    - 00:00:00✓golden joined
+    - 00:00:00✓golden joined the cluster
     - All events
 page Overview shows on each host what runs there, and what happened last:
-  - - Everything runs
-    - 1 service, 1 instance, 2 hosts. 1 instance is not checked.
-    - Where everything runs
+  - - All services are running
+    - 1 service, 1 instance, 2 hosts. 1 instance has no health check.
+    - Instances by host
     - golden leader
     - 127.0.0.1
-    - Nothing runs here.
+    - No instances.
     - host1
     - 10.0.0.9
     - ○web8080
-    - What happened
+    - Recent events
     - Thursday 1 January 1970, UTC
-    - 00:00:00✓web on host1 began
-    - 00:00:00✓host1 joined
-    - 00:00:00✓golden joined
+    - 00:00:00✓web registered on host1
+    - 00:00:00✓host1 joined the cluster
+    - 00:00:00✓golden joined the cluster
     - All events
 page Overview says once that there is no leader, as other pages do:
-  - - One thing needs attention
-    - One host runs, and nothing is registered yet.
+  - - One problem needs attention
+    - 1 host. No services are registered yet.
     - ✕
     - The cluster has no leader
-    - 1 of 3 servers answers, and 2 are needed. Names still resolve; nothing can be written.
-    - See the servers
-  - - No server leads, so nothing can be written
-    - "golden hears 1 of 1 server: they should elect a leader within seconds."
+    - 1 of 3 servers is reachable, but a quorum requires 2. DNS names still resolve, but writes fail.
+    - View servers
+  - - The cluster has no leader, so writes fail
+    - golden can reach 1 of 1 server. They should elect a leader within seconds.
   - - There are no keys yet
-    - Applications keep settings and locks here, and every agent has them.
+    - The key/value store holds settings and locks that applications share. It is available on every agent.
     - New key registry kv put apps/web/color blue
 page Overview counts what answers where there is no room for it, and shows what does not:
-  - - One thing needs attention
-    - 21 services, 21 instances, 2 hosts. 20 instances are in DNS. 20 instances are not checked.
+  - - One problem needs attention
+    - 21 services, 21 instances, 2 hosts. 20 instances are in DNS. 20 instances have no health check.
     - ✕
-    - z does not answer
-    - Its only instance, on host1, fails its check "z".
-    - See the check
-    - Where everything runs
+    - z is down
+    - Its only instance, on host1, is failing check "z".
+    - View check
+    - Instances by host
     - golden leader
     - 127.0.0.1
-    - Nothing runs here.
+    - No instances.
     - host1
     - 10.0.0.9
     - ○service-08000
@@ -72,16 +72,16 @@ page Overview counts what answers where there is no room for it, and shows what 
     - ○service-48004
     - ○service-58005
     - ○service-68006
-    - ✕zcritical
+    - ✕zunhealthy
     - 13 more services in DNS13
-    - What happened
+    - Recent events
     - Thursday 1 January 1970, UTC
-    - 00:00:00✓z on host1 began
-    - 00:00:00✓service-19 on host1 began
-    - 00:00:00✓service-18 on host1 began
-    - 00:00:00✓service-17 on host1 began
-    - 00:00:00✓service-16 on host1 began
-    - 00:00:00✓service-15 on host1 began
-    - 00:00:00✓service-14 on host1 began
-    - 00:00:00✓service-13 on host1 began
+    - 00:00:00✓z registered on host1
+    - 00:00:00✓service-19 registered on host1
+    - 00:00:00✓service-18 registered on host1
+    - 00:00:00✓service-17 registered on host1
+    - 00:00:00✓service-16 registered on host1
+    - 00:00:00✓service-15 registered on host1
+    - 00:00:00✓service-14 registered on host1
+    - 00:00:00✓service-13 registered on host1
     - All events

@@ -1,7 +1,7 @@
 the page of a service says on how many instances it answers, and why not on all:
   - - Services / web
-    - web runs on 1 of 2 instances, not checked
-    - One is left out of DNS since 1970-01-01 00:00:00 UTC.
+    - 1 of 2 instances of web is running, 1 without a health check
+    - One instance has been excluded from DNS since 1970-01-01 00:00:00 UTC.
     - "!"
     - "1 instance: being stopped"
     - On host2.
@@ -11,42 +11,42 @@ the page of a service says on how many instances it answers, and why not on all:
     - Instances
     - Health Address Host Instance Since
     - "! stopping docker 10.0.0.2:8080 host2 web.2 tag v1 1970-01-01 00:00:00 UTC"
-    - ○ runs, not checked 10.0.0.1:8080 host1 web.1 web:1.4, tag v1 1970-01-01 00:00:00 UTC
+    - ○ no health check 10.0.0.1:8080 host1 web.1 web:1.4, tag v1 1970-01-01 00:00:00 UTC
     - History
-    - Answered without a failure.
-    - 1970-01-01 00:00:00 UTC, where the events begin now
-    - answered
+    - No failures.
+    - 1970-01-01 00:00:00 UTC (start of the event log) now
+    - healthy
     - 1 period
-    - answered 1970-01-01 00:00:00 UTC until now
-    - "In part: some instances failed, or one did on and off. Absent: none ran, or they were starting, stopping or in maintenance. Not known: the events do not tell."
-    - What a container gets when it asks
+    - healthy 1970-01-01 00:00:00 UTC until now
+    - "Degraded: some instances were unhealthy, or an instance was flapping. Not running: there were no instances, or all were starting, stopping or in maintenance mode. Unknown: the event log has no data for the period."
+    - DNS response
     - $ dig web.service.consul web.service.consul. 0 IN A 10.0.0.1
-    - "Ports are in SRV records: 8080 on every instance. Ask for ports"
-    - The DNS port of this agent is off, so no container asks it.
+    - "Ports are in SRV records: 8080 on every instance. Query SRV records"
+    - DNS is disabled on this agent, so containers cannot query it.
     - Checks
     - ✕
     - docker critical since 1970-01-01 00:00:00 UTC · web.2 on host2
     - The container is being stopped
-    - 2 checks pass
+    - 2 checks passing
     - ✓
-    - Serf Health Status passing · of host2
+    - Serf Health Status passing · host host2
     - ✓
-    - Serf Health Status passing · of host1
-    - Meta
+    - Serf Health Status passing · host host1
+    - Metadata
     - image
     - web:1.4
-    - For programs
-    - "All of this as JSON, or in a shell:"
+    - API
+    - "View as JSON, or run:"
     - curl 'http://127.0.0.1:8500/v1/health/service/web?pretty'
-    - What happened
-    - "1970-01-01 00:00:00 UTC!Left DNS on host2 — web.2: its container is being stopped"
-    - 1970-01-01 00:00:00 UTC✓Began on host2 — web.2
-    - 1970-01-01 00:00:00 UTC✓Began on host1 — web.1
-    - All events of web
+    - Recent events
+    - "1970-01-01 00:00:00 UTC!Started draining on host2 — web.2: its container is being stopped"
+    - 1970-01-01 00:00:00 UTC✓Registered on host2 — web.2
+    - 1970-01-01 00:00:00 UTC✓Registered on host1 — web.1
+    - All events for web
 the page of a service shows the answer of DNS now, and who is left out of it:
   - - Services / web
-    - web runs on 1 of 2 instances, not checked
-    - One is left out of DNS since 1970-01-01 00:00:00 UTC.
+    - 1 of 2 instances of web is running, 1 without a health check
+    - One instance has been excluded from DNS since 1970-01-01 00:00:00 UTC.
     - ✕
     - "1 instance: refused"
     - The check "up" is critical on host2.
@@ -55,42 +55,42 @@ the page of a service shows the answer of DNS now, and who is left out of it:
     - _web._tcp.service.consul
     - Instances
     - Health Address Host Instance Since
-    - ✕ critical up 10.0.0.2:8080 host2 web.2 tag v1 1970-01-01 00:00:00 UTC
-    - ○ runs, not checked 10.0.0.1:8080 host1 web.1 tag v1 1970-01-01 00:00:00 UTC
+    - ✕ unhealthy up 10.0.0.2:8080 host2 web.2 tag v1 1970-01-01 00:00:00 UTC
+    - ○ no health check 10.0.0.1:8080 host1 web.1 tag v1 1970-01-01 00:00:00 UTC
     - History
-    - Failed in part once. The last failure began at 1970-01-01 00:00:00 UTC.
-    - 1970-01-01 00:00:00 UTC, where the events begin now
-    - failed in part
+    - Degraded once. The last failure started at 1970-01-01 00:00:00 UTC.
+    - 1970-01-01 00:00:00 UTC (start of the event log) now
+    - degraded
     - 1 period
-    - failed in part 1970-01-01 00:00:00 UTC until now
-    - "In part: some instances failed, or one did on and off. Absent: none ran, or they were starting, stopping or in maintenance. Not known: the events do not tell."
-    - What a container gets when it asks
+    - degraded 1970-01-01 00:00:00 UTC until now
+    - "Degraded: some instances were unhealthy, or an instance was flapping. Not running: there were no instances, or all were starting, stopping or in maintenance mode. Unknown: the event log has no data for the period."
+    - DNS response
     - $ dig web.service.consul web.service.consul. 0 IN A 10.0.0.1
-    - "Ports are in SRV records: 8080 on every instance. Ask for ports"
-    - The DNS port of this agent is off, so no container asks it.
+    - "Ports are in SRV records: 8080 on every instance. Query SRV records"
+    - DNS is disabled on this agent, so containers cannot query it.
     - Checks
     - ✕
     - up critical since 1970-01-01 00:00:00 UTC · web.2 on host2
     - refused
-    - 2 checks pass
+    - 2 checks passing
     - ✓
-    - Serf Health Status passing · of host2
+    - Serf Health Status passing · host host2
     - ✓
-    - Serf Health Status passing · of host1
-    - Meta
-    - The instances have none.
-    - For programs
-    - "All of this as JSON, or in a shell:"
+    - Serf Health Status passing · host host1
+    - Metadata
+    - No metadata.
+    - API
+    - "View as JSON, or run:"
     - curl 'http://127.0.0.1:8500/v1/health/service/web?pretty'
-    - What happened
-    - '1970-01-01 00:00:00 UTC✕Fails its check "up" on host2 — web.2: refused'
-    - 1970-01-01 00:00:00 UTC✓Began on host2 — web.2
-    - 1970-01-01 00:00:00 UTC✓Began on host1 — web.1
-    - All events of web
+    - Recent events
+    - '1970-01-01 00:00:00 UTC✕Failed check "up" on host2 — web.2: refused'
+    - 1970-01-01 00:00:00 UTC✓Registered on host2 — web.2
+    - 1970-01-01 00:00:00 UTC✓Registered on host1 — web.1
+    - All events for web
 the page of a service tells equal reasons once, also where they name different addresses:
   - - Services / web
-    - web does not answer
-    - All are left out of DNS.
+    - web is down
+    - All instances are excluded from DNS.
     - ✕
     - "3 instances: connection refused"
     - The check "up" is critical on host1, host2, host3.
@@ -102,23 +102,23 @@ the page of a service tells equal reasons once, also where they name different a
     - _web._tcp.service.consul
     - Instances
     - Health Address Host Instance Since
-    - ✕ critical up 10.0.0.1:8080 host1 web.1 tag v1 1970-01-01 00:00:00 UTC
-    - ✕ critical up 10.0.0.2:8080 host2 web.2 tag v1 1970-01-01 00:00:00 UTC
-    - ✕ critical up 10.0.0.3:8080 host3 web.3 tag v1 1970-01-01 00:00:00 UTC
-    - ✕ critical up 10.0.0.4:8080 host4 web.4 tag v1 1970-01-01 00:00:00 UTC
+    - ✕ unhealthy up 10.0.0.1:8080 host1 web.1 tag v1 1970-01-01 00:00:00 UTC
+    - ✕ unhealthy up 10.0.0.2:8080 host2 web.2 tag v1 1970-01-01 00:00:00 UTC
+    - ✕ unhealthy up 10.0.0.3:8080 host3 web.3 tag v1 1970-01-01 00:00:00 UTC
+    - ✕ unhealthy up 10.0.0.4:8080 host4 web.4 tag v1 1970-01-01 00:00:00 UTC
     - History
-    - Failed once. The last failure began at 1970-01-01 00:00:00 UTC.
-    - 1970-01-01 00:00:00 UTC, where the events begin now
-    - failed
+    - Down once. The last failure started at 1970-01-01 00:00:00 UTC.
+    - 1970-01-01 00:00:00 UTC (start of the event log) now
+    - down
     - 1 period
-    - failed 1970-01-01 00:00:00 UTC until now
-    - "In part: some instances failed, or one did on and off. Absent: none ran, or they were starting, stopping or in maintenance. Not known: the events do not tell."
-    - What a container gets when it asks
+    - down 1970-01-01 00:00:00 UTC until now
+    - "Degraded: some instances were unhealthy, or an instance was flapping. Not running: there were no instances, or all were starting, stopping or in maintenance mode. Unknown: the event log has no data for the period."
+    - DNS response
     - $ dig web.service.consul ;; NXDOMAIN, authoritative
-    - "Ports are in SRV records: 8080 on every instance. Ask for ports"
-    - The DNS port of this agent is off, so no container asks it.
+    - "Ports are in SRV records: 8080 on every instance. Query SRV records"
+    - DNS is disabled on this agent, so containers cannot query it.
     - Checks
-    - 4 checks do not pass
+    - 4 checks not passing
     - ✕
     - up critical since 1970-01-01 00:00:00 UTC · web.1 on host1
     - 'Get "http://10.0.0.1:8080/": dial tcp 10.0.0.1:8080: connect: connection refused'
@@ -131,134 +131,134 @@ the page of a service tells equal reasons once, also where they name different a
     - ✕
     - up critical since 1970-01-01 00:00:00 UTC · web.4 on host4
     - "HTTP GET http://10.0.0.4:8080/: 503 Service Unavailable Output:"
-    - 4 checks pass
+    - 4 checks passing
     - ✓
-    - Serf Health Status passing · of host1
+    - Serf Health Status passing · host host1
     - ✓
-    - Serf Health Status passing · of host2
+    - Serf Health Status passing · host host2
     - ✓
-    - Serf Health Status passing · of host3
+    - Serf Health Status passing · host host3
     - ✓
-    - Serf Health Status passing · of host4
-    - Meta
-    - The instances have none.
-    - For programs
-    - "All of this as JSON, or in a shell:"
+    - Serf Health Status passing · host host4
+    - Metadata
+    - No metadata.
+    - API
+    - "View as JSON, or run:"
     - curl 'http://127.0.0.1:8500/v1/health/service/web?pretty'
-    - What happened
-    - '1970-01-01 00:00:00 UTC✕Fails its check "up" on host3 — web.3: connection refused'
-    - 1970-01-01 00:00:00 UTC✓Began on host3 — web.3
-    - '1970-01-01 00:00:00 UTC✕Fails its check "up" on host2 — web.2: the same reason'
-    - 1970-01-01 00:00:00 UTC✓Began on host2 — web.2
-    - '1970-01-01 00:00:00 UTC✕Fails its check "up" on host1 — web.1: the same reason'
-    - 1970-01-01 00:00:00 UTC✓Began on host1 — web.1
-    - '1970-01-01 00:00:00 UTC✕Fails its check "up" on host4 — web.4: 503 Service Unavailable'
-    - 1970-01-01 00:00:00 UTC✓Began on host4 — web.4
-    - All events of web
+    - Recent events
+    - '1970-01-01 00:00:00 UTC✕Failed check "up" on host3 — web.3: connection refused'
+    - 1970-01-01 00:00:00 UTC✓Registered on host3 — web.3
+    - '1970-01-01 00:00:00 UTC✕Failed check "up" on host2 — web.2: same reason'
+    - 1970-01-01 00:00:00 UTC✓Registered on host2 — web.2
+    - '1970-01-01 00:00:00 UTC✕Failed check "up" on host1 — web.1: same reason'
+    - 1970-01-01 00:00:00 UTC✓Registered on host1 — web.1
+    - '1970-01-01 00:00:00 UTC✕Failed check "up" on host4 — web.4: 503 Service Unavailable'
+    - 1970-01-01 00:00:00 UTC✓Registered on host4 — web.4
+    - All events for web
 the page of a service leads to the log of a container that has crashed, and is no instance any more:
   - - Services / web
-    - web has no instance any more
-    - The last one ended at 1970-01-01 00:00:00 UTC. Show all services
+    - web has no instances left
+    - The last instance was deregistered at 1970-01-01 00:00:00 UTC. Show all services
     - ✕
-    - The container web.0 exited with 1
+    - The container web.0 exited with status 1
     - "On host1: docker logs --tail 20 web.0 registrator explain web.0"
 the page of a service has its history in words, and in a bar in which a short failure of a long time shows:
   - - Services / web
-    - web answers on all 2 instances
+    - Both instances of web are healthy
     - 2 instances on 2 hosts.
     - web.service.consul
     - v1.web.service.consul
     - _web._tcp.service.consul
     - Instances
     - Health Address Host Instance Since
-    - ✓ passing 10.0.0.1:8080 host1 web.1 tag v1 1970-01-11 00:00:02 UTC
-    - ✓ passing 10.0.0.2:8080 host2 web.2 tag v1 1970-01-11 00:00:03 UTC
+    - ✓ healthy 10.0.0.1:8080 host1 web.1 tag v1 1970-01-11 00:00:02 UTC
+    - ✓ healthy 10.0.0.2:8080 host2 web.2 tag v1 1970-01-11 00:00:03 UTC
     - History
-    - Failed once. The last failure began at 1970-01-11 00:00:00 UTC and lasted 3 seconds.
-    - 1970-01-01 00:00:00 UTC, where the events begin now
-    - answered failed in part failed
+    - Down once. The last failure started at 1970-01-11 00:00:00 UTC and lasted 3 seconds.
+    - 1970-01-01 00:00:00 UTC (start of the event log) now
+    - healthy degraded down
     - 5 periods
-    - answered 1970-01-11 00:00:03 UTC until now
-    - failed in part 1970-01-11 00:00:02 UTC 1 second
-    - failed 1970-01-11 00:00:01 UTC 1 second
-    - failed in part 1970-01-11 00:00:00 UTC 1 second
-    - answered 1970-01-01 00:00:00 UTC 10 days
-    - "In part: some instances failed, or one did on and off. Absent: none ran, or they were starting, stopping or in maintenance. Not known: the events do not tell."
-    - What a container gets when it asks
+    - healthy 1970-01-11 00:00:03 UTC until now
+    - degraded 1970-01-11 00:00:02 UTC 1 second
+    - down 1970-01-11 00:00:01 UTC 1 second
+    - degraded 1970-01-11 00:00:00 UTC 1 second
+    - healthy 1970-01-01 00:00:00 UTC 10 days
+    - "Degraded: some instances were unhealthy, or an instance was flapping. Not running: there were no instances, or all were starting, stopping or in maintenance mode. Unknown: the event log has no data for the period."
+    - DNS response
     - $ dig web.service.consul web.service.consul. 0 IN A 10.0.0.1 web.service.consul. 0 IN A 10.0.0.2
-    - "Ports are in SRV records: 8080 on every instance. Ask for ports"
-    - The DNS port of this agent is off, so no container asks it.
+    - "Ports are in SRV records: 8080 on every instance. Query SRV records"
+    - DNS is disabled on this agent, so containers cannot query it.
     - Checks
-    - 4 checks pass
+    - 4 checks passing
     - ✓
-    - Serf Health Status passing · of host1
+    - Serf Health Status passing · host host1
     - ✓
     - up passing · web.1 on host1
     - passing
     - ✓
-    - Serf Health Status passing · of host2
+    - Serf Health Status passing · host host2
     - ✓
     - up passing · web.2 on host2
     - passing
-    - Meta
-    - The instances have none.
-    - For programs
-    - "All of this as JSON, or in a shell:"
+    - Metadata
+    - No metadata.
+    - API
+    - "View as JSON, or run:"
     - curl 'http://127.0.0.1:8500/v1/health/service/web?pretty'
-    - What happened
-    - '1970-01-11 00:00:03 UTC✓Passes its check "up" again on host2 — web.2: passing'
-    - '1970-01-11 00:00:02 UTC✓Passes its check "up" again on host1 — web.1: passing'
-    - '1970-01-11 00:00:01 UTC✕Fails its check "up" on host2 — web.2: critical'
-    - '1970-01-11 00:00:00 UTC✕Fails its check "up" on host1 — web.1: the same reason'
-    - 1970-01-01 00:00:00 UTC✓Began on host2 — web.2
-    - 1970-01-01 00:00:00 UTC✓Began on host1 — web.1
-    - All events of web
-  - failed once
+    - Recent events
+    - '1970-01-11 00:00:03 UTC✓Passed check "up" again on host2 — web.2: passing'
+    - '1970-01-11 00:00:02 UTC✓Passed check "up" again on host1 — web.1: passing'
+    - '1970-01-11 00:00:01 UTC✕Failed check "up" on host2 — web.2: critical'
+    - '1970-01-11 00:00:00 UTC✕Failed check "up" on host1 — web.1: same reason'
+    - 1970-01-01 00:00:00 UTC✓Registered on host2 — web.2
+    - 1970-01-01 00:00:00 UTC✓Registered on host1 — web.1
+    - All events for web
+  - down once
 the page of a service has the names that DNS can carry, and says what to do about others:
   - - Services / my.app
-    - my.app runs, not checked
+    - my.app is running, but has no health check
     - 1 instance on 1 host.
-    - DNS cannot ask for this name. Register the service with at most 63 letters, digits and dashes; for a container, SERVICE_NAME says its name. Over HTTP it is found as it is.
+    - This service name is not valid in DNS, so the service can be found only through the HTTP API. To use DNS, register the service with a name of at most 63 letters, digits and hyphens. For a container, set SERVICE_NAME.
   - - Services / <b>"&'
-    - <b>"&' runs, not checked
+    - <b>"&' is running, but has no health check
     - 1 instance on 1 host.
-    - DNS cannot ask for this name. Register the service with at most 63 letters, digits and dashes; for a container, SERVICE_NAME says its name. Over HTTP it is found as it is.
+    - This service name is not valid in DNS, so the service can be found only through the HTTP API. To use DNS, register the service with a name of at most 63 letters, digits and hyphens. For a container, set SERVICE_NAME.
 the page of a service offers the nearest names and the commands for a service that does not exist:
   - - Services / postgers
-    - No service is called postgers
-    - There is postgres.
-    - Register it
-    - A container, where a registrator runs
+    - There is no service named postgers
+    - Did you mean postgres?
+    - Register this service
+    - A container, on a host with a registrator
     - docker run -d -p 8080:80 -e SERVICE_NAME=postgers nginx
-    - Anything else on this host
+    - Any other service on this host
     - curl -X PUT http://127.0.0.1:8500/v1/agent/service/register -d '{"Name":"postgers","Port":8080}'
 the page of a service tells what became of a service whose last instance has gone:
   - - Services / web
-    - web has no instance any more
-    - The last one ended at 1970-01-01 00:00:00 UTC. Show all services
+    - web has no instances left
+    - The last instance was deregistered at 1970-01-01 00:00:00 UTC. Show all services
     - History
-    - Not known to have answered.
-    - 1970-01-01 00:00:00 UTC, where the events begin now
-    - absent
+    - No record of a healthy instance.
+    - 1970-01-01 00:00:00 UTC (start of the event log) now
+    - not running
     - 1 period
-    - absent 1970-01-01 00:00:00 UTC until now
-    - "In part: some instances failed, or one did on and off. Absent: none ran, or they were starting, stopping or in maintenance. Not known: the events do not tell."
-    - What happened
-    - 1970-01-01 00:00:00 UTC·Ended on host1
-    - 1970-01-01 00:00:00 UTC✓Began on host1
-    - Register it
-    - A container, where a registrator runs
+    - not running 1970-01-01 00:00:00 UTC until now
+    - "Degraded: some instances were unhealthy, or an instance was flapping. Not running: there were no instances, or all were starting, stopping or in maintenance mode. Unknown: the event log has no data for the period."
+    - Recent events
+    - 1970-01-01 00:00:00 UTC·Deregistered on host1
+    - 1970-01-01 00:00:00 UTC✓Registered on host1
+    - Register this service
+    - A container, on a host with a registrator
     - docker run -d -p 8080:80 -e SERVICE_NAME=web nginx
-    - Anything else on this host
+    - Any other service on this host
     - curl -X PUT http://127.0.0.1:8500/v1/agent/service/register -d '{"Name":"web","Port":8080}'
 the page of a service tells that the last instance went with its host:
   - - Services / web
-    - web has no instance any more
-    - The last one went with host1 at 1970-01-01 00:00:00 UTC. Show all services
+    - web has no instances left
+    - The last instance was deregistered when host1 left the cluster at 1970-01-01 00:00:00 UTC. Show all services
 the page of a service says that DNS answers with an instance that has a warning:
   - - Services / pg
-    - pg answers
-    - 1 instance on 1 host. A warning does not take an instance out of DNS.
+    - pg is healthy
+    - 1 instance on 1 host. Instances with a warning remain in DNS.
     - "!"
     - "1 instance: 91 %"
     - The check "disk" has a warning on host1.
@@ -268,41 +268,41 @@ the page of a service has no cross for a container that waits for its first heal
   - db is starting
 the page of a service does not count instances on a host that gossip has lost, while no leader writes it into the catalog:
   - - Services / web
-    - web runs on 1 of 2 instances, not checked
-    - host1 has not been heard from. Its instance stays in DNS until a leader takes note.
+    - 1 of 2 instances of web is running, 1 without a health check
+    - host1 is unreachable. Its instance remains in DNS until the cluster has a leader.
     - ✕
-    - "1 instance: host silent"
-    - Nothing is heard from host1.
+    - "1 instance: host unreachable"
+    - No response from host1.
     - web.service.consul
     - v1.web.service.consul
     - _web._tcp.service.consul
     - Instances
     - Health Address Host Instance Since
-    - ✕ host silent 10.0.0.1:8080 host1 web.1 tag v1 1970-01-01 00:00:00 UTC
-    - ○ runs, not checked 10.0.0.2:8080 host2 web.2 tag v1 1970-01-01 00:00:00 UTC
+    - ✕ unreachable 10.0.0.1:8080 host1 web.1 tag v1 1970-01-01 00:00:00 UTC
+    - ○ no health check 10.0.0.2:8080 host2 web.2 tag v1 1970-01-01 00:00:00 UTC
     - History
-    - Answered without a failure.
-    - 1970-01-01 00:00:00 UTC, where the events begin now
-    - answered
+    - No failures.
+    - 1970-01-01 00:00:00 UTC (start of the event log) now
+    - healthy
     - 1 period
-    - answered 1970-01-01 00:00:00 UTC until now
-    - "In part: some instances failed, or one did on and off. Absent: none ran, or they were starting, stopping or in maintenance. Not known: the events do not tell."
-    - What a container gets when it asks
+    - healthy 1970-01-01 00:00:00 UTC until now
+    - "Degraded: some instances were unhealthy, or an instance was flapping. Not running: there were no instances, or all were starting, stopping or in maintenance mode. Unknown: the event log has no data for the period."
+    - DNS response
     - $ dig web.service.consul web.service.consul. 0 IN A 10.0.0.1 web.service.consul. 0 IN A 10.0.0.2
-    - "Ports are in SRV records: 8080 on every instance. Ask for ports"
-    - The DNS port of this agent is off, so no container asks it.
+    - "Ports are in SRV records: 8080 on every instance. Query SRV records"
+    - DNS is disabled on this agent, so containers cannot query it.
     - Checks
-    - 2 checks pass
+    - 2 checks passing
     - ✓
-    - Serf Health Status passing · of host1
+    - Serf Health Status passing · host host1
     - ✓
-    - Serf Health Status passing · of host2
-    - Meta
-    - The instances have none.
-    - For programs
-    - "All of this as JSON, or in a shell:"
+    - Serf Health Status passing · host host2
+    - Metadata
+    - No metadata.
+    - API
+    - "View as JSON, or run:"
     - curl 'http://127.0.0.1:8500/v1/health/service/web?pretty'
-    - What happened
-    - 1970-01-01 00:00:00 UTC✓Began on host2 — web.2
-    - 1970-01-01 00:00:00 UTC✓Began on host1 — web.1
-    - All events of web
+    - Recent events
+    - 1970-01-01 00:00:00 UTC✓Registered on host2 — web.2
+    - 1970-01-01 00:00:00 UTC✓Registered on host1 — web.1
+    - All events for web

@@ -1,7 +1,7 @@
 the pages of sessions list who holds which locks, and find them by name, host or key:
   - - Cluster / Sessions
     - 1 session holds 4 locks
-    - A session holds locks on keys for a program. It ends when the program, its host or one of its checks fails, and others can take the locks.
+    - A session holds locks on keys for an application. When the application, its host or one of the session's health checks fails, the session ends and other sessions can acquire the locks.
     - Session Host Locks Ends
     - backup 00000000-0000-4000-8000-000000000001 golden
     - jobs/a
@@ -10,37 +10,37 @@ the pages of sessions list who holds which locks, and find them by name, host or
     - and 1 more when it is not renewed for 90 seconds; when golden leaves
   - - Cluster / Sessions
     - 1 session holds 4 locks
-    - A session holds locks on keys for a program. It ends when the program, its host or one of its checks fails, and others can take the locks.
+    - A session holds locks on keys for an application. When the application, its host or one of the session's health checks fails, the session ends and other sessions can acquire the locks.
     - No session has “nothing” in its name, its host or its keys.
 the pages of sessions name the locks that are released, for how long, and what becomes of the keys:
   - - Cluster / Sessions
     - backup holds 2 locks
-    - On golden. It ends when golden leaves.
+    - The session belongs to golden. It ends when golden leaves.
     - 00000000-0000-4000-8000-000000000001
     - Locks
     - a
     - b
-    - End it
-    - "The 2 keys above are released and keep their values. Others can lock them 15 seconds later. The program on golden is not asked: it may go on and believe that it still has its locks."
+    - End this session
+    - The 2 keys above will be unlocked and keep their values. Other sessions can lock them 15 seconds later. The application on golden will get no warning, and might keep running as if it still held its locks.
     - End the session and release 2 locks
   - - Cluster / Sessions
     - backup holds 1 lock
-    - On golden. It ends when golden leaves.
+    - The session belongs to golden. It ends when golden leaves.
     - 00000000-0000-4000-8000-000000000001
     - Locks
     - a
-    - End it
-    - "The key above is deleted with its value. The program on golden is not asked: it may go on and believe that it still has the lock."
+    - End this session
+    - The key above will be deleted with its value. The application on golden will get no warning, and might keep running as if it still held the lock.
     - End the session and delete 1 key
 the pages of sessions end a session, but not when it holds other locks than the page named:
   - - Cluster / Sessions
     - backup holds 2 locks
-    - On golden. It ends when golden leaves.
+    - The session belongs to golden. It ends when golden leaves.
     - 00000000-0000-4000-8000-000000000001
     - Locks
     - a
     - b
-    - End it
-    - Its locks have changed since you saw them, so it goes on. These are the present ones.
-    - "The 2 keys above are released and keep their values. The program on golden is not asked: it may go on and believe that it still has its locks."
+    - End this session
+    - The session was not ended, because its locks changed after you loaded the page. Review the current locks, and try again.
+    - The 2 keys above will be unlocked and keep their values. The application on golden will get no warning, and might keep running as if it still held its locks.
     - End the session and release 2 locks

@@ -1,0 +1,21 @@
+a stored cause is translated for display:
+  - - container web-1 (nginx) is running
+    - defined in the agent's configuration
+    - renamed from www
+    - written to the catalog from 10.0.0.1; renamed from www; all tags removed; named ports changed; new settings
+    - container web-1 no longer provides the service
+    - not registered with its agent
+    - container web-1 is stopping, with a timeout of 10 s
+    - container web-1 is stopping, with no timeout
+    - The port has not accepted a connection yet. The check takes effect after the first successful connection
+    - its agent is reachable at 10.0.0.2
+    - unreachable from host1; its 2 instances left DNS
+    - removed after it failed; 2 instances deregistered
+    - the previous leader stopped sending heartbeats; elected in term 3
+    - host1 transferred leadership; elected in term 3
+    - it becomes a voter after it catches up
+    - "session job ended: its TTL expired"
+    - "3 more keys; session job ended: health check serfHealth failed"
+    - no policies
+    - renamed from ops, new rules, datacenters changed
+    - was used by 2 tokens and 1 role

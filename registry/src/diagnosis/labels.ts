@@ -1,0 +1,23 @@
+/** The text that people see for health, roles and fault tolerance. The values behind it are part of the API, and never change. */
+import { count } from '../lib/counts.ts'
+
+const healthLabels: ReadonlyMap<string, string> = new Map([
+  ['passing', 'healthy'],
+  ['critical', 'unhealthy'],
+  ['host silent', 'unreachable'],
+  ['runs, not checked', 'no health check'],
+])
+
+/** The text that people see for a `Health.word`. */
+export const healthLabel = (word: string): string => healthLabels.get(word) ?? word
+
+/** The text that people see for a `HostState.role`. */
+export const roleLabel = (role: string): string => (role === 'agent' ? 'client' : role)
+
+/** `can tolerate 1 server failure` @param spare how many more servers can fail without a loss of quorum */
+export const toleranceText = (spare: number): string =>
+  spare > 0 ? `can tolerate ${count(spare, 'server failure')}` : 'cannot tolerate a server failure'
+
+/** As `toleranceText`, for a cluster in which a server has already failed. */
+export const remainingToleranceText = (spare: number): string =>
+  spare > 0 ? `can tolerate ${count(spare, 'more failure')}` : 'cannot tolerate another failure'
