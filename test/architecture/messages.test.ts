@@ -13,8 +13,8 @@ import { matchSnapshot } from '../snapshot.ts'
 import { root, sourceFiles } from './source.ts'
 
 describe('messages that say what to do', () => {
-  it('stand in the tables of docs/troubleshooting.md as the product prints them', () => {
-    const page = readFileSync(join(root, 'docs/troubleshooting.md'), 'utf8')
+  it('are quoted in the tables of docs/guides/troubleshooting.md as the product prints them', () => {
+    const page = readFileSync(join(root, 'docs/guides/troubleshooting.md'), 'utf8')
     const scripts = Object.values(hostScripts)
       .flat()
       .map((name) => readFileSync(join(root, `scripts/${name}.sh`), 'utf8').replaceAll('\\"', '"'))
