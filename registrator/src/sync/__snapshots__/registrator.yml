@@ -1,7 +1,7 @@
 Registrator says why, for the log of events:
-  - - container redis.0 (library/redis:7) runs
+  - - container redis.0 (library/redis:7) is running
     - container redis.1 (redis:7) started
-    - container redis.1 was told to stop, and has 10 s to finish
+    - container redis.1 is stopping, with a timeout of 10 s
     - container redis.1 exited with code 137 (SIGKILL)
     - container redis.0 was removed
 Registrator a dry run says what it would do, and does nothing:

@@ -55,5 +55,5 @@ commands that are probably not meant values are shown as text in JSON, and witho
   - |
     Error querying Consul agent: the value of binary is not valid UTF-8, so it cannot be printed as JSON text; omit -raw to print it in base64
 commands that are probably not meant dns shows the reason for maintenance:
-  - "left out: in maintenance: new disk"
-  - "left out: node host1 is in maintenance: new roof"
+  - "excluded: in maintenance mode: new disk"
+  - "excluded: node host1 is in maintenance mode: new roof"
