@@ -14,7 +14,7 @@ export interface Shell {
 
 /** Commands that change nothing. Their expected output may come a moment later: they are typed again until it does. */
 const reading =
-  /^(dig|curl(?! .*-X)|docker (logs|ps)|(docker exec \S+ )?registrator explain|(docker exec \S+ )?registry (members|status|doctor|services|info|catalog|leader|events|dns|what-if|kv get)|consul (members|kv get))\b/
+  /^(dig|curl(?! .*-X)|docker (logs|ps)|docker run --rm .* redis-cli .* ping|(docker exec \S+ )?registrator explain|(docker exec \S+ )?registry (members|status|doctor|services|info|catalog|leader|events|dns|what-if|kv get)|consul (members|kv get))\b/
 const settleTimeout = 60_000
 /** Shorter, because each reworded output takes this long. */
 const settleTimeoutOfUpdates = 20_000

@@ -56,7 +56,7 @@ export function plan(
       continue
     }
     const condition = desired.dockerChecks.get(service.ID)
-    const reason = actual === undefined ? 'not registered' : difference(service, actual, checks)
+    const reason = actual === undefined ? 'new service' : difference(service, actual, checks)
     if (reason === undefined) {
       steps.push(...defaultCheckSteps(service, checks), ...conditionSteps(service.ID, condition, checks))
       continue

@@ -1,7 +1,7 @@
 Registrator when others do not answer waits for an agent that is away, says so once, and goes on when it is back:
   - - "info: watching Docker daemon ENGINE on host1"
     - "error: synchronization failed, retrying: http://agent:8500 cannot be reached: connect ECONNREFUSED"
-    - "info: register host1:redis.0:6379 as redis at 10.0.77.22:10000: not registered"
+    - "info: register host1:redis.0:6379 as redis at 10.0.77.22:10000: new service"
     - "info: synchronization succeeded again"
 Registrator when others do not answer says what to do about a registry that demands a token, and removes nothing:
   - "error: synchronization failed, retrying: deregister host1:redis.0:6379: Unexpected response code: 403 (Permission denied); register host1:redis.1:6379 of container redis.1: Unexpected response code: 403 (Permission denied); CONSUL_HTTP_TOKEN must be a token with service:write, and also agent:read unless you pass -ip"

@@ -71,7 +71,7 @@ To secure an existing cluster, run "registry secure" instead.`,
         gossipKeys: [gossipKey],
         tokens: {},
       })
-      out(`Management token, which may do everything and is not shown again: ${managementToken}`)
+      out(`Management token (has all permissions; save it now, because it is not shown again): ${managementToken}`)
       return 0
     })
   },

@@ -122,7 +122,7 @@ async function makeManagementToken({ client, out }: Invocation): Promise<boolean
     // The agent that is asked may follow a moment later than the cluster.
     const { SecretID: secret } = await patiently(() => client.acl.bootstrap(), /ACL support disabled|No cluster leader/)
     out('')
-    out(`Management token, which may do everything and is not shown again: ${secret}`)
+    out(`Management token (has all permissions; save it now, because it is not shown again): ${secret}`)
     return true
   } catch (error) {
     if (error instanceof UnexpectedAnswer && error.text.includes('no longer allowed')) return false
