@@ -116,7 +116,10 @@ function environment(): Record<string, string[]> {
     const code = codeIn(folder)
     // Destructured ones: `const { CONSUL_HTTP_AUTH: basic = '' } = environment`.
     const patterns = all(/\{([^{}]*)\}(?: = (?:process\.)?env|: Environment)/g, code).join()
-    const inShell = folder === 'scripts' ? all(new RegExp(`\\$\\{?${name}|\\b${name}=|\\b${own}\\b`, 'g'), code) : []
+    const inShell =
+      folder === 'scripts'
+        ? all(new RegExp(`\\$\\{?${name}|\\b${name}=|(?:was |env_values\\[)${name}|\\b${own}\\b`, 'g'), code)
+        : []
     return [...new Set([...all(use, code), ...all(new RegExp(`\\b${name}\\b`, 'g'), patterns), ...inShell])].sort()
   }
   const registry = usedIn('registry/src')
