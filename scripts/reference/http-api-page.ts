@@ -26,17 +26,31 @@ The request then waits until the data changes or the \`?wait=\` timeout expires 
 **Common parameters.**
 
 - Requests that support \`?index\` also accept \`?stale\` (the agent responds from its local data) and \`?consistent\` (a quorum of servers confirms the response).
-- Lists of nodes, services and health checks accept \`?filter=EXPRESSION\`, \`?near=NODE\` and \`?node-meta=KEY:VALUE\`.
+- Lists of nodes, services and health checks accept [\`?filter=EXPRESSION\`](#filters), \`?near=NODE\` and \`?node-meta=KEY:VALUE\`.
 - \`?dc=NAME\` sends the request to another datacenter.
 - \`?pretty\` formats the JSON response for reading.
 `
+
+const filters = `
+## Filters
+
+A filter expression selects entries by the fields of their JSON form. Write a nested field with dots, such as \`Meta.rack\`. Quote values that contain spaces or punctuation.
+
+| Expression | Selects entries whose field |
+|---|---|
+| \`Node == host1\`, \`Node != host1\` | Equals, or does not equal, the value. |
+| \`blue in ServiceTags\`, \`blue not in ServiceTags\` | Contains, or does not contain, the value. You can also write \`ServiceTags contains blue\`. |
+| \`Node matches "^web"\`, \`Node not matches "^web"\` | Matches, or does not match, the regular expression. |
+| \`ServiceTags is empty\`, \`ServiceTags is not empty\` | Is, or is not, empty. |
+
+Combine expressions with \`and\`, \`or\`, \`not\` and parentheses.`
 
 export async function httpApiPage(): Promise<string> {
   const agent = await ReferenceAgent.start()
   const sections: string[] = []
   for (const topic of endpointSections) sections.push(...(await section(agent, topic)))
   const contents = endpointSections.map(({ title }) => `- [${title}](${anchor(title)})`)
-  return [introduction, ...contents, ...sections, ''].join('\n')
+  return [introduction, ...contents, filters, ...sections, ''].join('\n')
 }
 
 async function section(agent: ReferenceAgent, { title, text, endpoints }: EndpointSection): Promise<string[]> {

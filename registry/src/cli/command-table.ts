@@ -43,7 +43,7 @@ const commandTopics: readonly CommandTopic[] = [
       ['status', 'Show cluster health and any problems'],
       ['services', 'List services, their hosts and their health'],
       ['dns NAME', 'Resolve a name and explain why any instances are excluded'],
-      ['wait NAME', 'Wait until a service is healthy on any host'],
+      ['wait NAME', 'Wait until a service has a healthy instance'],
       ['kv get KEY', 'Print the value of a key, or list keys with -keys'],
       ['kv get -watch KEY', 'Print the value of a key each time it changes'],
       ['monitor', 'Show recent lines of the agent log, then follow it'],
@@ -741,7 +741,7 @@ const commandRows = [
   },
   {
     name: 'wait',
-    summary: 'Waits until services are healthy on any host',
+    summary: 'Waits until each named service has a healthy instance',
     readOnly: true,
     load: async () => (await import('./commands/wait.ts')).wait,
   },

@@ -9,7 +9,8 @@ import { printToken } from './shared/acl-text.ts'
 
 export const aclBootstrap = defineCommand({
   usage: 'acl bootstrap [options] [SECRET_FILE]',
-  help: `The management token has unrestricted access. You can bootstrap a cluster only once. Save the SecretID, because
+  help: `The management token has unrestricted access. The command works only once, unless you reset it to replace a
+lost token (see docs/guides/security.md). Save the SecretID, because
 it is not shown again.
 
 By default, the secret is random. To choose it yourself, put a UUID in SECRET_FILE, or use "-" to read it from standard

@@ -178,7 +178,7 @@ const updateFlags = [
 export const aclTokenUpdate = defineCommand({
   usage: 'acl token update -id ACCESSOR [options]',
   help: `As in Consul, the policies, roles and identities that you specify replace all existing ones. To add to them
-instead, use the -append-* options. To change only the description, use the -merge-* options.
+instead, use the -append-* options. To keep the existing entries, as when you change only the description, pass the -merge-* options.
 
     $ registry acl token update -id=4be56c77 -append-policy-name=kv-web
     $ registry acl token update -id=4be56c77 -policy-name=kv-web -role-name=web`,

@@ -18,7 +18,7 @@ const writeFlags = [
   stringFlag(
     'modify-index',
     'index',
-    'The ModifyIndex that -cas expects. With 0, the entry is written only if it does not exist yet.',
+    'The ModifyIndex that -cas expects. For "config write", 0 means that the entry must not exist yet.',
     { default: '0' },
   ),
 ]

@@ -12,8 +12,6 @@ set SERVICE_CHECK_TCP=false on it.
 Default checks are on in new clusters and off in upgraded clusters. Run the command without an argument to show the
 current setting. All registrators apply a change within seconds.
 
-Without an argument it shows the setting. All registrators follow a change within seconds.
-
     $ registry default-checks on`,
   flags: [],
   async run({ client, args, out }) {

@@ -5,7 +5,8 @@ import { defineCommand, RemediableError, WrongUsage } from '../command.ts'
 export const forceLeave = defineCommand({
   usage: 'force-leave [options] name',
   help: `Use this command for a host that has failed permanently, so that the cluster stops waiting for it to return. To
-remove a host that is still running, run "leave" on that host.
+remove a host that is still running, run "leave" on that host. To remove a failed server completely, first run
+"operator raft remove-peer". On a Docker host, scripts/leave.sh HOST does both.
 
     $ registry force-leave host3`,
   errorPrefix: 'Error force leaving',

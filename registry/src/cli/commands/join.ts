@@ -4,7 +4,8 @@ import { CommandFailed, defineCommand, WrongUsage } from '../command.ts'
 
 export const join = defineCommand({
   usage: 'join [options] address ...',
-  help: `You only need the address of one member. If this agent is already in a cluster, the two clusters merge. To join
+  help: `You only need the address of one member. If this agent is the only member of a cluster that stores no keys, sessions or
+tokens, it discards that cluster and joins. To join
 at every start, use "agent -retry-join".
 
     $ registry join 10.0.0.1

@@ -11,7 +11,8 @@ const actions = ['list', 'list-primary', 'install', 'use', 'remove'] as const
 export const keyring = defineCommand({
   usage,
   takesNoArguments: true,
-  help: `To rotate the gossip encryption key of a running cluster, run these commands in order:
+  help: `To rotate the gossip encryption key of a running cluster, first check that every agent is running. An agent that is
+down misses the new key and cannot rejoin. Then run these commands in order:
 
     $ registry keyring -install "$NEW_KEY"
     $ registry keyring -use "$NEW_KEY"

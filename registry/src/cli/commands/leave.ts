@@ -4,7 +4,7 @@ import { defineCommand, WrongUsage } from '../command.ts'
 export const leave = defineCommand({
   usage: 'leave [options]',
   help: `The host is removed from the cluster, and its services are removed from the catalog. To stop an agent
-temporarily, stop its process instead.
+temporarily, stop its process instead. On a Docker host, use scripts/leave.sh.
 
     $ registry leave`,
   errorPrefix: 'Error leaving',

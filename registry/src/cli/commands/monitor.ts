@@ -19,7 +19,7 @@ export const monitor = defineCommand({
     stringFlag(
       'tail',
       'number',
-      'Number of recent lines to print first. The agent keeps up to 500. Default: 20, or 0 when run as "consul".',
+      'Number of recent lines to print first. The agent keeps up to 500. Default: 20, or 0 if the program file is named consul.',
     ),
   ],
   async run({ client, calledAs, flags, out, writeBytes }) {

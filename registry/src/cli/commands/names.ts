@@ -12,7 +12,7 @@ export const names = defineCommand({
 registrators apply a change within seconds:
 
     project   Compose project and service, such as blog-db. Default in new clusters
-    image     image name, such as postgres, as in gliderlabs/registrator. Kept on upgrade
+    image     image name, such as postgres, as in gliderlabs/registrator. Default in upgraded clusters
     both      both names resolve. Use this to migrate from image to project
 
 Without an argument, the command shows the current scheme and the names that would change. With the "both" scheme, it

@@ -15,7 +15,7 @@ import { defineCommand, WrongUsage } from '../command.ts'
 
 export const recoverCommand = defineCommand({
   usage: 'recover -data-dir=<path> [options]',
-  help: `Use this command only if a majority of the servers has failed permanently. Stop the agent on this server first.
+  help: `Use this command only if half or more of the servers have failed permanently. Stop the agent on this server first.
 The command shows its plan and asks for confirmation before it changes anything.
 
     $ registry recover -data-dir=/var/lib/rollcall`,

@@ -22,8 +22,8 @@ consists of this host; other hosts join it with a join token.
 
     $ registry secure init -data-dir=/var/lib/rollcall
     $ registry agent -server -data-dir=/var/lib/rollcall -client=0.0.0.0
-    $ registry secure join-token
 
+Then, with the management token in CONSUL_HTTP_TOKEN, run "registry secure join-token" for each new host.
 To secure an existing cluster, run "registry secure" instead.`,
   offline: true,
   takesNoArguments: true,

@@ -19,7 +19,9 @@ export const secure = defineCommand({
   usage: 'secure [options]',
   help: `Issues a TLS certificate to every agent, encrypts traffic between hosts, and enables ACL tokens. Existing
 clients keep working: requests without a token are allowed until you run this command with -require-tokens. You can
-safely interrupt the command and run it again.
+safely interrupt the command. Run it again to continue, or to list the clients that still send no token.
+
+Securing a cluster cannot be undone. On Docker hosts, run scripts/join.sh --secure instead.
 
     $ registry secure                   # once, on any host
     $ registry secure join-token        # for each new host

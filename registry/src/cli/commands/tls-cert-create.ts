@@ -39,7 +39,7 @@ const certificateFlags = [
 export const createCert = defineCommand({
   usage: 'tls cert create -server|-client|-cli [options]',
   help: `Writes a certificate and its private key to the current directory. The certificate is signed by the CA from
-"tls ca create". For an agent, set cert_file and key_file to these files. For a command, use -client-cert and
+"tls ca create". If you manage TLS between agents yourself, set cert_file and key_file to these files. For a command, use -client-cert and
 -client-key.
 
     $ registry tls cert create -server -dc dc1

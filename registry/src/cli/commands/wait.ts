@@ -26,7 +26,7 @@ export const wait = defineCommand({
   help: `Exits with status 0 once each service has had a healthy instance on any host, or with status 2 if -timeout
 expires first.
 
-An instance is healthy if none of its health checks is critical. With the default check, its port must also have
+An instance is healthy if none of its health checks is critical. With the default check (see "default-checks"), its port must also have
 accepted a connection. An instance without a health check is considered healthy as soon as it is registered. The command
 keeps waiting while the agent is down or the cluster has no leader.
 

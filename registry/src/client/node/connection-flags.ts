@@ -52,7 +52,7 @@ export const connectionFlags = [
 export const datacenterFlag = stringFlag('datacenter', 'name', "Datacenter to query. Default: the agent's datacenter.")
 export const staleFlag = booleanFlag(
   'stale',
-  'Allow any server to respond, not only the leader. This is faster, but the data may be out of date.',
+  "Read the agent's own copy of the data. This works without a leader, but the data may be out of date.",
 )
 
 /** Consul accepts `-stale` for commands that read nothing, too, and scripts pass it to all commands. */

@@ -10,7 +10,7 @@ export const aclFlags = [
   datacenterFlag,
   staleFlag,
   formatFlag,
-  booleanFlag('meta', 'Also show the hash and the Raft indexes.'),
+  booleanFlag('meta', 'Also show the hash of the content and the Raft indexes.'),
 ]
 
 /** The invocation of a command that prints ACL objects. `-meta` is optional. */
