@@ -7,5 +7,5 @@ export function isUnknownOutcome(message: string): boolean {
 
 /** Whether the message says that the agent did not catch up with the leader in time. */
 export function isBehindLeader(message: string): boolean {
-  return /could not reach \d+ within/.test(message)
+  return /(?:could not reach|did not catch up to index) \d+ within/.test(message)
 }

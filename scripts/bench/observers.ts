@@ -263,7 +263,9 @@ async function loss(): Promise<void> {
   await untilAll('a leader is known', servers, async () => (await leading()) !== undefined)
   const words = [...servers.map(({ host }) => `-retry-join=${host}`), '-retry-interval=1s', '-log-level=debug']
   const observers = Array.from({ length: count }, (_, at) => start(`observer${at + 1}`, `127.41.0.${at + 1}`, words))
-  await untilAll('the observers follow', observers, async ({ log }) => /following \S+:8300/.test(log))
+  await untilAll('the observers follow', observers, async ({ log }) =>
+    /(?:following|replicating from) \S+:8300/.test(log),
+  )
   const those = (server: Started) =>
     observers.filter(
       ({ log }) => [...log.matchAll(/(?:following|replicating from) (\S+):8300/g)].at(-1)?.[1] === server.host,

@@ -30,6 +30,8 @@ join_on() {
 join_cluster() { # HOST [ADDRESS]
   copy_scripts "$1"
   join_on "$@"
+  on "$1" docker exec "$(container_on "$1" registry)" registry members -status=alive | grep "^$1 " >/dev/null ||
+    fail "$1 did not join; the output of scripts/join.sh was: $(<"$folder/output")"
   say "$1 has joined the cluster"
 }
 

@@ -3,6 +3,7 @@ import { assertMentions } from '../../../test/mentions.ts'
 import { matchSnapshot } from '../../../test/snapshot.ts'
 import { eventsOf, Pool, status, story } from '../../test/gossip/pool.ts'
 import { addressOf, alive, record, Wire } from '../../test/gossip/wire.ts'
+import { assertReleasedWording } from '../../test/released-wording.ts'
 import { BadRequest } from '../errors.ts'
 import { addressText } from '../io/address.ts'
 
@@ -67,6 +68,7 @@ describe('names and tags', () => {
     pool.join(twin, c!)
     pool.run(1_000)
     const [taken] = reasons()
+    assertReleasedWording(taken, 'name-taken')
     assert.equal(reasons().length, 1, 'the first one says it itself')
     assertMentions(taken, 'm3', addressText(c!.address), addressText(twin.address), '-node')
     matchSnapshot(taken)
@@ -97,6 +99,7 @@ describe('names and tags', () => {
     const [reason] = reasons()
     assert.deepEqual(reasons(), [reason, reason])
     assertMentions(reason, '"m3"', `[duplicate-node-id ${addressText(c!.address)}]`)
+    assertReleasedWording(reason, 'duplicate-node-id')
     matchSnapshot(reason)
     assert.equal(a!.gossip.get('copy'), undefined)
     pool.stop(c!)

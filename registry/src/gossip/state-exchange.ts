@@ -260,8 +260,8 @@ export class StateExchange {
     this.#membership.applyUpdate({ type: 'alive', name, incarnation, address, tags }, now)
     const here = addressText(this.#own.address)
     return tags.id === this.#own.tags.id
-      ? `the running agent "${name}" at ${here} has the same node ID; check for a copied data directory ${codeText('same-node-id')}`
-      : `${addressText(address)} cannot use the node name "${name}", which is in use; set a unique name with -node ${codeText('name-taken', here)}`
+      ? `the running agent "${name}" at ${here} has the same node id; check for a copied data directory ${codeText('same-node-id')}`
+      : `the name "${name}" is taken: ${here} has it; give ${addressText(address)} a unique name with -node ${codeText('name-taken', here)}`
   }
 
   /**
@@ -276,7 +276,7 @@ export class StateExchange {
       const { member } = entry
       if (!isLive(entry) || member.tags.id !== id || member.name === name || sameAddress(member.address, address))
         continue
-      return `"${name}" has the same node ID as the running agent "${member.name}"; check for a copied data directory ${codeText('duplicate-node-id', addressText(member.address))}`
+      return `"${name}" has the node id of "${member.name}" at ${addressText(member.address)}, which lives in this cluster; check for a copied data directory ${codeText('duplicate-node-id', addressText(member.address))}`
     }
     return undefined
   }

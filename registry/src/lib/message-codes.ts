@@ -1,6 +1,7 @@
 /**
  * Codes for messages that programs act on. Refused joins, RPC errors, HTTP errors and log lines travel as plain text, so the code is
- * part of the text: `[name-taken 10.0.0.1:8301]`. The sentence around a code can be reworded freely. A code never changes.
+ * part of the text: `[name-taken 10.0.0.1:8301]`. A code never changes, and this build ignores the sentence around it.
+ * Agents and scripts of 0.5.0 still act on the wording of refused joins and of `dns-ready`, so those messages keep the words below.
  * The host scripts look for `dns-ready`, `leave-incomplete` and `name-taken`.
  */
 

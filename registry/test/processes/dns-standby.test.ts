@@ -19,7 +19,8 @@ describe('dns-standby answers for an agent that is being replaced', () => {
   /** @returns a function that asks it for the addresses of a name */
   async function stand(host: Host): Promise<(name: string) => Promise<string[]>> {
     standby = new Process(['dns-standby', `-http-addr=${host.address}:8500`, `-listen=${host.address}:0`])
-    const [, port] = await standby.shows(/:(\d+)\D.*\[dns-ready\]/)
+    // The upgrade.sh of 0.5.0 waits for the first two words.
+    const [, port] = await standby.shows(/^answers DNS .*?:(\d+)\D.*\[dns-ready\]/m)
     return resolverAt(host, Number(port))
   }
   function resolverAt(host: Host, port: number): (name: string) => Promise<string[]> {

@@ -418,5 +418,5 @@ function joinRefusal(pool: Pool, datacenter: string, name: string, tags: Record<
   }
   if (!ofLan) return `"${name}" is in the WAN pool, but this is a LAN port; join a server's WAN port (8302)`
   if (tags.dc === datacenter) return undefined
-  return `the agent is in datacenter "${tags.dc}", not "${datacenter}"; start it with -datacenter=${datacenter}, or connect the servers with -join-wan ${codeText('other-datacenter')}`
+  return `it is of datacenter "${tags.dc}", not "${datacenter}"; start the joining agent with -datacenter=${datacenter}, or connect the servers with -join-wan ${codeText('other-datacenter')}`
 }

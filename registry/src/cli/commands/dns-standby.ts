@@ -77,7 +77,7 @@ environment variables.`,
         servers.push(await dnsServer(standby, { hosts: [host], port }, { ...dns, privateNetwork }, io))
       }
       const addresses = servers.flatMap((server) => server.addresses()).map(addressText)
-      out(`Serving DNS on ${addresses.join(', ')} with the catalog at index ${index} ${codeText('dns-ready')}`)
+      out(`answers DNS queries on ${addresses.join(', ')} from the catalog at index ${index} ${codeText('dns-ready')}`)
       await timing.pause(duration, end).catch(() => {})
     } finally {
       await Promise.all(servers.map((server) => server.close()))

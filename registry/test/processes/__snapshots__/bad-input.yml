@@ -1,11 +1,11 @@
 an agent that does not belong in the folder of a Consul agent, whose state would seem lost:
   - ==> <folder>/host1 contains Consul data (raft/raft.db), which Rollcall cannot read; choose a separate directory with -data-dir. To migrate the keys and the catalog, run "consul snapshot save FILE" while Consul is still running, then "registry snapshot restore FILE"
 "an agent that does not belong for its name is taken, whoever it joins: both addresses are in both logs":
-  - '* Failed to join <host2>:8301: <host3>:8301 cannot use the node name "host2", which is in use; set a unique name with -node [name-taken <host2>:8301]'
-  - '* Failed to join <host1>:8301: <host3>:8301 cannot use the node name "host2", which is in use; set a unique name with -node [name-taken <host2>:8301]'
+  - '* Failed to join <host2>:8301: the name "host2" is taken: <host2>:8301 has it; give <host3>:8301 a unique name with -node [name-taken <host2>:8301]'
+  - '* Failed to join <host1>:8301: the name "host2" is taken: <host2>:8301 has it; give <host3>:8301 a unique name with -node [name-taken <host2>:8301]'
 an agent that does not belong for its data directory was copied:
-  - '[WARN] agent: Join failed: 1 error occurred: | * Failed to join <host2>:8301: the running agent "host2" at <host2>:8301 has the same node ID; check for a copied data directory [same-node-id], retrying in 1s'
-  - '[WARN] agent: this agent has no Raft log, so it is restarting with a new node ID reason="\"host3\" has the same node ID as the running agent \"host2\"; check for a copied data directory [duplicate-node-id <host2>:8301]"'
+  - '[WARN] agent: Join failed: 1 error occurred: | * Failed to join <host2>:8301: the running agent "host2" at <host2>:8301 has the same node id; check for a copied data directory [same-node-id], retrying in 1s'
+  - '[WARN] agent: this agent has no Raft log, so it is restarting with a new node ID reason="\"host3\" has the node id of \"host2\" at <host2>:8301, which lives in this cluster; check for a copied data directory [duplicate-node-id <host2>:8301]"'
 a join of something that is no agent HTTP:
   - |
     Error joining address '<target>': Unexpected response code: 500 (1 error occurred:

@@ -3,8 +3,8 @@ a host that missed a change of the gossip key says so alone, as do its requests 
   - - s3 is running, but is not allowed to join
     - Its gossip encryption keys do not match the keys on this host. The cluster still has a quorum (2 of 3 servers) and cannot tolerate another failure.
 a host with another datacenter has the words of the log, as have the others, until it is started with theirs:
-  - - 's4 is rejected by the agent at SERVER:8301 | Reason: the agent is in datacenter "home", not "dc1"; start it with -datacenter=dc1, or connect the servers with -join-wan [other-datacenter]. The same applies to SERVER:8301 and SERVER:8301. | SERVER> registry members'
-    - 's4 is running, but is not allowed to join | Reason: the agent is in datacenter "home", not "dc1"; start it with -datacenter=dc1, or connect the servers with -join-wan [other-datacenter]. The cluster still has a quorum (3 of 4 servers) and cannot tolerate another failure. | s4> registry status'
+  - - 's4 is rejected by the agent at SERVER:8301 | Reason: it is of datacenter "home", not "dc1"; start the joining agent with -datacenter=dc1, or connect the servers with -join-wan [other-datacenter]. The same applies to SERVER:8301 and SERVER:8301. | SERVER> registry members'
+    - 's4 is running, but is not allowed to join | Reason: it is of datacenter "home", not "dc1"; start the joining agent with -datacenter=dc1, or connect the servers with -join-wan [other-datacenter]. The cluster still has a quorum (3 of 4 servers) and cannot tolerate another failure. | s4> registry status'
 a host with another datacenter is not told to wait for more servers when it is new, and a join typed by mistake leaves no problem in a cluster:
   - One problem needs attention
 datacenters two that came into the pool before one had a cluster are named everywhere, until one is renamed:
