@@ -47,4 +47,4 @@ groups:
         expr: consul_runtime_event_loop_delay{quantile="0.99"} > 500
         for: 5m
         annotations:
-          summary: This agent's event loop is blocked for half a second at a time. It needs more processor time.
+          summary: This agent's event loop is blocked for half a second at a time. It needs more CPU time.

@@ -1,4 +1,4 @@
-# Caddy in front of a service of all hosts: SITE=web.example.com docker-compose up -d, on the host to which that name leads.
+# Runs Caddy as a reverse proxy for one service. On the host that your DNS name points to, run: SITE=web.example.com docker compose up -d
 services:
   caddy:
     image: caddy:2

@@ -1,4 +1,4 @@
-# HAProxy in front of a service of all hosts: docker-compose up -d, on any host.
+# Runs HAProxy as a load balancer for one service. On any host, run: docker compose up -d
 services:
   haproxy:
     image: haproxy:lts

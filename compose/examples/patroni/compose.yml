@@ -1,4 +1,4 @@
-# A PostgreSQL server that fails over, on two hosts or more. On each of them, with the name and address that compose/.env has:
+# Runs PostgreSQL with automatic failover. Run this on two or more hosts. It reads the host's name and address from compose/.env:
 #
 #   POSTGRES_PASSWORD=… docker-compose --env-file ../../.env up -d
 services:
@@ -13,7 +13,7 @@ services:
       PATRONI_RESTAPI_CONNECT_ADDRESS: "${PUBLIC_IP}:8008"
       PATRONI_SUPERUSER_PASSWORD: "${POSTGRES_PASSWORD:?set POSTGRES_PASSWORD, the same on all hosts}"
       PATRONI_REPLICATION_PASSWORD: "${POSTGRES_PASSWORD}"
-      # In a protected cluster.
+      # Required in a secured cluster.
       PATRONI_CONSUL_TOKEN: "${PATRONI_TOKEN:-}"
       # Patroni registers the server itself.
       SERVICE_IGNORE: "1"

@@ -1,5 +1,5 @@
-# One of several PostgreSQL servers that agree by the registry on which of them is the primary. compose.yml says who and where this one is,
-# and the passwords; Patroni takes each setting from the environment, too.
+# Configures one of several PostgreSQL servers, which use Rollcall to elect a primary. compose.yml sets this server's name, address and passwords
+# through environment variables, which Patroni accepts for every setting.
 scope: pg
 
 consul:
@@ -12,7 +12,7 @@ restapi:
 
 bootstrap:
   dcs:
-    # Seconds of silence from the primary after which a replica takes over.
+    # A replica takes over when the primary has been unreachable for this many seconds.
     ttl: 30
     loop_wait: 5
     retry_timeout: 10
@@ -32,5 +32,5 @@ postgresql:
     replication: { username: replicator }
   parameters:
     password_encryption: scram-sha-256
-    # Clients come by the network only: psql -h 127.0.0.1, also inside of the container.
+    # Clients must connect over TCP. Inside the container, use psql -h 127.0.0.1.
     unix_socket_directories: ""

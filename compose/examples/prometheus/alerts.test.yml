@@ -16,15 +16,15 @@ tests:
           - exp_labels: { severity: critical }
             exp_annotations:
               summary: The cluster has no leader
-              description: Names still resolve; nothing can be written. "registry status" says which servers are away.
+              description: Names still resolve, but writes fail. Run "registry status" to see which servers are down.
       - { eval_time: 5m, alertname: NoSpareServer, exp_alerts: [] }
       - eval_time: 11m
         alertname: NoSpareServer
         exp_alerts:
           - exp_labels: { severity: warning }
             exp_annotations:
-              summary: The cluster can lose no server
-              description: When one more fails, nothing can be written. "registry status" says which one is away.
+              summary: The cluster cannot tolerate another server failure
+              description: If another server fails, writes will fail. Run "registry status" to see which server is down.
   - interval: 15s
     input_series:
       - { series: 'rollcall_raft_role_changes_total{role="leader",instance="host1:8500"}', values: '1+0x20 3x40' }
@@ -36,8 +36,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning }
             exp_annotations:
-              summary: The leader changes again and again
-              description: Disks or the network between the servers are slow. "registry members -health" shows the slow one.
+              summary: The leader changes frequently
+              description: A disk, or the network between the servers, is probably slow. Run "registry members -health" to find the slow server.
   # A server dies. DNS leaves it out, so it is no target any more; the others name it.
   - interval: 15s
     input_series:
@@ -52,8 +52,8 @@ tests:
         exp_alerts: &host3
           - exp_labels: { severity: critical, host: host3, address: 10.0.0.3 }
             exp_annotations:
-              summary: The agent of host3 at 10.0.0.3 does not answer
-              description: &down Look at its host first, then at "docker logs rollcall-registry-1" or "journalctl -u rollcall" there. If it is gone for good, "registry force-leave" ends this alert.
+              summary: The agent on host3 at 10.0.0.3 is not responding
+              description: &down Check that the host is running, then read "docker logs rollcall-registry-1" or "journalctl -u rollcall" there. If the host has failed permanently, remove it with "scripts/leave.sh HOST" to clear this alert.
       - { eval_time: 7m, alertname: AgentDown, exp_alerts: [] }
       - eval_time: 7m
         alertname: CriticalChecks
@@ -61,7 +61,7 @@ tests:
           - exp_labels: { severity: warning }
             exp_annotations:
               summary: 'Critical health checks of services or hosts: 1'
-              description: '"registry status" names the hosts that are down and the services that fail.'
+              description: Run "registry status" to list the hosts that are down and the services that are unhealthy.
   # An agent of static_configs dies, and stays a target: one alert.
   - interval: 15s
     input_series:
@@ -79,7 +79,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, job: rollcall, instance: '10.0.0.1:8500', address: 10.0.0.1 }
             exp_annotations:
-              summary: The agent at 10.0.0.1 does not answer
+              summary: The agent at 10.0.0.1 is not responding
               description: *down
   # One of four servers dies. The leader removes it before AgentDown is due.
   - interval: 15s
@@ -92,6 +92,6 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning }
             exp_annotations:
-              summary: The cluster has 3 servers, fewer than within the last hour
-              description: A server has left, or it failed and the leader removed it. "registry events" names it.
+              summary: The cluster has 3 servers, and had more during the last hour
+              description: A server has left, or it failed and the leader removed it. Run "registry events" to see which host is affected.
       - { eval_time: 65m, alertname: ServerRemoved, exp_alerts: [] }

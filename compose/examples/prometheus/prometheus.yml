@@ -7,7 +7,7 @@ rule_files:
 scrape_configs:
   - job_name: rollcall
     dns_sd_configs:
-      # The servers that live; they tell of every agent that is down. For the metrics of other agents, list those below static_configs, as HOST:8500.
+      # Scrapes the running servers, which report every agent that is down. To scrape client agents, list them under static_configs as HOST:8500.
       - names: [consul.service.consul]
         type: A
         port: 8500

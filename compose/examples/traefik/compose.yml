@@ -1,8 +1,8 @@
 # One Traefik for the containers of all hosts: docs/guides/traefik.md.
 #
-#   ACME_EMAIL=you@example.com docker-compose up -d        on the host to which the names of your sites lead
+#   ACME_EMAIL=you@example.com docker-compose up -d        on the host that your sites' DNS names point to
 #
-# It asks the agent of its own host, at docker0's address.
+# Traefik queries the local agent at the docker0 address.
 
 services:
   traefik:
@@ -11,9 +11,9 @@ services:
     ports: ["80:80", "443:443"]
     command:
       - --providers.consulcatalog.endpoint.address=${AGENT:-172.17.0.1:8500}
-      # In a protected cluster, a token that may read services and nodes.
+      # In a secured cluster, set this to a token that can read services and nodes.
       - --providers.consulcatalog.endpoint.token=${TRAEFIK_TOKEN:-}
-      # Changes count at once, not at the next of Traefik's rounds.
+      # Apply changes immediately, instead of at Traefik's next poll.
       - --providers.consulcatalog.watch=true
       # Otherwise each service of the cluster gets a route, databases included.
       - --providers.consulcatalog.exposedbydefault=false
@@ -26,7 +26,7 @@ services:
       - --certificatesresolvers.letsencrypt.acme.storage=/acme/acme.json
       - --certificatesresolvers.letsencrypt.acme.httpchallenge.entrypoint=web
     volumes: ["acme:/acme"]
-    # Traefik itself is no service of the cluster.
+    # Do not register Traefik as a service.
     environment: { SERVICE_IGNORE: "1" }
 
 volumes:

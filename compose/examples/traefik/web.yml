@@ -3,7 +3,7 @@ services:
   web:
     image: nginx
     restart: unless-stopped
-    # Any free port of the host.
+    # Docker chooses a free host port.
     ports: ["80"]
     labels:
       - traefik.enable=true
