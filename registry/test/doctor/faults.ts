@@ -27,7 +27,7 @@ const fromFiles = 'registry doctor -config-dir=conf'
 export const hostFaults: readonly Fault[] = [
   {
     title: 'an old program first on PATH',
-    broken: `mkdir -p old; printf '#!/bin/sh\necho Rollcall v0.1.0\n' >old/registry; chmod +x old/registry`,
+    broken: `mkdir -p old; printf '#!/bin/sh\ncat <<END\n{"Version":"1.8.7","Rollcall":"0.1.0"}\nEND\n' >old/registry; chmod +x old/registry`,
     shell: 'new=$(command -v registry); export PATH=$folder/old:$PATH',
     doctor: '"$new" doctor',
     says: [['program', '/old/registry', '0.1.0']],
