@@ -3,7 +3,7 @@
  * it, until the level of the cluster rises (`registry/src/format-versions.ts`).
  */
 import assert from 'node:assert/strict'
-import { readdirSync, readFileSync, rmSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { connect } from 'node:net'
 import { dirname, join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
@@ -201,6 +201,12 @@ async function writeEverything(host: Host): Promise<void> {
     Service: { ...service, Tags: ['changed'] },
   })
   await until('the statuses on the disk', () => /"slow"/.test(readFileSync(join(host.dataDir, 'checks/said'), 'utf8')))
+  // The agent writes this file with a delay. If it is killed earlier, its next start puts the original tags back.
+  const syncedTags = join(host.dataDir, 'services/told-tags')
+  await until(
+    'the tags on the disk',
+    () => !existsSync(syncedTags) || /"full-1"/.test(readFileSync(syncedTags, 'utf8')),
+  )
   await until('the coordinate', async () => (await ask(host, 'GET', '/v1/coordinate/node/outside')) !== '')
 }
 
