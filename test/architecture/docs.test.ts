@@ -66,6 +66,14 @@ describe('documents', () => {
     assert.deepEqual(lost, [])
   })
 
+  it('pages of the npm package link only to each other', () => {
+    const shipped = ['docs/guides/locks.md', 'docs/reference/library.md']
+    const targets = shipped.flatMap((page) =>
+      [...proseOf(page).matchAll(/\]\((?!\w+:)([^)#\s]+)/g)].map(([, link = '']) => join(dirname(page), link)),
+    )
+    assert.deepEqual([...new Set(targets)].sort(), shipped)
+  })
+
   it('source files that comments and pages name exist', () => {
     const paths = allFiles()
     const known = new Set(paths.flatMap(endings))

@@ -22,7 +22,7 @@ const ioModules =
   /^(node:)?(fs|fs\/promises|net|dgram|http|https|crypto|child_process|tls|dns|dns\/promises|cluster|os|timers|timers\/promises)$|^dockerode$|^@hono\/node-server/
 /** A name that is followed by an ordinary word is part of a message, such as "another process that". */
 const globals =
-  /(?<![.\w#'])(Date|performance|process|crypto|fetch|setTimeout|setInterval|setImmediate)\b(?!\s*[:?]|\w| (?!as |satisfies )[a-z$])|\bMath\.random\b|\bAbortSignal\.timeout\b/
+  /(?<![.\w#'])(Date|performance|process|crypto|fetch|setTimeout|setInterval|setImmediate)\b(?!\s*[:?]|\w| (?!(?:as|in|instanceof|satisfies) )[a-z$])|\bMath\.random\b|\bAbortSignal\.timeout\b/
 
 describe('I/O adapters', () => {
   const others = sourceFiles().filter(({ path }) => !adapters.some((adapter) => adapter.test(path)))

@@ -23,7 +23,7 @@ const markers: [string, Beginning][] = [
   ['<!-- begins with three hosts', 'joined'],
   ['<!-- begins with three agents -->', 'agents'],
   ['<!-- with consul -->', 'consul'],
-  ['<!-- typed beside', 'own'],
+  ['<!-- tested with', 'own'],
 ]
 
 /** A page's path below `docs/`. `docs/development` and `docs/compatibility` have no commands for tests to type. */

@@ -27,6 +27,17 @@ describe('scripts/join.sh starts the containers', () => {
     matchSnapshot(withoutGroup(output))
   })
 
+  it('recognizes a name conflict by its code', () => {
+    const log =
+      'Join failed: 1 error occurred: | * Failed to join 10.0.78.9:8301: any sentence [name-taken 10.0.78.9:8301], retrying in 16s'
+    const { code, output, errors } = run(
+      `*await-member*) echo connected 3; exit 20 ;; logs*) echo '${log}' ;;`,
+      '10.0.78.9',
+    )
+    assert.equal(code, 1, output)
+    assertMentions(errors, '--name')
+  })
+
   it('a host that the cluster refuses is told why, and what to do', () => {
     const reason = 'Failed to join 10.0.78.9:8301: the name "host1" is taken: 10.0.78.9:8301 has it'
     const log = `    2026/12/21 16:53:26 [WARN] agent: Join failed: 1 error occurred: | * ${reason}, retrying in 16s`

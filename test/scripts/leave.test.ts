@@ -132,6 +132,17 @@ describe('scripts/leave.sh', () => {
     matchSnapshot(linesWith(output, 'redis, web'))
   })
 
+  it('shows the warnings about an incomplete removal, by their code or by the wording of 0.5.0', async () => {
+    const warnings = ['any sentence [leave-incomplete]', 'the leader did not confirm that this server may go: timeout']
+    const log = [...warnings, 'another warning'].map((each) => `'    2026/12/21 16:53:26 [WARN] consul: ${each}'`)
+    const { code, output } = await leave('', `logs*) printf '%s\\n' ${log.join(' ')} ;;`)
+    assert.equal(code, 0, output)
+    assert.deepEqual(
+      output.split('\n').filter((line) => /any sentence|did not confirm|another warning/.test(line)),
+      warnings.map((each) => `leave: ${each}`),
+    )
+  })
+
   it('goes on after a run that ended when the host had left', async () => {
     writeFileSync(join(folder, 'node.json'), '{"checksum":"0","document":{"format":1,"left":true}}')
     const { code, output } = await leave(

@@ -1,6 +1,6 @@
 /**
- * Interprets the causes of events. Their wording is part of the stored data and of the API, so it never changes (`store/state-changes.ts`
- * and the registrator write it). Other code calls these functions instead of matching the text.
+ * Interprets the causes of events. The store's wording (`store/state-changes.ts`) is replicated state and cannot change, and the event log
+ * also holds causes that older agents and registrators wrote. Other code calls these functions instead of matching the text.
  */
 import type { ClusterEventKind } from '../model.ts'
 import { notAnsweredYetOutput } from './container-meta.ts'
@@ -33,7 +33,7 @@ const wholeCauses: ReadonlyMap<string, string> = new Map([
     'it fails its check, and no token of it may write that',
     'its check is failing, and its token cannot update the check',
   ],
-  ['the registrator ends, and takes its services along', 'the registrator is exiting and deregistering its services'],
+  ['the registrator ends, and takes its services along', 'the registrator stopped and deregistered its services'],
 ])
 
 type Translation = readonly [stored: RegExp, shown: string]
@@ -61,7 +61,7 @@ const translations: Readonly<Partial<Record<ClusterEventKind, readonly Translati
     [/(?<=^|; )no tags any more(?=(?:; other named ports)?(?:; new settings)?$)/, 'all tags removed'],
     [/(?<=^|; )other named ports(?=(?:; new settings)?$)/, 'named ports changed'],
   ],
-  'service-deregistered': [[/^(container \S+) does not offer it any more$/, '$1 no longer provides the service']],
+  'service-deregistered': [[/^(container \S+) does not offer it any more$/, '$1 no longer provides this service']],
   draining: [
     [/^(container \S+) was told to stop, and has all the time it wants to finish$/, '$1 is stopping, with no timeout'],
     [/^(container \S+) was told to stop, and has (\S+ s) to finish$/, '$1 is stopping, with a timeout of $2'],

@@ -7,6 +7,7 @@ import type { Definitions, ScriptRules } from '../agent/local/definitions.ts'
 import { checkFields } from '../api/check-types.ts'
 import { parseDuration } from '../formats/duration.ts'
 import type { CheckDefinition } from '../health/check-definition.ts'
+import { normalizedName } from '../http/json/decode-json.ts'
 import {
   addressWarnings,
   checkRegistration,
@@ -42,8 +43,6 @@ const expected = {
   map: 'an object with string values',
   headers: 'an object whose values are lists of strings',
 } as const
-
-export const normalizedName = (name: string) => name.toLowerCase().replaceAll('_', '')
 
 /** The fields of a check by normalized name: lower case, without underscores. */
 const checkShapes: FieldShapes = {

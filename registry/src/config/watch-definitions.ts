@@ -1,8 +1,10 @@
 /** `watches` in configuration files: the state to watch, and the program or URL that gets it. */
+
 import { type WatchParameters, watchTarget } from '../client/watch-target.ts'
 import { parseDuration } from '../formats/duration.ts'
+import { normalizedName } from '../http/json/decode-json.ts'
 import type { Millis } from '../model.ts'
-import { type FieldShapes, normalizedName, type RawDefinition, validateFields } from './service-definitions.ts'
+import { type FieldShapes, type RawDefinition, validateFields } from './service-definitions.ts'
 
 export interface WatchDefinition {
   /** The parameters for `watchTarget`. */

@@ -1,7 +1,7 @@
 /** Logs at the start which ports are open, and to whom; warns of HTTP that is open to all. */
 import type { DefaultPolicy } from '../agent/acl/access-control.ts'
 import type { AgentConfig } from '../config/agent-config.ts'
-import { isWildcard } from '../lib/ip.ts'
+import { isLoopback, isWildcard } from '../lib/ip.ts'
 import type { ListeningPorts } from './listeners.ts'
 
 /** The agent's current security requirements, apart from its configuration. */
@@ -46,11 +46,11 @@ function openHttp(hosts: readonly string[], port: number, { policy }: Pick<Deman
   )
 }
 
-const isLoopback = (host: string) => host.startsWith('127.') || host === '::1' || host.startsWith('unix://')
+const isLocal = (host: string) => isLoopback(host) || host.startsWith('unix://')
 
 function accessOf(hosts: readonly string[], port: number): string {
   const where = hosts.map((host) => (host.startsWith('unix://') ? host : at(host, port))).join(', ')
-  if (hosts.every(isLoopback)) return `listening on ${where} (local connections only)`
+  if (hosts.every(isLocal)) return `listening on ${where} (local connections only)`
   return `listening on ${where} (open to ${hosts.some(isWildcard) ? 'anyone who can reach this host' : 'anyone who can reach that address'})`
 }
 

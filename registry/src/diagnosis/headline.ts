@@ -2,7 +2,7 @@
 
 import { count, listed, spelled } from '../lib/counts.ts'
 import type { ClusterApi, ClusterState, ServiceCounts } from './cluster-state.ts'
-import { toleranceText } from './labels.ts'
+import { toleranceSentence } from './labels.ts'
 import { code, phrase } from './phrase.ts'
 import type { Problem } from './problems/problem.ts'
 
@@ -22,7 +22,7 @@ export function summary({ hosts, services, servers: { spare } }: ClusterState): 
     `${count(services.size, 'service')}, ${count(instances, 'instance')}, ${count(hosts.length, 'host')}.`,
     answering < instances && `${count(answering, 'instance is', 'instances are')} in DNS.`,
     unchecked > 0 && `${count(unchecked, 'instance has', 'instances have')} no health check.`,
-    answering === instances && spare > 0 && `The cluster ${toleranceText(spare)}.`,
+    answering === instances && spare > 0 && toleranceSentence(spare),
   ]
     .filter((sentence) => sentence !== false)
     .join(' ')

@@ -3,12 +3,13 @@ import { count } from '../lib/counts.ts'
 
 const healthLabels: ReadonlyMap<string, string> = new Map([
   ['passing', 'healthy'],
+  ['well', 'healthy'],
   ['critical', 'unhealthy'],
   ['host silent', 'unreachable'],
   ['runs, not checked', 'no health check'],
 ])
 
-/** The text that people see for a `Health.word`. */
+/** The text that people see for a `Health.word`, or for the health of a member. */
 export const healthLabel = (word: string): string => healthLabels.get(word) ?? word
 
 /** The text that people see for a `HostState.role`. */
@@ -17,6 +18,8 @@ export const roleLabel = (role: string): string => (role === 'agent' ? 'client' 
 /** `can tolerate 1 server failure` @param spare how many more servers can fail without a loss of quorum */
 export const toleranceText = (spare: number): string =>
   spare > 0 ? `can tolerate ${count(spare, 'server failure')}` : 'cannot tolerate a server failure'
+
+export const toleranceSentence = (spare: number): string => `The cluster ${toleranceText(spare)}.`
 
 /** As `toleranceText`, for a cluster in which a server has already failed. */
 export const remainingToleranceText = (spare: number): string =>

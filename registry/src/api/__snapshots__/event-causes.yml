@@ -3,7 +3,7 @@ a stored cause is translated for display:
     - defined in the agent's configuration
     - renamed from www
     - written to the catalog from 10.0.0.1; renamed from www; all tags removed; named ports changed; new settings
-    - container web-1 no longer provides the service
+    - container web-1 no longer provides this service
     - not registered with its agent
     - container web-1 is stopping, with a timeout of 10 s
     - container web-1 is stopping, with no timeout

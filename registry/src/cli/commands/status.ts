@@ -5,7 +5,7 @@
 
 import type { ClusterProblemShape, ClusterStatusShape, HostStatusShape } from '../../api/shapes.ts'
 import { datacenterFlag } from '../../client/node/connection-flags.ts'
-import { healthLabel, remainingToleranceText, roleLabel } from '../../diagnosis/labels.ts'
+import { healthLabel, remainingToleranceText, roleLabel, toleranceSentence } from '../../diagnosis/labels.ts'
 import { wrap } from '../../formats/flags.ts'
 import { ageText } from '../../lib/age.ts'
 import { count } from '../../lib/counts.ts'
@@ -25,8 +25,10 @@ const unwellMax = 10
 const width = 78
 const eventsMin = 2
 const blankLine = 1
-/** The summary's sentence that `serverLines` repeats. Agents up to 0.5.0 send the second wording. */
-const spareSentence = / (?:The cluster can tolerate \d+ server failures?|\w+ of the \d+ servers may fail)\./
+
+/** The summary without its sentence about fault tolerance, which `serverLines` repeats. The pattern is for agents up to 0.5.0. */
+const shortSummary = ({ Summary, Servers }: ClusterStatusShape): string =>
+  Summary.replace(` ${toleranceSentence(Servers.Spare)}`, '').replace(/ \w+ of the \d+ servers may fail\./, '')
 
 export const status = defineCommand({
   usage: 'status [options]',
@@ -54,7 +56,7 @@ Exits with status 2 if a problem needs attention, or with status 1 if the status
     if (printedAsJson(call, found)) return exitCode
     const lines = [
       style.out.strong(found.Headline),
-      ...wrap(found.Summary.replace(spareSentence, ''), width, '').split('\n'),
+      ...wrap(shortSummary(found), width, '').split('\n'),
       ...serverLines(found).flatMap((line) => wrap(line, width, '').split('\n')),
       ...found.Problems.flatMap((problem) => ['', ...problemLines(problem, style.out)]),
       ...(found.Hosts.length > 0 ? ['', ...hostLines(found.Hosts, style.out)] : []),

@@ -5,6 +5,7 @@
 import type { AutopilotStateShape, MemberShape } from '../../../api/shapes.ts'
 import { type Client, UnexpectedAnswer } from '../../../client/client.ts'
 import type { Tone } from '../../../diagnosis/health.ts'
+import { healthLabel } from '../../../diagnosis/labels.ts'
 import { parseDuration } from '../../../formats/duration.ts'
 import { roundTrip } from '../../../gossip/coordinate.ts'
 import { oneLine } from '../../../lib/one-line.ts'
@@ -122,7 +123,7 @@ function table(rows: readonly MemberHealth[], { health }: TextStyle): string[][]
   return [
     ['Node', 'Type', 'Health', 'Last contact', 'Entries behind', 'Round trip'],
     ...rows.map(({ Name, Type, Health, LastContact, EntriesBehind, RoundTrip }) => [
-      ...[oneLine(Name), Type, health(tones[Health] ?? 'good', Health === 'well' ? 'healthy' : Health)],
+      ...[oneLine(Name), Type, health(tones[Health] ?? 'good', healthLabel(Health))],
       ...[
         LastContact === null || Type === 'leader' ? '-' : millisText(parseDuration(LastContact)),
         EntriesBehind === null ? '-' : String(EntriesBehind),
