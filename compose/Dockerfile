@@ -123,7 +123,7 @@ FROM ${RUNTIME_IMAGE:-${NODE_IMAGE}} AS network
 RUN set -e; \
     if ! command -v wg >/dev/null; then \
       apt-get update; \
-      apt-get install -y --no-install-recommends iproute2 iptables wireguard-go wireguard-tools; \
+      apt-get install -y --no-install-recommends conntrack iproute2 iptables nftables wireguard-go wireguard-tools; \
       rm -rf /var/lib/apt/lists/*; \
     fi; \
     # wireguard-go has its socket there.
