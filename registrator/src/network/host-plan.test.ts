@@ -2,11 +2,11 @@ import assert from 'node:assert/strict'
 import { type ProjectContainer, projectMeta, readProjects } from 'registry/projects'
 import { assertMentions } from '../../../test/mentions.ts'
 import { parseSubnet } from '../subnet.ts'
+import type { ProjectInput } from './containers/container-plan.ts'
+import type { LocalContainer } from './containers/local-containers.ts'
+import { addressCount } from './containers/tunnel-addresses.ts'
 import type { HostEntry } from './host-entries.ts'
 import { type HostPlan, initialState, type Observation, plan } from './host-plan.ts'
-import type { LocalContainer } from './projects/local-containers.ts'
-import type { ProjectInput } from './projects/project-plan.ts'
-import { addressCount } from './projects/tunnel-addresses.ts'
 
 const entry = (number: number): HostEntry => ({
   host: `host${number}`,

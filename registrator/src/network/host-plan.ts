@@ -1,10 +1,11 @@
 /** Decides everything that one reconciliation does on this host, from an observation and the state of the previous plan. Pure. */
+
+import { type ProjectInput, type ProjectPlan, planProjects } from './containers/container-plan.ts'
+import type { Slots } from './containers/tunnel-addresses.ts'
 import type { HostEntry } from './host-entries.ts'
 import type { KernelState, Tunnel } from './kernel-state.ts'
+import type { ServedNames } from './names/container-names.ts'
 import { type Command, type DesiredNetwork, networkPlan } from './network-plan.ts'
-import type { ServedNames } from './projects/project-names.ts'
-import { type ProjectInput, type ProjectPlan, planProjects } from './projects/project-plan.ts'
-import type { Slots } from './projects/tunnel-addresses.ts'
 
 export interface Observation extends Omit<DesiredNetwork, 'subnet' | 'moved' | 'projects'> {
   own: HostEntry

@@ -8,17 +8,17 @@ import type { Millis } from 'registry/model'
 import { isProjectName } from 'registry/projects'
 import { readFlags } from '../flags.ts'
 import type { Log } from '../log.ts'
+import { ContainerObserver } from './containers/container-observer.ts'
+import { DockerContainers } from './containers/docker-containers.ts'
+import { slotsFileOf } from './containers/tunnel-addresses.ts'
 import type { NetworkContext } from './context.ts'
 import { DockerNetwork } from './docker-network.ts'
 import { HealthMonitor } from './health-monitor.ts'
 import { HostTools } from './host-tools.ts'
 import { InterfaceMonitor } from './interface-monitor.ts'
+import { ContainerNames } from './names/container-names.ts'
+import { NameListener } from './names/name-listener.ts'
 import { PrivateNetwork } from './private-network.ts'
-import { NameListener } from './projects/name-listener.ts'
-import { ProjectDocker } from './projects/project-docker.ts'
-import { ProjectNames } from './projects/project-names.ts'
-import { ProjectObserver } from './projects/project-observer.ts'
-import { slotsFileOf } from './projects/tunnel-addresses.ts'
 
 export const networkUsage = `Usage: registrator network [options] consul://HOST:PORT
        registrator network remove [options] consul://HOST:PORT
@@ -168,12 +168,12 @@ function createProjects(
   onChange: () => void,
 ): NetworkContext['projects'] {
   const [address = '', port] = dns.split(':')
-  const observer = new ProjectObserver({
+  const observer = new ContainerObserver({
     ...{ names: projectNames, dnsAddress: address, slotsFile: slotsFileOf(key), tools, onChange },
-    docker: new ProjectDocker(process.env.DOCKER_HOST),
+    docker: new DockerContainers(process.env.DOCKER_HOST),
     now: () => performance.now(),
   })
-  const names = new ProjectNames({
+  const names = new ContainerNames({
     observer,
     dns: { address, port: Number(port) },
     isAlive: (host) => health.isAlive(host),

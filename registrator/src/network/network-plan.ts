@@ -4,11 +4,11 @@
  */
 
 import { addressIn, overlaps, parseSubnet, pool, type Subnet, subnetText } from '../subnet.ts'
+import { projectPool } from './containers/tunnel-addresses.ts'
+import { type Chain, type ProjectRules, projectChainPrefix } from './firewall/project-rules.ts'
 import type { HostEntry } from './host-entries.ts'
 import { bridge, type KernelState, type Table, type Tunnel, tables, tunnel } from './kernel-state.ts'
 import { handshakeLifetime } from './peer-reachability.ts'
-import { type Chain, type ProjectRules, projectChainPrefix } from './projects/project-rules.ts'
-import { projectPool } from './projects/tunnel-addresses.ts'
 
 export interface Command {
   program: 'ip' | 'wg' | 'iptables-restore'

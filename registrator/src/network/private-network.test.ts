@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import type { CatalogServiceShape, Client } from 'registry/client'
+import { ContainerObserver } from './containers/container-observer.ts'
 import type { NetworkContext } from './context.ts'
 import type { DockerNetwork } from './docker-network.ts'
 import { HealthMonitor } from './health-monitor.ts'
@@ -7,7 +8,6 @@ import type { HostTools } from './host-tools.ts'
 import { type KernelState, readRules, readTunnel } from './kernel-state.ts'
 import type { Command } from './network-plan.ts'
 import { PrivateNetwork } from './private-network.ts'
-import { ProjectObserver } from './projects/project-observer.ts'
 
 const key = (letter: string) => `${letter.repeat(43)}=`
 
@@ -115,7 +115,7 @@ describe('a host of the private network for which all is well', () => {
 
   it('reads Docker in each round until it has answered after an event', async () => {
     const docker = { isBusy: false, emit: () => {} }
-    const observer = new ProjectObserver({
+    const observer = new ContainerObserver({
       names: ['blog'],
       docker: {
         async subscribe(onChange) {

@@ -6,6 +6,7 @@
 import { type CatalogServiceShape, nextIndex } from 'registry/client'
 import { type Millis, privateNetworkService } from 'registry/model'
 import { freeSubnet, overlaps, type Subnet } from '../subnet.ts'
+import { slotsFileOf } from './containers/tunnel-addresses.ts'
 import type { NetworkContext } from './context.ts'
 import { foreignRoutes, noSubnetText } from './foreign-routes.ts'
 import type { HealthMonitor } from './health-monitor.ts'
@@ -13,7 +14,6 @@ import { type Claim, type Hosts, hostsOf } from './host-entries.ts'
 import { HostRegistration } from './host-registration.ts'
 import type { KernelState } from './kernel-state.ts'
 import { removalPlan, withoutDnsPlan } from './network-plan.ts'
-import { slotsFileOf } from './projects/tunnel-addresses.ts'
 import { type KernelSnapshot, Reconciler } from './reconciler.ts'
 
 /** Timeouts of the blocking query that starts a round; `stable` while all hosts answer. */

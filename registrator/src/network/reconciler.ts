@@ -1,12 +1,12 @@
 /** Configures this host for a given set of hosts: observes the kernel and Docker, calls `plan`, and applies the result. */
 import { isDeepStrictEqual } from 'node:util'
+import { slotsFileOf } from './containers/tunnel-addresses.ts'
 import type { NetworkContext } from './context.ts'
+import { listenerPorts } from './firewall/project-rules.ts'
 import type { HostEntry, Hosts } from './host-entries.ts'
 import { type HostPlan, initialState, type Observation, plan } from './host-plan.ts'
 import { type KernelState, settingsOf } from './kernel-state.ts'
 import type { Command } from './network-plan.ts'
-import { listenerPorts } from './projects/project-rules.ts'
-import { slotsFileOf } from './projects/tunnel-addresses.ts'
 
 /** The kernel's state, valid until this process changes the kernel. */
 export interface KernelSnapshot {

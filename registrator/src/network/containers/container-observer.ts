@@ -1,9 +1,9 @@
 /** Observes this host's containers of the projects that span hosts. Reads Docker again after an event, and at long intervals. */
 import type { Millis } from 'registry/model'
 import type { HostTools } from '../host-tools.ts'
+import { type ResolverSettings, readResolverSettings } from '../names/resolver-settings.ts'
+import type { DockerContainers } from './docker-containers.ts'
 import { type LocalContainer, localContainers, projectBridges } from './local-containers.ts'
-import type { ProjectDocker } from './project-docker.ts'
-import { type ResolverSettings, readResolverSettings } from './resolver-settings.ts'
 import { readSlots, type Slots } from './tunnel-addresses.ts'
 
 interface ObserverOptions {
@@ -11,14 +11,14 @@ interface ObserverOptions {
   /** The address at which the registry answers the DNS queries of containers. */
   dnsAddress: string
   slotsFile: string
-  docker: Pick<ProjectDocker, 'subscribe' | 'state'>
+  docker: Pick<DockerContainers, 'subscribe' | 'state'>
   tools: Pick<HostTools, 'read'>
   /** Called after each event of Docker. */
   onChange: () => void
   now: () => Millis
 }
 
-export interface ProjectObservation extends Pick<ObserverOptions, 'names' | 'dnsAddress'> {
+export interface ContainerObservation extends Pick<ObserverOptions, 'names' | 'dnsAddress'> {
   resolver: ResolverSettings
   /** The slots that were on disk when the process started. */
   savedSlots: Slots
@@ -31,10 +31,10 @@ export interface ProjectObservation extends Pick<ObserverOptions, 'names' | 'dns
 /** Intervals for reading Docker without an event. An event may be lost in a burst, or while subscribing. */
 const rereadIntervals = { afterEvent: 60_000, quiet: 600_000 }
 
-export class ProjectObserver {
+export class ContainerObserver {
   readonly #options: ObserverOptions
-  #files: Pick<ProjectObservation, 'resolver' | 'savedSlots'> | undefined
-  #docker: ProjectObservation['docker'] | undefined
+  #files: Pick<ContainerObservation, 'resolver' | 'savedSlots'> | undefined
+  #docker: ContainerObservation['docker'] | undefined
   #revision = 1
   #lastRead = { revision: 0, expiresAt: Number.NEGATIVE_INFINITY }
 
@@ -57,7 +57,7 @@ export class ProjectObserver {
   }
 
   /** @throws Error if Docker has never answered */
-  async observe(): Promise<ProjectObservation> {
+  async observe(): Promise<ContainerObservation> {
     const { names, dnsAddress, slotsFile, tools } = this.#options
     this.#files ??= {
       // This container has the host's network, so Docker gives it the settings that all other containers get.

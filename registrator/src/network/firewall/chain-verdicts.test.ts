@@ -1,10 +1,10 @@
 /** What each iptables chain of the network does with a packet. Each chain is tested alone, so that no other chain hides a gap. */
 import assert from 'node:assert/strict'
 import type { ProjectContainer } from 'registry/projects'
-import { overlaps, parseSubnet, type Subnet } from '../subnet.ts'
-import { readTunnel } from './kernel-state.ts'
-import { networkPlan } from './network-plan.ts'
-import { projectRules } from './projects/project-rules.ts'
+import { overlaps, parseSubnet, type Subnet } from '../../subnet.ts'
+import { readTunnel } from '../kernel-state.ts'
+import { networkPlan } from '../network-plan.ts'
+import { projectRules } from './project-rules.ts'
 
 /** The keys are the options of iptables that match the values. `--rcheck` is the lease of the running network program. */
 type Packet = Record<'-s' | '-d' | '-i' | '-o' | '-p' | '--dport' | '--ctstate', string> & { '--rcheck': boolean }

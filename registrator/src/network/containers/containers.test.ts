@@ -6,11 +6,11 @@ import { parseSubnet, type Subnet, subnetText } from '../../subnet.ts'
 import type { HostEntry } from '../host-entries.ts'
 import { initialState, plan } from '../host-plan.ts'
 import { type KernelState, readRoutes, readTunnel, type Table } from '../kernel-state.ts'
+import { ContainerNames } from '../names/container-names.ts'
 import { parseNetworkOptions } from '../network-command.ts'
 import { type DesiredProjects, networkPlan, removalPlan } from '../network-plan.ts'
+import { ContainerObserver } from './container-observer.ts'
 import type { InspectedContainer, ListedNetwork } from './local-containers.ts'
-import { ProjectNames } from './project-names.ts'
-import { ProjectObserver } from './project-observer.ts'
 import { addressCount, assignSlots, blockOf } from './tunnel-addresses.ts'
 
 const subnet = (text: string) => parseSubnet(text) as Subnet
@@ -81,7 +81,7 @@ function host(containers: InspectedContainer[], files: Record<string, string> = 
   const docker = { containers, emit: () => {} }
   const timeout = { wait: async () => {} }
   const dead = new Set<string>()
-  const observer = new ProjectObserver({
+  const observer = new ContainerObserver({
     names: ['blog', 'forum'],
     docker: {
       async subscribe(onChange) {
@@ -93,7 +93,7 @@ function host(containers: InspectedContainer[], files: Record<string, string> = 
     tools: { read: async (file) => files[file] ?? assert.fail(file) },
     ...{ dnsAddress: '172.17.0.1', slotsFile: '/slots', onChange() {}, now: () => 0 },
   })
-  const names = new ProjectNames({
+  const names = new ContainerNames({
     observer,
     dns: { address: '172.17.0.1', port: 8654 },
     isAlive: (name) => !dead.has(name),

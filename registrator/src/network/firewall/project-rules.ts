@@ -8,9 +8,9 @@
  */
 import { mayTalk, type ProjectContainer } from 'registry/projects'
 import { subnetText } from '../../subnet.ts'
+import type { NetworkAttachment } from '../containers/local-containers.ts'
+import { projectPool } from '../containers/tunnel-addresses.ts'
 import { type Table, tunnel } from '../kernel-state.ts'
-import type { NetworkAttachment } from './local-containers.ts'
-import { projectPool } from './tunnel-addresses.ts'
 
 export interface Chain {
   table: Table

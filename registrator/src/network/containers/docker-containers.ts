@@ -11,7 +11,7 @@ const events = {
   event: ['create', 'start', 'die', 'destroy', 'rename', 'connect', 'disconnect'],
 }
 
-export class ProjectDocker {
+export class DockerContainers {
   readonly #docker: Docker
   /** Inspected containers by id, each with what the list said of it at that time. */
   #inspected = new Map<string, { fingerprint: string; container: InspectedContainer }>()

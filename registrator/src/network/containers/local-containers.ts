@@ -2,7 +2,7 @@
 import type { NameFault, ProjectContainer } from 'registry/projects'
 import { composeServiceOf } from '../../docker/compose-labels.ts'
 import { parseSubnet } from '../../subnet.ts'
-import type { ResolverSettings } from './resolver-settings.ts'
+import type { ResolverSettings } from '../names/resolver-settings.ts'
 
 export interface ListedNetwork {
   Id: string

@@ -2,17 +2,17 @@
 import { nameFaultTexts } from 'registry/project-words'
 import { type ProjectContainer, projectMeta, readProjects } from 'registry/projects'
 import { addressIn } from '../../subnet.ts'
+import { projectRules } from '../firewall/project-rules.ts'
 import type { HostEntry } from '../host-entries.ts'
 import type { Route } from '../kernel-state.ts'
 import type { DesiredProjects } from '../network-plan.ts'
+import type { ContainerObservation } from './container-observer.ts'
 import { isNdots } from './local-containers.ts'
 import { Neighbourhood, remoteContainers } from './neighbourhood.ts'
-import type { ProjectObservation } from './project-observer.ts'
-import { projectRules } from './project-rules.ts'
 import { addressCount, assignSlots, blockOf, type Slots } from './tunnel-addresses.ts'
 
 /** `ports`: those of the DNS listener, or why it has none. */
-export type ProjectInput = ProjectObservation & { ports: { udp: number; tcp: number } | Error }
+export type ProjectInput = ContainerObservation & { ports: { udp: number; tcp: number } | Error }
 
 export interface ProjectPlan {
   rules: DesiredProjects

@@ -10,7 +10,7 @@ import { decode, encode } from 'registry/dns-codec'
 import { framed, takeMessage } from 'registry/dns-framing'
 import { classes, type Message, opcodes, rcodes, record, type Transport, types } from 'registry/dns-message'
 import type { Millis } from 'registry/model'
-import { lease } from './project-rules.ts'
+import { lease } from '../firewall/project-rules.ts'
 
 export interface NameSource {
   /** Empty for a project's name without running containers; undefined if no remote neighbour has the name. */

@@ -1,9 +1,9 @@
 /** The containers that the named projects have on all hosts, at one moment. Pure. */
 import { type Destination, destinationsOf, type ProjectContainer, readProjects } from 'registry/projects'
 import { overlaps, parseSubnet, type Subnet, subnetText } from '../../subnet.ts'
+import type { AttachedContainer } from '../firewall/project-rules.ts'
 import type { HostEntry } from '../host-entries.ts'
 import { type Route, tunnel } from '../kernel-state.ts'
-import type { AttachedContainer } from './project-rules.ts'
 import { blockOf, projectPool } from './tunnel-addresses.ts'
 
 export class Neighbourhood {

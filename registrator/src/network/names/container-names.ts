@@ -1,14 +1,14 @@
 /** Resolves the names of a project's containers on other hosts. Serves only names for which the kernel has rules. */
 import { overlaps, parseSubnet, pool } from '../../subnet.ts'
+import type { ContainerObserver } from '../containers/container-observer.ts'
+import { Neighbourhood } from '../containers/neighbourhood.ts'
 import type { NameSource } from './name-listener.ts'
-import { Neighbourhood } from './neighbourhood.ts'
-import type { ProjectObserver } from './project-observer.ts'
 
 /** `revision`: that of the observation from which the names were planned. */
 export type ServedNames = { neighbourhood: Neighbourhood; revision: number }
 
-interface ProjectNamesOptions {
-  observer: Pick<ProjectObserver, 'revision' | 'nameservers'>
+interface ContainerNamesOptions {
+  observer: Pick<ContainerObserver, 'revision' | 'nameservers'>
   /** Where the registry answers containers of the private network. Other containers use its port 53. */
   dns: { address: string; port: number }
   isAlive: (host: string) => boolean
@@ -16,12 +16,12 @@ interface ProjectNamesOptions {
   timeout: () => Promise<void>
 }
 
-export class ProjectNames implements NameSource {
-  readonly #options: ProjectNamesOptions
+export class ContainerNames implements NameSource {
+  readonly #options: ContainerNamesOptions
   #served: ServedNames = { neighbourhood: new Neighbourhood([], []), revision: 0 }
   #nextUpdate = Promise.withResolvers<void>()
 
-  constructor(options: ProjectNamesOptions) {
+  constructor(options: ContainerNamesOptions) {
     this.#options = options
   }
 
