@@ -30,7 +30,8 @@ services:
     logging:
       driver: json-file
       options: { max-size: "10m", max-file: "3" }
-    environment: { NETWORK_PROJECTS: "${NETWORK_PROJECTS:-}" }
+    # Variables instead of flags: an older image, to which a failed upgrade returns, ignores them.
+    environment: { NETWORK_PROJECTS: "${NETWORK_PROJECTS:-}", NETWORK_LISTENER_PORT: "${NETWORK_LISTENER_PORT:-}" }
     # The token is there in a protected cluster.
     command:
       - "-port=${NETWORK_PORT:-51820}"

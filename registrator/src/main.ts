@@ -14,7 +14,8 @@ import { socketProxy } from './docker/socket-proxy.ts'
 import { StaleSocketTimer } from './docker/stale-socket.ts'
 import { createLog, type Log, withoutSecrets } from './log.ts'
 import { Metrics, prometheusText } from './metrics.ts'
-import { hasToken, networkUsage, parseNetworkOptions, runNetwork } from './network/network-command.ts'
+import { hasToken, networkUsage, parseNetworkOptions } from './network/network-command.ts'
+import { runNetwork } from './network/network-process.ts'
 import { watchHost } from './notices/host-watch.ts'
 import {
   type CommandLineOptions,
@@ -86,7 +87,7 @@ async function network(args: readonly string[]): Promise<void> {
   process.noDeprecation = true
   const log = logOf({ logLevel: 'info', logFormat: 'text' })
   const engine = process.env.DOCKER_HOST
-  if (!options.remove && isSocket(engine)) exitWhenSocketIsStale([socketOf(engine)], log)
+  if (options.action === 'run' && isSocket(engine)) exitWhenSocketIsStale([socketOf(engine)], log)
   try {
     await runNetwork(options, clientOf({ registry }), log)
   } catch (error) {

@@ -3,12 +3,17 @@ import type Docker from 'dockerode'
 import { dockerAtHost, ignoreNotFound } from '../docker/docker.ts'
 import { networkName } from '../docker/private-address.ts'
 import { parseSubnet, type Subnet, subnetText } from '../subnet.ts'
+import { exitStatusIn } from './container-exec.ts'
+import { usesNftables } from './containers/docker-containers.ts'
 import { bridge } from './kernel-state.ts'
+import { syncPrefix } from './names/listener-protocol.ts'
 import { PlaceholderContainer, placeholderName } from './placeholder-container.ts'
 
 /** The label that marks the network as ours, and containers as its guests. */
 const networkLabel = 'rollcall.network'
 const masquerade = 'com.docker.network.bridge.enable_ip_masquerade'
+/** Arguments: address, port, datagram. Exits with status 3 unless the listener replies over UDP and accepts a TCP connection. */
+const listenerProbe = `exec 3<>"/dev/udp/$1/$2" && printf %s "$3" >&3 && read -rt 2 -N 1 <&3 && timeout 2 bash -c ': <"$0"' "/dev/tcp/$1/$2" || exit 3`
 
 interface InspectedNetwork {
   Labels?: Record<string, string> | null
@@ -42,7 +47,7 @@ export class DockerNetwork {
     const existing = await this.#inspect()
     if (existing?.Labels?.[networkLabel] === 'yes' && existing.IPAM.Config?.[0]?.Subnet === range) return
     if (existing !== undefined) await this.#remove(existing)
-    const { FirewallBackend } = (await this.#docker.info()) as { FirewallBackend?: { Driver: string } }
+    const hasOwnTables = await usesNftables(this.#docker)
     const create = (options: Record<string, string>) =>
       this.#docker.createNetwork({
         Name: networkName,
@@ -54,12 +59,12 @@ export class DockerNetwork {
           'com.docker.network.bridge.name': bridge,
           'com.docker.network.driver.mtu': String(mtu),
           // No rule of ours keeps Docker's own table of nftables from translating packets to other hosts.
-          ...(FirewallBackend?.Driver.startsWith('nftables') === true && { [masquerade]: 'false' }),
+          ...(hasOwnTables && { [masquerade]: 'false' }),
           ...options,
         },
       })
     try {
-      // Engines from 28 on drop packets to containers from other interfaces. `network-plan.ts` has rules for that.
+      // Engines from 28 on drop packets to containers from other interfaces. `main-chains.ts` has rules for that.
       await create({ 'com.docker.network.bridge.gateway_mode_ipv4': 'nat-unprotected' })
     } catch (error) {
       // Docker 27 knows the option, and not this value. It drops nothing.
@@ -75,17 +80,40 @@ export class DockerNetwork {
 
   /** Addresses of running containers with the label `rollcall.network=guest`, in the networks that they are in. */
   async guests(): Promise<string[]> {
-    const containers = await this.#docker.listContainers({ filters: { label: [`${networkLabel}=guest`] } })
-    return containers
+    return (await this.#guestContainers())
       .flatMap(({ NetworkSettings }) => Object.values(NetworkSettings?.Networks ?? {}))
       .flatMap(({ IPAddress }) => (IPAddress === '' ? [] : [IPAddress]))
       .sort()
+  }
+
+  /**
+   * Whether the DNS listener replies on both paths that containers take: from this network, and from a guest's Compose network.
+   * @throws Error if a container cannot try
+   */
+  async reachesListener({ address, port }: { address: string; port: number }): Promise<boolean> {
+    for (const id of [placeholderName, ...(await this.#guestContainers()).map(({ Id }) => Id)]) {
+      const command = ['bash', '-c', listenerProbe, 'probe', address, `${port}`, syncPrefix]
+      const status = await exitStatusIn(this.#docker.getContainer(id), command)
+      if (status === 3) return false
+      if (status !== 0) throw new Error(`the probe exited with status ${status}`)
+    }
+    return true
+  }
+
+  /** Whether any container runs that is not one of Rollcall's programs. */
+  async hasOtherContainers(): Promise<boolean> {
+    const containers = await this.#docker.listContainers()
+    return containers.some(({ Image }) => !/^rollcall\/(registry|registrator|network|distributed_\w+)(:|$)/.test(Image))
   }
 
   /** Removes the network, if there is one. @throws Error when containers are in it */
   async remove(): Promise<void> {
     const existing = await this.#inspect()
     if (existing?.Labels?.[networkLabel] === 'yes') await this.#remove(existing)
+  }
+
+  #guestContainers(): Promise<Docker.ContainerInfo[]> {
+    return this.#docker.listContainers({ filters: { label: [`${networkLabel}=guest`] } })
   }
 
   #inspect(): Promise<InspectedNetwork | undefined> {

@@ -1,52 +1,68 @@
 /** Decides everything that one reconciliation does on this host, from an observation and the state of the previous plan. Pure. */
-
-import { type ProjectInput, type ProjectPlan, planProjects } from './containers/container-plan.ts'
+import { parseSubnet, type Subnet } from '../subnet.ts'
+import { type ContainerInput, type ContainerPlan, planContainers } from './containers/container-plan.ts'
 import type { Slots } from './containers/tunnel-addresses.ts'
+import { guardedRanges } from './firewall/leak-guard.ts'
+import { vacatedAddresses } from './firewall/member-rules.ts'
+import { staleConnectionPlan } from './firewall/stale-connections.ts'
 import type { HostEntry } from './host-entries.ts'
 import type { KernelState, Tunnel } from './kernel-state.ts'
-import type { ServedNames } from './names/container-names.ts'
 import { type Command, type DesiredNetwork, networkPlan } from './network-plan.ts'
 
-export interface Observation extends Omit<DesiredNetwork, 'subnet' | 'moved' | 'projects'> {
+export interface Observation extends Omit<DesiredNetwork, 'subnet' | 'moved' | 'guarded' | 'containers'> {
   own: HostEntry
   kernel: KernelState & { tunnel: Tunnel }
-  /** Undefined: the plan removes the rules of projects, and keeps their state. */
-  projects?: ProjectInput | undefined
+  /** Undefined: the plan removes the rules that follow containers, and keeps their state. */
+  containers?: ContainerInput | undefined
 }
 
 interface HostState {
   /** The address of each other host. */
   addresses: ReadonlyMap<string, string>
   guests: readonly string[]
-  /** Includes the Meta to announce. */
-  projects: ProjectPlan | undefined
+  /** Includes the Meta to announce and the names to serve. */
+  containers: ContainerPlan | undefined
 }
 
 export interface HostPlan {
   commands: Command[]
-  /** The names to serve after the commands have run. */
-  names?: ServedNames
+  guarded: Subnet[]
   slotsToSave?: Slots | undefined
-  /** Why the commands must not run. */
-  error?: Error | undefined
   state: HostState
 }
 
-export const initialState: HostState = { addresses: new Map(), guests: [], projects: undefined }
+export const initialState: HostState = { addresses: new Map(), guests: [], containers: undefined }
 
-export function plan({ own, kernel, projects: input, ...observed }: Observation, previous: HostState): HostPlan {
-  const addresses = new Map(observed.others.map(({ host, address }) => [host, address]))
+export function plan({ own, kernel, containers: input, ...observed }: Observation, previous: HostState): HostPlan {
+  const { others, guests, dns } = observed
+  const addresses = new Map(others.map(({ host, address }) => [host, address]))
   const moved = new Set([...previous.addresses].flatMap(([host, old]) => (addresses.get(host) === old ? [] : host)))
-  const projects = input && planProjects(input, own, observed.others, kernel.routes, previous.projects)
-  const commands = networkPlan({ ...observed, subnet: own.subnet, moved, projects: projects?.rules }, kernel)
-  const state = { addresses, guests: observed.guests, projects: projects ?? previous.projects }
-  if (input === undefined || projects === undefined) return { commands, state }
-  const isSaved = `${projects.slots}` === `${previous.projects?.slots ?? input.savedSlots}`
-  return {
-    commands,
-    state,
-    names: { neighbourhood: projects.neighbourhood, revision: input.revision },
-    slotsToSave: isSaved ? undefined : projects.slots,
-    error: input.ports instanceof Error ? input.ports : undefined,
-  }
+  const before = previous.containers
+  const everUsed = new Set([...vacatedAddresses(kernel.rules.filter), ...(before?.cacheKey.docker.occupied ?? [])])
+  const vacated = [...everUsed].filter((address) => !input?.docker.occupied.includes(address)).sort()
+  const surroundings = { own, others, routes: kernel.routes, hasDns: dns !== undefined, vacated }
+  const containers = input && planContainers(input, surroundings, before)
+  const guarded = rangesToGuard(kernel, [own, ...others], [...(containers?.blocks.values() ?? [])])
+  const commands = networkPlan({ ...observed, subnet: own.subnet, moved, guarded, containers }, kernel)
+  const state = { addresses, guests, containers: containers ?? before }
+  if (input === undefined || containers === undefined) return { commands, guarded, state }
+  // The kernel knows the translations of an earlier process, and the previous plan those that a firewall reload has removed.
+  commands.push(...staleConnectionPlan([...kernel.rules.nat, ...natRulesOf(before)], natRulesOf(containers)))
+  const isSaved = `${containers.slots}` === `${before?.slots ?? input.savedSlots}`
+  return { commands, guarded, state, slotsToSave: isSaved ? undefined : containers.slots }
+}
+
+/** @param blocks the address blocks of projects */
+export function rangesToGuard(
+  kernel: KernelState,
+  hosts: readonly HostEntry[],
+  blocks: readonly Subnet[] = [],
+): Subnet[] {
+  const endpoints = hosts.flatMap(({ address }) => parseSubnet(address) ?? [])
+  return guardedRanges(kernel, [...hosts.map(({ subnet }) => subnet), ...blocks], endpoints)
+}
+
+function natRulesOf(containers: ContainerPlan | undefined): string[] {
+  const chains = containers?.rules.chains.filter(({ table }) => table === 'nat') ?? []
+  return chains.flatMap(({ name, rules }) => rules.map((rule) => `-A ${name} ${rule}`))
 }

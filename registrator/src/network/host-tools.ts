@@ -1,5 +1,5 @@
 /**
- * The network of this host: runs `ip`, `wg` and iptables, and makes the tunnel's interface and key. It needs the host's
+ * The network of this host: runs `ip`, `wg`, iptables, `nft` and `conntrack`, and makes the tunnel's interface and key. It needs the host's
  * network namespace and the capability NET_ADMIN.
  */
 import { type ChildProcess, spawn } from 'node:child_process'
@@ -10,7 +10,21 @@ import { mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { text } from 'node:stream/consumers'
 import type { Log } from '../log.ts'
-import { type KernelState, readRoutes, readRules, readTunnel, type Tunnel, tunnel } from './kernel-state.ts'
+import { isOwnChain } from './firewall/main-chains.ts'
+import {
+  type FirewallState,
+  type KernelState,
+  readNftChains,
+  readNftOutline,
+  readRoutes,
+  readRules,
+  readTunnel,
+  readUnreachable,
+  readUnreadableTables,
+  type Table,
+  type Tunnel,
+  tunnel,
+} from './kernel-state.ts'
 import type { Command } from './network-plan.ts'
 import { largestPacket } from './packet-probe.ts'
 
@@ -27,7 +41,7 @@ export class HostTools {
   #userspace: ChildProcess | undefined
   #publicKey: string | undefined
   /** The rules that were read last. */
-  #rules: KernelState['rules'] | undefined
+  #firewall: FirewallState | undefined
   /** Runs until a rule of this host changes. */
   #ruleMonitor: ChildProcess | undefined
 
@@ -37,26 +51,29 @@ export class HostTools {
 
   /**
    * One shell runs all programs: a fork of Node costs more than most of them.
-   * @param knownRules are not read again
+   * @param known is not read again
    */
-  async state(knownRules?: KernelState['rules']): Promise<KernelState> {
+  async state(known?: FirewallState): Promise<KernelState> {
     const script = [
       'ip -j -4 route show table all',
-      knownRules === undefined ? await this.#iptablesProgram('iptables-save') : 'true',
+      known === undefined ? await this.#iptablesProgram('iptables-save') : 'true',
+      // Some kernels have no nftables.
+      known === undefined ? '{ nft -j list chains 2>/dev/null || true; }' : 'true',
       `if ip -j address show dev ${tunnel} 2>/dev/null; then printf '\\0'; wg show ${tunnel} dump; fi`,
     ].join(" && printf '\\0' && ")
-    const [routes = '', rules = '', shown = '', dump] = (await run('sh', ['-c', script])).split('\0')
-    this.#rules = knownRules ?? readRules(rules)
+    const [routes = '', rules = '', chains = '', shown = '', dump] = (await run('sh', ['-c', script])).split('\0')
+    this.#firewall = known ?? (await this.#readFirewall(rules, chains))
     return {
       tunnel: dump === undefined ? undefined : readTunnel(shown, dump),
       routes: readRoutes(routes),
-      rules: this.#rules,
+      unreachable: readUnreachable(routes),
+      ...this.#firewall,
     }
   }
 
   /** Like `state`, but reads the rules, which may be thousands, only if nftables reported a change or is not monitored. May miss a very recent change. */
   recentState(): Promise<KernelState> {
-    if (this.#ruleMonitor?.killed === false) return this.state(this.#rules)
+    if (this.#ruleMonitor?.killed === false) return this.state(this.#firewall)
     if (this.#iptables === 'nft') {
       const monitor = spawn('stdbuf', ['-oL', 'xtables-monitor', '--event'], { stdio: ['ignore', 'pipe', 'ignore'] })
       this.#ruleMonitor = monitor
@@ -149,6 +166,13 @@ export class HostTools {
     )
   }
 
+  async #readFirewall(saved: string, chains: string): Promise<FirewallState> {
+    const rules = readRules(saved)
+    const unreadableTables = readUnreadableTables(saved)
+    for (const table of unreadableTables) rules[table] = await readChainByChain(table)
+    return { rules, unreadableTables, nftChains: readNftChains(chains) }
+  }
+
   async #iptablesProgram(name: string): Promise<string> {
     for (const kind of this.#iptables === undefined ? iptablesKinds : []) {
       const saved = await run(`iptables-${kind}-save`, []).catch(() => '')
@@ -156,6 +180,17 @@ export class HostTools {
     }
     return name.replace('iptables', `iptables-${this.#iptables ?? 'nft'}`)
   }
+}
+
+/** iptables still reads each chain that has only rules of its own. */
+async function readChainByChain(table: Table): Promise<string[]> {
+  const outline = readNftOutline(await run('nft', ['--stateless', 'list', 'table', 'ip', table]))
+  const rules: string[] = []
+  for (const [name = '', lines] of Map.groupBy(outline, (line) => line.split(' ', 2)[1])) {
+    const exact = isOwnChain(name) ? await run('iptables-nft', ['-t', table, '-S', name]).catch(() => '') : ''
+    rules.push(...(exact === '' ? lines : exact.trim().split('\n')))
+  }
+  return rules
 }
 
 async function run(program: string, args: readonly string[], input = ''): Promise<string> {

@@ -1,10 +1,12 @@
-/** The private network's state in this host's kernel, read from the output of `ip`, `wg` and `iptables-save`. Pure. */
+/** The private network's state in this host's kernel, read from the output of `ip`, `wg`, `iptables-save` and `nft`. Pure. */
 import { parseSubnet, type Subnet } from '../subnet.ts'
 
 /** Name of the WireGuard interface that leads to the other hosts. */
 export const tunnel = 'rollcall'
 /** Name of the bridge of the Docker network `rollcall`. */
 export const bridge = 'rollcall0'
+/** The metric that marks our unreachable routes. A real route to the same addresses has a lower metric. The host scripts know this number. */
+export const guardMetric = 4210
 
 export interface TunnelPeer {
   publicKey: string
@@ -27,12 +29,29 @@ export interface Tunnel {
   addresses: string[]
 }
 
-export interface KernelState {
+export interface KernelState extends FirewallState {
   /** Undefined if there is no tunnel interface. */
   tunnel: Tunnel | undefined
   routes: Route[]
+  /** The ranges of our unreachable routes. */
+  unreachable: Subnet[]
+}
+
+export interface FirewallState {
   /** The rules by table, in their order, as `iptables-save` prints them: `-A CHAIN …`. */
   rules: Readonly<Record<Table, readonly string[]>>
+  /** The tables that `iptables-save` omits. Of their rules, `rules` has only ours in full. */
+  unreadableTables: readonly Table[]
+  /** The chains of nftables that have a hook. */
+  nftChains: readonly NftChain[]
+}
+
+export interface NftChain {
+  family: string
+  table: string
+  name: string
+  type: string
+  hook: string
 }
 
 /** Tables in the order of changes: a connection that is let through before its NAT rule exists stays untranslated. */
@@ -93,6 +112,42 @@ export function readRoutes(shown: string): Route[] {
   return routes.flatMap(({ dst, dev = '', type }) => {
     const subnet = parseSubnet(dst)
     return subnet === undefined || type !== undefined ? [] : [{ subnet, device: dev }]
+  })
+}
+
+/** @param shown as for `readRoutes` */
+export function readUnreachable(shown: string): Subnet[] {
+  const routes = JSON.parse(shown || '[]') as { dst: string; type?: string; metric?: number; table?: string }[]
+  return routes.flatMap(({ dst, type, metric, table }) =>
+    type === 'unreachable' && metric === guardMetric && table === undefined ? (parseSubnet(dst) ?? []) : [],
+  )
+}
+
+/** @param shown by `nft -j list chains`; empty if that failed */
+export function readNftChains(shown: string): NftChain[] {
+  const { nftables = [] } = JSON.parse(shown.trim() || '{}') as { nftables?: { chain?: Partial<NftChain> }[] }
+  return nftables.flatMap(({ chain: { family = '', table = '', name = '', type = '', hook } = {} }) =>
+    hook === undefined ? [] : { family, table, name, type, hook },
+  )
+}
+
+/** `iptables-save` succeeds with this comment for a table that has a rule that iptables cannot express. */
+export function readUnreadableTables(saved: string): Table[] {
+  return tables.filter((table) => saved.includes(`# Table \`${table}' is incompatible`))
+}
+
+/**
+ * The chains of a table and their plain jumps, like `readRules`. Each other rule becomes a placeholder.
+ * @param listed by `nft --stateless list table ip …`
+ */
+export function readNftOutline(listed: string): string[] {
+  return [...listed.matchAll(/^\tchain (\S+) \{\n([\s\S]*?)^\t\}/gm)].flatMap(([, name, body = '']) => {
+    const rules = body.split('\n').filter((line) => /^\t\t(?!type \w+ hook )/.test(line))
+    const translated = rules.map((line) => {
+      const [, device, target] = /^\t\t(?:iifname "(\w+)" )?counter jump (\S+)$/.exec(line) ?? []
+      return `-A ${name} ${target === undefined ? '(unreadable)' : `${device ? `-i ${device} ` : ''}-j ${target}`}`
+    })
+    return [`-N ${name}`, ...translated]
   })
 }
 

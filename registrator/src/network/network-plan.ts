@@ -1,25 +1,24 @@
 /**
  * Compares the state of this host's kernel with the cluster's entries of hosts, and returns the commands that bring them
- * in line. Pure; remembers nothing of earlier commands. Touches only the tunnel, routes through it, and chains of its own.
+ * in line. Pure; remembers nothing of earlier commands. Touches only the tunnel, routes for the network's addresses, and chains of its own.
  */
 
 import { addressIn, overlaps, parseSubnet, pool, type Subnet, subnetText } from '../subnet.ts'
-import { projectPool } from './containers/tunnel-addresses.ts'
-import { type Chain, type ProjectRules, projectChainPrefix } from './firewall/project-rules.ts'
+import type { ContainerPlan } from './containers/container-plan.ts'
+import { projectPool, rangesOf } from './containers/tunnel-addresses.ts'
+import { fragmentationPlan } from './firewall/fragmentation.ts'
+import { guardRouteLines } from './firewall/leak-guard.ts'
+import { desiredChains } from './firewall/main-chains.ts'
+import { rulePlan } from './firewall/rule-plan.ts'
 import type { HostEntry } from './host-entries.ts'
-import { bridge, type KernelState, type Table, type Tunnel, tables, tunnel } from './kernel-state.ts'
+import { type KernelState, type Tunnel, tunnel } from './kernel-state.ts'
 import { handshakeLifetime } from './peer-reachability.ts'
 
 export interface Command {
-  program: 'ip' | 'wg' | 'iptables-restore'
+  program: 'ip' | 'wg' | 'iptables-restore' | 'nft' | 'conntrack'
   args: string[]
   /** Standard input, one instruction a line: on a busy host, starting a process takes longer than its work. */
   input?: string[]
-}
-
-export interface DesiredProjects extends ProjectRules {
-  /** Address blocks of the hosts that share a project with this host. */
-  blocks: ReadonlyMap<string, Subnet>
 }
 
 export interface DesiredNetwork {
@@ -35,61 +34,49 @@ export interface DesiredNetwork {
   /** Docker does not translate the addresses of packets that leave the network for the outside. */
   needsMasquerade: boolean
   others: readonly HostEntry[]
-  /** Undefined: this host has named no projects. */
-  projects?: DesiredProjects | undefined
+  /** Hosts that are known to be down. */
+  downHosts: ReadonlySet<string>
+  /** The ranges that must not be reached except through the tunnel. */
+  guarded: readonly Subnet[]
+  /** Undefined: no rule follows the containers. */
+  containers?: Pick<ContainerPlan, 'rules' | 'blocks'> | undefined
   /** Hosts that gave another address since the last plan. */
   moved: ReadonlySet<string>
   /** The current time in seconds since 1970. */
   now: number
 }
 
-const forwardChain = 'ROLLCALL'
-const sourceChain = 'ROLLCALL-SOURCE'
-const dnsChain = 'ROLLCALL-NAMES'
-/** The chain of scripts/host/dns-standby.sh, which answers while the agent is replaced: its rules come before ours. */
-const standbyChain = 'ROLLCALL-DNS'
 /** WireGuard's keep-alive interval: packets from a host behind NAT keep the way back open. */
 const keepaliveSeconds = 25
 
 /** @param state with a tunnel: making one is not a matter of commands alone */
 export function networkPlan(desired: DesiredNetwork, state: KernelState & { tunnel: Tunnel }): Command[] {
   return [
+    ...guardPlan(desired.guarded, state),
+    // A connection that finds its route before its NAT rule stays untranslated.
+    ...rulePlan(desiredChains(desired, state), state.rules),
+    ...fragmentationPlan(desired.mtu, state.nftChains),
     ...peerCommands(desired, state.tunnel),
     ...ipCommands([...tunnelLines(desired, state.tunnel), ...routeLines(desired, state)]),
-    ...ruleCommands((table) => ruleLines(desired, state, table)),
+  ]
+}
+
+/** Makes these ranges, and no others of ours, unreachable except through the tunnel. */
+export function guardPlan(ranges: readonly Subnet[], { unreachable }: Pick<KernelState, 'unreachable'>): Command[] {
+  return ipCommands(guardRouteLines(ranges, unreachable))
+}
+
+/** Removes everything that `networkPlan` makes, except the routes of `guardPlan`. */
+export function removalPlan(state: KernelState): Command[] {
+  return [
+    ...ipCommands(state.tunnel === undefined ? [] : [`link delete dev ${tunnel}`]),
+    ...rulePlan([], state.rules),
+    ...fragmentationPlan(undefined, state.nftChains),
   ]
 }
 
 const ipCommands = (lines: string[]): Command[] =>
   lines.length === 0 ? [] : [{ program: 'ip', args: ['-batch', '-'], input: lines }]
-
-/** Applies each table's rules atomically, so that no packet passes half of them. */
-function ruleCommands(linesOf: (table: Table) => string[]): Command[] {
-  const input = tables.flatMap((table) => {
-    const lines = linesOf(table)
-    return lines.length === 0 ? [] : [`*${table}`, ...lines, 'COMMIT']
-  })
-  return input.length === 0 ? [] : [{ program: 'iptables-restore', args: ['--noflush', '--wait'], input }]
-}
-
-/** Leaves the containers' DNS queries to the host's own resolver, until the next plan. */
-export function withoutDnsPlan({ rules }: Pick<KernelState, 'rules'>): Command[] {
-  const isRedirected = rules.nat.some((line) => line.startsWith(`-A ${dnsChain} `))
-  return ruleCommands((table) => (isRedirected && table === 'nat' ? [`-F ${dnsChain}`] : []))
-}
-
-/** Removes everything that `networkPlan` makes. */
-export function removalPlan(state: KernelState): Command[] {
-  const rules = ruleCommands((table) =>
-    removedChains(chainNames(state.rules[table]).filter(isOwnChain), state.rules[table]),
-  )
-  return state.tunnel === undefined ? rules : [...rules, ...ipCommands([`link delete dev ${tunnel}`])]
-}
-
-/** The addresses of another host. */
-function rangesOf({ projects }: DesiredNetwork, { host, subnet }: Pick<HostEntry, 'host' | 'subnet'>): string[] {
-  return [subnet, projects?.blocks.get(host) ?? []].flat().map(subnetText)
-}
 
 function peerCommands(desired: DesiredNetwork, actual: Tunnel): Command[] {
   const settings: string[] = []
@@ -99,7 +86,7 @@ function peerCommands(desired: DesiredNetwork, actual: Tunnel): Command[] {
   for (const { publicKey } of actual.peers) if (!wanted.has(publicKey)) settings.push('peer', publicKey, 'remove')
   for (const [publicKey, { host, address, port, subnet }] of wanted) {
     const existing = actual.peers.find((each) => each.publicKey === publicKey)
-    const range = rangesOf(desired, { host, subnet }).sort().join()
+    const range = rangesOf({ host, subnet }, desired.containers?.blocks).sort().join()
     const endpoint = address.includes(':') ? `[${address}]:${port}` : `${address}:${port}`
     const args: string[] = []
     // The kernel answers a host where it was heard last, which is not the address that a host behind translation knows of itself.
@@ -125,7 +112,9 @@ function tunnelLines(desired: DesiredNetwork, actual: Tunnel): string[] {
 }
 
 function routeLines(desired: DesiredNetwork, { routes }: KernelState): string[] {
-  const wanted = new Set(desired.others.flatMap((entry) => rangesOf(desired, entry)))
+  // The host's own block has a route, too: only a packet with a route gets to the rule that rejects it.
+  const blocks = [...(desired.containers?.blocks.values() ?? [])]
+  const wanted = new Set([...desired.others.map(({ subnet }) => subnet), ...blocks].map(subnetText))
   const actual = new Set(routes.filter(({ device }) => device === tunnel).map(({ subnet }) => subnetText(subnet)))
   // The kernel takes only one route to the same addresses, and an operator set this one. The health check names it.
   const elsewhere = new Set(routes.filter(({ device }) => device !== tunnel).map(({ subnet }) => subnetText(subnet)))
@@ -133,116 +122,6 @@ function routeLines(desired: DesiredNetwork, { routes }: KernelState): string[] 
   return [
     ...[...actual].filter((subnet) => !wanted.has(subnet) && isInPool(subnet)).map(route('delete')),
     ...[...wanted].filter((subnet) => !actual.has(subnet) && !elsewhere.has(subnet)).map(route('add')),
-  ]
-}
-
-/** A chain of our own, and the rule that jumps to it from a chain that others use, too. */
-interface OwnChain extends Chain {
-  /** The rule is in the first of these chains that exists. */
-  from: readonly string[]
-  condition: string
-}
-
-function chainsOf({ subnet, dns, guests, needsMasquerade, projects }: DesiredNetwork): OwnChain[] {
-  const ofBridge = `-i ${bridge} `
-  const all = subnetText(pool)
-  return [
-    {
-      table: 'filter',
-      name: forwardChain,
-      // Docker leaves its chain for users alone. Without Docker's chains nothing is dropped after ours.
-      from: ['DOCKER-USER', 'FORWARD'],
-      condition: '',
-      rules: [
-        ...(projects?.forward ?? []),
-        `-i ${tunnel} -o ${bridge} -j ACCEPT`,
-        `-i ${bridge} -o ${tunnel} -j ACCEPT`,
-        ...guests.flatMap((address) => [
-          `-s ${address}/32 -o ${bridge} -j ACCEPT`,
-          `-d ${address}/32 -i ${bridge} -m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT`,
-        ]),
-        // Others come in through published ports. Older engines see to it themselves, newer ones are told not to.
-        `-o ${tunnel} -j DROP`,
-        `! -i ${bridge} -o ${bridge} -m conntrack ! --ctstate RELATED,ESTABLISHED,DNAT -j DROP`,
-      ],
-    },
-    {
-      table: 'nat',
-      name: sourceChain,
-      from: ['POSTROUTING'],
-      condition: '',
-      rules: [
-        ...(projects?.source ?? []),
-        // Containers see each other's own addresses.
-        `-s ${subnetText(subnet)} -d ${all} -j ACCEPT`,
-        ...(needsMasquerade ? [`-s ${subnetText(subnet)} ! -o ${bridge} -j MASQUERADE`] : []),
-      ],
-    },
-    {
-      table: 'nat',
-      name: dnsChain,
-      from: ['PREROUTING'],
-      // All chains of projects hang below these three, so a build that does not know them cuts them off.
-      condition: projects === undefined ? ofBridge : '',
-      rules: [
-        ...(projects?.destination ?? []),
-        ...(dns === undefined ? [] : ['udp', 'tcp']).map(
-          (protocol) =>
-            `${projects === undefined ? '' : ofBridge}-p ${protocol} -m ${protocol} --dport 53 -j DNAT --to-destination ${dns}`,
-        ),
-      ],
-    },
-  ]
-}
-
-/** Lines for `iptables-restore`. */
-function ruleLines(desired: DesiredNetwork, { rules }: KernelState, table: Table): string[] {
-  const existing = rules[table]
-  const contents = Map.groupBy(existing, (line) => line.split(' ', 2)[1])
-  const fill = ({ name, rules: wanted }: Chain): string[] => {
-    const lines = wanted.map((rule) => `-A ${name} ${rule}`)
-    // The first line makes the chain, or empties it.
-    return contents.get(name)?.join('\n') === [`-N ${name}`, ...lines].join('\n') ? [] : [`:${name} - [0:0]`, ...lines]
-  }
-  const ofProjects = desired.projects?.chains.filter((chain) => chain.table === table) ?? []
-  const own = chainsOf(desired).flatMap((chain) => {
-    const { name, from, condition } = chain
-    if (chain.table !== table) return []
-    const changes = fill(chain)
-    const parent = from.find((chain) => existing.includes(`-N ${chain}`)) ?? (from.at(-1) as string)
-    // Our jump goes in front: Docker's own rules translate and drop.
-    const [first, second] = existing.filter((line) => line.startsWith(`-A ${parent} `))
-    const isStandby = first === `-A ${parent} -j ${standbyChain}`
-    if ((isStandby ? second : first) !== `-A ${parent} ${condition}-j ${name}`) {
-      const position = isStandby ? `${parent} 2` : parent
-      changes.push(...jumps(name, existing).map(removed), `-I ${position} ${condition}-j ${name}`)
-    }
-    return changes
-  })
-  const unused = chainNames(existing).filter(
-    (name) => name.startsWith(projectChainPrefix) && !ofProjects.some((chain) => chain.name === name),
-  )
-  return [...ofProjects.flatMap(fill), ...own, ...removedChains(unused, existing)]
-}
-
-const jumps = (name: string, rules: readonly string[]): string[] =>
-  rules.filter((line) => line.startsWith('-A ') && line.endsWith(` -j ${name}`))
-
-const removed = (line: string): string => line.replace(/^-A/, '-D')
-
-const chainNames = (rules: readonly string[]): string[] =>
-  rules.flatMap((line) => (line.startsWith('-N ') ? line.slice(3) : []))
-
-const isOwnChain = (name = ''): boolean =>
-  [forwardChain, dnsChain, sourceChain].includes(name) || name.startsWith(projectChainPrefix)
-
-/** Chains of our own that lead to these have to be among them, or be written anew before. */
-function removedChains(names: readonly string[], rules: readonly string[]): string[] {
-  if (names.length === 0) return []
-  const ofOthers = rules.filter((line) => !isOwnChain(line.split(' ', 2)[1]))
-  return [
-    ...names.flatMap((name) => [...jumps(name, ofOthers).map(removed), `-F ${name}`]),
-    ...names.map((name) => `-X ${name}`),
   ]
 }
 

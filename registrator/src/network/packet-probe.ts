@@ -17,9 +17,14 @@ const small = 64
 /** Packet sizes of usual links, less what the tunnel adds: PPPoE, other tunnels, IPv6's least, IPv4's least. */
 const sizes = [1412, 1400, 1380, 1340, 1300, 1280, 1200, 1000, 576]
 
-/** Length of the largest packet that gets an answer, `most` at most. Undefined: not even a small one does. */
-export async function largestPacket(address: string, most: number): Promise<number | undefined> {
-  if (!(await isAnswered(address, small))) return undefined
+/**
+ * Length of the largest packet that gets an answer, `most` at most. Undefined: not even a small one does.
+ * @param addresses of one host. The first that answers is used
+ */
+export async function largestPacket(addresses: readonly string[], most: number): Promise<number | undefined> {
+  const answering = addresses.map(async (each) => ((await isAnswered(each, small)) ? each : Promise.reject()))
+  const address = await Promise.any(answering).catch(() => undefined)
+  if (address === undefined) return undefined
   if (await isAnswered(address, most)) return most
   for (const size of sizes.filter((each) => each < most)) if (await isAnswered(address, size)) return size
   return undefined
@@ -40,7 +45,10 @@ function isAnsweredOnce(address: string, size: number): Promise<boolean> {
       socket.close()
       resolve(answer)
     }
-    socket.on('error', ({ code }: NodeJS.ErrnoException) => end(code === 'ECONNREFUSED'))
+    // firewalld answers "administratively prohibited". Without a route, the same code comes from `connect` or `send`.
+    socket.on('error', ({ code, syscall }: NodeJS.ErrnoException) =>
+      end(code === 'ECONNREFUSED' || (code === 'EHOSTUNREACH' && syscall === 'recvmsg')),
+    )
     // With a callback, `connect` would pass errors such as a missing route to that callback.
     socket.on('connect', () => socket.send(Buffer.alloc(size - headers)))
     socket.connect(unusedPort, address)

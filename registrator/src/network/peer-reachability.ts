@@ -14,7 +14,7 @@ const isSilent = ({ answers, at }: Pick<PeerLiveness, 'answers' | 'at'>, now: nu
 /** `at`: when the host was last active, in seconds since 1970. `since`: the start of its uninterrupted activity. */
 export interface PeerLiveness {
   received: number
-  /** Whether the host ever answered a packet. Then only answers count: other traffic may be attempts to connect. */
+  /** Whether the host answers probes. Then only answers count: other traffic may be attempts to connect. */
   answers: boolean
   at: number
   since: number
@@ -31,8 +31,8 @@ interface ReachabilityInput {
   largest: ReadonlyMap<string, number>
   /** Containers of this host do not ask the registry. */
   lacksNames?: boolean
-  /** Sentences about the projects of this host. */
-  projectWarnings?: readonly string[]
+  /** Sentences about the containers and the firewall of this host. */
+  otherWarnings?: readonly string[]
   /** The tunnel's MTU. */
   mtu: number
   /** The `liveness` that the last call returned. */
@@ -48,6 +48,8 @@ export interface Reachability {
   /** The output in short, without figures: differs only when something has happened. */
   notes: string
   liveness: Map<string, PeerLiveness>
+  /** Hosts that neither gossip nor the tunnel hears. A failed agent alone does not stop a host's containers. */
+  down: Set<string>
 }
 
 export function peerReachability(input: ReachabilityInput): Reachability {
@@ -55,6 +57,7 @@ export function peerReachability(input: ReachabilityInput): Reachability {
   const liveness = new Map<string, PeerLiveness>()
   const warnings: string[] = []
   const reached: string[] = []
+  const down = new Set<string>()
   const lines = others.flatMap(({ host, publicKey, address, port, subnet }) => {
     const name = `${host} (${subnetText(subnet)})`
     const peer = peers.find((each) => each.publicKey === publicKey)
@@ -63,6 +66,7 @@ export function peerReachability(input: ReachabilityInput): Reachability {
     if (current !== undefined) liveness.set(host, current)
     const conflict = conflictingRoute(subnet, foreign)
     const isConnected = current !== undefined && !isSilent(current, now)
+    if (!alive.has(host) && size === undefined && (!isConnected || current.answers)) down.add(host)
     const dropsLargePackets = size !== undefined && size < mtu
     if (conflict === undefined && isConnected && !dropsLargePackets) {
       reached.push(
@@ -92,14 +96,14 @@ export function peerReachability(input: ReachabilityInput): Reachability {
       'Containers on this host cannot resolve names in the private network unless they are started with --dns. Run scripts/join.sh --docker-dns on this host, which restarts Docker. If you have already done that, check whether a firewall blocks containers from reaching this host.',
     )
   }
-  for (const warning of input.projectWarnings ?? []) {
+  for (const warning of input.otherWarnings ?? []) {
     warnings.push(warning.replace(/:.*/, '').replace(/^\d+ /, ''))
     lines.push(`${warning[0]?.toUpperCase()}${warning.slice(1)}`)
   }
   // Warnings come first: an event or a problem shows only the beginning.
   const output = [...lines, ...reached].join('\n')
   const notes = `Tunnels to ${others.map(({ host }) => host).join(', ') || 'no hosts yet'}${warnings.map((each) => `; ${each}`).join('')}`
-  return { status: warnings.length === 0 ? 'passing' : 'warning', output, notes, liveness }
+  return { status: warnings.length === 0 ? 'passing' : 'warning', output, notes, liveness, down }
 }
 
 /** @param hasAnswered the host has answered just now */
@@ -110,7 +114,8 @@ function livenessOf(
   now: number,
 ): PeerLiveness | undefined {
   if (now - handshakeAt >= handshakeLifetime) return undefined
-  const answers = hasAnswered || before?.answers === true
+  // A handshake long after the last answer shows that the tunnel works, and that a new firewall drops the probes.
+  const answers = hasAnswered || (before?.answers === true && !isSilent(before, handshakeAt))
   const isActive = before === undefined || hasAnswered || (!answers && received !== before.received)
   const at = isActive ? now : before.at
   const wasSilent = before === undefined || isSilent(before, at)

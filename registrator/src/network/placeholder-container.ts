@@ -2,14 +2,17 @@
  * A container that sleeps in the network `rollcall`. `docker network prune` removes networks in which nothing runs, and stopped containers
  * cannot start in one that was made anew. It also shows whether containers of the network find names.
  */
-import { once } from 'node:events'
 import type Docker from 'dockerode'
 import { ignoreNotFound } from '../docker/docker.ts'
 import { networkName } from '../docker/private-address.ts'
 import { addressIn, type Subnet } from '../subnet.ts'
+import { exitStatusIn } from './container-exec.ts'
 
 export const placeholderName = 'rollcall-network-keeper'
 const image = 'rollcall/network'
+
+/** The last address, so that the first addresses stay for other containers. */
+export const placeholderAddress = (subnet: Subnet): string => addressIn(subnet, 254)
 
 export class PlaceholderContainer {
   readonly #docker: Docker
@@ -39,8 +42,9 @@ export class PlaceholderContainer {
         CapDrop: ['ALL'],
         SecurityOpt: ['no-new-privileges:true'],
       },
-      // The last address, so that the first ones stay for others.
-      NetworkingConfig: { EndpointsConfig: { [networkName]: { IPAMConfig: { IPv4Address: addressIn(subnet, 254) } } } },
+      NetworkingConfig: {
+        EndpointsConfig: { [networkName]: { IPAMConfig: { IPv4Address: placeholderAddress(subnet) } } },
+      },
     })
     await container.start()
     this.#isStarted = true
@@ -48,15 +52,14 @@ export class PlaceholderContainer {
 
   /** Whether the placeholder resolves a registry name, like any container without --dns. @throws Error if it does not run */
   async resolvesNames(): Promise<boolean> {
-    const lookup = await this.#docker.getContainer(placeholderName).exec({
-      Cmd: ['getent', 'hosts', 'consul.service.consul.'],
-      AttachStdout: true,
-    })
-    await once((await lookup.start({})).resume(), 'end')
-    const { ExitCode } = await lookup.inspect()
+    const status = await exitStatusIn(this.#docker.getContainer(placeholderName), [
+      'getent',
+      'hosts',
+      'consul.service.consul.',
+    ])
     // 2 is getent's "not found".
-    if (ExitCode !== 0 && ExitCode !== 2) throw new Error(`getent exited with status ${ExitCode}`)
-    return ExitCode === 0
+    if (status !== 0 && status !== 2) throw new Error(`getent exited with status ${status}`)
+    return status === 0
   }
 
   async remove(): Promise<void> {

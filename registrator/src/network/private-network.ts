@@ -8,12 +8,14 @@ import { type Millis, privateNetworkService } from 'registry/model'
 import { freeSubnet, overlaps, type Subnet } from '../subnet.ts'
 import { slotsFileOf } from './containers/tunnel-addresses.ts'
 import type { NetworkContext } from './context.ts'
+import { routesFileOf } from './firewall/leak-guard.ts'
+import { withoutDnsPlan } from './firewall/rule-plan.ts'
 import { foreignRoutes, noSubnetText } from './foreign-routes.ts'
 import type { HealthMonitor } from './health-monitor.ts'
 import { type Claim, type Hosts, hostsOf } from './host-entries.ts'
 import { HostRegistration } from './host-registration.ts'
 import type { KernelState } from './kernel-state.ts'
-import { removalPlan, withoutDnsPlan } from './network-plan.ts'
+import { guardPlan, removalPlan } from './network-plan.ts'
 import { type KernelSnapshot, Reconciler } from './reconciler.ts'
 
 /** Timeouts of the blocking query that starts a round; `stable` while all hosts answer. */
@@ -60,19 +62,27 @@ export class PrivateNetwork {
     this.#index = nextIndex(before, index)
   }
 
-  /** Connects to the saved hosts: the registry may start later, or have no leader yet. Ignores a missing or damaged file. */
-  async restore(): Promise<void> {
+  /** Blocks the network's addresses outside the tunnel. Also reads the saved hosts, and ignores a missing or damaged file. */
+  async guard(): Promise<void> {
     try {
       const saved = JSON.parse(await this.#context.tools.read(this.#hostsFile))
       hostsOf(saved.host, saved.instances)
       this.#catalog = saved
     } catch {}
-    await this.reconnect()
+    await this.#reconciler.guard(this.#hosts)
   }
 
-  /** Follows a change of this host's containers, without the registry. */
-  async reconnect(): Promise<void> {
-    await this.#reconciler.reconcile(this.#hosts, this.#dns)
+  /** Connects to the saved hosts: the registry may start later, or have no leader yet. */
+  async restore(): Promise<void> {
+    await this.guard()
+    await this.#reconcile()
+  }
+
+  /** Follows an event of Docker, without the registry. */
+  async followContainers(): Promise<void> {
+    if (!(await this.#reconciler.haveContainersChanged())) return
+    await this.#reconcile()
+    this.#context.wake()
   }
 
   /** Replaces a failed round: keeps the known hosts connected, and leaves DNS to the host's resolver if the agent stays down. */
@@ -84,7 +94,10 @@ export class PrivateNetwork {
     const snapshot = await this.#reconciler.snapshot()
     if (this.#catalog !== undefined) {
       this.#dns = isDown ? undefined : dns
-      await this.#reconciler.reconcile(this.#hosts, this.#dns, snapshot)
+      const { own, others } = this.#hosts
+      // Gossip works without a leader.
+      if (own !== undefined) await this.#health.check(own.subnet, others, snapshot.kernel, []).catch(() => {})
+      await this.#reconcile(snapshot)
     } else if (isDown) await this.#reconciler.execute(withoutDnsPlan(snapshot.kernel))
   }
 
@@ -93,12 +106,22 @@ export class PrivateNetwork {
     const { docker, tools, privateKeyFile } = this.#context
     await docker.remove()
     await this.#reconciler.execute(removalPlan(await tools.state()))
-    for (const file of [this.#hostsFile, slotsFileOf(privateKeyFile)]) await tools.remove(file)
+    // A running container may have remembered an address, and would send to it unencrypted.
+    if (!(await docker.hasOtherContainers())) await this.#reconciler.execute(guardPlan([], await tools.state()))
+    for (const file of [this.#hostsFile, slotsFileOf(privateKeyFile), routesFileOf(privateKeyFile)])
+      await tools.remove(file)
     await this.#registration.withdraw()
   }
 
   get #hosts(): Hosts {
     return hostsOf(this.#catalog?.host ?? '', this.#catalog?.instances ?? [])
+  }
+
+  #reconcile(snapshot?: KernelSnapshot): Promise<KernelState | undefined> {
+    return this.#reconciler.reconcile(
+      () => ({ ...this.#hosts, dns: this.#dns, downHosts: this.#health.downHosts }),
+      snapshot,
+    )
   }
 
   /** @returns false if a full round is needed */
@@ -112,7 +135,7 @@ export class PrivateNetwork {
   }
 
   async #fullRound(instances: CatalogServiceShape[]): Promise<void> {
-    const { client, docker, tools, mtu, port, privateKeyFile, dns, projects, now } = this.#context
+    const { client, docker, tools, mtu, port, privateKeyFile, dns, now } = this.#context
     this.#lastFullRound = undefined
     const { Config, Member } = (await client.agent.self()).value
     const catalog = { host: Config.NodeName, instances }
@@ -129,9 +152,9 @@ export class PrivateNetwork {
     this.#catalog = catalog
     this.#lastFullRound = { at: now(), snapshot, claim }
     this.#dns = dns
-    const kernel = await this.#reconciler.reconcile(hosts, dns, snapshot)
+    const kernel = await this.#reconcile(snapshot)
     // The plan may have changed the Meta.
-    if (projects !== undefined) await this.#registration.announce(claim)
+    await this.#registration.announce(claim)
     if (kernel !== undefined) await this.#report(claim, kernel)
   }
 
@@ -147,7 +170,10 @@ export class PrivateNetwork {
   }
 
   async #report(claim: Claim, kernel: KernelState): Promise<void> {
-    const health = await this.#health.check(claim.subnet, this.#hosts.others, kernel, this.#reconciler.projectWarnings)
+    const downBefore = `${[...this.#health.downHosts]}`
+    const health = await this.#health.check(claim.subnet, this.#hosts.others, kernel, this.#reconciler.warnings(kernel))
+    if (downBefore !== `${[...this.#health.downHosts]}`) await this.#reconcile()
+    void this.#context.containers?.probe.run()
     await this.#registration.updateCheck(claim, health)
   }
 }

@@ -1,12 +1,16 @@
 /** Configures this host for a given set of hosts: observes the kernel and Docker, calls `plan`, and applies the result. */
 import { isDeepStrictEqual } from 'node:util'
+import type { Subnet } from '../subnet.ts'
+import type { ContainerObservation } from './containers/container-observer.ts'
+import type { ContainerInput } from './containers/container-plan.ts'
 import { slotsFileOf } from './containers/tunnel-addresses.ts'
 import type { NetworkContext } from './context.ts'
-import { listenerPorts } from './firewall/project-rules.ts'
+import { blockedListenerText, unreadableTableTexts } from './firewall/firewall-advice.ts'
+import { guardRouteLines, routesFileOf } from './firewall/leak-guard.ts'
 import type { HostEntry, Hosts } from './host-entries.ts'
-import { type HostPlan, initialState, type Observation, plan } from './host-plan.ts'
+import { type HostPlan, initialState, type Observation, plan, rangesToGuard } from './host-plan.ts'
 import { type KernelState, settingsOf } from './kernel-state.ts'
-import type { Command } from './network-plan.ts'
+import { type Command, guardPlan } from './network-plan.ts'
 
 /** The kernel's state, valid until this process changes the kernel. */
 export interface KernelSnapshot {
@@ -14,30 +18,59 @@ export interface KernelSnapshot {
   revision: number
 }
 
+/** What the control loop knows of the cluster. */
+export type Cluster = Hosts & Pick<Observation, 'dns' | 'downHosts'>
+
 /** A command with more lines of input is logged without them: projects may have thousands of rules. */
 const loggedLinesMax = 40
 
+/** The network works without these programs, which some hosts lack, but with these faults. */
+const faultsWithout: Partial<Record<Command['program'], string>> = {
+  nft: "a container's first large UDP datagram to another host may be lost",
+  conntrack: 'UDP datagrams may reach the wrong container after a restart',
+}
+
 export class Reconciler {
   readonly #context: NetworkContext
+  readonly #failedPrograms = new Set<Command['program']>()
   #state = initialState
   /** Counts the changes that this process has made to the kernel. */
   #revision = 0
   #queue: Promise<unknown> = Promise.resolve()
-  #projectError: string | undefined
+  /** The containers of the last plan, if it was applied. */
+  #applied: ContainerInput | undefined
+  #containerError: string | undefined
+  #listenerError: string | undefined
+  #savedRoutes: string | undefined
 
   constructor(context: NetworkContext) {
     this.#context = context
   }
 
-  /** The projects and their containers, as Meta of this host's entry. */
+  /** This host's projects and containers, as Meta of its entry. */
   get meta(): HostEntry['meta'] {
-    return this.#state.projects?.meta
+    return this.#state.containers?.meta
   }
 
-  get projectWarnings(): string[] {
-    const error = this.#projectError ?? this.#context.projectRefusal
-    if (error !== undefined) return [error]
-    return [...(this.#context.projects?.listener.warnings ?? []), ...(this.#state.projects?.warnings ?? [])]
+  /** Sentences for the health check. */
+  warnings(kernel: KernelState): string[] {
+    const { projectRefusal, containers } = this.#context
+    const { listener, projects = [], docker } = this.#applied ?? {}
+    const needsListener = projects.length > 0 || docker?.members.some(({ needsTranslation }) => needsTranslation)
+    const isBlocked = listener !== undefined && containers?.probe.verdict === 'blocked'
+    const ofListener = [
+      this.#listenerError,
+      isBlocked ? blockedListenerText(listener.address, listener.port, kernel) : undefined,
+    ]
+    return [
+      ...[projectRefusal, this.#containerError, ...(needsListener ? ofListener : [])].filter(
+        (each) => each !== undefined,
+      ),
+      ...unreadableTableTexts(kernel),
+      ...(this.#applied === undefined
+        ? []
+        : [...(containers?.lease.warnings ?? []), ...(this.#state.containers?.warnings ?? [])]),
+    ]
   }
 
   snapshot(): Promise<KernelSnapshot> {
@@ -46,76 +79,129 @@ export class Reconciler {
 
   /** The kernel's current state; undefined if the kernel's settings or Docker have changed since the snapshot. */
   async kernelIfUnchanged(snapshot: KernelSnapshot): Promise<KernelState | undefined> {
-    const { docker, tools, projects } = this.#context
-    if (snapshot.revision !== this.#revision || projects?.observer.isCurrent === false) return undefined
+    const { docker, tools, containers } = this.#context
+    if (snapshot.revision !== this.#revision || containers?.observer.isCurrent === false) return undefined
     if (!isDeepStrictEqual(await docker.guests(), this.#state.guests)) return undefined
     const kernel = await tools.recentState()
     return isDeepStrictEqual(settingsOf(kernel), settingsOf(snapshot.kernel)) ? kernel : undefined
   }
 
-  /** Does nothing if this host has no entry. A valid snapshot saves reading the kernel. @returns the kernel's state before the commands */
-  async reconcile({ own, others }: Hosts, dns?: string, snapshot?: KernelSnapshot): Promise<KernelState | undefined> {
-    if (own === undefined) return undefined
-    const { tools, log, projects } = this.#context
+  /** Reads Docker, and serves the result if it needs no other rules, as after most events. @returns whether it does */
+  haveContainersChanged(): Promise<boolean> {
     return this.#enqueue(async () => {
+      const observed = await this.#context.containers?.observer.observe()
+      if (observed === undefined || observed.docker !== this.#applied?.docker) return true
+      this.#serve(observed)
+      return false
+    })
+  }
+
+  /** Adds only the routes that keep packets from leaving unencrypted, which needs neither Docker nor the agent. */
+  async guard({ own, others }: Hosts): Promise<void> {
+    const kernel = await this.#context.tools.state()
+    const ranges = rangesToGuard(kernel, [own ?? [], others].flat())
+    await this.execute(guardPlan(ranges, kernel))
+    await this.#saveRoutes(ranges)
+  }
+
+  /** Does nothing if this host has no entry. A valid snapshot saves reading the kernel. @returns the kernel's state before the commands */
+  async reconcile(cluster: () => Cluster, snapshot?: KernelSnapshot): Promise<KernelState | undefined> {
+    const { tools, log, containers } = this.#context
+    return this.#enqueue(async () => {
+      const { own, ...rest } = cluster()
+      if (own === undefined) return undefined
       const found = snapshot?.revision === this.#revision ? snapshot.kernel : await tools.state()
       if (found.tunnel === undefined) this.#revision++
       const kernel = { ...found, tunnel: found.tunnel ?? (await tools.makeTunnel()) }
-      const observed = await this.#observe({ own, others, dns, kernel })
+      const observed = await this.#observe({ ...rest, own, kernel })
       try {
-        await this.#apply(plan({ ...observed, projects: await this.#prepareProjects(kernel) }, this.#state))
-        this.#projectError = undefined
+        const input = await this.#observeContainers()
+        await this.#apply(plan({ ...observed, containers: input }, this.#state))
+        this.#applied = input
+        this.#containerError = undefined
+        if (input !== undefined) this.#serve(input)
       } catch (error) {
-        if (projects === undefined) throw error
-        const message = `multi-host Compose projects are disabled on this host: ${(error as Error).message}`
-        if (message !== this.#projectError) log('error', message)
-        this.#projectError = message
-        // The network works without projects. Some of the commands may have run.
-        const { tunnel = kernel.tunnel, ...rest } = await tools.state()
-        await this.#apply(plan({ ...observed, kernel: { ...rest, tunnel } }, this.#state))
+        this.#applied = undefined
+        if (containers === undefined) throw error
+        const message = `multi-host Compose projects and containers in several networks cannot reach other hosts: ${(error as Error).message}`
+        if (message !== this.#containerError) log('error', message)
+        this.#containerError = message
+        // The network works without these rules. Some of the commands may have run.
+        const { tunnel = kernel.tunnel, ...others } = await tools.state()
+        await this.#apply(plan({ ...observed, kernel: { ...others, tunnel } }, this.#state))
       }
       return kernel
     })
   }
 
   async execute(commands: readonly Command[]): Promise<void> {
+    const { log, tools } = this.#context
     for (const command of commands) {
-      this.#revision++
       const { program, args, input = [] } = command
+      // The plan would have the same command for nft in every round.
+      if (program === 'nft' && this.#failedPrograms.has(program)) continue
+      this.#revision++
       const shown = input.length > loggedLinesMax ? [`${input.length} lines`] : input
-      this.#context.log('info', [`${program} ${args.join(' ')}`, ...shown].join('\n  '))
-      await this.#context.tools.execute(command)
+      log('info', [`${program} ${args.join(' ')}`, ...shown].join('\n  '))
+      await tools.execute(command).catch((error: Error) => {
+        if (faultsWithout[program] === undefined) throw error
+        if (!this.#failedPrograms.has(program)) log('warn', `${faultsWithout[program]}: ${error.message}`)
+        this.#failedPrograms.add(program)
+      })
     }
   }
 
-  async #observe(known: Pick<Observation, 'own' | 'others' | 'dns' | 'kernel'>): Promise<Observation> {
+  async #observe(known: Pick<Observation, keyof Cluster | 'kernel'>): Promise<Observation> {
     const { docker, tools, port, mtu, privateKeyFile, now } = this.#context
     const reads = [docker.guests(), docker.needsMasquerade(), tools.publicKey(privateKeyFile)] as const
     const [guests, needsMasquerade, publicKey] = await Promise.all(reads)
     return { ...known, port, mtu, privateKeyFile, publicKey, guests, needsMasquerade, now: now() / 1000 }
   }
 
-  /** Observes the projects, and opens the DNS listener, whose ports the rules need. */
-  async #prepareProjects({ rules }: KernelState): Promise<Observation['projects']> {
-    const { projects } = this.#context
-    if (projects === undefined) return undefined
-    const observed = await projects.observer.observe()
-    const listening = projects.listener.listen(observed.dnsAddress, listenerPorts(rules.nat))
-    return { ...observed, ports: await listening.catch((error: Error) => error) }
+  /** Also opens the DNS listener, whose ports the rules need. */
+  async #observeContainers(): Promise<ContainerInput | undefined> {
+    const { containers } = this.#context
+    if (containers === undefined) return undefined
+    const observed = await containers.observer.observe()
+    this.#listenerError = undefined
+    const bound = await containers.listener?.listen().catch(({ message }: Error) => {
+      this.#listenerError = `containers cannot resolve the names of containers on other hosts: ${message}`
+    })
+    // Until the first probe, only a host with projects takes the risk that a firewall blocks the listener.
+    const { verdict = observed.projects.length > 0 ? 'reachable' : 'blocked' } = containers.probe
+    return { ...observed, listener: bound ? { ...bound, servesAll: verdict === 'reachable' } : undefined }
   }
 
-  async #apply({ commands, slotsToSave, names, state, error }: HostPlan): Promise<void> {
-    const { tools, projects, privateKeyFile } = this.#context
+  async #apply({ commands, guarded, slotsToSave, state }: HostPlan): Promise<void> {
+    const { tools, privateKeyFile } = this.#context
     // On a full disk, containers get other addresses after the next start of this program.
     if (slotsToSave) await tools.write(slotsFileOf(privateKeyFile), JSON.stringify(slotsToSave)).catch(() => {})
     // Addresses stay assigned and announced even if a command fails.
-    this.#state = { ...this.#state, projects: state.projects }
-    if (error !== undefined) throw error
+    this.#state = { ...this.#state, containers: state.containers }
     await this.execute(commands)
     this.#state = state
-    if (names === undefined) return
-    projects?.names.serve(names)
-    projects?.listener.holdLease()
+    await this.#saveRoutes(guarded)
+  }
+
+  #serve({ owners, revision }: ContainerObservation): void {
+    const { containers: planned } = this.#state
+    if (planned === undefined) return
+    this.#context.containers?.names.serve({
+      neighbourhood: planned.neighbourhood,
+      digests: planned.digests,
+      owners,
+      revision,
+    })
+    this.#context.containers?.lease.hold()
+  }
+
+  /** A systemd unit adds these routes at boot, before Docker starts any container. */
+  async #saveRoutes(ranges: readonly Subnet[]): Promise<void> {
+    const { tools, privateKeyFile } = this.#context
+    const text = `${guardRouteLines(ranges, []).join('\n')}\n`
+    if (text === this.#savedRoutes) return
+    await tools.write(routesFileOf(privateKeyFile), text).catch(() => {})
+    this.#savedRoutes = text
   }
 
   #enqueue<T>(work: () => Promise<T>): Promise<T> {

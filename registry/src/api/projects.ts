@@ -14,6 +14,8 @@ export interface ProjectNetwork {
   aliases: readonly string[]
   /** An internal network reaches no other host. */
   isInternal: boolean
+  /** A further tunnel address that leads to the container in this network. See `addressInNetwork`. */
+  address?: string
 }
 
 /**
@@ -27,8 +29,13 @@ export interface ProjectContainer {
   host: NodeName
   project: string
   name: string
+  /** The first twelve digits of the container's id, which are also its default hostname. */
+  id?: string
   isRunning: boolean
-  /** The container's address in the tunnel; '' while it does not run, or has no network that reaches other hosts. */
+  /**
+   * The container's address in the tunnel, which leads to the first network that it shares with the sender.
+   * '' while the container does not run, or has no network that reaches other hosts.
+   */
   address: string
   nameFault: NameFault | undefined
   /** The container's networks that belong to its project. */
@@ -63,6 +70,12 @@ export function projectMeta(
     if (leftOut > 0 || text.length + line.length > valueLength * valuesMax) leftOut++
     else text += line
   }
+  // Details come last, so that they displace no container. Releases up to 0.5.0 skip these lines.
+  for (const [at, { id = '-', address, networks }] of containers.slice(0, containers.length - leftOut).entries()) {
+    const details = [id, ...networks.map((each) => each.address ?? '-')].join(' ').replace(/(^-| -)+$/, '')
+    const line = `;+ ${at} ${details}`
+    if (address !== '' && details !== '' && text.length + line.length <= valueLength * valuesMax) text += line
+  }
   const values = text.match(new RegExp(`.{1,${valueLength}}`, 'g')) ?? []
   return { meta: Object.fromEntries(values.map((value, at) => [metaKey(at), value])), leftOut }
 }
@@ -79,18 +92,29 @@ export function readProjects(host: NodeName, meta: Meta | null | undefined): Hos
   const text = Array.from({ length: valuesMax }, (_, at) => meta?.[metaKey(at)] ?? '').join('')
   const [named = '', ...lines] = text.split(';')
   const projects = named.split(' ').filter(isProjectName)
-  const containers = lines.flatMap((line): ProjectContainer[] => {
+  const details = new Map(
+    lines.map((line) => line.split(' ')).flatMap(([mark, at, ...words]) => (mark === '+' ? [[Number(at), words]] : [])),
+  )
+  const containers = lines.flatMap((line, at): ProjectContainer[] => {
     const [project = '', ...words] = line.split(' ')
     const [name = '', state = '', fault, ...places] = words.map((word) => word.replace(/^~/, () => project))
     if (!projects.includes(project) || !/^[\w.-]+$/.test(name)) return []
-    const networks = places.flatMap((place) => {
+    const [id = '', ...addresses] = details.get(at) ?? []
+    const networks = places.flatMap((place, position) => {
       const [, network, mark, aliases = ''] = /^([^=@]+)([=@])([\w.,-]*)$/.exec(place) ?? []
       if (network === undefined) return []
-      return { name: network, aliases: aliases.split(',').filter((each) => each !== ''), isInternal: mark === '@' }
+      const address = addresses[position] ?? ''
+      return {
+        name: network,
+        aliases: aliases.split(',').filter((each) => each !== ''),
+        isInternal: mark === '@',
+        ...(parseIpv4(address) !== undefined && { address }),
+      }
     })
     const address = parseIpv4(state) === undefined ? '' : state
     const nameFault = nameFaults.find((each) => each === fault)
-    return [{ host, project, name, isRunning: state !== 'stopped', address, nameFault, networks }]
+    const isRunning = state !== 'stopped'
+    return [{ host, project, name, ...(/^[0-9a-f]{12}$/.test(id) && { id }), isRunning, address, nameFault, networks }]
   })
   return { host, projects, containers }
 }
@@ -104,38 +128,67 @@ function sharedNetworks(asker: ProjectContainer, other: ProjectContainer): Proje
   })
 }
 
+/** The networks in which the tunnel carries packets from `asker` to `other`, in the order of `other`. */
+export function connectingNetworks(asker: ProjectContainer, other: ProjectContainer): ProjectNetwork[] {
+  if (asker.address === '' || other.address === '') return []
+  return sharedNetworks(asker, other).filter(({ isInternal }) => !isInternal)
+}
+
 /** Whether the tunnel carries packets between the two. */
 export function mayTalk(one: ProjectContainer, other: ProjectContainer): boolean {
-  return one.address !== '' && other.address !== '' && sharedNetworks(one, other).some(({ isInternal }) => !isInternal)
+  return connectingNetworks(one, other).length > 0
+}
+
+/** The tunnel address at which `asker` reaches `other` in a network that they share. */
+export function addressInNetwork(asker: ProjectContainer, other: ProjectContainer, network: string): string {
+  const [, ...further] = connectingNetworks(asker, other)
+  return further.find(({ name }) => name === network)?.address ?? other.address
 }
 
 export interface Destination {
   /** `own-host`: a container there has the name, running or not, so Docker decides. `internal`: only such networks are shared. */
   outcome: 'own-host' | 'other-hosts' | 'stopped' | 'internal'
+  /** With `other-hosts`, each container has the address that the name resolves to. */
   containers: ProjectContainer[]
 }
 
 /** Where each name of its neighbours leads for this container. */
 export function destinationsOf(asker: ProjectContainer, all: readonly ProjectContainer[]): Map<string, Destination> {
-  const candidates = new Map<string, { container: ProjectContainer; isInternal: boolean }[]>()
+  const candidates = new Map<string, Candidate[]>()
   for (const container of all) {
-    for (const { aliases, isInternal } of sharedNetworks(asker, container)) {
-      for (const name of [...aliases, container.name.toLowerCase()]) {
-        candidates.set(name, [...(candidates.get(name) ?? []), { container, isInternal }])
+    for (const network of sharedNetworks(asker, container)) {
+      for (const name of namesInNetwork(container, network)) {
+        candidates.set(name, [...(candidates.get(name) ?? []), { container, network }])
       }
     }
   }
-  const destinations = new Map<string, Destination>()
-  for (const [name, found] of candidates) {
-    const open = found.filter(({ isInternal }) => !isInternal)
-    const outcomes = [
-      ['own-host', found.filter(({ container }) => container.host === asker.host)],
-      ['other-hosts', open.filter(({ container }) => container.address !== '')],
-      ['stopped', open],
-      ['internal', found],
-    ] as const
-    const [outcome, chosen] = outcomes.find(([, each]) => each.length > 0) ?? outcomes[3]
-    destinations.set(name, { outcome, containers: [...new Set(chosen.map(({ container }) => container))] })
+  return new Map([...candidates].map(([name, found]) => [name, destinationOf(asker, found)]))
+}
+
+/** The names that Docker gives a container in one network, in lower case. */
+export function namesInNetwork(
+  { name, id }: Pick<ProjectContainer, 'name' | 'id'>,
+  network: Pick<ProjectNetwork, 'name' | 'aliases'>,
+): string[] {
+  const names = new Set([name.toLowerCase(), ...network.aliases, ...(id === undefined ? [] : [id])])
+  return [...names].flatMap((each) => [each, `${each}.${network.name.toLowerCase()}`])
+}
+
+type Candidate = { container: ProjectContainer; network: ProjectNetwork }
+
+function destinationOf(asker: ProjectContainer, found: readonly Candidate[]): Destination {
+  const containersOf = (chosen: readonly Candidate[]) => [...new Set(chosen.map(({ container }) => container))]
+  const local = found.filter(({ container }) => container.host === asker.host)
+  if (local.length > 0) return { outcome: 'own-host', containers: containersOf(local) }
+  const open = found.filter(({ network }) => !network.isInternal)
+  // Like Docker, answer from the asker's first network that has the name.
+  for (const { name } of asker.networks) {
+    const containers = open
+      .filter(({ container, network }) => network.name === name && container.address !== '')
+      .map(({ container }) => ({ ...container, address: addressInNetwork(asker, container, name) }))
+    if (containers.length > 0) return { outcome: 'other-hosts', containers }
   }
-  return destinations
+  return open.length > 0
+    ? { outcome: 'stopped', containers: containersOf(open) }
+    : { outcome: 'internal', containers: containersOf(found) }
 }

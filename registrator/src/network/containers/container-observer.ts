@@ -1,14 +1,22 @@
-/** Observes this host's containers of the projects that span hosts. Reads Docker again after an event, and at long intervals. */
+/** Observes this host's containers. Reads Docker again after an event, and at long intervals. */
 import type { Millis } from 'registry/model'
 import type { HostTools } from '../host-tools.ts'
 import { type ResolverSettings, readResolverSettings } from '../names/resolver-settings.ts'
-import type { DockerContainers } from './docker-containers.ts'
-import { type LocalContainer, localContainers, projectBridges } from './local-containers.ts'
+import type { DockerContainers, DockerState } from './docker-containers.ts'
+import {
+  bypassingContainers,
+  type LocalContainer,
+  type LocalMember,
+  localContainers,
+  localMembers,
+  projectBridges,
+} from './local-containers.ts'
 import { readSlots, type Slots } from './tunnel-addresses.ts'
 
 interface ObserverOptions {
-  names: readonly string[]
-  /** The address at which the registry answers the DNS queries of containers. */
+  /** The Compose projects that span hosts. */
+  projects: readonly string[]
+  /** The address at which the registry answers the DNS queries of containers; '' if there is none. */
   dnsAddress: string
   slotsFile: string
   docker: Pick<DockerContainers, 'subscribe' | 'state'>
@@ -18,23 +26,36 @@ interface ObserverOptions {
   now: () => Millis
 }
 
-export interface ContainerObservation extends Pick<ObserverOptions, 'names' | 'dnsAddress'> {
+/** Everything in Docker that the rules depend on. */
+interface DockerFacts extends Pick<DockerState, 'occupied' | 'usesNftables'> {
+  containers: LocalContainer[]
+  members: LocalMember[]
+  bypassing: { name: string; network: string }[]
+  /** The bridges of the projects' own networks. */
+  bridges: string[]
+}
+
+export interface ContainerObservation extends Pick<ObserverOptions, 'projects'>, Pick<DockerState, 'owners'> {
   resolver: ResolverSettings
   /** The slots that were on disk when the process started. */
   savedSlots: Slots
-  /** The same object until Docker is read again. */
-  docker: { containers: LocalContainer[]; bridges: string[] }
+  /** The same object until one of the facts changes. */
+  docker: DockerFacts
   /** The observer's `revision` when it last tried to read Docker. */
   revision: number
 }
 
 /** Intervals for reading Docker without an event. An event may be lost in a burst, or while subscribing. */
 const rereadIntervals = { afterEvent: 60_000, quiet: 600_000 }
+/** Events matter only until the next read, so this many containers are plenty. */
+const rememberedEventsMax = 1_000
 
 export class ContainerObserver {
   readonly #options: ObserverOptions
+  /** The revision of the latest event, by container id, oldest first. */
+  readonly #events = new Map<string, number>()
   #files: Pick<ContainerObservation, 'resolver' | 'savedSlots'> | undefined
-  #docker: ContainerObservation['docker'] | undefined
+  #state: Pick<ContainerObservation, 'docker' | 'owners'> | undefined
   #revision = 1
   #lastRead = { revision: 0, expiresAt: Number.NEGATIVE_INFINITY }
 
@@ -56,9 +77,13 @@ export class ContainerObserver {
     return this.#files?.resolver.servers ?? []
   }
 
+  hasChangedSince(containerId: string, revision: number): boolean {
+    return (this.#events.get(containerId) ?? 0) > revision
+  }
+
   /** @throws Error if Docker has never answered */
   async observe(): Promise<ContainerObservation> {
-    const { names, dnsAddress, slotsFile, tools } = this.#options
+    const { projects, dnsAddress, slotsFile, tools } = this.#options
     this.#files ??= {
       // This container has the host's network, so Docker gives it the settings that all other containers get.
       resolver: readResolverSettings(await tools.read('/etc/resolv.conf').catch(() => ''), dnsAddress),
@@ -66,22 +91,33 @@ export class ContainerObserver {
     }
     const error = await this.#readDocker(this.#files.resolver).catch((error: Error) => error)
     // An engine that does not answer starts no containers, so the last answer stays valid.
-    if (this.#docker === undefined) throw error
-    return { names, dnsAddress, ...this.#files, docker: this.#docker, revision: this.#lastRead.revision }
+    if (this.#state === undefined) throw error
+    return { projects, ...this.#files, ...this.#state, revision: this.#lastRead.revision }
   }
 
   async #readDocker(resolver: ResolverSettings): Promise<void> {
-    const { names, docker, onChange, now } = this.#options
-    const isNew = await docker.subscribe(() => {
-      this.#revision++
-      onChange()
-    })
+    const { projects, docker, now } = this.#options
+    const isNew = await docker.subscribe((containerId) => this.#noteEvent(containerId))
     if (!isNew && this.isCurrent) return
     const isQuiet = !isNew && this.#lastRead.revision === this.#revision
     this.#lastRead = { revision: this.#revision, expiresAt: Number.NEGATIVE_INFINITY }
-    const { containers, networks } = await docker.state(names)
-    const bridges = projectBridges(names, networks)
-    this.#docker = { containers: localContainers(names, containers, networks, resolver), bridges }
+    const { containers, networks, owners, occupied, usesNftables } = await docker.state(projects)
+    const facts = {
+      containers: localContainers(projects, containers, networks, resolver),
+      members: localMembers(containers, networks),
+      bypassing: bypassingContainers(containers, networks),
+      bridges: projectBridges(projects, networks),
+      ...{ occupied, usesNftables },
+    }
+    const before = this.#state?.docker
+    this.#state = { owners, docker: before && JSON.stringify(before) === JSON.stringify(facts) ? before : facts }
     this.#lastRead.expiresAt = now() + rereadIntervals[isQuiet ? 'quiet' : 'afterEvent']
+  }
+
+  #noteEvent(containerId = ''): void {
+    this.#events.delete(containerId)
+    this.#events.set(containerId, ++this.#revision)
+    if (this.#events.size > rememberedEventsMax) this.#events.delete(this.#events.keys().next().value as string)
+    this.#options.onChange()
   }
 }

@@ -1,62 +1,150 @@
-/** The addresses, Meta, rules and names of the Compose projects that span hosts. Pure. */
+/** The addresses, Meta, rules and names that follow from the containers of all hosts. Pure. */
 import { nameFaultTexts } from 'registry/project-words'
 import { type ProjectContainer, projectMeta, readProjects } from 'registry/projects'
-import { addressIn } from '../../subnet.ts'
+import { addressIn, type Subnet } from '../../subnet.ts'
+import { type ContainerRules, mergedRules } from '../firewall/chain.ts'
+import { type ListenerTarget, listenerRules } from '../firewall/listener-rules.ts'
+import { memberRules } from '../firewall/member-rules.ts'
 import { projectRules } from '../firewall/project-rules.ts'
 import type { HostEntry } from '../host-entries.ts'
 import type { Route } from '../kernel-state.ts'
-import type { DesiredProjects } from '../network-plan.ts'
+import { pairDigest } from '../names/listener-protocol.ts'
 import type { ContainerObservation } from './container-observer.ts'
-import { isNdots } from './local-containers.ts'
+import { isNdots, type LocalContainer } from './local-containers.ts'
+import { readMembers, withMembers } from './member-meta.ts'
 import { Neighbourhood, remoteContainers } from './neighbourhood.ts'
 import { addressCount, assignSlots, blockOf, type Slots } from './tunnel-addresses.ts'
 
-/** `ports`: those of the DNS listener, or why it has none. */
-export type ProjectInput = ContainerObservation & { ports: { udp: number; tcp: number } | Error }
+/** `listener`: undefined if this host has no DNS listener. */
+export type ContainerInput = ContainerObservation & { listener: ListenerTarget | undefined }
 
-export interface ProjectPlan {
-  rules: DesiredProjects
+/** The rest of the cluster and of this host. */
+interface Surroundings {
+  own: HostEntry
+  others: readonly HostEntry[]
+  routes: readonly Route[]
+  /** The agent answers DNS queries. */
+  hasDns: boolean
+  /** Addresses in the network `rollcall` that containers have given up. */
+  vacated: readonly string[]
+}
+
+/** Another host that lists projects, its address in the tunnel, and what the two hosts know of each other. */
+export interface PeerDigest {
+  host: string
+  address: string
+  projects: readonly string[]
+  digest: string
+}
+
+export interface ContainerPlan {
+  rules: ContainerRules
+  /** The address blocks of the hosts that share a project with this host, including its own. */
+  blocks: ReadonlyMap<string, Subnet>
   meta: Readonly<Record<string, string>>
   neighbourhood: Neighbourhood
+  digests: PeerDigest[]
   slots: Slots
   /** Sentences for the health check of this host. */
   warnings: string[]
   /** The input of this plan. The same input reuses the plan, which may have thousands of rules. */
-  cacheKey: { docker: object; rest: string }
+  cacheKey: { docker: ContainerObservation['docker']; rest: string }
 }
 
-export function planProjects(
-  { names, docker, resolver, savedSlots, dnsAddress, ports }: ProjectInput,
-  own: HostEntry,
-  others: readonly HostEntry[],
-  routes: readonly Route[],
-  previous: ProjectPlan | undefined,
-): ProjectPlan {
-  const cacheKey = { docker, rest: JSON.stringify([own.host, own.subnet, others, routes, ports]) }
+export function planContainers(
+  input: ContainerInput,
+  { own, others, routes, hasDns, vacated }: Surroundings,
+  previous: ContainerPlan | undefined,
+): ContainerPlan {
+  const { projects, docker, resolver, savedSlots, listener } = input
+  const cacheKey = { docker, rest: JSON.stringify([own.host, own.subnet, others, routes, hasDns, vacated, listener]) }
   if (previous?.cacheKey.docker === docker && previous.cacheKey.rest === cacheKey.rest) return previous
-  const { containers, bridges } = docker
-  const attached = containers.filter((each) => each.attachments.some(({ isOwn }) => isOwn)).map(({ name }) => name)
-  const slots = assignSlots(attached, previous?.slots ?? savedSlots)
-  const used = slots.filter(([name]) => attached.includes(name))
-  const addresses = new Map(used.map(([name, slot]) => [name, addressIn(blockOf(own.subnet), slot)]))
-  const runningFirst = containers
-    .map((each) => ({ ...each, host: own.host, address: addresses.get(each.name) ?? '' }))
-    .sort((one, other) => Number(other.isRunning) - Number(one.isRunning))
-  const { meta, leftOut } = projectMeta(names, runningFirst)
+  const { containers, members, bridges } = docker
+  const { slots, addressed, unaddressed } = withAddresses(containers, own, previous?.slots ?? savedSlots)
+  const runningFirst = addressed.toSorted((one, other) => Number(other.isRunning) - Number(one.isRunning))
+  const { meta, leftOut } = projectMeta(projects, runningFirst)
   // Read the Meta back as other hosts do, so that both sides compare the same names.
   const published = new Map(readProjects(own.host, meta).containers.map((each) => [each.name, each]))
-  const local = containers.flatMap(({ name, attachments }) =>
-    published.has(name) ? { ...(published.get(name) as ProjectContainer), attachments } : [],
+  const local = containers.flatMap(({ name, attachments, startedAt }) =>
+    published.has(name) ? { ...(published.get(name) as ProjectContainer), attachments, startedAt } : [],
   )
-  const { remote, blocks, warnings } = remoteContainers(names, others, routes)
-  if (resolver.options.some(isNdots) && local.some(({ nameFault }) => nameFault === 'ndots'))
+  const { remote, blocks, warnings } = remoteContainers(projects, others, routes)
+  if (projects.length > 0) blocks.set(own.host, blockOf(own.subnet))
+  const remoteMembers = others.flatMap((entry) => readMembers(entry).map((each) => ({ ...each, host: entry.host })))
+  const clients = [...local, ...members].flatMap(({ attachments }) => attachments)
+  const digests = others
+    .filter(({ host }) => blocks.has(host))
+    .map((other) => ({
+      ...{ host: other.host, address: addressIn(other.subnet, 1), digest: pairDigest(meta, other.meta) },
+      projects: readProjects(other.host, other.meta).projects,
+    }))
+  return {
+    rules: mergedRules([
+      ...(projects.length > 0 ? [projectRules(local, remote)] : []),
+      memberRules(members, own.subnet, vacated),
+      ...(listener
+        ? [
+            listenerRules(listener, {
+              servers: resolver.servers,
+              hasDns,
+              subnet: own.subnet,
+              bridges,
+              clients,
+              projects: local,
+            }),
+          ]
+        : []),
+    ]),
+    meta: withMembers(meta, members),
+    neighbourhood: new Neighbourhood({ containers: local, members }, { containers: remote, members: remoteMembers }),
+    warnings: [...warnings, ...warningsOf(input, Math.max(leftOut, unaddressed))],
+    ...{ blocks, digests, slots, cacheKey },
+  }
+}
+
+/** Gives each running container a tunnel address, and while addresses are left, a further address for each network after its first. */
+function withAddresses(
+  containers: readonly LocalContainer[],
+  { host, subnet }: HostEntry,
+  before: Slots,
+): { slots: Slots; addressed: ProjectContainer[]; unaddressed: number } {
+  const networksOf = ({ attachments }: LocalContainer) => attachments.filter(({ isOwn }) => isOwn)
+  const first = containers.filter((each) => networksOf(each).length > 0).map(({ name }) => name)
+  const further = containers.flatMap((each) =>
+    networksOf(each)
+      .slice(1)
+      .map(({ network }) => `${each.name}/${network}`),
+  )
+  const wanted = new Set([...first, ...further.slice(0, Math.max(0, addressCount - first.length))])
+  const slots = assignSlots([...wanted], before)
+  const used = slots.filter(([name]) => wanted.has(name))
+  const addresses = new Map(used.map(([name, slot]) => [name, addressIn(blockOf(subnet), slot)]))
+  const addressed = containers.map((container) => ({
+    ...{ ...container, host, address: addresses.get(container.name) ?? '' },
+    networks: container.networks.map((network) => {
+      const address = addresses.get(`${container.name}/${network.name}`)
+      return address === undefined ? network : { ...network, address }
+    }),
+  }))
+  return { slots, addressed, unaddressed: first.length - addressCount }
+}
+
+/** @param excess the number of containers that other hosts do not learn of */
+function warningsOf({ projects, docker, resolver }: ContainerInput, excess: number): string[] {
+  const warnings: string[] = []
+  if (resolver.options.some(isNdots) && docker.containers.some(({ nameFault }) => nameFault === 'ndots'))
     warnings.push(`containers in multi-host projects inherit ndots from this host: ${nameFaultTexts.ndots}`)
-  const excess = Math.max(leftOut, attached.length - addressCount)
   if (excess > 0)
     warnings.push(
       `${excess} project containers are not visible to other hosts: this host has too many. Remove some containers, or list fewer projects in --projects`,
     )
-  const listener = ports instanceof Error ? undefined : { address: dnsAddress, ...ports, servers: resolver.servers }
-  const rules = { ...projectRules(local, remote, bridges, listener), blocks }
-  return { rules, meta, neighbourhood: new Neighbourhood(local, remote), slots, warnings, cacheKey }
+  if (docker.usesNftables && (projects.length > 0 || docker.members.some(({ needsTranslation }) => needsTranslation)))
+    warnings.push(
+      `Docker's nftables backend blocks traffic between hosts: multi-host projects, and containers that are in "rollcall" and another network, require the iptables backend. Set "firewall-backend": "iptables" in /etc/docker/daemon.json, then run "systemctl restart docker", which restarts all containers`,
+    )
+  for (const { name, network } of docker.bypassing)
+    warnings.push(
+      `${name} bypasses the tunnel: its default route is in the network ${network}, so its packets for other hosts leave unencrypted and do not arrive. Disconnect it from ${network}, or give one of its bridge networks "gw_priority: 1", which requires Docker 28`,
+    )
+  return warnings
 }

@@ -1,9 +1,23 @@
-/** Asks Docker for the containers and networks of projects, and subscribes to their changes. */
+/** Asks Docker for this host's containers and networks, and subscribes to their changes. */
 import type { IncomingMessage } from 'node:http'
+import { createInterface } from 'node:readline'
 import type Docker from 'dockerode'
 import type { Millis } from 'registry/model'
 import { dockerAtHost, ignoreNotFound } from '../../docker/docker.ts'
+import { networkName } from '../../docker/private-address.ts'
 import type { InspectedContainer, ListedNetwork } from './local-containers.ts'
+
+export interface DockerState {
+  /** The containers of the listed projects, and those that run in the network `rollcall`. */
+  containers: InspectedContainer[]
+  networks: ListedNetwork[]
+  /** The ids of all running containers, by their addresses. */
+  owners: Map<string, string>
+  /** The addresses in use in the network `rollcall`, including those of containers that are still starting. */
+  occupied: string[]
+  /** Docker writes its own nftables tables instead of iptables rules. */
+  usesNftables: boolean
+}
 
 const requestTimeout: Millis = 10_000
 const events = {
@@ -16,6 +30,8 @@ export class DockerContainers {
   /** Inspected containers by id, each with what the list said of it at that time. */
   #inspected = new Map<string, { fingerprint: string; container: InspectedContainer }>()
   #isSubscribed = false
+  /** Undefined until it has been read from the running daemon. */
+  #usesNftables: boolean | undefined
 
   /** @param host like DOCKER_HOST */
   constructor(host: string | undefined) {
@@ -23,26 +39,33 @@ export class DockerContainers {
   }
 
   /** Does nothing while it is subscribed. `onChange` is also called when the stream ends. @returns whether the subscription is new */
-  async subscribe(onChange: () => void): Promise<boolean> {
+  async subscribe(onChange: (containerId?: string) => void): Promise<boolean> {
     if (this.#isSubscribed) return false
     const stream = (await this.#docker.getEvents({ filters: JSON.stringify(events) })) as IncomingMessage
     this.#isSubscribed = true
-    stream.on('data', onChange).on('error', () => {})
+    createInterface(stream)
+      .on('line', (line) => onChange(containerOfEvent(line)))
+      .on('error', () => {})
+    stream.on('error', () => {})
     stream.on('close', () => {
       this.#isSubscribed = false
+      this.#usesNftables = undefined
       onChange()
     })
     return true
   }
 
-  async state(projects: readonly string[]): Promise<{ containers: InspectedContainer[]; networks: ListedNetwork[] }> {
+  async state(projects: readonly string[]): Promise<DockerState> {
     const abortSignal = AbortSignal.timeout(requestTimeout)
-    const label = 'com.docker.compose.project'
-    const listed = await this.#docker.listContainers({ all: true, filters: { label: [label] }, abortSignal })
+    const listed = await this.#docker.listContainers({ all: true, abortSignal })
     const networks = (await this.#docker.listNetworks({ abortSignal })) as ListedNetwork[]
     const inspected = new Map<string, { fingerprint: string; container: InspectedContainer }>()
+    const owners = new Map<string, string>()
     for (const { Id, Names, State, Labels, NetworkSettings } of listed) {
-      if (!projects.includes(Labels[label] ?? '')) continue
+      const attached = NetworkSettings?.Networks ?? {}
+      for (const { IPAddress } of Object.values(attached)) if (IPAddress) owners.set(IPAddress, Id)
+      const isListed = projects.includes(Labels?.['com.docker.compose.project'] ?? '')
+      if (!isListed && !attached[networkName]?.IPAddress) continue
       const fingerprint = JSON.stringify([Names, State, NetworkSettings])
       const known = this.#inspected.get(Id)
       // The container may have been removed since it was listed.
@@ -51,7 +74,15 @@ export class DockerContainers {
       if (container !== undefined) inspected.set(Id, { fingerprint, container })
     }
     this.#inspected = inspected
-    return { containers: [...inspected.values()].map(({ container }) => container), networks }
+    const containers = [...inspected.values()].map(({ container }) => container)
+    this.#usesNftables ??= await usesNftables(this.#docker)
+    return { containers, networks, owners, occupied: await this.#occupied(), usesNftables: this.#usesNftables }
+  }
+
+  async #occupied(): Promise<string[]> {
+    const network = await this.#docker.getNetwork(networkName).inspect().catch(ignoreNotFound)
+    const endpoints = Object.values<{ IPv4Address: string }>(network?.Containers ?? {})
+    return endpoints.map(({ IPv4Address }) => IPv4Address.replace(/\/.*/, '')).sort()
   }
 
   async #inspect(id: string): Promise<InspectedContainer> {
@@ -61,5 +92,19 @@ export class DockerContainers {
     // Keeps only these fields: the rest has the environment, with its secrets.
     const Labels = Config.Labels ?? null
     return { Id, Name, State, Config: { Labels }, HostConfig: { Dns, DnsOptions, DnsSearch }, NetworkSettings }
+  }
+}
+
+export async function usesNftables(docker: Docker): Promise<boolean> {
+  const { FirewallBackend } = (await docker.info()) as { FirewallBackend?: { Driver: string } }
+  return FirewallBackend?.Driver.startsWith('nftables') === true
+}
+
+function containerOfEvent(line: string): string | undefined {
+  try {
+    const { Type, Actor } = JSON.parse(line)
+    return Type === 'container' ? Actor.ID : Actor.Attributes.container
+  } catch {
+    return undefined
   }
 }

@@ -1,8 +1,10 @@
-/** This host's containers of the projects that it has named, from Docker's answers. Pure. */
+/** This host's containers that talk to other hosts, from Docker's answers: those of listed projects, and the members of `rollcall`. Pure. */
 import type { NameFault, ProjectContainer } from 'registry/projects'
 import { composeServiceOf } from '../../docker/compose-labels.ts'
+import { isPrivateNetwork } from '../../docker/private-address.ts'
 import { parseSubnet } from '../../subnet.ts'
 import type { ResolverSettings } from '../names/resolver-settings.ts'
+import type { Member } from './member-meta.ts'
 
 export interface ListedNetwork {
   Id: string
@@ -24,24 +26,38 @@ interface InspectedAttachment {
 export interface InspectedContainer {
   Id: string
   Name: string
-  State: { Running: boolean }
+  State: { Running: boolean; StartedAt?: string }
   Config: { Labels?: Record<string, string> | null }
   HostConfig: { Dns?: string[] | null; DnsOptions?: string[] | null; DnsSearch?: string[] | null }
   NetworkSettings?: { Networks?: Record<string, InspectedAttachment | null> | null } | null
 }
 
-/** A container's address in one bridge network. */
+/** A running container's address in one bridge network that is not internal. */
 export interface NetworkAttachment {
+  network: string
   bridge: string
   address: string
   /** The network is the project's own: no container of another project has this address later. */
   isOwn: boolean
+  /** The container's default route is in this network, so its packets for other hosts arrive at this bridge. */
+  isDefault: boolean
 }
 
 export interface LocalContainer extends Omit<ProjectContainer, 'host' | 'address'> {
-  /** The container's attachments; the first has its default route. None while it does not run. */
   attachments: NetworkAttachment[]
+  /** In milliseconds since 1970. */
+  startedAt: number
 }
+
+/** A running container in the network `rollcall`. */
+export interface LocalMember extends Member {
+  /** The container's attachments to other networks. */
+  attachments: NetworkAttachment[]
+  /** The container's default route is in another network. */
+  needsTranslation: boolean
+}
+
+type Attached = InspectedAttachment & { network: ListedNetwork }
 
 const projectOf = ({ Labels }: ListedNetwork): string | undefined => Labels?.['com.docker.compose.project']
 
@@ -63,46 +79,119 @@ export function localContainers(
   networks: readonly ListedNetwork[],
   resolver: ResolverSettings,
 ): LocalContainer[] {
-  const byName = new Map(networks.map((each) => [each.Name, each]))
-  const found = containers.flatMap(({ Id, Name, State, Config, HostConfig, NetworkSettings }): LocalContainer[] => {
+  const found = containers.flatMap((container): LocalContainer[] => {
+    const { State, Config, HostConfig } = container
     const compose = composeServiceOf({ labels: Config.Labels ?? {} })
     if (compose === undefined || !projects.includes(compose.project)) return []
     const { project, service } = compose
-    const name = Name.replace(/^\//, '')
-    const attached = Object.entries(NetworkSettings?.Networks ?? {})
-      .flatMap(([each, attachment]) =>
-        byName.has(each) ? { network: byName.get(each) as ListedNetwork, ...attachment } : [],
-      )
-      .sort(byDefaultRoute)
-    const attachments = attached.flatMap(({ network, IPAddress: address = '' }) => {
-      const bridge = bridgeOf(network)
-      const isUsable = State.Running && bridge !== undefined && parseSubnet(address) !== undefined
-      return isUsable ? { bridge, address, isOwn: projectOf(network) === project } : []
-    })
+    const attached = attachedNetworks(container, networks)
     const own = attached
       .filter(({ network }) => projectOf(network) === project && network.Driver === 'bridge')
-      .map(({ network, Aliases, DNSNames }) => {
-        const given = [...(Aliases ?? []), ...(DNSNames ?? [])]
-        // Names of the registry stay the registry's.
-        const aliases = [...given.filter((each) => each === service), ...given.filter((each) => each !== name)]
-          .filter((each) => each !== Id.slice(0, 12) && /^[\w.-]+$/.test(each) && !/\.consul$/i.test(each))
-          .map((each) => each.toLowerCase())
-        return { name: network.Name, aliases: [...new Set(aliases)], isInternal: network.Internal }
+      .map((each) => {
+        const aliases = aliasesOf(container, each)
+        // `serviceOf` takes the first alias for the service.
+        aliases.sort((one, other) => Number(other === service.toLowerCase()) - Number(one === service.toLowerCase()))
+        return { name: each.network.Name, aliases, isInternal: each.network.Internal }
       })
-    const nameFault = nameProblemOf(HostConfig, resolver)
-    return [{ project, name, isRunning: State.Running, nameFault, networks: own, attachments }]
+    return [
+      {
+        ...{ ...identityOf(container), project, isRunning: State.Running, networks: own },
+        nameFault: nameProblemOf(HostConfig, resolver),
+        attachments: State.Running ? attachmentsOf(attached, project) : [],
+        startedAt: Date.parse(State.StartedAt ?? '') || 0,
+      },
+    ]
   })
-  return found.sort((one, other) => (one.name < other.name ? -1 : 1))
+  return found.sort(byName)
 }
 
-/** Orders networks as Docker does when it chooses the default route. */
-function byDefaultRoute(...both: (InspectedAttachment & { network: ListedNetwork })[]): number {
-  const [one, other] = both as [(typeof both)[0], (typeof both)[0]]
-  return (
-    (other.GwPriority ?? 0) - (one.GwPriority ?? 0) ||
-    Number(other.network.EnableIPv6 === true) - Number(one.network.EnableIPv6 === true) ||
-    (one.network.Name < other.network.Name ? -1 : 1)
+/** The running containers of the network `rollcall`, sorted by name. */
+export function localMembers(
+  containers: readonly InspectedContainer[],
+  networks: readonly ListedNetwork[],
+): LocalMember[] {
+  const found = containers.flatMap((container): LocalMember[] => {
+    const attached = attachedNetworks(container, networks)
+    const inside = attached.find(({ network, IPAddress = '' }) =>
+      isPrivateNetwork({ name: network.Name, address: IPAddress }),
+    )
+    if (inside === undefined || !container.State.Running) return []
+    // Many projects have a service named `db`. Across hosts, that alias would lead one project to the database of another.
+    const service = composeServiceOf({ labels: container.Config.Labels ?? {} })?.service.toLowerCase()
+    return [
+      {
+        ...identityOf(container),
+        address: inside.IPAddress as string,
+        aliases: aliasesOf(container, inside).filter((alias) => alias !== service),
+        attachments: attachmentsOf(attached).filter(({ network }) => network !== inside.network.Name),
+        needsTranslation: defaultRouteOf(attached) !== inside,
+      },
+    ]
+  })
+  return found.sort(byName)
+}
+
+/** The containers whose packets for other hosts do not pass this host, with the network that they take instead. */
+export function bypassingContainers(
+  containers: readonly InspectedContainer[],
+  networks: readonly ListedNetwork[],
+): { name: string; network: string }[] {
+  const found = containers.flatMap((container) => {
+    const attached = attachedNetworks(container, networks)
+    const { network } = defaultRouteOf(attached) ?? {}
+    const isBypassing = container.State.Running && network !== undefined && network.Driver !== 'bridge'
+    return isBypassing && attachmentsOf(attached).length > 0
+      ? { name: identityOf(container).name, network: network.Name }
+      : []
+  })
+  return found.sort(byName)
+}
+
+const byName = (one: { name: string }, other: { name: string }): number => (one.name < other.name ? -1 : 1)
+
+function identityOf({ Name, Id }: InspectedContainer): { name: string; id: string } {
+  return { name: Name.replace(/^\//, ''), id: Id.slice(0, 12) }
+}
+
+/** The container's networks in Docker's order, which decides the default route and the answer for a name in several networks. */
+function attachedNetworks({ NetworkSettings }: InspectedContainer, networks: readonly ListedNetwork[]): Attached[] {
+  return Object.entries(NetworkSettings?.Networks ?? {})
+    .flatMap(([name, attachment]) => {
+      const network = networks.find(({ Name }) => Name === name)
+      return network === undefined ? [] : { network, ...attachment }
+    })
+    .sort(
+      (one: Attached, other: Attached) =>
+        (other.GwPriority ?? 0) - (one.GwPriority ?? 0) ||
+        Number(one.network.Internal) - Number(other.network.Internal) ||
+        Number(other.network.EnableIPv6 === true) - Number(one.network.EnableIPv6 === true) ||
+        (one.network.Name < other.network.Name ? -1 : 1),
+    )
+}
+
+/** Internal and overlay networks have no gateway. */
+function defaultRouteOf(attached: readonly Attached[]): Attached | undefined {
+  return attached.find(({ network, IPAddress }) => IPAddress && !network.Internal && network.Driver !== 'overlay')
+}
+
+function attachmentsOf(attached: readonly Attached[], project?: string): NetworkAttachment[] {
+  return attached.flatMap((each) => {
+    const { network, IPAddress: address = '' } = each
+    const bridge = bridgeOf(network)
+    if (bridge === undefined || parseSubnet(address) === undefined) return []
+    const isOwn = project !== undefined && projectOf(network) === project
+    return { network: network.Name, bridge, address, isOwn, isDefault: each === defaultRouteOf(attached) }
+  })
+}
+
+/** The container's names in one network besides its name and id, in lower case. Names under `.consul` stay the registry's. */
+function aliasesOf(container: InspectedContainer, { Aliases, DNSNames }: InspectedAttachment): string[] {
+  const { name, id } = identityOf(container)
+  const service = container.Config.Labels?.['com.docker.compose.service']
+  const aliases = [...(Aliases ?? []), ...(DNSNames ?? [])].filter(
+    (each) => (each !== name || each === service) && each !== id && /^[\w.-]+$/.test(each) && !/\.consul$/i.test(each),
   )
+  return [...new Set(aliases.map((each) => each.toLowerCase()))]
 }
 
 export const isNdots = (option: string): boolean => option.startsWith('ndots:')

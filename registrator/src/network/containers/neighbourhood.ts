@@ -1,31 +1,90 @@
-/** The containers that the named projects have on all hosts, at one moment. Pure. */
-import { type Destination, destinationsOf, type ProjectContainer, readProjects } from 'registry/projects'
+/** The containers on other hosts, and the names by which this host's containers know them, at one moment. Pure. */
+import {
+  addressInNetwork,
+  connectingNetworks,
+  type Destination,
+  destinationsOf,
+  namesInNetwork,
+  type ProjectContainer,
+  readProjects,
+} from 'registry/projects'
+import { networkName } from '../../docker/private-address.ts'
 import { overlaps, parseSubnet, type Subnet, subnetText } from '../../subnet.ts'
-import type { AttachedContainer } from '../firewall/project-rules.ts'
 import type { HostEntry } from '../host-entries.ts'
 import { type Route, tunnel } from '../kernel-state.ts'
+import type { LocalContainer, LocalMember } from './local-containers.ts'
+import type { Member } from './member-meta.ts'
 import { blockOf, projectPool } from './tunnel-addresses.ts'
 
+/** A project's container on this host, as other hosts know it. */
+export type AttachedContainer = ProjectContainer & Pick<LocalContainer, 'attachments' | 'startedAt'>
+
+export type RemoteMember = Member & { host: string }
+
 export class Neighbourhood {
-  /** Local containers by their addresses. */
+  /** The local containers of projects by their addresses. */
   readonly clients: ReadonlyMap<string, AttachedContainer>
+  /** All addresses of the local members of `rollcall`. */
+  readonly memberAddresses: ReadonlySet<string>
+  /** All names of the projects' containers on other hosts. */
   readonly remoteNames: ReadonlySet<string>
-  readonly #all: readonly ProjectContainer[]
+  readonly #local: readonly ProjectContainer[]
+  readonly #remote: readonly ProjectContainer[]
+  readonly #remoteMembers: readonly RemoteMember[]
+  readonly #membersByName: Map<string, { member: RemoteMember }[]>
   readonly #destinations = new Map<ProjectContainer, Map<string, Destination>>()
 
-  constructor(local: readonly AttachedContainer[], remote: readonly ProjectContainer[]) {
-    this.#all = [...local, ...remote]
-    this.clients = new Map(local.flatMap((each) => each.attachments.map(({ address }) => [address, each])))
-    this.remoteNames = new Set(
-      remote.flatMap(({ name, networks }) => [name.toLowerCase(), ...networks.flatMap(({ aliases }) => aliases)]),
+  constructor(
+    local: { containers: readonly AttachedContainer[]; members: readonly LocalMember[] },
+    remote: { containers: readonly ProjectContainer[]; members: readonly RemoteMember[] },
+  ) {
+    this.#local = local.containers
+    this.#remote = remote.containers
+    this.#remoteMembers = remote.members
+    this.clients = new Map(local.containers.flatMap((each) => each.attachments.map(({ address }) => [address, each])))
+    this.memberAddresses = new Set(
+      local.members.flatMap(({ attachments }) => attachments.map(({ address }) => address)),
     )
+    this.remoteNames = new Set(
+      remote.containers.flatMap((each) => each.networks.flatMap((network) => namesInNetwork(each, network))),
+    )
+    const named = remote.members.flatMap((member) =>
+      namesInNetwork(member, { name: networkName, aliases: member.aliases }).map((name) => ({ name, member })),
+    )
+    this.#membersByName = Map.groupBy(named, ({ name }) => name)
   }
 
+  /** Where a name leads for the project's container that has this address. */
   destination(address: string, name: string): Destination | undefined {
     const client = this.clients.get(address)
     if (client === undefined) return undefined
-    if (!this.#destinations.has(client)) this.#destinations.set(client, destinationsOf(client, this.#all))
+    if (!this.#destinations.has(client))
+      this.#destinations.set(client, destinationsOf(client, [...this.#local, ...this.#remote]))
     return this.#destinations.get(client)?.get(name)
+  }
+
+  /** The reverse name of a tunnel address, for the project's container that has the address `clientAddress`. */
+  neighbourName(clientAddress: string, address: string): string | undefined {
+    const client = this.clients.get(clientAddress)
+    if (client === undefined) return undefined
+    for (const other of this.#remote) {
+      const network = connectingNetworks(client, other).find(
+        ({ name }) => addressInNetwork(client, other, name) === address,
+      )
+      if (network !== undefined) return `${other.name}.${network.name}`
+    }
+    return undefined
+  }
+
+  /** The members of `rollcall` on other hosts that have this name. */
+  membersNamed(name: string): RemoteMember[] {
+    return this.#membersByName.get(name)?.map(({ member }) => member) ?? []
+  }
+
+  /** The reverse name of a member of `rollcall` on another host. */
+  memberName(address: string): string | undefined {
+    const member = this.#remoteMembers.find((each) => each.address === address)
+    return member && `${member.name}.${networkName}`
   }
 }
 
@@ -53,9 +112,11 @@ export function remoteContainers(
     }
     found.blocks.set(host, block)
     // A host speaks for its own addresses alone.
-    const isOfHost = ({ address }: ProjectContainer) =>
+    const isOfHost = ({ address = '' }: { address?: string }) =>
       address === '' || overlaps(parseSubnet(address) as Subnet, block)
-    found.remote.push(...containers.filter((each) => names.includes(each.project) && isOfHost(each)))
+    found.remote.push(
+      ...containers.filter((each) => names.includes(each.project) && [each, ...each.networks].every(isOfHost)),
+    )
   }
   return found
 }

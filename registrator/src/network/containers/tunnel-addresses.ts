@@ -5,7 +5,7 @@
  * anew. An address goes to another name only when all are given, and then the one that was not in use for longest: other hosts and open
  * connections have forgotten it by then.
  */
-import { pool, type Subnet } from '../../subnet.ts'
+import { pool, type Subnet, subnetText } from '../../subnet.ts'
 
 /** The addresses for projects: right after `pool`, and twice its size. */
 export const projectPool: Subnet = { first: 0x0ad4_0000, bits: 14 }
@@ -45,4 +45,12 @@ export function assignSlots(running: readonly string[], before: Slots): Slots {
     if (slot !== undefined) used.push([name, slot])
   }
   return [...idle, ...used]
+}
+
+/** The ranges that lead to a host. @param blocks those of the hosts that share a project with this host */
+export function rangesOf(
+  { host, subnet }: { host: string; subnet: Subnet },
+  blocks?: ReadonlyMap<string, Subnet>,
+): string[] {
+  return [subnet, blocks?.get(host) ?? []].flat().map(subnetText)
 }

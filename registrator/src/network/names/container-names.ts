@@ -1,61 +1,161 @@
-/** Resolves the names of a project's containers on other hosts. Serves only names for which the kernel has rules. */
-import { overlaps, parseSubnet, pool } from '../../subnet.ts'
+/**
+ * Decides what the DNS listener does with a container's query. Serves only names for which the kernel has rules.
+ *
+ * A program may send a query in its first millisecond. If the answer depends on who asks, the query waits until Docker has reported the
+ * container, and until the other hosts of its project let it in. So the first connection works, too.
+ */
+import type { Millis } from 'registry/model'
+import { overlaps, parseSubnet, pool, type Subnet } from '../../subnet.ts'
 import type { ContainerObserver } from '../containers/container-observer.ts'
-import { Neighbourhood } from '../containers/neighbourhood.ts'
-import type { NameSource } from './name-listener.ts'
+import type { PeerDigest } from '../containers/container-plan.ts'
+import { type AttachedContainer, Neighbourhood } from '../containers/neighbourhood.ts'
+import { projectPool } from '../containers/tunnel-addresses.ts'
+import type { Endpoint, NameSource, Resolution } from './name-listener.ts'
 
-/** `revision`: that of the observation from which the names were planned. */
-export type ServedNames = { neighbourhood: Neighbourhood; revision: number }
+export interface ServedNames {
+  neighbourhood: Neighbourhood
+  digests: readonly PeerDigest[]
+  /** The ids of all running containers, by their addresses. */
+  owners: ReadonlyMap<string, string>
+  /** The revision of the observation that this is from. */
+  revision: number
+}
 
 interface ContainerNamesOptions {
-  observer: Pick<ContainerObserver, 'revision' | 'nameservers'>
+  observer: Pick<ContainerObserver, 'revision' | 'nameservers' | 'hasChangedSince'>
   /** Where the registry answers containers of the private network. Other containers use its port 53. */
-  dns: { address: string; port: number }
+  dns: Endpoint
+  hasProjects: boolean
   isAlive: (host: string) => boolean
-  /** Resolves when a query has waited long enough for the next plan. */
-  timeout: () => Promise<void>
+  isPeerInSync: (address: string, digest: string) => Promise<boolean | undefined>
+  pause: (time: Millis) => Promise<void>
+  /** The wall clock. */
+  now: () => Millis
 }
+
+/** The longest that a query waits. Docker gives up after 4 s. */
+const waitMax: Millis = 3_000
+const syncInterval: Millis = 25
+/** Older containers are known to the other hosts, or will not become known by waiting. */
+const newContainerAge: Millis = 10_000
 
 export class ContainerNames implements NameSource {
   readonly #options: ContainerNamesOptions
-  #served: ServedNames = { neighbourhood: new Neighbourhood([], []), revision: 0 }
+  /** Clients that Docker did not report in time, such as build steps. Valid until Docker's next event. */
+  readonly #strangers = new Set<string>()
+  /** The waits for other hosts, by container name. */
+  readonly #syncs = new Map<string, { startedAt: number; done: Promise<unknown> }>()
+  #served: ServedNames
   #nextUpdate = Promise.withResolvers<void>()
 
   constructor(options: ContainerNamesOptions) {
     this.#options = options
+    const none = { containers: [], members: [] }
+    this.#served = { neighbourhood: new Neighbourhood(none, none), digests: [], owners: new Map(), revision: 0 }
   }
 
   serve(names: ServedNames): void {
+    if (names.revision !== this.#served.revision) this.#strangers.clear()
     this.#served = names
+    for (const [name, { startedAt }] of this.#syncs) if (!this.#isNew(startedAt)) this.#syncs.delete(name)
     this.#nextUpdate.resolve()
     this.#nextUpdate = Promise.withResolvers()
   }
 
-  async addresses(client: string, name: string): Promise<readonly string[] | undefined> {
-    if (!this.#served.neighbourhood.remoteNames.has(name)) return undefined
-    // A program may send a query in its first millisecond, before Docker reports its container.
-    let timeout: Promise<'expired'> | undefined
-    while (!this.#isIdentified(client)) {
-      timeout ??= this.#options.timeout().then(() => 'expired')
-      if ((await Promise.race([this.#nextUpdate.promise, timeout])) === 'expired') break
+  isInSync(digest: string): boolean {
+    const { digests, revision } = this.#served
+    return revision === this.#options.observer.revision && digests.some((each) => each.digest === digest)
+  }
+
+  async resolve(client: string, name: string): Promise<Resolution> {
+    const address = addressOfReverseName(name)
+    const isSingleLabel = name !== '' && !name.includes('.')
+    const { neighbourhood } = this.#served
+    const mayBeNeighbour =
+      this.#options.hasProjects && (isSingleLabel || neighbourhood.remoteNames.has(name) || isIn(address, projectPool))
+    // The members of `rollcall` get other answers, and may ask from their address in another network.
+    const mayBeMember =
+      isSingleLabel || name.endsWith('.consul') || isIn(address, pool) || neighbourhood.membersNamed(name).length > 0
+    if (mayBeNeighbour || (mayBeMember && !isIn(client, pool))) await this.#untilReady(client, mayBeNeighbour)
+    return this.#resolution(client, name, address)
+  }
+
+  #resolution(client: string, name: string, address: string): Resolution {
+    const { neighbourhood } = this.#served
+    const { observer, dns } = this.#options
+    const isMember = isIn(client, pool) || neighbourhood.memberAddresses.has(client)
+    const servers = observer.nameservers.map((each) => ({ address: each, port: 53 }))
+    const upstreams = isMember ? [dns, ...servers.slice(1)] : servers
+    if (address !== '') {
+      const target =
+        neighbourhood.neighbourName(client, address) ?? (isMember ? neighbourhood.memberName(address) : undefined)
+      return target === undefined ? { upstreams } : { upstreams: [], answer: { target } }
     }
-    const { outcome, containers = [] } = this.#served.neighbourhood.destination(client, name) ?? {}
-    if (outcome === 'stopped') return []
-    if (outcome !== 'other-hosts') return undefined
+    const { outcome, containers = [] } = neighbourhood.destination(client, name) ?? {}
+    if (outcome === 'stopped') return { upstreams: [], answer: { addresses: [] } }
+    if (outcome === 'other-hosts') return { upstreams: [], answer: { addresses: this.#addressesOf(containers) } }
+    // A project's stopped container is not replaced by a namesake on another host.
+    const members = isMember && outcome === undefined ? neighbourhood.membersNamed(name) : []
+    if (members.length === 0) return { upstreams }
+    // A service or a public domain keeps its name, even if a container on another host has that name, too.
+    return { upstreams: name.endsWith('.rollcall') ? [] : upstreams, answer: { addresses: this.#addressesOf(members) } }
+  }
+
+  /** Prefers the hosts that are alive. */
+  #addressesOf(containers: readonly { host: string; address: string }[]): string[] {
     const alive = containers.filter(({ host }) => this.#options.isAlive(host))
     return (alive.length > 0 ? alive : containers).map(({ address }) => address)
   }
 
-  upstreams(client: string): { address: string; port: number }[] {
-    const source = parseSubnet(client)
-    const servers = this.#options.observer.nameservers.map((address) => ({ address, port: 53 }))
-    return source !== undefined && overlaps(source, pool) ? [this.#options.dns, ...servers.slice(1)] : servers
+  async #untilReady(client: string, needsPeers: boolean): Promise<void> {
+    let timeout: Promise<'expired'> | undefined
+    const expiry = () => {
+      timeout ??= this.#options.pause(waitMax).then(() => 'expired' as const)
+      return timeout
+    }
+    while (!this.#isIdentified(client) && !this.#strangers.has(client)) {
+      if ((await Promise.race([this.#nextUpdate.promise, expiry()])) === 'expired') this.#strangers.add(client)
+    }
+    const container = this.#served.neighbourhood.clients.get(client)
+    if (!needsPeers || container === undefined || !this.#isNew(container.startedAt)) return
+    const { name, startedAt } = container
+    if (this.#syncs.get(name)?.startedAt !== startedAt)
+      this.#syncs.set(name, { startedAt, done: this.#sync(container, expiry()) })
+    await this.#syncs.get(name)?.done
   }
 
-  /** An address in a shared network may have passed to another project with any event that the served names do not include. */
-  #isIdentified(client: string): boolean {
-    const { neighbourhood, revision } = this.#served
-    const attachment = neighbourhood.clients.get(client)?.attachments.find(({ address }) => address === client)
-    return attachment !== undefined && (attachment.isOwn || revision === this.#options.observer.revision)
+  /** Waits until this host and the other hosts of the container's project have applied each other's containers. */
+  #sync({ project }: AttachedContainer, expiry: Promise<unknown>): Promise<unknown> {
+    const { isAlive, isPeerInSync, pause } = this.#options
+    let isExpired = false
+    const untilInSync = async ({ host, address }: PeerDigest) => {
+      const digest = () => this.#served.digests.find((each) => each.host === host)?.digest ?? ''
+      while (!isExpired && (await isPeerInSync(address, digest())) === false) await pause(syncInterval)
+    }
+    const peers = this.#served.digests.filter(({ host, projects }) => projects.includes(project) && isAlive(host))
+    return Promise.race([Promise.all(peers.map(untilInSync)), expiry]).then(() => {
+      isExpired = true
+    })
   }
+
+  /** An address passes to another container only after an event of the container that had it. */
+  #isIdentified(client: string): boolean {
+    const { owners, revision } = this.#served
+    const id = owners.get(client)
+    return id !== undefined && !this.#options.observer.hasChangedSince(id, revision)
+  }
+
+  #isNew(startedAt: number): boolean {
+    return this.#options.now() - startedAt < newContainerAge
+  }
+}
+
+/** '' for any other name. */
+function addressOfReverseName(name: string): string {
+  return /^((?:\d+\.){4})in-addr\.arpa$/.exec(name)?.[1]?.split('.').slice(0, 4).reverse().join('.') ?? ''
+}
+
+function isIn(address: string, range: Subnet): boolean {
+  const parsed = parseSubnet(address)
+  return parsed !== undefined && overlaps(parsed, range)
 }

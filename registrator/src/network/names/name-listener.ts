@@ -1,22 +1,34 @@
 /**
- * Answers the DNS queries of a project's containers for their neighbours on other hosts, over UDP and TCP, and passes all others on as they
- * are. It listens in the host's network, where it sees the address of the container that asks.
+ * Answers the DNS queries of containers for containers on other hosts, over UDP and TCP, and passes all others on as they are.
+ * It listens in the host's network, where it sees the address of the container that asks.
  */
 import { createSocket, type Socket as UdpSocket } from 'node:dgram'
 import { once } from 'node:events'
-import { writeFileSync } from 'node:fs'
-import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net'
+import { connect, createServer, type Server, type Socket } from 'node:net'
+import { setTimeout as pause } from 'node:timers/promises'
 import { decode, encode } from 'registry/dns-codec'
 import { framed, takeMessage } from 'registry/dns-framing'
 import { classes, type Message, opcodes, rcodes, record, type Transport, types } from 'registry/dns-message'
 import type { Millis } from 'registry/model'
-import { lease } from '../firewall/project-rules.ts'
+import type { Log } from '../../log.ts'
+import { syncPrefix } from './listener-protocol.ts'
+
+export type Endpoint = { address: string; port: number }
+
+/** No addresses: the name does not exist. `target` is a reverse name. */
+type Answer = { addresses: readonly string[] } | { target: string }
+
+export interface Resolution {
+  /** The servers to ask. The next is asked when a server is away. */
+  upstreams: readonly Endpoint[]
+  /** Used unless one of the servers knows the name. */
+  answer?: Answer
+}
 
 export interface NameSource {
-  /** Empty for a project's name without running containers; undefined if no remote neighbour has the name. */
-  addresses(client: string, name: string): Promise<readonly string[] | undefined>
-  /** The servers for all other queries; the next is asked when one is away. */
-  upstreams(client: string): readonly { address: string; port: number }[]
+  /** @param name in lower case; '' for a query that is not an ordinary question */
+  resolve(client: string, name: string): Promise<Resolution>
+  isInSync(digest: string): boolean
 }
 
 /** TTL of answers in seconds. A container keeps its address, so this only delays the discovery of further instances. */
@@ -24,77 +36,74 @@ const ttl = 5
 /** Timeout for upstream servers. Docker waits 4 s for a server, and then asks the next. */
 const upstreamTimeout: Millis = 5_000
 const nextUpstreamAfter: Millis = 2_000
+/** Timeout for upstream servers if the listener has an answer of its own. */
+const fallbackAfter: Millis = 1_000
 const idleTimeout: Millis = 10_000
 const pendingMax = 2_000
-const renewEvery: Millis = 500
-const leaseFile = `/proc/net/xt_recent/${lease.name}`
+/** Time for queries that the kernel has already redirected to arrive, and the limit of the wait for their answers. */
+const drainTimes = { step: 50, max: 3_500 }
 
 export class NameListener {
   readonly #source: NameSource
+  readonly #options: Endpoint & { log: Log }
   #sockets: { udp: UdpSocket; tcp: Server } | undefined
+  #bound: Endpoint | undefined
   #pending = 0
-  #renewal: NodeJS.Timeout | undefined
-  #leaseError: string | undefined
 
-  constructor(source: NameSource) {
+  constructor(source: NameSource, options: Endpoint & { log: Log }) {
     this.#source = source
+    this.#options = options
   }
 
-  /** Why the kernel redirects no queries to this listener. */
-  get warnings(): string[] {
-    return this.#leaseError
-      ? [`containers in multi-host projects cannot resolve names on other hosts: ${this.#leaseError}`]
-      : []
+  get bound(): Endpoint | undefined {
+    return this.#bound
   }
 
-  /**
-   * Does nothing while it listens.
-   * @param previous the ports of the last run, to which conntrack leads some queries for half a minute more. Without these, or where they
-   * are taken, the system chooses
-   */
-  async listen(address: string, previous?: Record<Transport, number>): Promise<Record<Transport, number>> {
-    if (this.#sockets === undefined) {
-      const udp = createSocket('udp4').on('message', async (packet, { address: client, port }) => {
-        const reply = await this.#reply(packet, client, 'udp')
-        if (reply !== undefined && port !== 0) udp.send(reply, port, client, () => {})
-      })
-      const tcp = createServer({ allowHalfOpen: true }, (socket) => this.#serve(socket))
-      tcp.maxConnections = pendingMax
-      this.#sockets = { udp, tcp }
-      try {
-        await once(udp.bind(previous?.udp ?? 0, address), 'listening')
-        await once(tcp.listen(previous?.tcp ?? 0, address), 'listening')
-      } catch (error) {
-        this.close()
-        if (previous !== undefined) return this.listen(address)
-        throw error
-      }
-      for (const each of [udp, tcp]) each.on('error', () => {})
+  /** Does nothing while it listens. If its port is taken, the system chooses. */
+  async listen(port = this.#options.port): Promise<Endpoint> {
+    if (this.#bound !== undefined) return this.#bound
+    const { address, log } = this.#options
+    const udp = createSocket('udp4').on('message', async (packet, from) => {
+      const reply = this.#syncReply(packet) ?? (await this.#reply(packet, from.address, 'udp'))
+      if (reply !== undefined && from.port !== 0 && this.#sockets?.udp === udp)
+        udp.send(reply, from.port, from.address, () => {})
+    })
+    const tcp = createServer({ allowHalfOpen: true }, (socket) => this.#serve(socket))
+    tcp.maxConnections = pendingMax
+    this.#sockets = { udp, tcp }
+    try {
+      await once(udp.bind(port, address), 'listening')
+      await once(tcp.listen(udp.address().port, address), 'listening')
+    } catch (error) {
+      this.close()
+      if ((error as NodeJS.ErrnoException).code !== 'EADDRINUSE') throw error
+      if (port !== 0)
+        log(
+          'warn',
+          `another process is using ${address}:${port}, so the DNS listener uses a random port; to choose a port, set NETWORK_LISTENER_PORT in compose/.env`,
+        )
+      return this.listen(0)
     }
-    return { udp: this.#sockets.udp.address().port, tcp: (this.#sockets.tcp.address() as AddressInfo).port }
+    for (const each of [udp, tcp]) each.on('error', () => {})
+    this.#bound = { address, port: udp.address().port }
+    return this.#bound
   }
 
-  /** To be called when the rules lead here. From then on the listener renews the lease by itself. */
-  holdLease(): void {
-    this.#setLease('+')
-    this.#renewal ??= setInterval(() => this.#setLease('+'), renewEvery)
+  /** Resolves when no query is left to answer. */
+  async drain(): Promise<void> {
+    for (let waited = 0; waited === 0 || (this.#pending > 0 && waited < drainTimes.max); waited += drainTimes.step)
+      await pause(drainTimes.step)
   }
 
   close(): void {
-    if (this.#renewal !== undefined) this.#setLease('-')
-    clearInterval(this.#renewal)
     this.#sockets?.udp.close()
     this.#sockets?.tcp.close()
-    this.#sockets = this.#renewal = undefined
+    this.#sockets = this.#bound = undefined
   }
 
-  #setLease(verb: '+' | '-'): void {
-    try {
-      writeFileSync(leaseFile, `${verb}0.0.0.0\n`)
-      this.#leaseError = undefined
-    } catch (error) {
-      this.#leaseError = (error as Error).message
-    }
+  #syncReply(packet: Buffer): string | undefined {
+    if (packet.toString('latin1', 0, syncPrefix.length) !== syncPrefix) return undefined
+    return this.#source.isInSync(packet.toString('latin1', syncPrefix.length)) ? 'yes' : 'no'
   }
 
   #serve(socket: Socket): void {
@@ -123,18 +132,13 @@ export class NameListener {
     try {
       const [question] = query.questions
       const isPlain = query.opcode === opcodes.QUERY && query.questions.length === 1 && question?.class === classes.IN
-      const addresses = isPlain
-        ? await this.#source.addresses(client, question.name.join('.').toLowerCase())
-        : undefined
-      if (addresses !== undefined) return answer(query, addresses, transport)
-      const upstreams = this.#source.upstreams(client)
-      for (const upstream of upstreams) {
-        const isLast = upstream === upstreams.at(-1)
-        const reply = await exchange(packet, upstream, transport, isLast ? upstreamTimeout : nextUpstreamAfter)
-        // Silence of the last server is passed on as silence.
-        if (reply !== 'away' && (reply !== undefined || isLast)) return reply
-      }
-      return encode(replyTo(query, rcodes.SERVFAIL))
+      const name = isPlain ? question.name.join('.').toLowerCase() : ''
+      const { upstreams, answer } = await this.#source.resolve(client, name)
+      const reply = await forward(packet, upstreams, transport, answer === undefined ? upstreamTimeout : fallbackAfter)
+      const isFound = reply instanceof Buffer && decode(reply)?.rcode === rcodes.NOERROR
+      if (answer !== undefined && !isFound) return encodeAnswer(query, answer, transport)
+      // Silence of the last server is passed on as silence.
+      return reply === 'away' ? encode(replyTo(query, rcodes.SERVFAIL)) : reply
     } catch {
       // The question cannot be encoded again.
       return undefined
@@ -159,20 +163,40 @@ function replyTo(query: Message, rcode: number): Message {
   }
 }
 
-function answer(query: Message, addresses: readonly string[], transport: Transport): Uint8Array {
-  const empty = { ...replyTo(query, addresses.length === 0 ? rcodes.NXDOMAIN : rcodes.NOERROR), authoritative: true }
+function encodeAnswer(query: Message, answer: Answer, transport: Transport): Uint8Array {
   const { name, type } = query.questions[0] as Message['questions'][0]
+  const { addresses = [], target }: { addresses?: readonly string[]; target?: string } = answer
+  const exists = addresses.length > 0 || target !== undefined
+  const empty = { ...replyTo(query, exists ? rcodes.NOERROR : rcodes.NXDOMAIN), authoritative: true }
   const first = Math.floor(Math.random() * addresses.length)
   const rotated = type === types.A ? [...addresses.slice(first), ...addresses.slice(0, first)] : []
-  const whole = encode({ ...empty, answers: rotated.map((address) => record(name, ttl, { type: 'A', address })) })
+  const answers = rotated.map((address) => record(name, ttl, { type: 'A', address }))
+  if (type === types.PTR && target !== undefined)
+    answers.push(record(name, ttl, { type: 'PTR', target: target.split('.') }))
+  const whole = encode({ ...empty, answers })
   const fits = transport === 'tcp' || whole.length <= Math.max(512, Math.min(query.edns?.size ?? 0, 1232))
   return fits ? whole : encode({ ...empty, truncated: true })
+}
+
+/** Asks the servers in turn. @param timeout for the last server */
+async function forward(
+  packet: Buffer,
+  upstreams: readonly Endpoint[],
+  transport: Transport,
+  timeout: Millis,
+): Promise<Buffer | 'away' | undefined> {
+  for (const upstream of upstreams) {
+    const isLast = upstream === upstreams.at(-1)
+    const reply = await exchange(packet, upstream, transport, isLast ? timeout : Math.min(timeout, nextUpstreamAfter))
+    if (reply !== 'away' && (reply !== undefined || isLast)) return reply
+  }
+  return 'away'
 }
 
 /** Undefined if there is no reply in time. */
 function exchange(
   packet: Buffer,
-  { address, port }: { address: string; port: number },
+  { address, port }: Endpoint,
   transport: Transport,
   timeout: Millis,
 ): Promise<Buffer | 'away' | undefined> {

@@ -1,0 +1,61 @@
+/**
+ * Keeps packets for other hosts' containers from following the default route, unencrypted, when their route into the tunnel is
+ * missing. Unreachable routes do that, and a chain does it again: a network manager deletes routes, a firewall reload deletes
+ * rules, and a VPN's policy routing comes before both routes. Neither ends with this program. Pure.
+ */
+import { overlaps, pool, type Subnet, subnetText } from '../../subnet.ts'
+import { projectPool } from '../containers/tunnel-addresses.ts'
+import { bridge, guardMetric, type KernelState, type Route, tunnel } from '../kernel-state.ts'
+import { type Chain, subchain } from './chain.ts'
+
+type Routing = Pick<KernelState, 'routes' | 'unreachable'>
+
+/** Broader routes, such as the two halves that a VPN uses, are default routes. */
+const specificBitsMin = 8
+
+/**
+ * The ranges to block. That is a whole pool, unless the host reaches something else in it: then only the subnets that hosts have or had.
+ * @param assigned the subnets and blocks of the hosts
+ * @param endpoints the public addresses of the hosts
+ */
+export function guardedRanges(kernel: Routing, assigned: readonly Subnet[], endpoints: readonly Subnet[]): Subnet[] {
+  const foreign = [...otherRoutes(kernel).map(({ subnet }) => subnet), ...endpoints]
+  const routed = kernel.routes.filter(({ device }) => device === tunnel).map(({ subnet }) => subnet)
+  return [pool, projectPool].flatMap((range) => {
+    const used = [...kernel.unreachable, ...routed, ...assigned].filter((each) => overlaps(each, range))
+    if (range === projectPool && used.length === 0) return []
+    if (!foreign.some((each) => overlaps(each, range))) return [range]
+    const subnets = used.filter(({ bits }) => bits > range.bits).sort((one, other) => one.first - other.first)
+    return [...new Map(subnets.map((each) => [subnetText(each), each])).values()]
+  })
+}
+
+export const routesFileOf = (privateKeyFile: string): string => `${privateKeyFile}.routes`
+
+/** Lines for `ip -batch`. A range is added before the range that it replaces is deleted. */
+export function guardRouteLines(wanted: readonly Subnet[], actual: readonly Subnet[]): string[] {
+  const missing = (all: readonly Subnet[], present: readonly Subnet[]) =>
+    all.map(subnetText).filter((range) => !present.map(subnetText).includes(range))
+  const route = (verb: string) => (range: string) => `route ${verb} unreachable ${range} metric ${guardMetric}`
+  return [...missing(wanted, actual).map(route('replace')), ...missing(actual, wanted).map(route('delete'))]
+}
+
+/** @param senders conditions for the containers that use the tunnel through other bridges */
+export function guardChain(ranges: readonly Subnet[], kernel: Routing, senders: readonly string[]): Chain {
+  const drops = ranges.flatMap((range) => {
+    const destination = `-d ${subnetText(range)}`
+    const isShared = otherRoutes(kernel).some(
+      ({ subnet }) => subnet.bits >= projectPool.bits && overlaps(subnet, range),
+    )
+    // Another network has the same addresses, and this host may need it. The health check reports the conflict.
+    const conditions = isShared
+      ? [`-i ${bridge}`, ...new Set(senders)].map((each) => each.replace('-i ', `${destination} -i `))
+      : [destination]
+    return conditions.map((each) => `${each} -j DROP`)
+  })
+  return subchain('filter', 'GUARD', [...[tunnel, bridge, 'lo'].map((device) => `-o ${device} -j RETURN`), ...drops])
+}
+
+function otherRoutes({ routes }: Routing): Route[] {
+  return routes.filter(({ subnet, device }) => device !== tunnel && device !== bridge && subnet.bits >= specificBitsMin)
+}

@@ -1,0 +1,76 @@
+/** The chains that built-in chains jump to, and the chains below them. Pure. */
+import { pool, subnetText } from '../../subnet.ts'
+import { rangesOf } from '../containers/tunnel-addresses.ts'
+import { bridge, type KernelState, tunnel } from '../kernel-state.ts'
+import type { DesiredNetwork } from '../network-plan.ts'
+import { type Chain, jump, rejection, subchainPrefix, whileLeased } from './chain.ts'
+import { guardChain } from './leak-guard.ts'
+
+export interface DesiredChain extends Chain {
+  /** The first of these chains that exists jumps to this chain, before any other rule. */
+  from?: readonly string[]
+}
+
+const forwardChain = 'ROLLCALL'
+const sourceChain = 'ROLLCALL-SOURCE'
+export const dnsChain = 'ROLLCALL-NAMES'
+
+export const isOwnChain = (name = ''): boolean =>
+  [forwardChain, dnsChain, sourceChain].includes(name) || name.startsWith(subchainPrefix)
+
+/** A chain comes after the chains that it jumps to. */
+export function desiredChains(desired: DesiredNetwork, kernel: KernelState): DesiredChain[] {
+  const { subnet, dns, guests, needsMasquerade, containers, guarded, others, downHosts } = desired
+  const { rules } = containers ?? {}
+  const guard = guardChain(guarded, kernel, rules?.senders ?? [])
+  const down = rules === undefined ? [] : others.filter(({ host }) => downHosts.has(host))
+  return [
+    ...(rules?.chains ?? []),
+    { ...guard, from: ['OUTPUT'] },
+    {
+      table: 'filter',
+      name: forwardChain,
+      // Docker leaves its chain for users alone. Without Docker's chains nothing is dropped after ours.
+      from: ['DOCKER-USER', 'FORWARD'],
+      rules: [
+        jump(guard),
+        // Open connections are left alone: they survive a short outage.
+        ...down
+          .flatMap((entry) => rangesOf(entry, containers?.blocks))
+          .map((range) => `-d ${range} -o ${tunnel} -m conntrack --ctstate NEW ${whileLeased} ${jump(rejection)}`),
+        ...(rules?.forward ?? []),
+        `-i ${tunnel} -o ${bridge} -j ACCEPT`,
+        `-i ${bridge} -o ${tunnel} -j ACCEPT`,
+        ...guests.flatMap((address) => [
+          `-s ${address}/32 -o ${bridge} -j ACCEPT`,
+          `-d ${address}/32 -i ${bridge} -m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT`,
+        ]),
+        // Others come in through published ports. Older engines see to it themselves, newer ones are told not to.
+        `-o ${tunnel} -j DROP`,
+        `! -i ${bridge} -o ${bridge} -m conntrack ! --ctstate RELATED,ESTABLISHED,DNAT -j DROP`,
+      ],
+    },
+    {
+      table: 'nat',
+      name: sourceChain,
+      from: ['POSTROUTING'],
+      rules: [
+        ...(rules?.source ?? []),
+        // Containers see each other's own addresses.
+        `-s ${subnetText(subnet)} -d ${subnetText(pool)} -j ACCEPT`,
+        ...(needsMasquerade ? [`-s ${subnetText(subnet)} ! -o ${bridge} -j MASQUERADE`] : []),
+      ],
+    },
+    {
+      table: 'nat',
+      name: dnsChain,
+      from: ['PREROUTING'],
+      rules: [
+        ...(rules?.destination ?? []),
+        ...(dns === undefined ? [] : ['udp', 'tcp']).map(
+          (protocol) => `-i ${bridge} -p ${protocol} -m ${protocol} --dport 53 -j DNAT --to-destination ${dns}`,
+        ),
+      ],
+    },
+  ]
+}

@@ -1,0 +1,146 @@
+/** Creates the parts of the private network, and runs its control loop until a signal. */
+import { setTimeout as pause } from 'node:timers/promises'
+import type { Client } from 'registry/client'
+import type { Millis } from 'registry/model'
+import type { Log } from '../log.ts'
+import { ContainerObserver } from './containers/container-observer.ts'
+import { DockerContainers } from './containers/docker-containers.ts'
+import { slotsFileOf } from './containers/tunnel-addresses.ts'
+import type { ContainerParts, NetworkContext } from './context.ts'
+import { DockerNetwork } from './docker-network.ts'
+import { LeaseHolder } from './firewall/lease-holder.ts'
+import { listenerConnectionPlan } from './firewall/stale-connections.ts'
+import { HealthMonitor } from './health-monitor.ts'
+import { watchHostFailures } from './host-failure-watch.ts'
+import { HostTools } from './host-tools.ts'
+import { InterfaceMonitor } from './interface-monitor.ts'
+import { ContainerNames } from './names/container-names.ts'
+import { ListenerProbe } from './names/listener-probe.ts'
+import { NameListener } from './names/name-listener.ts'
+import { isPeerInSync } from './names/peer-query.ts'
+import { hasToken, type NetworkOptions } from './network-command.ts'
+import { PrivateNetwork } from './private-network.ts'
+
+const retryMin: Millis = 500
+const retryMax: Millis = 1_000
+const openClusterText =
+  'multi-host Compose projects are disabled on this host: in an unsecured cluster, any host could impersonate their databases. Run "scripts/join.sh --secure" to secure the cluster'
+
+export async function runNetwork(options: NetworkOptions, client: Client, log: Log): Promise<void> {
+  const { port, mtu, dns, key: privateKeyFile, action } = options
+  const tools = new HostTools(log)
+  // A cluster that becomes protected gives the token to a host that is in the network already. The client was made without it.
+  const hadToken = hasToken(options)
+  const isProtected = hadToken || Boolean(process.env.CONSUL_HTTP_TOKEN)
+  const context: NetworkContext = {
+    ...{ client, docker: new DockerNetwork(process.env.DOCKER_HOST), tools, log, port, mtu, privateKeyFile, dns },
+    projectRefusal: options.projects.length > 0 && !isProtected ? openClusterText : undefined,
+    wake: () => monitor.notify(),
+    now: () => Date.now(),
+    timeText: (seconds) => `${new Date(seconds * 1000).toISOString().slice(0, 19)}Z`,
+  }
+  const health = new HealthMonitor(context)
+  if (action !== 'run') return new PrivateNetwork(context, health)[action]()
+  const onChange = coalesced(() =>
+    network.followContainers().catch((error: Error) => {
+      log('warn', `cannot apply the latest container changes yet: ${error.message}`)
+      monitor.notify()
+    }),
+  )
+  const containers = containerParts(
+    { ...options, projects: isProtected ? options.projects : [] },
+    context,
+    health,
+    onChange,
+  )
+  const network = new PrivateNetwork({ ...context, containers }, health)
+  const stopped = new AbortController()
+  for (const signal of ['SIGTERM', 'SIGINT'] as const) process.on(signal, () => stopped.abort())
+  const pauseUnlessStopped = (time: Millis) => pause(time, undefined, { signal: stopped.signal }).catch(() => {})
+  const monitor = new InterfaceMonitor()
+  await network
+    .restore()
+    .catch((error: Error) => log('warn', `cannot restore the previous network state: ${error.message}`))
+  void watchHostFailures(client, {
+    signal: stopped.signal,
+    onChange: context.wake,
+    pause: () => pauseUnlessStopped(retryMax),
+  })
+  let last = ''
+  for (let failures = 0; !stopped.signal.aborted; ) {
+    try {
+      const hasChanged = monitor.takeChange()
+      await network.round(AbortSignal.any([stopped.signal, monitor.signal]), hasChanged)
+      if (last !== '') log('info', 'the private network is working again')
+      last = ''
+      failures = 0
+    } catch (error) {
+      if (stopped.signal.aborted) break
+      if (monitor.signal.aborted) continue
+      const { message } = error as Error
+      if (message !== last) log('error', `cannot update the private network, retrying: ${message}`)
+      last = message
+      await network
+        .offlineRound()
+        .catch((reason) =>
+          log('error', `cannot maintain the private network without the agent: ${(reason as Error).message}`),
+        )
+      if (!hadToken && hasToken(options)) {
+        await stop(containers, tools)
+        throw new Error(
+          `a token has appeared in ${options.tokenFile}; exiting so that the container restarts and uses it`,
+        )
+      }
+      await pauseUnlessStopped(Math.min(retryMin * 2 ** failures++, retryMax))
+    }
+  }
+  await stop(containers, tools)
+}
+
+/** Loses no DNS query: new queries go directly to the agent, and the listener still answers those that it has. */
+async function stop({ lease, listener }: ContainerParts, tools: HostTools): Promise<void> {
+  lease.release()
+  const bound = listener?.bound
+  await listener?.drain()
+  const commands = bound === undefined ? [] : listenerConnectionPlan(bound.address, bound.port)
+  for (const command of commands) await tools.execute(command).catch(() => {})
+  listener?.close()
+  tools.stop()
+}
+
+function containerParts(
+  { projects, dns, key, listenerPort }: NetworkOptions,
+  { docker, tools, log, now, wake }: NetworkContext,
+  health: HealthMonitor,
+  onChange: () => void,
+): ContainerParts {
+  const [address = '', port] = (dns ?? '').split(':')
+  const observer = new ContainerObserver({
+    ...{ projects, dnsAddress: address, slotsFile: slotsFileOf(key), tools, onChange },
+    docker: new DockerContainers(process.env.DOCKER_HOST),
+    now: () => performance.now(),
+  })
+  const names = new ContainerNames({
+    ...{ observer, isPeerInSync, pause, now },
+    dns: { address, port: Number(port) },
+    hasProjects: projects.length > 0,
+    isAlive: (host) => health.isAlive(host),
+  })
+  const listener = dns === undefined ? undefined : new NameListener(names, { address, port: listenerPort, log })
+  const attempt = async () => listener?.bound && docker.reachesListener(listener.bound)
+  const probe = new ListenerProbe({ attempt, onChange: wake, log, now: () => performance.now() })
+  return { observer, names, listener, probe, lease: new LeaseHolder() }
+}
+
+/** Calls during a run of `work` cause one more run. */
+function coalesced(work: () => Promise<void>): () => void {
+  let calls = 0
+  return async () => {
+    if (calls++ > 0) return
+    for (let handled = 0; handled < calls; ) {
+      handled = calls
+      await work()
+    }
+    calls = 0
+  }
+}
