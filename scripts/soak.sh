@@ -26,6 +26,7 @@
 #   scripts/soak.sh network [MINUTES]  the private network of three Docker hosts: its speed, then hosts are cut off, killed, moved, removed (default 20; as root)
 #   scripts/soak.sh names [MINUTES]    six projects on three Docker hosts that restart and lose their power: no answer from another one (default 20; as root)
 #   scripts/soak.sh projects [MINUTES]  ten projects split over three Docker hosts while all of it ends at random; then 200 containers (default 20; as root)
+#   scripts/soak.sh differential [SEEDS]  generated Compose projects on one engine and on two hosts, compared (default 1-10, or such as 3,20-25; as root)
 #   scripts/soak.sh five-commands PROGRAM  from three hosts with Docker and ssh to a site with HTTPS, with that program of Traefik 3 (as root)
 #   scripts/soak.sh registrator        the registrator's figures: to DNS, many containers, cycles (as root)
 #   scripts/soak.sh explore            every state of three Raft cores within bounds
@@ -122,6 +123,10 @@ soak() {
       scripts/hosts.sh install
       node scripts/soak/project-rounds.ts --minutes "${count:-20}"
       ;;
+    differential)
+      scripts/hosts.sh install
+      node scripts/soak/differential.ts --seeds "${count:-1-10}"
+      ;;
     five-commands)
       scripts/hosts.sh install
       TRAEFIK_PROGRAM=$count mocha test/docker/five-commands.ts
@@ -138,7 +143,7 @@ soak() {
       ;;
     all) for each in raft sim agents gossip processes faults properties; do soak "$each"; done ;;
     *)
-      echo "scripts/soak.sh: expected raft, sim, agents, gossip, swarm, fuzz-gossip, fuzz-rpc, fuzz-http, fuzz-dns, dns-saturation, dns-changes, idle, clients, peer, waits, go-library, processes, slow-disk, upgrades, faults, cuts, chaos, network, names, projects, five-commands, registrator, explore, seeded, properties or all, received \"$name\"" >&2
+      echo "scripts/soak.sh: expected raft, sim, agents, gossip, swarm, fuzz-gossip, fuzz-rpc, fuzz-http, fuzz-dns, dns-saturation, dns-changes, idle, clients, peer, waits, go-library, processes, slow-disk, upgrades, faults, cuts, chaos, network, names, projects, differential, five-commands, registrator, explore, seeded, properties or all, received \"$name\"" >&2
       exit 2
       ;;
   esac

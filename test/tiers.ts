@@ -144,6 +144,7 @@ export const pathRows: readonly PathRow[] = [
   // Data and programs that tests read or start without importing them.
   ['test/released/**', 'released'],
   ['test/docker/*', 'install', 'network'],
+  ['test/docker/differential/*', 'network'],
   ['test/{*.ts,scripts/*/*}'],
   ['registry/test/data/**', 'consul'],
   ['registrator/test/data/**', 'registrator'],

@@ -4,6 +4,7 @@
  */
 import { skipAfterFailure } from './hosts.ts'
 import { startHosts, stopHosts } from './protected-cluster/cluster.ts'
+import { differentialTests } from './protected-cluster/differential.ts'
 import { joiningTests } from './protected-cluster/joining.ts'
 import { leavingTests } from './protected-cluster/leaving.ts'
 import { networkTests } from './protected-cluster/network.ts'
@@ -19,6 +20,7 @@ describe('a protected cluster', () => {
   describe('join.sh', joiningTests)
   describe('the private network', networkTests)
   describe('Compose projects that span hosts', projectTests)
+  describe('a generated Compose project', differentialTests)
   // Late, so that logs and captures cover the earlier tests. A power cut ends the capture of its host.
   describe('secrets', secretTests)
   describe('a power cut', powerCutTests)

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict'
 import { assertMentions, mentions } from '../../mentions.ts'
 import { names, until } from '../hosts.ts'
 import { hosts, lookUp, network, networkStatus, projects, runScript, secrets, untilDemoRuns } from './cluster.ts'
+import { generatedProject } from './differential.ts'
 
 export function joiningTests(): void {
   it('refuses the private network and projects in an open cluster, and names that Compose does not give', () => {
@@ -22,7 +23,8 @@ export function joiningTests(): void {
   it('makes a protected cluster of three hosts, with one line for the next ones', async () => {
     // A route of a company's VPN: broader than all addresses of the network.
     hosts.type('host2', 'ip route add 10.0.0.0/8 via 10.0.77.1')
-    const programs = { host1: '--with app', host2: '--with app', host3: '--with client' }
+    const app = `--with app --projects "${projects.projects.join(' ')} ${generatedProject.name}"`
+    const programs = { host1: app, host2: app, host3: '--with client' }
     const output = await network.join(`--projects "${projects.projects.join(' ')}"`, programs)
     assert.match(network.managementToken, /^[0-9a-f-]{36}$/)
     const [, joinSecret = ''] = /join\.sh --secure 10\.0\.77\.22 [^.\s]+\.([^.\s]+)/.exec(output) ?? assert.fail(output)
