@@ -2,10 +2,10 @@
 import type { ChildProcess } from 'node:child_process'
 import { byEffort } from '../../effort.ts'
 import { assertReport, type CommandResult, type HostName, names, root, until } from '../hosts.ts'
+import { PacketCapture } from '../packet-capture.ts'
 import { PrivateHosts } from '../private-hosts.ts'
 import { startPublicResolver } from '../public-resolver.ts'
 import { SplitProjects, shapes } from '../split-projects.ts'
-import { PacketCapture } from './packet-capture.ts'
 
 export const network = new PrivateHosts('protected')
 export const { hosts } = network

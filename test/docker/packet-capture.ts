@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { closeSync, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { type HostName, root } from '../hosts.ts'
+import { type HostName, root } from './hosts.ts'
 
 /** The packets on a host's cable. They go to a file: a pipe would fill up, and packets be lost, while a test waits for a command. */
 export class PacketCapture {
