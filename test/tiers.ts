@@ -78,6 +78,7 @@ export const testRows: readonly TestRow[] = [
   ['test/scripts/{join-*,env-file,counting-reporter}', 'ci', 'install', 10],
 
   // The rest: with --all, with their suite, and in rotation in CI.
+  ['test/docker/network-upgrade', 'all', 'network', 400],
   ['test/docker/{network-life,chaos}', 'all', 'network', 200],
   ['test/docker/manual{,-docker,-consul}', 'all', 'manual', 200],
   ['test/docker/{join,join-compose-1,join-line,restarts}', 'all', 'install', 200],

@@ -2,9 +2,10 @@
  * One cluster of three engines, joined with `scripts/join.sh --secure --network --projects`. The tests depend on their order.
  * host1 has systemd-resolved, host2 has two name servers, and host3 has userns-remap.
  */
+import assert from 'node:assert/strict'
 import { skipAfterFailure } from './hosts.ts'
-import { startHosts, stopHosts } from './protected-cluster/cluster.ts'
 import { differentialTests } from './protected-cluster/differential.ts'
+import { leaks, startHosts, stopHosts } from './protected-cluster/cluster.ts'
 import { joiningTests } from './protected-cluster/joining.ts'
 import { leavingTests } from './protected-cluster/leaving.ts'
 import { networkTests } from './protected-cluster/network.ts'
@@ -16,6 +17,9 @@ describe('a protected cluster', () => {
   skipAfterFailure()
   before(startHosts)
   after(stopHosts)
+  afterEach(function () {
+    leaks.endStep(this.currentTest?.title ?? '')
+  })
 
   describe('join.sh', joiningTests)
   describe('the private network', networkTests)
@@ -25,4 +29,7 @@ describe('a protected cluster', () => {
   describe('secrets', secretTests)
   describe('a power cut', powerCutTests)
   describe('leaving', leavingTests)
+  describe('the switch', () => {
+    it('has seen no packet of the private address ranges', async () => assert.deepEqual(await leaks.found(), []))
+  })
 })

@@ -6,25 +6,34 @@ import { releasedAgent } from '../released/program.ts'
 import { type Hosts, root } from './hosts.ts'
 
 /**
- * Builds rollcall/registry and rollcall/registrator with the tag `released` on the first host, and copies them to the others.
+ * Builds these images with the tag `released` on the first host, and copies them to the others.
  * @returns the text of the commit's compose.yml
  */
-export function buildReleasedImages(hosts: Hosts, commit: string): string {
+export function buildReleasedImages(hosts: Hosts, commit: string, images = ['registry', 'registrator']): string {
   const folder = mkdtempSync(join(tmpdir(), 'rollcall-released-images-'))
   try {
-    hosts.must(['tar', '-xzf', join(root, 'test/released', commit, 'images.tar.gz'), '-C', folder])
+    hosts.must(['tar', '-xzf', archive(commit), '-C', folder])
     // The archive of the first release has no agent.
     if (!existsSync(join(folder, 'dist/registry.mjs'))) {
       mkdirSync(join(folder, 'dist/registry-parts'))
       copyFileSync(releasedAgent(commit), join(folder, 'dist/registry.mjs'))
     }
-    for (const image of ['registry', 'registrator']) {
+    for (const image of images) {
       const build = `docker build -q -f compose/Dockerfile --target ${image} -t rollcall/${image}:released`
       hosts.type('host1', `cd ${folder} && chmod -R a+rX . && tar -c . | DOCKER_BUILDKIT=0 ${build} - 2>&1`)
     }
-    hosts.copyImages('registry:released', 'registrator:released')
+    hosts.copyImages(...images.map((image) => `${image}:released`))
     return hosts.must(['cat', join(folder, 'compose/compose.yml')])
   } finally {
     rmSync(folder, { recursive: true, force: true })
   }
+}
+
+/** Replaces the Compose files in a host's copy of the repository with those of the commit. */
+export function copyReleasedComposeFiles(hosts: Hosts, commit: string, folder: string): void {
+  hosts.must(['tar', '-xzf', archive(commit), '-C', folder, '--wildcards', 'compose/*.yml'])
+}
+
+function archive(commit: string): string {
+  return join(root, 'test/released', commit, 'images.tar.gz')
 }

@@ -2,6 +2,7 @@
 import type { ChildProcess } from 'node:child_process'
 import { byEffort } from '../../effort.ts'
 import { assertReport, type CommandResult, type HostName, names, root, until } from '../hosts.ts'
+import { LeakCapture } from '../leak-capture.ts'
 import { PacketCapture } from '../packet-capture.ts'
 import { PrivateHosts } from '../private-hosts.ts'
 import { startPublicResolver } from '../public-resolver.ts'
@@ -19,6 +20,7 @@ export const secrets: string[] = []
 export const resolvers = new Map<string, ChildProcess>()
 /** The agents' ports on each host; and the tunnel and Redis on host3. */
 export const captures = new Map<HostName | 'containers', PacketCapture>()
+export const leaks = new LeakCapture(hosts)
 
 export async function startHosts(): Promise<void> {
   network.up({ host1: { dns: undefined, 'log-level': 'warn' }, host3: { 'userns-remap': 'daemon' } })
@@ -34,11 +36,13 @@ export async function startHosts(): Promise<void> {
   for (const host of names)
     captures.set(host, await PacketCapture.start(hosts.set, host, [8300, 8301, 8302, 8500, 8501]))
   captures.set('containers', await PacketCapture.start(hosts.set, 'host3', [51820, 6379, 7001]))
+  await leaks.start()
 }
 
 export function stopHosts(): void {
   for (const resolver of resolvers.values()) resolver.kill()
   for (const capture of captures.values()) capture.stop()
+  leaks.stop()
   network.down()
 }
 
