@@ -280,6 +280,8 @@ choose_features() {
     use_network
   elif [[ $network == --no-network ]] && has_network; then
     say_network_guests
+    # Only a current image blocks the addresses that running containers remember.
+    ! has_images network || build_images network
     end_network
     compose_file=$(sed -E 's/(^|:)(on-host-)?network\.yml//' <<<"$compose_file")
   elif has_network; then
@@ -363,6 +365,7 @@ upgrade_if_outdated() {
 
 start_project() {
   forget_former_recursor
+  ! has_network || guard_network
   [[ -z $secure ]] || prepare_protection
   say "starting: ${compose[*]} up -d, in compose/"
   start_containers

@@ -27,6 +27,7 @@ source "$root/scripts/host/progress.sh"
 source "$root/scripts/host/project.sh"
 source "$root/scripts/host/dns-standby.sh"
 source "$root/scripts/host/docker-dns.sh"
+source "$root/scripts/host/private-network.sh"
 # Timeouts in seconds: for the cluster to spare this server, and for the new registry to be healthy.
 turn_seconds=600 healthy_seconds=180
 
@@ -241,12 +242,14 @@ if is_outdated registry "$new_image" || standby_exists; then
   trap 'exit 130' INT TERM HUP
   [[ -n $now ]] || wait_for_turn
   tag_wanted_images
+  ! has_network || guard_network
   keep_former registry
   forget_former_recursor
   replace_registry
 else
   say_other_changes
   tag_wanted_images
+  ! has_network || guard_network
 fi
 for service in "${services[@]:1}"; do keep_former "$service"; done
 compose_up -d || fail "the agent is up to date, but Rollcall's other containers could not be started (see above). Fix the error, then run this script again"

@@ -1,4 +1,5 @@
-# Sourced by scripts/join.sh and scripts/leave.sh: the private network of the containers of all hosts (docs/guides/private-network.md).
+# Sourced by scripts/join.sh, scripts/upgrade.sh and scripts/leave.sh: the private network of the containers of all hosts
+# (docs/guides/private-network.md).
 #
 #   use_network              adds it to `compose_file`
 #   name_projects NAMES      for --projects: sets `network_projects`, separated by commas
@@ -6,6 +7,7 @@
 #   expect_network_ports     fails while another program has a port that it needs. `hosts_port` is then the one for the other hosts
 #   await_network            returns when containers can be started in it; fails, with a message, when that takes too long
 #   network_finds_names      succeeds when a container in it finds a name of the registry without --dns
+#   guard_network            before its container is stopped or replaced: blocks its addresses outside the tunnel. Never fails
 #   say_network_guests       names the containers that cannot do without it
 #   end_network [left]       takes away what `registrator network` made on this host. Fails, with the reason, while containers are in the network,
 #                            and without a registry that takes the entry of this host back, unless the host has left the cluster
@@ -95,6 +97,28 @@ say_names_blocked() {
   say_firewall_rule
 }
 
+# Runs a command of the image rollcall/network with the volumes and options of the service's container.
+run_network() { # guard|remove CONTAINER
+  local access=(--volumes-from "$2") options setting
+  read -ra options < <(docker inspect --format '{{join .Config.Cmd " "}}' "$2")
+  while read -r setting; do
+    [[ $setting != NETWORK_* ]] || access+=(-e "$setting")
+  done < <(docker inspect --format '{{range .Config.Env}}{{println .}}{{end}}' "$2")
+  docker run --rm --network host --userns=host --cap-drop ALL --cap-add NET_ADMIN --cap-add NET_RAW --read-only --tmpfs /run "${access[@]}" \
+    rollcall/network "$1" "${options[@]}" 2>&1
+}
+
+# Releases up to 0.5.0 block nothing, so packets would follow the default route, unencrypted, once their tunnel is gone.
+guard_network() {
+  local container output
+  container=$(container_of network)
+  [[ -n $container && $(docker inspect --format '{{.Image}}' "$container") != "$(docker image inspect --format '{{.Id}}' rollcall/network 2>/dev/null)" ]] || return 0
+  ! output=$(run_network guard "$container") || return 0
+  # A rollback may return to an image without this command.
+  [[ $(docker run --rm --network none rollcall/network -help 2>/dev/null) != *guard* ]] ||
+    say "warning: could not block the addresses of the private network, so traffic of containers might leave this host unencrypted while the tunnel is down: ${output##*registrator: }"
+}
+
 # Removes the keeper even if the container that made it is gone.
 remove_keeper() { docker rm -fv rollcall-network-keeper >/dev/null 2>&1 || true; }
 
@@ -108,15 +132,14 @@ say_network_guests() {
 }
 
 end_network() {
-  local container output options
+  local container output
   container=$(container_of network)
   [[ -n $container ]] || { remove_keeper && return; }
-  # Takes the options of the running container, which would otherwise make everything again.
-  read -ra options < <(docker inspect --format '{{join .Config.Cmd " "}}' "$container")
+  guard_network
+  # The running container would create everything again.
   docker stop "$container" >/dev/null
   docker network disconnect rollcall "$traefik_container" 2>/dev/null || true
-  output=$(docker run --rm --network host --userns=host --cap-drop ALL --cap-add NET_ADMIN --cap-add NET_RAW --read-only --tmpfs /run --volumes-from "$container" \
-    rollcall/network remove "${options[@]}" 2>&1) || {
+  output=$(run_network remove "$container") || {
     output=${output##*registrator: }
     # The program removes the host's catalog entry last.
     if [[ -z ${1:-} || -n $(docker network ls -q --filter label=rollcall.network=yes) ]]; then

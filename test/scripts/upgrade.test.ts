@@ -48,6 +48,15 @@ describe('scripts/upgrade.sh', () => {
     ])
   })
 
+  it('blocks the address ranges once, with the new image, before it replaces the network container', async () => {
+    host.write('compose/.env', 'NODE_NAME=host1\nDNS_BIND=127.0.0.1\nCOMPOSE_FILE=compose.yml:network.yml')
+    host.write('containers/network', 'network-old')
+    host.write('tags/network', 'network-new')
+    const events = ['lock host1', 'guard network-new', ...unlockedUpgrade, 'start network-new', 'unlock']
+    assertOutcome(await host.upgrade(), 0, events)
+    assertOutcome(await host.upgrade(), 0, [])
+  })
+
   it('refuses --back before the first upgrade', async () => {
     const upgrade = await host.upgrade('--back')
     assertOutcome(upgrade, 1, [])
