@@ -108,6 +108,7 @@ main() {
   start_project
   remove_disabled_programs
   await_membership
+  retry_withdrawal
   set_up_names
   registry=$(container_name registry)
   set_up_further_hosts
@@ -278,11 +279,11 @@ choose_features() {
     [[ -n $secure$insecure ]] || is_secure ||
       fail '--network: this cluster is unsecured, so any host could join it and reach every container in the private network. Add --secure to secure the cluster, or --insecure to accept the risk'
     use_network
-  elif [[ $network == --no-network ]] && has_network; then
+  elif [[ $network == --no-network ]]; then
     say_network_guests
     # Only a current image blocks the addresses that running containers remember.
-    ! has_images network || build_images network
-    end_network
+    if has_network && has_images network; then build_images network; fi
+    end_network "$(is_running registry || echo yes)"
     compose_file=$(sed -E 's/(^|:)(on-host-)?network\.yml//' <<<"$compose_file")
   elif has_network; then
     expect_network_ports

@@ -53,6 +53,7 @@ done
 # --- what is here
 
 expect_docker
+PATH=$PATH:/usr/sbin:/sbin
 use_only_env_file
 env_read "$env_file" || fail 'cannot read compose/.env; see the error above'
 # The project is the one that has our data, as in scripts/join.sh.
@@ -269,15 +270,18 @@ leave_here() {
   if [[ -z $registry && -z $(containers "$programs") ]]; then
     if [[ -z $(volumes) && ! -e $env_file ]]; then
       say 'this host is not a member of a cluster: it has no Rollcall containers, data or settings'
+      end_network yes
       remove_commands
       [[ -z $purge ]] || purge_all
       return
     fi
     say "Rollcall's containers have already been removed from this host"
-    remove_keeper
     [[ -z $purge ]] || say_what_goes
+    say_network_guests
+    [[ -n $purge || -z $(say_network_guests) ]] || confirm 'Continue?' ''
     [[ -z $purge ]] || confirm "Delete Rollcall's data, images and settings?" "Rollcall's data on this host would be lost"
     remove_traefik
+    end_network yes
   else
     [[ -z $registry ]] || ! has_ended || ! has_left || left=yes
     if [[ -n $registry && -z $left ]]; then
@@ -300,7 +304,8 @@ leave_here() {
     [[ $(tr -d ' \t\r\n' 2>/dev/null </etc/docker/daemon.json) != *"\"dns\":[\"${env_values[DNS_BIND]:-172.17.0.1}\"]"* ]] ||
       say 'warning: the agent is the only DNS server in /etc/docker/daemon.json. Containers will not resolve any names until you remove that entry and restart Docker'
     confirm 'Continue?' "$risk"
-    end_network "$left"
+    end_network "$([[ -n $registry && -z $left ]] || echo yes)"
+    [[ -z $withdrawal_error ]] || say_withdrawal_error
     # The first host joins nobody: started again, it would begin a cluster of its own.
     if [[ -n $member && -e $env_file && -z ${env_values[JOIN_IP]:-} ]]; then env_write "$env_file" JOIN_IP "$member" || true; fi
     stop_programs

@@ -9,8 +9,11 @@
 #   network_finds_names      succeeds when a container in it finds a name of the registry without --dns
 #   guard_network            before its container is stopped or replaced: blocks its addresses outside the tunnel. Never fails
 #   say_network_guests       names the containers that cannot do without it
-#   end_network [left]       takes away what `registrator network` made on this host. Fails, with the reason, while containers are in the network,
-#                            and without a registry that takes the entry of this host back, unless the host has left the cluster
+#   end_network [NO_AGENT]   removes what `registrator network` made on this host, even if its container is gone. Fails, with the reason,
+#                            while containers are in the network, or if the agent does not remove this host's entry. With a non-empty
+#                            NO_AGENT, the latter only sets `withdrawal_error`
+
+withdrawal_error=''
 
 use_network() {
   local file=network.yml
@@ -68,7 +71,7 @@ expect_network_ports() {
     who=$(holder "$names_port") || true
     fail "${who:-another process} is using $dns_bind:$names_port, which the private network needs for DNS; set NETWORK_DNS_PORT to a free port in compose/.env, then run this script again"
   fi
-  if ! ip link show dev rollcall >/dev/null 2>&1 && is_taken udp "$hosts_port" any; then
+  if ! has_tunnel && is_taken udp "$hosts_port" any; then
     who=$(holder "$hosts_port") || true
     fail "${who:-another process} is using UDP port $hosts_port, which the private network needs for WireGuard; set NETWORK_PORT to a free port in compose/.env, allow that port in your firewall, then run this script again. The other hosts learn the new port automatically"
   fi
@@ -97,13 +100,31 @@ say_names_blocked() {
   say_firewall_rule
 }
 
-# Runs a command of the image rollcall/network with the volumes and options of the service's container.
-run_network() { # guard|remove CONTAINER
-  local access=(--volumes-from "$2") options setting
-  read -ra options < <(docker inspect --format '{{join .Config.Cmd " "}}' "$2")
-  while read -r setting; do
-    [[ $setting != NETWORK_* ]] || access+=(-e "$setting")
-  done < <(docker inspect --format '{{range .Config.Env}}{{println .}}{{end}}' "$2")
+has_tunnel() { ip link show dev rollcall >/dev/null 2>&1; }
+has_docker_network() { [[ -n $(docker network ls -q --filter label=rollcall.network=yes) ]]; }
+
+network_volume() { # data|credentials
+  docker volume ls -q --filter "label=com.docker.compose.project=${project:-${env_values[COMPOSE_PROJECT_NAME]:-compose}}" \
+    --filter "label=com.docker.compose.volume=network-$1"
+}
+
+# Runs a command of the image rollcall/network with the volumes and options of the service's container, or else as in compose/network.yml.
+run_network() { # guard|remove [CONTAINER]
+  local access=() options each volume
+  if [[ -n ${2:-} ]]; then
+    access=(--volumes-from "$2")
+    read -ra options < <(docker inspect --format '{{join .Config.Cmd " "}}' "$2")
+    while read -r each; do
+      [[ $each != NETWORK_* ]] || access+=(-e "$each")
+    done < <(docker inspect --format '{{range .Config.Env}}{{println .}}{{end}}' "$2")
+  else
+    access=(-v "${env_values[DOCKER_SOCKET]:-/var/run/docker.sock}:/var/run/docker.sock")
+    options=(-token-file=/credentials/token "consul://127.0.0.1:$(uses_host_network && echo 8500 || echo 8400)")
+    for each in data credentials; do
+      volume=$(network_volume "$each")
+      [[ -z $volume ]] || access+=(-v "$volume:/$each")
+    done
+  fi
   docker run --rm --network host --userns=host --cap-drop ALL --cap-add NET_ADMIN --cap-add NET_RAW --read-only --tmpfs /run "${access[@]}" \
     rollcall/network "$1" "${options[@]}" 2>&1
 }
@@ -112,7 +133,11 @@ run_network() { # guard|remove CONTAINER
 guard_network() {
   local container output
   container=$(container_of network)
-  [[ -n $container && $(docker inspect --format '{{.Image}}' "$container") != "$(docker image inspect --format '{{.Id}}' rollcall/network 2>/dev/null)" ]] || return 0
+  if [[ -n $container ]]; then
+    [[ $(docker inspect --format '{{.Image}}' "$container") != "$(docker image inspect --format '{{.Id}}' rollcall/network 2>/dev/null)" ]] || return 0
+  else
+    has_tunnel || return 0
+  fi
   ! output=$(run_network guard "$container") || return 0
   # A rollback may return to an image without this command.
   [[ $(docker run --rm --network none rollcall/network -help 2>/dev/null) != *guard* ]] ||
@@ -124,30 +149,72 @@ remove_keeper() { docker rm -fv rollcall-network-keeper >/dev/null 2>&1 || true;
 
 say_network_guests() {
   local guests
-  [[ -n $(container_of network) ]] || return 0
+  [[ -n $(container_of network) ]] || has_docker_network || return 0
   guests=$(docker ps -a --filter network=rollcall --format '{{.Names}}' | sed '/^rollcall-network-keeper$/d; /^rollcall-traefik$/d' | paste -sd' ' -)
   [[ -n $guests ]] || return 0
   say "the private network will be removed, but these containers are attached to it: $guests. They would not be able to start again, and you would have to recreate them"
   say 'to keep a container, detach it first with "docker network disconnect rollcall NAME"'
 }
 
-end_network() {
-  local container output
-  container=$(container_of network)
-  [[ -n $container ]] || { remove_keeper && return; }
+# Prints a command for each part of the network that still exists. Only root sees the rules.
+network_cleanup_commands() {
+  ! has_docker_network || echo '  docker network rm rollcall'
+  ! has_tunnel || echo '  ip link delete dev rollcall'
+  [[ $(iptables-save 2>/dev/null) != *:ROLLCALL[\ -]* ]] || echo '  iptables-save | grep -v ROLLCALL | iptables-restore'
+  ! nft list table ip rollcall >/dev/null 2>&1 || echo '  nft delete table ip rollcall'
+}
+
+say_kept_routes() {
+  local ranges
+  ranges=$(ip route show type unreachable metric 4210 2>/dev/null | awk '{ print $2 }' | paste -sd' ' -) || true
+  [[ -n $ranges ]] || return 0
+  say "kept the routes that block $ranges until the next reboot, because running containers might still send data to these addresses, which would leave this host unencrypted"
+  say 'to delete the routes now, run this as root: ip route flush type unreachable metric 4210'
+}
+
+remove_network() { # CONTAINER NO_AGENT
+  local output
   guard_network
   # The running container would create everything again.
-  docker stop "$container" >/dev/null
+  [[ -z $1 ]] || docker stop "$1" >/dev/null
   docker network disconnect rollcall "$traefik_container" 2>/dev/null || true
-  output=$(run_network remove "$container") || {
-    output=${output##*registrator: }
+  output=$(run_network remove "$1") || {
+    output=${output:-the program printed no reason}
+    withdrawal_error=${output##*registrator: }
     # The program removes the host's catalog entry last.
-    if [[ -z ${1:-} || -n $(docker network ls -q --filter label=rollcall.network=yes) ]]; then
-      docker start "$container" >/dev/null
+    if [[ -z $2 ]] || has_docker_network || has_tunnel; then
+      [[ -z $1 ]] || docker start "$1" >/dev/null
       docker network connect rollcall "$traefik_container" 2>/dev/null || true
-      fail "could not remove the private network from this host: $output"
+      fail "could not remove the private network from this host: $withdrawal_error"
     fi
-    say "could not tell the agent that this host has left the private network: $output"
   }
-  docker rm -v "$container" >/dev/null
+  [[ -z $1 ]] || docker rm -v "$1" >/dev/null
+}
+
+end_network() {
+  local container commands
+  container=$(container_of network)
+  if [[ -n $container$(network_volume data) ]] || has_network || has_tunnel || has_docker_network; then
+    if docker image inspect rollcall/network >/dev/null 2>&1 || [[ -n $container ]]; then
+      remove_network "$container" "${1:-}"
+    else
+      commands=$(network_cleanup_commands)
+      [[ -z $commands ]] || say "cannot remove the private network, because the image rollcall/network is missing. To remove it, run this as root:"$'\n'"$commands"
+    fi
+    # The volume holds the private key of the tunnel.
+    network_volume data | xargs -r docker volume rm >/dev/null || true
+  fi
+  remove_keeper
+  say_kept_routes
+}
+
+say_withdrawal_error() { say "could not tell the agent that this host has left the private network: $withdrawal_error"; }
+
+# Removes this host's entry from an agent that was down during `end_network`.
+retry_withdrawal() {
+  local output
+  [[ -n $withdrawal_error ]] || return 0
+  ! output=$(run_network remove) || return 0
+  withdrawal_error=${output##*registrator: }
+  say_withdrawal_error
 }

@@ -42,4 +42,10 @@ describe('scripts/join.sh on a host of the private network', () => {
     assert.deepEqual([code, steps], [0, ['guard', 'stop', 'remove', 'up']], output)
     assert.match(calls, /^load .* guard /ms)
   })
+
+  it('--no-network removes the network without its container, and tells the agent once that runs', () => {
+    const { code, output, steps, values } = run('--no-network', '*" remove "*) [[ -e $0.started ]] ;;')
+    assert.deepEqual([code, steps, values.COMPOSE_FILE], [0, ['remove', 'up', 'remove'], 'compose.yml'], output)
+    assert.doesNotMatch(output, /could not/)
+  })
 })

@@ -84,7 +84,8 @@ export class JoinStandIn {
       mkdirSync(this.path('bin'))
       this.program('bin/ip', ip)
       this.program('bin/hostname', '#!/bin/sh\necho host1')
-      for (const name of ['getent', 'ss']) this.program(`bin/${name}`, '#!/bin/sh')
+      for (const name of ['getent', 'ss', 'iptables-save']) this.program(`bin/${name}`, '#!/bin/sh')
+      for (const name of ['nft', 'systemctl']) this.program(`bin/${name}`, '#!/bin/sh\nexit 1')
       await once(socket.listen(this.path('sock')), 'listening')
     })
     afterEach(() => {

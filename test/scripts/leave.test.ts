@@ -21,6 +21,7 @@ case "$*" in
   ANSWERS
   exec*" leave") touch "$removed.left"; exec "$DOCKER_EXEC" "\${@:2}" ;;
   exec*) exec "$DOCKER_EXEC" "\${@:2}" ;;
+  "volume ls -q"*) ;;
   "volume ls"*registry-data*'Label "com'*) echo rollcall ;;
   "volume ls"*) printf 'rollcall_%s\\n' 'registry-data registry-data' 'mine mine' ;;
   "ps -aq"*service=network*) ;;
@@ -73,10 +74,13 @@ function linesWith(output: string, fact: string): string[] {
 
 describe('scripts/leave.sh', () => {
   let folder = ''
+  const program = (name: string, text: string) =>
+    writeFileSync(join(folder, 'bin', name), `#!/bin/bash\n${text}\n`, { mode: 0o755 })
   beforeEach(() => {
     folder = mkdtempSync(join(tmpdir(), 'rollcall-leave-'))
     cpSync(join(root, 'scripts'), join(folder, 'scripts'), { recursive: true })
     for (const each of ['bin', 'compose']) mkdirSync(join(folder, each))
+    for (const name of ['ip', 'iptables-save', 'nft', 'systemctl']) program(name, 'exit 1')
     writeFileSync(
       join(folder, 'compose/.env'),
       'NODE_NAME=host1\nPUBLIC_IP=10.0.77.22\nCOMPOSE_PROJECT_NAME=rollcall\n',
@@ -165,6 +169,68 @@ describe('scripts/leave.sh', () => {
     assert.equal(code, 0, output)
     matchSnapshot(linesWith(output, 'REASON'))
     assert.match(output, /TOLD: rm -v n1\n/)
+  })
+
+  describe('after the containers of the private network were removed', () => {
+    const noContainers = '"ps -aq"*) ;;'
+    /** The program deletes the tunnel, and then finds no agent. */
+    const removal = () =>
+      `"run "*" remove "*) echo "$*" >${folder}/told; rm -f ${folder}/tunnel; echo 'registrator: REASON'; exit 1 ;;`
+    const told = () => readFileSync(join(folder, 'told'), 'utf8')
+    beforeEach(() => {
+      // The kernel's WireGuard interface outlives its container.
+      writeFileSync(join(folder, 'tunnel'), '')
+      program('ip', `[[ $* == 'link show dev rollcall' && -e ${folder}/tunnel ]]`)
+    })
+
+    for (const [title, words, answers] of [
+      ['without --purge', '', ''],
+      ['before the images', '--purge --yes', '"image rm"*) touch $0.purged ;;'],
+      ['of a host without volumes and settings', '--purge', '"volume ls"*) ;;'],
+    ] as const) {
+      it(`removes the tunnel ${title}`, async () => {
+        if (answers.includes('volume ls')) rmSync(join(folder, 'compose/.env'))
+        const image = '"image inspect rollcall/network") [[ ! -e $0.purged ]] ;;'
+        const { code, output } = await leave(words, `${noContainers} ${removal()} ${image} ${answers}`)
+        assert.equal(code, 0, output)
+        assert.match(told(), / --network host .*:\/var\/run\/docker\.sock .*rollcall\/network remove .*consul:/)
+        assert.doesNotMatch(output, /REASON/)
+      })
+    }
+
+    it('removes the rules that only compose/.env points to, and the volume with the key', async () => {
+      rmSync(join(folder, 'tunnel'))
+      writeFileSync(join(folder, 'compose/.env'), 'COMPOSE_FILE=compose.yml:network.yml\n', { flag: 'a' })
+      const volume = `"volume ls -q"*network-data) echo rollcall_network-data ;; "volume rm"*) echo "$*" >>${folder}/told ;;`
+      const { code, output } = await leave('', `${noContainers} ${removal()} ${volume}`)
+      assert.equal(code, 0, output)
+      assert.match(told(), / rollcall_network-data:\/data .* remove .*\nvolume rm rollcall_network-data\n$/)
+    })
+
+    it('deletes nothing else if the tunnel stays', async () => {
+      const { code, output } = await leave('--purge --yes', `${noContainers} "run "*) echo REASON; exit 1 ;;`)
+      assert.equal(code, 1, output)
+      assertMentions(output, 'REASON')
+      assert.doesNotMatch(output, /TOLD/)
+    })
+
+    it('names what is left if the image is gone, with the commands that remove it', async () => {
+      program('iptables-save', "echo ':ROLLCALL - [0:0]'")
+      program('nft', '')
+      const answers = '"image inspect rollcall/network") exit 1 ;; "network ls"*rollcall.network*) echo rollcall ;;'
+      const { code, output } = await leave('', `${noContainers} ${answers}`)
+      assert.equal(code, 0, output)
+      assertMentions(output, 'docker network rm rollcall', 'ip link delete dev rollcall', 'iptables-restore', 'nft')
+      matchSnapshot(/^.*rollcall\/network.*\n( {2}.*\n)+/m.exec(output)?.[0])
+    })
+
+    it('says that the unreachable routes are kept, and how to delete them', async () => {
+      program('ip', `[[ $* != *4210 ]] || echo unreachable 10.210.0.0/15; [[ -e ${folder}/tunnel ]]`)
+      const { code, output } = await leave('', `${noContainers} ${removal()}`)
+      assert.equal(code, 0, output)
+      assertMentions(output, 'ip route flush type unreachable metric 4210')
+      matchSnapshot(linesWith(output, '10.210.0.0/15'))
+    })
   })
 
   const risks: [title: string, responses: Responses][] = [

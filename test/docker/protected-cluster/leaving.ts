@@ -32,7 +32,7 @@ const appRunsOn = (host: HostName) =>
 const projectTraces = (host: HostName) =>
   hosts.try(
     host,
-    `{ iptables-save; ip route; ls /proc/net/xt_recent; } 2>&1 | grep -E 'ROLLCALL-P-|10\\.212\\.|^rollcall$'`,
+    `{ iptables-save; ip route show type unicast; ls /proc/net/xt_recent; } 2>&1 | grep -E 'ROLLCALL-P-|10\\.212\\.|^rollcall$'`,
   ).stdout
 
 /** Writes and reads at the agent of host1 until it is asked for what went wrong. */
@@ -92,7 +92,7 @@ export function leavingTests(): void {
     await appRunsOn('host2')
     assert.deepEqual(traces('host2'), everything)
     assert.notEqual(projectTraces('host2'), '')
-    hosts.type('host2', 'docker run -d --name mine --entrypoint sleep rollcall/registry 1000')
+    hosts.type('host2', 'docker run -d --name mine -e SERVICE_IGNORE=1 --entrypoint sleep rollcall/redis 1000')
     const containers = () => hosts.type('host2', "docker ps -a --format '{{.Names}}'").split('\n').sort()
     const theirs = containers().filter((name) => !name.startsWith('rollcall-'))
     hosts.untilVotingAndSaved()
@@ -146,5 +146,22 @@ export function leavingTests(): void {
     hosts.type('host1', `CONSUL_HTTP_TOKEN=${network.managementToken} ${network.script('host1', 'leave.sh host3')}`)
     assert.deepEqual(traces('host3'), nothing)
     registry('host2', 'kv put a b')
+  })
+
+  it('leave.sh --purge removes the tunnel, its key and the rules after the containers are gone', () => {
+    hosts.type('host2', 'docker rm -f $(docker ps -aq --filter name=^rollcall-)')
+    hosts.type('host2', 'docker ps -q --filter network=rollcall | xargs -r docker rm -f')
+    assert.match(networkTraces('host2'), /ROLLCALL/)
+    const output = runScript('host2', 'leave.sh --purge --yes')
+    assert.equal(networkTraces('host2') + projectTraces('host2'), '')
+    assert.equal(
+      hosts.type('host2', 'docker volume ls -q --filter name=network-data; nft list tables | grep rollcall; true'),
+      '',
+    )
+    // The container "mine" still runs.
+    const routes = () => hosts.type('host2', 'ip route show type unreachable')
+    assert.match(routes(), /10\.210\.0\.0\/15/)
+    hosts.type('host2', /ip route flush .*/.exec(output)?.[0] ?? assert.fail(output))
+    assert.equal(routes(), '')
   })
 }

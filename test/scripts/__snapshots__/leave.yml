@@ -77,6 +77,15 @@ scripts/leave.sh refuses another host without the token for it:
   - "scripts/leave.sh: removing a host from a secured cluster requires the management token. Run: CONSUL_HTTP_TOKEN=… scripts/leave.sh host2"
 scripts/leave.sh refuses a leave that its token does not allow:
   - "scripts/leave.sh: the agent on this host is an older version, whose own token does not have permission to leave the cluster; use a token with agent:write, such as the management token: CONSUL_HTTP_TOKEN=… scripts/leave.sh"
+scripts/leave.sh after the containers of the private network were removed names what is left if the image is gone, with the commands that remove it:
+  - |
+    leave: cannot remove the private network, because the image rollcall/network is missing. To remove it, run this as root:
+      docker network rm rollcall
+      ip link delete dev rollcall
+      iptables-save | grep -v ROLLCALL | iptables-restore
+      nft delete table ip rollcall
+scripts/leave.sh after the containers of the private network were removed says that the unreachable routes are kept, and how to delete them:
+  - - "leave: kept the routes that block 10.210.0.0/15 until the next reboot, because running containers might still send data to these addresses, which would leave this host unencrypted"
 scripts/leave.sh with a dead host asks once to remove the vote, and shows the reason of a refusal:
   - - "scripts/leave.sh: cannot remove the vote of host2 at the moment: REASON"
 scripts/leave.sh with a dead host says what the cluster still has of the host:
