@@ -4,14 +4,18 @@
  */
 import assert from 'node:assert/strict'
 import { skipAfterFailure } from './hosts.ts'
-import { differentialTests } from './protected-cluster/differential.ts'
 import { leaks, startHosts, stopHosts } from './protected-cluster/cluster.ts'
+import { datagramTests } from './protected-cluster/datagrams.ts'
+import { differentialTests } from './protected-cluster/differential.ts'
+import { firewallTests } from './protected-cluster/firewalls.ts'
 import { joiningTests } from './protected-cluster/joining.ts'
 import { leavingTests } from './protected-cluster/leaving.ts'
 import { networkTests } from './protected-cluster/network.ts'
 import { powerCutTests } from './protected-cluster/power-cut.ts'
 import { projectTests } from './protected-cluster/projects.ts'
+import { reverseProxyTests } from './protected-cluster/reverse-proxy.ts'
 import { secretTests } from './protected-cluster/secrets.ts'
+import { severalNetworkTests } from './protected-cluster/several-networks.ts'
 
 describe('a protected cluster', () => {
   skipAfterFailure()
@@ -23,7 +27,11 @@ describe('a protected cluster', () => {
 
   describe('join.sh', joiningTests)
   describe('the private network', networkTests)
+  describe('containers in several networks', severalNetworkTests)
   describe('Compose projects that span hosts', projectTests)
+  describe('nginx', reverseProxyTests)
+  describe('UDP', datagramTests)
+  describe('firewalls', firewallTests)
   describe('a generated Compose project', differentialTests)
   // Late, so that logs and captures cover the earlier tests. A power cut ends the capture of its host.
   describe('secrets', secretTests)

@@ -26,6 +26,7 @@ import { plainText } from './plain-text.ts'
 import { isKeptOut, withPoolProblems } from './problems/pool-problems.ts'
 import type { Problem } from './problems/problem.ts'
 import { allProblems } from './problems/problems.ts'
+import { recentEvents } from './recent-events.ts'
 
 const eventsMax = 8
 
@@ -57,7 +58,7 @@ function describe(
     Problems: problems.map((problem) => problemShape(problem, state, now)),
     Hosts: state.hosts.map((host) => hostShape(host, times)),
     Services: shapes,
-    Events: [...view.clusterEvents().value].slice(0, eventsMax).map((event) => ({
+    Events: recentEvents(view, eventsMax).map((event) => ({
       ID: event.id,
       Time: rfc3339Time(event.at),
       Status: statusOf(eventTone(event)),

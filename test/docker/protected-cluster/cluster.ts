@@ -65,6 +65,12 @@ export function networkStatus(host: HostName): CommandResult {
   return hosts.try(host, 'docker exec rollcall-registry-1 registry network -token-file=/data/security/tokens/agent')
 }
 
+/** Waits until that host knows the tunnel address of a project's container on `count` hosts. */
+export async function untilListed(host: HostName, container: string, count = 1): Promise<void> {
+  const line = new RegExp(` ${container} +10\\.`, 'g')
+  await until(`${host} lists ${container}`, () => networkStatus(host).output.match(line)?.length === count)
+}
+
 /** The sorted addresses that a running container gets for a name. @param container may begin with options of `docker exec` */
 export function lookUp(host: HostName, container: string, name: string): string[] {
   const { stdout } = hosts.try(host, `docker exec ${container} getent ahostsv4 ${name}`)

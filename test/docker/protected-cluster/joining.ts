@@ -23,9 +23,10 @@ export function joiningTests(): void {
   it('makes a protected cluster of three hosts, with one line for the next ones', async () => {
     // A route of a company's VPN: broader than all addresses of the network.
     hosts.type('host2', 'ip route add 10.0.0.0/8 via 10.0.77.1')
-    const app = `--with app --projects "${projects.projects.join(' ')} ${generatedProject.name}"`
+    const listed = [...projects.projects, 'store'].join(' ')
+    const app = `--with app --projects "${listed} ${generatedProject.name}"`
     const programs = { host1: app, host2: app, host3: '--with client' }
-    const output = await network.join(`--projects "${projects.projects.join(' ')}"`, programs)
+    const output = await network.join(`--projects "${listed}"`, programs)
     assert.match(network.managementToken, /^[0-9a-f-]{36}$/)
     const [, joinSecret = ''] = /join\.sh --secure 10\.0\.77\.22 [^.\s]+\.([^.\s]+)/.exec(output) ?? assert.fail(output)
     secrets.push(network.managementToken, joinSecret)

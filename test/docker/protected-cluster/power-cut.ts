@@ -1,7 +1,7 @@
 /** host2 loses its power, and comes back without a command. */
 import assert from 'node:assert/strict'
-import { addresses, until } from '../hosts.ts'
-import { hosts, projects, redis, registry, untilDemoRuns, untilFailed } from './cluster.ts'
+import { addresses, type HostName, until } from '../hosts.ts'
+import { hosts, networkStatus, projects, redis, registry, untilDemoRuns, untilFailed } from './cluster.ts'
 
 export function powerCutTests(): void {
   const blogDatabase = async () => (await projects.reached('blog', ['db'])).join()
@@ -15,6 +15,14 @@ export function powerCutTests(): void {
     )
     registry('host1', 'kv put power off')
     assert.equal(redis('host1', '-h redis get key'), 'private-value')
+  })
+
+  it('connections to the failed host are refused, also those of a project', async () => {
+    const isRefused = (host: HostName, container: string, address: string) =>
+      /refused/.test(hosts.try(host, `docker exec ${container} timeout 1 bash -c ': </dev/tcp/${address}/5432'`).output)
+    const [, subnet] = /^host2 +(10\.210\.\d+)\./m.exec(networkStatus('host1').output) ?? []
+    await until('the network rollcall refuses', () => isRefused('host3', 'redis.0', `${subnet}.2`))
+    await until('the project refuses', () => isRefused('host1', 'blog-web-1', 'db'))
   })
 
   it('the host comes back with its vote, its tokens, its network and its projects', async () => {

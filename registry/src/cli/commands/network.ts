@@ -7,6 +7,12 @@ import { privateNetworkService } from '../../model.ts'
 import { columns, defineCommand } from '../command.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'
 
+const translationWarning = [
+  'Warning: a project container has one address on its own host and another on other hosts. Programs that exchange',
+  'their own addresses, such as Redis Sentinel and Redis Cluster, can lose their quorum or elect two masters.',
+  'Run them in the network "rollcall" alone, or on one host.',
+]
+
 export const network = defineCommand({
   usage: 'network [options]',
   takesNoArguments: true,
@@ -40,9 +46,8 @@ host's subnet, the state of its WireGuard tunnels, and the containers of multi-h
       const reported = Checks.filter(({ ServiceID, Status }) => ServiceID !== '' || Status !== 'passing')
       for (const line of reported.flatMap(({ Output }) => Output.split('\n'))) out(`  ${line}`)
     }
-    for (const { project, hosts: members, notes } of projectOverviews(
-      hosts.map(({ Node, Service }) => readProjects(Node.Node, Service.Meta)),
-    )) {
+    const projects = projectOverviews(hosts.map(({ Node, Service }) => readProjects(Node.Node, Service.Meta)))
+    for (const { project, hosts: members, notes } of projects) {
       out('')
       out(`Project ${project}:`)
       const addresses = members.flatMap(({ host, containers }) =>
@@ -52,6 +57,7 @@ host's subnet, the state of its WireGuard tunnels, and the containers of multi-h
       )
       for (const line of [...columns(addresses), ...notes]) out(`  ${line}`)
     }
+    if (projects.length > 0) for (const line of ['', ...translationWarning]) out(line)
     return hosts.every(isWell) ? 0 : 2
   },
 })

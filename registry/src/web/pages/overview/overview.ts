@@ -4,7 +4,7 @@ import { ChangeTimes, clusterState } from '../../../diagnosis/cluster-state.ts'
 import { headline, summary } from '../../../diagnosis/headline.ts'
 import { isKeptOut, withPoolProblems } from '../../../diagnosis/problems/pool-problems.ts'
 import { allProblems } from '../../../diagnosis/problems/problems.ts'
-import type { ClusterEvent } from '../../../model.ts'
+import { recentEvents } from '../../../diagnosis/recent-events.ts'
 import { html } from '../../html.ts'
 import type { Page, PageContext, PageDefinition } from '../../page.ts'
 import { nothingToSee } from '../../parts/no-visible-rows.ts'
@@ -27,8 +27,7 @@ function overview({ view, api, access, services, timeZone }: PageContext): Page 
   const problems = withPoolProblems(api, allProblems(api.identity.name, state, times, services))
   const isEmpty = state.services.size === 0
   if (isEmpty && problems.length === 0 && access.extent !== 'everything') return nothingToSee('Overview')
-  const latest: ClusterEvent[] = []
-  for (const event of view.clusterEvents().value) if (latest.push(event) === eventsMax) break
+  const latest = recentEvents(view, eventsMax)
   return {
     title: 'Overview',
     content: html`<h1>${headline(state, problems)}</h1><p class="sub">${summary(state)}</p>
