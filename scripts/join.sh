@@ -72,6 +72,7 @@ source "$root/scripts/host/host-commands.sh"
 source "$root/scripts/host/dns-standby.sh"
 source "$root/scripts/host/protection.sh"
 source "$root/scripts/host/private-network.sh"
+source "$root/scripts/host/boot-routes.sh"
 source "$root/scripts/host/docker-dns.sh"
 source "$root/scripts/host/join-files.sh"
 source "$root/scripts/host/join-ssh.sh"
@@ -376,6 +377,7 @@ start_project() {
   [[ $(docker inspect --format '{{.HostConfig.RestartPolicy.Name}}' "$container") != no ]] ||
     docker update --restart=unless-stopped "$container" >/dev/null
   install_commands
+  ! has_network || install_boot_routes
 }
 
 # Compose ignores the services of disabled profiles, so their containers would keep running.

@@ -29,6 +29,7 @@ source "$root/scripts/host/host-commands.sh"
 source "$root/scripts/host/dns-standby.sh"
 source "$root/scripts/host/join-files.sh"
 source "$root/scripts/host/private-network.sh"
+source "$root/scripts/host/boot-routes.sh"
 source "$root/scripts/host/traefik.sh"
 # Timeouts in seconds: for the registry to answer and to end, and for the leader to remove what a dead host had.
 answer_seconds=60 end_seconds=90 removal_seconds=30

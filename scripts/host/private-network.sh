@@ -205,6 +205,7 @@ end_network() {
     network_volume data | xargs -r docker volume rm >/dev/null || true
   fi
   remove_keeper
+  remove_boot_routes
   say_kept_routes
 }
 
