@@ -46,6 +46,9 @@ settle_projects() {
     fail "--projects: this cluster is unsecured, so any host could join it and impersonate a project's database. Add --secure on each host, which secures an existing cluster without downtime (docs/guides/security.md)"
   has_network || fail '--projects requires the private network; add --network'
   [[ ,$network_projects, != *,"${project:-compose}",* ]] || fail "--projects: \"$project\" is Rollcall's own Compose project; remove it from the list"
+  # Docker 28 and earlier may not have this field.
+  [[ $(docker info --format '{{.FirewallBackend.Driver}}' 2>/dev/null) != nftables* ]] ||
+    fail '--projects: Docker on this host uses its nftables backend, which blocks traffic from other hosts to the containers of a project. Set "firewall-backend": "iptables" in /etc/docker/daemon.json, run "systemctl restart docker", which restarts all containers, then run this script again'
   say "containers within each of these projects can reach each other on all hosts that list the project: ${network_projects//,/, }"
 }
 

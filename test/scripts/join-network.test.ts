@@ -1,6 +1,7 @@
 /** How scripts/join.sh replaces and removes the container of the private network. */
 import assert from 'node:assert/strict'
 import { readFileSync, rmSync } from 'node:fs'
+import { assertMentions } from '../mentions.ts'
 import { matchSnapshot } from '../snapshot.ts'
 import { JoinStandIn, linesWith, settings } from './join-stand-in.ts'
 
@@ -47,5 +48,16 @@ describe('scripts/join.sh on a host of the private network', () => {
     const { code, output, steps, values } = run('--no-network', '*" remove "*) [[ -e $0.started ]] ;;')
     assert.deepEqual([code, steps, values.COMPOSE_FILE], [0, ['remove', 'up', 'remove'], 'compose.yml'], output)
     assert.doesNotMatch(output, /could not/)
+  })
+
+  it("keeps the projects that it has on Docker's nftables backend", () => {
+    const { code, output, values } = run('', '*FirewallBackend*) echo nftables ;;', 'NETWORK_PROJECTS=blog\n')
+    assert.deepEqual([code, values.NETWORK_PROJECTS], [0, 'blog'], output)
+  })
+
+  it('accepts --projects if Docker does not name its firewall backend', () => {
+    const { output } = run('--secure --projects blog', '*FirewallBackend*) echo no such field >&2; exit 1 ;;')
+    assertMentions(output, 'NETWORK_PROJECTS=blog')
+    assert.doesNotMatch(output, /no such field/)
   })
 })

@@ -35,6 +35,11 @@ describe('scripts/join.sh says plainly what is wrong', () => {
     ['a link-local address of its own', { words: '--public-ip FE80::1' }, 'FE80::1'],
     ['an IPv6 address to join from an IPv4 address', { file: settings, words: 'fd77::16' }, 'fd77::16'],
     ['the private network in an open cluster', { words: '--network' }, '--insecure'],
+    [
+      "projects on Docker's nftables backend",
+      { words: '--secure --network --projects blog', answers: '*FirewallBackend*) echo nftables+firewalld ;;' },
+      '"firewall-backend": "iptables"',
+    ],
   ]
   for (const [title, options, fact] of table) it(title, () => assertRefuses(options, fact))
 

@@ -52,6 +52,9 @@ scripts/join.sh says plainly what is wrong an IPv6 address to join from an IPv4 
 scripts/join.sh says plainly what is wrong the private network in an open cluster:
   - |
     scripts/join.sh: --network: this cluster is unsecured, so any host could join it and reach every container in the private network. Add --secure to secure the cluster, or --insecure to accept the risk
+scripts/join.sh says plainly what is wrong projects on Docker's nftables backend:
+  - |
+    scripts/join.sh: --projects: Docker on this host uses its nftables backend, which blocks traffic from other hosts to the containers of a project. Set "firewall-backend": "iptables" in /etc/docker/daemon.json, run "systemctl restart docker", which restarts all containers, then run this script again
 scripts/join.sh says plainly what is wrong a missing image of the private network:
   - |
     scripts/join.sh: the image rollcall/network is missing, and this directory has no sources to build it from. On a host that has a clone of the repository, run scripts/images.sh network && scripts/join.sh --hand-out, then run the new join command here. Alternatively, unpack the release archive again
