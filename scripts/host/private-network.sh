@@ -62,17 +62,26 @@ is_taken() { # tcp|udp PORT ADDRESS
 
 # Runs before anything is changed: a registry that cannot be started again would leave this host without names.
 expect_network_ports() {
-  local names_port registry who each
+  local names_port listener_port registry who each
   names_port=$(was NETWORK_DNS_PORT) hosts_port=$(was NETWORK_PORT)
   names_port=${names_port:-8654} hosts_port=${hosts_port:-51820}
   for each in "$names_port" "$hosts_port"; do
     [[ $each =~ ^[1-9][0-9]{0,4}$ && $each -le 65535 ]] ||
       fail "NETWORK_DNS_PORT and NETWORK_PORT in compose/.env: expected port numbers, received \"$each\""
   done
+  listener_port=$(was NETWORK_LISTENER_PORT)
+  listener_port=${listener_port:-8656}
+  [[ $listener_port =~ ^[1-9][0-9]{0,4}$ && $listener_port -le 65535 && $listener_port != "$names_port" ]] ||
+    fail "NETWORK_LISTENER_PORT in compose/.env: expected a port number other than NETWORK_DNS_PORT ($names_port), received \"$listener_port\""
   registry=$(docker inspect --format '{{.State.Running}} {{json .Config.Env}}' "$(container_of registry)" 2>/dev/null) || true
   if [[ $registry != "true "*"\"NETWORK_DNS_PORT=$names_port\""* ]] && is_taken "tcp|udp" "$names_port" "$dns_bind"; then
     who=$(holder "$names_port") || true
     fail "${who:-another process} is using $dns_bind:$names_port, which the private network needs for DNS; set NETWORK_DNS_PORT to a free port in compose/.env, then run this script again"
+  fi
+  # A running network container may hold the port itself. It reports a port that it cannot bind.
+  if ! is_running network && is_taken "tcp|udp" "$listener_port" "$dns_bind"; then
+    who=$(holder "$listener_port") || true
+    fail "${who:-another process} is using $dns_bind:$listener_port, which the private network needs for its DNS listener; set NETWORK_LISTENER_PORT to a free port in compose/.env, then run this script again"
   fi
   if ! has_tunnel && is_taken udp "$hosts_port" any; then
     who=$(holder "$hosts_port") || true

@@ -64,7 +64,7 @@ host_network_options() {
 
 use_only_env_file() {
   local key
-  for key in "${keys[@]}" FORMER_RECURSOR PROXIED_SOCKET REGISTRATOR_ENGINE NETWORK_PORT NETWORK_DNS_PORT NETWORK_MTU; do unset "$key"; done
+  for key in "${keys[@]}" FORMER_RECURSOR PROXIED_SOCKET REGISTRATOR_ENGINE NETWORK_PORT NETWORK_DNS_PORT NETWORK_LISTENER_PORT NETWORK_MTU; do unset "$key"; done
 }
 
 is_asked() { [[ -z ${yes:-} && -t 0 && -t 2 ]]; }

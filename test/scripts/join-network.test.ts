@@ -50,6 +50,14 @@ describe('scripts/join.sh on a host of the private network', () => {
     assert.doesNotMatch(output, /could not/)
   })
 
+  it('refuses a listener port that another program has, but not the one that its own container has', () => {
+    host.program('bin/ss', '#!/bin/sh\n[ "$2" != "sport = :8656" ] || echo udp UNCONN 0 0 172.17.0.1:8656')
+    const { code, output } = host.run({ file })
+    assert.equal(code, 1, output)
+    matchSnapshot(linesWith(output, 'NETWORK_LISTENER_PORT'))
+    assert.equal(run('', running).code, 0)
+  })
+
   it("keeps the projects that it has on Docker's nftables backend", () => {
     const { code, output, values } = run('', '*FirewallBackend*) echo nftables ;;', 'NETWORK_PROJECTS=blog\n')
     assert.deepEqual([code, values.NETWORK_PROJECTS], [0, 'blog'], output)

@@ -36,6 +36,11 @@ describe('scripts/join.sh says plainly what is wrong', () => {
     ['an IPv6 address to join from an IPv4 address', { file: settings, words: 'fd77::16' }, 'fd77::16'],
     ['the private network in an open cluster', { words: '--network' }, '--insecure'],
     [
+      'a listener port that is no port',
+      { file: `${settings}NETWORK_LISTENER_PORT=65536\n`, words: '--network --insecure' },
+      'NETWORK_LISTENER_PORT',
+    ],
+    [
       "projects on Docker's nftables backend",
       { words: '--secure --network --projects blog', answers: '*FirewallBackend*) echo nftables+firewalld ;;' },
       '"firewall-backend": "iptables"',

@@ -52,6 +52,9 @@ scripts/join.sh says plainly what is wrong an IPv6 address to join from an IPv4 
 scripts/join.sh says plainly what is wrong the private network in an open cluster:
   - |
     scripts/join.sh: --network: this cluster is unsecured, so any host could join it and reach every container in the private network. Add --secure to secure the cluster, or --insecure to accept the risk
+scripts/join.sh says plainly what is wrong a listener port that is no port:
+  - |
+    scripts/join.sh: NETWORK_LISTENER_PORT in compose/.env: expected a port number other than NETWORK_DNS_PORT (8654), received "65536"
 scripts/join.sh says plainly what is wrong projects on Docker's nftables backend:
   - |
     scripts/join.sh: --projects: Docker on this host uses its nftables backend, which blocks traffic from other hosts to the containers of a project. Set "firewall-backend": "iptables" in /etc/docker/daemon.json, run "systemctl restart docker", which restarts all containers, then run this script again
