@@ -2,7 +2,6 @@
 #
 #   forget_former_recursor    before the registry is replaced: takes the name server that an earlier release has chosen out of use
 #   is_firewalled             succeeds when the registry answers this host, and none of its containers
-#   say_firewall_rule         says which rule lets them in
 #   docker_asks_registry      succeeds when the engine gives new containers the registry as their first name server
 #   agrees_to_docker_dns      says why that is needed; on a terminal it asks, and succeeds after a yes
 #   use_docker_dns            writes it into daemon.json, restarts the engine, and starts the containers that ran. Where that fails, the former file is put back
@@ -41,14 +40,6 @@ forget_former_recursor() {
 is_firewalled() {
   local query=("$dns_bind" consul.service.consul)
   ! answers_dns "${query[@]}" bridge && answers_dns "${query[@]}" host && ! answers_dns "${query[@]}" bridge
-}
-
-# The same rules as in registry/src/diagnosis/problems/docker-host-problems.ts.
-say_firewall_rule() {
-  local rule='iptables -I INPUT -i $each -j ACCEPT' note='as root, and add the rules to your firewall configuration so that they survive a reboot'
-  if grep -qs '^ENABLED=yes' /etc/ufw/ufw.conf; then rule='ufw allow in on $each' note='as root'; fi
-  say "to allow traffic from Docker's networks, run this $note:"
-  echo "  for each in docker0 br-+ rollcall+; do $rule; done"
 }
 
 docker_asks_registry() {

@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict'
+import { assertMentions } from '../../../../test/mentions.ts'
 import { matchSnapshot } from '../../../../test/snapshot.ts'
 import { PageReader } from '../../../test/web/page-reader.ts'
 import type { Notice } from '../../api/notices.ts'
+import { privateNetworkService } from '../../model.ts'
 
 const notice = (given: Partial<Notice>): Notice => ({
   ...{ kind: '', subject: '', service: '', reason: '', since: 0, facts: {} },
@@ -29,6 +31,13 @@ describe('faults of a Docker host', () => {
     }
     reader.api.notices.report('test', [])
     assert.deepEqual((await reader.open('')).problemIds, [])
+  })
+
+  it('name the DNS ports of the private network on a host that has it', async () => {
+    const reader = new PageReader()
+    reader.register({ name: 'golden', services: [{ name: privateNetworkService }] })
+    reader.api.notices.report('test', [notice({ kind: 'dns-blocked', subject: '172.17.0.1' })])
+    assertMentions(`${(await reader.open('')).lead}`, 8654, 8656)
   })
 
   it('come before the hosts that seem to be lost by them', async () => {

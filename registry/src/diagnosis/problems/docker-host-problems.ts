@@ -4,6 +4,7 @@
  */
 import type { Notice } from '../../api/notices.ts'
 import { count, shortened } from '../../lib/counts.ts'
+import { privateNetworkService } from '../../model.ts'
 import type { ClusterState, HostState } from '../cluster-state.ts'
 import { failedRegistratorCheck } from '../health.ts'
 import { address, hostAddress } from '../links.ts'
@@ -13,7 +14,7 @@ import { collapseAbove, type Problem } from './problem.ts'
 interface ProblemText extends Pick<Problem, 'topic' | 'tone'> {
   /** @param where the name of a host, or a number of hosts */
   title(where: string): string
-  detail(notice: Notice): Phrase
+  detail(notice: Notice, host: HostState): Phrase
   command: string
 }
 
@@ -42,9 +43,15 @@ const problems: Readonly<Record<string, ProblemText>> = {
     topic: 'docker',
     tone: 'bad',
     title: (where) => `A firewall blocks containers from reaching the agent on ${where}`,
-    detail: ({ subject }) =>
-      phrase`Containers get no response from ${subject}:53, so they cannot resolve DNS names. Health checks of published ports may also fail. Allow incoming traffic from Docker's networks. An iptables rule lasts only until the next reboot. If you use ufw, replace the iptables command with ${code('ufw allow in on $each')}.`,
-    // The interfaces of Docker's networks, and of the private one. `scripts/host/docker-dns.sh` prints the same.
+    detail: ({ subject }, { instances }) => {
+      const hasNetwork = instances.some(({ service }) => service.name === privateNetworkService)
+      const firewalld = `for each in docker $(firewall-cmd --get-default-zone); do for port in ${hasNetwork ? '53 8654 8656' : 53}; do firewall-cmd --permanent --zone=$each --add-rich-rule="rule family=ipv4 destination address=${subject} port port=$port protocol="{tcp,udp}' accept'; done; done; firewall-cmd --reload`
+      const nftables = `for each in docker0 'br-*' 'rollcall*'; do nft insert rule inet filter input iifname "$each" accept; done`
+      return phrase`Containers get no response from ${subject}:53, so they cannot resolve DNS names. Health checks of published ports may also fail. Allow incoming traffic from Docker's networks.${
+        hasNetwork && ' The private network also needs its DNS ports, by default 8654 and 8656 (TCP and UDP).'
+      } If you use ufw, replace the iptables command with ${code('ufw allow in on $each')}. If you use firewalld, run ${code(firewalld)} instead. If you use nftables, run ${code(nftables)} with the name of your input chain. A rule that you add with iptables or nft lasts only until the next reboot.`
+    },
+    // The interfaces of Docker's networks, and of the private one. `scripts/host/firewall-advice.sh` prints the same.
     command: 'for each in docker0 br-+ rollcall+; do iptables -I INPUT -i $each -j ACCEPT; done',
   },
   'engine-unusable': {
@@ -76,16 +83,16 @@ export function dockerHostProblems({ hosts }: ClusterState): Problem[] {
   return Object.entries(problems).flatMap(([kind, { topic, tone, title, detail, command }]) => {
     const found = hosts.flatMap((host) => {
       const notice = host.notices.find((each) => each.kind === kind)
-      return notice === undefined || isReportedElsewhere(kind, host) ? [] : [{ name: host.node.name, notice }]
+      return notice === undefined || isReportedElsewhere(kind, host) ? [] : [{ name: host.node.name, host, notice }]
     })
-    const each = ({ name, notice }: (typeof found)[number]): Problem => ({
+    const each = ({ name, host, notice }: (typeof found)[number]): Problem => ({
       id: `${kind}/${hostAddress(name)}`,
       topic,
       tone,
       host: name,
       since: notice.since,
       title: phrase`${title(name)} (${time(notice.since, 'since')})`,
-      detail: detail(notice),
+      detail: detail(notice, host),
       next: { address: hostAddress(name), label: 'View host', command, on: name },
     })
     return collapseAbove(found, each, () => {

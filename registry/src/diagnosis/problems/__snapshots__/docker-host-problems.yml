@@ -15,7 +15,7 @@ faults of a Docker host are problems for as long as their notices last:
     - 1 service, 1 instance, 1 host. 1 instance has no health check.
     - ✕
     - A firewall blocks containers from reaching the agent on golden (since 1970-01-01 00:00:00 UTC)
-    - Containers get no response from 172.17.0.1:53, so they cannot resolve DNS names. Health checks of published ports may also fail. Allow incoming traffic from Docker's networks. An iptables rule lasts only until the next reboot. If you use ufw, replace the iptables command with ufw allow in on $each.
+    - Containers get no response from 172.17.0.1:53, so they cannot resolve DNS names. Health checks of published ports may also fail. Allow incoming traffic from Docker's networks. If you use ufw, replace the iptables command with ufw allow in on $each. If you use firewalld, run for each in docker $(firewall-cmd --get-default-zone); do for port in 53; do firewall-cmd --permanent --zone=$each --add-rich-rule="rule family=ipv4 destination address=172.17.0.1 port port=$port protocol="{tcp,udp}' accept'; done; done; firewall-cmd --reload instead. If you use nftables, run for each in docker0 'br-*' 'rollcall*'; do nft insert rule inet filter input iifname "$each" accept; done with the name of your input chain. A rule that you add with iptables or nft lasts only until the next reboot.
     - View host
   - - One problem needs attention
     - 1 service, 1 instance, 1 host. 1 instance has no health check.
