@@ -92,7 +92,7 @@ export function leavingTests(): void {
     await appRunsOn('host2')
     assert.deepEqual(traces('host2'), everything)
     assert.notEqual(projectTraces('host2'), '')
-    hosts.type('host2', 'docker run -d --name mine -e SERVICE_IGNORE=1 --entrypoint sleep rollcall/redis 1000')
+    hosts.type('host2', 'docker run -d --name mine --entrypoint sleep rollcall/registry 1000')
     const containers = () => hosts.type('host2', "docker ps -a --format '{{.Names}}'").split('\n').sort()
     const theirs = containers().filter((name) => !name.startsWith('rollcall-'))
     hosts.untilVotingAndSaved()
@@ -149,8 +149,7 @@ export function leavingTests(): void {
   })
 
   it('leave.sh --purge removes the tunnel, its key and the rules after the containers are gone', () => {
-    hosts.type('host2', 'docker rm -f $(docker ps -aq --filter name=^rollcall-)')
-    hosts.type('host2', 'docker ps -q --filter network=rollcall | xargs -r docker rm -f')
+    hosts.type('host2', 'docker rm -f $(docker ps -aq); docker run -d --entrypoint sleep rollcall/redis 1000')
     assert.match(networkTraces('host2'), /ROLLCALL/)
     const output = runScript('host2', 'leave.sh --purge --yes')
     assert.equal(networkTraces('host2') + projectTraces('host2'), '')
@@ -158,7 +157,7 @@ export function leavingTests(): void {
       hosts.type('host2', 'docker volume ls -q --filter name=network-data; nft list tables | grep rollcall; true'),
       '',
     )
-    // The container "mine" still runs.
+    // The routes stay, because a container still runs.
     const routes = () => hosts.type('host2', 'ip route show type unreachable')
     assert.match(routes(), /10\.210\.0\.0\/15/)
     hosts.type('host2', /ip route flush .*/.exec(output)?.[0] ?? assert.fail(output))
