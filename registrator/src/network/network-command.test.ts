@@ -4,7 +4,7 @@ import { networkUsage, parseNetworkOptions } from './network-command.ts'
 
 const parse = (line: string, env = {}) => parseNetworkOptions(line.split(' '), env)
 const defaults = {
-  ...{ remove: false, registry: 'consul://x', port: 51820, mtu: 1420, dns: undefined },
+  ...{ action: 'run', registry: 'consul://x', port: 51820, listenerPort: 8656, mtu: 1420, dns: undefined },
   ...{ key: '/data/network/private-key', tokenFile: undefined, projects: [] },
 }
 
@@ -31,7 +31,7 @@ describe('the options of "registrator network"', () => {
       'remove consul://x -port 7',
       'remove -port 7 -- consul://x',
     ]) {
-      assert.deepEqual(parse(line), { ...defaults, remove: true, port: 7 })
+      assert.deepEqual(parse(line), { ...defaults, action: 'remove', port: 7 })
     }
   })
 

@@ -2,17 +2,17 @@ import assert from 'node:assert/strict'
 import type { CatalogServiceShape } from 'registry/client'
 import { assertMentions } from '../../../test/mentions.ts'
 import { matchSnapshot } from '../../../test/snapshot.ts'
+import { emptyKernel, subnet } from '../../test/network-host.ts'
 import { imageRules } from '../../test/rules.ts'
 import { containerFromInspect } from '../docker/container.ts'
 import { desiredServices } from '../services/desired-services.ts'
-import { freeSubnet, parseSubnet, type Subnet, subnetText } from '../subnet.ts'
+import { freeSubnet, subnetText } from '../subnet.ts'
 import { foreignRoutes, noSubnetText } from './foreign-routes.ts'
 import { readHostEntries } from './host-entries.ts'
 import { type KernelState, readRoutes, readRules, readTunnel, type Tunnel } from './kernel-state.ts'
 import { type Command, networkPlan, removalPlan } from './network-plan.ts'
 import { type PeerLiveness, peerReachability } from './peer-reachability.ts'
 
-const subnet = (text: string): Subnet => parseSubnet(text) ?? assert.fail(text)
 const key = (letter: string) => `${letter.repeat(43)}=`
 
 describe('subnets of the private network', () => {
@@ -57,12 +57,14 @@ describe('the plan for the kernel of a host', () => {
   const desired = {
     ...{ subnet: subnet('10.210.1.0/24'), port: 51820, mtu: 1420, privateKeyFile: '/key', publicKey: key('a') },
     ...{ dns: '172.17.0.1:8654', guests: ['172.18.0.2'], needsMasquerade: false, moved: new Set<string>(), now: 1000 },
+    ...{ downHosts: new Set<string>(), guarded: [subnet('10.210.0.0/15')] },
     others: [
       { host: 'host2', subnet: subnet('10.210.2.0/24'), publicKey: key('b'), address: '10.0.77.16', port: 51820 },
     ],
   }
   const docker = ['-N FORWARD', '-N DOCKER-USER', '-A FORWARD -j DOCKER-USER', '-A DOCKER-USER -j RETURN']
   const bare: KernelState & { tunnel: Tunnel } = {
+    ...emptyKernel,
     tunnel: { publicKey: '(none)', port: 40000, peers: [], mtu: 1420, isUp: false, addresses: [] },
     routes: readRoutes('[{"dst":"default","dev":"ens160"},{"dst":"10.210.1.1","dev":"rollcall","type":"local"}]'),
     rules: {
@@ -72,6 +74,9 @@ describe('the plan for the kernel of a host', () => {
   }
   /** The kernel's state after `networkPlan(desired, bare)`. */
   const right: KernelState & { tunnel: Tunnel } = {
+    unreachable: desired.guarded,
+    unreadableTables: [],
+    nftChains: [{ family: 'ip', table: 'rollcall', name: 'fragment_1420', type: 'filter', hook: 'prerouting' }],
     tunnel: readTunnel(
       '[{"mtu":1420,"flags":["POINTOPOINT","UP"],"addr_info":[{"local":"10.210.1.1"}]}]',
       `private\t${key('a')}\t51820\toff\n${key('b')}\t(none)\t10.0.77.16:51820\t10.210.2.0/24\t990\t12\t34\t25\n`,
@@ -81,25 +86,32 @@ describe('the plan for the kernel of a host', () => {
 :FORWARD DROP [0:0]
 :DOCKER-USER - [0:0]
 :ROLLCALL - [0:0]
+:ROLLCALL-P-GUARD - [0:0]
+-A OUTPUT -j ROLLCALL-P-GUARD
 -A DOCKER-USER -j ROLLCALL
 -A DOCKER-USER -j RETURN
+-A ROLLCALL -j ROLLCALL-P-GUARD
 -A ROLLCALL -i rollcall -o rollcall0 -j ACCEPT
 -A ROLLCALL -i rollcall0 -o rollcall -j ACCEPT
 -A ROLLCALL -s 172.18.0.2/32 -o rollcall0 -j ACCEPT
 -A ROLLCALL -d 172.18.0.2/32 -i rollcall0 -m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT
 -A ROLLCALL -o rollcall -j DROP
 -A ROLLCALL ! -i rollcall0 -o rollcall0 -m conntrack ! --ctstate RELATED,ESTABLISHED,DNAT -j DROP
+-A ROLLCALL-P-GUARD -o rollcall -j RETURN
+-A ROLLCALL-P-GUARD -o rollcall0 -j RETURN
+-A ROLLCALL-P-GUARD -o lo -j RETURN
+-A ROLLCALL-P-GUARD -d 10.210.0.0/15 -j DROP
 COMMIT
 *nat
 :PREROUTING ACCEPT [0:0]
 :POSTROUTING ACCEPT [0:0]
 :ROLLCALL-NAMES - [0:0]
 :ROLLCALL-SOURCE - [0:0]
--A PREROUTING -i rollcall0 -j ROLLCALL-NAMES
+-A PREROUTING -j ROLLCALL-NAMES
 -A POSTROUTING -j ROLLCALL-SOURCE
 -A POSTROUTING -s 10.210.1.0/24 ! -o rollcall0 -j MASQUERADE
--A ROLLCALL-NAMES -p udp -m udp --dport 53 -j DNAT --to-destination 172.17.0.1:8654
--A ROLLCALL-NAMES -p tcp -m tcp --dport 53 -j DNAT --to-destination 172.17.0.1:8654
+-A ROLLCALL-NAMES -i rollcall0 -p udp -m udp --dport 53 -j DNAT --to-destination 172.17.0.1:8654
+-A ROLLCALL-NAMES -i rollcall0 -p tcp -m tcp --dport 53 -j DNAT --to-destination 172.17.0.1:8654
 -A ROLLCALL-SOURCE -s 10.210.1.0/24 -d 10.210.0.0/15 -j ACCEPT
 COMMIT
 `),
@@ -116,23 +128,30 @@ COMMIT
 
   it('makes everything, and finds nothing to do afterwards', () => {
     assert.deepEqual(lines(networkPlan(desired, bare)), [
-      `wg set rollcall private-key /key listen-port 51820 peer ${key('b')} endpoint 10.0.77.16:51820 persistent-keepalive 25 allowed-ips 10.210.2.0/24`,
-      'address add 10.210.1.1/32 dev rollcall',
-      'link set dev rollcall up',
-      'route add 10.210.2.0/24 dev rollcall',
+      'route replace unreachable 10.210.0.0/15 metric 4210',
       '*nat',
       ':ROLLCALL-SOURCE - [0:0]',
       '-A ROLLCALL-SOURCE -s 10.210.1.0/24 -d 10.210.0.0/15 -j ACCEPT',
       '-I POSTROUTING -j ROLLCALL-SOURCE',
       ':ROLLCALL-NAMES - [0:0]',
       ...right.rules.nat.filter((line) => line.startsWith('-A ROLLCALL-NAMES ')),
-      '-I PREROUTING -i rollcall0 -j ROLLCALL-NAMES',
+      '-I PREROUTING -j ROLLCALL-NAMES',
       'COMMIT',
       '*filter',
+      ':ROLLCALL-P-GUARD - [0:0]',
+      ...right.rules.filter.filter((line) => line.startsWith('-A ROLLCALL-P-GUARD ')),
+      '-I OUTPUT -j ROLLCALL-P-GUARD',
       ':ROLLCALL - [0:0]',
       ...right.rules.filter.filter((line) => line.startsWith('-A ROLLCALL ')),
       '-I DOCKER-USER -j ROLLCALL',
       'COMMIT',
+      'add table ip rollcall',
+      'add chain ip rollcall fragment_1420 { type filter hook prerouting priority 0; }',
+      'add rule ip rollcall fragment_1420 ip daddr { 10.210.0.0/15, 10.212.0.0/14 } ip protocol udp ip length > 1420 ip frag-off set 0',
+      `wg set rollcall private-key /key listen-port 51820 peer ${key('b')} endpoint 10.0.77.16:51820 persistent-keepalive 25 allowed-ips 10.210.2.0/24`,
+      'address add 10.210.1.1/32 dev rollcall',
+      'link set dev rollcall up',
+      'route add 10.210.2.0/24 dev rollcall',
     ])
     assert.deepEqual(networkPlan(desired, right), [])
   })
@@ -156,7 +175,14 @@ COMMIT
 
   it("leaves a route alone that leads another host's addresses elsewhere", () => {
     const routes = readRoutes('[{"dst":"10.210.2.0/24","dev":"eth1"}]')
-    assert.deepEqual(networkPlan(desired, { ...right, routes }), [])
+    // The host may need that route, so only the containers of the network are kept from it.
+    assert.deepEqual(lines(networkPlan(desired, { ...right, routes })), [
+      '*filter',
+      ':ROLLCALL-P-GUARD - [0:0]',
+      ...right.rules.filter.filter((line) => /^-A ROLLCALL-P-GUARD .* RETURN$/.test(line)),
+      '-A ROLLCALL-P-GUARD -d 10.210.0.0/15 -i rollcall0 -j DROP',
+      'COMMIT',
+    ])
     const broad = readRoutes('[{"dst":"10.0.0.0/8","dev":"eth1"}]')
     assert.deepEqual(lines(networkPlan(desired, { ...right, routes: broad })), ['route add 10.210.2.0/24 dev rollcall'])
   })
@@ -176,11 +202,11 @@ COMMIT
     const standby = '-A PREROUTING -j ROLLCALL-DNS'
     const during = { ...right, rules: { ...right.rules, nat: [standby, ...right.rules.nat] } }
     assert.deepEqual(networkPlan(desired, during), [])
-    const own = '-A PREROUTING -i rollcall0 -j ROLLCALL-NAMES'
+    const own = '-A PREROUTING -j ROLLCALL-NAMES'
     const nat = during.rules.nat.filter((line) => line !== own)
     assert.deepEqual(lines(networkPlan(desired, { ...during, rules: { ...during.rules, nat } })), [
       '*nat',
-      '-I PREROUTING 2 -i rollcall0 -j ROLLCALL-NAMES',
+      '-I PREROUTING 2 -j ROLLCALL-NAMES',
       'COMMIT',
     ])
   })
@@ -189,8 +215,9 @@ COMMIT
     assert.deepEqual(removalPlan({ ...bare, tunnel: undefined }), [])
     const others = { ...right.rules, nat: [...right.rules.nat, '-N ROLLCALL-DNS', '-A PREROUTING -j ROLLCALL-DNS'] }
     assert.deepEqual(lines(removalPlan({ ...right, rules: others })), [
+      'link delete dev rollcall',
       '*nat',
-      '-D PREROUTING -i rollcall0 -j ROLLCALL-NAMES',
+      '-D PREROUTING -j ROLLCALL-NAMES',
       '-F ROLLCALL-NAMES',
       '-D POSTROUTING -j ROLLCALL-SOURCE',
       '-F ROLLCALL-SOURCE',
@@ -200,9 +227,12 @@ COMMIT
       '*filter',
       '-D DOCKER-USER -j ROLLCALL',
       '-F ROLLCALL',
+      '-D OUTPUT -j ROLLCALL-P-GUARD',
+      '-F ROLLCALL-P-GUARD',
       '-X ROLLCALL',
+      '-X ROLLCALL-P-GUARD',
       'COMMIT',
-      'link delete dev rollcall',
+      'delete table ip rollcall',
     ])
   })
 })

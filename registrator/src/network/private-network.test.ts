@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import type { CatalogServiceShape, Client } from 'registry/client'
+import { dockerState, emptyKernel, subnet } from '../../test/network-host.ts'
 import { ContainerObserver } from './containers/container-observer.ts'
 import type { NetworkContext } from './context.ts'
 import type { DockerNetwork } from './docker-network.ts'
@@ -20,10 +21,10 @@ const instance = (Node: string, subnet: string, letter: string, CreateIndex: num
 const networkOf = (context: NetworkContext) => new PrivateNetwork(context, new HealthMonitor(context))
 
 /** A host without a registry, whose kernel has nothing of the network. */
-function lonelyHost(files: Record<string, string>, answersDns: boolean, projects?: object) {
+function lonelyHost(files: Record<string, string>, answersDns: boolean, containers?: object) {
   const commands: string[] = []
   const clock = { now: 1_000_000 }
-  const state: KernelState = { tunnel: undefined, routes: [], rules: { filter: [], nat: [] } }
+  const state: KernelState = { ...emptyKernel, tunnel: undefined }
   const tools = {
     state: async () => state,
     makeTunnel: async () => readTunnel('[{"mtu":1420,"flags":[],"addr_info":[]}]', '(none)\t(none)\t40000\toff\n'),
@@ -33,12 +34,14 @@ function lonelyHost(files: Record<string, string>, answersDns: boolean, projects
     publicKey: async () => key('a'),
     queryDns: async () => (answersDns ? 'found' : 'silent'),
     read: async (file: string) => files[file] ?? assert.fail('no such file'),
+    write: async () => {},
   }
   const network = networkOf({
     client: { catalog: { service: () => Promise.reject(new Error('connection refused')) } } as unknown as Client,
     docker: { guests: async () => [], needsMasquerade: async () => false } as unknown as DockerNetwork,
     tools: tools as unknown as HostTools,
-    projects: projects as never,
+    containers: containers as never,
+    wake: () => {},
     ...{ log: () => {}, port: 51820, mtu: 1420, privateKeyFile: '/key', dns: '172.17.0.1:8654' },
     ...{ now: () => clock.now, timeText: String },
   })
@@ -47,14 +50,16 @@ function lonelyHost(files: Record<string, string>, answersDns: boolean, projects
 
 describe('a host of the private network for which all is well', () => {
   /** A host alone in its cluster. Its kernel takes on the rules of the first plan; `calls` has what each round asks for. */
-  async function calmHost(projects?: object) {
+  async function calmHost(containers?: object) {
     const calls: string[] = []
     const noted = (name: string, value?: unknown) => async () => calls.push(name) && value
     const facts = '[{"mtu":1420,"flags":["UP"],"addr_info":[{"local":"10.210.1.1"}]}]'
     const world = { now: 0, index: 7, guests: [] as string[], rules: { filter: [], nat: [] } as KernelState['rules'] }
     const state = async () => ({
+      ...emptyKernel,
       tunnel: readTunnel(facts, `-\t${key('a')}\t51820\toff`),
-      routes: [],
+      unreachable: [subnet('10.210.0.0/15')],
+      nftChains: [{ family: 'ip', table: 'rollcall', name: 'fragment_1420' }],
       rules: world.rules,
     })
     async function execute({ input = [] }: Command) {
@@ -78,7 +83,8 @@ describe('a host of the private network for which all is well', () => {
       } as never,
       tools: { state, recentState: state, execute, publicKey: async () => key('a'), write: nothing } as never,
       ...{ log: () => {}, port: 51820, mtu: 1420, privateKeyFile: '/key', dns: undefined },
-      projects: projects as never,
+      containers: containers as never,
+      wake: () => {},
       ...{ now: () => world.now, timeText: String },
     })
     async function round(isUrgent = false): Promise<string> {
@@ -116,19 +122,19 @@ describe('a host of the private network for which all is well', () => {
   it('reads Docker in each round until it has answered after an event', async () => {
     const docker = { isBusy: false, emit: () => {} }
     const observer = new ContainerObserver({
-      names: ['blog'],
+      projects: [],
       docker: {
         async subscribe(onChange) {
           docker.emit = onChange
           return false
         },
-        state: async () => (docker.isBusy ? assert.fail('timeout') : { containers: [], networks: [] }),
+        state: async () => (docker.isBusy ? assert.fail('timeout') : dockerState([])),
       },
       tools: { read: async () => '' },
       ...{ dnsAddress: '172.17.0.1', slotsFile: '', onChange() {}, now: () => 0 },
     })
-    const listener = { listen: async () => ({ udp: 1, tcp: 2 }), holdLease() {}, warnings: [] }
-    const { round } = await calmHost({ observer, listener, names: { serve() {} } })
+    const parts = { lease: { hold() {}, warnings: [] }, probe: { run() {} }, names: { serve() {} } }
+    const { round } = await calmHost({ observer, ...parts })
     docker.isBusy = true
     docker.emit()
     assert.deepEqual([await round(true), await round()], ['full report', 'full report'])
@@ -145,7 +151,7 @@ describe('a host of the private network whose registry is away', () => {
     const { network, commands } = lonelyHost(files, true)
     await network.restore()
     assert.match(
-      commands[0] ?? '',
+      commands.find((command) => command.startsWith('wg ')) ?? '',
       /^wg set rollcall .* endpoint 10\.0\.77\.16:51820 .* allowed-ips 10\.210\.2\.0\/24$/,
     )
     assert.ok(commands.includes('route add 10.210.2.0/24 dev rollcall'))
@@ -179,11 +185,11 @@ describe('a host of the private network whose registry is away', () => {
     }
   })
 
-  it('changes nothing when it was in no network, or its notes are damaged', async () => {
+  it('only blocks the addresses when it was in no network, or its notes are damaged', async () => {
     for (const damaged of [{}, { '/key.hosts': '{"host":' }, { '/key.hosts': '{"instances":7}' }]) {
       const { network, commands } = lonelyHost(damaged, true)
       await network.restore()
-      assert.deepEqual(commands, [])
+      assert.deepEqual(commands, ['ip -batch -', 'route replace unreachable 10.210.0.0/15 metric 4210'])
     }
   })
 })

@@ -1,141 +1,36 @@
 import assert from 'node:assert/strict'
-import { type ProjectContainer, projectMeta, readProjects } from 'registry/projects'
+import { readProjects } from 'registry/projects'
 import { assertMentions } from '../../../../test/mentions.ts'
 import { matchSnapshot } from '../../../../test/snapshot.ts'
-import { parseSubnet, type Subnet, subnetText } from '../../subnet.ts'
-import type { HostEntry } from '../host-entries.ts'
-import { initialState, plan } from '../host-plan.ts'
-import { type KernelState, readRoutes, readTunnel, type Table } from '../kernel-state.ts'
-import { ContainerNames } from '../names/container-names.ts'
+import { databaseHost, emptyKernel, host, inspected, routesOf, settings, subnet } from '../../../test/network-host.ts'
+import { subnetText } from '../../subnet.ts'
+import type { KernelState, Table } from '../kernel-state.ts'
 import { parseNetworkOptions } from '../network-command.ts'
-import { type DesiredProjects, networkPlan, removalPlan } from '../network-plan.ts'
-import { ContainerObserver } from './container-observer.ts'
-import type { InspectedContainer, ListedNetwork } from './local-containers.ts'
+import { networkPlan, removalPlan } from '../network-plan.ts'
+import type { ContainerPlan } from './container-plan.ts'
 import { addressCount, assignSlots, blockOf } from './tunnel-addresses.ts'
 
-const subnet = (text: string) => parseSubnet(text) as Subnet
-const network = (Name: string, project?: string): ListedNetwork => ({
-  ...{ Id: Name.replace('_', '').padEnd(64, '0'), Name, Driver: 'bridge', Internal: false },
-  Labels: project === undefined ? {} : { 'com.docker.compose.project': project },
-})
-const networks = [
-  network('blog_default', 'blog'),
-  network('forum_default', 'forum'),
-  network('app_default', 'app'),
-  network('a-proxy'),
-]
-
-function inspected(
-  project: string,
-  service: string,
-  addresses: Record<string, string>,
-  HostConfig = {},
-): InspectedContainer {
-  const Labels = { 'com.docker.compose.project': project, 'com.docker.compose.service': service }
-  const attachments = Object.entries(addresses).map(([name, IPAddress]) => [
-    name,
-    { IPAddress, Aliases: ['0123456789ab', service] },
-  ])
-  const NetworkSettings = { Networks: Object.fromEntries(attachments) }
-  return {
-    Id: '0123456789abcdef',
-    Name: `/${project}-${service}-1`,
-    State: { Running: true },
-    Config: { Labels },
-    HostConfig,
-    NetworkSettings,
-  }
-}
-
-function entry(number: number, ...dbs: [project: string, address: string][]): HostEntry {
-  const host = `host${number}`
-  const containers = dbs.map(
-    ([project, address]): ProjectContainer => ({
-      ...{ host, project, name: `${project}-db-${number}`, isRunning: address !== '', address, nameFault: undefined },
-      networks: [{ name: `${project}_default`, aliases: ['db'], isInternal: false }],
-    }),
-  )
-  const { meta } = projectMeta(
-    dbs.map(([project]) => project),
-    containers,
-  )
-  return {
-    host,
-    subnet: subnet(`10.210.${number}.0/24`),
-    publicKey: `${number}`,
-    address: `10.0.77.${number}`,
-    port: 51820,
-    meta,
-  }
-}
-const own = entry(1)
-const tunnel = readTunnel('[{"mtu":1420,"flags":["UP"]}]', '\t\t1\toff')
-const settings = {
-  ...{ port: 51820, mtu: 1420, privateKeyFile: '', publicKey: '1', dns: '172.17.0.1:8654' },
-  ...{ guests: [], needsMasquerade: false, now: 0 },
-}
-const host2 = entry(2, ['blog', '10.212.4.1'], ['forum', '10.212.4.2'], ['app', '10.212.4.3'])
-
-/** A host with two projects. `apply` observes them, plans, and then saves and serves what the plan says. */
-function host(containers: InspectedContainer[], files: Record<string, string> = {}) {
-  const docker = { containers, emit: () => {} }
-  const timeout = { wait: async () => {} }
-  const dead = new Set<string>()
-  const observer = new ContainerObserver({
-    names: ['blog', 'forum'],
-    docker: {
-      async subscribe(onChange) {
-        docker.emit = onChange
-        return false
-      },
-      state: async () => ({ containers: docker.containers, networks }),
-    },
-    tools: { read: async (file) => files[file] ?? assert.fail(file) },
-    ...{ dnsAddress: '172.17.0.1', slotsFile: '/slots', onChange() {}, now: () => 0 },
-  })
-  const names = new ContainerNames({
-    observer,
-    dns: { address: '172.17.0.1', port: 8654 },
-    isAlive: (name) => !dead.has(name),
-    timeout: () => timeout.wait(),
-  })
-  let state = initialState
-  const planned = () => state.projects ?? assert.fail('no plan')
-  const apply = async (others = [host2], routes = '[]') => {
-    const projects = { ...(await observer.observe()), ports: { udp: 1001, tcp: 1002 } }
-    const kernel = { tunnel, routes: readRoutes(routes), rules: { filter: [], nat: [] } }
-    const next = plan({ ...settings, own, others, kernel, projects }, state)
-    if (next.slotsToSave) files['/slots'] = JSON.stringify(next.slotsToSave)
-    names.serve(next.names ?? assert.fail('no names'))
-    state = next.state
-    return planned().rules
-  }
-  const published = () =>
-    readProjects('host1', planned().meta).containers.map(({ name, address }) => `${name} ${address}`)
-  return { names, docker, timeout, dead, apply, planned, published }
-}
+const host2 = databaseHost(2, ['blog', '10.212.4.1'], ['forum', '10.212.4.2'], ['app', '10.212.4.3'])
 const webs = ['blog', 'forum', 'app'].map((project, at) =>
   inspected(project, 'web', { [`${project}_default`]: `172.2${at}.0.2` }),
 )
-const rulesOf = ({ chains }: DesiredProjects, name: string) =>
-  chains.find((each) => each.name === `ROLLCALL-P-${name}`)?.rules
+const rulesOf = ({ rules }: ContainerPlan, name: string) =>
+  rules.chains.find((each) => each.name === `ROLLCALL-P-${name}`)?.rules
 
 describe('the projects that a host has named', () => {
   it('each finds its own database, and a project that was not named none', async () => {
-    const { names, apply, published } = host(webs)
-    await apply()
+    const { answer, apply, published } = host(webs)
+    await apply([host2])
     assert.deepEqual(published(), ['blog-web-1 10.212.2.1', 'forum-web-1 10.212.2.2'])
-    const found = await Promise.all(
-      ['172.20.0.2', '172.21.0.2', '172.22.0.2'].map((client) => names.addresses(client, 'db')),
-    )
+    const found = await Promise.all(['172.20.0.2', '172.21.0.2', '172.22.0.2'].map((client) => answer(client, 'db')))
     assert.deepEqual(found, [['10.212.4.1'], ['10.212.4.2'], undefined])
-    assert.equal(await names.addresses('172.20.0.2', 'forum-db-2'), undefined)
+    assert.equal(await answer('172.20.0.2', 'forum-db-2'), undefined)
   })
 
   it('lets a container through to its neighbours alone, from each of its networks', async () => {
-    const rules = await host([
-      inspected('blog', 'web', { blog_default: '172.20.0.2', 'a-proxy': '172.30.0.9' }),
-    ]).apply()
+    const rules = await host([inspected('blog', 'web', { blog_default: '172.20.0.2', 'a-proxy': '172.30.0.9' })]).apply(
+      [host2],
+    )
     assert.deepEqual(rulesOf(rules, '1'), [
       '-d 10.212.4.1/32 -o rollcall -j ACCEPT',
       '-s 10.212.4.1/32 -i rollcall -j ACCEPT',
@@ -143,6 +38,9 @@ describe('the projects that a host has named', () => {
     assert.deepEqual(rulesOf(rules, 'OUT')?.slice(2), [
       '-s 172.30.0.9/32 -i br-a-proxy00000 -m recent --rcheck --seconds 2 --name rollcall --mask 0.0.0.0 --rsource -j ROLLCALL-P-1',
       '-s 172.20.0.2/32 -i br-blogdefault0 -j ROLLCALL-P-1',
+      '-d 10.212.4.1/32 -j DROP',
+      '-d 10.212.4.2/32 -j DROP',
+      '-m recent --rcheck --seconds 2 --name rollcall --mask 0.0.0.0 --rsource -j ROLLCALL-P-REJECT',
       '-j DROP',
     ])
     // Another project may get its address in the shared network.
@@ -151,57 +49,53 @@ describe('the projects that a host has named', () => {
   })
 
   it('believes no host about addresses of another, and prefers instances on hosts that are alive', async () => {
-    const { names, dead, apply } = host(webs)
-    await apply([host2, entry(3, ['blog', '10.212.6.1'], ['forum', '10.212.4.1'])])
-    assert.deepEqual(await names.addresses('172.21.0.2', 'db'), ['10.212.4.2'])
-    assert.deepEqual(await names.addresses('172.20.0.2', 'db'), ['10.212.4.1', '10.212.6.1'])
-    dead.add('host2')
-    assert.deepEqual(await names.addresses('172.20.0.2', 'db'), ['10.212.6.1'])
-    await apply([entry(2, ['blog', ''])])
-    assert.deepEqual(await names.addresses('172.20.0.2', 'db'), [])
+    const { answer, world, apply } = host(webs)
+    await apply([host2, databaseHost(3, ['blog', '10.212.6.1'], ['forum', '10.212.4.1'])])
+    assert.deepEqual(await answer('172.21.0.2', 'db'), ['10.212.4.2'])
+    assert.deepEqual(await answer('172.20.0.2', 'db'), ['10.212.4.1', '10.212.6.1'])
+    world.dead.add('host2')
+    assert.deepEqual(await answer('172.20.0.2', 'db'), ['10.212.6.1'])
+    await apply([databaseHost(2, ['blog', ''])])
+    assert.deepEqual(await answer('172.20.0.2', 'db'), [])
   })
 
   it('a question waits for a container that has just started, and for no other news', async () => {
-    const { names, docker, timeout, apply } = host(webs)
-    await apply()
-    timeout.wait = () => new Promise(() => {})
-    docker.containers = [inspected('forum', 'web', { forum_default: '172.21.0.3' })]
-    docker.emit()
-    assert.deepEqual(await names.addresses('172.20.0.2', 'db'), ['10.212.4.1'])
-    const answer = names.addresses('172.21.0.3', 'db')
-    await apply()
-    assert.deepEqual(await answer, ['10.212.4.2'])
+    const { answer, run, apply } = host(webs)
+    await apply([host2])
+    run(...webs, inspected('forum', 'api', { forum_default: '172.21.0.3' }))
+    assert.deepEqual(await answer('172.20.0.2', 'db'), ['10.212.4.1'])
+    const waiting = answer('172.21.0.3', 'db')
+    await apply([host2])
+    assert.deepEqual(await waiting, ['10.212.4.2'])
   })
 
   it('a container of a shared network is not answered for the one that had its address', async () => {
     const web = (project: string, own: string) =>
       inspected(project, 'web', { [`${project}_default`]: own, 'a-proxy': '172.30.0.9' })
-    const { names, docker, timeout, apply } = host([web('blog', '172.20.0.2')])
-    await apply()
-    timeout.wait = () => new Promise(() => {})
-    docker.containers = [web('forum', '172.21.0.2')]
-    docker.emit()
-    const answer = names.addresses('172.30.0.9', 'db')
-    await apply()
-    assert.deepEqual(await answer, ['10.212.4.2'])
+    const { answer, run, apply } = host([web('blog', '172.20.0.2')])
+    await apply([host2])
+    run(web('forum', '172.21.0.2'))
+    const waiting = answer('172.30.0.9', 'db')
+    await apply([host2])
+    assert.deepEqual(await waiting, ['10.212.4.2'])
   })
 
   it('tells of a search domain under which another project may have the name', async () => {
     const { planned, apply } = host(webs, { '/etc/resolv.conf': 'search example.org service.consul\n' })
-    await apply()
+    await apply([host2])
     assert.equal(readProjects('host1', planned().meta).containers[0]?.nameFault, 'search')
   })
 
   it('containers keep their addresses through a new start of the program, unless its file is damaged', async () => {
     const files = {}
-    await host(webs, files).apply()
+    await host(webs, files).apply([host2])
     for (const [saved, address] of [
       [files, '10.212.2.2'],
       [{ '/slots': '[["x",7]]' }, '10.212.2.1'],
       [{ '/slots': '{' }, '10.212.2.1'],
     ] as const) {
       const again = host(webs.slice(1), { ...saved })
-      await again.apply()
+      await again.apply([host2])
       assert.deepEqual(again.published(), [`forum-web-1 ${address}`])
     }
   })
@@ -219,8 +113,8 @@ describe('the projects that a host has named', () => {
 
   it('tells of ndots, and of a route that is in the way', async () => {
     const { planned, apply } = host(webs, { '/etc/resolv.conf': 'nameserver 172.17.0.1\noptions timeout:1 ndots:1\n' })
-    const rules = await apply([host2], '[{"dst":"10.212.0.0/16","dev":"eth1"}]')
-    assert.deepEqual([...rules.blocks], [])
+    const rules = await apply([host2], { routes: routesOf('10.212.0.0/16 eth1') })
+    assert.deepEqual([...rules.blocks.keys()], ['host1'])
     assertMentions(planned().warnings[0], 'host2', '10.212.0.0/16', 'eth1')
     assertMentions(planned().warnings[1], 'ndots', 'daemon.json')
     matchSnapshot(planned().warnings)
@@ -239,8 +133,8 @@ describe('the projects that a host has named', () => {
         [inspected('blog', 'web', { blog_default: '172.20.0.2' }, { Dns: ['9.9.9.9'] })],
         { '/etc/resolv.conf': text },
       )
-      const rules = rulesOf(await apply(), 'NAMES') ?? []
-      assert.equal(`${[...new Set(rules.map((rule) => /-d ([\d.]+)/.exec(rule)?.[1]))]}`, heard)
+      const rules = rulesOf(await apply([host2]), 'NAMES') ?? []
+      assert.equal(`${[...new Set(rules.flatMap((rule) => /-d ([\d.]+)/.exec(rule)?.[1] ?? []))]}`, heard)
       assert.equal(readProjects('host1', planned().meta).containers[0]?.nameFault, 'own-dns')
     }
   })
@@ -280,22 +174,28 @@ describe('the chains of projects', () => {
   it('are made, changed, taken back and removed without a rest', async () => {
     const restored = (commands: ReturnType<typeof removalPlan>) =>
       commands.find(({ program }) => program === 'iptables-restore')?.input ?? []
-    const base = { ...settings, subnet: own.subnet, others: [host2], moved: new Set<string>() }
+    const base = {
+      ...settings,
+      subnet: subnet('10.210.1.0/24'),
+      others: [host2],
+      guarded: [],
+      moved: new Set<string>(),
+    }
     const bare = { filter: [], nat: [] }
-    const lines = (rules: KernelState['rules'], projects?: DesiredProjects) =>
-      restored(networkPlan({ ...base, projects }, { tunnel, routes: [], rules }))
+    const lines = (rules: KernelState['rules'], projects?: ContainerPlan) =>
+      restored(networkPlan({ ...base, containers: projects }, { ...emptyKernel, rules }))
     let rules: KernelState['rules'] = bare
     for (const projects of [
-      await host(webs).apply(),
-      await host(webs.slice(1)).apply(),
+      await host(webs).apply([host2]),
+      await host(webs.slice(1)).apply([host2]),
       undefined,
-      await host(webs).apply(),
+      await host(webs).apply([host2]),
     ]) {
       rules = after(rules, lines(rules, projects))
       assert.deepEqual(lines(rules, projects), [])
       const fresh = after(bare, lines(bare, projects))
       assert.deepEqual([...rules.filter, ...rules.nat].sort(), [...fresh.filter, ...fresh.nat].sort())
     }
-    assert.deepEqual(after(rules, restored(removalPlan({ tunnel, routes: [], rules }))), bare)
+    assert.deepEqual(after(rules, restored(removalPlan({ ...emptyKernel, rules }))), bare)
   })
 })

@@ -1,44 +1,75 @@
 /** What each iptables chain of the network does with a packet. Each chain is tested alone, so that no other chain hides a gap. */
 import assert from 'node:assert/strict'
 import type { ProjectContainer } from 'registry/projects'
-import { overlaps, parseSubnet, type Subnet } from '../../subnet.ts'
-import { readTunnel } from '../kernel-state.ts'
-import { networkPlan } from '../network-plan.ts'
+import { emptyKernel, entry, routesOf, settings, subnet } from '../../../test/network-host.ts'
+import { overlaps } from '../../subnet.ts'
+import type { NetworkAttachment } from '../containers/local-containers.ts'
+import { type Command, networkPlan } from '../network-plan.ts'
+import { mergedRules } from './chain.ts'
+import { listenerRules } from './listener-rules.ts'
+import { memberRules } from './member-rules.ts'
 import { projectRules } from './project-rules.ts'
 
 /** The keys are the options of iptables that match the values. `--rcheck` is the lease of the running network program. */
-type Packet = Record<'-s' | '-d' | '-i' | '-o' | '-p' | '--dport' | '--ctstate', string> & { '--rcheck': boolean }
+type Packet = Record<'-s' | '-d' | '-i' | '-o' | '-p' | '--dport' | '--ctstate' | '--ctdir', string> & {
+  '--rcheck': boolean
+}
 
-const subnet = (text: string): Subnet => parseSubnet(text) ?? assert.fail(text)
-
-const container = (host: string, project: string, address: string): ProjectContainer => ({
-  ...{ host, project, name: `${project}-${host}`, isRunning: true, address, nameFault: undefined },
-  networks: [{ name: `${project}_default`, aliases: [], isInternal: false }],
+const container = (project: string, address: string, networks = [project]): ProjectContainer => ({
+  ...{ host: '', project, name: address, isRunning: true, address, nameFault: undefined },
+  networks: networks.map((name) => ({ name, aliases: [], isInternal: false })),
 })
 
-/** The rules of a host with two projects, by chain. The container of `blog` is also in a network that projects share. */
-function plannedChains(): Map<string, string[]> {
-  const shared = { bridge: 'br-proxy', address: '172.30.0.9', isOwn: false }
+const attachment = (network: string, address: string, isDefault: boolean): NetworkAttachment => ({
+  ...{ network, bridge: network === 'proxy' ? 'proxy0' : `br-${network}`, address, isDefault },
+  isOwn: network !== 'proxy',
+})
+
+/**
+ * The rules of a host with two projects, by chain. The container of `blog` and a member of `rollcall` have their default route in a
+ * network that projects share. 10.210.1.9 has stopped, and host3 is down.
+ */
+function plannedChains({ servesAll = true, hasDns = true, routes = routesOf() } = {}): Map<string, string[]> {
   const local = [
     {
-      ...container('host1', 'blog', '10.212.2.1'),
-      attachments: [shared, { bridge: 'br-blog', address: '172.20.0.2', isOwn: true }],
+      ...container('blog', '10.212.2.1'),
+      attachments: [attachment('proxy', '172.30.0.9', true), attachment('blog', '172.20.0.2', false)],
     },
-    {
-      ...container('host1', 'forum', '10.212.2.2'),
-      attachments: [{ bridge: 'br-forum', address: '172.21.0.2', isOwn: true }],
-    },
-  ]
-  const remote = [container('host2', 'blog', '10.212.4.1'), container('host2', 'forum', '10.212.4.2')]
-  const listener = { address: '172.17.0.1', udp: 1001, tcp: 1002, servers: ['172.17.0.1'] }
-  const projects = { ...projectRules(local, remote, ['br-blog', 'br-forum'], listener), blocks: new Map() }
-  const desired = {
-    ...{ subnet: subnet('10.210.1.0/24'), port: 51820, mtu: 1420, privateKeyFile: '', publicKey: '', projects },
-    ...{ dns: '172.17.0.1:8654', guests: ['172.18.0.2'], needsMasquerade: true },
-    ...{ others: [], moved: new Set<string>(), now: 0 },
+    { ...container('forum', '10.212.2.2'), attachments: [attachment('forum', '172.21.0.2', true)] },
+  ].map((each) => ({ ...each, startedAt: 0 }))
+  const remote = [container('blog', '10.212.4.1'), container('forum', '10.212.4.2'), container('blog', '10.212.6.1')]
+  const member = {
+    ...{ name: 'traefik', id: '', address: '10.210.1.4', aliases: [], needsTranslation: true },
+    attachments: [attachment('proxy', '172.30.0.4', true)],
   }
-  const tunnel = readTunnel('[{"mtu":1420,"flags":["UP"]}]', '\t\t1\toff')
-  const commands = networkPlan(desired, { tunnel, routes: [], rules: { filter: [], nat: [] } })
+  const own = subnet('10.210.1.0/24')
+  const rules = mergedRules([
+    projectRules(local, remote),
+    memberRules([member], own, ['10.210.1.9']),
+    listenerRules(
+      { address: '172.17.0.1', port: 1001, servesAll },
+      {
+        ...{
+          servers: ['172.17.0.1', '10.0.0.53'],
+          hasDns,
+          subnet: own,
+          bridges: ['br-blog', 'br-forum'],
+          projects: local,
+        },
+        clients: [...local, member].flatMap(({ attachments }) => attachments),
+      },
+    ),
+  ])
+  const desired = {
+    ...{ ...settings, subnet: own, guests: ['172.18.0.2'], needsMasquerade: true, moved: new Set<string>() },
+    ...{ others: [entry(2), entry(3)], downHosts: new Set(['host3']), dns: hasDns ? settings.dns : undefined },
+    guarded: ['10.210.0.0/15', '10.212.0.0/14'].map(subnet),
+    containers: { rules, blocks: new Map([['host3', subnet('10.212.6.0/23')]]) },
+  }
+  return chainsOf(networkPlan(desired, { ...emptyKernel, routes }))
+}
+
+function chainsOf(commands: readonly Command[]): Map<string, string[]> {
   const lines = commands.find(({ program }) => program === 'iptables-restore')?.input ?? []
   const rulesOf = (chain: string) => lines.filter((line) => line.startsWith(`-A ${chain} `))
   return new Map(lines.flatMap((line) => /^:(\S+)/.exec(line)?.[1] ?? []).map((chain) => [chain, rulesOf(chain)]))
@@ -49,6 +80,7 @@ function matches(conditions: string, packet: Packet): boolean {
     if (['-A', '-m', '--seconds', '--name', '--mask', '--rsource'].includes(option)) return true
     const actual = packet[option as keyof Packet] ?? assert.fail(`unknown option ${option} in ${conditions}`)
     if (typeof actual === 'boolean') return actual
+    if (value.endsWith('+')) return actual.startsWith(value.slice(0, -1)) === !not
     const isAddress = option === '-s' || option === '-d'
     return (isAddress ? overlaps(subnet(value), subnet(actual)) : value.split(',').includes(actual)) === !not
   })
@@ -59,7 +91,8 @@ function verdict(chains: Map<string, string[]>, chain: string, packet: Packet): 
   for (const rule of chains.get(chain) ?? assert.fail(`no chain ${chain}`)) {
     const [conditions = '', target = ''] = rule.split(' -j ')
     if (!matches(conditions, packet)) continue
-    const result = chains.has(target) ? verdict(chains, target, packet) : target.replace(/ --to-\w+/, '')
+    if (target === 'RETURN') break
+    const result = chains.has(target) ? verdict(chains, target, packet) : target.replace(/ --(to-\w+|reject-with)/, '')
     if (result !== 'RETURN') return result
   }
   return 'RETURN'
@@ -68,14 +101,19 @@ function verdict(chains: Map<string, string[]>, chain: string, packet: Packet): 
 /** The first packet of a TCP connection. Source and destination are an interface and an address. */
 function packet(from: string, to: string, more: Partial<Packet> = {}): Packet {
   const [[input = '', source = ''], [output = '', destination = '']] = [from.split(' '), to.split(' ')] as const
-  const usual = { '-p': 'tcp', '--dport': '80', '--ctstate': 'NEW', '--rcheck': true }
+  const usual = { '-p': 'tcp', '--dport': '80', '--ctstate': 'NEW', '--ctdir': 'ORIGINAL', '--rcheck': true }
   return { '-i': input, '-s': source, '-o': output, '-d': destination, ...usual, ...more }
 }
 
-const [blog, sharedBlog, forum] = ['br-blog 172.20.0.2', 'br-proxy 172.30.0.9', 'br-forum 172.21.0.2']
+const [blog, sharedBlog, forum] = ['br-blog 172.20.0.2', 'proxy0 172.30.0.9', 'br-forum 172.21.0.2']
 const [remoteBlog, remoteForum] = ['rollcall 10.212.4.1', 'rollcall 10.212.4.2']
 const [member, remoteMember, guest] = ['rollcall0 10.210.1.2', 'rollcall 10.210.2.2', 'br-agent 172.18.0.2']
 const [stranger, outside, registry] = ['docker0 172.17.0.5', 'eth0 192.0.2.1', 'docker0 172.17.0.1']
+const [sharedMember, translatedMember] = ['proxy0 172.30.0.4', 'rollcall0 10.210.1.4']
+const hostResolver = 'eth0 10.0.0.53'
+const [reset, toListener] = ['REJECT tcp-reset', 'DNAT 172.17.0.1:1001']
+const invalid = { '--ctstate': 'INVALID' }
+const udpReply = { '-p': 'udp', '--ctstate': 'ESTABLISHED', '--ctdir': 'REPLY' }
 const established = { '--ctstate': 'ESTABLISHED' }
 const noLease = { '--rcheck': false }
 const [udpQuery, tcpQuery] = [{ '-p': 'udp', '--dport': '53' }, { '--dport': '53' }]
@@ -91,8 +129,12 @@ const tunnelCases = (between: (local: string, remote: string, more?: Partial<Pac
   ['a container of no project', between(stranger, remoteBlog), 'DROP'],
   ["blog's address on another bridge", between('br-forum 172.20.0.2', remoteBlog), 'DROP'],
   ["another address on blog's bridge", between('br-blog 172.20.0.3', remoteBlog), 'DROP'],
-  ['a shared network', between(sharedBlog, remoteBlog), 'ACCEPT'],
-  ['a shared network without the lease', between(sharedBlog, remoteBlog, noLease), 'DROP'],
+  ['a reply in a shared network', between(sharedBlog, remoteBlog, udpReply), 'ACCEPT'],
+  [
+    'a reply in a shared network without the lease',
+    between(sharedBlog, remoteBlog, { ...udpReply, ...noLease }),
+    'DROP',
+  ],
   ["the project's network without the lease", between(blog, remoteBlog, noLease), 'ACCEPT'],
   ['an open TCP connection', between(stranger, remoteBlog, established), 'ACCEPT'],
   ['a datagram of an earlier exchange', between(stranger, remoteBlog, { ...established, '-p': 'udp' }), 'DROP'],
@@ -113,7 +155,23 @@ const cases: Record<string, Case[]> = {
     ['from a project', packet(remoteBlog, blog), 'ACCEPT'],
     ['from the private network to a project', packet(member, remoteBlog), 'DROP'],
     ['from a project to the private network', packet(remoteBlog, member), 'DROP'],
-    ['from the tunnel to an unused project address', packet(remoteMember, 'eth0 10.212.2.9'), 'DROP'],
+    ['from the tunnel to an unused project address', packet(remoteMember, 'rollcall 10.212.2.9', noLease), reset],
+    ['to another host outside the tunnel', packet(member, 'eth0 10.210.2.2'), 'DROP'],
+    ['to a host that is down', packet(member, 'rollcall 10.210.3.2'), reset],
+    ['to a host that was down, without the lease', packet(member, 'rollcall 10.210.3.2', noLease), 'ACCEPT'],
+    ['an open connection to a host that is down', packet(member, 'rollcall 10.210.3.2', established), 'ACCEPT'],
+    ['to a project on a host that is down', packet(blog, 'rollcall 10.212.6.1'), reset],
+    ['to a stopped member', packet(remoteMember, 'rollcall0 10.210.1.9'), reset],
+    [
+      'to a member that was stopped, without the lease',
+      packet(remoteMember, 'rollcall0 10.210.1.9', noLease),
+      'ACCEPT',
+    ],
+    ["a reply to a stopped member's successor", packet(remoteMember, 'rollcall0 10.210.1.9', established), 'ACCEPT'],
+    ['from a member through another network', packet(sharedMember, remoteMember), 'ACCEPT'],
+    ['a reply to a member through another network', packet(remoteMember, sharedMember, established), 'ACCEPT'],
+    ['a new connection to a member through another network', packet(remoteMember, sharedMember), 'RETURN'],
+    ['a late reply to a translated member', packet(remoteMember, translatedMember, invalid), 'DROP'],
     ['from another host', packet(remoteMember, member), 'ACCEPT'],
     ['to another host', packet(member, remoteMember), 'ACCEPT'],
     ['from a guest', packet(guest, member), 'ACCEPT'],
@@ -130,21 +188,86 @@ const cases: Record<string, Case[]> = {
     ['to a project', packet(blog, remoteBlog), 'SNAT 10.212.2.1'],
     ['from a project', packet(remoteBlog, blog), 'MASQUERADE'],
     ['to another host', packet(member, remoteMember), 'ACCEPT'],
+    ['from a member through another network', packet(sharedMember, remoteMember), 'SNAT 10.210.1.4'],
+    ['between members of this host', packet(member, translatedMember), 'ACCEPT'],
     ['to the outside', packet(member, outside), 'MASQUERADE'],
     ['from a project to the outside', packet(blog, outside), 'RETURN'],
   ],
   'ROLLCALL-NAMES': [
     ['from a project', packet(remoteBlog, 'none 10.212.2.1'), 'DNAT 172.20.0.2'],
     ['to a project address from the outside', packet(outside, 'none 10.212.2.1'), 'RETURN'],
-    ['a query of a project', packet(blog, registry, udpQuery), 'DNAT 172.17.0.1:1001'],
-    ['a UDP query of the private network', packet(member, outside, udpQuery), 'DNAT 172.17.0.1:8654'],
-    ['a TCP query of the private network', packet(member, outside, tcpQuery), 'DNAT 172.17.0.1:8654'],
-    ['a query of another network', packet(stranger, registry, udpQuery), 'RETURN'],
+    ['a query of a project', packet(blog, registry, udpQuery), toListener],
+    ['a query of the private network', packet(member, outside, udpQuery), toListener],
+    [
+      'a UDP query of the private network without the lease',
+      packet(member, outside, { ...udpQuery, ...noLease }),
+      'DNAT 172.17.0.1:8654',
+    ],
+    [
+      'a TCP query of the private network without the lease',
+      packet(member, outside, { ...tcpQuery, ...noLease }),
+      'DNAT 172.17.0.1:8654',
+    ],
+    ['a query of another network without the lease', packet(stranger, registry, { ...udpQuery, ...noLease }), 'RETURN'],
+    [
+      "another host's digest",
+      packet('rollcall 10.210.2.1', 'none 10.210.1.1', { '-p': 'udp', '--dport': '8656' }),
+      toListener,
+    ],
+    [
+      'a digest from the outside',
+      packet('eth0 10.210.2.1', 'none 10.210.1.1', { '-p': 'udp', '--dport': '8656' }),
+      'RETURN',
+    ],
     ['another port', packet(member, outside), 'RETURN'],
   ],
-  'ROLLCALL-P-OUT': tunnelCases(packet),
-  'ROLLCALL-P-IN': tunnelCases((local, remote, more) => packet(remote, local, more)),
-  'ROLLCALL-P-1': neighbourCases(blog, remoteBlog, remoteForum),
+  'ROLLCALL-P-OUT': [
+    ...tunnelCases(packet),
+    ['from a shared network', packet(sharedBlog, remoteBlog), 'ACCEPT'],
+    ['from a shared network without the lease', packet(sharedBlog, remoteBlog, noLease), 'DROP'],
+    ['from forum to the second instance of blog', packet(forum, 'rollcall 10.212.6.1'), 'DROP'],
+    ['to a stopped container', packet(blog, 'rollcall 10.212.4.9'), reset],
+    ['to an unknown container without the lease', packet(blog, 'rollcall 10.212.4.9', noLease), 'DROP'],
+  ],
+  'ROLLCALL-P-IN': [
+    ...tunnelCases((local, remote, more) => packet(remote, local, more)),
+    ['a new connection into a shared network', packet(remoteBlog, sharedBlog), 'DROP'],
+  ],
+  'ROLLCALL-P-REJECT': [
+    ['TCP', packet(blog, remoteBlog), reset],
+    ['UDP', packet(blog, remoteBlog, { '-p': 'udp' }), 'REJECT icmp-port-unreachable'],
+    ['a late packet', packet(blog, remoteBlog, invalid), 'DROP'],
+  ],
+  'ROLLCALL-P-GUARD': [
+    ['into the tunnel', packet(member, remoteMember), 'RETURN'],
+    ['to a member of this host', packet(guest, member), 'RETURN'],
+    ['to this host', packet('none 10.210.1.1', 'lo 10.210.1.1'), 'RETURN'],
+    ['to a member outside the tunnel', packet(member, 'eth0 10.210.2.2'), 'DROP'],
+    ['to a project outside the tunnel', packet(blog, 'eth0 10.212.4.1', established), 'DROP'],
+    ['to the outside', packet(member, outside), 'RETURN'],
+  ],
+  'ROLLCALL-P-MEMBERS': [
+    ['from a member', packet(sharedMember, remoteMember), 'ACCEPT'],
+    ['from a member without the lease', packet(sharedMember, remoteMember, noLease), 'RETURN'],
+    [
+      'an open connection without the lease',
+      packet(sharedMember, remoteMember, { ...established, ...noLease }),
+      'ACCEPT',
+    ],
+    ['from another container of that network', packet(sharedBlog, remoteMember), 'RETURN'],
+    ["a member's address on another bridge", packet('br-blog 172.30.0.4', remoteMember), 'RETURN'],
+  ],
+  'ROLLCALL-P-MEMBER-SOURCE': [
+    ['from a member through another network', packet(sharedMember, remoteMember), 'SNAT 10.210.1.4'],
+    ['to a member whose default route is in another network', packet(remoteMember, translatedMember), 'MASQUERADE'],
+    ['to a member with one network', packet(remoteMember, member), 'RETURN'],
+    ['from a guest', packet(guest, translatedMember), 'RETURN'],
+  ],
+  'ROLLCALL-P-VACATED': [
+    ['to a stopped member', packet(remoteMember, 'rollcall0 10.210.1.9'), reset],
+    ['to a running member', packet(remoteMember, member), 'RETURN'],
+  ],
+  'ROLLCALL-P-1': [remoteBlog, 'rollcall 10.212.6.1'].flatMap((each) => neighbourCases(blog, each, remoteForum)),
   'ROLLCALL-P-2': neighbourCases(forum, remoteForum, remoteBlog),
   'ROLLCALL-P-SOURCE': [
     ['from blog', packet(blog, remoteBlog), 'SNAT 10.212.2.1'],
@@ -159,21 +282,29 @@ const cases: Record<string, Case[]> = {
     ['to an unused address', packet(remoteBlog, 'none 10.212.2.9'), 'RETURN'],
   ],
   'ROLLCALL-P-NAMES': [
-    ['a UDP query', packet(blog, registry, udpQuery), 'DNAT 172.17.0.1:1001'],
-    ['a TCP query', packet(blog, registry, tcpQuery), 'DNAT 172.17.0.1:1002'],
+    ...[udpQuery, tcpQuery].flatMap((query): Case[] => [
+      ['from a network that Docker has not reported yet', packet('br-new 172.29.0.2', registry, query), toListener],
+      ['from the default bridge', packet(stranger, registry, query), toListener],
+      ['from the private network', packet(member, outside, query), toListener],
+      ["from a project to the host's server", packet(blog, hostResolver, query), toListener],
+      ["from another container to the host's server", packet(stranger, hostResolver, query), 'RETURN'],
+      ['from a bridge with a name of its own', packet('proxy0 172.30.0.9', registry, query), toListener],
+      ['from the outside', packet(outside, registry, query), 'RETURN'],
+    ]),
     ['a query without the lease', packet(blog, registry, { ...udpQuery, ...noLease }), 'RETURN'],
     ['a query to another server', packet(blog, outside, udpQuery), 'RETURN'],
     ['another port', packet(blog, registry), 'RETURN'],
   ],
   'ROLLCALL-P-ASKERS': [
-    ["a new container on blog's bridge", packet('br-blog 172.20.0.3', registry), 'DNAT 172.17.0.1:1002'],
-    ['forum', packet(forum, registry), 'DNAT 172.17.0.1:1002'],
-    ['blog in the shared network', packet(sharedBlog, registry), 'DNAT 172.17.0.1:1002'],
-    ['another container in the shared network', packet('br-proxy 172.30.0.8', registry), 'RETURN'],
+    ["a new container on blog's bridge", packet('br-blog 172.20.0.3', registry), toListener],
+    ['forum', packet(forum, registry), toListener],
+    ['blog in the shared network', packet(sharedBlog, registry), toListener],
+    ['a member in the shared network', packet(sharedMember, registry), toListener],
+    ['another container in the shared network', packet('proxy0 172.30.0.8', registry), 'RETURN'],
   ],
   'ROLLCALL-P-LISTENER': [
-    ['UDP', packet(blog, registry, udpQuery), 'DNAT 172.17.0.1:1001'],
-    ['TCP', packet(blog, registry, tcpQuery), 'DNAT 172.17.0.1:1002'],
+    ['UDP', packet(blog, registry, udpQuery), toListener],
+    ['TCP', packet(blog, registry, tcpQuery), toListener],
   ],
 }
 

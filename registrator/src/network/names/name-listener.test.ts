@@ -4,18 +4,25 @@ import { Resolver } from 'node:dns/promises'
 import { once } from 'node:events'
 import { connect } from 'node:net'
 import { framed } from 'registry/dns-framing'
-import { NameListener } from './name-listener.ts'
+import { assertMentions } from '../../../../test/mentions.ts'
+import { NameListener, type NameSource } from './name-listener.ts'
+
+function listenerOf(resolve: NameSource['resolve'], options = {}): NameListener {
+  const source = { resolve, isInSync: (digest: string) => digest === 'current' }
+  return new NameListener(source, { address: '127.0.0.1', port: 0, log() {}, ...options })
+}
 
 describe('the listener for names of projects', () => {
   const many = Array.from({ length: 100 }, (_, at) => `10.212.4.${at + 1}`)
   const names: Record<string, string[]> = { db: ['10.212.4.1', '10.212.6.1'], stopped: [], many }
   let upstreams: number[] = []
-  const listener = new NameListener({
-    addresses: async (client, name) => (client === '127.0.0.1' ? names[name] : undefined),
-    upstreams: () => upstreams.map((port) => ({ address: '127.0.0.1', port })),
+  const listener = listenerOf(async (client, name) => {
+    const addresses = client === '127.0.0.1' ? names[name] : undefined
+    if (addresses !== undefined) return { upstreams: [], answer: { addresses } }
+    return { upstreams: upstreams.map((port) => ({ address: '127.0.0.1', port })) }
   })
   /** Stands for the registry. */
-  const registry = new NameListener({ addresses: async () => ['10.0.0.7'], upstreams: () => [] })
+  const registry = listenerOf(async () => ({ upstreams: [], answer: { addresses: ['10.0.0.7'] } }))
   const resolver = new Resolver({ timeout: 30_000, tries: 1 })
   const ask = (name: string) =>
     resolver.resolve4(name).then(
@@ -23,7 +30,7 @@ describe('the listener for names of projects', () => {
       ({ code }) => code,
     )
 
-  before(async () => resolver.setServers([`127.0.0.1:${(await listener.listen('127.0.0.1')).udp}`]))
+  before(async () => resolver.setServers([`127.0.0.1:${(await listener.listen()).port}`]))
   after(() => {
     listener.close()
     registry.close()
@@ -38,11 +45,11 @@ describe('the listener for names of projects', () => {
   it('passes other questions on, to the next server when one is away', async () => {
     const gone = createSocket('udp4').bind(0, '127.0.0.1')
     await once(gone, 'listening')
-    const ports = await registry.listen('127.0.0.1')
+    const { port } = await registry.listen()
     upstreams = [gone.address().port]
     await once(gone.close(), 'close')
     assert.equal(await ask('example.org'), 'ESERVFAIL')
-    upstreams.push(ports.udp)
+    upstreams.push(port)
     assert.deepEqual(await ask('example.org'), ['10.0.0.7'])
   })
 
@@ -51,34 +58,41 @@ describe('the listener for names of projects', () => {
     const header = Buffer.from([0, 1, 0, 0, 10_900 >> 8, 10_900 & 255, 0, 0, 0, 0, 0, 0])
     const first = Buffer.concat([Buffer.of(60), Buffer.alloc(60, 'a'), Buffer.of(0, 0, 1, 0, 1)])
     const others = Buffer.alloc(6 * 10_899, Buffer.of(0xc0, 12, 0, 1, 0, 1))
-    const socket = connect((await listener.listen('127.0.0.1')).tcp, '127.0.0.1')
+    const socket = connect((await listener.listen()).port, '127.0.0.1')
     const [reply] = await once(socket.end(framed(Buffer.concat([header, first, others]))), 'data')
     assert.equal(reply.length, 2 + header.length + first.length)
   })
 
   it('sends long answers over TCP, and passes on what comes that way', async () => {
     const { default: DNS } = await import('dns2')
-    const { udp, tcp } = await listener.listen('127.0.0.1')
-    const short = await DNS.UDPClient({ dns: '127.0.0.1', port: udp, retryOverTCP: false })('many')
+    const { port } = await listener.listen()
+    const short = await DNS.UDPClient({ dns: '127.0.0.1', port, retryOverTCP: false })('many')
     assert.deepEqual([short.header.tc, short.answers.length], [1, 0])
-    const overTcp = DNS.TCPClient({ dns: '127.0.0.1', port: tcp })
+    const overTcp = DNS.TCPClient({ dns: '127.0.0.1', port })
     assert.equal((await overTcp('many')).answers.length, 100)
-    upstreams = [(await registry.listen('127.0.0.1')).tcp]
+    upstreams = [(await registry.listen()).port]
     assert.equal((await overTcp('example.org')).answers[0]?.address, '10.0.0.7')
   })
 })
 
-describe('the ports of the listener', () => {
-  it('are those of the last run, unless they are taken', async () => {
-    const source = { addresses: async () => undefined, upstreams: () => [] }
-    const [first, second] = [new NameListener(source), new NameListener(source)]
+describe('the port of the listener', () => {
+  it('is the configured port, or with a warning a random port if that is taken', async () => {
+    const warnings: string[] = []
+    const at = (address: string, port: number) =>
+      listenerOf(async () => ({ upstreams: [] }), {
+        address,
+        port,
+        log: (_: string, text: string) => warnings.push(text),
+      })
+    const first = at('127.0.53.9', 0)
+    const { port } = await first.listen()
+    const [second, third] = [at('127.0.53.9', port), at('127.0.53.10', port)]
     try {
-      const former = await first.listen('127.0.53.9')
-      assert.notDeepEqual(await second.listen('127.0.53.9', former), former)
-      second.close()
-      assert.deepEqual(await second.listen('127.0.53.10', former), former)
+      assert.deepEqual([(await third.listen()).port, warnings], [port, []])
+      assert.notEqual((await second.listen()).port, port)
+      assertMentions(warnings, port, 'NETWORK_LISTENER_PORT')
     } finally {
-      for (const each of [first, second]) each.close()
+      for (const each of [first, second, third]) each.close()
     }
   })
 })
