@@ -47,3 +47,19 @@ describe('the Docker network, on engines that the tests do not have', () => {
     })
   })
 })
+
+describe('the containers that may have remembered an address of the network', () => {
+  it("are all running containers except Rollcall's programs", async () => {
+    const images = ['rollcall/registry', 'rollcall/network:0.5.0', 'rollcall/registrator', 'rollcall/distributed_app']
+    const server = createServer((_, response) => response.end(JSON.stringify(images.map((Image) => ({ Image })))))
+    await once(server.listen(0, '127.0.0.1'), 'listening')
+    try {
+      const docker = new DockerNetwork(`tcp://127.0.0.1:${(server.address() as AddressInfo).port}`)
+      assert.equal(await docker.hasOtherContainers(), false)
+      images.push('rollcall/registry-client')
+      assert.equal(await docker.hasOtherContainers(), true)
+    } finally {
+      server.close()
+    }
+  })
+})

@@ -35,6 +35,17 @@ describe('the options of "registrator network"', () => {
     }
   })
 
+  it('include the action "guard"', () => {
+    assert.deepEqual(parse('guard consul://x'), { ...defaults, action: 'guard' })
+  })
+
+  it('override NETWORK_LISTENER_PORT, which may be empty', () => {
+    const env = { NETWORK_LISTENER_PORT: '9000' }
+    assert.deepEqual(parse('consul://x', env), { ...defaults, listenerPort: 9000 })
+    assert.deepEqual(parse('-listener-port 7 consul://x', env), { ...defaults, listenerPort: 7 })
+    assert.deepEqual(parse('consul://x', { NETWORK_LISTENER_PORT: '' }), defaults)
+  })
+
   it('override NETWORK_PROJECTS, also with an empty value', () => {
     assert.deepEqual(parse('-projects= consul://x', { NETWORK_PROJECTS: 'blog' }), defaults)
   })
@@ -45,7 +56,13 @@ describe('the options of "registrator network"', () => {
   })
 
   it('are rejected if they are unknown, have no value or have an invalid value', () => {
-    for (const line of ['-prot=7 consul://x', 'consul://x -port', '-mtu=9 consul://x', 'remove']) {
+    for (const line of [
+      '-prot=7 consul://x',
+      'consul://x -port',
+      '-mtu=9 consul://x',
+      'remove',
+      '-listener-port=0 consul://x',
+    ]) {
       assert.throws(() => parse(line), matchSnapshot)
     }
   })

@@ -198,6 +198,22 @@ COMMIT
     ])
   })
 
+  it('replaces the jump of release 0.5.0, which took only packets of the bridge', () => {
+    const nat = right.rules.nat.map((line) => line.replace('-A PREROUTING', '-A PREROUTING -i rollcall0'))
+    assert.deepEqual(lines(networkPlan(desired, { ...right, rules: { ...right.rules, nat } })), [
+      '*nat',
+      '-D PREROUTING -i rollcall0 -j ROLLCALL-NAMES',
+      '-I PREROUTING -j ROLLCALL-NAMES',
+      'COMMIT',
+    ])
+  })
+
+  it('replaces the rule for large datagrams when the MTU changes', () => {
+    const changes = lines(networkPlan({ ...desired, mtu: 1280 }, right))
+    assert.equal(changes[0], 'delete table ip rollcall')
+    assertMentions(changes, 'fragment_1280', 'ip length > 1280')
+  })
+
   it('leaves the rules in front that answer names while the agent is replaced', () => {
     const standby = '-A PREROUTING -j ROLLCALL-DNS'
     const during = { ...right, rules: { ...right.rules, nat: [standby, ...right.rules.nat] } }
@@ -301,6 +317,16 @@ describe('the ways to other hosts', () => {
     const later = { ...input, peers, before: first.liveness, largest: new Map([['host3', 1420]]) }
     assertMentions(lineOf('host2', peerReachability({ ...later, now: 1019 })), 990)
     assert.equal(lineOf('host2', peerReachability({ ...later, now: 1020 })), silentLine())
+  })
+
+  it('count as down only if neither gossip nor the tunnel hears the host', () => {
+    const down = (more: object) => [...peerReachability({ ...input, alive: new Set(['host2']), ...more }).down]
+    const [largest, before] = [new Map([['host2', 1420]]), peerReachability(input).liveness]
+    assert.deepEqual(down({ largest, before }), ['host3'])
+    assert.deepEqual(down({ largest, peers: [] }), ['host3'])
+    // Only the agent has failed: the host answers probes, or has never answered them and is connected.
+    assert.deepEqual([down({ before }), down({ largest })], [[], []])
+    assert.deepEqual(down({ largest, peers: [], alive: input.alive }), [])
   })
 
   it('say what to set when large packets get lost', () => {

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import type { CatalogServiceShape, Client } from 'registry/client'
-import { dockerState, emptyKernel, subnet } from '../../test/network-host.ts'
+import { assertMentions } from '../../../test/mentions.ts'
+import { dockerState, emptyKernel, routesOf, subnet } from '../../test/network-host.ts'
 import { ContainerObserver } from './containers/container-observer.ts'
 import type { NetworkContext } from './context.ts'
 import type { DockerNetwork } from './docker-network.ts'
@@ -22,6 +23,7 @@ const networkOf = (context: NetworkContext) => new PrivateNetwork(context, new H
 
 /** A host without a registry, whose kernel has nothing of the network. */
 function lonelyHost(files: Record<string, string>, answersDns: boolean, containers?: object) {
+  const docker = { hasOthers: false }
   const commands: string[] = []
   const clock = { now: 1_000_000 }
   const state: KernelState = { ...emptyKernel, tunnel: undefined }
@@ -34,43 +36,59 @@ function lonelyHost(files: Record<string, string>, answersDns: boolean, containe
     publicKey: async () => key('a'),
     queryDns: async () => (answersDns ? 'found' : 'silent'),
     read: async (file: string) => files[file] ?? assert.fail('no such file'),
-    write: async () => {},
+    write: async (file: string, text: string) => Object.assign(files, { [file]: text }),
+    remove: async (file: string) => delete files[file],
   }
+  const refuse = () => Promise.reject(new Error('connection refused'))
   const network = networkOf({
-    client: { catalog: { service: () => Promise.reject(new Error('connection refused')) } } as unknown as Client,
-    docker: { guests: async () => [], needsMasquerade: async () => false } as unknown as DockerNetwork,
+    client: { catalog: { service: refuse }, agent: { services: refuse } } as unknown as Client,
+    docker: {
+      ...{ guests: async () => [], needsMasquerade: async () => false },
+      ...{ remove: async () => {}, hasOtherContainers: async () => docker.hasOthers },
+    } as unknown as DockerNetwork,
     tools: tools as unknown as HostTools,
     containers: containers as never,
     wake: () => {},
     ...{ log: () => {}, port: 51820, mtu: 1420, privateKeyFile: '/key', dns: '172.17.0.1:8654' },
     ...{ now: () => clock.now, timeText: String },
   })
-  return { network, commands, clock }
+  return { network, commands, clock, state, docker }
 }
 
 describe('a host of the private network for which all is well', () => {
   /** A host alone in its cluster. Its kernel takes on the rules of the first plan; `calls` has what each round asks for. */
-  async function calmHost(containers?: object) {
+  async function calmHost(containers?: object, kernel: Partial<KernelState> = {}) {
     const calls: string[] = []
     const noted = (name: string, value?: unknown) => async () => calls.push(name) && value
     const facts = '[{"mtu":1420,"flags":["UP"],"addr_info":[{"local":"10.210.1.1"}]}]'
-    const world = { now: 0, index: 7, guests: [] as string[], rules: { filter: [], nat: [] } as KernelState['rules'] }
+    const world = {
+      now: 0,
+      index: 7,
+      output: '',
+      guests: [] as string[],
+      rules: { filter: [], nat: [] } as KernelState['rules'],
+    }
     const state = async () => ({
       ...emptyKernel,
       tunnel: readTunnel(facts, `-\t${key('a')}\t51820\toff`),
       unreachable: [subnet('10.210.0.0/15')],
       nftChains: [{ family: 'ip', table: 'rollcall', name: 'fragment_1420' }],
       rules: world.rules,
+      ...kernel,
     })
     async function execute({ input = [] }: Command) {
       calls.push('execute')
       world.rules = readRules(input.join('\n').replace(/^-I/gm, '-A'))
     }
     const catalog = { service: async () => ({ index: world.index, value: [instance('host1', '10.210.1.0', 'a', 22)] }) }
+    async function updateCheck(_id: string, _status: string, output: string) {
+      calls.push('report')
+      world.output = output
+    }
     const agent = {
       self: noted('full', { value: { Config: { NodeName: 'host1' }, Member: { Addr: '10.0.77.22' } } }),
       ...{ services: async () => ({ value: {} }), members: async () => ({ value: [] }) },
-      ...{ registerService: async () => {}, updateCheck: noted('report') },
+      ...{ registerService: async () => {}, updateCheck },
     }
     const nothing = async () => {}
     const network = networkOf({
@@ -92,7 +110,7 @@ describe('a host of the private network for which all is well', () => {
       return calls.splice(0).join(' ')
     }
     assert.deepEqual([await round(), await round(), await round()], ['full execute report', 'full report', 'report'])
-    return { world, round }
+    return { world, round, network }
   }
 
   it('puts flushed rules back in the next round, also when they are flushed again at once', async () => {
@@ -119,10 +137,10 @@ describe('a host of the private network for which all is well', () => {
     }
   })
 
-  it('reads Docker in each round until it has answered after an event', async () => {
-    const docker = { isBusy: false, emit: () => {} }
+  /** The parts that follow containers, for a host that runs none. `served` has the revision of the names that were served last. */
+  function containerParts(projects: string[] = []) {
+    const docker = { isBusy: false, emit: () => {}, served: 0 }
     const observer = new ContainerObserver({
-      projects: [],
       docker: {
         async subscribe(onChange) {
           docker.emit = onChange
@@ -131,24 +149,58 @@ describe('a host of the private network for which all is well', () => {
         state: async () => (docker.isBusy ? assert.fail('timeout') : dockerState([])),
       },
       tools: { read: async () => '' },
-      ...{ dnsAddress: '172.17.0.1', slotsFile: '', onChange() {}, now: () => 0 },
+      ...{ projects, dnsAddress: '172.17.0.1', slotsFile: '', onChange() {}, now: () => 0 },
     })
-    const parts = { lease: { hold() {}, warnings: [] }, probe: { run() {} }, names: { serve() {} } }
-    const { round } = await calmHost({ observer, ...parts })
+    const parts = {
+      ...{ observer, lease: { hold() {}, warnings: [] }, probe: { verdict: 'reachable', run() {} } },
+      listener: { listen: async () => ({ address: '172.17.0.1', port: 8656 }) },
+      names: { serve: ({ revision }: { revision: number }) => Object.assign(docker, { served: revision }) },
+    }
+    return { docker, parts }
+  }
+
+  it('reads Docker in each round until it has answered after an event', async () => {
+    const { docker, parts } = containerParts()
+    const { round } = await calmHost(parts)
     docker.isBusy = true
     docker.emit()
     assert.deepEqual([await round(true), await round()], ['full report', 'full report'])
     docker.isBusy = false
     assert.deepEqual([await round(), await round()], ['full report', 'report'])
   })
+
+  it('serves names with the latest revision after an event that changes no rule', async () => {
+    const { docker, parts } = containerParts()
+    const { network, round } = await calmHost(parts)
+    docker.emit()
+    await network.followContainers()
+    assert.deepEqual([docker.served, await round()], [2, 'report'])
+  })
+
+  it('warns while a firewall blocks the DNS listener of its projects, or the listener cannot listen', async () => {
+    const { parts } = containerParts(['blog'])
+    const unreachable = ['10.210.0.0/15', '10.212.0.0/14'].map(subnet)
+    const { world, round } = await calmHost(parts, { unreachable, routes: routesOf('10.212.2.0/23 rollcall') })
+    const [healthy, { listen }] = [world.output, parts.listener]
+    parts.probe.verdict = 'blocked'
+    await round(true)
+    assertMentions(world.output, 'iptables -I INPUT -d 172.17.0.1', 8656)
+    parts.probe.verdict = 'reachable'
+    parts.listener.listen = () => Promise.reject(new Error('bind EADDRNOTAVAIL'))
+    await round(true)
+    assertMentions(world.output, 'EADDRNOTAVAIL')
+    parts.listener.listen = listen
+    await round(true)
+    assert.equal(world.output, healthy)
+  })
 })
 
 describe('a host of the private network whose registry is away', () => {
   const instances = [instance('host1', '10.210.1.0', 'a', 22), instance('host2', '10.210.2.0', 'b', 16)]
-  const files = { '/key.hosts': JSON.stringify({ host: 'host1', instances }) }
+  const saved = () => ({ '/key.hosts': JSON.stringify({ host: 'host1', instances }) })
 
   it('starts with the hosts that there were last', async () => {
-    const { network, commands } = lonelyHost(files, true)
+    const { network, commands } = lonelyHost(saved(), true)
     await network.restore()
     assert.match(
       commands.find((command) => command.startsWith('wg ')) ?? '',
@@ -158,15 +210,37 @@ describe('a host of the private network whose registry is away', () => {
     assert.ok(commands.some((command) => command.includes('--to-destination 172.17.0.1:8654')))
   })
 
+  it('adds only the routes for "guard", and saves them for the next boot', async () => {
+    const files: Record<string, string> = saved()
+    const { network, commands, state } = lonelyHost(files, true)
+    Object.assign(state, { routes: routesOf('10.0.0.0/8 tun0'), unreachable: [subnet('10.210.1.0/24')] })
+    await network.guard()
+    const routes = [1, 2].map((each) => `route replace unreachable 10.210.${each}.0/24 metric 4210`)
+    assert.deepEqual(commands, ['ip -batch -', routes[1]])
+    assert.equal(files['/key.routes'], `${routes.join('\n')}\n`)
+  })
+
+  it('is removed before the missing agent is reported, but keeps the routes while other containers run', async () => {
+    for (const hasOthers of [true, false]) {
+      const files = { ...saved(), '/key.routes': '', '/key.containers': '' }
+      const { network, commands, state, docker } = lonelyHost(files, true)
+      Object.assign(state, { tunnel: emptyKernel.tunnel, unreachable: [subnet('10.210.0.0/15')] })
+      docker.hasOthers = hasOthers
+      await assert.rejects(network.remove(), /connection refused/)
+      const routes = hasOthers ? [] : ['ip -batch -', 'route delete unreachable 10.210.0.0/15 metric 4210']
+      assert.deepEqual([commands, files], [['ip -batch -', 'link delete dev rollcall', ...routes], {}])
+    }
+  })
+
   it('is connected although its projects fail', async () => {
     const observer = { observe: () => Promise.reject(new Error('no space left')) }
-    const { network, commands } = lonelyHost(files, true, { observer })
+    const { network, commands } = lonelyHost(saved(), true, { observer })
     await network.restore()
     assert.ok(commands.includes('route add 10.210.2.0/24 dev rollcall'))
   })
 
   it('leaves names to the resolver of the host when the agent is away for longer than a restart, and keeps the ways', async () => {
-    const { network, commands, clock } = lonelyHost(files, false)
+    const { network, commands, clock } = lonelyHost(saved(), false)
     await network.restore()
     await assert.rejects(network.round(new AbortController().signal), /connection refused/)
     for (const [passed, isRedirected] of [

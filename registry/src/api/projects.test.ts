@@ -1,5 +1,9 @@
 import assert from 'node:assert/strict'
+import { execFileSync } from 'node:child_process'
+import { join } from 'node:path'
+import { runInThisContext } from 'node:vm'
 import { assertMentions } from '../../../test/mentions.ts'
+import { recordedFile } from '../../../test/released/releases.ts'
 import { matchSnapshot } from '../../../test/snapshot.ts'
 import { metadataError } from '../http/json/registration.ts'
 import { destinationLines, projectOverviews } from './project-text.ts'
@@ -93,6 +97,25 @@ describe('projects that span hosts', () => {
     assert.deepEqual(destinationsOf(web, [near, ...far]).get('db'), { outcome: 'own-host', containers: [near] })
   })
 
+  it("a name resolves in the asker's first network that has it", () => {
+    const far = [container('host2', 'db', ['front']), container('host3', 'db', ['back'])]
+    const found = (...networks: string[]) =>
+      destinationsOf(container('host1', 'web', networks), far).get('db')?.containers
+    assert.deepEqual([found('front', 'back'), found('back', 'front')], [[far[0]], [far[1]]])
+  })
+
+  it('ids and further addresses displace no container from the Meta', () => {
+    const plain = Array.from({ length: 700 }, (_, at) => container('host1', `web${at}`))
+    const { meta, leftOut } = projectMeta(
+      ['blog'],
+      plain.map((each) => ({ ...each, id: '0123456789ab' })),
+    )
+    assert.equal(metadataError({ ...meta, 'public-key': 'x' }), undefined)
+    const { containers } = readProjects('host1', meta)
+    assert.deepEqual([leftOut, containers.map(({ id, ...rest }) => rest)], [0, plain])
+    assert.deepEqual([containers[0]?.id, containers.at(-1)?.id], ['0123456789ab', undefined])
+  })
+
   it('says where each name leads, and names a service that two hosts have', () => {
     const web = container('host1', 'web', undefined, { address: '10.212.2.1' })
     const first = [web, container('host1', 'db')]
@@ -112,5 +135,34 @@ describe('projects that span hosts', () => {
     assertMentions(blog?.notes, 'db', 'host1', 'host2', '--no-deps', '--scale db=0')
     assertMentions(forum?.notes, 'host2')
     matchSnapshot([blog?.notes, forum?.notes])
+  })
+})
+
+describe('the Meta of projects during an upgrade from 8212a65c', () => {
+  /** Loads a part of the release's bundle. */
+  function releasedPart(name: string): Record<string, unknown> {
+    const args = ['-xzOf', recordedFile('8212a65c', 'images.tar.gz'), join('dist/registry-parts', name)]
+    const exported: Record<string, unknown> = {}
+    const define = (getters: Record<string, () => unknown>) => {
+      for (const [key, get] of Object.entries(getters)) exported[key] = get()
+    }
+    runInThisContext(execFileSync('tar', args, { encoding: 'utf8' }))(releasedPart, {}, '', define)
+    return exported
+  }
+  const app = container('host1', 'app', ['blog_admin', 'blog_front'], { address: '10.212.2.1' })
+  const db = container('host1', 'db', ['blog_inner!'], { ...stopped, nameFault: 'ndots' })
+  const expected = { host: 'host1', projects: ['blog', 'forum'], containers: [db, app] }
+
+  it('is read by the release without ids and further addresses', () => {
+    const networks = app.networks.map((each, at) => (at === 0 ? each : { ...each, address: '10.212.2.2' }))
+    const containers = [db, { ...app, id: '0123456789ab', networks }]
+    const { meta } = projectMeta(expected.projects, containers)
+    assert.deepEqual(readProjects('host1', meta), { ...expected, containers })
+    assert.deepEqual((releasedPart('65.js').readProjects as typeof readProjects)('host1', meta), expected)
+  })
+
+  it('is read as the release writes it', () => {
+    const text = 'blog forum;blog ~-db-1 stopped ndots ~_inner@db;blog ~-app-1 10.212.2.1 - ~_admin=app ~_front=app'
+    assert.deepEqual(readProjects('host1', { 'projects-1': text }), expected)
   })
 })

@@ -1,7 +1,7 @@
 /** What each iptables chain of the network does with a packet. Each chain is tested alone, so that no other chain hides a gap. */
 import assert from 'node:assert/strict'
 import type { ProjectContainer } from 'registry/projects'
-import { emptyKernel, entry, routesOf, settings, subnet } from '../../../test/network-host.ts'
+import { emptyKernel, entry, host, inspected, settings, subnet } from '../../../test/network-host.ts'
 import { overlaps } from '../../subnet.ts'
 import type { NetworkAttachment } from '../containers/local-containers.ts'
 import { type Command, networkPlan } from '../network-plan.ts'
@@ -29,7 +29,7 @@ const attachment = (network: string, address: string, isDefault: boolean): Netwo
  * The rules of a host with two projects, by chain. The container of `blog` and a member of `rollcall` have their default route in a
  * network that projects share. 10.210.1.9 has stopped, and host3 is down.
  */
-function plannedChains({ servesAll = true, hasDns = true, routes = routesOf() } = {}): Map<string, string[]> {
+function plannedChains({ servesAll = true, hasDns = true } = {}): Map<string, string[]> {
   const local = [
     {
       ...container('blog', '10.212.2.1'),
@@ -66,7 +66,7 @@ function plannedChains({ servesAll = true, hasDns = true, routes = routesOf() } 
     guarded: ['10.210.0.0/15', '10.212.0.0/14'].map(subnet),
     containers: { rules, blocks: new Map([['host3', subnet('10.212.6.0/23')]]) },
   }
-  return chainsOf(networkPlan(desired, { ...emptyKernel, routes }))
+  return chainsOf(networkPlan(desired, emptyKernel))
 }
 
 function chainsOf(commands: readonly Command[]): Map<string, string[]> {
@@ -328,5 +328,62 @@ describe('the iptables chains of the network', () => {
       }),
     )
     assert.deepEqual(untested, [])
+  })
+})
+
+describe('the redirection of DNS queries', () => {
+  const targets = (options: Parameters<typeof plannedChains>[0]) =>
+    [blog, sharedBlog, sharedMember, stranger, member].map((from) =>
+      verdict(plannedChains(options), 'ROLLCALL-NAMES', packet(from, registry, udpQuery)),
+    )
+
+  it('leads only projects to a listener that a firewall may block', () => {
+    assert.deepEqual(targets({ servesAll: false }), [
+      toListener,
+      toListener,
+      'RETURN',
+      'RETURN',
+      'DNAT 172.17.0.1:8654',
+    ])
+  })
+
+  it("leaves the private network to the host's resolver while the agent is down", () => {
+    assert.deepEqual(targets({ hasDns: false }), [toListener, toListener, toListener, toListener, 'RETURN'])
+  })
+})
+
+describe('a connection to a container in the networks admin and front', () => {
+  it('arrives at its address in a network that the client is in, too', async () => {
+    const clients = host(
+      [
+        inspected('blog', 'admin', { blog_admin: '172.24.0.2' }),
+        inspected('blog', 'both', { blog_admin: '172.24.0.3', blog_front: '172.25.0.3' }),
+        inspected('blog', 'front', { blog_front: '172.25.0.4' }),
+        inspected('blog', 'other', { blog_other: '172.26.0.5' }),
+      ],
+      {},
+      2,
+    )
+    await clients.apply()
+    const [admin, front] = ['172.20.0.2', '172.21.0.2']
+    const server = host([inspected('blog', 'app', { blog_admin: admin, blog_front: front })])
+    const chains = chainsOf((await server.apply([clients.entry()])).commands)
+    const arrival = (from: string, to: string) => {
+      const [, address] = verdict(chains, 'ROLLCALL-NAMES', packet(`rollcall ${from}`, `none ${to}`)).split(' ')
+      const bridge = address === admin ? 'br-blogadmin000' : 'br-blogfront000'
+      const result = verdict(chains, 'ROLLCALL', packet(`rollcall ${from}`, `${bridge} ${address}`))
+      return result === 'ACCEPT' ? address : result
+    }
+    // The second tunnel address stands for the network front.
+    const arrivals = clients
+      .published()
+      .map((each) => each.split(' '))
+      .map(([name, from = '']) => [name, arrival(from, '10.212.2.1'), arrival(from, '10.212.2.2')])
+    assert.deepEqual(arrivals, [
+      ['blog-admin-1', admin, 'DROP'],
+      ['blog-both-1', admin, front],
+      ['blog-front-1', front, front],
+      ['blog-other-1', 'DROP', 'DROP'],
+    ])
   })
 })

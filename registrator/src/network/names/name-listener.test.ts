@@ -19,10 +19,15 @@ describe('the listener for names of projects', () => {
   const listener = listenerOf(async (client, name) => {
     const addresses = client === '127.0.0.1' ? names[name] : undefined
     if (addresses !== undefined) return { upstreams: [], answer: { addresses } }
-    return { upstreams: upstreams.map((port) => ({ address: '127.0.0.1', port })) }
+    if (name.endsWith('.arpa')) return { upstreams: [], answer: { target: 'blog-db-1.blog_default' } }
+    const servers = upstreams.map((port) => ({ address: '127.0.0.1', port }))
+    return { upstreams: servers, ...(name.endsWith('member') && { answer: { addresses: ['10.210.2.2'] } }) }
   })
   /** Stands for the registry. */
-  const registry = listenerOf(async () => ({ upstreams: [], answer: { addresses: ['10.0.0.7'] } }))
+  const registry = listenerOf(async (_, name) => ({
+    upstreams: [],
+    answer: { addresses: name.startsWith('unknown') ? [] : ['10.0.0.7'] },
+  }))
   const resolver = new Resolver({ timeout: 30_000, tries: 1 })
   const ask = (name: string) =>
     resolver.resolve4(name).then(
@@ -51,6 +56,24 @@ describe('the listener for names of projects', () => {
     assert.equal(await ask('example.org'), 'ESERVFAIL')
     upstreams.push(port)
     assert.deepEqual(await ask('example.org'), ['10.0.0.7'])
+  })
+
+  it('answers a reverse query, and the digest of another host', async () => {
+    assert.deepEqual(await resolver.resolvePtr('1.4.212.10.in-addr.arpa'), ['blog-db-1.blog_default'])
+    const socket = createSocket('udp4')
+    const { port } = await listener.listen()
+    const replies = []
+    for (const digest of ['current', 'older', '']) {
+      socket.send(`rollcall? ${digest}`, port, '127.0.0.1')
+      replies.push(`${(await once(socket, 'message'))[0]}`)
+    }
+    socket.close()
+    assert.deepEqual(replies, ['yes', 'no', 'no'])
+  })
+
+  it("gives a member's address only if no other server knows the name", async () => {
+    upstreams = [(await registry.listen()).port]
+    assert.deepEqual([await ask('member'), await ask('unknown-member')], [['10.0.0.7'], ['10.210.2.2']])
   })
 
   it('answers a packet with ten thousand questions briefly', async () => {

@@ -1,0 +1,3 @@
+a member of the network "rollcall" is reported if its default route bypasses the host, as is Docker's nftables backend:
+  - - "Docker's nftables backend blocks traffic between hosts: multi-host projects, and containers that are in \"rollcall\" and another network, require the iptables backend. Set \"firewall-backend\": \"iptables\" in /etc/docker/daemon.json, then run \"systemctl restart docker\", which restarts all containers"
+    - 'app-web2-1 bypasses the tunnel: its default route is in the network a-macvlan, so its packets for other hosts leave unencrypted and do not arrive. Disconnect it from a-macvlan, or give one of its bridge networks "gw_priority: 1", which requires Docker 28'
