@@ -61,7 +61,8 @@ export class HostTools {
       known === undefined ? '{ nft -j list chains 2>/dev/null || true; }' : 'true',
       `if ip -j address show dev ${tunnel} 2>/dev/null; then printf '\\0'; wg show ${tunnel} dump; fi`,
     ].join(" && printf '\\0' && ")
-    const [routes = '', rules = '', chains = '', shown = '', dump] = (await run('sh', ['-c', script])).split('\0')
+    const output = await run('sh', ['-c', script], '', 'reading the routes, firewall rules and tunnel state')
+    const [routes = '', rules = '', chains = '', shown = '', dump] = output.split('\0')
     this.#firewall = known ?? (await this.#readFirewall(rules, chains))
     return {
       tunnel: dump === undefined ? undefined : readTunnel(shown, dump),
@@ -89,7 +90,11 @@ export class HostTools {
 
   async execute({ program, args, input = [] }: Command): Promise<void> {
     const name = program === 'iptables-restore' ? await this.#iptablesProgram(program) : program
-    await run(name, args, input.map((line) => `${line}\n`).join(''))
+    const lines = input.map((line) => `${line}\n`).join('')
+    // conntrack opens /dev/stdin, which fails for the socket that Node provides.
+    if (program === 'conntrack')
+      await run('sh', ['-c', 'cat | conntrack "$@"', program, ...args], lines, `"${program}"`)
+    else await run(name, args, lines)
   }
 
   /** @throws Error when the kernel has no WireGuard and wireguard-go does not run either */
@@ -193,7 +198,12 @@ async function readChainByChain(table: Table): Promise<string[]> {
   return rules
 }
 
-async function run(program: string, args: readonly string[], input = ''): Promise<string> {
+async function run(
+  program: string,
+  args: readonly string[],
+  input = '',
+  subject = `"${program} ${args.join(' ')}"`,
+): Promise<string> {
   const child = spawn(program, args, { stdio: 'pipe' })
   const failed = once(child, 'error').then(([error]) => Promise.reject(error as Error))
   child.stdin.on('error', () => {})
@@ -203,8 +213,6 @@ async function run(program: string, args: readonly string[], input = ''): Promis
     Promise.all([text(child.stdout), text(child.stderr), ended]),
     failed,
   ])
-  const subject =
-    program === 'sh' ? 'reading the routes, firewall rules and tunnel state' : `"${program} ${args.join(' ')}"`
   if (code !== 0) throw new Error(`${subject} failed: ${errors.trim() || `exit status ${code}`}`)
   return output
 }

@@ -259,11 +259,11 @@ describe('a host of the private network whose registry is away', () => {
     }
   })
 
-  it('only blocks the addresses when it was in no network, or its notes are damaged', async () => {
+  it('does nothing when it was in no network, or its notes are damaged', async () => {
     for (const damaged of [{}, { '/key.hosts': '{"host":' }, { '/key.hosts': '{"instances":7}' }]) {
       const { network, commands } = lonelyHost(damaged, true)
       await network.restore()
-      assert.deepEqual(commands, ['ip -batch -', 'route replace unreachable 10.210.0.0/15 metric 4210'])
+      assert.deepEqual(commands, [])
     }
   })
 })

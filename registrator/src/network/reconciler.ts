@@ -19,7 +19,7 @@ export interface KernelSnapshot {
 }
 
 /** What the control loop knows of the cluster. */
-export type Cluster = Hosts & Pick<Observation, 'dns' | 'downHosts'>
+type Cluster = Hosts & Pick<Observation, 'dns' | 'downHosts'>
 
 /** A command with more lines of input is logged without them: projects may have thousands of rules. */
 const loggedLinesMax = 40
@@ -39,6 +39,8 @@ export class Reconciler {
   #queue: Promise<unknown> = Promise.resolve()
   /** The containers of the last plan, if it was applied. */
   #applied: ContainerInput | undefined
+  /** The host has projects or containers in several networks, or Docker has not answered yet. */
+  #needsContainerRules = true
   #containerError: string | undefined
   #listenerError: string | undefined
   #savedRoutes: string | undefined
@@ -55,17 +57,15 @@ export class Reconciler {
   /** Sentences for the health check. */
   warnings(kernel: KernelState): string[] {
     const { projectRefusal, containers } = this.#context
-    const { listener, projects = [], docker } = this.#applied ?? {}
-    const needsListener = projects.length > 0 || docker?.members.some(({ needsTranslation }) => needsTranslation)
+    const listener = this.#applied?.listener
     const isBlocked = listener !== undefined && containers?.probe.verdict === 'blocked'
-    const ofListener = [
+    const errors = [
+      this.#containerError,
       this.#listenerError,
       isBlocked ? blockedListenerText(listener.address, listener.port, kernel) : undefined,
     ]
     return [
-      ...[projectRefusal, this.#containerError, ...(needsListener ? ofListener : [])].filter(
-        (each) => each !== undefined,
-      ),
+      ...[projectRefusal, ...(this.#needsContainerRules ? errors : [])].filter((each) => each !== undefined),
       ...unreadableTableTexts(kernel),
       ...(this.#applied === undefined
         ? []
@@ -99,6 +99,8 @@ export class Reconciler {
   /** Adds only the routes that keep packets from leaving unencrypted, which needs neither Docker nor the agent. */
   async guard({ own, others }: Hosts): Promise<void> {
     const kernel = await this.#context.tools.state()
+    // At the first start, the servers might be inside a pool. Only the catalog tells.
+    if (own === undefined && kernel.tunnel === undefined) return
     const ranges = rangesToGuard(kernel, [own ?? [], others].flat())
     await this.execute(guardPlan(ranges, kernel))
     await this.#saveRoutes(ranges)
@@ -163,6 +165,8 @@ export class Reconciler {
     const { containers } = this.#context
     if (containers === undefined) return undefined
     const observed = await containers.observer.observe()
+    this.#needsContainerRules =
+      observed.projects.length > 0 || observed.docker.members.some(({ needsTranslation }) => needsTranslation)
     this.#listenerError = undefined
     const bound = await containers.listener?.listen().catch(({ message }: Error) => {
       this.#listenerError = `containers cannot resolve the names of containers on other hosts: ${message}`
@@ -193,6 +197,7 @@ export class Reconciler {
       revision,
     })
     this.#context.containers?.lease.hold()
+    void this.#context.containers?.probe.run()
   }
 
   /** A systemd unit adds these routes at boot, before Docker starts any container. */

@@ -52,6 +52,9 @@ const valueLength = 512
 const valuesMax = 63
 const metaKey = (at: number): string => `projects-${at + 1}`
 
+/** A name as `readProjects` returns it. */
+export const publishedName = (name: string): string => encodeURIComponent(name).replaceAll('~', '%7E')
+
 /** Encodes projects as Meta; the last containers may not fit. Names may have letters, digits, `_`, `.` and `-`. */
 export function projectMeta(
   projects: readonly string[],
@@ -61,10 +64,7 @@ export function projectMeta(
   let leftOut = 0
   for (const { project, name, isRunning, address, nameFault = '-', networks } of containers) {
     // Most names begin with that of the project.
-    const short = (text: string) =>
-      encodeURIComponent(text)
-        .replaceAll('~', '%7E')
-        .replace(new RegExp(`^${project}`), '~')
+    const short = (text: string) => publishedName(text).replace(new RegExp(`^${project}`), '~')
     const places = networks.map((each) => `${short(each.name)}${each.isInternal ? '@' : '='}${each.aliases}`)
     const line = `;${[project, short(name), address || (isRunning ? 'running' : 'stopped'), nameFault, ...places].join(' ')}`
     if (leftOut > 0 || text.length + line.length > valueLength * valuesMax) leftOut++

@@ -5,8 +5,8 @@ import { until } from '../hosts.ts'
 import { linesMentioning } from '../matching-lines.ts'
 import { hosts, lookUp, networkStatus, projects, registry } from './cluster.ts'
 
-const untilReported = (...facts: (string | number)[]) =>
-  until(`registry network reports ${facts}`, () => linesMentioning(networkStatus('host1').output, ...facts)[0])
+const untilReported = (fact: string) =>
+  until(`registry network reports ${fact}`, () => linesMentioning(networkStatus('host1').output, fact)[0])
 const untilHealthy = () => until('all is well again', () => networkStatus('host1').code === 0)
 
 const blockers = {

@@ -1,6 +1,6 @@
 /** The addresses, Meta, rules and names that follow from the containers of all hosts. Pure. */
 import { nameFaultTexts } from 'registry/project-words'
-import { type ProjectContainer, projectMeta, readProjects } from 'registry/projects'
+import { type ProjectContainer, projectMeta, publishedName, readProjects } from 'registry/projects'
 import { addressIn, type Subnet } from '../../subnet.ts'
 import { type ContainerRules, mergedRules } from '../firewall/chain.ts'
 import { type ListenerTarget, listenerRules } from '../firewall/listener-rules.ts'
@@ -65,9 +65,11 @@ export function planContainers(
   const { meta, leftOut } = projectMeta(projects, runningFirst)
   // Read the Meta back as other hosts do, so that both sides compare the same names.
   const published = new Map(readProjects(own.host, meta).containers.map((each) => [each.name, each]))
-  const local = containers.flatMap(({ name, attachments, startedAt }) =>
-    published.has(name) ? { ...(published.get(name) as ProjectContainer), attachments, startedAt } : [],
-  )
+  const local = containers.flatMap(({ name, attachments, startedAt }) => {
+    const container = published.get(name)
+    const renamed = attachments.map((each) => ({ ...each, network: publishedName(each.network) }))
+    return container === undefined ? [] : { ...container, attachments: renamed, startedAt }
+  })
   const { remote, blocks, warnings } = remoteContainers(projects, others, routes)
   if (projects.length > 0) blocks.set(own.host, blockOf(own.subnet))
   const remoteMembers = others.flatMap((entry) => readMembers(entry).map((each) => ({ ...each, host: entry.host })))

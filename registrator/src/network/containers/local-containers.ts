@@ -26,7 +26,8 @@ interface InspectedAttachment {
 export interface InspectedContainer {
   Id: string
   Name: string
-  State: { Running: boolean; StartedAt?: string }
+  /** `startedAt` is in milliseconds since 1970. */
+  State: { Running: boolean; startedAt?: number }
   Config: { Labels?: Record<string, string> | null }
   HostConfig: { Dns?: string[] | null; DnsOptions?: string[] | null; DnsSearch?: string[] | null }
   NetworkSettings?: { Networks?: Record<string, InspectedAttachment | null> | null } | null
@@ -98,7 +99,7 @@ export function localContainers(
         ...{ ...identityOf(container), project, isRunning: State.Running, networks: own },
         nameFault: nameProblemOf(HostConfig, resolver),
         attachments: State.Running ? attachmentsOf(attached, project) : [],
-        startedAt: Date.parse(State.StartedAt ?? '') || 0,
+        startedAt: State.startedAt ?? 0,
       },
     ]
   })

@@ -19,7 +19,7 @@ import { blockOf, projectPool } from './tunnel-addresses.ts'
 /** A project's container on this host, as other hosts know it. */
 export type AttachedContainer = ProjectContainer & Pick<LocalContainer, 'attachments' | 'startedAt'>
 
-export type RemoteMember = Member & { host: string }
+type RemoteMember = Member & { host: string }
 
 export class Neighbourhood {
   /** The local containers of projects by their addresses. */

@@ -387,3 +387,13 @@ describe('a connection to a container in the networks admin and front', () => {
     ])
   })
 })
+
+describe('a network whose name is encoded in the Meta', () => {
+  it('lets neighbours in', async () => {
+    const clients = host([inspected('blog', 'web', { 'blog_frontside:v2': '172.24.0.2' })], {}, 2)
+    await clients.apply()
+    const server = host([inspected('blog', 'app', { 'blog_frontside:v2': '172.20.0.2' })])
+    const chains = chainsOf((await server.apply([clients.entry()])).commands)
+    assert.equal(verdict(chains, 'ROLLCALL', packet('rollcall 10.212.4.1', 'br-blogfrontsid 172.20.0.2')), 'ACCEPT')
+  })
+})

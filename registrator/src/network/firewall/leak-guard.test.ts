@@ -44,6 +44,10 @@ describe('the leak guard', () => {
     assert.deepEqual(guarded({ routes: [vpn], unreachable: [removed, ...subnets] }), [...subnets, removed])
   })
 
+  it('gives up a former subnet that lies in a local network', () => {
+    assert.deepEqual(guarded({ routes: ['10.211.0.0/16 eth1'], unreachable: ['10.211.3.0/24'] }), subnets)
+  })
+
   it('adds a route before it deletes the route that it replaces', () => {
     assert.deepEqual(guardRouteLines([block, '10.210.1.0/24'].map(subnet), [pool, block].map(subnet)), [
       'route replace unreachable 10.210.1.0/24 metric 4210',

@@ -21,8 +21,10 @@ const specificBitsMin = 8
 export function guardedRanges(kernel: Routing, assigned: readonly Subnet[], endpoints: readonly Subnet[]): Subnet[] {
   const foreign = [...otherRoutes(kernel).map(({ subnet }) => subnet), ...endpoints]
   const routed = kernel.routes.filter(({ device }) => device === tunnel).map(({ subnet }) => subnet)
+  // A subnet that no host has any more must not hide a part of a local network.
+  const former = [...kernel.unreachable, ...routed].filter((each) => !isShared(each, kernel))
   return [pool, projectPool].flatMap((range) => {
-    const used = [...kernel.unreachable, ...routed, ...assigned].filter((each) => overlaps(each, range))
+    const used = [...former, ...assigned].filter((each) => overlaps(each, range))
     if (range === projectPool && used.length === 0) return []
     if (!foreign.some((each) => overlaps(each, range))) return [range]
     const subnets = used.filter(({ bits }) => bits > range.bits).sort((one, other) => one.first - other.first)
@@ -44,16 +46,18 @@ export function guardRouteLines(wanted: readonly Subnet[], actual: readonly Subn
 export function guardChain(ranges: readonly Subnet[], kernel: Routing, senders: readonly string[]): Chain {
   const drops = ranges.flatMap((range) => {
     const destination = `-d ${subnetText(range)}`
-    const isShared = otherRoutes(kernel).some(
-      ({ subnet }) => subnet.bits >= projectPool.bits && overlaps(subnet, range),
-    )
-    // Another network has the same addresses, and this host may need it. The health check reports the conflict.
-    const conditions = isShared
+    // This host may need the other network. The health check reports the conflict.
+    const conditions = isShared(range, kernel)
       ? [`-i ${bridge}`, ...new Set(senders)].map((each) => each.replace('-i ', `${destination} -i `))
       : [destination]
     return conditions.map((each) => `${each} -j DROP`)
   })
   return subchain('filter', 'GUARD', [...[tunnel, bridge, 'lo'].map((device) => `-o ${device} -j RETURN`), ...drops])
+}
+
+/** Whether another network has addresses in this range. A route that is broader than the pools does not count. */
+function isShared(range: Subnet, kernel: Routing): boolean {
+  return otherRoutes(kernel).some(({ subnet }) => subnet.bits >= projectPool.bits && overlaps(subnet, range))
 }
 
 function otherRoutes({ routes }: Routing): Route[] {

@@ -12,7 +12,7 @@ import { type AttachedContainer, Neighbourhood } from '../containers/neighbourho
 import { projectPool } from '../containers/tunnel-addresses.ts'
 import type { Endpoint, NameSource, Resolution } from './name-listener.ts'
 
-export interface ServedNames {
+interface ServedNames {
   neighbourhood: Neighbourhood
   digests: readonly PeerDigest[]
   /** The ids of all running containers, by their addresses. */

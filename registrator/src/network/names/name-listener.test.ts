@@ -26,7 +26,7 @@ describe('the listener for names of projects', () => {
   /** Stands for the registry. */
   const registry = listenerOf(async (_, name) => ({
     upstreams: [],
-    answer: { addresses: name.startsWith('unknown') ? [] : ['10.0.0.7'] },
+    answer: name.startsWith('empty') ? { target: name } : { addresses: name.startsWith('unknown') ? [] : ['10.0.0.7'] },
   }))
   const resolver = new Resolver({ timeout: 30_000, tries: 1 })
   const ask = (name: string) =>
@@ -74,6 +74,7 @@ describe('the listener for names of projects', () => {
   it("gives a member's address only if no other server knows the name", async () => {
     upstreams = [(await registry.listen()).port]
     assert.deepEqual([await ask('member'), await ask('unknown-member')], [['10.0.0.7'], ['10.210.2.2']])
+    assert.deepEqual(await ask('empty-member'), ['10.210.2.2'])
   })
 
   it('answers a packet with ten thousand questions briefly', async () => {

@@ -135,8 +135,7 @@ export class NameListener {
       const name = isPlain ? question.name.join('.').toLowerCase() : ''
       const { upstreams, answer } = await this.#source.resolve(client, name)
       const reply = await forward(packet, upstreams, transport, answer === undefined ? upstreamTimeout : fallbackAfter)
-      const isFound = reply instanceof Buffer && decode(reply)?.rcode === rcodes.NOERROR
-      if (answer !== undefined && !isFound) return encodeAnswer(query, answer, transport)
+      if (answer !== undefined && !hasRecords(reply)) return encodeAnswer(query, answer, transport)
       // Silence of the last server is passed on as silence.
       return reply === 'away' ? encode(replyTo(query, rcodes.SERVFAIL)) : reply
     } catch {
@@ -146,6 +145,12 @@ export class NameListener {
       this.#pending--
     }
   }
+}
+
+/** A top-level domain such as `app` exists, but has no address. */
+function hasRecords(reply: Buffer | 'away' | undefined): boolean {
+  const message = reply instanceof Buffer ? decode(reply) : undefined
+  return message !== undefined && (message.truncated || message.answers.length > 0)
 }
 
 function replyTo(query: Message, rcode: number): Message {
