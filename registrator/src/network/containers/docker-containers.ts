@@ -44,7 +44,14 @@ export class DockerContainers {
     const stream = (await this.#docker.getEvents({ filters: JSON.stringify(events) })) as IncomingMessage
     this.#isSubscribed = true
     createInterface(stream)
-      .on('line', (line) => onChange(containerOfEvent(line)))
+      .on('line', async (line) => {
+        const { containerId, isOfNetwork } = readEvent(line)
+        onChange(containerId)
+        if (!isOfNetwork || containerId === undefined) return
+        // Docker reports a connection before its list of containers shows it. Inspecting waits until the operation has ended.
+        await this.#inspect(containerId).catch(() => {})
+        onChange(containerId)
+      })
       .on('error', () => {})
     stream.on('error', () => {})
     stream.on('close', () => {
@@ -101,11 +108,13 @@ export async function usesNftables(docker: Docker): Promise<boolean> {
   return FirewallBackend?.Driver.startsWith('nftables') === true
 }
 
-function containerOfEvent(line: string): string | undefined {
+function readEvent(line: string): { containerId?: string; isOfNetwork?: boolean } {
   try {
     const { Type, Actor } = JSON.parse(line)
-    return Type === 'container' ? Actor.ID : Actor.Attributes.container
+    return Type === 'container'
+      ? { containerId: Actor.ID }
+      : { containerId: Actor.Attributes.container, isOfNetwork: true }
   } catch {
-    return undefined
+    return {}
   }
 }
