@@ -46,7 +46,7 @@ export function reverseProxyTests(): void {
     it(`resolves its upstream ${title} with its first query`, async () => {
       writeFileSync(
         configurationFile,
-        `daemon off; error_log stderr notice; events {} http { access_log off; upstream all { server ${upstream}:8080 max_fails=0; } server { location / { proxy_pass http://all; } } }`,
+        `daemon off; pid /nginx.pid; error_log stderr notice; events {} http { access_log off; upstream all { server ${upstream}:8080 max_fails=0; } server { location / { proxy_pass http://all; } } }`,
       )
       for (const host of ['host2', 'host3'] as const) {
         await compose(host, 'up -d app')

@@ -39,15 +39,27 @@ describe('conntrack entries', () => {
     assert.deepEqual(inputOf(next, 'conntrack'), entriesOf('172.20.0.2', '10.212.2.2'))
   })
 
+  it('of UDP are deleted for a sender that an earlier release led into another network', async () => {
+    const clients = host([inspected('blog', 'web', { blog_front: '172.24.0.2' })], {}, 2)
+    await clients.apply()
+    const server = host([inspected('blog', 'app', { blog_back: '172.20.0.2', blog_front: '172.21.0.2' })])
+    const nat = ['-A ROLLCALL-P-TARGET -d 10.212.2.1/32 -j DNAT --to-destination 172.20.0.2']
+    const deleted = inputOf(await server.apply([clients.entry()], { rules: { nat, filter: [] } }), 'conntrack')
+    assert.deepEqual(
+      deleted.filter((line) => line.includes('10.212.')),
+      ['-D -p udp --orig-src 10.212.4.1 --orig-dst 10.212.2.1'],
+    )
+  })
+
   it('of a member are deleted if they cannot complete after it joins a network, or are translated after it leaves', async () => {
     const member = (more = {}) => inspected('app', 'web', { rollcall: '10.210.1.2', ...more })
     const { apply, run } = host([member()])
     await apply()
     run(member({ app_default: '172.22.0.2' }))
     assert.deepEqual(inputOf(await apply(), 'conntrack'), [
-      '-D -p udp --orig-dst 10.210.1.2',
-      '-D -p tcp --state SYN_SENT --orig-dst 10.210.1.2',
-      '-D -p tcp --state SYN_RECV --orig-dst 10.210.1.2',
+      '-D -p udp --reply-src 10.210.1.2',
+      '-D -p tcp --state SYN_SENT --reply-src 10.210.1.2',
+      '-D -p tcp --state SYN_RECV --reply-src 10.210.1.2',
     ])
     assert.deepEqual(inputOf(await apply(), 'conntrack'), [])
     run(member())

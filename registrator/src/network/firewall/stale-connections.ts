@@ -9,13 +9,15 @@ import { subchainPrefix } from './chain.ts'
 export function staleConnectionPlan(before: readonly string[], after: readonly string[]): Command[] {
   const [old, current] = [translationsOf(before), translationsOf(after)]
   const input = [
-    ...[...old.filters].filter((filter) => !current.filters.has(filter)),
+    ...without(old.filters, current.filters),
+    // This sender now shares another network with the receiver. An open TCP connection stays where it is.
+    ...[...without(old.senders, current.senders), ...without(current.senders, old.senders)].map(
+      (filter) => `-p udp ${filter}`,
+    ),
     // A connection that arrived before its rule cannot complete.
-    ...[...current.masqueraded]
-      .filter((address) => !old.masqueraded.has(address))
-      .flatMap((address) =>
-        ['udp', 'tcp --state SYN_SENT', 'tcp --state SYN_RECV'].map((kind) => `-p ${kind} --orig-dst ${address}`),
-      ),
+    ...without(current.masqueraded, old.masqueraded).flatMap((address) =>
+      ['udp', 'tcp --state SYN_SENT', 'tcp --state SYN_RECV'].map((kind) => `-p ${kind} --reply-src ${address}`),
+    ),
   ].map((filter) => `-D ${filter}`)
   return input.length === 0 ? [] : [{ program: 'conntrack', args: ['--load-file', '-'], input }]
 }
@@ -26,15 +28,20 @@ export function listenerConnectionPlan(address: string, port: number): Command[]
   return [{ program: 'conntrack', args: ['--load-file', '-'], input }]
 }
 
-/** `filters`: for each translation, the options of `conntrack` that select its entries. */
-function translationsOf(rules: readonly string[]): { filters: Set<string>; masqueraded: Set<string> } {
-  const found = { filters: new Set<string>(), masqueraded: new Set<string>() }
+const without = (all: Set<string>, others: Set<string>): string[] => [...all].filter((each) => !others.has(each))
+
+/** `filters`: for each translation, the options of `conntrack` that select its entries. `senders`: the same for those that apply to one sender. */
+function translationsOf(rules: readonly string[]): Record<'filters' | 'senders' | 'masqueraded', Set<string>> {
+  const found = { filters: new Set<string>(), senders: new Set<string>(), masqueraded: new Set<string>() }
   for (const rule of rules.filter((each) => each.startsWith(`-A ${subchainPrefix}`))) {
     const [, destination, target] = /-d ([\d.]+)\/32 -j DNAT --to-destination ([\d.]+)$/.exec(rule) ?? []
     if (target !== undefined) found.filters.add(`--orig-dst ${destination} --reply-src ${target}`)
+    const [, sender] = /-s ([\d.]+)\/32 /.exec(rule) ?? []
+    if (target !== undefined && sender !== undefined)
+      found.senders.add(`--orig-src ${sender} --orig-dst ${destination}`)
     const [, source, outside] = /-s ([\d.]+)\/32 .*-j SNAT --to-source ([\d.]+)$/.exec(rule) ?? []
     if (outside !== undefined) found.filters.add(`--orig-src ${source} --reply-dst ${outside}`)
-    const [, masqueraded] = /-s \S+ -d ([\d.]+)\/32 -j MASQUERADE$/.exec(rule) ?? []
+    const [, masqueraded] = /-d ([\d.]+)\/32 -j MASQUERADE$/.exec(rule) ?? []
     if (masqueraded !== undefined) found.masqueraded.add(masqueraded)
   }
   return found
