@@ -6,7 +6,7 @@ import { guardedRanges } from './firewall/leak-guard.ts'
 import { vacatedAddresses } from './firewall/member-rules.ts'
 import { staleConnectionPlan } from './firewall/stale-connections.ts'
 import type { HostEntry } from './host-entries.ts'
-import type { KernelState, Tunnel } from './kernel-state.ts'
+import type { KernelState, Routing, Tunnel } from './kernel-state.ts'
 import { type Command, type DesiredNetwork, networkPlan } from './network-plan.ts'
 
 export interface Observation extends Omit<DesiredNetwork, 'subnet' | 'moved' | 'guarded' | 'containers'> {
@@ -53,11 +53,7 @@ export function plan({ own, kernel, containers: input, ...observed }: Observatio
 }
 
 /** @param blocks the address blocks of projects */
-export function rangesToGuard(
-  kernel: KernelState,
-  hosts: readonly HostEntry[],
-  blocks: readonly Subnet[] = [],
-): Subnet[] {
+export function rangesToGuard(kernel: Routing, hosts: readonly HostEntry[], blocks: readonly Subnet[] = []): Subnet[] {
   const endpoints = hosts.flatMap(({ address }) => parseSubnet(address) ?? [])
   return guardedRanges(kernel, [...hosts.map(({ subnet }) => subnet), ...blocks], endpoints)
 }

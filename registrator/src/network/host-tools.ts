@@ -14,6 +14,7 @@ import { isOwnChain } from './firewall/main-chains.ts'
 import {
   type FirewallState,
   type KernelState,
+  type Routing,
   readNftChains,
   readNftOutline,
   readRoutes,
@@ -30,6 +31,8 @@ import { largestPacket } from './packet-probe.ts'
 
 /** Debian has iptables twice, and rules of one are not seen by the other. Docker's tell which one this host uses. */
 const iptablesKinds = ['nft', 'legacy'] as const
+
+const showRoutes = 'ip -j -4 route show table all'
 
 /** Where `wg` asks wireguard-go. */
 const userspaceSocket = `/var/run/wireguard/${tunnel}.sock`
@@ -55,7 +58,7 @@ export class HostTools {
    */
   async state(known?: FirewallState): Promise<KernelState> {
     const script = [
-      'ip -j -4 route show table all',
+      showRoutes,
       known === undefined ? await this.#iptablesProgram('iptables-save') : 'true',
       // Some kernels have no nftables.
       known === undefined ? '{ nft -j list chains 2>/dev/null || true; }' : 'true',
@@ -70,6 +73,12 @@ export class HostTools {
       unreachable: readUnreachable(routes),
       ...this.#firewall,
     }
+  }
+
+  /** Unlike `state`, also works while wireguard-go runs in another container. */
+  async routing(): Promise<Routing> {
+    const shown = await run('sh', ['-c', showRoutes], '', 'reading the routes')
+    return { routes: readRoutes(shown), unreachable: readUnreachable(shown) }
   }
 
   /** Like `state`, but reads the rules, which may be thousands, only if nftables reported a change or is not monitored. May miss a very recent change. */

@@ -29,9 +29,12 @@ export interface Tunnel {
   addresses: string[]
 }
 
-export interface KernelState extends FirewallState {
+export interface KernelState extends FirewallState, Routing {
   /** Undefined if there is no tunnel interface. */
   tunnel: Tunnel | undefined
+}
+
+export interface Routing {
   routes: Route[]
   /** The ranges of our unreachable routes. */
   unreachable: Subnet[]

@@ -29,6 +29,7 @@ function lonelyHost(files: Record<string, string>, answersDns: boolean, containe
   const state: KernelState = { ...emptyKernel, tunnel: undefined }
   const tools = {
     state: async () => state,
+    routing: async () => state,
     makeTunnel: async () => readTunnel('[{"mtu":1420,"flags":[],"addr_info":[]}]', '(none)\t(none)\t40000\toff\n'),
     async execute({ program, args, input = [] }: Command) {
       commands.push(`${program} ${args.join(' ')}`, ...input)

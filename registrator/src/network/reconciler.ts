@@ -9,7 +9,7 @@ import { blockedListenerText, unreadableTableTexts } from './firewall/firewall-a
 import { guardRouteLines, routesFileOf } from './firewall/leak-guard.ts'
 import type { HostEntry, Hosts } from './host-entries.ts'
 import { type HostPlan, initialState, type Observation, plan, rangesToGuard } from './host-plan.ts'
-import { type KernelState, settingsOf } from './kernel-state.ts'
+import { type KernelState, settingsOf, tunnel } from './kernel-state.ts'
 import { type Command, guardPlan } from './network-plan.ts'
 
 /** The kernel's state, valid until this process changes the kernel. */
@@ -98,9 +98,9 @@ export class Reconciler {
 
   /** Adds only the routes that keep packets from leaving unencrypted, which needs neither Docker nor the agent. */
   async guard({ own, others }: Hosts): Promise<void> {
-    const kernel = await this.#context.tools.state()
+    const kernel = await this.#context.tools.routing()
     // At the first start, the servers might be inside a pool. Only the catalog tells.
-    if (own === undefined && kernel.tunnel === undefined) return
+    if (own === undefined && !kernel.routes.some(({ device }) => device === tunnel)) return
     const ranges = rangesToGuard(kernel, [own ?? [], others].flat())
     await this.execute(guardPlan(ranges, kernel))
     await this.#saveRoutes(ranges)
@@ -129,8 +129,10 @@ export class Reconciler {
         if (message !== this.#containerError) log('error', message)
         this.#containerError = message
         // The network works without these rules. Some of the commands may have run.
-        const { tunnel = kernel.tunnel, ...others } = await tools.state()
-        await this.#apply(plan({ ...observed, kernel: { ...others, tunnel } }, this.#state))
+        const current = await tools.state()
+        await this.#apply(
+          plan({ ...observed, kernel: { ...current, tunnel: current.tunnel ?? kernel.tunnel } }, this.#state),
+        )
       }
       return kernel
     })

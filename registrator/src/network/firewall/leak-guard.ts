@@ -5,10 +5,8 @@
  */
 import { overlaps, pool, type Subnet, subnetText } from '../../subnet.ts'
 import { projectPool } from '../containers/tunnel-addresses.ts'
-import { bridge, guardMetric, type KernelState, type Route, tunnel } from '../kernel-state.ts'
+import { bridge, guardMetric, type Route, type Routing, tunnel } from '../kernel-state.ts'
 import { type Chain, subchain } from './chain.ts'
-
-type Routing = Pick<KernelState, 'routes' | 'unreachable'>
 
 /** Broader routes, such as the two halves that a VPN uses, are default routes. */
 const specificBitsMin = 8
