@@ -173,7 +173,7 @@ network_cleanup_commands() {
   ! has_docker_network || echo '  docker network rm rollcall'
   ! has_tunnel || echo '  ip link delete dev rollcall'
   [[ $(iptables-save 2>/dev/null) != *:ROLLCALL[\ -]* ]] || echo '  iptables-save | grep -v ROLLCALL | iptables-restore'
-  ! nft list table ip rollcall >/dev/null 2>&1 || echo '  nft delete table ip rollcall'
+  ! nft list table netdev rollcall >/dev/null 2>&1 || echo '  nft delete table netdev rollcall'
 }
 
 say_kept_routes() {

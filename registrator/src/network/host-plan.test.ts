@@ -78,7 +78,7 @@ describe('the plan of a host', () => {
     const { commands, ...rest } = plan(observed, initialState)
     assert.deepEqual(
       commands.map(({ program }) => program),
-      ['ip', 'iptables-restore', 'nft', 'ip'],
+      ['ip', 'iptables-restore', 'ip'],
     )
     assert.deepEqual(rest, {
       guarded: [subnet('10.210.0.0/15')],

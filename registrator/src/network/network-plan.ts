@@ -6,7 +6,7 @@
 import { addressIn, overlaps, parseSubnet, pool, type Subnet, subnetText } from '../subnet.ts'
 import type { ContainerPlan } from './containers/container-plan.ts'
 import { projectPool, rangesOf } from './containers/tunnel-addresses.ts'
-import { fragmentationPlan } from './firewall/fragmentation.ts'
+import { fragmentationPlan, fragmentationRemoval } from './firewall/fragmentation.ts'
 import { guardRouteLines } from './firewall/leak-guard.ts'
 import { desiredChains } from './firewall/main-chains.ts'
 import { rulePlan } from './firewall/rule-plan.ts'
@@ -39,7 +39,7 @@ export interface DesiredNetwork {
   /** The ranges that must not be reached except through the tunnel. */
   guarded: readonly Subnet[]
   /** Undefined: no rule follows the containers. */
-  containers?: Pick<ContainerPlan, 'rules' | 'blocks'> | undefined
+  containers?: Pick<ContainerPlan, 'rules' | 'blocks' | 'ingresses'> | undefined
   /** Hosts that gave another address since the last plan. */
   moved: ReadonlySet<string>
   /** The current time in seconds since 1970. */
@@ -55,7 +55,7 @@ export function networkPlan(desired: DesiredNetwork, state: KernelState & { tunn
     ...guardPlan(desired.guarded, state),
     // A connection that finds its route before its NAT rule stays untranslated.
     ...rulePlan(desiredChains(desired, state), state.rules),
-    ...fragmentationPlan(desired.mtu, state.nftChains),
+    ...fragmentationPlan(desired.mtu, desired.containers?.ingresses ?? [], state.nftChains),
     ...peerCommands(desired, state.tunnel),
     ...ipCommands([...tunnelLines(desired, state.tunnel), ...routeLines(desired, state)]),
   ]
@@ -71,7 +71,7 @@ export function removalPlan(state: KernelState): Command[] {
   return [
     ...ipCommands(state.tunnel === undefined ? [] : [`link delete dev ${tunnel}`]),
     ...rulePlan([], state.rules),
-    ...fragmentationPlan(undefined, state.nftChains),
+    fragmentationRemoval,
   ]
 }
 

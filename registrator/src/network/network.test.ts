@@ -7,6 +7,7 @@ import { imageRules } from '../../test/rules.ts'
 import { containerFromInspect } from '../docker/container.ts'
 import { desiredServices } from '../services/desired-services.ts'
 import { freeSubnet, subnetText } from '../subnet.ts'
+import { fragmentationRemoval } from './firewall/fragmentation.ts'
 import { foreignRoutes, noSubnetText } from './foreign-routes.ts'
 import { readHostEntries } from './host-entries.ts'
 import { type KernelState, readRoutes, readRules, readTunnel, type Tunnel } from './kernel-state.ts'
@@ -76,7 +77,7 @@ describe('the plan for the kernel of a host', () => {
   const right: KernelState & { tunnel: Tunnel } = {
     unreachable: desired.guarded,
     unreadableTables: [],
-    nftChains: [{ family: 'ip', table: 'rollcall', name: 'fragment_1420', type: 'filter', hook: 'prerouting' }],
+    nftChains: [],
     tunnel: readTunnel(
       '[{"mtu":1420,"flags":["POINTOPOINT","UP"],"addr_info":[{"local":"10.210.1.1"}]}]',
       `private\t${key('a')}\t51820\toff\n${key('b')}\t(none)\t10.0.77.16:51820\t10.210.2.0/24\t990\t12\t34\t25\n`,
@@ -145,9 +146,6 @@ COMMIT
       ...right.rules.filter.filter((line) => line.startsWith('-A ROLLCALL ')),
       '-I DOCKER-USER -j ROLLCALL',
       'COMMIT',
-      'add table ip rollcall',
-      'add chain ip rollcall fragment_1420 { type filter hook prerouting priority 0; }',
-      'add rule ip rollcall fragment_1420 ip daddr { 10.210.0.0/15, 10.212.0.0/14 } ip protocol udp ip length > 1420 ip frag-off set 0',
       `wg set rollcall private-key /key listen-port 51820 peer ${key('b')} endpoint 10.0.77.16:51820 persistent-keepalive 25 allowed-ips 10.210.2.0/24`,
       'address add 10.210.1.1/32 dev rollcall',
       'link set dev rollcall up',
@@ -208,12 +206,6 @@ COMMIT
     ])
   })
 
-  it('replaces the rule for large datagrams when the MTU changes', () => {
-    const changes = lines(networkPlan({ ...desired, mtu: 1280 }, right))
-    assert.equal(changes[0], 'delete table ip rollcall')
-    assertMentions(changes, 'fragment_1280', 'ip length > 1280')
-  })
-
   it('leaves the rules in front that answer names while the agent is replaced', () => {
     const standby = '-A PREROUTING -j ROLLCALL-DNS'
     const during = { ...right, rules: { ...right.rules, nat: [standby, ...right.rules.nat] } }
@@ -228,7 +220,7 @@ COMMIT
   })
 
   it('removes its own chains and interface, and nothing else', () => {
-    assert.deepEqual(removalPlan({ ...bare, tunnel: undefined }), [])
+    assert.deepEqual(removalPlan({ ...bare, tunnel: undefined }), [fragmentationRemoval])
     const others = { ...right.rules, nat: [...right.rules.nat, '-N ROLLCALL-DNS', '-A PREROUTING -j ROLLCALL-DNS'] }
     assert.deepEqual(lines(removalPlan({ ...right, rules: others })), [
       'link delete dev rollcall',
@@ -248,7 +240,8 @@ COMMIT
       '-X ROLLCALL',
       '-X ROLLCALL-P-GUARD',
       'COMMIT',
-      'delete table ip rollcall',
+      'add table netdev rollcall',
+      'delete table netdev rollcall',
     ])
   })
 })

@@ -73,7 +73,6 @@ describe('a host of the private network for which all is well', () => {
       ...emptyKernel,
       tunnel: readTunnel(facts, `-\t${key('a')}\t51820\toff`),
       unreachable: [subnet('10.210.0.0/15')],
-      nftChains: [{ family: 'ip', table: 'rollcall', name: 'fragment_1420' }],
       rules: world.rules,
       ...kernel,
     })
@@ -229,7 +228,8 @@ describe('a host of the private network whose registry is away', () => {
       docker.hasOthers = hasOthers
       await assert.rejects(network.remove(), /connection refused/)
       const routes = hasOthers ? [] : ['ip -batch -', 'route delete unreachable 10.210.0.0/15 metric 4210']
-      assert.deepEqual([commands, files], [['ip -batch -', 'link delete dev rollcall', ...routes], {}])
+      const table = ['nft --file -', 'add table netdev rollcall', 'delete table netdev rollcall']
+      assert.deepEqual([commands, files], [['ip -batch -', 'link delete dev rollcall', ...table, ...routes], {}])
     }
   })
 

@@ -32,7 +32,8 @@ const faultsWithout: Partial<Record<Command['program'], string>> = {
 
 export class Reconciler {
   readonly #context: NetworkContext
-  readonly #failedPrograms = new Set<Command['program']>()
+  /** The input with which each optional program has failed last. */
+  readonly #failures = new Map<Command['program'], string>()
   #state = initialState
   /** Counts the changes that this process has made to the kernel. */
   #revision = 0
@@ -143,14 +144,14 @@ export class Reconciler {
     for (const command of commands) {
       const { program, args, input = [] } = command
       // The plan would have the same command for nft in every round.
-      if (program === 'nft' && this.#failedPrograms.has(program)) continue
+      if (program === 'nft' && this.#failures.get(program) === `${input}`) continue
       this.#revision++
       const shown = input.length > loggedLinesMax ? [`${input.length} lines`] : input
       log('info', [`${program} ${args.join(' ')}`, ...shown].join('\n  '))
       await tools.execute(command).catch((error: Error) => {
         if (faultsWithout[program] === undefined) throw error
-        if (!this.#failedPrograms.has(program)) log('warn', `${faultsWithout[program]}: ${error.message}`)
-        this.#failedPrograms.add(program)
+        if (!this.#failures.has(program)) log('warn', `${faultsWithout[program]}: ${error.message}`)
+        this.#failures.set(program, `${input}`)
       })
     }
   }

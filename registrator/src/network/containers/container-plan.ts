@@ -3,11 +3,12 @@ import { nameFaultTexts } from 'registry/project-words'
 import { type ProjectContainer, projectMeta, publishedName, readProjects } from 'registry/projects'
 import { addressIn, type Subnet } from '../../subnet.ts'
 import { type ContainerRules, mergedRules } from '../firewall/chain.ts'
+import type { Ingress } from '../firewall/fragmentation.ts'
 import { type ListenerTarget, listenerRules } from '../firewall/listener-rules.ts'
 import { memberRules } from '../firewall/member-rules.ts'
 import { projectRules } from '../firewall/project-rules.ts'
 import type { HostEntry } from '../host-entries.ts'
-import type { Route } from '../kernel-state.ts'
+import { bridge, type Route } from '../kernel-state.ts'
 import { pairDigest } from '../names/listener-protocol.ts'
 import type { ContainerObservation } from './container-observer.ts'
 import { isNdots, type LocalContainer } from './local-containers.ts'
@@ -39,6 +40,7 @@ export interface PeerDigest {
 
 export interface ContainerPlan {
   rules: ContainerRules
+  ingresses: Ingress[]
   /** The address blocks of the hosts that share a project with this host, including its own. */
   blocks: ReadonlyMap<string, Subnet>
   meta: Readonly<Record<string, string>>
@@ -97,6 +99,8 @@ export function planContainers(
           ]
         : []),
     ]),
+    // The network `rollcall` keeps the MTU with which it was created.
+    ingresses: [...clients, ...(members.length > 0 ? [{ bridge }] : [])],
     meta: withMembers(meta, members),
     neighbourhood: new Neighbourhood({ containers: local, members }, { containers: remote, members: remoteMembers }),
     warnings: [...warnings, ...warningsOf(input, Math.max(leftOut, unaddressed))],

@@ -18,6 +18,7 @@ export interface ListedNetwork {
 
 interface InspectedAttachment {
   IPAddress?: string
+  Gateway?: string
   Aliases?: string[] | null
   DNSNames?: string[] | null
   GwPriority?: number
@@ -38,6 +39,7 @@ export interface NetworkAttachment {
   network: string
   bridge: string
   address: string
+  gateway?: string
   /** The network is the project's own: no container of another project has this address later. */
   isOwn: boolean
   /** The container's default route is in this network, so its packets for other hosts arrive at this bridge. */
@@ -181,7 +183,8 @@ function attachmentsOf(attached: readonly Attached[], project?: string): Network
     const bridge = bridgeOf(network)
     if (bridge === undefined || parseSubnet(address) === undefined) return []
     const isOwn = project !== undefined && projectOf(network) === project
-    return { network: network.Name, bridge, address, isOwn, isDefault: each === defaultRouteOf(attached) }
+    const isDefault = each === defaultRouteOf(attached)
+    return { network: network.Name, bridge, address, isOwn, isDefault, ...(each.Gateway && { gateway: each.Gateway }) }
   })
 }
 
