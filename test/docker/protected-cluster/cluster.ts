@@ -87,7 +87,7 @@ export function networkTraces(host: HostName): string {
   return hosts.type(
     host,
     `ip -4 -brief address | grep -w ^rollcall; ip -4 route | grep -w 'dev rollcall'; iptables-save | grep ROLLCALL | sed 's/ \\[.*//'
-     docker network ls --no-trunc | grep -w rollcall; true`,
+     { docker network ls --no-trunc; ls /proc/net/xt_recent; nft list tables; } 2>&1 | grep -w rollcall; true`,
   )
 }
 

@@ -28,11 +28,11 @@ const everything = { alive: true, server: true, services: true, tokens: 4 }
 const appRunsOn = (host: HostName) =>
   until(`the application on ${host}`, () => registry('host1', 'catalog nodes -service=distributed_app').includes(host))
 
-/** The firewall rules, routes and address lists of projects in a host's kernel. */
+/** The firewall rules and routes of projects in a host's kernel, except those that block their addresses. */
 const projectTraces = (host: HostName) =>
   hosts.try(
     host,
-    `{ iptables-save; ip route show type unicast; ls /proc/net/xt_recent; } 2>&1 | grep -E 'ROLLCALL-P-|10\\.212\\.|^rollcall$'`,
+    `{ iptables-save | grep -v ROLLCALL-P-GUARD; ip route show type unicast; } | grep -E 'ROLLCALL-P-(IN|OUT|SOURCE|TARGET|[0-9])|10\\.212\\.'`,
   ).stdout
 
 /** Writes and reads at the agent of host1 until it is asked for what went wrong. */
