@@ -20,6 +20,7 @@ export function projectTests(): void {
     await projects.start()
     await projects.untilAllAnswer('at first')
     assert.deepEqual(found('server.example'), ['10.0.77.2'])
+    assert.equal(linesMentioning(shown(), 'Redis Sentinel').length, 1)
   })
 
   it("reach no other project's parts, by name or by address", async () => {
@@ -71,12 +72,9 @@ END`,
   it('find all other names while the program is killed, and their own when it is back', async () => {
     hosts.type('host1', 'docker kill rollcall-network-1')
     await until('the registry is asked', () => found('server.example').length === 1 && found('db').length === 0)
-    const ports = () => hosts.type('host1', 'iptables-save | grep "^-A ROLLCALL-P-LISTENER"')
-    const former = ports()
     hosts.type('host1', 'docker start rollcall-network-1')
     await until('db is found', () => found('db').length === 1)
-    // Conntrack leads some questions to the former ports.
-    assert.equal(ports(), former)
+    assert.match(hosts.type('host1', 'iptables-save'), /^-A ROLLCALL-P-LISTENER -p udp .*:8656$/m)
     await projects.untilAllAnswer('afterwards')
     assert.deepEqual(
       (await projects.answers('ever')).answers.filter(({ isForeign }) => isForeign),
