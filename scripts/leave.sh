@@ -281,8 +281,8 @@ leave_here() {
     say_network_guests
     [[ -n $purge || -z $(say_network_guests) ]] || confirm 'Continue?' ''
     [[ -z $purge ]] || confirm "Delete Rollcall's data, images and settings?" "Rollcall's data on this host would be lost"
-    remove_traefik
     end_network yes
+    remove_containers
   else
     [[ -z $registry ]] || ! has_ended || ! has_left || left=yes
     if [[ -n $registry && -z $left ]]; then

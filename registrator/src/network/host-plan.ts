@@ -47,7 +47,9 @@ export function plan({ own, kernel, containers: input, ...observed }: Observatio
   const state = { addresses, guests, containers: containers ?? before }
   if (input === undefined || containers === undefined) return { commands, guarded, state }
   // The kernel knows the translations of an earlier process, and the previous plan those that a firewall reload has removed.
-  commands.push(...staleConnectionPlan([...kernel.rules.nat, ...natRulesOf(before)], natRulesOf(containers)))
+  const deletions = staleConnectionPlan([...kernel.rules.nat, ...natRulesOf(before)], natRulesOf(containers))
+  // Right after the rules, because a stale entry delivers to the wrong container.
+  commands.splice(commands.findIndex(({ program }) => program === 'iptables-restore') + 1, 0, ...deletions)
   const isSaved = `${containers.slots}` === `${before?.slots ?? input.savedSlots}`
   return { commands, guarded, state, slotsToSave: isSaved ? undefined : containers.slots }
 }

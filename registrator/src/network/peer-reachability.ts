@@ -86,7 +86,7 @@ export function peerReachability(input: ReachabilityInput): Reachability {
     }
     warnings.push(alive.has(host) ? `${host} is unreachable` : `${host} is down`)
     return alive.has(host)
-      ? `${name} is unreachable through the tunnel, although its agent is alive. Check that the firewalls allow UDP port ${port} to and from ${address}.`
+      ? `${name} is unreachable through the tunnel, although its agent is alive. Check that the firewalls allow UDP port ${port} to and from ${address}, and that the network container is running on that host.`
       : `${name} and its agent are both unreachable: the host is down or disconnected from this host`
   })
   if (others.length === 0) lines.push('No other host is in the private network yet.')

@@ -1,7 +1,7 @@
 /** UDP between the containers of a project: a sender on host1, and two receivers on host2. */
 import assert from 'node:assert/strict'
 import { type HostName, until } from '../hosts.ts'
-import { hosts, network, untilListed } from './cluster.ts'
+import { hosts, network, networkStatus, untilListed } from './cluster.ts'
 
 const receiver = `require("dgram").createSocket("udp4").on("message", (data) => console.log(data.length)).bind(8125, () => console.log("listening"))`
 /** One socket, like a client of StatsD. Its first datagram fills an Ethernet frame. */
@@ -39,7 +39,10 @@ export function datagramTests(): void {
 
   it('datagrams follow their receiver when two containers swap addresses', async () => {
     const former = addressOf('stats')
-    hosts.type('host2', 'docker stop store-stats-1 store-other-1 && docker start store-other-1 store-stats-1')
+    hosts.type('host2', 'docker stop store-stats-1 store-other-1')
+    // Until the network process has handled the stop, the old translation still applies.
+    await until('the stop is known', () => / store-stats-1 +stopped/.test(networkStatus('host2').output))
+    hosts.type('host2', 'docker start store-other-1 store-stats-1')
     assert.equal(addressOf('other'), former)
     const starts = () => hosts.type('host2', 'docker logs store-stats-1').match(/listening/g)?.length
     await until('datagrams arrive again', () => starts() === 2 && received('stats').length > 20)

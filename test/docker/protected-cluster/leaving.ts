@@ -154,7 +154,10 @@ export function leavingTests(): void {
     const output = runScript('host2', 'leave.sh --purge --yes')
     assert.equal(networkTraces('host2') + projectTraces('host2'), '')
     assert.equal(
-      hosts.type('host2', 'docker volume ls -q --filter name=network-data; nft list tables | grep rollcall; true'),
+      hosts.type(
+        'host2',
+        'docker volume ls -q --filter name=network-data; docker network ls -q --filter name=rollcall',
+      ),
       '',
     )
     // The routes stay, because a container still runs.

@@ -3,7 +3,7 @@ the ways to other hosts are well while all hosts are heard, and say since when:
     host2 (10.210.2.0/24) at 10.0.77.16:51820 since 990, 12.3 MB received, 0.5 MB sent
     host3 (10.210.3.0/24) at 10.0.77.16:51820 since 995, 12.3 MB received, 0.5 MB sent
 the ways to other hosts name the port, as long as a host is silent that is alive:
-  - - - host3 (10.210.3.0/24) is unreachable through the tunnel, although its agent is alive. Check that the firewalls allow UDP port 51820 to and from 10.0.77.17.
+  - - - host3 (10.210.3.0/24) is unreachable through the tunnel, although its agent is alive. Check that the firewalls allow UDP port 51820 to and from 10.0.77.17, and that the network container is running on that host.
       - Tunnels to host2, host3; host3 is unreachable
     - - "host3 (10.210.3.0/24) and its agent are both unreachable: the host is down or disconnected from this host"
       - Tunnels to host2, host3; host3 is down

@@ -19,7 +19,7 @@ interface ObserverOptions {
   /** The address at which the registry answers the DNS queries of containers; '' if there is none. */
   dnsAddress: string
   slotsFile: string
-  docker: Pick<DockerContainers, 'subscribe' | 'state'>
+  docker: Pick<DockerContainers, 'subscribe' | 'state'> & { isBusy?: boolean }
   tools: Pick<HostTools, 'read'>
   /** Called after each event of Docker. */
   onChange: () => void
@@ -71,6 +71,11 @@ export class ContainerObserver {
   /** Docker has been read since its last event, and is not due to be read again. */
   get isCurrent(): boolean {
     return this.#lastRead.revision === this.#revision && this.#options.now() < this.#lastRead.expiresAt
+  }
+
+  /** Whether Docker has reported a change that an observation of this revision lacks, or is still making it. */
+  isAheadOf(revision: number): boolean {
+    return revision !== this.#revision || this.#options.docker.isBusy === true
   }
 
   get nameservers(): readonly string[] {

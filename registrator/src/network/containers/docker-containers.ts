@@ -19,6 +19,9 @@ export interface DockerState {
   usesNftables: boolean
 }
 
+/** A container, with what the list said of it: `layout` has its names and networks, `fingerprint` also its state. */
+type Inspection = { layout: string; fingerprint: string; container: InspectedContainer }
+
 const requestTimeout: Millis = 10_000
 const events = {
   type: ['container', 'network'],
@@ -27,15 +30,20 @@ const events = {
 
 export class DockerContainers {
   readonly #docker: Docker
-  /** Inspected containers by id, each with what the list said of it at that time. */
-  #inspected = new Map<string, { fingerprint: string; container: InspectedContainer }>()
+  #inspected = new Map<string, Inspection>()
   #isSubscribed = false
+  #operations = 0
   /** Undefined until it has been read from the running daemon. */
   #usesNftables: boolean | undefined
 
   /** @param host like DOCKER_HOST */
   constructor(host: string | undefined) {
     this.#docker = dockerAtHost(host)
+  }
+
+  /** Docker is connecting a container to a network, or disconnecting it, as in each start and stop. */
+  get isBusy(): boolean {
+    return this.#operations > 0
   }
 
   /** Does nothing while it is subscribed. `onChange` is also called when the stream ends. @returns whether the subscription is new */
@@ -49,7 +57,9 @@ export class DockerContainers {
         onChange(containerId)
         if (!isOfNetwork || containerId === undefined) return
         // Docker reports a connection before its list of containers shows it. Inspecting waits until the operation has ended.
+        this.#operations++
         await this.#inspect(containerId).catch(() => {})
+        this.#operations--
         onChange(containerId)
       })
       .on('error', () => {})
@@ -66,7 +76,7 @@ export class DockerContainers {
     const abortSignal = AbortSignal.timeout(requestTimeout)
     const listed = await this.#docker.listContainers({ all: true, abortSignal })
     const networks = (await this.#docker.listNetworks({ abortSignal })) as ListedNetwork[]
-    const inspected = new Map<string, { fingerprint: string; container: InspectedContainer }>()
+    const inspected = new Map<string, Inspection>()
     const owners = new Map<string, string>()
     for (const { Id, Names, State, Labels, NetworkSettings } of listed) {
       const attached = NetworkSettings?.Networks ?? {}
@@ -74,11 +84,15 @@ export class DockerContainers {
       const isListed = projects.includes(Labels?.['com.docker.compose.project'] ?? '')
       if (!isListed && !attached[networkName]?.IPAddress) continue
       const fingerprint = JSON.stringify([Names, State, NetworkSettings])
+      const layout = JSON.stringify([Names, Object.keys(attached)])
       const known = this.#inspected.get(Id)
+      let container = known?.fingerprint === fingerprint ? known.container : undefined
+      // Inspecting would wait while the container restarts, and its old rules would stay for that long.
+      if (State === 'exited' && known?.layout === layout)
+        container ??= { ...known.container, State: { Running: false } }
       // The container may have been removed since it was listed.
-      const container =
-        known?.fingerprint === fingerprint ? known.container : await this.#inspect(Id).catch(ignoreNotFound)
-      if (container !== undefined) inspected.set(Id, { fingerprint, container })
+      container ??= await this.#inspect(Id).catch(ignoreNotFound)
+      if (container !== undefined) inspected.set(Id, { layout, fingerprint, container })
     }
     this.#inspected = inspected
     const containers = [...inspected.values()].map(({ container }) => container)

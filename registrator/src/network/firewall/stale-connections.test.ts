@@ -21,7 +21,7 @@ describe('conntrack entries', () => {
     const next = await apply()
     const expected = [...entriesOf('172.20.0.2', '10.212.2.2'), ...entriesOf('172.20.0.3', '10.212.2.1')]
     assert.deepEqual(inputOf(next, 'conntrack').sort(), expected.sort())
-    assert.equal(next.commands.at(-1)?.program, 'conntrack')
+    assert.match(next.commands.map(({ program }) => program).join(' '), /iptables-restore conntrack/)
   })
 
   it('are kept when another container starts, and when a firewall reload has removed the rules', async () => {

@@ -77,13 +77,29 @@ describe('the first query of a container', () => {
     world.pause = async (time) => void pauses.push(time)
     await apply(databases)
     assert.deepEqual(
-      [await answer('172.17.0.9', 'db'), await answer('172.17.0.9', 'db'), pauses],
+      [await answer('172.29.0.9', 'db'), await answer('172.29.0.9', 'db'), pauses],
       [undefined, undefined, [3_000]],
     )
     run(web)
     await apply(databases)
-    await answer('172.17.0.9', 'db')
+    await answer('172.29.0.9', 'db')
     assert.deepEqual(pauses, [3_000, 3_000])
+  })
+
+  it('of a build step waits only for events that Docker has reported', async () => {
+    const { apply, answer, run, world } = host([])
+    await apply(databases)
+    const delays: (() => void)[] = []
+    world.pause = (time) => new Promise((resolve) => time < 3_000 && delays.push(resolve))
+    const endDelays = () => delays.splice(0).map((end) => end())
+    run(web)
+    const query = answer('172.17.0.9', 'db')
+    endDelays()
+    assert.equal(await isPending(query), true)
+    await apply(databases)
+    await nextTurn()
+    endDelays()
+    assert.equal(await isPending(query), false)
   })
 
   it('waits until the other host of its project has rules for it', async () => {

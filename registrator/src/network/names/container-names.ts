@@ -22,7 +22,7 @@ interface ServedNames {
 }
 
 interface ContainerNamesOptions {
-  observer: Pick<ContainerObserver, 'revision' | 'nameservers' | 'hasChangedSince'>
+  observer: Pick<ContainerObserver, 'revision' | 'nameservers' | 'hasChangedSince' | 'isAheadOf'>
   /** Where the registry answers containers of the private network. Other containers use its port 53. */
   dns: Endpoint
   hasProjects: boolean
@@ -35,6 +35,8 @@ interface ContainerNamesOptions {
 
 /** The longest that a query waits. Docker gives up after 4 s. */
 const waitMax: Millis = 3_000
+/** Time for the event of a starting container to arrive. It limits the wait of build steps, which Docker never reports. */
+const eventDelay: Millis = 100
 const syncInterval: Millis = 25
 /** Older containers are known to the other hosts, or will not become known by waiting. */
 const newContainerAge: Millis = 10_000
@@ -113,8 +115,11 @@ export class ContainerNames implements NameSource {
       timeout ??= this.#options.pause(waitMax).then(() => 'expired' as const)
       return timeout
     }
+    // Builds run in Docker's default network, whose gateway is the address of the listener.
+    const mayBeBuildStep = isIn(client, parseSubnet(`${this.#options.dns.address}/16`) as Subnet)
     while (!this.#isIdentified(client) && !this.#strangers.has(client)) {
-      if ((await Promise.race([this.#nextUpdate.promise, expiry()])) === 'expired') this.#strangers.add(client)
+      const waits = [this.#nextUpdate.promise, expiry(), ...(mayBeBuildStep ? [this.#untilQuiet()] : [])]
+      if ((await Promise.race(waits)) === 'expired') this.#strangers.add(client)
     }
     const container = this.#served.neighbourhood.clients.get(client)
     if (!needsPeers || container === undefined || !this.#isNew(container.startedAt)) return
@@ -122,6 +127,12 @@ export class ContainerNames implements NameSource {
     if (this.#syncs.get(name)?.startedAt !== startedAt)
       this.#syncs.set(name, { startedAt, done: this.#sync(container, expiry()) })
     await this.#syncs.get(name)?.done
+  }
+
+  async #untilQuiet(): Promise<'expired' | undefined> {
+    const { pause, observer } = this.#options
+    await pause(eventDelay)
+    return observer.isAheadOf(this.#served.revision) ? undefined : 'expired'
   }
 
   /** Waits until this host and the other hosts of the container's project have applied each other's containers. */

@@ -57,7 +57,8 @@ host's subnet, the state of its WireGuard tunnels, and the containers of multi-h
       )
       for (const line of [...columns(addresses), ...notes]) out(`  ${line}`)
     }
-    if (projects.length > 0) for (const line of ['', ...translationWarning]) out(line)
+    const isSplit = projects.some((each) => each.hosts.filter(({ containers }) => containers.length > 0).length > 1)
+    if (isSplit) for (const line of ['', ...translationWarning]) out(line)
     return hosts.every(isWell) ? 0 : 2
   },
 })
