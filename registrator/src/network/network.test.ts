@@ -179,6 +179,7 @@ COMMIT
       ':ROLLCALL-P-GUARD - [0:0]',
       ...right.rules.filter.filter((line) => /^-A ROLLCALL-P-GUARD .* RETURN$/.test(line)),
       '-A ROLLCALL-P-GUARD -d 10.210.0.0/15 -i rollcall0 -j DROP',
+      '-A ROLLCALL-P-GUARD -d 10.210.0.0/15 -m conntrack --ctorigdst 10.210.1.0/24 -j DROP',
       'COMMIT',
     ])
     const broad = readRoutes('[{"dst":"10.0.0.0/8","dev":"eth1"}]')

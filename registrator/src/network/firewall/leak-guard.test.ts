@@ -66,13 +66,14 @@ describe('the leak guard', () => {
 
   it("drops only the packets of the tunnel's containers for a subnet that another network has, too", () => {
     const kernel = { routes: routesOf('10.210.2.128/25 eth1', '10.0.0.0/8 tun0'), unreachable: [] }
-    const { rules } = guardChain(subnets.map(subnet), kernel, ['-s 172.20.0.2/32 -i br-blog'])
+    const { rules } = guardChain(subnets.map(subnet), kernel, ['-s 172.20.0.2/32 -i br-blog'], subnets.map(subnet))
     assert.deepEqual(
       rules.filter((rule) => rule.endsWith('DROP')),
       [
         '-d 10.210.1.0/24 -j DROP',
         '-d 10.210.2.0/24 -i rollcall0 -j DROP',
         '-s 172.20.0.2/32 -d 10.210.2.0/24 -i br-blog -j DROP',
+        '-d 10.210.2.0/24 -m conntrack --ctorigdst 10.210.1.0/24 -j DROP',
       ],
     )
   })

@@ -40,13 +40,25 @@ export function guardRouteLines(wanted: readonly Subnet[], actual: readonly Subn
   return [...missing(wanted, actual).map(route('replace')), ...missing(actual, wanted).map(route('delete'))]
 }
 
-/** @param senders conditions for the containers that use the tunnel through other bridges */
-export function guardChain(ranges: readonly Subnet[], kernel: Routing, senders: readonly string[]): Chain {
+/**
+ * @param senders conditions for the containers that use the tunnel through other bridges
+ * @param own this host's subnet and block
+ */
+export function guardChain(
+  ranges: readonly Subnet[],
+  kernel: Routing,
+  senders: readonly string[],
+  own: readonly Subnet[],
+): Chain {
+  // The host's own replies count, too: an ICMP error quotes the packet that it is about.
+  const replies = own
+    .filter((each) => !isShared(each, kernel))
+    .map((each) => `-m conntrack --ctorigdst ${subnetText(each)}`)
   const drops = ranges.flatMap((range) => {
     const destination = `-d ${subnetText(range)}`
     // This host may need the other network. The health check reports the conflict.
     const conditions = isShared(range, kernel)
-      ? [`-i ${bridge}`, ...new Set(senders)].map((each) => each.replace('-i ', `${destination} -i `))
+      ? [`-i ${bridge}`, ...new Set(senders), ...replies].map((each) => each.replace(/-[im] /, `${destination} $&`))
       : [destination]
     return conditions.map((each) => `${each} -j DROP`)
   })

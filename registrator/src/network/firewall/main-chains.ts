@@ -1,6 +1,6 @@
 /** The chains that built-in chains jump to, and the chains below them. Pure. */
 import { pool, subnetText } from '../../subnet.ts'
-import { rangesOf } from '../containers/tunnel-addresses.ts'
+import { blockOf, rangesOf } from '../containers/tunnel-addresses.ts'
 import { bridge, type KernelState, tunnel } from '../kernel-state.ts'
 import type { DesiredNetwork } from '../network-plan.ts'
 import { type Chain, jump, rejection, subchainPrefix, whileLeased } from './chain.ts'
@@ -22,7 +22,8 @@ export const isOwnChain = (name = ''): boolean =>
 export function desiredChains(desired: DesiredNetwork, kernel: KernelState): DesiredChain[] {
   const { subnet, dns, guests, needsMasquerade, containers, guarded, others, downHosts } = desired
   const { rules } = containers ?? {}
-  const guard = guardChain(guarded, kernel, rules?.senders ?? [])
+  const own = containers?.blocks.size ? [subnet, blockOf(subnet)] : [subnet]
+  const guard = guardChain(guarded, kernel, rules?.senders ?? [], own)
   const down = rules === undefined ? [] : others.filter(({ host }) => downHosts.has(host))
   return [
     ...(rules?.chains ?? []),
