@@ -58,6 +58,8 @@ export async function runNetwork(options: NetworkOptions, client: Client, log: L
   for (const signal of ['SIGTERM', 'SIGINT'] as const) process.on(signal, () => stopped.abort())
   const pauseUnlessStopped = (time: Millis) => pause(time, undefined, { signal: stopped.signal }).catch(() => {})
   const monitor = new InterfaceMonitor()
+  // After a kill, queries are still redirected, and get lost until the listener is back. The reconciler reports an error.
+  await containers.listener?.listen().catch(() => {})
   await network
     .restore()
     .catch((error: Error) => log('warn', `cannot restore the previous network state: ${error.message}`))

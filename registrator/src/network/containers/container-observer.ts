@@ -79,7 +79,7 @@ export class ContainerObserver {
   }
 
   get nameservers(): readonly string[] {
-    return this.#files?.resolver.servers ?? []
+    return this.#files?.resolver.servers ?? [this.#options.dnsAddress]
   }
 
   hasChangedSince(containerId: string, revision: number): boolean {

@@ -71,6 +71,14 @@ describe('the first query of a container', () => {
     ])
   })
 
+  it('waits for any name while the process is starting', async () => {
+    const { apply, answer } = host([web])
+    const query = answer('172.20.0.2', 'db.blog_default')
+    assert.equal(await isPending(query), true)
+    await apply(databases)
+    assert.deepEqual(await query, ['10.212.4.1'])
+  })
+
   it('waits only once for a client that Docker does not report, until the next event', async () => {
     const { apply, answer, run, world } = host([])
     const pauses: number[] = []

@@ -72,7 +72,9 @@ export class ContainerNames implements NameSource {
   async resolve(client: string, name: string): Promise<Resolution> {
     const address = addressOfReverseName(name)
     const isSingleLabel = name !== '' && !name.includes('.')
-    const { neighbourhood } = this.#served
+    const { neighbourhood, revision } = this.#served
+    // A process that has just started does not know yet which names are its own.
+    if (revision === 0) await this.#untilReady(client, false)
     const mayBeNeighbour =
       this.#options.hasProjects && (isSingleLabel || neighbourhood.remoteNames.has(name) || isIn(address, projectPool))
     // The members of `rollcall` get other answers, and may ask from their address in another network.
