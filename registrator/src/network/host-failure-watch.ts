@@ -1,6 +1,6 @@
 /** Notices when the cluster declares a host of the private network failed or alive, which changes none of the hosts' entries. */
 import { type Client, nextIndex } from 'registry/client'
-import { privateNetworkService } from 'registry/model'
+import { privateNetworkService, serfHealthId } from 'registry/model'
 
 interface WatchOptions {
   signal: AbortSignal
@@ -16,7 +16,7 @@ export async function watchHostFailures(client: Client, { signal, onChange, paus
     try {
       const result = await client.health.service(privateNetworkService, { index, signal })
       const hasFailed = result.value.filter(({ Checks }) =>
-        Checks.some((each) => each.CheckID === 'serfHealth' && each.Status === 'critical'),
+        Checks.some((each) => each.CheckID === serfHealthId && each.Status === 'critical'),
       )
       const current = `${hasFailed.map(({ Node }) => Node.Node)}`
       if (current !== failed) onChange()

@@ -87,7 +87,7 @@ export class Reconciler {
     return isDeepStrictEqual(settingsOf(kernel), settingsOf(snapshot.kernel)) ? kernel : undefined
   }
 
-  /** Reads Docker, and serves the result if it needs no other rules, as after most events. @returns whether it does */
+  /** Reads Docker, and returns whether the rules must change. If not, as after most events, updates the DNS listener directly. */
   haveContainersChanged(): Promise<boolean> {
     return this.#enqueue(async () => {
       const observed = await this.#context.containers?.observer.observe()

@@ -7,6 +7,7 @@
  */
 import { parseIpv4 } from '../lib/ip.ts'
 import type { NodeName } from '../model.ts'
+import { type Meta, metaCapacity, textAsMeta, textInMeta } from './meta-text.ts'
 
 export interface ProjectNetwork {
   name: string
@@ -42,15 +43,8 @@ export interface ProjectContainer {
   networks: readonly ProjectNetwork[]
 }
 
-type Meta = Readonly<Record<string, string>>
-
 /** Whether Compose allows this project name. */
 export const isProjectName = (text: string): boolean => /^[a-z0-9][a-z0-9_-]*$/.test(text)
-
-/** The longest value of Meta. Meta also holds at most 64 pairs, and the entry itself uses one. */
-const valueLength = 512
-const valuesMax = 63
-const metaKey = (at: number): string => `projects-${at + 1}`
 
 /** A name as `readProjects` returns it. */
 export const publishedName = (name: string): string => encodeURIComponent(name).replaceAll('~', '%7E')
@@ -67,17 +61,16 @@ export function projectMeta(
     const short = (text: string) => publishedName(text).replace(new RegExp(`^${project}`), '~')
     const places = networks.map((each) => `${short(each.name)}${each.isInternal ? '@' : '='}${each.aliases}`)
     const line = `;${[project, short(name), address || (isRunning ? 'running' : 'stopped'), nameFault, ...places].join(' ')}`
-    if (leftOut > 0 || text.length + line.length > valueLength * valuesMax) leftOut++
+    if (leftOut > 0 || text.length + line.length > metaCapacity()) leftOut++
     else text += line
   }
   // Details come last, so that they displace no container. Releases up to 0.5.0 skip these lines.
   for (const [at, { id = '-', address, networks }] of containers.slice(0, containers.length - leftOut).entries()) {
     const details = [id, ...networks.map((each) => each.address ?? '-')].join(' ').replace(/(^-| -)+$/, '')
     const line = `;+ ${at} ${details}`
-    if (address !== '' && details !== '' && text.length + line.length <= valueLength * valuesMax) text += line
+    if (address !== '' && details !== '' && text.length + line.length <= metaCapacity()) text += line
   }
-  const values = text.match(new RegExp(`.{1,${valueLength}}`, 'g')) ?? []
-  return { meta: Object.fromEntries(values.map((value, at) => [metaKey(at), value])), leftOut }
+  return { meta: textAsMeta('projects', text), leftOut }
 }
 
 export interface HostProjects {
@@ -89,8 +82,7 @@ export interface HostProjects {
 
 /** Decodes the projects in a host's Meta. Invalid lines are skipped. */
 export function readProjects(host: NodeName, meta: Meta | null | undefined): HostProjects {
-  const text = Array.from({ length: valuesMax }, (_, at) => meta?.[metaKey(at)] ?? '').join('')
-  const [named = '', ...lines] = text.split(';')
+  const [named = '', ...lines] = textInMeta('projects', meta).split(';')
   const projects = named.split(' ').filter(isProjectName)
   const details = new Map(
     lines.map((line) => line.split(' ')).flatMap(([mark, at, ...words]) => (mark === '+' ? [[Number(at), words]] : [])),

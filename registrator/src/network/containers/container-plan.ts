@@ -24,7 +24,7 @@ interface Surroundings {
   own: HostEntry
   others: readonly HostEntry[]
   routes: readonly Route[]
-  /** The agent answers DNS queries. */
+  /** Whether the agent is responding to DNS queries. */
   hasDns: boolean
   /** Addresses in the network `rollcall` that containers have given up. */
   vacated: readonly string[]

@@ -1,4 +1,5 @@
 /** The containers that a host has in the network `rollcall`, as Meta of its entry. Other hosts resolve their names from it. Pure. */
+import { type Meta, metaCapacity, textAsMeta, textInMeta } from 'registry/meta-text'
 import { overlaps, parseSubnet } from '../../subnet.ts'
 import type { HostEntry } from '../host-entries.ts'
 
@@ -11,29 +12,19 @@ export interface Member {
   aliases: readonly string[]
 }
 
-/** The longest value of Meta. Meta also holds at most 64 pairs, and the entry itself uses one. */
-const valueLength = 512
-const valuesMax = 63
-const metaKey = (at: number): string => `members-${at + 1}`
-
 /** Adds as many members to the Meta as fit. */
-export function withMembers(
-  meta: Readonly<Record<string, string>>,
-  members: readonly Member[],
-): Record<string, string> {
-  const room = (valuesMax - Object.keys(meta).length) * valueLength
+export function withMembers(meta: Meta, members: readonly Member[]): Meta {
   const whole = members
     .map(({ address, id, name, aliases }) => `${[address, id, name, ...aliases].join(' ')};`)
     .join('')
-  const text = whole.slice(0, room).replace(/[^;]+$/, '')
-  const values = text.match(new RegExp(`.{1,${valueLength}}`, 'g')) ?? []
-  return { ...meta, ...Object.fromEntries(values.map((value, at) => [metaKey(at), value])) }
+  const text = whole.slice(0, metaCapacity(meta)).replace(/[^;]+$/, '')
+  return { ...meta, ...textAsMeta('members', text) }
 }
 
 /** Skips invalid lines, and addresses outside the host's subnet. */
 export function readMembers({ meta, subnet }: HostEntry): Member[] {
-  const text = Array.from({ length: valuesMax }, (_, at) => meta?.[metaKey(at)] ?? '').join('')
-  return text.split(';').flatMap((line) => {
+  const lines = textInMeta('members', meta).split(';')
+  return lines.flatMap((line) => {
     const [address = '', id = '', name = '', ...aliases] = line.split(' ')
     const parsed = parseSubnet(address)
     const isValid = parsed !== undefined && overlaps(parsed, subnet) && /^[\d.]+( [\w.-]+){2,}$/.test(line)

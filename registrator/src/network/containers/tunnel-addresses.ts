@@ -47,7 +47,7 @@ export function assignSlots(running: readonly string[], before: Slots): Slots {
   return [...idle, ...used]
 }
 
-/** The ranges that lead to a host. @param blocks those of the hosts that share a project with this host */
+/** The address ranges that are routed to a host. @param blocks the address blocks of the hosts that share a project with this host */
 export function rangesOf(
   { host, subnet }: { host: string; subnet: Subnet },
   blocks?: ReadonlyMap<string, Subnet>,

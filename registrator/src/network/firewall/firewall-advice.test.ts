@@ -30,6 +30,7 @@ describe('the advice for a blocked DNS listener', () => {
       advice(['-A INPUT -j DROP'], ofIptables),
     ]
     assert.deepEqual(texts.map(toolsIn), [['ufw'], ['firewall-cmd'], ['nft'], ['iptables']])
+    for (const text of texts) assertMentions(text.slice(text.search(/as root/i)), '172.17.0.1', 8656)
     matchSnapshot(texts)
   })
 

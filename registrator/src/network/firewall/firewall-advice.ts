@@ -10,7 +10,7 @@ export function blockedListenerText(address: string, port: number, kernel: Firew
 export function unreadableTableTexts({ unreadableTables }: Pick<KernelState, 'unreadableTables'>): string[] {
   return unreadableTables.map(
     (table) =>
-      `iptables cannot read the table ${table}: it has a rule that was added with nft. "iptables-save" omits the whole table, and Docker may fail to update it. Find the rule with "nft -a list table ip ${table}", move it to a table of its own, and delete it with "nft delete rule ip ${table} CHAIN handle NUMBER"`,
+      `iptables cannot read the table ${table}: the table contains a rule that was added with nft. "iptables-save" omits the whole table, and Docker may fail to update it. Find the rule with "nft -a list table ip ${table}", move the rule to a separate nftables table, and delete the original with "nft delete rule ip ${table} CHAIN handle NUMBER"`,
   )
 }
 
@@ -20,7 +20,8 @@ function allowCommand(address: string, port: number, { rules, nftChains }: Firew
   if (rules.filter.some((rule) => rule.startsWith('-A ufw-before-input ')))
     return `As root, run: ufw allow to ${address} port ${port}`
   if (hasChain('INPUT_ZONES') || nftChains.some(({ table }) => table === 'firewalld')) {
-    const open = `firewall-cmd --permanent --zone=$zone --add-port=${port}/udp --add-port=${port}/tcp`
+    const rule = `rule family=ipv4 destination address=${address} port port=${port} protocol=$each accept`
+    const open = forEach(`firewall-cmd --permanent --zone=$zone --add-rich-rule="${rule}"`)
     return `As root, run: for zone in docker $(firewall-cmd --get-default-zone); do ${open}; done; firewall-cmd --reload`
   }
   // A packet must pass every input chain. In the family `ip`, the chains named INPUT are those of iptables.

@@ -50,7 +50,7 @@ export function guardChain(
   senders: readonly string[],
   own: readonly Subnet[],
 ): Chain {
-  // The host's own replies count, too: an ICMP error quotes the packet that it is about.
+  // Also block the host's own replies, because an ICMP error contains the beginning of the original packet.
   const replies = own
     .filter((each) => !isShared(each, kernel))
     .map((each) => `-m conntrack --ctorigdst ${subnetText(each)}`)
@@ -65,7 +65,7 @@ export function guardChain(
   return subchain('filter', 'GUARD', [...[tunnel, bridge, 'lo'].map((device) => `-o ${device} -j RETURN`), ...drops])
 }
 
-/** Whether another network has addresses in this range. A route that is broader than the pools does not count. */
+/** Whether a route to another network overlaps this range. Ignores routes that are broader than the pools. */
 function isShared(range: Subnet, kernel: Routing): boolean {
   return otherRoutes(kernel).some(({ subnet }) => subnet.bits >= projectPool.bits && overlaps(subnet, range))
 }

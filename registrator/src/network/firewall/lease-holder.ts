@@ -23,7 +23,7 @@ export class LeaseHolder {
     this.#renewal ??= setInterval(() => this.#write('+'), renewEvery)
   }
 
-  /** Final. */
+  /** After this call, `hold` has no effect. */
   release(): void {
     if (this.#renewal !== undefined) this.#write('-')
     clearInterval(this.#renewal)

@@ -19,7 +19,7 @@ export interface ListenerTarget {
 interface ListenerClients {
   /** The name servers that containers ask. The first is the agent. */
   servers: readonly string[]
-  /** The agent answers DNS queries. */
+  /** Whether the agent is responding to DNS queries. */
   hasDns: boolean
   subnet: Subnet
   /** The bridges of the projects' own networks. */

@@ -71,12 +71,14 @@ describe('the first query of a container', () => {
     ])
   })
 
-  it('waits for any name while the process is starting', async () => {
-    const { apply, answer } = host([web])
+  it('waits for any name while the process is starting, and then for the other hosts', async () => {
+    const { apply, answer, world } = host([web])
+    const asked: string[] = []
+    Object.assign(world, { now: 0, isPeerInSync: async (address: string) => void asked.push(address) })
     const query = answer('172.20.0.2', 'db.blog_default')
     assert.equal(await isPending(query), true)
     await apply(databases)
-    assert.deepEqual(await query, ['10.212.4.1'])
+    assert.deepEqual([await query, asked], [['10.212.4.1'], ['10.210.2.1']])
   })
 
   it('waits only once for a client that Docker does not report, until the next event', async () => {

@@ -44,7 +44,7 @@ const newContainerAge: Millis = 10_000
 export class ContainerNames implements NameSource {
   readonly #options: ContainerNamesOptions
   /** Clients that Docker did not report in time, such as build steps. Valid until Docker's next event. */
-  readonly #strangers = new Set<string>()
+  readonly #unknownClients = new Set<string>()
   /** The waits for other hosts, by container name. */
   readonly #syncs = new Map<string, { startedAt: number; done: Promise<unknown> }>()
   #served: ServedNames
@@ -57,7 +57,7 @@ export class ContainerNames implements NameSource {
   }
 
   serve(names: ServedNames): void {
-    if (names.revision !== this.#served.revision) this.#strangers.clear()
+    if (names.revision !== this.#served.revision) this.#unknownClients.clear()
     this.#served = names
     for (const [name, { startedAt }] of this.#syncs) if (!this.#isNew(startedAt)) this.#syncs.delete(name)
     this.#nextUpdate.resolve()
@@ -72,9 +72,9 @@ export class ContainerNames implements NameSource {
   async resolve(client: string, name: string): Promise<Resolution> {
     const address = addressOfReverseName(name)
     const isSingleLabel = name !== '' && !name.includes('.')
-    const { neighbourhood, revision } = this.#served
-    // A process that has just started does not know yet which names are its own.
-    if (revision === 0) await this.#untilReady(client, false)
+    // Until its first plan, the process does not know the names of remote containers.
+    if (this.#served.revision === 0) await this.#untilReady(client, false)
+    const { neighbourhood } = this.#served
     const mayBeNeighbour =
       this.#options.hasProjects && (isSingleLabel || neighbourhood.remoteNames.has(name) || isIn(address, projectPool))
     // The members of `rollcall` get other answers, and may ask from their address in another network.
@@ -119,9 +119,9 @@ export class ContainerNames implements NameSource {
     }
     // Builds run in Docker's default network, whose gateway is the address of the listener.
     const mayBeBuildStep = isIn(client, parseSubnet(`${this.#options.dns.address}/16`) as Subnet)
-    while (!this.#isIdentified(client) && !this.#strangers.has(client)) {
+    while (!this.#isIdentified(client) && !this.#unknownClients.has(client)) {
       const waits = [this.#nextUpdate.promise, expiry(), ...(mayBeBuildStep ? [this.#untilQuiet()] : [])]
-      if ((await Promise.race(waits)) === 'expired') this.#strangers.add(client)
+      if ((await Promise.race(waits)) === 'expired') this.#unknownClients.add(client)
     }
     const container = this.#served.neighbourhood.clients.get(client)
     if (!needsPeers || container === undefined || !this.#isNew(container.startedAt)) return
