@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { text } from 'node:stream/consumers'
-import { type ConnectionWay, connectionWay, PacketForwarding } from './packet-forwarding.ts'
+import { type ConnectionWay, connectionWay, PacketForwarding, wayInSocketTable } from './packet-forwarding.ts'
 import { reportToAgent } from './report-to-agent.ts'
 
 describe('the packets of containers, as the starter sees them', () => {
@@ -32,6 +32,29 @@ describe('the packets of containers, as the starter sees them', () => {
     const { port } = server.address() as AddressInfo
     assert.equal(await connectionWay('127.0.0.1', port).finally(() => server.close()), 'direct')
     assert.equal(await connectionWay('127.0.0.1', port), 'unknown')
+  })
+
+  describe('while other connections have the same client port', () => {
+    const client = { address: '172.17.0.1', port: 0x8a20 }
+    const accepted = '010011AC:0035 010011AC:8A20 01'
+    const closed = '010011AC:0035 010011AC:8A20 06'
+    const toAnotherPort = '010011AC:2134 010011AC:8A20 01'
+    const fromAnotherClient = '010011AC:0035 020011AC:8A20 01'
+    const way = (...rows: string[]) =>
+      wayInSocketTable(rows.map((row, index) => `   ${index}: ${row} 0:0`).join('\n'), client, 53)
+
+    it('take the direct way, wherever the table lists the accepted connection', () => {
+      assert.equal(way(toAnotherPort, closed, fromAnotherClient, accepted), 'direct')
+    })
+
+    it('are translated, if the table has only closed connections and other clients', () => {
+      assert.equal(way(closed), 'translated')
+      assert.equal(way(fromAnotherClient), 'translated')
+    })
+
+    it('take an unknown way, if only another port has accepted a connection', () => {
+      assert.equal(way(toAnotherPort), 'unknown')
+    })
   })
 
   it('are reported with the token, and a refusal has its status', async () => {

@@ -4,7 +4,7 @@
  */
 import { once } from 'node:events'
 import { readFile } from 'node:fs/promises'
-import { connect } from 'node:net'
+import { type AddressInfo, connect } from 'node:net'
 import type { Condition } from 'registry/notice-debouncer'
 
 /** `translated`: a NAT rule led it into a container. `direct`: a host program, such as Docker's proxy, took it. */
@@ -39,16 +39,32 @@ export class PacketForwarding {
 /** The rules themselves take NET_ADMIN to read. The table of sockets shows whether the other end of a connection is on the host. */
 export async function connectionWay(address: string, port: number): Promise<ConnectionWay> {
   const socket = connect(port, address).on('error', () => {})
-  const hex = (number = 0) => number.toString(16).toUpperCase().padStart(4, '0')
   try {
     await once(socket, 'connect', { signal: AbortSignal.timeout(1_000) })
-    const otherEnd = new RegExp(`^ *\\d+: \\w+:(\\w+) \\w+:${hex(socket.localPort)} `, 'm')
-    const takenAt = otherEnd.exec(await readFile('/proc/net/tcp', 'latin1'))?.[1]
-    // During an upgrade a rule leads to the standby, at another port.
-    return takenAt === undefined ? 'translated' : takenAt === hex(port) ? 'direct' : 'unknown'
+    const client = socket.address() as AddressInfo
+    return wayInSocketTable(await readFile('/proc/net/tcp', 'latin1'), client, port)
   } catch {
     return 'unknown'
   } finally {
     socket.destroy()
   }
+}
+
+/** The state of a closed connection in /proc/net/tcp. The kernel lists such a connection for a minute, and reuses its port meanwhile. */
+const timeWait = '06'
+
+/** Finds the server's end of the connection from `client` to `port` in the text of /proc/net/tcp. */
+export function wayInSocketTable(table: string, client: Omit<AddressInfo, 'family'>, port: number): ConnectionWay {
+  const hex = (value: number, digits: number): string => value.toString(16).toUpperCase().padStart(digits, '0')
+  // The table has addresses in the processor's byte order, which is little-endian on every supported platform.
+  const addressBytes = client.address.split('.').map((byte) => hex(Number(byte), 2))
+  const clientEnd = `${addressBytes.reverse().join('')}:${hex(client.port, 4)}`
+  const serverEnds = table
+    .split('\n')
+    .map((row) => row.trim().split(/\s+/))
+    .filter(([, , remoteEnd, state]) => remoteEnd === clientEnd && state !== timeWait)
+    .map(([, localEnd = '']) => localEnd)
+  if (serverEnds.length === 0) return 'translated'
+  // During an upgrade, a rule leads to the DNS standby at another port.
+  return serverEnds.some((end) => end.endsWith(`:${hex(port, 4)}`)) ? 'direct' : 'unknown'
 }
