@@ -1,35 +1,19 @@
 /** The program as its user starts it: master, workers, signals, a real Redis when there is one. */
+
 import assert from 'node:assert/strict'
 import { type ChildProcess, spawn } from 'node:child_process'
 import { createSocket, type Socket } from 'node:dgram'
 import { existsSync } from 'node:fs'
-import { createServer } from 'node:net'
 import { fileURLToPath } from 'node:url'
 import { type ServerType, serve } from '@hono/node-server'
 import packet from 'dns-packet'
 import { AgentDouble } from '../../test/double/agent.ts'
+import { freePort } from '../../test/free-port.ts'
 import { mentions } from '../../test/mentions.ts'
 import { until } from '../../test/until.ts'
 
 const program = fileURLToPath(new URL('../src/main.ts', import.meta.url))
 const redisServer = '/usr/bin/redis-server'
-
-/** The first of two free neighbouring ports, below the system's range of ephemeral ports. */
-async function freePorts(): Promise<number> {
-  for (;;) {
-    const port = 20_000 + Math.floor(Math.random() * 5_000) * 2
-    const free = await Promise.all([isFree(port), isFree(port + 1)])
-    if (free[0] && free[1]) return port
-  }
-}
-
-function isFree(port: number): Promise<boolean> {
-  return new Promise((resolve) => {
-    const server = createServer()
-    server.once('error', () => resolve(false))
-    server.listen(port, '127.0.0.1', () => server.close(() => resolve(true)))
-  })
-}
 
 /** A child process, its output, and its end. */
 class Running {
@@ -85,7 +69,7 @@ describe('the application as processes', () => {
     dns = createSocket('udp4')
     dns.on('message', (bytes, from) => dns.send(answerTo(bytes, redisRecords), from.port, from.address))
     await new Promise<void>((resolve) => dns.bind(0, '127.0.0.1', resolve))
-    port = await freePorts()
+    port = await freePort(2)
     const where = ['--registry', registry, ...dnsOption()]
     app = new Running(process.execPath, [program, ...where, '--bind', '127.0.0.1', '--port', String(port)])
     await until('both workers are registered', () => Object.keys(agent.services).length === 2)
@@ -136,7 +120,7 @@ describe('the application as processes', () => {
     }
     assert.equal(await hitsStatus(), 503)
     const withoutRedis = await get('/hits')
-    const redisPort = await freePorts()
+    const redisPort = await freePort()
     const words = ['--port', String(redisPort), '--bind', '127.0.0.1', '--save', '']
     const redis = new Running(redisServer, words)
     try {
@@ -178,7 +162,7 @@ describe('the application as processes', () => {
   })
 
   it('ends when the registry cannot be reached', async () => {
-    const nobody = await freePorts()
+    const nobody = await freePort()
     const words = ['--registry', `http://127.0.0.1:${nobody}`, '--bind', '127.0.0.1', '--port', String(port)]
     const alone = new Running(process.execPath, [program, ...words, ...dnsOption()])
     await until('it serves', () =>

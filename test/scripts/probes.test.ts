@@ -1,14 +1,16 @@
 /** The programs of the installer that need no agent, run as in their containers: from standard input. */
+
 import assert from 'node:assert/strict'
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process'
 import { createSocket, type Socket } from 'node:dgram'
 import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
-import { type AddressInfo, createServer } from 'node:net'
+import { createServer } from 'node:net'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { withRegistry } from '../../scripts/host/daemon-json.ts'
 import { root } from '../architecture/source.ts'
+import { freePort } from '../free-port.ts'
 
 const source = readFileSync(join(root, 'scripts/host/probes.ts'), 'utf8')
 const options = ['--no-warnings', '--input-type=module-typescript']
@@ -48,9 +50,9 @@ describe('scripts/host/probes.ts', () => {
 
   it('reaches the ports of its own listener, and names a port that does not answer', async () => {
     const taken = socket.address().port
-    const server = createServer().listen(0, '127.0.0.1')
+    const port = await freePort()
+    const server = createServer().listen(port, '127.0.0.1')
     await once(server, 'listening')
-    const { port } = server.address() as AddressInfo
     const [status, error] = await probe('listen', '127.0.0.1', `${port}/tcp`)
     assert.deepEqual([status, error.includes('EADDRINUSE')], [20, true])
     await once(server.close(), 'close')

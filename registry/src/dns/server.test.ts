@@ -2,9 +2,11 @@ import assert from 'node:assert/strict'
 import { execFile } from 'node:child_process'
 import { createSocket } from 'node:dgram'
 import { Resolver } from 'node:dns/promises'
+import { once } from 'node:events'
 import { connect, createServer, type Socket } from 'node:net'
 import { networkInterfaces } from 'node:os'
 import { promisify } from 'node:util'
+import { freePort } from '../../../test/free-port.ts'
 import { assertMentions, mentioning } from '../../../test/mentions.ts'
 import { matchSnapshot } from '../../../test/snapshot.ts'
 import { storeWithCatalog } from '../../test/api/catalog-store.ts'
@@ -172,7 +174,7 @@ describe('a listening DNS server', () => {
 
   it('says which address is taken and what to do, over TCP and over UDP', async () => {
     const tcp = createServer()
-    const tcpPort = await listen(tcp, '127.0.0.1')
+    const tcpPort = await listen(tcp)
     servers.push(tcp)
     await assert.rejects(start({}, { port: tcpPort }), (error: Error) => {
       assertMentions(error, `127.0.0.1:${tcpPort}`, 'tcp', '-dns-port')
@@ -180,7 +182,8 @@ describe('a listening DNS server', () => {
     })
 
     const udp = createSocket('udp4')
-    const udpPort = await new Promise<number>((bound) => udp.bind(0, '127.0.0.1', () => bound(udp.address().port)))
+    const udpPort = await freePort()
+    await once(udp.bind(udpPort, '127.0.0.1'), 'listening')
     servers.push(udp)
     await assert.rejects(start({}, { port: udpPort }), mentioning(`127.0.0.1:${udpPort}`, 'udp', '-dns-port'))
     // And it let go of what it had already.
@@ -258,7 +261,10 @@ describe('a listening DNS server', () => {
       silent.bind(0, '127.0.0.1', () => bound(silent.address().port)),
     )
     servers.push(silent)
-    const { server, port } = await start({ recursors: [`127.0.0.1:${silentPort}`], recursorTimeout: never })
+    const { server, port } = await start(
+      { recursors: [`127.0.0.1:${silentPort}`], recursorTimeout: never },
+      { port: await freePort() },
+    )
     const { socket, closed } = await open(port)
     socket.on('error', () => {})
     const asked = new Promise((asked) => silent.once('message', asked))
@@ -286,7 +292,7 @@ describe('a listening DNS server', () => {
         const query = decode(packet) as Message
         return encode({ ...query, response: true, ...reply(query) })
       }
-      const port = await listen(tcp, '127.0.0.1')
+      const port = await listen(tcp)
       const udp = createSocket('udp4')
       udp.on('message', (packet, from) => udp.send(answer(packet), from.port, from.address))
       await new Promise<void>((bound) => udp.bind(port, '127.0.0.1', bound))
@@ -304,10 +310,7 @@ describe('a listening DNS server', () => {
     })
 
     it('goes on to the next, when one is not there', async () => {
-      const gone = createSocket('udp4')
-      const gonePort = await new Promise<number>((bound) => gone.bind(0, '127.0.0.1', () => bound(gone.address().port)))
-      gone.close()
-      const recursors = [`127.0.0.1:${gonePort}`, await recursor(() => ({ answers }))]
+      const recursors = [`127.0.0.1:${await freePort()}`, await recursor(() => ({ answers }))]
       const { port } = await start({ recursors, recursorTimeout: never })
       assert.equal((await ask(port, 'www.example.com')).answers.length, 1)
     })
@@ -412,11 +415,8 @@ describe('a listening DNS server', () => {
   })
 })
 
-function listen(server: ReturnType<typeof createServer>, host: string): Promise<number> {
-  return new Promise((bound) => {
-    server.listen(0, host, () => {
-      const address = server.address()
-      bound(address !== null && typeof address === 'object' ? address.port : 0)
-    })
-  })
+async function listen(server: ReturnType<typeof createServer>, host = '127.0.0.1'): Promise<number> {
+  const port = await freePort()
+  await once(server.listen(port, host), 'listening')
+  return port
 }

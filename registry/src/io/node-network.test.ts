@@ -3,6 +3,7 @@ import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net'
 import { Worker } from 'node:worker_threads'
+import { freePort } from '../../../test/free-port.ts'
 import { assertMentions, mentioning } from '../../../test/mentions.ts'
 import { matchSnapshot } from '../../../test/snapshot.ts'
 import { BadRequest } from '../errors.ts'
@@ -107,9 +108,7 @@ describe('the real network', () => {
 
   it('reports a failed frame when the port is closed, and connects again for the next one', async () => {
     const a = await open()
-    const gone = await open()
-    const address = at(gone, 'rpc')
-    await gone.close()
+    const address = { host: '127.0.0.1', port: await freePort() }
     const reason = await new Promise<Error>((resolve) => a.frame('rpc', address, Buffer.from('lost'), resolve))
     assert.match(reason.message, /ECONNREFUSED/)
     const b = await open({ rpc: address })
@@ -120,7 +119,7 @@ describe('the real network', () => {
 
   it('connects again after the other side has restarted', async () => {
     const a = await open()
-    const first = await open()
+    const first = await open({ rpc: { host: '127.0.0.1', port: await freePort() } })
     const address = at(first, 'rpc')
     const before = frames(first, 1)
     a.frame('rpc', address, Buffer.from('one'))
@@ -191,9 +190,8 @@ describe('the real network', () => {
   })
 
   it('reports only unsent frames for a connection that could not be made', async () => {
-    const [a, b] = [await open(), await open()]
-    const address = at(b, 'rpc')
-    await b.close()
+    const a = await open()
+    const address = { host: '127.0.0.1', port: await freePort() }
     a.onLost('rpc', () => assert.fail('nothing was lost: there was nothing'))
     const reason = await new Promise<NodeJS.ErrnoException>((resolve) =>
       a.frame('rpc', address, Buffer.from('x'), resolve),
@@ -381,8 +379,8 @@ describe('the real network', () => {
       })
     }
     const udp = createSocket('udp4')
-    await new Promise<void>((resolve) => udp.bind(0, '127.0.0.1', resolve))
-    const { port } = udp.address()
+    const port = await freePort()
+    await once(udp.bind(port, '127.0.0.1'), 'listening')
     await assert.rejects(
       open({ lan: { host: '127.0.0.1', port } }),
       mentioning(`127.0.0.1:${port}`, /udp/i, '-serf-lan-port'),

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { mkdtemp, readdir, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { freePort } from '../../../test/free-port.ts'
 import { until } from '../../../test/until.ts'
 import { History } from '../../test/sim/checkers.ts'
 import { List } from '../../test/sim/cluster.ts'
@@ -26,10 +27,10 @@ class Life {
     this.#ticking = setInterval(() => replica.tick(), 20)
   }
 
-  static async begin(id: string, dataDir: string, port = 0): Promise<Life> {
+  static async begin(id: string, dataDir: string, port?: number): Promise<Life> {
     const io = await openIo({
       dataDir,
-      listen: { rpc: { host: '127.0.0.1', port }, lan: undefined, wan: undefined },
+      listen: { rpc: { host: '127.0.0.1', port: port ?? (await freePort()) }, lan: undefined, wan: undefined },
       log: () => {},
       halt: (reason) => {
         throw reason

@@ -1,8 +1,10 @@
 /** The HTTP listener over real sockets: requests that no client library would send, and how the listener closes. */
+
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { IncomingMessage } from 'node:http'
 import type { Socket } from 'node:net'
+import { freePort } from '../../../test/free-port.ts'
 import { assertMentions, mentioning } from '../../../test/mentions.ts'
 import { matchSnapshot } from '../../../test/snapshot.ts'
 import { until } from '../../../test/until.ts'
@@ -19,7 +21,7 @@ function testListener({ serve, connect }: Transport): void {
 
   beforeEach(async () => {
     node = new SingleNode()
-    listening = await serve(node.dispatcher, { host: '127.0.0.1', port: 0 })
+    listening = await serve(node.dispatcher, { host: '127.0.0.1', port: await freePort() })
   })
   afterEach(async () => {
     for (const socket of sockets.splice(0)) socket.destroy()

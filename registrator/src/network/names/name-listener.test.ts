@@ -4,6 +4,7 @@ import { Resolver } from 'node:dns/promises'
 import { once } from 'node:events'
 import { connect } from 'node:net'
 import { framed } from 'registry/dns-framing'
+import { freePort } from '../../../../test/free-port.ts'
 import { assertMentions } from '../../../../test/mentions.ts'
 import { NameListener, type NameSource } from './name-listener.ts'
 
@@ -48,11 +49,8 @@ describe('the listener for names of projects', () => {
   })
 
   it('passes other questions on, to the next server when one is away', async () => {
-    const gone = createSocket('udp4').bind(0, '127.0.0.1')
-    await once(gone, 'listening')
     const { port } = await registry.listen()
-    upstreams = [gone.address().port]
-    await once(gone.close(), 'close')
+    upstreams = [await freePort()]
     assert.equal(await ask('example.org'), 'ESERVFAIL')
     upstreams.push(port)
     assert.deepEqual(await ask('example.org'), ['10.0.0.7'])
@@ -108,7 +106,7 @@ describe('the port of the listener', () => {
         port,
         log: (_: string, text: string) => warnings.push(text),
       })
-    const first = at('127.0.53.9', 0)
+    const first = at('127.0.53.9', await freePort())
     const { port } = await first.listen()
     const [second, third] = [at('127.0.53.9', port), at('127.0.53.10', port)]
     try {
