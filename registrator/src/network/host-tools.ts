@@ -196,7 +196,7 @@ export class HostTools {
   }
 }
 
-/** iptables still reads each chain that has only rules of its own. */
+/** Reads a table that `iptables-save` skips. iptables can still list each chain that contains only iptables rules. */
 async function readChainByChain(table: Table): Promise<string[]> {
   const outline = readNftOutline(await run('nft', ['--stateless', 'list', 'table', 'ip', table]))
   const rules: string[] = []

@@ -163,7 +163,7 @@ export class Reconciler {
     return { ...known, port, mtu, privateKeyFile, publicKey, guests, needsMasquerade, now: now() / 1000 }
   }
 
-  /** Also opens the DNS listener, whose ports the rules need. */
+  /** Also opens the DNS listener, whose port the rules need. */
   async #observeContainers(): Promise<ContainerInput | undefined> {
     const { containers } = this.#context
     if (containers === undefined) return undefined

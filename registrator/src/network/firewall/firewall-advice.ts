@@ -10,7 +10,7 @@ export function blockedListenerText(address: string, port: number, kernel: Firew
 export function unreadableTableTexts({ unreadableTables }: Pick<KernelState, 'unreadableTables'>): string[] {
   return unreadableTables.map(
     (table) =>
-      `iptables cannot read the table ${table}: the table contains a rule that was added with nft. "iptables-save" omits the whole table, and Docker may fail to update it. Find the rule with "nft -a list table ip ${table}", move the rule to a separate nftables table, and delete the original with "nft delete rule ip ${table} CHAIN handle NUMBER"`,
+      `iptables cannot read the ${table} table: a rule in this table was added with nft. "iptables-save" skips the table, and Docker may fail to update it. Find the rule with "nft -a list table ip ${table}", move the rule to a separate nftables table, and delete the original with "nft delete rule ip ${table} CHAIN handle NUMBER"`,
   )
 }
 

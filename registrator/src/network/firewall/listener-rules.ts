@@ -40,7 +40,7 @@ export function listenerRules(
     'LISTENER',
     protocols.map((each) => `-p ${each} -j DNAT --to-destination ${target.address}:${target.port}`),
   )
-  // These also cover bridges with names of their own, and containers that ask one of the host's servers.
+  // Rules for known containers also cover bridges with custom names, and queries to the host's name servers.
   const known = (target.servesAll ? clients : projects.flatMap(({ attachments }) => attachments))
     .filter((each) => !bridges.includes(each.bridge))
     .map((each) => `-s ${each.address}/32 -i ${each.bridge}`)

@@ -30,7 +30,7 @@ export function memberRules(
     ...paths.map(({ from, inside }) => `-s ${from.address}/32 -o ${tunnel} -j SNAT --to-source ${inside}`),
     ...translated.map(({ address }) => `-s ${subnetText(pool)} -d ${address}/32 -j MASQUERADE`),
   ])
-  // The bridge would go on sending packets to the stopped container's MAC address.
+  // Without this rule, the bridge would keep sending packets to the stopped container's MAC address.
   const stopped = subchain(
     'filter',
     vacatedChain,

@@ -1,6 +1,6 @@
 /**
  * Deletes the conntrack entries that a change of the NAT rules has made wrong. The kernel consults these rules only for the first packet of
- * a connection, so a steady UDP sender would go on reaching whichever container has the old address now. Pure.
+ * a connection, so a steady UDP sender would keep reaching the old address, even after another container has taken that address. Pure.
  */
 import type { Command } from '../network-plan.ts'
 import { subchainPrefix } from './chain.ts'

@@ -1,8 +1,8 @@
 /**
  * Decides what the DNS listener does with a container's query. Serves only names for which the kernel has rules.
  *
- * A program may send a query in its first millisecond. If the answer depends on who asks, the query waits until Docker has reported the
- * container, and until the other hosts of its project let it in. So the first connection works, too.
+ * A program may send a query in its first millisecond. If the answer depends on the client, the query waits until Docker has reported the
+ * container, and until the project's other hosts accept the container's packets, so that the first connection succeeds.
  */
 import type { Millis } from 'registry/model'
 import { overlaps, parseSubnet, pool, type Subnet } from '../../subnet.ts'
@@ -98,10 +98,10 @@ export class ContainerNames implements NameSource {
     const { outcome, containers = [] } = neighbourhood.destination(client, name) ?? {}
     if (outcome === 'stopped') return { upstreams: [], answer: { addresses: [] } }
     if (outcome === 'other-hosts') return { upstreams: [], answer: { addresses: this.#addressesOf(containers) } }
-    // A project's stopped container is not replaced by a namesake on another host.
+    // A project's stopped container is not replaced by a container with the same name on another host.
     const members = isMember && outcome === undefined ? neighbourhood.membersNamed(name) : []
     if (members.length === 0) return { upstreams }
-    // A service or a public domain keeps its name, even if a container on another host has that name, too.
+    // A service name or a public domain takes precedence over the name of a container on another host.
     return { upstreams: name.endsWith('.rollcall') ? [] : upstreams, answer: { addresses: this.#addressesOf(members) } }
   }
 

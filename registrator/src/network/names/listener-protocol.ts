@@ -1,6 +1,6 @@
 /**
- * Besides DNS, the listener answers one datagram of its own: `rollcall? DIGEST`, with `yes` or `no`. Another host asks with it whether both
- * have applied each other's containers. A probe from a container takes any reply as proof that no firewall is in the way. Pure.
+ * Besides DNS queries, the listener accepts the datagram `rollcall? DIGEST`, and replies with `yes` or `no`. Another host sends this datagram to check
+ * that both hosts have applied each other's containers. A probe from a container sends it to check that no firewall blocks the listener. Pure.
  */
 import { crc32 } from 'node:zlib'
 import { textInMeta } from 'registry/meta-text'

@@ -19,7 +19,7 @@ export type Endpoint = { address: string; port: number }
 type Answer = { addresses: readonly string[] } | { target: string }
 
 export interface Resolution {
-  /** The servers to ask. The next is asked when a server is away. */
+  /** The servers to ask. If a server is unreachable, the listener asks the next server. */
   upstreams: readonly Endpoint[]
   /** Used unless one of the servers knows the name. */
   answer?: Answer
@@ -36,7 +36,7 @@ const ttl = 5
 /** Timeout for upstream servers. Docker waits 4 s for a server, and then asks the next. */
 const upstreamTimeout: Millis = 5_000
 const nextUpstreamAfter: Millis = 2_000
-/** Timeout for upstream servers if the listener has an answer of its own. */
+/** Timeout for upstream servers if the listener has a fallback answer. */
 const fallbackAfter: Millis = 1_000
 const idleTimeout: Millis = 10_000
 const pendingMax = 2_000
