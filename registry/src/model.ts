@@ -309,6 +309,8 @@ export interface ClusterEvent {
   /** The accessor of the changed token, or the id of the policy or role. The next field has its description or name. */
   acl: string
   aclName: string
+  /** The Compose project, in events of its containers. `instance` is then the container's name. */
+  project?: string
 }
 
 export const clusterEventKinds = [
@@ -319,6 +321,19 @@ export const clusterEventKinds = [
   'check-changed',
   /** The container got its stop signal, and its instance is out of DNS while it finishes. */
   'draining',
+  /** Events of the containers of multi-host projects. */
+  'container-started',
+  /** Docker's restart policy has started the container again. */
+  'container-restarted',
+  'container-stopped',
+  /** The container exited by itself with status 0. */
+  'container-finished',
+  /** `status` is `crashed`, `killed` or `out-of-memory`. */
+  'container-failed',
+  'container-paused',
+  'container-unhealthy',
+  'container-healthy',
+  'container-removed',
   'maintenance',
   'maintenance-ended',
   'member-joined',

@@ -2,6 +2,7 @@
  * The registrator's model of a container, and its conversion from Docker's inspect response. Engines omit fields that do not apply,
  * or set them to null (no environment, no published port); the type of the response allows for both.
  */
+import type { Mount } from 'registry/container-reports'
 import type { Millis } from 'registry/model'
 import { signalNumber } from './signals.ts'
 
@@ -62,6 +63,11 @@ export interface Container {
    */
   state: { running: boolean; paused: boolean; exitCode: number; stopping?: boolean } & EndState
   hasRestartPolicy?: boolean
+  /** How often the restart policy has started the container again. */
+  restarts?: number
+  createdAt?: string
+  /** Volumes and bind mounts, sorted by their path in the container. */
+  mounts?: Mount[]
   /** Distinguishes a restarted container from its earlier run. */
   startedAt: string
   /** The signal of `docker stop`, and the time until the container is killed; may be infinite. */
@@ -89,6 +95,9 @@ interface InspectedHealth {
 export interface InspectResponse {
   Id: string
   Name: string
+  Created?: string
+  RestartCount?: number
+  Mounts?: { Type?: string; Name?: string; Source?: string; Destination: string; RW?: boolean }[] | null
   State: {
     StartedAt?: string
     FinishedAt?: string
@@ -147,6 +156,9 @@ export function containerFromInspect(inspected: InspectResponse): Container {
     },
     hasRestartPolicy: (HostConfig.RestartPolicy?.Name || 'no') !== 'no',
     ...(!running && { requested: requestedPorts(inspected) }),
+    restarts: inspected.RestartCount ?? 0,
+    createdAt: inspected.Created ?? '',
+    mounts: mountsOf(inspected),
     startedAt: State.StartedAt ?? '',
     stop: { signal: signalNumber(Config.StopSignal || 'TERM'), timeout: stopTimeoutOf(Config.StopTimeout) },
     exposed: portsOf(Config.ExposedPorts),
@@ -162,6 +174,16 @@ export function containerFromInspect(inspected: InspectResponse): Container {
     health: healthOf(State.Health),
     inspected,
   }
+}
+
+function mountsOf({ Mounts }: InspectResponse): Mount[] {
+  const mounts = (Mounts ?? []).flatMap(({ Type, Name = '', Source = '', Destination: target, RW }): Mount[] => {
+    const isWritable = RW !== false
+    if (Type === 'bind') return [{ type: 'bind', source: Source, target, isWritable }]
+    const type = /^[0-9a-f]{64}$/.test(Name) ? 'anonymous' : 'volume'
+    return Type === 'volume' ? [{ type, source: Name, target, isWritable }] : []
+  })
+  return mounts.sort((one, other) => (one.target < other.target ? -1 : 1))
 }
 
 function requestedPorts({ Config, HostConfig: { PortBindings, PublishAllPorts } }: InspectResponse): PublishedPort[] {

@@ -2,6 +2,7 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import type { Client } from 'registry/client'
 import type { Millis } from 'registry/model'
+import { dockerEngine } from '../docker/docker.ts'
 import type { Log } from '../log.ts'
 import { ContainerObserver } from './containers/container-observer.ts'
 import { DockerContainers } from './containers/docker-containers.ts'
@@ -14,12 +15,13 @@ import { HealthMonitor } from './health-monitor.ts'
 import { watchHostFailures } from './host-failure-watch.ts'
 import { HostTools } from './host-tools.ts'
 import { InterfaceMonitor } from './interface-monitor.ts'
-import { ContainerNames } from './names/container-names.ts'
+import { ContainerNames, type Lookup } from './names/container-names.ts'
 import { ListenerProbe } from './names/listener-probe.ts'
 import { NameListener } from './names/name-listener.ts'
 import { isPeerInSync } from './names/peer-query.ts'
 import { hasToken, type NetworkOptions } from './network-command.ts'
 import { PrivateNetwork } from './private-network.ts'
+import { ContainerReporter, reporterTick } from './reports/container-reporter.ts'
 
 const retryMin: Millis = 500
 const retryMax: Millis = 1_000
@@ -47,12 +49,13 @@ export async function runNetwork(options: NetworkOptions, client: Client, log: L
       monitor.notify()
     }),
   )
-  const containers = containerParts(
-    { ...options, projects: isProtected ? options.projects : [] },
-    context,
-    health,
-    onChange,
-  )
+  const projects = isProtected ? options.projects : []
+  const reporter = new ContainerReporter({
+    ...{ projects, engine: dockerEngine(process.env.DOCKER_HOST), agent: client.agent, log },
+    ...{ clock: () => performance.now(), wallClock: Date.now },
+  })
+  const onLookup = (lookup: Lookup) => reporter.noteLookup(lookup)
+  const containers = containerParts({ ...options, projects }, context, health, { onChange, onLookup })
   const network = new PrivateNetwork({ ...context, containers }, health)
   const stopped = new AbortController()
   for (const signal of ['SIGTERM', 'SIGINT'] as const) process.on(signal, () => stopped.abort())
@@ -63,6 +66,7 @@ export async function runNetwork(options: NetworkOptions, client: Client, log: L
   await network
     .restore()
     .catch((error: Error) => log('warn', `cannot restore the previous network state: ${error.message}`))
+  setInterval(() => reporter.tick(), reporterTick).unref()
   void watchHostFailures(client, {
     signal: stopped.signal,
     onChange: context.wake,
@@ -114,7 +118,7 @@ function containerParts(
   { projects, dns, key, listenerPort }: NetworkOptions,
   { docker, tools, log, now, wake }: NetworkContext,
   health: HealthMonitor,
-  onChange: () => void,
+  { onChange, onLookup }: { onChange: () => void; onLookup: (lookup: Lookup) => void },
 ): ContainerParts {
   const [address = '', port] = (dns ?? '').split(':')
   const observer = new ContainerObserver({
@@ -123,7 +127,7 @@ function containerParts(
     now: () => performance.now(),
   })
   const names = new ContainerNames({
-    ...{ observer, isPeerInSync, pause, now },
+    ...{ observer, isPeerInSync, onLookup, pause, now },
     dns: { address, port: Number(port) },
     hasProjects: projects.length > 0,
     isAlive: (host) => health.isAlive(host),

@@ -6,6 +6,7 @@
 import type { Authorizer } from '../acl/access.ts'
 import type { AclTokenDefinition } from '../acl/model.ts'
 import type { NamingScheme } from '../api/container-meta.ts'
+import type { ContainerReport } from '../api/container-reports.ts'
 import type { Notice } from '../api/notices.ts'
 import type { FormatVersion } from '../format-versions.ts'
 import type { Isolation } from '../gossip/isolation.ts'
@@ -172,11 +173,20 @@ export interface NoticesApi {
   own(): Notice[]
 }
 
+/** This host's containers of multi-host projects. */
+export interface ContainerReportApi {
+  /** Replaces the report, for `reportLease`. */
+  set(report: ContainerReport): void
+  /** The last report, for a reporter that has restarted. */
+  get(): ContainerReport
+}
+
 /** The whole interface of an agent. Code that needs only one of the parts above takes that part. */
 export interface AgentApi extends SelfApi, StateApi, MembersApi {
   readonly local: LocalApi
   readonly names: NamesApi
   readonly notices: NoticesApi
+  readonly containerReport: ContainerReportApi
   /** Gossip encryption keys of all members. */
   readonly keys: KeysApi
   /** The servers and their health. */

@@ -59,6 +59,7 @@ import type {
 } from './agent-api.ts'
 import type { AgentOptions } from './agent-options.ts'
 import { ContainerNames } from './container-names.ts'
+import { ContainerReportSync } from './container-report-sync.ts'
 import { Coordinates } from './coordinates.ts'
 import { DatacenterRouter } from './datacenters/datacenter-router.ts'
 import { Deadlines } from './deadlines.ts'
@@ -126,6 +127,7 @@ export class Agent implements AgentApi {
   readonly containers: ContainerGuard
   readonly names: ContainerNames
   readonly notices: NoticeBoard
+  readonly containerReport: ContainerReportSync
   readonly #ownNotices: OwnNotices
   readonly keys: KeyRotation
   readonly operator: Operator
@@ -178,6 +180,7 @@ export class Agent implements AgentApi {
     const start = await startKind(io, options.bootId)
     const agent = new Agent(io, options, { nodeFile, store, localState, keyrings, tokens, replica })
     agent.containers.begin(start)
+    if (start === 'alone' || start === 'uncertain') agent.containerReport.trustStoredReport()
     agent.#start()
     return agent
   }
@@ -228,6 +231,7 @@ export class Agent implements AgentApi {
     const write = (command: Command, tokenKey?: string) => this.write(command, tokenKey)
     this.logins = new Logins({ io, store, acl, datacenter, forward, replication, rpc })
     this.notices = new NoticeBoard({ io, view: store, node: name, replication, acl, write })
+    this.containerReport = new ContainerReportSync({ io, view: store, node: name, replication, acl, write })
     const datacenters = new DatacenterRouter({
       ...{ io, deadlines, rpc, datacenter, server, servers, acl },
       view: store,
@@ -342,6 +346,7 @@ export class Agent implements AgentApi {
     this.containers.tick(now)
     this.#ownNotices.tick(now)
     this.notices.tick(now)
+    this.containerReport.tick(now)
     this.#server?.tick(now)
     this.coordinates.tick(now)
     this.dns.tick(now)

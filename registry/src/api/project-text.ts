@@ -30,17 +30,22 @@ export function projectOverviews(all: readonly HostProjects[]): ProjectOverview[
     const hosts = sorted
       .filter(({ projects }) => projects.includes(project))
       .map(({ host, containers }) => ({ host, containers: containers.filter((each) => each.project === project) }))
-    const containers = hosts.flatMap((each) => each.containers)
-    const alone =
-      hosts.length > 1
-        ? []
-        : [`Only ${hosts[0]?.host} lists this project. Run "scripts/join.sh --projects" on the other hosts as well.`]
-    const faults = Object.entries(nameFaultTexts).flatMap(([fault, text]) => {
-      const found = containers.filter(({ isRunning, nameFault }) => isRunning && nameFault === fault)
-      return found.length === 0 ? [] : `${found.map(({ name, host }) => `${name} on ${host}`).join(', ')}: ${text}.`
-    })
-    return { project, hosts, notes: [...alone, ...doubleNotes(containers), ...faults] }
+    return { project, hosts, notes: [...setupNotes(hosts), ...doubleNotes(hosts.flatMap((each) => each.containers))] }
   })
+}
+
+/** Notes about settings that keep a project's containers from finding each other. */
+export function setupNotes(hosts: ProjectOverview['hosts']): string[] {
+  const containers = hosts.flatMap((each) => each.containers)
+  const alone =
+    hosts.length > 1
+      ? []
+      : [`Only ${hosts[0]?.host} lists this project. Run "scripts/join.sh --projects" on the other hosts as well.`]
+  const faults = Object.entries(nameFaultTexts).flatMap(([fault, text]) => {
+    const found = containers.filter(({ isRunning, nameFault }) => isRunning && nameFault === fault)
+    return found.length === 0 ? [] : `${found.map(({ name, host }) => `${name} on ${host}`).join(', ')}: ${text}.`
+  })
+  return [...alone, ...faults]
 }
 
 export function placeText({ address, isRunning }: ProjectContainer): string {

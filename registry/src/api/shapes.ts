@@ -4,6 +4,7 @@
  */
 import type { CheckStatus } from '../model.ts'
 import type { NamingScheme } from './container-meta.ts'
+import type { ProjectShape } from './project-shapes.ts'
 
 export interface KvPairShape {
   Key: string
@@ -368,6 +369,8 @@ export interface ClusterEventShape {
   /** The accessor of the changed token, or the id of the changed policy or role. */
   ACLID?: string
   ACLName?: string
+  /** Only in events of project containers, whose `ServiceID` is the container's name. */
+  Project?: string
 }
 
 /** A health status, as in checks. */
@@ -392,6 +395,8 @@ export interface ClusterStatusShape extends KnownServersShape {
   /** The hosts, sorted by name, as the services are. */
   Hosts: HostStatusShape[]
   Services: ServiceStatusShape[]
+  /** The multi-host Compose projects; `/v1/rollcall/projects` has their containers. Absent from older agents. */
+  Projects?: Omit<ProjectShape, 'Services' | 'Notes'>[]
   /** The latest events, newest first; `/v1/rollcall/events` has all of them, with details. */
   Events: { ID: number; Time: string; Status: StatusWord | ''; Text: string }[]
   /** Unknown names that programs asked DNS for; `Times` is a lower bound. Absent from older agents. */

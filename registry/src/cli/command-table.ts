@@ -43,6 +43,7 @@ const commandTopics: readonly CommandTopic[] = [
       ['status', 'Show cluster health and any problems'],
       ['services', 'List services, their hosts and their health'],
       ['dns NAME', 'Resolve a name and explain why any instances are excluded'],
+      ['projects [NAME]', 'List multi-host Compose projects, or the containers of a project'],
       ['wait NAME', 'Wait until a service has a healthy instance'],
       ['kv get KEY', 'Print the value of a key, or list keys with -keys'],
       ['kv get -watch KEY', 'Print the value of a key each time it changes'],
@@ -633,6 +634,12 @@ const commandRows = [
     summary: 'Counts services, instances and nodes',
     readOnly: true,
     load: async () => (await import('./commands/operator-usage-instances.ts')).usageInstances,
+  },
+  {
+    name: 'projects',
+    summary: 'Lists multi-host Compose projects and their containers',
+    readOnly: true,
+    load: async () => (await import('./commands/projects.ts')).projects,
   },
   {
     name: 'recover',

@@ -5,8 +5,10 @@
  */
 
 import type { NamingScheme } from '../api/container-meta.ts'
+import type { ContainerReport } from '../api/container-reports.ts'
 import { noticeShape } from '../api/notice-shape.ts'
 import type { Notice } from '../api/notices.ts'
+import type { ProjectShape } from '../api/project-shapes.ts'
 import type { DefaultChecksShape, NoticeShape } from '../api/shapes.ts'
 import {
   type AgentServiceShape,
@@ -247,6 +249,11 @@ export class Client {
     /** Replaces this program's notices, for five minutes. @throws UnexpectedAnswer 404 from an older agent */
     tellNotices: (program: string, notices: readonly Notice[]): Promise<void> =>
       this.#put(`/v1/rollcall/notices/${program}`, {}, JSON.stringify(notices.map(noticeShape))),
+    /** Replaces the report of this host's project containers. @throws UnexpectedAnswer 404 from an older agent */
+    reportContainers: (report: ContainerReport): Promise<void> =>
+      this.#put('/v1/rollcall/container-report', {}, JSON.stringify(report)),
+    containerReport: async (): Promise<ContainerReport> =>
+      (await this.#read<ContainerReport>('/v1/rollcall/container-report', {})).value,
     /** The notices that the program of this name sent last. */
     notices: async (program: string): Promise<NoticeShape[]> =>
       (await this.#read<NoticeShape[]>(`/v1/rollcall/notices/${program}`, {})).value,
@@ -455,6 +462,8 @@ export class Client {
     /** The instances of a service, and why some of them do not answer. */
     instances: async (service: string, options: QueryOptions = {}): Promise<ServiceInstancesShape> =>
       (await this.#read<ServiceInstancesShape>('/v1/rollcall/instances', { service }, options)).value,
+    /** The multi-host Compose projects with their containers. */
+    projects: (options: QueryOptions = {}) => this.#read<ProjectShape[]>('/v1/rollcall/projects', {}, options),
     /** The effect of losing these hosts on services, writes and locks; by default, of losing the agent's host. */
     whatIf: async (host: readonly string[] = [], options: QueryOptions = {}): Promise<WhatIfShape> =>
       (await this.#read<WhatIfShape>('/v1/rollcall/what-if', { host }, options)).value,

@@ -32,10 +32,11 @@ import { caseFolded } from '../store/table.ts'
 import type { CatalogReads, EventReads, StoreView } from '../store/view.ts'
 import { type Health, healthOf, instanceHealth, silent, unchecked } from './health.ts'
 import { isStillOpen } from './problems/access-problems.ts'
+import { type ProjectState, projectStates } from './projects/project-state.ts'
 
 /** The parts of an agent by which the cluster is judged. None of them asks another agent. */
 export interface ClusterApi extends SelfApi, Pick<MembersApi, 'members' | 'leader' | 'peers' | 'poolState'> {
-  readonly view: CatalogReads & EventReads & Pick<StoreView, 'naming' | 'notices' | 'security'>
+  readonly view: CatalogReads & EventReads & Pick<StoreView, 'containerReports' | 'naming' | 'notices' | 'security'>
   readonly notices: Pick<NoticesApi, 'own'>
   readonly acl: Pick<AclApi, 'defaultPolicy'>
   readonly snapshots: { readonly term: Term }
@@ -92,6 +93,7 @@ export interface ClusterState {
   /** The hosts in the order of `byName`. */
   hosts: readonly HostState[]
   services: ReadonlyMap<ServiceName, ServiceCounts>
+  projects: readonly ProjectState[]
   servers: ServerCounts
   hasLeader: boolean
   /** Set while this agent reaches no other one, and none has given a reason. */
@@ -160,6 +162,7 @@ export function* clusterStateSteps(
   return {
     hosts,
     services,
+    projects: projectStates(hosts, api.view.containerReports().value, leader !== ''),
     servers: serverCounts(api, catalog),
     hasLeader: leader !== '',
     isolation: refusals.length > 0 ? undefined : isolation,
@@ -307,6 +310,10 @@ function countInstances({ instances, isSilent }: HostState, services: Map<Servic
 
 /** Whether there are hosts that the reader may not see. Servers among them count as well: nothing is known against them. */
 export const hidesHosts = (view: Pick<CatalogReads, 'nodes'>): boolean => view.nodes().leftOut === true
+
+/** Whether there are hosts, services or project containers that the reader may not see. */
+export const hidesRows = (view: ClusterApi['view']): boolean =>
+  hidesHosts(view) || view.services().leftOut === true || view.containerReports().leftOut === true
 
 export function serverCounts(api: ClusterApi, catalog: Pick<CatalogReads, 'nodes' | 'node'>): ServerCounts {
   const voters = api.peers()

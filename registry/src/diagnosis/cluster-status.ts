@@ -2,6 +2,8 @@
  * The overview as data: whether all is well, what needs attention, hosts, services with their instances, and what happened.
  * Words and order are those of the web page. Made from what this agent knows, so it also answers without a leader.
  */
+
+import type { ProjectShape } from '../api/project-shapes.ts'
 import type { ClusterProblemShape, ClusterStatusShape, ServiceStatusShape, StatusWord } from '../api/shapes.ts'
 import { rfc3339Time } from '../formats/go-time.ts'
 import { worstStatus } from '../health/worst-status.ts'
@@ -12,7 +14,7 @@ import {
   type ClusterState,
   clusterStateSteps,
   type HostState,
-  hidesHosts,
+  hidesRows,
   type InstanceState,
 } from './cluster-state.ts'
 import { eventSentence, eventTone } from './event-sentence.ts'
@@ -26,6 +28,7 @@ import { plainText } from './plain-text.ts'
 import { isKeptOut, withPoolProblems } from './problems/pool-problems.ts'
 import type { Problem } from './problems/problem.ts'
 import { allProblems } from './problems/problems.ts'
+import { projectShape } from './projects/project-shapes.ts'
 import { recentEvents } from './recent-events.ts'
 
 const eventsMax = 8
@@ -34,6 +37,12 @@ const eventsMax = 8
 export function* clusterStatusSteps(api: ClusterApi, facts: OwnFacts): Generator<ClusterStatusShape | undefined> {
   const state = yield* clusterStateSteps(api, api.view.catalogSnapshot())
   yield describe(api, state, yield* serviceShapes(state), facts)
+}
+
+/** As `clusterStatusSteps`, for the projects alone. */
+export function* projectShapeSteps(api: ClusterApi): Generator<ProjectShape[] | undefined> {
+  const { projects } = yield* clusterStateSteps(api, api.view.catalogSnapshot())
+  yield projects.map(projectShape)
 }
 
 function describe(
@@ -47,7 +56,7 @@ function describe(
   const now = facts.clock.wall()
   const times = new ChangeTimes(view)
   const problems = withPoolProblems(api, allProblems(name, state, times, facts))
-  const isPartial = hidesHosts(view) || view.services().leftOut === true
+  const isPartial = hidesRows(view)
   const text = wordsOf(api, state, problems, isPartial)
   return {
     ...knownServers(api),
@@ -58,6 +67,7 @@ function describe(
     Problems: problems.map((problem) => problemShape(problem, state, now)),
     Hosts: state.hosts.map((host) => hostShape(host, times)),
     Services: shapes,
+    Projects: state.projects.map(projectShape).map(({ Services, Notes, ...overview }) => overview),
     Events: recentEvents(view, eventsMax).map((event) => ({
       ID: event.id,
       Time: rfc3339Time(event.at),
@@ -81,7 +91,7 @@ function wordsOf(
   isPartial: boolean,
 ): { headline: string; summary: Phrase } {
   if (!state.hasLeader && state.servers.voters === 0 && !isKeptOut(api)) return noClusterText(state, api)
-  if (state.services.size === 0 && problems.length === 0 && isPartial) return nothingVisibleText
+  if (state.services.size + state.projects.length === 0 && problems.length === 0 && isPartial) return nothingVisibleText
   return { headline: headline(state, problems), summary: summary(state) }
 }
 

@@ -6,8 +6,9 @@ import { shownCause } from '../api/secrets.ts'
 import { type ClusterEvent, privateNetworkService } from '../model.ts'
 import { maintenanceReason, quotedCheck, type Tone } from './health.ts'
 import { instanceName } from './instance-names.ts'
-import { hostLink, keyAddress, policyLink, roleLink, serviceLink, tokenAddress } from './links.ts'
+import { hostLink, keyAddress, policyLink, projectAddress, roleLink, serviceLink, tokenAddress } from './links.ts'
 import { link, type Phrase, time } from './phrase.ts'
+import { containerStory } from './projects/container-stories.ts'
 
 /** Names a token, given its accessor. */
 export type TokenLink = (accessor: string) => Phrase
@@ -20,11 +21,16 @@ export function eventSentence(event: ClusterEvent, tokenLink = shortToken, about
   const { words } = storyOf(event)
   const { service, node } = event
   const details = detailsOf(event, tokenLink)
+  const aside: Phrase = details.length > 0 && [' ', { span: 'aside', text: ['— ', joined(details)] }]
   const host = node !== '' && about !== 'host' && hostLink(node)
+  if (event.project !== undefined) {
+    const container = link(projectAddress(event.project), event.instance)
+    return [container, host && [' on ', host], ' ', words, aside]
+  }
   const subject = service === '' ? host : about !== 'service' && serviceLink(service)
   const location = service !== '' && host !== false && [' on ', host]
   const sentence = [subject === false ? startingUpper(words) : [subject, ' ', words], location]
-  return [sentence, details.length > 0 && [' ', { span: 'aside', text: ['— ', joined(details)] }]]
+  return [sentence, aside]
 }
 
 /** Undefined for events that are neither good nor bad. */
@@ -52,6 +58,16 @@ function storyOf(event: ClusterEvent): Story {
       return checkStory(event)
     case 'draining':
       return story('warn', 'started draining')
+    case 'container-started':
+    case 'container-restarted':
+    case 'container-stopped':
+    case 'container-finished':
+    case 'container-failed':
+    case 'container-paused':
+    case 'container-unhealthy':
+    case 'container-healthy':
+    case 'container-removed':
+      return story(...containerStory(kind, event.status))
     case 'maintenance':
       return story('warn', 'entered maintenance mode')
     case 'maintenance-ended':
@@ -162,7 +178,8 @@ const ownWords: ReadonlyMap<string, string> = new Map([
 ])
 
 /** The cause, with the instance that it is about: a host may have several of a service. */
-function causeOf({ kind, cause, service, instance }: ClusterEvent): string {
+function causeOf({ kind, cause, service, instance, project }: ClusterEvent): string {
+  if (project !== undefined) return cause
   const words = ownWords.get(cause) ?? maintenanceReason({ notes: describeCause(kind, shownCause(cause)) })
   const name = instanceName(instance)
   if (name === service || service === privateNetworkService || words.includes(name)) return words

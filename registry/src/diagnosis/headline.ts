@@ -5,21 +5,28 @@ import type { ClusterApi, ClusterState, ServiceCounts } from './cluster-state.ts
 import { toleranceSentence } from './labels.ts'
 import { code, phrase } from './phrase.ts'
 import type { Problem } from './problems/problem.ts'
+import { projectServices } from './projects/project-state.ts'
 
-export function headline({ services }: ClusterState, { length }: readonly Problem[]): string {
+export function headline({ services, projects }: ClusterState, { length }: readonly Problem[]): string {
   if (length > 0) return `${spelled(length)} ${length === 1 ? 'problem needs' : 'problems need'} attention`
-  if (services.size === 0) return 'Ready for the first service'
+  const containers = projectServices(projects).flatMap((each) => (each.isJob ? [] : each.containers))
+  if (services.size + containers.length === 0) return 'Ready for the first service'
+  if (containers.some(({ state }) => state !== 'running')) return 'No problems found'
+  if (containers.some(({ condition }) => condition !== 'healthy')) return 'All services are running'
   // Without a problem, an instance that does not answer is one that starts.
   const isSure = [...services.values()].every((each) => each.unchecked === 0 && each.answering === each.instances)
   return isSure ? 'All services are healthy' : 'All services are running'
 }
 
-export function summary({ hosts, services, servers: { spare } }: ClusterState): string {
+export function summary({ hosts, services, projects, servers: { spare } }: ClusterState): string {
   const sum = (field: keyof ServiceCounts) => [...services.values()].reduce((total, each) => total + each[field], 0)
   const [instances, answering, unchecked] = [sum('instances'), sum('answering'), sum('unchecked')]
-  if (instances === 0) return `${count(hosts.length, 'host')}. No services are registered yet.`
+  const containers = projectServices(projects).flatMap((each) => each.containers)
+  const lead =
+    projects.length === 0 ? '' : `${count(projects.length, 'project')} with ${count(containers.length, 'container')}. `
+  if (instances === 0) return `${lead}${count(hosts.length, 'host')}. No services are registered yet.`
   return [
-    `${count(services.size, 'service')}, ${count(instances, 'instance')}, ${count(hosts.length, 'host')}.`,
+    `${lead}${count(services.size, lead === '' ? 'service' : 'registered service')}, ${count(instances, 'instance')}, ${count(hosts.length, 'host')}.`,
     answering < instances && `${count(answering, 'instance is', 'instances are')} in DNS.`,
     unchecked > 0 && `${count(unchecked, 'instance has', 'instances have')} no health check.`,
     answering === instances && spare > 0 && toleranceSentence(spare),

@@ -17,6 +17,7 @@ function named(section: string, name: string): string {
 }
 
 export const serviceAddress = (name: string) => named('services', name)
+export const projectAddress = (name: string) => named('projects', name)
 export const hostAddress = (name: string) => named('hosts', name)
 export const sessionAddress = (id: string) => named('sessions', id)
 export const tokenAddress = (accessor: string) => named('tokens', accessor)

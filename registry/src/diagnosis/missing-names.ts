@@ -12,12 +12,15 @@ import { hasDnsName, namesInsteadOfPort } from './dns-names.ts'
 import { leftOutReason } from './left-out-reason.ts'
 import { nearNames } from './near-names.ts'
 import { type Phrase, phrase, time } from './phrase.ts'
+import { failedLookups } from './projects/failed-lookups.ts'
 
 export interface MissingName {
   name: string
+  /** The multi-host project whose containers ask for the name. */
+  project?: string
   /** The service, the host or the prepared query in the name. */
   wanted: string
-  /** The missing part, as in `Absence` of `dns/explain/name-absence.ts`; `health`: all instances are left out. */
+  /** The missing part, as in `Absence` of `dns/explain/name-absence.ts`; `health`: all instances are left out; `container`: none of the project runs. */
   lacking: string
   /** A lower bound of how often the name was asked for. */
   times: number
@@ -45,11 +48,12 @@ export function missingNames(state: ClusterState): MissingName[] {
   const askings = state.hosts
     .flatMap(({ node, notices }) => notices.map((notice): Asking => ({ host: node.name, notice })))
     .filter(({ notice }) => notice.kind === 'missing-name')
-  if (askings.length === 0) return []
+  if (askings.length === 0) return failedLookups(state)
   const all = state.hosts.flatMap((host) => host.instances.map((instance) => ({ ...instance, host })))
   const byService = Map.groupBy(all, ({ service }) => service.name.toLowerCase())
   return [...Map.groupBy(askings, ({ notice }) => notice.subject).values()]
     .flatMap((each) => missingName(each, byService.get((each[0] as Asking).notice.service) ?? [], state) ?? [])
+    .concat(failedLookups(state))
     .sort(
       (one, other) =>
         Number(other.isPersistent) - Number(one.isPersistent) ||

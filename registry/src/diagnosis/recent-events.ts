@@ -2,11 +2,11 @@
 import { type ClusterEvent, privateNetworkService } from '../model.ts'
 import type { EventReads } from '../store/view.ts'
 
-/** Leaves out changes of the private network's entries, which follow every start and stop of a container. */
+/** Leaves out changes of the private network's entries and checks, which follow from events of containers and hosts. */
 export function recentEvents(view: EventReads, count: number): ClusterEvent[] {
   const found: ClusterEvent[] = []
   for (const event of view.clusterEvents().value) {
-    if (event.kind === 'service-changed' && event.service === privateNetworkService) continue
+    if (['service-changed', 'check-changed'].includes(event.kind) && event.service === privateNetworkService) continue
     if (found.push(event) === count) break
   }
   return found

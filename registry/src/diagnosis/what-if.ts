@@ -2,9 +2,10 @@
  * The effect of losing some hosts on services, writes and locks. Made from what this agent knows, so it also answers
  * without a leader. Hosts that are away already count as away.
  */
+import { catalogSpelling } from '../api/container-reports.ts'
 import type { WhatIfShape } from '../api/what-if-shape.ts'
 import { count, listed, shortened } from '../lib/counts.ts'
-import { isLive } from '../model.ts'
+import { isLive, privateNetworkService } from '../model.ts'
 import { majority } from '../raft/quorum.ts'
 import { caseFolded } from '../store/table.ts'
 import type { SessionReads } from '../store/view.ts'
@@ -14,11 +15,14 @@ import {
   type ClusterState,
   clusterStateSteps,
   type HostState,
-  hidesHosts,
+  hidesRows,
   membersByRpcAddress,
 } from './cluster-state.ts'
 import { nearNames } from './near-names.ts'
 import { plainText } from './plain-text.ts'
+import { isReady } from './projects/container-conditions.ts'
+import { projectServices, runsOn } from './projects/project-state.ts'
+import { splitData } from './projects/service-faults.ts'
 
 type WhatIfApi = ClusterApi & { readonly view: Pick<SessionReads, 'nodeSessions' | 'lockedKeys'> }
 type Consequence = WhatIfShape['Consequences'][number]
@@ -44,7 +48,7 @@ export function* whatIfSteps(api: WhatIfApi, asked: readonly string[]): Generato
   yield {
     ...{ Hosts, Mistakes: errors(asked, state), Services, Servers, Locks },
     Consequences: consequences.map((each) => ({ ...each, Text: plainText(each.Text) })),
-    ResultsFilteredByACLs: hidesHosts(view) || view.services().leftOut === true,
+    ResultsFilteredByACLs: hidesRows(view),
   }
 }
 
@@ -60,16 +64,37 @@ function errors(asked: readonly string[], { hosts }: ClusterState): string[] {
     })
 }
 
-function servicesWithout({ hosts }: ClusterState, gone: readonly HostState[]): WhatIfShape['Services'] {
+function servicesWithout({ hosts, projects }: ClusterState, gone: readonly HostState[]): WhatIfShape['Services'] {
   const names = gone.flatMap(({ instances }) => instances.map(({ service }) => service.name))
-  const elsewhere = new Map(names.sort(byName).map((name) => [name, new Set<string>()]))
+  const elsewhere = new Map(names.map((name) => [name, new Set<string>()]))
+  elsewhere.delete(privateNetworkService)
   for (const host of hosts) {
     if (host.isSilent || gone.includes(host)) continue
     for (const { service, isLeftOut } of host.instances) {
       if (!isLeftOut) elsewhere.get(service.name)?.add(host.node.name)
     }
   }
-  return [...elsewhere].map(([Name, others]) => ({ Name, Elsewhere: [...others] }))
+  const remaining = hosts.filter((host) => !host.isSilent && !gone.includes(host)).map(({ node }) => node.name)
+  for (const service of projectServices(projects)) {
+    if (
+      !runsOn(
+        service,
+        gone.map(({ node }) => node.name),
+      )
+    )
+      continue
+    // A container with other data is no substitute.
+    const ready = splitData(service).length > 0 ? [] : service.containers.filter(isReady).map(({ host }) => host)
+    const registered = elsewhere.get(catalogSpelling(service.qualifiedName))
+    elsewhere.delete(catalogSpelling(service.qualifiedName))
+    elsewhere.set(
+      service.qualifiedName,
+      new Set(remaining.filter((host) => ready.includes(host) && registered?.has(host) !== false)),
+    )
+  }
+  return [...elsewhere]
+    .map(([Name, others]) => ({ Name, Elsewhere: [...others] }))
+    .sort((one, other) => byName(one.Name, other.Name))
 }
 
 function serversWithout(api: ClusterApi, { servers }: ClusterState, gone: readonly string[]) {

@@ -37,6 +37,7 @@ import { levelEndpoints } from './endpoints/rollcall/levels.ts'
 import { namingEndpoints } from './endpoints/rollcall/names.ts'
 import { noticeEndpoints } from './endpoints/rollcall/notices.ts'
 import { notificationEndpoints } from './endpoints/rollcall/notifications.ts'
+import { projectEndpoints } from './endpoints/rollcall/projects.ts'
 import { securityEndpoints } from './endpoints/rollcall/security.ts'
 import { sessionEndpoints } from './endpoints/sessions.ts'
 import { snapshotEndpoints, snapshotPartEndpoints } from './endpoints/snapshot/snapshot.ts'
@@ -104,6 +105,7 @@ export const endpointSections: readonly EndpointSection[] = [
     text: "Consul does not have these endpoints. Rollcall's commands and web UI use them, and your applications can also use them.",
     endpoints: [
       clusterStatusEndpoints,
+      projectEndpoints,
       clusterEventEndpoints,
       aclWhyEndpoints,
       securityEndpoints,

@@ -76,6 +76,9 @@ export class ProblemHistory {
       if (!known.isThere) {
         known.comings++
         known.changed = now
+      } else if (!known.isListed && !known.wasReported) {
+        // The problem that covered this one has ended, and this one usually follows soon.
+        known.changed = now
       }
       if (known.problem.status !== problem.status) known.statusSince = now
       Object.assign(known, { problem, isThere: true, isListed: true })

@@ -210,6 +210,7 @@ function rowOf(index: Index, at: number, draft: EventDraft, by: string): Cluster
     by: shortened(by, nameMax),
     acl: draft.acl ?? '',
     aclName: plainText(draft.aclName ?? ''),
+    ...(draft.project !== undefined && { project: shortened(draft.project, nameMax) }),
   }
 }
 
@@ -227,13 +228,14 @@ function isRecovery({ kind, status }: ClusterEvent): boolean {
 /** Events with the same subject may be repetitions. */
 function subject({ kind, node, instance, check, key, acl }: ClusterEvent): string {
   if (kind === 'token-expired') return kind
-  const [what = kind] = kind.split('-', 1)
+  // Starts and stops of a container are counted apart, so that a start does not hide the failure before it.
+  const [what = kind] = kind.startsWith('container-') ? [kind] : kind.split('-', 1)
   return (what === 'leader' ? [what] : [what, caseFolded(node), instance, check, key, acl]).join(separator)
 }
 
 function bytesOf(row: ClusterEvent): number {
-  const { node, service, instance, check, checkName, key, status, cause, by, acl, aclName } = row
-  const texts = node + service + instance + check + checkName + key + status + cause + by + acl + aclName
+  const { node, service, instance, check, checkName, key, status, cause, by, acl, aclName, project = '' } = row
+  const texts = node + service + instance + check + checkName + key + status + cause + by + acl + aclName + project
   return rowBytes + Buffer.byteLength(texts)
 }
 

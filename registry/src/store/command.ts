@@ -44,6 +44,7 @@ import {
   validateSession,
 } from './command-validation.ts'
 import { type ConfigCommand, configShapes } from './config-entries.ts'
+import { type ContainerReportCommand, containerReportsFormat, validateReportCommand } from './container-reports.ts'
 import { writtenCommand } from './kv/value-encoding.ts'
 import { type NamingCommand, namingFormat, namingShapes } from './naming.ts'
 import { type NoticeCommand, noticeShapes, noticesFormat } from './notices.ts'
@@ -118,6 +119,7 @@ export type Command =
   | NamingCommand
   | NoticeCommand
   | ConfigCommand
+  | (ContainerReportCommand & Occasion)
 
 /** The result of a command that the state accepted. */
 export interface Applied {
@@ -212,6 +214,7 @@ export function asDecoded(sent: LoggedCommand): LoggedCommand | undefined {
 /** The level that a cluster must have before the command is in its log: agents of older builds would stop at it. */
 export function requiredFormat(command: Command): FormatVersion {
   if (command.type === 'replacement.add') return Math.max(firstFormat, ...command.rows.map(requiredFormat))
+  if (command.type === 'containers.update') return containerReportsFormat
   if (Object.hasOwn(configShapes, command.type)) return newerApiFormat
   if (command.type.startsWith('acl.') && isOfNewerApi(command as AclCommand)) return newerApiFormat
   if (Object.hasOwn(noticeShapes, command.type)) return noticesFormat
@@ -236,6 +239,7 @@ function canMakeEvents(command: Command): boolean {
     case 'catalog.deregister':
     case 'session.expire':
     case 'event.add':
+    case 'containers.update':
       return true
     case 'txn':
       return command.operations.some(({ type }) => !type.startsWith('kv.'))
@@ -326,6 +330,7 @@ const shapes: Readonly<Record<Command['type'], (command: Fields) => void>> = {
     expectText(command.kind, 'kind')
     expectText(command.node, 'node')
   },
+  'containers.update': validateReportCommand,
   ...aclShapes,
   ...securityShapes,
   ...namingShapes,

@@ -105,8 +105,9 @@ export function restoredState(index: Index, next: StoreState, before: StoreState
     security: before.security,
     // The programs of the archive's time expect the archive's naming scheme.
     naming: next.naming,
-    // Notices are about the hosts as they are now.
+    // Notices and reports are about the hosts as they are now.
     notices: before.notices,
+    containerReports: before.containerReports,
     hasDefaultChecks: next.hasDefaultChecks,
     origins: before.origins,
     replacement: undefined,

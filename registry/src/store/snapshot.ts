@@ -31,6 +31,7 @@ import { rowKey } from './catalog/rows.ts'
 import { type ClusterEventsState, type EventSecond, eventKey, eventsFormat } from './cluster-events.ts'
 import { noSecurity, type SecurityState } from './cluster-security.ts'
 import { type ConfigEntriesState, configEntryKey } from './config-entries.ts'
+import { type ContainerReports, containerReportsFormat, noContainerReports } from './container-reports.ts'
 import { type CoordinateRow, type CoordinatesState, coordinateKey } from './coordinates.ts'
 import type { KvState, Tombstone } from './kv/kv.ts'
 import type { Hold, LockDelay } from './kv/locks.ts'
@@ -46,7 +47,7 @@ import { caseFolded, sortKey, Table } from './table.ts'
 import type { OriginRow } from './write-deduplication.ts'
 
 /**
- * Format versions. 11: logins and configuration entries. 10: notices and default checks. 9: the naming of containers. 8: access
+ * Format versions. 12: project containers. 11: logins and configuration entries. 10: notices and default checks. 9: the naming of containers. 8: access
  * control. 7: the log of events. 6: the level of the cluster, once it is above 1. 5: a replacement in
  * progress, and the index since the last one. 4: coordinates, prepared queries and the autopilot configuration. 3: keys in their
  * binary format, in frames of their own. 2: sessions and locks. A version 1 without these is the same as 2.
@@ -76,6 +77,7 @@ export interface StoreState {
   security: SecurityState
   naming: Naming
   notices: readonly NoticeList[]
+  containerReports: ContainerReports
   hasDefaultChecks: boolean
   origins: OriginRow[]
   /** A state that is being restored and will replace this one. */
@@ -118,6 +120,8 @@ interface Header {
   hasDefaultChecks?: boolean
   /** Absent before version 11. */
   configEntries?: { changed: Index }
+  /** Absent before version 12. */
+  containerReports?: ContainerReports
   origins: OriginRow[]
 }
 
@@ -167,6 +171,7 @@ export function* writeSnapshot(state: StoreState, sha256?: Sha256): Generator<Ui
     ...(state.level < namingFormat ? {} : { naming: state.naming }),
     ...(state.level < noticesFormat ? {} : { notices: state.notices, hasDefaultChecks: state.hasDefaultChecks }),
     ...(state.level < newerApiFormat ? {} : { configEntries: { changed: state.configEntries.changed } }),
+    ...(state.level < containerReportsFormat ? {} : { containerReports: state.containerReports }),
     origins: state.origins,
   }
   yield* frame(header)
@@ -257,21 +262,37 @@ type EventFields = [
   by?: string,
   acl?: string,
   aclName?: string,
+  /** Only events of project containers have a project. */
+  project?: string,
 ]
 
 function* eventFields(events: Iterable<ClusterEvent>, level: FormatVersion): Generator<EventFields> {
   for (const event of events) {
     const { id, index, at, kind, node, service, instance, check, checkName, key, status, cause, count, since } = event
     const fields = [id, index, at, kind, node, service, instance, check, checkName, key, status, cause, count, since]
-    yield (level < aclFormat ? fields : [...fields, event.by, event.acl, event.aclName]) as EventFields
+    const newer = [event.by, event.acl, event.aclName, ...(event.project === undefined ? [] : [event.project])]
+    yield (level < aclFormat ? fields : [...fields, ...newer]) as EventFields
   }
 }
 
 function eventOf(fields: EventFields): ClusterEvent {
   const [id, index, at, kind, node, service, instance, check, checkName, key, status, cause, count, since] = fields
-  const [by = '', acl = '', aclName = ''] = fields.slice(14) as string[]
+  const [by = '', acl = '', aclName = '', project] = fields.slice(14) as string[]
   const names = { node, service, instance, check, checkName, key, status }
-  return { id, index, at, kind, ...names, cause, count, since, by, acl, aclName }
+  return {
+    id,
+    index,
+    at,
+    kind,
+    ...names,
+    cause,
+    count,
+    since,
+    by,
+    acl,
+    aclName,
+    ...(project !== undefined && { project }),
+  }
 }
 
 function* changed<Row>(rows: Iterable<Row>, change: (row: Row) => Row): Generator<Row> {
@@ -391,6 +412,7 @@ export class SnapshotReader {
         security: header.security ?? noSecurity,
         naming: header.naming ?? namingOf('image'),
         notices: header.notices ?? [],
+        containerReports: header.containerReports ?? noContainerReports,
         hasDefaultChecks: header.hasDefaultChecks ?? false,
         origins: header.origins,
         replacement: this.#nested && {

@@ -14,11 +14,14 @@ import {
   consulServiceId,
   type NodeName,
   nodeMaintenanceId,
+  privateNetworkService,
   type Service,
   type Session,
   serfHealthId,
   serviceMaintenancePrefix,
 } from '../model.ts'
+import { containerEvents } from './container-events.ts'
+import { containerReportsFormat, type HostReport } from './container-reports.ts'
 
 export type StateChange =
   | { type: 'service'; before: Service | undefined; after: Service }
@@ -27,6 +30,7 @@ export type StateChange =
   | { type: 'check-removed'; before: Check }
   /** Comes before the changes of its services and checks. */
   | { type: 'node-removed'; node: NodeName; services: readonly Service[]; checks: readonly Check[] }
+  | { type: 'containers'; before: HostReport; after: HostReport }
   /** An event that the command states itself. */
   | { type: 'event'; kind: ClusterEvent['kind']; node: NodeName }
   /** A session ended that held these keys, and its owner did not end it. */
@@ -41,7 +45,17 @@ export type EventDraft = Pick<ClusterEvent, 'kind'> &
   Partial<
     Pick<
       ClusterEvent,
-      'node' | 'service' | 'instance' | 'check' | 'checkName' | 'key' | 'status' | 'count' | 'acl' | 'aclName'
+      | 'node'
+      | 'service'
+      | 'instance'
+      | 'check'
+      | 'checkName'
+      | 'key'
+      | 'status'
+      | 'count'
+      | 'acl'
+      | 'aclName'
+      | 'project'
     >
   > & {
     /** A function is called only if the event is kept. */
@@ -66,7 +80,9 @@ function eventOf(
 ): EventDraft | EventDraft[] {
   switch (change.type) {
     case 'service':
-      return serviceEvent(change.before, change.after, cause)
+      return serviceEvent(change.before, change.after, cause, level)
+    case 'containers':
+      return containerEvents(change.before, change.after)
     case 'service-removed': {
       const { before } = change
       return left.has(before.node) || isConsul(before) ? [] : instanceEvent('service-deregistered', before, cause)
@@ -117,9 +133,17 @@ function instanceEvent(
   return { kind, node, service: name, instance: id, cause }
 }
 
-function serviceEvent(before: Service | undefined, after: Service, cause: string): EventDraft | [] {
+function serviceEvent(
+  before: Service | undefined,
+  after: Service,
+  cause: string,
+  level: FormatVersion,
+): EventDraft | [] {
   if (isConsul(after)) return []
   if (before === undefined) return instanceEvent('service-registered', after, cause)
+  // The Meta of the private network changes with each container, which has its own event.
+  const isNetwork = level >= containerReportsFormat && after.name === privateNetworkService
+  if (isNetwork && before.address === after.address && before.port === after.port) return []
   return instanceEvent('service-changed', after, () => joined(cause, news(before, after)))
 }
 

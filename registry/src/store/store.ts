@@ -32,6 +32,14 @@ import { ClusterEvents, eventsFormat } from './cluster-events.ts'
 import { applySecurity, noSecurity, type SecurityCommand, type SecurityState } from './cluster-security.ts'
 import { type Applied, type Command, decodeCommand, formatOf, type LoggedCommand, type Result } from './command.ts'
 import { ConfigEntries } from './config-entries.ts'
+import {
+  type ContainerReportCommand,
+  containerReportsFormat,
+  type HostReport,
+  noContainerReports,
+  reportOf,
+  updatedReport,
+} from './container-reports.ts'
 import { Coordinates } from './coordinates.ts'
 import type { Intention, IntentionQuery } from './intentions.ts'
 import { Kv, pairsWithHolders } from './kv/kv.ts'
@@ -81,6 +89,7 @@ export class Store implements StoreView {
   #security = noSecurity
   #naming = namingOf('image')
   #notices: readonly NoticeList[] = []
+  #containerReports = noContainerReports
   #hasDefaultChecks = false
   #clusterEvents = new ClusterEvents(this.#watchers)
   /** The changes of the command being applied, if it can make events. */
@@ -185,6 +194,7 @@ export class Store implements StoreView {
       security: this.#security,
       naming: this.#naming,
       notices: this.#notices,
+      containerReports: this.#containerReports,
       hasDefaultChecks: this.#hasDefaultChecks,
       clusterEvents: this.#clusterEvents.state(),
       origins: this.#origins.rows(this.#level),
@@ -221,6 +231,7 @@ export class Store implements StoreView {
     this.#security = state.security
     this.#naming = state.naming
     this.#notices = state.notices
+    this.#containerReports = state.containerReports
     this.#hasDefaultChecks = state.hasDefaultChecks
     this.#clusterEvents = new ClusterEvents(this.#watchers, state.clusterEvents)
     this.#replacement = undefined
@@ -381,6 +392,10 @@ export class Store implements StoreView {
     return this.#notices
   }
 
+  containerReports(): Indexed<readonly HostReport[]> {
+    return { index: Math.max(1, this.#containerReports.changed), value: this.#containerReports.hosts }
+  }
+
   get hasDefaultChecks(): boolean {
     return this.#hasDefaultChecks
   }
@@ -458,6 +473,7 @@ export class Store implements StoreView {
       case 'catalog.deregister': {
         const result = this.#catalog.deregister(index, command)
         this.#keepNotices(this.#notices)
+        if (this.#catalog.rows.node(command.node) === undefined) this.#replaceReport(index, command.node, undefined)
         return result
       }
       case 'txn': {
@@ -518,6 +534,8 @@ export class Store implements StoreView {
         this.#keepNotices(withNoticeList(this.#notices, command))
         this.#watchers.changed({ kind: 'notices' })
         return { value: true }
+      case 'containers.update':
+        return this.#updateReport(index, command)
       case 'defaultChecks.set':
         this.#hasDefaultChecks = command.isOn
         return { value: true }
@@ -539,6 +557,25 @@ export class Store implements StoreView {
   /** Notices end with their node. */
   #keepNotices(lists: readonly NoticeList[]): void {
     this.#notices = lists.filter(({ node }) => this.#catalog.rows.node(node) !== undefined)
+  }
+
+  #updateReport(index: Index, command: ContainerReportCommand): Result {
+    const node = this.#catalog.rows.node(command.node)?.name
+    if (node === undefined || this.#level < containerReportsFormat) return { value: false }
+    const before = reportOf(this.#containerReports.hosts, node)
+    const after = updatedReport(index, before, { ...command, node })
+    this.#replaceReport(index, node, after.projects.length > 0 ? after : undefined)
+    if (before !== undefined) this.#changes?.push({ type: 'containers', before, after })
+    return { value: true }
+  }
+
+  #replaceReport(index: Index, node: NodeName, report: HostReport | undefined): void {
+    const { hosts } = this.#containerReports
+    const before = reportOf(hosts, node)
+    if (before === report) return
+    const others = hosts.filter((each) => each !== before)
+    this.#containerReports = { changed: index, hosts: report === undefined ? others : [...others, report] }
+    this.#watchers.changed({ kind: 'containerReports' })
   }
 
   #secure(index: Index, command: SecurityCommand): Result {

@@ -26,6 +26,7 @@ import type {
 import type { AutopilotRow } from './autopilot.ts'
 import type { SecurityState } from './cluster-security.ts'
 import type { Applied } from './command.ts'
+import type { HostReport } from './container-reports.ts'
 import type { Intention, IntentionQuery } from './intentions.ts'
 import type { LockDelay } from './kv/locks.ts'
 import type { Naming } from './naming.ts'
@@ -69,6 +70,7 @@ export type Topic =
   | { kind: 'coordinates'; node?: NodeName }
   | { kind: 'clusterEvents' }
   | { kind: 'notices' }
+  | { kind: 'containerReports' }
   | { kind: 'configEntries' }
   /** Tokens, policies, roles, auth methods and binding rules. */
   | { kind: 'acl' }
@@ -241,6 +243,8 @@ export interface StoreView extends KeyReads, CatalogReads, SessionReads, Coordin
   readonly naming: Naming
   /** The notices of all hosts. Watch topic `notices`. */
   readonly notices: readonly NoticeList[]
+  /** The hosts' reports of their project containers. Watch topic `containerReports`. */
+  containerReports(): Indexed<readonly HostReport[]>
   /** Whether registrators check the TCP ports of containers that have no check. */
   readonly hasDefaultChecks: boolean
   /** Entries by kind, then name. Answers about entries have the index of the last change of any; watch topic `configEntries`. */

@@ -34,6 +34,7 @@ function topicKey(topic: Exclude<Topic, { kind: 'prefix' }>): string {
     case 'queries':
     case 'clusterEvents':
     case 'notices':
+    case 'containerReports':
     case 'configEntries':
     case 'acl':
     case 'security':

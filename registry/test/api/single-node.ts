@@ -21,6 +21,7 @@ import type {
   WriteResult,
 } from '../../src/agent/agent-api.ts'
 import { ContainerNames } from '../../src/agent/container-names.ts'
+import { ContainerReportSync } from '../../src/agent/container-report-sync.ts'
 import { Deadlines } from '../../src/agent/deadlines.ts'
 import { EncryptedChannel } from '../../src/agent/encryption/encrypted-channel.ts'
 import { KeyRotation } from '../../src/agent/encryption/key-rotation.ts'
@@ -328,6 +329,11 @@ export class SingleNode {
       notices: new NoticeBoard({
         ...{ io: { clock: self.options.clock, log: () => {} }, view: self.store, node: 'golden' },
         ...{ replication: { leader: '' }, acl: { ownKey: () => '' } },
+        write: async (command) => self.apply(command),
+      }),
+      containerReport: new ContainerReportSync({
+        ...{ io: { clock: self.options.clock, log: () => {} }, view: self.store, node: 'golden' },
+        ...{ replication: { leader: 'golden' }, acl: { ownKey: () => '' } },
         write: async (command) => self.apply(command),
       }),
       names: new ContainerNames({

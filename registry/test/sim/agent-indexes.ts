@@ -79,6 +79,7 @@ function questionsOf(view: StoreView, command: Command): Question[] {
     case 'naming.set':
     case 'naming.use':
     case 'notices.set':
+    case 'containers.update':
     case 'defaultChecks.set':
     case 'acl.method.set':
     case 'acl.method.delete':

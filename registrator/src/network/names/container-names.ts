@@ -5,6 +5,7 @@
  * container, and until the project's other hosts accept the container's packets, so that the first connection succeeds.
  */
 import type { Millis } from 'registry/model'
+import type { Destination } from 'registry/projects'
 import { overlaps, parseSubnet, pool, type Subnet } from '../../subnet.ts'
 import type { ContainerObserver } from '../containers/container-observer.ts'
 import type { PeerDigest } from '../containers/container-plan.ts'
@@ -21,6 +22,13 @@ interface ServedNames {
   revision: number
 }
 
+/** A query of a project's container for a name of the project. Without a destination, no container has the name. */
+export interface Lookup {
+  client: AttachedContainer
+  name: string
+  destination: Destination | undefined
+}
+
 interface ContainerNamesOptions {
   observer: Pick<ContainerObserver, 'revision' | 'nameservers' | 'hasChangedSince' | 'isAheadOf'>
   /** Where the registry answers containers of the private network. Other containers use its port 53. */
@@ -28,6 +36,7 @@ interface ContainerNamesOptions {
   hasProjects: boolean
   isAlive: (host: string) => boolean
   isPeerInSync: (address: string, digest: string) => Promise<boolean | undefined>
+  onLookup?: (lookup: Lookup) => void
   pause: (time: Millis) => Promise<void>
   /** The wall clock. */
   now: () => Millis
@@ -95,7 +104,12 @@ export class ContainerNames implements NameSource {
         neighbourhood.neighbourName(client, address) ?? (isMember ? neighbourhood.memberName(address) : undefined)
       return target === undefined ? { upstreams } : { upstreams: [], answer: { target } }
     }
-    const { outcome, containers = [] } = neighbourhood.destination(client, name) ?? {}
+    const destination = neighbourhood.destination(client, name)
+    const asker = neighbourhood.clients.get(client)
+    // In the network `rollcall`, a single label may also be a service or a container of another project.
+    const isOfProject = destination !== undefined || (!isMember && !name.includes('.'))
+    if (asker !== undefined && isOfProject) this.#options.onLookup?.({ client: asker, name, destination })
+    const { outcome, containers = [] } = destination ?? {}
     if (outcome === 'stopped') return { upstreams: [], answer: { addresses: [] } }
     if (outcome === 'other-hosts') return { upstreams: [], answer: { addresses: this.#addressesOf(containers) } }
     // A project's stopped container is not replaced by a container with the same name on another host.

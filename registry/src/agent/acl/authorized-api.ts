@@ -130,7 +130,7 @@ export function authorizedApi(agent: AgentApi, access: TokenAccess): AgentApi {
     },
     datacenters: agent.datacenters,
     names: restrictedNames(agent.names, rows),
-    notices: restrictedNotices(agent, access, expect),
+    ...restrictedReports(agent, access, expect),
     members: (pool) => agent.members(pool).filter(({ name }) => rows.may('node', name)),
     ownMember() {
       expect('agent', 'read', identity.name)
@@ -160,12 +160,17 @@ export function authorizedApi(agent: AgentApi, access: TokenAccess): AgentApi {
   }
 }
 
-function restrictedNotices(
-  { notices, identity: { name } }: AgentApi,
+/** The programs of a host report with a token that may write all services. */
+function restrictedReports(
+  { notices, containerReport, identity: { name } }: AgentApi,
   access: TokenAccess,
   expect: (resource: Resource, needed: Access, name: string) => void,
-): NoticesApi {
-  return {
+): Pick<AgentApi, 'notices' | 'containerReport'> {
+  const asReporter = <Result>(act: () => Result): Result => {
+    if (!access.authorizer.allowsAllBelow('service', 'write', '')) expect('agent', 'write', name)
+    return act()
+  }
+  const restricted: NoticesApi = {
     own: () => new RowAccess(access).notices(name, notices.own()),
     reportedBy: (program) =>
       access.authorizer.allowsAllBelow('service', 'write', '')
@@ -175,9 +180,13 @@ function restrictedNotices(
       expect('agent', 'write', name)
       notices.report(source, list)
     },
-    reportFor(program, list) {
-      if (!access.authorizer.allowsAllBelow('service', 'write', '')) expect('agent', 'write', name)
-      notices.reportFor(program, list)
+    reportFor: (program, list) => asReporter(() => notices.reportFor(program, list)),
+  }
+  return {
+    notices: restricted,
+    containerReport: {
+      get: () => asReporter(() => containerReport.get()),
+      set: (report) => asReporter(() => containerReport.set(report)),
     },
   }
 }

@@ -95,6 +95,7 @@ export function missingPermission(
       return missingForEntry(command, 'write', token)
     case 'naming.use':
     case 'notices.set':
+    case 'containers.update':
       return first(...nodePermissions('node', command.node, view))
     case 'naming.set':
     case 'defaultChecks.set':

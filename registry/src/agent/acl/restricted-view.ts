@@ -25,6 +25,7 @@ import type {
 import type { AutopilotRow } from '../../store/autopilot.ts'
 import type { SecurityState } from '../../store/cluster-security.ts'
 import type { Applied } from '../../store/command.ts'
+import type { HostReport } from '../../store/container-reports.ts'
 import type { Intention, IntentionQuery } from '../../store/intentions.ts'
 import { foldedKeys } from '../../store/kv/kv.ts'
 import type { LockDelay } from '../../store/kv/locks.ts'
@@ -97,6 +98,16 @@ export class RestrictedView implements StoreView {
 
   get notices(): readonly NoticeList[] {
     return this.#view.notices.map((list) => ({ ...list, notices: this.#rows.notices(list.node, list.notices) }))
+  }
+
+  containerReports(): Indexed<readonly HostReport[]> {
+    const found = this.#view.containerReports()
+    if (this.#rows.readsCatalog) return found
+    const value = found.value.flatMap((each) =>
+      this.#rows.may('node', each.node) ? { ...each, ...this.#rows.report(each) } : [],
+    )
+    const size = (reports: readonly HostReport[]) => reports.flatMap(({ containers }) => containers).length
+    return { index: found.index, value, ...(size(value) < size(found.value) && { leftOut: true as const }) }
   }
 
   get hasDefaultChecks(): boolean {

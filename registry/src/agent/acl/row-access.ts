@@ -1,6 +1,7 @@
 /** Which rows of the store one token may read. The rights are looked up for each check, so they are always current. */
 
 import type { Access, Authorizer, Resource } from '../../acl/access.ts'
+import { type ContainerReport, qualifiedName } from '../../api/container-reports.ts'
 import type { Notice } from '../../api/notices.ts'
 import type { Check, ClusterEvent, Node, Service } from '../../model.ts'
 import type { Indexed, Location } from '../../store/view.ts'
@@ -46,6 +47,15 @@ export class RowAccess {
 
   notices(node: string, all: readonly Notice[]): Notice[] {
     return this.may('node', node) ? all.filter(({ service }) => service === '' || this.may('service', service)) : []
+  }
+
+  /** The readable containers, without their dependencies on other services. A project shows only through its containers. */
+  report({ containers }: ContainerReport): ContainerReport {
+    const may = (project: string, service: string) => this.may('service', qualifiedName({ project, service }))
+    const readable = containers
+      .filter(({ project, service }) => may(project, service))
+      .map((each) => ({ ...each, dependencies: each.dependencies.filter(({ service }) => may(each.project, service)) }))
+    return { projects: [...new Set(readable.map(({ project }) => project))], containers: readable }
   }
 
   location({ node, service }: Location): boolean {

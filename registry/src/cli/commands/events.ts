@@ -7,6 +7,11 @@ import { interruptSignal, timing } from '../../client/node/command-timing.ts'
 import { datacenterFlag, staleFlag } from '../../client/node/connection-flags.ts'
 import { thereAre } from '../../diagnosis/missing-names.ts'
 import { nearNames } from '../../diagnosis/near-names.ts'
+import {
+  type ContainerEventKind,
+  containerStory,
+  isContainerEvent,
+} from '../../diagnosis/projects/container-stories.ts'
 import { booleanFlag, stringFlag } from '../../formats/typed-flags.ts'
 import { oneLine } from '../../lib/one-line.ts'
 import { type ClusterEventKind, clusterEventKinds, type Index, type Millis } from '../../model.ts'
@@ -128,7 +133,8 @@ function happening(event: ClusterEventShape): string {
   const { ServiceName, ServiceID, CheckName, CheckID, Status, Key, Count, ACLID = '', ACLName } = event
   const instance = ServiceID === ServiceName ? ServiceName : `${ServiceName} (${ServiceID})`
   const acl = `${event.Kind.replace(/-.*/, '')} ${ACLName || ACLID}`
-  const words: Record<ClusterEventKind, string> = {
+  if (isContainerEvent(event.Kind)) return `${ServiceID} on ${event.Node} ${containerStory(event.Kind, Status)[1]}`
+  const words: Record<Exclude<ClusterEventKind, ContainerEventKind>, string> = {
     'service-registered': `${instance} registered`,
     'service-changed': `${instance} changed`,
     'service-deregistered': `${instance} deregistered`,
@@ -162,7 +168,7 @@ function happening(event: ClusterEventShape): string {
     'events-skipped': `${Count} more events not recorded`,
   }
   // A newer agent may know more kinds.
-  return words[event.Kind as ClusterEventKind] ?? event.Kind
+  return words[event.Kind as keyof typeof words] ?? event.Kind
 }
 
 function why({ Kind, Cause, Count, Since, By = '' }: ClusterEventShape): string {

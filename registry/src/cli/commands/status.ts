@@ -15,11 +15,12 @@ import { defineCommand } from '../command.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'
 import { absence, leaderlessNote } from '../known-servers.ts'
 import { unservedReason, unservedTitle } from '../unserved-agent.ts'
+import { projectTable } from './shared/project-table.ts'
 import { namedColumns, serviceTable, tones } from './shared/service-table.ts'
 import { upgradeAdvice } from './shared/upgrade-advice.ts'
 
 /** Up to this many hosts or services are all listed. */
-const allMax = { hosts: 12, services: 15 }
+const allMax = { hosts: 12, projects: 8, services: 15 }
 /** In longer lists, at most this many unhealthy ones are shown. */
 const unwellMax = 10
 const width = 78
@@ -33,7 +34,7 @@ const shortSummary = ({ Summary, Servers }: ClusterStatusShape): string =>
 export const status = defineCommand({
   usage: 'status [options]',
   takesNoArguments: true,
-  help: `Shows the cluster's problems, hosts, services and recent events. Each problem is followed by the command to run next.
+  help: `Shows the cluster's problems, projects, hosts, services and recent events. Each problem is followed by the command to run next.
 The agent responds from its local state, so this command also works without a leader.
 Exits with status 2 if a problem needs attention, or with status 1 if the status cannot be determined.
 
@@ -59,6 +60,7 @@ Exits with status 2 if a problem needs attention, or with status 1 if the status
       ...wrap(shortSummary(found), width, '').split('\n'),
       ...serverLines(found).flatMap((line) => wrap(line, width, '').split('\n')),
       ...found.Problems.flatMap((problem) => ['', ...problemLines(problem, style.out)]),
+      ...projectLines(found, style.out),
       ...(found.Hosts.length > 0 ? ['', ...hostLines(found.Hosts, style.out)] : []),
     ]
     // The prompt comes back below them, and the headline stays on the screen.
@@ -118,6 +120,17 @@ function collapsed<Row>(
 ): { shown: Row[]; rest: number } {
   const shown = rows.length <= max ? [...rows] : rows.filter((row) => !isWell(row)).slice(0, unwellMax)
   return { shown, rest: rows.length - shown.length }
+}
+
+function projectLines({ Projects = [] }: ClusterStatusShape, style: TextStyle): string[] {
+  if (Projects.length === 0) return []
+  const isWell = ({ Status }: { Status: string }) => Status === 'passing'
+  const { shown, rest } = collapsed(Projects, allMax.projects, isWell)
+  return [
+    '',
+    ...projectTable(shown, style),
+    ...restLines(rest, 'project', Projects.filter(isWell).length, 'registry projects'),
+  ]
 }
 
 function hostLines(hosts: readonly HostStatusShape[], { health }: TextStyle): string[] {

@@ -3,6 +3,7 @@
  * restart, the catalog of an agent without a leader may still list instances that are gone.
  */
 import { containerPhase, markOf } from '../../api/container-meta.ts'
+import type { ProjectShape } from '../../api/project-shapes.ts'
 import type { ServiceEntryShape } from '../../api/shapes.ts'
 import { type Client, nextIndex, type QueryOptions, UnexpectedAnswer } from '../../client/client.ts'
 import { follow, pollWait } from '../../client/follow.ts'
@@ -16,10 +17,13 @@ import { timerDelay } from '../../io/timer-delay.ts'
 import { oneLine } from '../../lib/one-line.ts'
 import type { Index, Millis } from '../../model.ts'
 import { defineCommand, type Invocation, WrongUsage } from '../command.ts'
+import { projectReadiness } from './shared/project-readiness.ts'
 import { abandonedText, type DoubtfulHosts, doubtfulHosts, reasonedInstance } from './shared/service-entries.ts'
 
 /** Longest pause between retries: no query can block until the asked agent, or an instance's, is back. */
 const retryMax: Millis = 2_000
+/** A change of a project's container does not end a blocking query of the catalog. */
+const projectPoll: Millis = 500
 
 export const wait = defineCommand({
   usage: 'wait [options] NAME...',
@@ -29,6 +33,9 @@ expires first.
 An instance is healthy if none of its health checks is critical. With the default check (see "default-checks"), its port must also have
 accepted a connection. An instance without a health check is considered healthy as soon as it is registered. The command
 keeps waiting while the agent is down or the cluster has no leader.
+
+A service of a multi-host Compose project is named PROJECT-SERVICE. It is ready when a container runs and passes its Docker
+health check, if it has one. A job is ready when it has exited with status 0.
 
     $ registry wait blog-db
     $ registry wait -timeout=5m blog-db.service.consul primary.redis.service.consul`,
@@ -88,15 +95,25 @@ async function awaitAnswer(
     if (!said.has(kind)) err(`Waiting for ${typed}: ${last}`)
     said.add(kind)
   }
-  const states = follow<{ value: ServiceEntryShape | Blocker; blocking: { index: Index; wait: Millis } }>(
+  const states = follow<{ value: Success | Blocker; blocking: { index: Index; wait: Millis } }>(
     async (before) => {
       const { index, value: entries } = await client.health.service(service, { ...options, ...before?.blocking })
       const hosts = await doubtfulHosts(client, entries)
-      const value = entries.length === 0 ? await absence(client, service, options) : best(entries, target, hosts)
+      // Containers of projects have no names in DNS. Consul and older agents do not have the endpoint.
+      const mayBeProject = entries.length === 0 && typed === service
+      const { value: projects = [] } =
+        (mayBeProject && (await client.operator.projects(options).catch(() => options.signal.throwIfAborted()))) || {}
+      const value =
+        entries.length > 0
+          ? best(entries, target, hosts)
+          : (ofProject(projects, service) ?? (await absence(client, service, options)))
       // An index of 0 would not block.
       const next = Math.max(1, nextIndex(before?.blocking.index ?? 0, index))
       const hasUnconfirmed = hosts.abandoned.size + hosts.unconfirmed.size > 0
-      return { value, blocking: { index: next, wait: hasUnconfirmed ? retryMax : pollWait } }
+      return {
+        value,
+        blocking: { index: next, wait: projects.length > 0 ? projectPoll : hasUnconfirmed ? retryMax : pollWait },
+      }
     },
     {
       signal,
@@ -114,8 +131,7 @@ async function awaitAnswer(
   for await (const { value } of states) {
     if ('kind' in value) report(value)
     else {
-      const isChecked = value.Checks.some(({ ServiceID }) => ServiceID !== '')
-      out(`${typed} ${isChecked ? 'is healthy' : 'is running (no health check)'} on ${oneLine(value.Node.Node)}`)
+      out(`${typed} ${oneLine(value.text)}`)
       return undefined
     }
   }
@@ -128,14 +144,21 @@ interface Blocker {
   text: string
 }
 
+/** The predicate of the sentence that ends the wait. */
+type Success = { text: string }
+
+function ofProject(projects: readonly ProjectShape[], service: string): Success | Blocker | undefined {
+  const found = projectReadiness(projects, service)
+  return found && (found.isReady ? { text: found.text } : { kind: found.text, text: found.text })
+}
+
 /** An instance that answers, or else the obstacle of one, if possible of one with the tag. */
-function best(
-  entries: readonly ServiceEntryShape[],
-  target: Target,
-  hosts: DoubtfulHosts,
-): ServiceEntryShape | Blocker {
+function best(entries: readonly ServiceEntryShape[], target: Target, hosts: DoubtfulHosts): Success | Blocker {
   const blockers = entries.map((entry) => blockerOf(entry, target, hosts))
-  return entries[blockers.indexOf(undefined)] ?? blockers.find((each) => each?.kind !== 'tag') ?? blockers[0]!
+  const ready = entries[blockers.indexOf(undefined)]
+  if (ready === undefined) return blockers.find((each) => each?.kind !== 'tag') ?? blockers[0]!
+  const isChecked = ready.Checks.some(({ ServiceID }) => ServiceID !== '')
+  return { text: `${isChecked ? 'is healthy' : 'is running (no health check)'} on ${ready.Node.Node}` }
 }
 
 function blockerOf(entry: ServiceEntryShape, { tag }: Target, hosts: DoubtfulHosts): Blocker | undefined {

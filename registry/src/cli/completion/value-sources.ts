@@ -18,6 +18,7 @@ export type ValueSource =
 const named = (values: readonly string[]): Candidate[] => [...new Set(values)].map((value) => ({ value }))
 
 const services: ValueSource = async (client) => named(Object.keys((await client.catalog.services()).value))
+const projects: ValueSource = async (client) => named((await client.operator.projects()).value.map(({ Name }) => Name))
 const nodes: ValueSource = async (client) => named((await client.catalog.nodes()).value.map(({ Node }) => Node))
 const members: ValueSource = async (client) => named((await client.agent.members()).value.map(({ Name }) => Name))
 const datacenters: ValueSource = async (client) => named((await client.catalog.datacenters()).value)
@@ -118,6 +119,7 @@ const ofArguments: Readonly<Record<string, readonly ValueSource[]>> = {
   lock: [keys],
   'maint off': [registrations],
   'maint on': [registrations],
+  projects: [projects],
   rtt: [nodes, nodes],
   services: [services],
   'services deregister': [registrations],

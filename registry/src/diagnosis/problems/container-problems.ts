@@ -8,19 +8,24 @@ import type { ClusterState, HostState } from '../cluster-state.ts'
 import { address, hostAddress, serviceAddress } from '../links.ts'
 import { outputEnd } from '../output-line.ts'
 import { code, phrase, time } from '../phrase.ts'
+import { projectServices } from '../projects/project-state.ts'
 import { collapseAbove, type Problem } from './problem.ts'
 
 interface HostNotice extends Notice {
   host: HostState
 }
 
-export function containerProblems({ hosts, services }: ClusterState): Problem[] {
+export function containerProblems({ hosts, services, projects }: ClusterState): Problem[] {
   const all = hosts.flatMap((host) => host.notices.map((notice) => ({ ...notice, host })))
   if (all.length === 0) return []
   const ofKind = (kind: keyof typeof containerNotices) => all.filter((notice) => notice.kind === containerNotices[kind])
   const present = new Set([...services.keys()].map(caseFolded))
-  const loops = ofKind('crashLoop')
-  const crashes = ofKind('crash').filter(({ service }) => !present.has(caseFolded(service)))
+  // Crashes in multi-host projects are problems of their projects.
+  const reported = projectServices(projects).flatMap(({ containers }) => containers.filter(({ isBasic }) => !isBasic))
+  const isUnreported = ({ host, subject }: HostNotice) =>
+    !reported.some((each) => each.host === host.node.name && each.name === subject)
+  const loops = ofKind('crashLoop').filter(isUnreported)
+  const crashes = ofKind('crash').filter((each) => isUnreported(each) && !present.has(caseFolded(each.service)))
   // The last container of each service counts.
   const last = new Map(
     crashes.sort((one, other) => one.since - other.since).map((each) => [caseFolded(each.service), each]),

@@ -1,16 +1,19 @@
 /** Hosts that are silent, cannot write, are in maintenance or fail a check of their own, each with what that does to its instances. */
 
 import { cutOffCheckId, type SyncProblem } from '../../agent/members/sync-problems.ts'
+import { catalogSpelling } from '../../api/container-reports.ts'
 import { count, shortened } from '../../lib/counts.ts'
 import { shellWord } from '../../lib/shell-word.ts'
-import type { Check, NodeName } from '../../model.ts'
+import { type Check, type NodeName, privateNetworkService } from '../../model.ts'
 import type { ChangeTimes, ClusterState, HostState } from '../cluster-state.ts'
 import { failedRegistratorCheck, maintenanceReason, quotedCheck } from '../health.ts'
 import { remainingToleranceText } from '../labels.ts'
 import { address, hostAddress } from '../links.ts'
 import { outputEnd } from '../output-line.ts'
 import { phrase, time } from '../phrase.ts'
+import { projectServices } from '../projects/project-state.ts'
 import { collapseAbove, type NextStep, type Problem } from './problem.ts'
+import { lossText, silentId } from './project-problems.ts'
 
 export function silentHosts(state: ClusterState, times: ChangeTimes): Problem[] {
   // The other hosts run, and the problem about the leader says so.
@@ -19,7 +22,7 @@ export function silentHosts(state: ClusterState, times: ChangeTimes): Problem[] 
   const each = (host: HostState): Problem => {
     const at = times.hostLost(host.node)
     return {
-      id: `silent/${hostAddress(host.node.name)}`,
+      id: silentId(host.node.name),
       topic: 'members',
       host: host.node.name,
       since: at,
@@ -50,8 +53,14 @@ export function silentHosts(state: ClusterState, times: ChangeTimes): Problem[] 
 /** The consequences of losing these hosts. */
 export function consequences(hosts: readonly HostState[], state: ClusterState): string {
   const whose = hosts.length === 1 ? 'Its' : 'Their'
-  const instances = hosts.flatMap((host) => host.instances)
-  const sentences: string[] = []
+  const instances = hosts
+    .flatMap((host) => host.instances)
+    .filter(({ service }) => service.name !== privateNetworkService)
+  const loss = lossText(
+    hosts.map(({ node }) => node.name),
+    projectServices(state.projects),
+  )
+  const sentences = loss === '' ? [] : [loss]
   if (instances.length > 0) {
     const [subject, verb] =
       instances.length === 1
@@ -62,7 +71,9 @@ export function consequences(hosts: readonly HostState[], state: ClusterState): 
       : `${verb === 'is' ? 'remains' : 'remain'} in DNS until a leader records the failure`
     sentences.push(`${subject} ${outcome}.`)
     const alone = [...new Set(instances.map(({ service }) => service.name))].filter(
-      (name) => state.services.get(name)?.answering === 0,
+      (name) =>
+        state.services.get(name)?.answering === 0 &&
+        !projectServices(state.projects).some(({ qualifiedName }) => catalogSpelling(qualifiedName) === name),
     )
     if (alone.length > 0) sentences.push(`There are no other healthy instances of ${shortened(alone)}.`)
   }

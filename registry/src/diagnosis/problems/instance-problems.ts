@@ -4,10 +4,10 @@
  * Neither does a container that waits for its first health check, unless that takes very long.
  */
 
-import { isStarting, isUnconfirmed } from '../../api/container-meta.ts'
+import { isStarting, isUnconfirmed, markOf } from '../../api/container-meta.ts'
 import { count, shortened } from '../../lib/counts.ts'
 import { shellWord } from '../../lib/shell-word.ts'
-import type { Check, Millis } from '../../model.ts'
+import { type Check, type Millis, privateNetworkService } from '../../model.ts'
 import type { ChangeTimes, ClusterState, HostState, InstanceState, ServiceCounts } from '../cluster-state.ts'
 import {
   failedRegistratorCheck,
@@ -20,8 +20,10 @@ import {
 import { address, hostAddress, serviceAddress } from '../links.ts'
 import { outputEnd } from '../output-line.ts'
 import { type Phrase, phrase, time } from '../phrase.ts'
+import { projectServices } from '../projects/project-state.ts'
 import { hostStep } from './host-problems.ts'
 import { collapseAbove, type Problem } from './problem.ts'
+import { hostsWithoutReport } from './project-problems.ts'
 
 interface Unwell {
   host: HostState
@@ -54,12 +56,13 @@ const startMax: Millis = 10 * 60_000
 export function instanceProblems(state: ClusterState, times: ChangeTimes, now: Millis): InstanceProblems {
   const kinds: Record<'failing' | 'planned' | 'warnings', Unwell[]> = { failing: [], planned: [], warnings: [] }
   const registrators = new Map<HostState, InstanceState[]>()
+  const isExplained = explainedInstances(state)
   for (const host of state.hosts) {
     if (host.isSilent || host.health.cause?.status === 'critical') continue
     for (const instance of host.instances) {
       if (instance.health.tone === 'good') continue
       const health = healthOf(instance.checks)
-      if (health.tone === 'good') continue
+      if (health.tone === 'good' || isExplained({ host, instance, health })) continue
       const critical = instance.checks.filter(({ status }) => status === 'critical')
       if (critical.some(isUnconfirmed) || (critical.length > 0 && critical.every(isHeartbeat))) {
         registrators.set(host, [...(registrators.get(host) ?? []), instance])
@@ -92,6 +95,21 @@ export function instanceProblems(state: ClusterState, times: ChangeTimes, now: M
       (group) => warnedInstances(group, times),
       (groups) => manyServices(groups, 'warnings', 'have instances with a warning'),
     ),
+  }
+}
+
+/** Tests for instances whose state is part of another problem, or of the deployment of a multi-host project. */
+function explainedInstances(state: ClusterState): (unwell: Unwell) => boolean {
+  const unreported = hostsWithoutReport(state)
+  const isHostMissing = state.hosts.some(({ isSilent }) => isSilent)
+  const containers = projectServices(state.projects).flatMap((each) => each.containers)
+  return ({ host, instance: { service }, health }) => {
+    // Every host of the private network warns about a host that is down.
+    if (service.name === privateNetworkService)
+      return unreported.includes(host.node.name) || (isHostMissing && health.tone === 'warn')
+    const id = markOf(service, 'container')?.slice(0, 12)
+    const container = containers.find((each) => each.id === id && each.host === host.node.name && !each.isBasic)
+    return container !== undefined && (health.word === 'stopping' || container.condition === 'unhealthy')
   }
 }
 

@@ -3,7 +3,7 @@ import { markOf } from '../../api/container-meta.ts'
 import { count, shortened } from '../../lib/counts.ts'
 import { shellWord } from '../../lib/shell-word.ts'
 import type { ClusterState } from '../cluster-state.ts'
-import { address } from '../links.ts'
+import { address, projectAddress } from '../links.ts'
 import { type MissingName, missingNames } from '../missing-names.ts'
 import { phrase } from '../phrase.ts'
 import { collapseAbove, type Problem } from './problem.ts'
@@ -23,7 +23,7 @@ export function missingNameProblems(state: ClusterState, others: readonly Proble
   )
   return collapseAbove(
     names.filter(({ wanted }) => !explained.has(wanted)),
-    (each) => askedInVain(each, state),
+    (each) => (each.project === undefined ? askedInVain(each, state) : missingDependency(each, each.project)),
     (all) => ({
       id: 'missing-names',
       topic: 'services',
@@ -33,6 +33,20 @@ export function missingNameProblems(state: ClusterState, others: readonly Proble
       next: { address: address('dns'), label: 'View names', command: 'registry dns' },
     }),
   )
+}
+
+function missingDependency({ name, wanted, since, asked, why }: MissingName, project: string): Problem {
+  return {
+    ...{ id: `project/${projectAddress(project)}:${name}`, topic: 'services', tone: 'bad', project, since },
+    service: wanted,
+    title: `${wanted} is down`,
+    detail: phrase`${why()} ${asked}`,
+    next: {
+      address: projectAddress(project),
+      label: 'View project',
+      command: `registry projects ${shellWord(project)}`,
+    },
+  }
 }
 
 function askedInVain(missing: MissingName, state: ClusterState): Problem {

@@ -9,12 +9,16 @@ import type { Phrase } from '../phrase.ts'
 export interface Problem {
   /** Stays the same as long as the problem lasts, and in every build: agents store the ids that they have reported. */
   id: string
+  /** The id under which notifications report the problem, if it is the last stage of another problem. */
+  continues?: string
   topic: ProblemTopic
   tone: 'warn' | 'bad'
   /** The host that has the problem, if it is one. */
   host?: NodeName | undefined
   /** The service that has the problem, if it is one. */
   service?: ServiceName
+  /** The multi-host project that has the problem, if it is one. */
+  project?: string
   /** When the problem began by the wall clock, if that is known. */
   since?: Millis | undefined
   /** A sentence without a full stop. */

@@ -15,6 +15,7 @@ import { messageProblems } from './message-problems.ts'
 import { missingNameProblems } from './missing-name-problems.ts'
 import { nameProblems } from './name-problems.ts'
 import type { Problem } from './problem.ts'
+import { projectProblems } from './project-problems.ts'
 import { registrationProblems } from './registration-problems.ts'
 
 /** The problems of the cluster, and those of this agent alone. */
@@ -42,6 +43,7 @@ export function clusterProblems(state: ClusterState, times: ChangeTimes, now: nu
     ...silentHosts(state, times),
     ...unsyncedHosts(state),
     ...registrationProblems(state),
+    ...projectProblems(state),
     ...services,
     ...registrators,
     ...containerProblems(state),

@@ -9,9 +9,11 @@ import { ChangeTimes, type ClusterState, type HostState } from '../cluster-state
 import { hostAddress, serviceAddress } from '../links.ts'
 import type { OwnFacts } from '../own-facts.ts'
 import { plainText, plainTitle } from '../plain-text.ts'
+import { projectServices } from '../projects/project-state.ts'
 import { isKeptOut, withPoolProblems, withRefusalReason } from './pool-problems.ts'
 import type { Problem } from './problem.ts'
 import { clusterProblems, ownProblems } from './problems.ts'
+import { faultId } from './project-problems.ts'
 
 interface ReportedProblems {
   /** The problems that every agent sees while there is a leader. */
@@ -87,11 +89,11 @@ function speakersOf({ hosts }: ClusterState): string[] {
 const titleMax = 200
 const detailMax = 1_000
 
-function reported({ id, tone, title, detail, parts }: Problem): ReportedProblem[] {
+function reported({ id, continues = id, tone, title, detail, parts }: Problem): ReportedProblem[] {
   if (parts !== undefined) return parts().flatMap(reported)
   return [
     {
-      id,
+      id: continues,
       status: tone === 'bad' ? 'critical' : 'warning',
       title: plainTitle(title).slice(0, titleMax),
       detail: plainText(detail).trim().slice(0, detailMax),
@@ -103,7 +105,7 @@ function reported({ id, tone, title, detail, parts }: Problem): ReportedProblem[
  * The page shows the cause and not what follows from it: when a host is lost, it no longer lists the service that failed there. Such a
  * problem is not over.
  */
-function coveredIn({ hosts, services, servers, hasLeader }: ClusterState): (id: string) => boolean {
+function coveredIn({ hosts, services, projects, servers, hasLeader }: ClusterState): (id: string) => boolean {
   const silent = new Set(hosts.filter(({ isSilent }) => isSilent).map(({ node }) => hostAddress(node.name)))
   const known = new Set([...services.keys()].map(serviceAddress))
   const partly = new Set<string>()
@@ -112,11 +114,15 @@ function coveredIn({ hosts, services, servers, hasLeader }: ClusterState): (id: 
     if (answering < instances) partly.add(serviceAddress(name))
     if (answering === 0) dead.add(serviceAddress(name))
   }
+  const undecided = projectServices(projects).filter(
+    ({ fault, containers }) => fault !== undefined || containers.some(({ condition }) => condition === 'unknown'),
+  )
   return (id) => {
     // Without a leader, changes do not reach the catalog.
     if (!hasLeader) return true
     if (id === 'spare') return servers.voters > 1 && servers.spare <= 0
     const [, kind = '', subject = ''] = /^([\w-]+)\/(.*)$/s.exec(id) ?? []
+    if (kind === 'project') return undecided.some((each) => faultId(each) === id)
     if (kind === 'dead') return dead.has(subject)
     // The notices of a silent host are not shown.
     if (kind === 'crashed') return silent.size > 0 && !known.has(subject)

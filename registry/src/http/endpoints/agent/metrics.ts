@@ -9,6 +9,8 @@ import { goTimeString } from '../../../formats/go-time.ts'
 import type { EndpointCall, Endpoints } from '../../endpoint.ts'
 import { permissionsOnAgent } from '../../permissions.ts'
 import { empty, type HttpResponse, json } from '../../response.ts'
+import { readProjectShapes } from '../rollcall/projects.ts'
+import { projectFamilies } from './project-metrics.ts'
 import { consulFamilies, ownFamilies, prometheusPage } from './prometheus-page.ts'
 
 export const metricsEndpoints: Endpoints = {
@@ -31,9 +33,17 @@ export const prometheusEndpoints: Endpoints = {
   'GET /metrics': {
     summary: 'Returns Prometheus metrics since the agent started.',
     permission: permissionsOnAgent('agent', 'read'),
-    answer: ({ services: { telemetry } }) =>
-      telemetry === undefined ? empty(404) : prometheusPage(ownFamilies(telemetry.unprefixedSeries())),
+    answer: ownMetrics,
   },
+}
+
+async function ownMetrics(call: EndpointCall): Promise<HttpResponse> {
+  const { telemetry } = call.services
+  if (telemetry === undefined) return empty(404)
+  return prometheusPage([
+    ...ownFamilies(telemetry.unprefixedSeries()),
+    ...projectFamilies(await readProjectShapes(call)),
+  ])
 }
 
 function metrics(call: EndpointCall) {

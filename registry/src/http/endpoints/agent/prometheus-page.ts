@@ -6,7 +6,7 @@ import type { HttpResponse } from '../../response.ts'
 type Labels = Readonly<Record<string, string>>
 
 /** A series with its Prometheus name. */
-interface NamedSeries {
+export interface NamedSeries {
   name: string
   help: string
   labels: Labels

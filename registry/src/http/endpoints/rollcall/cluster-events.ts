@@ -123,6 +123,7 @@ function eventShape(event: ClusterEvent): ClusterEventShape {
     By: event.by,
     ACLID: event.acl,
     ACLName: event.aclName,
+    ...(event.project !== undefined && { Project: event.project }),
   }
 }
 

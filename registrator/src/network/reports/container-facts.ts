@@ -1,0 +1,98 @@
+/** The part of a container's report that follows from Docker's answer alone. Pure. */
+import {
+  type Dependency,
+  dataPerHostLabel,
+  isSiteUrl,
+  type ReportedContainer,
+  reportLimits,
+} from 'registry/container-reports'
+import { composeServiceOf } from '../../docker/compose-labels.ts'
+import { type Container, portText } from '../../docker/container.ts'
+
+export type ContainerFacts = Omit<ReportedContainer, 'end' | 'phase'>
+
+const cut = (text: string): string => text.slice(0, reportLimits.text).toWellFormed()
+const few = <Item>(items: readonly Item[]): Item[] => items.slice(0, reportLimits.listItems)
+const timeOf = (text = ''): number => Math.max(0, Date.parse(text) || 0)
+
+/** Undefined if the container belongs to none of the projects. */
+export function containerFacts(container: Container, projects: readonly string[]): ContainerFacts | undefined {
+  const compose = composeServiceOf(container)
+  if (compose === undefined || !projects.includes(compose.project)) return undefined
+  const { id, name, image, labels, state, health, startedAt, createdAt, restarts = 0, mounts = [] } = container
+  const hasStarted = timeOf(startedAt) > 0
+  const phase = state.running
+    ? state.paused
+      ? 'paused'
+      : 'running'
+    : state.restarting
+      ? 'restarting'
+      : hasStarted
+        ? 'exited'
+        : 'created'
+  return {
+    id: id.slice(0, 12),
+    // Compose gives a replacement a temporary name until it has removed the former container.
+    name: cut(name.replace(/^[0-9a-f]{12}_/, '')),
+    ...{ project: compose.project, service: cut(compose.service), image: cut(image), state: phase },
+    health: phase === 'running' ? (health?.status ?? '') : '',
+    ...{ exitCode: state.exitCode, restarts, isOneOff: compose.isOneOff },
+    since: timeOf(state.running ? startedAt : hasStarted ? state.finishedAt : createdAt),
+    hasDataPerHost: labels[dataPerHostLabel.key]?.trim().toLowerCase() === dataPerHostLabel.value,
+    mounts: few(mounts).map((each) => ({ ...each, source: cut(each.source), target: cut(each.target) })),
+    ports: few(portsOf(container)),
+    dependencies: few(declaredDependencies(labels)),
+    urls: few(siteUrls(labels)),
+  }
+}
+
+/** The host's ports of a stopped container are not known. */
+function portsOf({ exposed, published, requested }: Container): string[] {
+  const open = requested ?? published
+  const closed = exposed.filter((port) => !open.some((each) => portText(each) === portText(port)))
+  const hostPorts = open.flatMap((port) =>
+    port.bindings.map(({ hostPort }) => `${requested ? '' : hostPort}->${portText(port)}`),
+  )
+  return [...new Set(hostPorts), ...closed.map(portText)]
+}
+
+const conditions: Readonly<Record<string, Dependency['kind']>> = {
+  service_healthy: 'healthy',
+  service_completed_successfully: 'completed',
+}
+
+/** The label is `db:service_healthy:false,cache:service_started:false`. With `--no-deps`, Compose leaves out the services that it does not start. */
+function declaredDependencies(labels: Container['labels']): Dependency[] {
+  return (labels['com.docker.compose.depends_on'] ?? '').split(',').flatMap((entry) => {
+    const [service = '', condition = ''] = entry.split(':')
+    return service === ''
+      ? []
+      : {
+          service: cut(service),
+          kind: Object.hasOwn(conditions, condition) ? (conditions[condition] as Dependency['kind']) : 'started',
+        }
+  })
+}
+
+/** The sites of Traefik's `Host` rules. TLS is often set on the entry point, so a site is HTTP only if its router names entry points for HTTP alone. */
+function siteUrls(labels: Container['labels']): string[] {
+  const settings = new Map(Object.entries(labels).map(([key, value]) => [key.toLowerCase(), value]))
+  if (/^(false|0)$/i.test(settings.get('traefik.enable') ?? '')) return []
+  const urls = [...settings].flatMap(([key, rule]) => {
+    const router = /^(traefik\.http\.routers\.[^.]+\.)rule$/.exec(key)?.[1]
+    if (router === undefined) return []
+    const hasTls = [...settings].some(([each, value]) => each.startsWith(`${router}tls`) && value !== 'false')
+    const isPlain = !hasTls && /^\s*(web|http)\s*$/i.test(settings.get(`${router}entrypoints`) ?? '')
+    const argumentsOf = (matcher: RegExp) =>
+      [...rule.matchAll(matcher)].flatMap(([, list = '']) => list.match(/[^`",\s]+/g) ?? [])
+    const [path = ''] = rule.includes('||') ? [] : argumentsOf(/(?<![!\w])PathPrefix\(([^)]*)\)/g)
+    return argumentsOf(/(?<![!\w])Host\(([^)]*)\)/g).map(
+      (host) => `${isPlain ? 'http' : 'https'}://${host.toLowerCase()}${path.replace(/^\/$/, '')}`,
+    )
+  })
+  // A router for HTTP usually redirects to the same site.
+  const isRedirect = (url: string) => urls.includes(url.replace(/^http:/, 'https:')) && url.startsWith('http:')
+  return [...new Set(urls)]
+    .filter((url) => isSiteUrl(url) && url.length <= reportLimits.text && !isRedirect(url))
+    .sort()
+}

@@ -1,0 +1,121 @@
+/**
+ * Reports this host's containers of multi-host projects, and their failed DNS lookups, to the agent. It sends the report after each change,
+ * and repeats it while Docker answers. If the repetitions stop, the cluster shows the containers as unknown.
+ */
+import { isDeepStrictEqual } from 'node:util'
+import { type Client, UnexpectedAnswer } from 'registry/client'
+import { type ReportedContainer, reportLease } from 'registry/container-reports'
+import type { Millis } from 'registry/model'
+import { serviceOf } from 'registry/project-words'
+import { Reconciler } from 'registry/reconciler'
+import { ContainerWatch } from '../../docker/container-watch.ts'
+import type { Engine } from '../../docker/engine.ts'
+import type { Log } from '../../log.ts'
+import { Metrics } from '../../metrics.ts'
+import type { Lookup } from '../names/container-names.ts'
+import { ContainerHistory } from './container-history.ts'
+import { FailedLookups } from './failed-lookups.ts'
+
+interface ReporterOptions {
+  projects: readonly string[]
+  engine: Engine
+  agent: Pick<Client['agent'], 'containerReport' | 'reportContainers' | 'tellNotices'>
+  log: Log
+  clock: () => Millis
+  wallClock: () => Millis
+}
+
+/** The interval between two calls of `tick`. Docker's events within it share one report. */
+export const reporterTick: Millis = 500
+const repeatInterval: Millis = reportLease / 4
+/** How often Docker's list is read without an event. Docker sends none for a container that it only creates. */
+const refreshInterval: Millis = 2_000
+
+export class ContainerReporter {
+  readonly #options: ReporterOptions
+  readonly #watch: ContainerWatch
+  readonly #history: ContainerHistory
+  readonly #failedLookups = new FailedLookups()
+  readonly #reconciler: Reconciler
+  #containers: readonly ReportedContainer[] | undefined
+  #sent: { containers: unknown; notices: unknown; at: Millis } | undefined
+  #failure = ''
+
+  constructor(options: ReporterOptions) {
+    const { engine, projects, log, clock } = options
+    this.#options = options
+    this.#history = new ContainerHistory(projects)
+    const inspect: Engine['inspect'] = async (id) => {
+      const container = await engine.inspect(id)
+      return container && { ...container, env: [], command: [] }
+    }
+    const onChange = () => this.#reconciler.wake()
+    this.#watch = new ContainerWatch({
+      engine: { ...engine, inspect },
+      log,
+      metrics: new Metrics(),
+      clock,
+      keepInspected: false,
+      onChange,
+    })
+    this.#reconciler = new Reconciler({
+      ...{ work: () => this.#report(), every: refreshInterval, backOffMin: 500, backOffMax: 1_000 },
+      random: { fraction: () => 0 },
+      onFailure: (error) => {
+        const { message } = error as Error
+        if (message !== this.#failure) log('warn', `cannot report the project containers, retrying: ${message}`)
+        this.#failure = message
+        this.#sent = undefined
+      },
+    })
+  }
+
+  tick(): void {
+    const now = this.#options.clock()
+    this.#watch.tick(now)
+    // The grace period ends without an event.
+    if (this.#containers?.some(({ phase }) => phase === 'changing')) this.#reconciler.wake()
+    this.#reconciler.tick(now)
+  }
+
+  noteLookup({ client, name, destination }: Lookup): void {
+    const { clock, wallClock } = this.#options
+    // A container asks in its first milliseconds, before it is in the report.
+    const asker = { project: client.project, name: client.name, service: serviceOf(client) }
+    const [target] = destination?.containers ?? []
+    const service = target === undefined ? name : serviceOf(target)
+    if (/[-_]run[-_][0-9a-f]+$/.test(client.name) || !/^[\w.-]+$/.test(service)) return
+    if (target !== undefined && this.#history.noteLookup(asker, service, clock())) this.#reconciler.wake()
+    const isFound = destination?.outcome !== 'internal' && destination?.containers.some(({ isRunning }) => isRunning)
+    if (isFound) this.#failedLookups.forget(client.project, service)
+    else this.#failedLookups.record(asker, service, clock(), wallClock())
+  }
+
+  async #report(): Promise<void> {
+    const { agent, projects, clock } = this.#options
+    // A host without projects only withdraws its last report.
+    if (projects.length === 0 && this.#sent !== undefined) return
+    if (projects.length > 0) await this.#watch.refresh()
+    if (this.#containers === undefined) {
+      const former = await agent.containerReport().catch(unlessUnknown)
+      this.#history.restore(former?.containers ?? [], clock())
+    }
+    const now = clock()
+    const containers = this.#history.update(this.#watch.containers ?? [], now)
+    const notices = this.#failedLookups.notices(containers, now)
+    this.#containers = containers
+    const sent = this.#sent
+    const isDue = sent === undefined || now - sent.at >= repeatInterval
+    const isReported = !isDue && isDeepStrictEqual(containers, sent.containers)
+    if (!isReported) await agent.reportContainers({ projects, containers }).catch(unlessUnknown)
+    if ((isDue && notices.length > 0) || !isDeepStrictEqual(notices, sent?.notices))
+      await agent.tellNotices('network-lookups', notices).catch(unlessUnknown)
+    this.#sent = { containers, notices, at: isReported ? sent.at : now }
+    this.#failure = ''
+  }
+}
+
+/** The agent of an older release has no such endpoint. */
+function unlessUnknown(error: unknown): undefined {
+  if (!(error instanceof UnexpectedAnswer && error.status === 404)) throw error
+}

@@ -1,0 +1,77 @@
+/** `GET /v1/rollcall/projects`: the multi-host Compose projects and their containers. Times are RFC 3339, or '' if unknown. */
+import type { Dependency, Mount, ReportedContainer } from './container-reports.ts'
+
+/** `unknown`: nothing is known to be wrong, but the state of a container is not known. */
+export type ProjectStatus = 'passing' | 'warning' | 'critical' | 'unknown'
+
+export interface ProjectShape {
+  Name: string
+  Status: ProjectStatus
+  /** A sentence without a full stop: `All 4 services are running`, `db is down`. */
+  Summary: string
+  /** The hosts that take part in the project, sorted by name. */
+  Hosts: ProjectHostShape[]
+  /** The services, sorted by name. */
+  Services: ProjectServiceShape[]
+  /** The sites that Traefik labels define. */
+  URLs: string[]
+  /** Advice about the set-up, in sentences. */
+  Notes: string[]
+}
+
+export interface ProjectHostShape {
+  Name: string
+  /**
+   * How much is known about the host's containers. `basic`: only their names and whether they run, during an upgrade.
+   * `unreachable` and `outdated`: only their last state, because the host is down, or does not report, or the cluster has no leader.
+   */
+  Report: 'current' | 'basic' | 'outdated' | 'unreachable'
+}
+
+export interface ProjectServiceShape {
+  /** The name in the Compose file: `db`. */
+  Name: string
+  /** The name for `registry wait`, events and ACL rules: `blog-db`. */
+  QualifiedName: string
+  /** '' for a service that does not run and is not missed, such as a finished job. */
+  Status: ProjectStatus | ''
+  /** The service is meant to exit. */
+  Job: boolean
+  /** The service has a problem, or a container that should run is in an unknown state. */
+  Problem: boolean
+  /** The number of containers that run, and that are healthy if they have a health check. */
+  Ready: number
+  /** The names of the project's services that this service depends on. */
+  DependsOn: string[]
+  /** The containers, sorted by host and name. */
+  Containers: ProjectContainerShape[]
+}
+
+export interface ProjectContainerShape {
+  /** The first twelve digits of the id; '' if unknown. */
+  ID: string
+  Name: string
+  Host: string
+  Status: ProjectStatus | ''
+  /** The state in a few words: `healthy`, `running`, `finished`, `exited with status 1`, `unknown`. */
+  Text: string
+  /** Docker's state. */
+  State: ReportedContainer['state'] | 'unknown'
+  /** Docker's health status; '' without a health check, and unless the container is known to run. */
+  Health: ReportedContainer['health']
+  /** Null unless the container is known to have exited. */
+  ExitCode: number | null
+  Restarts: number
+  /** When the container was started, exited or was created, whichever was last. */
+  Since: string
+  /** '' if unknown. */
+  Image: string
+  /** `docker compose run` created the container. */
+  OneOff: boolean
+  /** `Data`: a writable named volume or bind mount, other than the host's sockets and system directories. */
+  Mounts: { Type: Mount['type']; Source: string; Target: string; Writable: boolean; Data: boolean }[]
+  /** As in `docker ps`: `5432/tcp`, `8080->80/tcp`. While the container is stopped, the host's port is missing. */
+  Ports: string[]
+  /** `Kind`: the condition of `depends_on`, or `lookup` if the container has asked DNS for the service. */
+  Dependencies: { Service: string; Kind: Dependency['kind'] }[]
+}

@@ -1,0 +1,83 @@
+/** `projects`: the multi-host Compose projects, or the containers of one project. */
+import type { ProjectContainerShape, ProjectShape } from '../../api/project-shapes.ts'
+import { datacenterFlag } from '../../client/node/connection-flags.ts'
+import { thereAre } from '../../diagnosis/missing-names.ts'
+import { nearNames } from '../../diagnosis/near-names.ts'
+import { wrap } from '../../formats/flags.ts'
+import { shortened } from '../../lib/counts.ts'
+import { oneLine } from '../../lib/one-line.ts'
+import type { TextStyle } from '../colour.ts'
+import { defineCommand, WrongUsage } from '../command.ts'
+import { formatFlag, printedAsJson } from '../format-flag.ts'
+import { markedStatus, projectTable } from './shared/project-table.ts'
+import { namedColumns } from './shared/service-table.ts'
+import { upgradeAdvice } from './shared/upgrade-advice.ts'
+
+const width = 78
+
+export const projects = defineCommand({
+  usage: 'projects [options] [NAME]',
+  help: `Lists the multi-host Compose projects. With NAME, lists the project's containers with their host, state, restarts and
+image, and the volumes, dependencies and sites of its services.
+Exits with status 1 if there is no project with that name. To check for problems in a script, use "registry status".
+
+    $ registry projects
+    $ registry projects blog`,
+  errorPrefix: 'Error reading the projects',
+  flags: [datacenterFlag, formatFlag],
+  async run(call) {
+    const { client, args, out, err, style } = call
+    if (args.length > 1) throw new WrongUsage(`Too many arguments: expected one project name, received ${args.length}`)
+    const { value: all } = await upgradeAdvice(client.operator.projects())
+    const [name] = args
+    if (name === undefined) {
+      if (printedAsJson(call, all)) return 0
+      if (all.length === 0)
+        err('No multi-host Compose project was found. To add one, run "scripts/join.sh --projects NAME" on its hosts.')
+      for (const line of projectTable(all, style.out)) out(line)
+      return 0
+    }
+    const project = all.find(({ Name }) => Name === name.toLowerCase())
+    if (project === undefined) {
+      const names = all.map(({ Name }) => Name)
+      const advice = thereAre(nearNames(name, names)) || ` Known projects: ${shortened(names) || 'none'}.`
+      err(`There is no multi-host project named "${oneLine(name)}".${advice}`)
+      return 1
+    }
+    if (!printedAsJson(call, project)) for (const line of projectLines(project, style.out)) out(line)
+    return 0
+  },
+})
+
+function projectLines({ Name, Summary, Services, URLs, Notes }: ProjectShape, style: TextStyle): string[] {
+  const containers = Services.flatMap((service) =>
+    service.Containers.map((each) => ({ ...each, service: service.Name })),
+  )
+  const rows = containers.map(({ service, Name, Host, Status, Text, Restarts, Image }) => [
+    ...[service, Name, Host].map(oneLine),
+    ...[markedStatus(Status, Text, style), String(Restarts), oneLine(Image) || '-'],
+  ])
+  const mounts = containers.flatMap(({ Name, Host, Mounts }) =>
+    Mounts.map((each) => [Name, Host, ...mountCells(each)].map(oneLine)),
+  )
+  const dependencies = Services.filter(({ DependsOn }) => DependsOn.length > 0).map(({ Name, DependsOn }) =>
+    [Name, DependsOn.join(', ')].map(oneLine),
+  )
+  const table = (titles: string[], body: string[][]) =>
+    body.length === 0 ? [] : ['', ...namedColumns([titles, ...body])]
+  return [
+    style.strong(oneLine(`${Name}: ${Summary}`)),
+    ...URLs,
+    ...table(['Service', 'Container', 'Host', 'State', 'Restarts', 'Image'], rows),
+    ...table(['Container', 'Host', 'Mount', 'Source'], mounts),
+    ...table(['Service', 'Depends on'], dependencies),
+    ...Notes.flatMap((note) => ['', ...wrap(oneLine(note), width, '').split('\n')]),
+  ]
+}
+
+function mountCells({ Type, Source, Target, Writable }: ProjectContainerShape['Mounts'][number]): string[] {
+  return [
+    `${Target}${Writable ? '' : ' (read-only)'}`,
+    Type === 'anonymous' ? 'anonymous volume' : Type === 'volume' ? `volume ${Source}` : Source,
+  ]
+}

@@ -1,0 +1,120 @@
+/** Projects as the API, `registry projects` and the web UI show them. */
+import type {
+  ProjectContainerShape,
+  ProjectServiceShape,
+  ProjectShape,
+  ProjectStatus,
+} from '../../api/project-shapes.ts'
+import { rfc3339Time } from '../../formats/go-time.ts'
+import { count, listed, shortened } from '../../lib/counts.ts'
+import { containerReportsFormat } from '../../store/container-reports.ts'
+import {
+  type ContainerState,
+  conditionText,
+  hasFailed,
+  isData,
+  isReady,
+  isRecovering,
+  isServing,
+} from './container-conditions.ts'
+import { type ProjectService, type ProjectState, runsOn } from './project-state.ts'
+import { splitData } from './service-faults.ts'
+
+export function projectShape(project: ProjectState): ProjectShape {
+  const { name, hosts, services, notes } = project
+  const Services = services.map(serviceShape)
+  const basic = hosts.filter(({ report }) => report === 'basic').map((host) => host.name)
+  const upgradeNote = `Health, exit codes, images and mounts on ${shortened(basic)} are not known. Upgrade all hosts, then run "registry operator levels -raise": they need data format level ${containerReportsFormat}.`
+  return {
+    Name: name,
+    Status: worst(Services) || 'passing',
+    Summary: summary(project),
+    Hosts: hosts.map(({ name, report }) => ({ Name: name, Report: report })),
+    Services,
+    URLs: [...new Set(services.flatMap(({ containers }) => containers.flatMap(({ urls }) => urls)))].sort(),
+    Notes: [...(basic.length > 0 ? [upgradeNote] : []), ...notes],
+  }
+}
+
+const severities: readonly ProjectStatus[] = ['critical', 'warning', 'unknown', 'passing']
+const worst = (parts: readonly { Status: ProjectStatus | '' }[]): ProjectStatus | '' =>
+  severities.find((each) => parts.some(({ Status }) => Status === each)) ?? ''
+
+function serviceShape(service: ProjectService): ProjectServiceShape {
+  const { name, qualifiedName, containers, oneOffs, dependencies, fault } = service
+  const shapes = containers.map((each) => containerShape(each, service))
+  const faultStatus = splitData(service).length > 0 || fault?.tone === 'bad' ? 'critical' : fault && 'warning'
+  const unknownHosts = containers.filter(({ condition }) => condition === 'unknown').map(({ host }) => host)
+  const isIdleJob = service.isJob && containers.every(({ state }) => state === 'exited')
+  return {
+    Name: name,
+    QualifiedName: qualifiedName,
+    Status: faultStatus ?? (isIdleJob ? '' : worst(shapes)),
+    Job: service.isJob,
+    Problem: faultStatus !== undefined || runsOn(service, unknownHosts),
+    Ready: containers.filter(isReady).length,
+    DependsOn: dependencies,
+    Containers: [...shapes, ...oneOffs.map((each) => containerShape(each, service))],
+  }
+}
+
+function statusOf(container: ContainerState, { fault }: ProjectService): ProjectStatus | '' {
+  if (container.condition === 'unknown') return 'unknown'
+  if (isReady(container)) return 'passing'
+  if (container.isOneOff) return ''
+  if (isServing(container) || isRecovering(container)) return 'warning'
+  if (hasFailed(container)) return 'critical'
+  if (!fault?.containers.includes(container)) return ''
+  return fault.tone === 'bad' ? 'critical' : 'warning'
+}
+
+function containerShape(container: ContainerState, service: ProjectService): ProjectContainerShape {
+  const { id, name, host, state, health, end, exitCode, restarts, since, image, isOneOff, mounts, ports } = container
+  const isKnown = container.condition !== 'unknown'
+  return {
+    ...{ ID: id, Name: name, Host: host, Status: statusOf(container, service), Text: conditionText(container) },
+    State: isKnown ? state : 'unknown',
+    Health: isKnown ? health : '',
+    ExitCode: isKnown && end !== '' ? exitCode : null,
+    Restarts: restarts,
+    Since: isKnown && since > 0 ? rfc3339Time(since) : '',
+    ...{ Image: image, OneOff: isOneOff },
+    Mounts: mounts.map((each) => ({
+      ...{ Type: each.type, Source: each.source, Target: each.target, Writable: each.isWritable, Data: isData(each) },
+    })),
+    Ports: [...ports],
+    Dependencies: container.dependencies.map((each) => ({ Service: each.service, Kind: each.kind })),
+  }
+}
+
+function summary({ services, hosts }: ProjectState): string {
+  const sentence = (matches: (service: ProjectService) => boolean, one: string, many = one.replace(/^is/, 'are')) => {
+    const names = services.filter(matches).map(({ name }) => name)
+    return names.length === 0 ? undefined : `${shortened(names)} ${names.length === 1 ? one : many}`
+  }
+  const away = hosts.filter(({ report }) => report === 'unreachable' || report === 'outdated').map(({ name }) => name)
+  const unknown = services.filter((each) => runsOn(each, away)).map(({ name }) => name)
+  const lasting = services.filter(({ isJob }) => !isJob)
+  const running = lasting.filter(({ containers }) => containers.some(isServing))
+  const isHealthy = running.every(({ containers }) => containers.every(({ condition }) => condition === 'healthy'))
+  const word = isHealthy ? 'healthy' : 'running'
+  return (
+    sentence(({ fault, cause }) => fault?.kind === 'down' && cause === undefined, 'is down') ??
+    sentence((each) => splitData(each).length > 0, 'has data on several hosts', 'have data on several hosts') ??
+    (unknown.length > 0 ? `The state of ${shortened(unknown)} on ${listed(away)} is unknown` : undefined) ??
+    sentence(({ fault }) => fault !== undefined, 'needs attention', 'need attention') ??
+    sentence(
+      ({ containers }) => containers.some((each) => each.condition === 'starting' || isRecovering(each)),
+      'is starting',
+    ) ??
+    (services.length === 0
+      ? 'No containers'
+      : running.length === 0
+        ? 'No service is running'
+        : running.length < lasting.length
+          ? `${running.length} of ${count(lasting.length, 'service')} ${running.length === 1 ? 'is' : 'are'} running`
+          : running.length === 1
+            ? `${running[0]?.name} is ${word}`
+            : `${running.length === 2 ? 'Both' : `All ${running.length}`} services are ${word}`)
+  )
+}

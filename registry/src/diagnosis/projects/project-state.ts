@@ -1,0 +1,153 @@
+/**
+ * The multi-host Compose projects, with their services and containers. Status, what-if, wait, metrics and the web UI all read this model.
+ * Containers come from the hosts' reports. For a host without a report, as during an upgrade, the Meta of the private network has
+ * the names of its containers and whether they run.
+ */
+import { type ContainerReport, qualifiedName, type ReportedContainer } from '../../api/container-reports.ts'
+import type { ProjectHostShape } from '../../api/project-shapes.ts'
+import { projectOverviews, serviceOf, setupNotes } from '../../api/project-text.ts'
+import { type HostProjects, type ProjectContainer, readProjects } from '../../api/projects.ts'
+import { type NodeName, privateNetworkService, type ServiceName } from '../../model.ts'
+import { type HostReport, isReportCurrent, reportOf } from '../../store/container-reports.ts'
+import type { HostState } from '../cluster-state.ts'
+import { type ContainerState, conditionOf, isActive, isEntryPoint } from './container-conditions.ts'
+import { type ServiceFault, withFaults } from './service-faults.ts'
+
+export interface ProjectState {
+  name: string
+  hosts: { name: NodeName; report: ProjectHostShape['Report'] }[]
+  services: ProjectService[]
+  notes: string[]
+}
+
+export interface ProjectService {
+  project: string
+  name: string
+  qualifiedName: ServiceName
+  /** Without those of `docker compose run`, which are never a problem. */
+  containers: ContainerState[]
+  oneOffs: ContainerState[]
+  /** The service is meant to exit. */
+  isJob: boolean
+  dependencies: string[]
+  /** The containers of other services that need this service now. */
+  dependents: ContainerState[]
+  fault?: ServiceFault | undefined
+  /** The service whose outage explains the fault. */
+  cause?: ProjectService | undefined
+}
+
+interface HostContainers {
+  name: NodeName
+  report: ProjectHostShape['Report']
+  projects: readonly string[]
+  containers: ContainerState[]
+}
+
+const collator = new Intl.Collator('en', { numeric: true })
+const byName = (one: { name: string }, other: { name: string }): number => collator.compare(one.name, other.name)
+
+/** The projects, sorted by name. @param hosts sorted by name */
+export function projectStates(
+  hosts: readonly HostState[],
+  reports: readonly HostReport[],
+  hasLeader: boolean,
+): ProjectState[] {
+  const announced = hosts.flatMap(({ node, instances }) => {
+    const network = instances.find(({ service }) => service.name === privateNetworkService)
+    return network === undefined ? [] : readProjects(node.name, network.service.meta)
+  })
+  const all = hosts.map((host) => {
+    const listed = announced.find((each) => each.host === host.node.name)
+    return hostContainers(host, reportOf(reports, host.node.name), listed, hasLeader)
+  })
+  const overviews = projectOverviews(announced)
+  return [...new Set(all.flatMap(({ projects }) => projects))].sort(collator.compare).map((name) => {
+    const members = all.filter(({ projects }) => projects.includes(name))
+    const containers = members.flatMap((host) => host.containers.filter(({ project }) => project === name))
+    const overview = overviews.find(({ project }) => project === name)
+    return {
+      name,
+      hosts: members.map(({ name, report }) => ({ name, report })),
+      services: withFaults(servicesOf(containers)),
+      notes: overview === undefined ? [] : setupNotes(overview.hosts),
+    }
+  })
+}
+
+function hostContainers(
+  { node, isSilent, role, checks }: HostState,
+  stored: HostReport | undefined,
+  announced: HostProjects | undefined,
+  hasLeader: boolean,
+): HostContainers {
+  // Without a leader, no change reaches the store. Gossip has not heard of an `external` host since this agent started.
+  const isOutdated = !hasLeader || role === 'external' || (stored !== undefined && !isReportCurrent(stored, checks))
+  const isBasic = stored === undefined
+  const { projects, containers }: ContainerReport = stored ?? {
+    projects: announced?.projects ?? [],
+    containers: announced?.containers.map(basicContainer) ?? [],
+  }
+  return {
+    name: node.name,
+    report: isSilent ? 'unreachable' : isOutdated ? 'outdated' : isBasic ? 'basic' : 'current',
+    projects,
+    containers: containers.toSorted(byName).map((each) => ({
+      ...{ ...each, host: node.name, isBasic },
+      condition: isSilent || isOutdated ? 'unknown' : conditionOf(each),
+    })),
+  }
+}
+
+function basicContainer(container: ProjectContainer): ReportedContainer {
+  const { id = '', name, project, isRunning } = container
+  const oneOffService = /^[-_](.+)[-_]run[-_][0-9a-f]+$/.exec(name.slice(project.length))?.[1]
+  return {
+    ...{ id, name, project, service: oneOffService ?? (serviceOf(container) || name) },
+    ...{ state: isRunning ? 'running' : 'exited', isOneOff: oneOffService !== undefined },
+    ...{ image: '', health: '', end: '', phase: '', exitCode: 0, restarts: 0, since: 0, hasDataPerHost: false },
+    ...{ mounts: [], ports: [], dependencies: [], urls: [] },
+  }
+}
+
+/** Names from DNS are in lower case. */
+export const isSameService = (one: string, other: string): boolean => one.toLowerCase() === other.toLowerCase()
+
+function servicesOf(all: readonly ContainerState[]): ProjectService[] {
+  const groups = [...Map.groupBy(all, ({ service }) => service.toLowerCase()).values()]
+  const names = groups.map(([first]) => (first as ContainerState).service)
+  const needs = all.flatMap((client) =>
+    client.isOneOff ? [] : client.dependencies.map((each) => ({ ...each, client })),
+  )
+  const services = groups.map((group): ProjectService => {
+    const { project, service: name } = group[0] as ContainerState
+    const containers = group.filter(({ isOneOff }) => !isOneOff)
+    const uses = needs.filter(({ service, client }) => isSameService(service, name) && !group.includes(client))
+    // `depends_on` without a condition is common for jobs, so it does not show that a service must keep running.
+    const isServer = containers.some(isEntryPoint) || uses.some(({ kind }) => kind === 'healthy' || kind === 'lookup')
+    const isJob =
+      uses.some(({ kind }) => kind === 'completed') || (!isServer && containers.every(({ end }) => end === 'finished'))
+    const own = needs.filter(({ client }) => containers.includes(client))
+    return {
+      ...{ project, name, qualifiedName: qualifiedName({ project, service: name }), containers, isJob },
+      oneOffs: group.filter(({ isOneOff }) => isOneOff),
+      dependencies: names
+        .filter((each) => each !== name && own.some(({ service }) => isSameService(service, each)))
+        .sort(),
+      dependents: isJob ? [] : [...new Set(uses.map(({ client }) => client))].filter(isActive),
+    }
+  })
+  return services.sort(byName)
+}
+
+export const projectServices = (projects: readonly ProjectState[]): ProjectService[] =>
+  projects.flatMap(({ services }) => services)
+
+/** Whether the service has a container on one of the hosts that runs, or is meant to run. */
+export function runsOn({ containers, isJob, fault }: ProjectService, hosts: readonly NodeName[]): boolean {
+  const isWanted = ({ state, end, phase }: ContainerState) =>
+    fault !== undefined ||
+    phase !== '' ||
+    (state !== 'created' && (state !== 'exited' || !['', 'stopped', 'finished'].includes(end)))
+  return !isJob && containers.some((each) => hosts.includes(each.host) && isWanted(each))
+}

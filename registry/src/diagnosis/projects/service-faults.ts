@@ -1,0 +1,121 @@
+/** Decides which services of a project have a fault, and which faults only follow from the outage of a dependency. */
+import {
+  type ContainerState,
+  hasFailed,
+  isActive,
+  isData,
+  isEntryPoint,
+  isIdle,
+  isRecovering,
+  isServing,
+} from './container-conditions.ts'
+import type { ProjectService } from './project-state.ts'
+
+export interface ServiceFault {
+  /**
+   * - `down`: no container serves, and one has failed or is needed.
+   * - `hiding`: a container that does not serve hides those on other hosts from the containers beside it.
+   * - `degraded`: some containers serve, and another has failed or is needed.
+   * - `suspect`: the service is stopped, and a proxy beside it may need it. Connections within a host are not visible.
+   */
+  kind: 'down' | 'hiding' | 'degraded' | 'suspect'
+  tone: 'warn' | 'bad'
+  /** The containers at fault; never empty. */
+  containers: ContainerState[]
+}
+
+/** Sets `fault` and `cause` of the services of one project. */
+export function withFaults(services: ProjectService[]): ProjectService[] {
+  const all = services.flatMap(({ containers }) => containers)
+  for (const service of services)
+    service.fault = faultOf(
+      service,
+      all.filter((each) => !service.containers.includes(each) && isActive(each)),
+    )
+  const causes = new Map(services.map((service) => [service, possibleCauses(service, services)]))
+  for (const [service, found] of causes) service.cause = found.find((each) => causes.get(each)?.length === 0)
+  return services
+}
+
+/** @param others the active containers of the project's other services */
+function faultOf(
+  { containers, dependents, isJob }: ProjectService,
+  others: readonly ContainerState[],
+): ServiceFault | undefined {
+  const serving = containers.filter(isServing)
+  const failed = containers.filter(hasFailed)
+  const idle = isJob ? [] : containers.filter((each) => isIdle(each) && !each.isBasic)
+  const isNeeded = dependents.length > 0
+  const found = (kind: ServiceFault['kind'], tone: ServiceFault['tone'], culprits: ContainerState[]) =>
+    culprits.length === 0 ? undefined : { kind, tone, containers: culprits }
+  if (serving.length === 0 || isJob) {
+    const isMissed = (each: ContainerState) =>
+      isNeeded ||
+      each.condition === 'stalled' ||
+      (isEntryPoint(each) && each.condition !== 'created' && others.length > 0)
+    const recovering = containers.filter((each) => isRecovering(each) && (isNeeded || isEntryPoint(each)))
+    const isSuspect = (each: ContainerState) =>
+      isStopped(each) && each.ports.length > 0 && beside(each, others).some(isEntryPoint)
+    return (
+      found('down', 'bad', [...failed, ...idle.filter(isMissed), ...recovering]) ??
+      found('suspect', 'warn', idle.filter(isSuspect))
+    )
+  }
+  // Docker answers for a name that exists on its host, whatever the state of the container.
+  const hiding = [...failed, ...idle].filter((each) => beside(each, serving).length === 0)
+  const stopped = idle.filter(isStopped)
+  return (
+    found(
+      'hiding',
+      'bad',
+      hiding.filter((each) => beside(each, dependents).length > 0),
+    ) ??
+    found('degraded', 'warn', failed) ??
+    found(
+      'hiding',
+      'warn',
+      hiding.filter((each) => isStopped(each) && beside(each, others).length > 0),
+    ) ??
+    found('degraded', 'warn', isNeeded ? stopped : [])
+  )
+}
+
+const isStopped = ({ state }: ContainerState): boolean => state !== 'created'
+
+export const beside = (container: ContainerState, all: readonly ContainerState[]): ContainerState[] =>
+  all.filter(({ host }) => host === container.host)
+
+/** A container can get into these conditions because a dependency is down. */
+const mayFollow = ({ fault }: ProjectService): boolean =>
+  fault?.containers.every(
+    (each) => ['unhealthy', 'looping', 'crashed', 'stalled'].includes(each.condition) || isRecovering(each),
+  ) === true
+
+/** The dependencies that are down, and are not down because of this service. */
+function possibleCauses(service: ProjectService, services: readonly ProjectService[]): ProjectService[] {
+  if (!mayFollow(service)) return []
+  return [...allDependencies(service, services)].filter(
+    (each) => each !== service && isOut(each) && !(mayFollow(each) && allDependencies(each, services).has(service)),
+  )
+}
+
+function isOut({ fault, containers, isJob }: ProjectService): boolean {
+  const isAway = ({ condition, state }: ContainerState) =>
+    condition === 'changing' || (condition === 'unknown' && state === 'running')
+  return fault?.tone === 'bad' || (!isJob && !containers.some(isServing) && containers.some(isAway))
+}
+
+function allDependencies(service: ProjectService, services: readonly ProjectService[]): Set<ProjectService> {
+  const direct = (of: ProjectService) => services.filter(({ name }) => of.dependencies.includes(name))
+  const found = new Set(direct(service))
+  for (const each of found) for (const next of direct(each)) found.add(next)
+  return found
+}
+
+/** The containers with data, if the service has such containers on several hosts and no label says that this is intended. */
+export function splitData({ containers, isJob }: ProjectService): ContainerState[] {
+  // The label reaches the hosts one after the other.
+  if (isJob || containers.some(({ hasDataPerHost }) => hasDataPerHost)) return []
+  const withData = containers.filter(({ mounts }) => mounts.some(isData))
+  return new Set(withData.map(({ host }) => host)).size > 1 ? withData : []
+}

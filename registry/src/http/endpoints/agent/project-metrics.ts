@@ -1,0 +1,31 @@
+/** The metrics of multi-host projects. They are computed for each request, from the projects that its token may read. */
+import type { ProjectShape } from '../../../api/project-shapes.ts'
+import type { NamedSeries } from './prometheus-page.ts'
+
+export const projectMetrics = {
+  project_service_ready_containers:
+    'Containers of the service that are running, and healthy if they have a health check.',
+  project_service_problem: '1 if the service has a problem or a container in an unknown state, otherwise 0.',
+  project_container_state: "1 for each container. The labels have Docker's state, or unknown, and its health status.",
+  project_container_restarts: 'How often Docker has restarted the container since it was last started by hand.',
+} as const
+
+export function projectFamilies(projects: readonly ProjectShape[]): NamedSeries[] {
+  return projects.flatMap(({ Name: project, Services }) =>
+    Services.flatMap(({ Name: service, Ready, Problem, Containers }) => [
+      gauge('project_service_ready_containers', { project, service }, Ready),
+      gauge('project_service_problem', { project, service }, Number(Problem)),
+      ...Containers.filter(({ OneOff }) => !OneOff).flatMap(
+        ({ Host: host, Name: container, State, Health, Restarts }) => [
+          gauge('project_container_state', { project, service, host, container, state: State, health: Health }, 1),
+          gauge('project_container_restarts', { project, service, host, container }, Restarts),
+        ],
+      ),
+    ]),
+  )
+}
+
+function gauge(key: keyof typeof projectMetrics, labels: Record<string, string>, value: number): NamedSeries {
+  const name = `rollcall_${key}`
+  return { name, help: projectMetrics[key], labels, factor: 1, series: { type: 'gauge', name, labels, value } }
+}
