@@ -33,6 +33,7 @@ const bodies: Record<string, unknown> = {
   'POST /v1/connect/intentions': { SourceName: 'b', DestinationName: 'web', Action: 'allow' },
   'PUT /v1/connect/intentions/:intention': { SourceName: 'a', DestinationName: 'web', Action: 'allow' },
   'PUT /v1/rollcall/notices/:program': [],
+  'PUT /v1/rollcall/container-report': { projects: [], containers: [] },
 }
 
 /** Everything but `acl`, with which a token needs nothing else. */

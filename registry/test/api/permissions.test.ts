@@ -214,6 +214,12 @@ const others: Row[] = [
   guarded('PUT /v1/rollcall/default-checks?enable=true', 'operator:write'),
   { ...guarded('PUT /v1/rollcall/notices/registrator', '', '200', []), needs: ['agent:write', 'service:write'] },
   everyone('GET /v1/rollcall/notices/registrator', '200'),
+  {
+    ...guarded('PUT /v1/rollcall/container-report', '', '200', { projects: [], containers: [] }),
+    needs: ['agent:write', 'service:write'],
+  },
+  { ...guarded('GET /v1/rollcall/container-report', '', '200'), needs: ['agent:write', 'service:write'] },
+  everyone('GET /v1/rollcall/projects', '200'),
   guarded('GET /v1/rollcall/refusal?id=web', 'agent:read'),
   guarded('GET /v1/rollcall/clocks', 'operator:read'),
   guarded('PUT /v1/rollcall/levels/raise', 'operator:write'),

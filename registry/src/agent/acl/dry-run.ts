@@ -33,6 +33,7 @@ const readable: Partial<Record<string, string[]>> = {
   'datacenters.': ['knows'],
   'acl.': ['access', 'signInKey', 'signedInAccess', 'forwardedAccess', 'digest', 'newSecret', 'agentAccess'],
   'notices.': ['own', 'reportedBy'],
+  'containerReport.': ['get'],
 } satisfies MembersByPath
 
 export function dryRunApi(agent: AgentApi): AgentApi {

@@ -101,7 +101,7 @@ export function instanceProblems(state: ClusterState, times: ChangeTimes, now: M
 /** Tests for instances whose state is part of another problem, or of the deployment of a multi-host project. */
 function explainedInstances(state: ClusterState): (unwell: Unwell) => boolean {
   const unreported = hostsWithoutReport(state)
-  const isHostMissing = state.hosts.some(({ isSilent }) => isSilent)
+  const isHostMissing = unreported.length > 0 || state.hosts.some(({ isSilent }) => isSilent)
   const containers = projectServices(state.projects).flatMap((each) => each.containers)
   return ({ host, instance: { service }, health }) => {
     // Every host of the private network warns about a host that is down.

@@ -63,8 +63,10 @@ function faultProblem(service: ProjectService, services: readonly ProjectService
     degraded: `${shortened(serving.map(containerName))} ${serving.length === 1 ? 'is' : 'are'} still running. `,
     suspect: `A container on the same host that publishes a port may forward requests to ${service.name}. `,
   }
-  const since =
-    first.since > 0 && first.condition !== 'unhealthy' && first.condition !== 'looping' ? first.since : undefined
+  // The time of a container that is up is that of its start.
+  const isUp = ['unhealthy', 'looping', 'paused'].includes(first.condition)
+  const since = first.since > 0 && !isUp ? first.since : undefined
+  const isNeeded = kind === 'down' && service.dependents.length > 0
   const isSplit = splitData(service).length > 0
   return {
     ...about(service, commandFor(first, kind === 'hiding' || (isSplit && kind === 'degraded')), first.host),
@@ -76,9 +78,9 @@ function faultProblem(service: ProjectService, services: readonly ProjectService
       effects[kind],
       affectedText([service], services),
       isSplit && kind !== 'down' && 'Each host has separate data, so do not start both containers. ',
-      !hasFailed(first) &&
-        !isRecovering(first) &&
-        phrase`If you no longer need the container, remove it with ${code(`docker rm ${shellWord(first.name)}`)}, which keeps its volumes.`,
+      first.state === 'exited' &&
+        !isNeeded &&
+        phrase`If you no longer need the container, remove it with ${code(`docker rm ${shellWord(first.name)}`)}, which keeps its named volumes and bind mounts.`,
     ],
   }
 }

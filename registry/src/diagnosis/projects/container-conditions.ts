@@ -82,6 +82,7 @@ export const containerName = ({ name, host }: ContainerState): string => `${name
 
 const predicates: Partial<Record<ContainerCondition, string>> = {
   unknown: 'is in an unknown state',
+  stopped: 'was stopped',
   killed: 'was killed',
   'out-of-memory': 'ran out of memory',
   looping: 'keeps restarting',

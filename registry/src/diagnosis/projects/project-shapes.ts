@@ -87,6 +87,8 @@ function containerShape(container: ContainerState, service: ProjectService): Pro
   }
 }
 
+const isDown = ({ fault, cause }: ProjectService): boolean => fault?.kind === 'down' && cause === undefined
+
 function summary({ services, hosts }: ProjectState): string {
   const sentence = (matches: (service: ProjectService) => boolean, one: string, many = one.replace(/^is/, 'are')) => {
     const names = services.filter(matches).map(({ name }) => name)
@@ -99,7 +101,9 @@ function summary({ services, hosts }: ProjectState): string {
   const isHealthy = running.every(({ containers }) => containers.every(({ condition }) => condition === 'healthy'))
   const word = isHealthy ? 'healthy' : 'running'
   return (
-    sentence(({ fault, cause }) => fault?.kind === 'down' && cause === undefined, 'is down') ??
+    sentence((each) => isDown(each) && each.isJob, 'has failed', 'have failed') ??
+    sentence((each) => isDown(each) && !each.containers.some(isRecovering), 'is down') ??
+    sentence(isDown, 'is not ready yet') ??
     sentence((each) => splitData(each).length > 0, 'has data on several hosts', 'have data on several hosts') ??
     (unknown.length > 0 ? `The state of ${shortened(unknown)} on ${listed(away)} is unknown` : undefined) ??
     sentence(({ fault }) => fault !== undefined, 'needs attention', 'need attention') ??
