@@ -116,7 +116,7 @@ export const pathRows: readonly PathRow[] = [
   ['registry/src/{raft,replica,gossip,store}/**', 'consensus', 'released'],
   ['registry/src/{format-versions,model}.ts', 'consensus', 'agents', 'released'],
   ['registry/src/{agent,io,certificates,health,notifications}/**', 'agents', 'released'],
-  ['registry/src/api/projects.ts', 'network'],
+  ['registry/src/api/{projects,container-reports}.ts', 'network'],
   ['registry/src/dns/**', 'consul', 'agents'],
   ['registry/src/{http,acl,api}/**', 'consul'],
   ['registry/src/web/**', 'web'],

@@ -61,7 +61,7 @@ function faultProblem(service: ProjectService, services: readonly ProjectService
     down: dependentsText(service),
     hiding: `Containers on ${first.host} always use the local ${service.name}, so they cannot reach ${shortened(serving.map(containerName))}. `,
     degraded: `${shortened(serving.map(containerName))} ${serving.length === 1 ? 'is' : 'are'} still running. `,
-    suspect: `A container on the same host that publishes a port may forward requests to ${service.name}. `,
+    suspect: `A container that publishes a port may forward requests to ${service.name}. `,
   }
   // The time of a container that is up is that of its start.
   const isUp = ['unhealthy', 'looping', 'paused'].includes(first.condition)

@@ -16,7 +16,7 @@ export interface ServiceFault {
    * - `down`: no container serves, and one has failed or is needed.
    * - `hiding`: a container that does not serve hides those on other hosts from the containers beside it.
    * - `degraded`: some containers serve, and another has failed or is needed.
-   * - `suspect`: the service is stopped, and a proxy beside it may need it. Connections within a host are not visible.
+   * - `suspect`: the service is stopped, and a proxy may need it. Lookups within a host, or before an upgrade, are not known.
    */
   kind: 'down' | 'hiding' | 'degraded' | 'suspect'
   tone: 'warn' | 'bad'
@@ -54,8 +54,11 @@ function faultOf(
       each.condition === 'stalled' ||
       (isEntryPoint(each) && each.condition !== 'created' && others.length > 0)
     const recovering = containers.filter((each) => isRecovering(each) && (isNeeded || isEntryPoint(each)))
+    const proxies = others.filter(isEntryPoint)
     const isSuspect = (each: ContainerState) =>
-      isStopped(each) && each.ports.length > 0 && beside(each, others).some(isEntryPoint)
+      isStopped(each) &&
+      each.ports.length > 0 &&
+      proxies.some(({ host, dependencies }) => host === each.host || dependencies.length === 0)
     return (
       found('down', 'bad', [...failed, ...idle.filter(isMissed), ...recovering]) ??
       found('suspect', 'warn', idle.filter(isSuspect))
