@@ -175,10 +175,12 @@ const commands: Record<string, (...args: string[]) => Promise<Result>> = {
     const { status, body } = await send<AclReasonShape>('GET', `/v1/rollcall/acl/why?request=${method}%20${path}`)
     return [body?.Allowed === false || (strict && status === 403) ? no : yes]
   },
-  /** Prints a line for each consequence of losing the host. */
+  /** Prints a line for each consequence of losing the host, and a line for other hosts that are unreachable. */
   async 'what-if'(host, topics) {
     const { Hosts, Consequences, ResultsFilteredByACLs } = await read<WhatIfShape>(`/v1/rollcall/what-if?host=${host}`)
-    const lines = Consequences.filter((each) => topics.includes(each.Topic)).map((each) => each.Text)
+    const lines = Consequences.filter((each) => each.Topic === 'hosts' || topics.includes(each.Topic)).map(
+      (each) => each.Text,
+    )
     return Hosts.length > 0 && !ResultsFilteredByACLs && lines.length > 0 ? [yes, lines.join('\n')] : [no]
   },
 

@@ -115,6 +115,8 @@ export interface StateApi {
 /** The agents of the cluster, as this one knows them, and which of them are servers. */
 export interface MembersApi {
   members(pool: Pool): Member[]
+  /** Pings the live members of the LAN pool, and resolves to those that do not respond within about a second. Needs no leader. */
+  unresponsiveMembers(): Promise<NodeName[]>
   /** This agent, as the LAN pool knows it. */
   ownMember(): Member | undefined
   /** Addresses are `host`, `host:port` or `[v6]:port`. Resolves to the number that answered; rejects if none did. */

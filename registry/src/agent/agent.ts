@@ -74,6 +74,7 @@ import type { Definitions } from './local/definitions.ts'
 import { LocalState } from './local/local-state.ts'
 import { Registrations } from './local/registrations.ts'
 import { ForcedLeaves } from './members/forced-leaves.ts'
+import { LivenessCheck } from './members/liveness-check.ts'
 import { poolState } from './members/pool-state.ts'
 import { Pools } from './members/pools.ts'
 import { agentMetrics } from './metrics/agent-metrics.ts'
@@ -120,6 +121,7 @@ export class Agent implements AgentApi {
   readonly #forward: Forward
   readonly #pools: Pools
   readonly #forcedLeaves: ForcedLeaves
+  readonly #liveness: LivenessCheck
   readonly #localState: LocalState
   readonly #antiEntropy: AntiEntropy
   readonly local: LocalApi
@@ -220,6 +222,7 @@ export class Agent implements AgentApi {
     const pools = new Pools({ io, deadlines, nodeFile, keyrings, agent: options, level, replication, restart, onEvent })
     this.#pools = pools
     this.#forcedLeaves = new ForcedLeaves(io, deadlines, pools)
+    this.#liveness = new LivenessCheck(io.clock, deadlines, pools.lan)
     this.keys = openKeyRotation({ io, deadlines, agent: options, pools, keyrings })
 
     const { acl } = this
@@ -468,6 +471,10 @@ export class Agent implements AgentApi {
 
   members(pool: Pool): Member[] {
     return this.#pools.members(pool)
+  }
+
+  unresponsiveMembers(): Promise<NodeName[]> {
+    return this.#liveness.unresponsive()
   }
 
   poolState(): PoolState {

@@ -10,8 +10,12 @@ export interface WhatIfShape {
   Servers: { Voters: number; Answering: number; Needed: number }
   /** Keys that sessions of these hosts hold. */
   Locks: string[]
-  /** The consequences in sentences. `critical`: a service or the ability to write would be lost. */
-  Consequences: { Topic: 'services' | 'writes' | 'locks'; Status: 'passing' | 'warning' | 'critical'; Text: string }[]
+  /** The consequences in sentences. `critical`: a service or the ability to write would be lost. `hosts` names other hosts that are unreachable. */
+  Consequences: {
+    Topic: 'hosts' | 'services' | 'writes' | 'locks'
+    Status: 'passing' | 'warning' | 'critical'
+    Text: string
+  }[]
   /** There are hosts or services that the token of the request may not read. */
   ResultsFilteredByACLs: boolean
 }

@@ -115,11 +115,13 @@ export function clusterState(api: ClusterApi, hidesOutput = false): ClusterState
 /**
  * `clusterState` in steps of one host each, so that thousands of instances hold up no other request.
  * @param catalog that does not change meanwhile
+ * @param lan the members, if the caller knows their status better than gossip
  */
 export function* clusterStateSteps(
   api: ClusterApi,
   catalog: Pick<CatalogReads, 'nodes' | 'node'>,
   hidesOutput = false,
+  lan: readonly Member[] = api.members('lan'),
 ): Generator<undefined, ClusterState> {
   const leader = api.leader()
   const onlyPassing = api.configuration().DNSOnlyPassing === true
@@ -130,7 +132,7 @@ export function* clusterStateSteps(
     hasLeader: leader !== '',
     spellings: new Map<string, ServiceName>(),
   }
-  const members = new Map(api.members('lan').map((member) => [caseFolded(member.name), member]))
+  const members = new Map(lan.map((member) => [caseFolded(member.name), member]))
   const agents = agentFormats([...members.values()], { servers: [] })
   const builds = new Map(agents.map(({ name, build }) => [caseFolded(name), build]))
   const nodes = catalog.nodes().value
@@ -160,7 +162,7 @@ export function* clusterStateSteps(
   return {
     hosts,
     services,
-    servers: serverCounts(api, catalog),
+    servers: serverCounts(api, catalog, lan),
     hasLeader: leader !== '',
     isolation: refusals.length > 0 ? undefined : isolation,
     ownAddress: api.identity.address,
@@ -308,9 +310,12 @@ function countInstances({ instances, isSilent }: HostState, services: Map<Servic
 /** Whether there are hosts that the reader may not see. Servers among them count as well: nothing is known against them. */
 export const hidesHosts = (view: Pick<CatalogReads, 'nodes'>): boolean => view.nodes().leftOut === true
 
-export function serverCounts(api: ClusterApi, catalog: Pick<CatalogReads, 'nodes' | 'node'>): ServerCounts {
+export function serverCounts(
+  api: ClusterApi,
+  catalog: Pick<CatalogReads, 'nodes' | 'node'>,
+  members: readonly Member[] = api.members('lan'),
+): ServerCounts {
   const voters = api.peers()
-  const members = api.members('lan')
   const byAddress = membersByRpcAddress(members)
   const away = voters.flatMap((address) => {
     const name = byAddress.get(address)?.name ?? serverNameAt(catalog, address)

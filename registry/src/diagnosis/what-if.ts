@@ -1,10 +1,10 @@
 /**
  * The effect of losing some hosts on services, writes and locks. Made from what this agent knows, so it also answers
- * without a leader. Hosts that are away already count as away.
+ * without a leader. Hosts that have failed or do not respond count as down already.
  */
 import type { WhatIfShape } from '../api/what-if-shape.ts'
 import { count, listed, shortened } from '../lib/counts.ts'
-import { isLive } from '../model.ts'
+import { isLive, type Member } from '../model.ts'
 import { majority } from '../raft/quorum.ts'
 import { caseFolded } from '../store/table.ts'
 import type { SessionReads } from '../store/view.ts'
@@ -29,18 +29,31 @@ const namedMax = 12
 /**
  * Works in steps that leave time for other requests; all but the last step give undefined.
  * @param asked names of hosts, in any case
+ * @param unresponsive members that did not answer a ping, although gossip counts them as alive
  */
-export function* whatIfSteps(api: WhatIfApi, asked: readonly string[]): Generator<WhatIfShape | undefined> {
+export function* whatIfSteps(
+  api: WhatIfApi,
+  asked: readonly string[],
+  unresponsive: readonly string[] = [],
+): Generator<WhatIfShape | undefined> {
   const { view } = api
-  const state = yield* clusterStateSteps(api, view.catalogSnapshot())
+  const members = api
+    .members('lan')
+    .map((each): Member => (unresponsive.includes(each.name) ? { ...each, status: 'failed' } : each))
+  const state = yield* clusterStateSteps(api, view.catalogSnapshot(), false, members)
   const wanted = new Set(asked.map(caseFolded))
   const gone = state.hosts.filter(({ node }) => wanted.has(caseFolded(node.name)))
   const Hosts = gone.map(({ node }) => node.name)
   const Services = servicesWithout(state, gone)
-  const Servers = serversWithout(api, state, Hosts)
+  const Servers = serversWithout(api, members, state, Hosts)
   const Locks = Hosts.flatMap((host) => view.nodeSessions(host).value.flatMap(({ id }) => view.lockedKeys(id))).sort()
   const losesLeader = gone.some(({ role }) => role === 'leader')
-  const consequences = [...serviceText(Services), writeText(Servers, losesLeader), ...lockText(Locks)]
+  const consequences = [
+    ...unreachableText(state, gone),
+    ...serviceText(Services),
+    writeText(Servers, losesLeader),
+    ...lockText(Locks),
+  ]
   yield {
     ...{ Hosts, Mistakes: errors(asked, state), Services, Servers, Locks },
     Consequences: consequences.map((each) => ({ ...each, Text: plainText(each.Text) })),
@@ -72,13 +85,20 @@ function servicesWithout({ hosts }: ClusterState, gone: readonly HostState[]): W
   return [...elsewhere].map(([Name, others]) => ({ Name, Elsewhere: [...others] }))
 }
 
-function serversWithout(api: ClusterApi, { servers }: ClusterState, gone: readonly string[]) {
-  const members = membersByRpcAddress(api.members('lan'))
+function serversWithout(api: ClusterApi, lan: readonly Member[], { servers }: ClusterState, gone: readonly string[]) {
+  const members = membersByRpcAddress(lan)
   const lost = api.peers().filter((address) => {
     const member = members.get(address)
     return member !== undefined && isLive(member) && gone.some((name) => caseFolded(name) === caseFolded(member.name))
   })
   return { Voters: servers.voters, Answering: servers.answering - lost.length, Needed: majority(servers.voters) }
+}
+
+function unreachableText({ hosts }: ClusterState, gone: readonly HostState[]): Consequence[] {
+  const names = hosts.filter((host) => host.isSilent && !gone.includes(host)).map(({ node }) => node.name)
+  if (names.length === 0) return []
+  const Text = `${count(names.length, 'other host is', 'other hosts are')} already unreachable: ${shortened(names, namedMax)}.`
+  return [{ Topic: 'hosts', Status: 'warning', Text }]
 }
 
 function serviceText(services: WhatIfShape['Services']): Consequence[] {

@@ -34,6 +34,8 @@ export type GossipEvent =
   | { type: 'refuted'; name: string; incarnation: number }
   /** Datagrams reach this member again. */
   | { type: 'reachable'; name: string }
+  /** A member answered a ping; see `Gossip.watchAcks`. */
+  | { type: 'ack'; name: string }
   /** A member that was forced to leave answered: it is alive and stays a member. */
   | { type: 'stays'; name: string }
   /** Something an operator should know. The same text at most once a minute, then with the number of suppressed repeats. */

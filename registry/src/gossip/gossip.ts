@@ -36,7 +36,7 @@ import {
   unfitReason,
 } from './message.ts'
 import { type Datagram, type Frame, Outbox } from './outbox.ts'
-import { PendingForceLeaves } from './pending-force-leaves.ts'
+import { isLater, PendingForceLeaves } from './pending-force-leaves.ts'
 import { type OutgoingMessage, Prober } from './prober.ts'
 import { SourcePorts } from './source-ports.ts'
 import { StateExchange } from './state-exchange.ts'
@@ -100,6 +100,8 @@ export class Gossip {
   #measuredPing: { sequence: number; name: string; at: Millis } | undefined
   readonly #userEvents: UserEvents
   readonly #forceLeaves = new PendingForceLeaves()
+  /** The sequence number of the last ping before `watchAcks`. */
+  #acksAfter: number | undefined
   #departure: Departure | undefined
   #hasLeft = false
   /** The latest time given by the caller, and the internal time, which stands still during stalls. */
@@ -268,9 +270,21 @@ export class Gossip {
     else if (entry.standing === 'alive') {
       this.#forceLeaves.add(name, { after: this.#prober.nextSequence(), prune })
       this.#prober.probeNext(name)
-      this.#pingSuspect(entry.member)
+      this.ping(entry.member)
     } else this.#completeForceLeave(entry.member, prune)
     return true
+  }
+
+  /** While `isOn`, each answer to a ping that is sent after this call causes an event `ack`. */
+  watchAcks(isOn: boolean): void {
+    this.#acksAfter = isOn ? this.#prober.nextSequence() : undefined
+  }
+
+  /** Sends a ping besides those of the prober. A missing answer has no effect on the member's status. */
+  ping({ name: target, address: to }: Member, via: OutgoingMessage['via'] = 'datagram'): void {
+    const { name: from, address } = this.self
+    const message: Message = { type: 'ping', sequence: this.#prober.nextSequence(), target, from, address }
+    this.#send({ via, to, message, about: target })
   }
 
   /**
@@ -383,6 +397,9 @@ export class Gossip {
       case 'ack':
         this.#isolation.onAnswer()
         if (message.coordinate !== undefined && replyTo === undefined) this.#measure(message, message.coordinate)
+        if (this.#acksAfter !== undefined && isLater(message.sequence, this.#acksAfter)) {
+          this.#events.push({ type: 'ack', name: message.from })
+        }
         if (this.#forceLeaves.onAck(message.from, message.sequence)) {
           this.#events.push({ type: 'stays', name: message.from })
         }
@@ -492,14 +509,7 @@ export class Gossip {
   #tickSuspicions(): void {
     const { joined, ask } = this.#membership.tick(this.#now)
     for (const name of joined) this.#states.onArrival(name, 'joined', this.#now)
-    for (const member of ask) this.#pingSuspect(member)
-  }
-
-  /** Sends a ping besides those of the prober. */
-  #pingSuspect({ name: target, address: to }: Member): void {
-    const { name: from, address } = this.self
-    const message: Message = { type: 'ping', sequence: this.#prober.nextSequence(), target, from, address }
-    this.#send({ via: 'datagram', to, message, about: target })
+    for (const member of ask) this.ping(member)
   }
 
   #completeForceLeave({ name, incarnation }: Member, prune: boolean): void {

@@ -33,7 +33,7 @@ export class PendingForceLeaves {
 }
 
 /** Sequence numbers of pings have 32 bits and wrap around. */
-function isLater(one: number, other: number): boolean {
+export function isLater(one: number, other: number): boolean {
   const steps = (one - other) >>> 0
   return steps > 0 && steps < 2 ** 31
 }

@@ -392,6 +392,7 @@ export class SingleNode {
         pool === 'lan'
           ? [member('golden', 18301, { ...tags, wan_join_port: '18302' })]
           : [member('golden.dc1', 18302, tags)],
+      unresponsiveMembers: async () => [],
       poolState: () => ({ ...emptyPoolState, ...self.poolState }),
       ownMember: () => self.api.members('lan').find((each) => each.name === name),
       async join(addresses) {

@@ -132,6 +132,7 @@ export function authorizedApi(agent: AgentApi, access: TokenAccess): AgentApi {
     names: restrictedNames(agent.names, rows),
     notices: restrictedNotices(agent, access, expect),
     members: (pool) => agent.members(pool).filter(({ name }) => rows.may('node', name)),
+    unresponsiveMembers: () => readableUnresponsiveMembers(agent, rows),
     ownMember() {
       expect('agent', 'read', identity.name)
       return agent.ownMember()
@@ -158,6 +159,13 @@ export function authorizedApi(agent: AgentApi, access: TokenAccess): AgentApi {
     statistics: () => agent.statistics(),
     configuration: () => agent.configuration(),
   }
+}
+
+/** A token that can read no host causes no pings. */
+async function readableUnresponsiveMembers(agent: AgentApi, rows: RowAccess): Promise<string[]> {
+  const mayRead = (name: string) => rows.may('node', name)
+  if (!agent.members('lan').some(({ name }) => mayRead(name))) return []
+  return (await agent.unresponsiveMembers()).filter(mayRead)
 }
 
 function restrictedNotices(

@@ -35,6 +35,7 @@ export class GossipPool {
   #lastJoinId = 0
   #schedule: TickSchedule | undefined
   #onLeft: (() => void) | undefined
+  #onAck: ((name: string) => void) | undefined
 
   constructor(io: Io, channel: 'lan' | 'wan', gossip: Gossip, onEvent: (event: GossipEvent) => void) {
     this.#io = io
@@ -92,6 +93,17 @@ export class GossipPool {
     const known = this.gossip.forceLeave(name, prune, this.#io.clock.now())
     this.#flush()
     return known
+  }
+
+  /** Reports the members that answer pings sent from now on. There is one listener at a time; undefined removes it. */
+  watchAcks(onAck: ((name: string) => void) | undefined): void {
+    this.#onAck = onAck
+    this.gossip.watchAcks(onAck !== undefined)
+  }
+
+  ping(members: readonly Member[], via: 'datagram' | 'frame'): void {
+    for (const member of members) this.gossip.ping(member, via)
+    this.#flush()
   }
 
   isLive(name: string): boolean {
@@ -162,6 +174,7 @@ export class GossipPool {
           ),
         )
       } else if (event.type === 'left') this.#onLeft?.()
+      else if (event.type === 'ack') this.#onAck?.(event.name)
       this.#onEvent(event)
     }
   }

@@ -124,7 +124,7 @@ async function maintain(call: InvocationWith<[typeof reasonFlag]>, enable: boole
 async function reportLostServices({ client, err, style }: Invocation): Promise<void> {
   const found = await client.operator.whatIf().catch(() => undefined)
   if (found === undefined || found.ResultsFilteredByACLs) return
-  const Consequences = found.Consequences.filter(({ Topic }) => Topic === 'services')
+  const Consequences = found.Consequences.filter(({ Topic }) => Topic === 'hosts' || Topic === 'services')
   for (const line of whatIfLines({ ...found, Consequences }, style.err)) err(line)
 }
 

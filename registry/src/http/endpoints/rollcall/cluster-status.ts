@@ -54,8 +54,9 @@ async function instances(call: EndpointCall): Promise<HttpResponse<ServiceInstan
 async function whatIf(call: EndpointCall): Promise<HttpResponse<WhatIfShape | undefined>> {
   const hosts = call.query.has('host') ? call.query.getAll('host') : [call.api.identity.name]
   const { whatIfSteps } = await import('../../../diagnosis/what-if.ts')
+  const unresponsive = await call.api.unresponsiveMembers()
   let found: WhatIfShape | undefined
-  await forEachSliced(call, whatIfSteps(call.api, hosts), (step) => {
+  await forEachSliced(call, whatIfSteps(call.api, hosts, unresponsive), (step) => {
     found = step
   })
   return json(call, found, filteredHeader(found))
