@@ -328,6 +328,8 @@ export const clusterEventKinds = [
   'leader-elected',
   'server-added',
   'server-removed',
+  /** The cluster had no leader until this event. The cause says since when. */
+  'server-outage',
   /** A session ended while it held the key. */
   'lock-lost',
   'token-created',

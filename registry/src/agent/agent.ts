@@ -93,6 +93,7 @@ import { type AgentParts, ClusterSecuritySetup } from './security/security-setup
 import { unprotected } from './security/unprotected.ts'
 import { ServerRole } from './server-role.ts'
 import { Operator } from './servers/operator.ts'
+import { loadLastLeaderTime } from './servers/outage-recorder.ts'
 import { setAbandonedLogAside } from './storage/abandoned-log.ts'
 import { openReplica } from './storage/damaged-log.ts'
 import { expectMatchingLog, type NodeFile, openNodeFile } from './storage/node-file.ts'
@@ -175,17 +176,18 @@ export class Agent implements AgentApi {
     const keyrings = await openKeyrings(io, options)
     const tokens = await openTokens(io, options)
     const replica = options.server ? await openServerLog(io, options, nodeFile, store) : undefined
+    const lastLeaderAt = options.server ? await loadLastLeaderTime(io) : 0
     await nodeFile.saveId()
     await Snapshots.clear(io)
     const start = await startKind(io, options.bootId)
-    const agent = new Agent(io, options, { nodeFile, store, localState, keyrings, tokens, replica })
+    const agent = new Agent(io, options, { nodeFile, store, localState, keyrings, tokens, replica, lastLeaderAt })
     agent.containers.begin(start)
     agent.#start()
     return agent
   }
 
   private constructor(io: Io, options: AgentOptions, opened: OpenedState) {
-    const { nodeFile, store, localState, keyrings, tokens, replica } = opened
+    const { nodeFile, store, localState, keyrings, tokens, replica, lastLeaderAt } = opened
     const { name, datacenter, server } = options
     const deadlines = this.#deadlines
     this.#io = io
@@ -279,7 +281,7 @@ export class Agent implements AgentApi {
       new ServerRole({
         ...{ io, deadlines, rpc, nodeFile, store, replica, replication, forward, pools, acl, datacenters, read },
         agent: options,
-        restart: this.#restart.resolve,
+        ...{ restart, lastLeaderAt },
       })
     const { leaderLoop } = this.#server ?? {}
     const operator = new Operator({
@@ -641,6 +643,7 @@ interface OpenedState {
   tokens: AgentTokens
   /** The replica; on servers only. */
   replica: Replica | undefined
+  lastLeaderAt: Millis
 }
 
 /** On a non-server agent, clients need the permissions that the servers demand, whatever its own configuration says. */

@@ -26,6 +26,7 @@ import type { RpcChannel } from './rpc/rpc-channel.ts'
 import { registerServerMethods } from './rpc/server-methods.ts'
 import { Bootstrap, BootstrapPromise, serverOf } from './servers/bootstrap.ts'
 import { ClusterMerge } from './servers/cluster-merge.ts'
+import { OutageRecorder } from './servers/outage-recorder.ts'
 import { requestRemoval } from './servers/server-removal.ts'
 import type { NodeFile } from './storage/node-file.ts'
 
@@ -43,6 +44,8 @@ interface ServerRoleOptions {
   acl: AccessControl
   datacenters: Pick<DatacentersApi, 'http'>
   read(freshness: Freshness): Promise<ReadResult>
+  /** When this server last had a leader before it was started; 0 if unknown. */
+  lastLeaderAt: Millis
   /** Asks the process to restart. */
   restart(): void
 }
@@ -65,6 +68,7 @@ export class ServerRole {
   readonly aclReplication: AclReplication
   readonly leaderLoop: LeaderLoop
   readonly #takeover: LeadershipTakeover
+  readonly #outages: OutageRecorder
   /** The bootstrap job; undefined: this server waits until another one adds it to a cluster. */
   readonly #bootstrap: Reconciler | undefined
   #mayBootstrap = false
@@ -86,6 +90,7 @@ export class ServerRole {
     this.aclBootstrap = new AclBootstrap({ io, store, forward, tokensFrom: tokenSource(agent) })
     this.aclReplication = openAclReplication(options)
     this.#takeover = new LeadershipTakeover({ self, replica, members: () => options.pools.members('lan') })
+    this.#outages = new OutageRecorder(options)
     registerServerMethods({
       ...options,
       self,
@@ -122,6 +127,7 @@ export class ServerRole {
     this.#merge.tick(now)
     this.sessions.tick(now)
     this.#takeover.tick(now)
+    this.#outages.tick(now)
     this.leaderLoop.tick(now)
     this.aclReplication.tick(now)
   }
@@ -161,6 +167,7 @@ export class ServerRole {
       // It fails only when this server no longer leads.
       forward.proposeOwn({ type: 'tombstones.reap', upTo: 0 }).catch(() => {})
     }
+    this.#outages.observe()
     this.leaderLoop.onElected()
   }
 
@@ -224,6 +231,7 @@ export class ServerRole {
       this.leaderLoop.stop(),
       this.#bootstrap?.stop(),
       this.#merge.stop(),
+      this.#outages.stop(),
       this.replica.stop(),
     ])
   }

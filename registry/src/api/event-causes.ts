@@ -2,7 +2,8 @@
  * Interprets the causes of events. The store's wording (`store/state-changes.ts`) is replicated state and cannot change, and the event log
  * also holds causes that older agents and registrators wrote. Other code calls these functions instead of matching the text.
  */
-import type { ClusterEventKind } from '../model.ts'
+import { parseRfc3339, rfc3339Time } from '../formats/go-time.ts'
+import type { ClusterEventKind, Millis } from '../model.ts'
 import { notAnsweredYetOutput } from './container-meta.ts'
 
 interface WithCause {
@@ -17,6 +18,18 @@ export const isRename = ({ cause }: WithCause): boolean => /(?:^|; )it was /.tes
 
 /** Whether instances were deregistered because their host left. */
 export const removedInstances = ({ cause }: WithCause): boolean => cause.endsWith('deregistered with it')
+
+/** A time without a leader counts as an outage if it is longer than this. Elections are shorter. */
+export const outageMin: Millis = 10_000
+
+const outagePrefix = 'last known leader at '
+
+/** The cause of a `server-outage` event. Agents of older releases show the text as it is. */
+export const outageCause = (start: Millis): string => outagePrefix + rfc3339Time(start)
+
+/** When the outage of a `server-outage` event began, at the earliest. */
+export const outageStart = ({ cause, since }: WithCause & { since: Millis }): Millis =>
+  parseRfc3339(cause.slice(outagePrefix.length)) ?? since
 
 /** The API call that `http/endpoints/catalog/write-cause.ts` records when a client gives no reason. */
 const call = /^(?:PUT|POST|DELETE) \/v1\/(\w+)\S*(?=$|;| from )/

@@ -1,7 +1,7 @@
 /** An event of the cluster as a sentence with its cause. */
 
 import { containerPhase, drainingOutput, startedCause, startingOutput } from '../api/container-meta.ts'
-import { describeCause, isCrash } from '../api/event-causes.ts'
+import { describeCause, isCrash, outageStart } from '../api/event-causes.ts'
 import { shownCause } from '../api/secrets.ts'
 import { type ClusterEvent, privateNetworkService } from '../model.ts'
 import { maintenanceReason, quotedCheck, type Tone } from './health.ts'
@@ -70,6 +70,8 @@ function storyOf(event: ClusterEvent): Story {
       return story('good', 'became a server')
     case 'server-removed':
       return story(undefined, 'is no longer a server')
+    case 'server-outage':
+      return story('bad', 'the cluster had no leader')
     case 'lock-lost':
       return key === ''
         ? story('warn', 'lost more locks')
@@ -146,6 +148,10 @@ function detailsOf(event: ClusterEvent, tokenLink: TokenLink): Phrase[] {
   const why = by === '' ? cause : [cause, cause !== '' && ', ', 'by ', tokenLink(by)]
   // Here `count` is the number of skipped events, not of repetitions.
   if (kind === 'events-skipped') return [`${count.toLocaleString('en-US')} were not recorded`]
+  if (kind === 'server-outage') {
+    const start = outageStart(event)
+    return [count === 1 ? ['last known leader at ', time(start)] : [`${count} times since `, time(start)]]
+  }
   if (count === 1 || (kind === 'lock-lost' && key === '')) return why === '' ? [] : [why]
   const repetitions = [repetitionText(kind, count.toLocaleString('en-US')), ' since ', time(since)]
   if (why === '') return [repetitions]

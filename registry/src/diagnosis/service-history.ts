@@ -3,10 +3,12 @@
  * and instances that a token may not read are not there.
  *
  * The log has gaps (`store/cluster-events.ts`), and some changes make no event: a restore, a new check without a result. So each event is compared
- * with the one before it, and the last one with the catalog. Where they do not fit, the time between them is unknown.
+ * with the one before it, and the last one with the catalog. Where they do not fit, the time between them is unknown. So is any time
+ * in which the cluster had no leader to record events.
  */
+import type { ReadResult } from '../agent/agent-api.ts'
 import { containerPhase, isStarting } from '../api/container-meta.ts'
-import { isCrash, isRename, removedInstances } from '../api/event-causes.ts'
+import { isCrash, isRename, outageMin, outageStart, removedInstances } from '../api/event-causes.ts'
 import { isMaintenance } from '../health/worst-status.ts'
 import { type Check, type ClusterEvent, type Index, type Instance, type Millis, serfHealthId } from '../model.ts'
 import { caseFolded } from '../store/table.ts'
@@ -20,6 +22,8 @@ export type Condition = 'answered' | 'partly' | 'failed' | 'absent' | 'unknown'
 export interface Period {
   from: Millis
   condition: Condition
+  /** The condition is unknown because the cluster had no leader. */
+  isOutage?: true
 }
 
 /** A change of one subject: a check, or the registration of an instance. */
@@ -50,13 +54,18 @@ export class ServiceHistories {
   readonly #byService: Map<string, ClusterEvent[]>
   readonly #byHost: Map<string, ClusterEvent[]>
   readonly #skipped: ClusterEvent[]
+  /** The times without a leader. */
+  readonly #outages: { since: Millis; at: Millis }[]
   readonly #hostPeriods = new Map<string, Period[]>()
   /** Instances that are older than the log and went with their host: no event names their service. */
   readonly #unnamed: Period[]
   readonly #onlyPassing: boolean
 
-  /** @param onlyPassing DNS leaves out warnings, too */
-  constructor(view: EventReads, onlyPassing: boolean) {
+  /**
+   * @param onlyPassing DNS leaves out warnings, too
+   * @param leaderLostAt the result of `leaderLostAt`
+   */
+  constructor(view: EventReads, onlyPassing: boolean, leaderLostAt?: Millis) {
     const { value, completeSince } = view.clusterEvents()
     const events = [...value].reverse()
     const ofHosts = events.filter(({ service, node }) => service === '' && node !== '')
@@ -66,6 +75,12 @@ export class ServiceHistories {
     this.#byService = Map.groupBy(events, ({ service }) => caseFolded(service))
     this.#byHost = Map.groupBy(ofHosts, ({ node }) => caseFolded(node))
     this.#skipped = events.filter(({ kind }) => kind === 'events-skipped')
+    this.#outages = events
+      .filter(({ kind }) => kind === 'server-outage')
+      .map((event) => ({ since: Math.min(outageStart(event), event.at), at: event.at }))
+    if (leaderLostAt !== undefined) {
+      this.#outages.push({ since: Math.max(leaderLostAt, events.at(-1)?.at ?? -Infinity), at: Infinity })
+    }
     const departures = [...this.#byHost.values()].flatMap((own) => {
       const first = own.find(({ kind }) => kind === 'member-joined' || kind === 'member-left')
       return first !== undefined && removedInstances(first) ? first.at : []
@@ -86,11 +101,17 @@ export class ServiceHistories {
       if (has('partly') || (has('failed') && (has('answered') || has('unknown')))) return 'partly'
       return firstOf(has, 'answered', 'failed', 'unknown') ?? 'absent'
     })
-    const gaps = [{ since: -Infinity, at: this.since ?? Infinity }, ...this.#skipped].map(({ since, at }) => [
-      period(since, 'unknown'),
-      period(at, 'answered'),
-    ])
-    return merged([known, ...gaps], (has) => firstOf(has, 'unknown', 'absent', 'failed', 'partly') ?? 'answered')
+    const gaps = [{ since: -Infinity, at: this.since ?? Infinity }, ...this.#skipped].map(gap)
+    const outages = this.#outages.map((each) => gap(each).filter(({ from }) => from < Infinity))
+    const periods = merged(
+      [known, ...gaps, ...outages],
+      (has) => firstOf(has, 'unknown', 'absent', 'failed', 'partly') ?? 'answered',
+    )
+    for (const { since } of this.#outages) {
+      const during = periods.findLast(({ from }) => from <= since)
+      if (during?.condition === 'unknown') during.isOutage = true
+    }
+    return periods
   }
 
   #ofInstance(events: readonly ClusterEvent[], present: Instance | undefined): Period[] {
@@ -186,6 +207,13 @@ export class ServiceHistories {
   }
 }
 
+/** Since when this agent has had no leader; -Infinity if it has had none since its start. Undefined unless that is an outage. */
+export function leaderLostAt(read: Omit<ReadResult, 'view'> | undefined, now: Millis): Millis | undefined {
+  if (read === undefined || read.knownLeader || read.lastContact <= outageMin) return undefined
+  return 1000 * Math.round((now - read.lastContact) / 1000)
+}
+
+const gap = ({ since, at }: { since: Millis; at: Millis }) => [period(since, 'unknown'), period(at, 'answered')]
 const period = (from: Millis, condition: Condition): Period => ({ from, condition })
 const keyOf = (node: string, instance: string) => `${caseFolded(node)}\0${instance}`
 const byId = (one: ClusterEvent, other: ClusterEvent) => one.id - other.id

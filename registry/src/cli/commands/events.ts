@@ -143,6 +143,7 @@ function happening(event: ClusterEventShape): string {
     'leader-elected': 'became the leader',
     'server-added': 'became a server',
     'server-removed': 'is no longer a server',
+    'server-outage': 'the cluster had no leader',
     'lock-lost': Key === '' ? 'locks lost' : `lock on ${Key} lost`,
     'token-created': `${acl} created`,
     'token-changed': `${acl} changed`,

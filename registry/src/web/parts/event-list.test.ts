@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict'
 import { matchSnapshot } from '../../../../test/snapshot.ts'
 import { drainingOutput, startedCause, startingOutput } from '../../api/container-meta.ts'
+import { outageCause } from '../../api/event-causes.ts'
 import type { ClusterEvent } from '../../model.ts'
 import { eventList } from './event-list.ts'
 
@@ -64,6 +65,8 @@ describe('event list', () => {
       event('token-expired', { count: 3 }),
       event('events-skipped', { count: 1500 }),
       event('disk-full', { node: 'host1', cause: 'no room' }),
+      event('server-outage', { cause: outageCause(1000) }),
+      event('server-outage', { cause: outageCause(1000), count: 3 }),
     ]
     for (const one of events) matchSnapshot(`${one.kind}: ${reported(one)}`)
   })

@@ -39,10 +39,10 @@ export function historyBar(periods: readonly Period[], { from, to, cell }: TimeS
   const cells = new Array<Condition | undefined>(number).fill(undefined)
   const offset = (at: Millis) => Math.min(Math.max((at - from) / cell, 0), number)
   const began = beginning(periods)
-  for (const [at, { from: start, condition }] of periods.entries()) {
+  for (const [at, { from: start, condition, isOutage }] of periods.entries()) {
     const [left, right] = [offset(start), offset(periods[at + 1]?.from ?? Infinity)]
     // Uneventful periods get only the cells of which they cover the greater part.
-    const isQuiet = condition === 'unknown' || at < began
+    const isQuiet = (condition === 'unknown' && !isOutage) || at < began
     const [first, end] = isQuiet ? [Math.round(left), Math.round(right)] : [Math.floor(left), Math.ceil(right)]
     for (let each = first; each < end; each++) {
       if (conditions.indexOf(condition) > conditions.indexOf(cells[each] as Condition)) cells[each] = condition

@@ -43,7 +43,7 @@ export const eventGroups = {
   },
   checks: { title: 'Checks', kinds: ['check-changed'] },
   hosts: { title: 'Hosts', kinds: ['member-joined', 'member-failed', 'member-returned', 'member-left'] },
-  servers: { title: 'Servers', kinds: ['leader-elected', 'server-added', 'server-removed'] },
+  servers: { title: 'Servers', kinds: ['leader-elected', 'server-added', 'server-removed', 'server-outage'] },
   locks: { title: 'Locks', kinds: ['lock-lost'] },
   access: {
     title: 'Access',

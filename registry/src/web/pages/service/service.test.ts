@@ -5,6 +5,7 @@ import { assertMentions } from '../../../../../test/mentions.ts'
 import { matchSnapshot } from '../../../../../test/snapshot.ts'
 import { PageReader } from '../../../../test/web/page-reader.ts'
 import { drainingOutput, startingOutput } from '../../../api/container-meta.ts'
+import { outageCause } from '../../../api/event-causes.ts'
 
 const stopping = [{ id: 'docker', status: 'critical', output: drainingOutput }]
 const web = (number: number, more = {}) => ({
@@ -112,6 +113,26 @@ describe('the page of a service', () => {
     assert.equal(String((await reader.render('services')).body), String(body))
     turn(outdatedAt, 1, 'passing')
     assert.notEqual(String((await reader.render('services')).body), String(body))
+  })
+
+  it('shows a short outage of the cluster in a long history, and an outage that still lasts', async () => {
+    const reader = new PageReader()
+    const day = 86_400_000
+    const setTime = (at: number) => Object.assign(reader.node.options.clock, { wall: () => at })
+    const conditions = async () => {
+      const [, lines = ''] =
+        /role="img" aria-label="[^"]*">(.*?)<\/svg>/.exec(String((await reader.render('services')).body)) ?? []
+      return lines.match(/\w+(?=" d=)/g)
+    }
+    setTime(0)
+    reader.register({ name: 'host1', services: [web(1)] })
+    const cause = outageCause(10 * day - 77_000)
+    setTime(10 * day)
+    reader.node.apply({ type: 'event.add', kind: 'server-outage', node: '', cause, at: 10 * day })
+    setTime(30 * day)
+    assert.deepEqual(await conditions(), ['answered', 'unknown', 'answered'])
+    Object.assign(reader.node, { hasLeader: false, lastContact: 11_000 })
+    assert.deepEqual(await conditions(), ['answered', 'unknown', 'answered', 'unknown'])
   })
 
   it('asks for IPv6 where there is nothing else', async () => {

@@ -12,7 +12,7 @@ import { instanceName } from '../../../diagnosis/instance-names.ts'
 import { LastChanges } from '../../../diagnosis/last-changes.ts'
 import { address } from '../../../diagnosis/links.ts'
 import { type Phrase, phrase, time } from '../../../diagnosis/phrase.ts'
-import { ServiceHistories } from '../../../diagnosis/service-history.ts'
+import { leaderLostAt, ServiceHistories } from '../../../diagnosis/service-history.ts'
 import { isHealthy } from '../../../health/worst-status.ts'
 import { count, spelled } from '../../../lib/counts.ts'
 import { type ClusterEvent, consulServiceId, type Instance, type ServiceName } from '../../../model.ts'
@@ -47,7 +47,11 @@ async function service(context: PageContext): Promise<Page> {
   const events = withShortCauses([...eventsOf(view, name, eventsMax)])
   const crumb = html`<p class="crumb"><a href="services">Services</a> / ${name}</p>`
   const facts = dnsFacts(api.configuration())
-  const histories = new ServiceHistories(view, facts.onlyPassing)
+  const histories = new ServiceHistories(
+    view,
+    facts.onlyPassing,
+    leaderLostAt(api.readNow('stale'), services.clock.wall()),
+  )
   const scale = timeScale(histories.since, services.clock.wall(), historyCellsMax)
   // The servers' own service makes no events.
   const hasPast = histories.since !== undefined && name !== consulServiceId && instances.length + events.length > 0

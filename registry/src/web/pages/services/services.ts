@@ -5,7 +5,7 @@ import { byName } from '../../../diagnosis/cluster-state.ts'
 import { LastChanges } from '../../../diagnosis/last-changes.ts'
 import { address, serviceAddress, serviceLink } from '../../../diagnosis/links.ts'
 import { time } from '../../../diagnosis/phrase.ts'
-import { ServiceHistories } from '../../../diagnosis/service-history.ts'
+import { leaderLostAt, ServiceHistories } from '../../../diagnosis/service-history.ts'
 import { count, listed, spelled } from '../../../lib/counts.ts'
 import { compareText } from '../../../lib/values.ts'
 import { consulServiceId } from '../../../model.ts'
@@ -90,7 +90,7 @@ function services({ view, query, api, access, services: { clock } }: PageContext
   const selection = selectionOf(query)
   const { onlyPassing } = dnsFacts(api.configuration())
   const catalog = readCatalog(view, selection.search, onlyPassing)
-  const histories = new ServiceHistories(view, onlyPassing)
+  const histories = new ServiceHistories(view, onlyPassing, leaderLostAt(api.readNow('stale'), clock.wall()))
   const scale = timeScale(histories.since, clock.wall(), historyCellsMax)
   const isEmpty = catalog.services.length === 0
   if (isEmpty && access.extent !== 'everything') return nothingToSee('Services')

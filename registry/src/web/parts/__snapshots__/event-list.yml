@@ -32,6 +32,8 @@ event list tells each kind as a sentence with its cause:
   - "token-expired: Tokens expired — 3 tokens since 2026-11-22 14:02:11 UTC"
   - "events-skipped: Too many events occurred at once — 1,500 were not recorded"
   - 'disk-full: host1 reported "disk full" — no room'
+  - "server-outage: The cluster had no leader — last known leader at 1970-01-01 00:00:01 UTC"
+  - "server-outage: The cluster had no leader — 3 times since 1970-01-01 00:00:01 UTC"
 event list names the container, or else the instance, unless its service or the cause does:
   - "web registered on host2 — web.1: new port 1"
   - web registered on host2 — web.1
