@@ -336,10 +336,10 @@ export function serverNameAt(catalog: Pick<CatalogReads, 'nodes' | 'node'>, addr
   return catalog.nodes().value.find(isThere)?.name
 }
 
-/** When a host was lost, or a check turned, as far as the log of events goes back. */
+/** When a host was lost, or a check turned. Undefined unless the last event about the subject led to its present state. */
 export class ChangeTimes {
   readonly #events: Iterable<ClusterEvent>
-  #times: Map<string, number> | undefined
+  #lastEvents: Map<string, ClusterEvent> | undefined
 
   constructor(view: EventReads) {
     this.#events = view.clusterEvents().value
@@ -347,37 +347,45 @@ export class ChangeTimes {
 
   /** When the host was lost; wall clock. */
   hostLost({ name }: Node): number | undefined {
-    return this.#all.get(keyOf(name, ''))
+    const event = this.#last(name, membership)
+    return event?.kind === 'member-failed' ? event.at : undefined
   }
 
-  checkTurned({ node, id }: Check): number | undefined {
-    return this.#all.get(keyOf(node, id))
+  checkTurned({ node, id, status, createIndex, modifyIndex }: Check): number | undefined {
+    const event = this.#last(node, id)
+    if (event === undefined || event.index < createIndex) return undefined
+    if (event.kind !== 'maintenance' && event.status !== status) return undefined
+    const mayBeSkipped = event.index < Math.min(modifyIndex, this.#last('', skipped)?.index ?? 0)
+    return mayBeSkipped ? undefined : event.at
   }
 
-  /** Since when a check waits for a container's start. That is no event, so: its registration or its last change. */
-  startBegan(check: Check): number {
-    const registered = this.#all.get(keyOf(check.node, registration(check.serviceId)))
-    return Math.max(registered ?? Number.NEGATIVE_INFINITY, this.checkTurned(check) ?? Number.NEGATIVE_INFINITY)
+  /** The earliest time since which a check can have waited for a container's start, which is no event. */
+  startBegan({ node, id, serviceId }: Check): number {
+    const events = [this.#last(node, registration(serviceId)), this.#last(node, id)]
+    return Math.max(...events.map((event) => event?.at ?? Number.NEGATIVE_INFINITY))
   }
 
   /** The events are read only when something is wrong. */
-  get #all(): ReadonlyMap<string, number> {
-    if (this.#times !== undefined) return this.#times
-    this.#times = new Map()
-    for (const event of this.#events) {
-      const { kind, instance } = event
-      const check =
-        kind === 'maintenance'
-          ? maintenanceCheck(instance)
-          : kind === 'service-registered'
-            ? registration(instance)
-            : event.check
-      if (kind !== 'member-failed' && check === '') continue
-      const key = keyOf(event.node, check)
-      if (!this.#times.has(key)) this.#times.set(key, event.at)
+  #last(node: string, subject: string): ClusterEvent | undefined {
+    if (this.#lastEvents === undefined) {
+      this.#lastEvents = new Map()
+      for (const event of this.#events) {
+        const key = keyOf(event.node, subjectOf(event))
+        if (!this.#lastEvents.has(key)) this.#lastEvents.set(key, event)
+      }
     }
-    return this.#times
+    return this.#lastEvents.get(keyOf(node, subject))
   }
+}
+
+/** Subjects other than check ids. */
+const [membership, skipped] = ['\0\0member', '\0\0skipped']
+
+function subjectOf({ kind, instance, check }: ClusterEvent): string {
+  if (kind.startsWith('member-')) return membership
+  if (kind === 'events-skipped') return skipped
+  if (kind === 'maintenance') return maintenanceCheck(instance)
+  return kind === 'service-registered' ? registration(instance) : check
 }
 
 const maintenanceCheck = (instance: string) =>
