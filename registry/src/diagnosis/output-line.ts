@@ -13,10 +13,14 @@ export const plainOutput = (output: string) =>
   shownText(describeOutput(output)).replaceAll(terminalSequence, '').replaceAll(/\r\n?/g, '\n').trim()
 
 const lineMax = 160
+/** A line break without punctuation on either side. Replacing it with a space would run two sentences together. */
+const unpunctuatedLineEnd = /(?<=[^\s.,:;!?…([{>])[^\S\n]*\n\s*(?=[^\s)\]}<])/g
 
 /** The beginning of the output, for a sentence. */
 export function outputLine(output: string): string {
-  const line = plainOutput(output.slice(0, 8 * lineMax)).replaceAll(/\s+/g, ' ')
+  const line = plainOutput(output.slice(0, 8 * lineMax))
+    .replaceAll(unpunctuatedLineEnd, '; ')
+    .replaceAll(/\s+/g, ' ')
   return line.length > lineMax ? `${[...line].slice(0, lineMax).join('')}…` : line
 }
 
