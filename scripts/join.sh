@@ -488,6 +488,7 @@ say_membership() {
 }
 
 say_next_steps() {
+  local status_command
   page_host=$(was HTTP_BIND)
   if [[ -z $page_host || $page_host == 0.0.0.0 ]]; then page_host=$public_ip; fi
   # The first host hands out files when it is new or was upgraded. Should that fail, it is a member nevertheless.
@@ -500,6 +501,8 @@ say_next_steps() {
   echo "  dig @$dns_bind consul.service.consul"
   if is_secure; then
     echo "  $(command_for registry) members -token-file=/data/security/tokens/agent"
+    status_command=$(command_for registry)
+    echo "  CONSUL_HTTP_TOKEN=TOKEN ${status_command/#docker exec/docker exec -e CONSUL_HTTP_TOKEN} status            (replace TOKEN with the management token, which was printed once, when the cluster was secured)"
   else
     echo "  $(command_for registry) members"
   fi

@@ -18,6 +18,13 @@ describe('scripts/join.sh starts the containers', () => {
     matchSnapshot(withoutGroup(output))
   })
 
+  it('a member of a secured cluster is told how to pass a token', () => {
+    const file = `${settings}COMPOSE_FILE=compose.yml:secure.yml\n`
+    const { code, output } = host.run({ file, answers: '"run "*"cd /data"*) echo protected ;;' })
+    assert.equal(code, 0, output)
+    matchSnapshot(linesWith(output, 'CONSUL_HTTP_TOKEN'))
+  })
+
   it('a host is no member before a leader is known, and says until when', () => {
     const members = `*"registry members") printf '%s a alive server\\n' host1 host2 ;;`
     const { code, output } = run(`*await-member*) echo connected 2; exit 20 ;; ${members}`, '10.0.78.9')

@@ -174,6 +174,12 @@ describe('advice on lists without the rows that a token may not read', () => {
     assert.equal(notesOf({}).hidden, undefined)
   })
 
+  it('says how to pass a token if none was given', () => {
+    const advice = filteredAdvice('GET /v1/catalog/nodes', { connection: {}, environment: {} })
+    assertMentions(advice, 'CONSUL_HTTP_TOKEN', '-token', 'management token')
+    matchSnapshot(advice)
+  })
+
   it('names the token and the command that says more', () => {
     const line = filteredAdvice('GET /v1/catalog/nodes', { connection: { token: 'x' }, environment: {} })
     assertMentions(line, '-token', 'acl why "GET /v1/catalog/nodes"')

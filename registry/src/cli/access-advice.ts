@@ -22,8 +22,12 @@ interface Asked {
 export function filteredAdvice(request: string, { connection, environment }: Omit<Asked, 'client'>): string {
   const origin = tokenOrigin(connection, environment)
   const token = origin === undefined ? 'requests without a token' : `the token from ${origin}`
-  return `Some results are hidden because ${token} may not read them. For details, run: registry acl why ${JSON.stringify(request)}`
+  const hidden = `Some results are hidden because ${token} may not read them. For details, run: registry acl why ${JSON.stringify(request)}`
+  return origin === undefined ? `${hidden}\n${howToPassToken}` : hidden
 }
+
+const howToPassToken = `To pass a token, set CONSUL_HTTP_TOKEN, or use -token or -token-file. The management token can read everything.
+It was printed once, by "scripts/join.sh" or "registry secure", when the cluster was secured.`
 
 /** Undefined for an error that is no refusal. */
 export async function refusalAdvice(

@@ -55,18 +55,19 @@ export function* whatIfSteps(
     ...lockText(Locks),
   ]
   yield {
-    ...{ Hosts, Mistakes: errors(asked, state), Services, Servers, Locks },
+    ...{ Hosts, Mistakes: errors(asked, state, hidesHosts(view)), Services, Servers, Locks },
     Consequences: consequences.map((each) => ({ ...each, Text: plainText(each.Text) })),
     ResultsFilteredByACLs: hidesHosts(view) || view.services().leftOut === true,
   }
 }
 
-function errors(asked: readonly string[], { hosts }: ClusterState): string[] {
+function errors(asked: readonly string[], { hosts }: ClusterState, hasHiddenHosts: boolean): string[] {
   const names = hosts.map(({ node }) => node.name)
   const known = new Set(names.map(caseFolded))
   return asked
     .filter((name) => !known.has(caseFolded(name)))
     .map((name) => {
+      if (hasHiddenHosts) return plainText(`There is no host named "${name}" that you have permission to see.`)
       const meant = hosts.find(({ node }) => node.address === name)?.node.name ?? nearNames(name, names)[0]
       const advice = meant === undefined ? `Known hosts: ${shortened(names) || 'none'}.` : `Did you mean ${meant}?`
       return plainText(`There is no host named "${name}". ${advice}`)

@@ -119,6 +119,10 @@ describe('status', () => {
     assert.equal(code, 1)
   })
 
+  it('exits with status 1 for a token that sees hosts but no service', async () => {
+    assert.equal((await shown({ Services: [], ResultsFilteredByACLs: true })).code, 1)
+  })
+
   it('is the answer of the agent with -format=json, and names the upgrade that an older agent needs', async () => {
     const { out } = await answered(status, statusAnswer(well), { flags: ['-format=json'] })
     assert.deepEqual(JSON.parse(out.join('')), well)

@@ -4,6 +4,7 @@ import assert from 'node:assert/strict'
 import { Resolver } from 'node:dns/promises'
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { assertMentions } from '../../../test/mentions.ts'
 import { matchSnapshot } from '../../../test/snapshot.ts'
 import { loadFounding } from '../../src/agent/security/founding.ts'
 import { loadIdentity, saveIdentity } from '../../src/agent/security/host-identity.ts'
@@ -53,6 +54,15 @@ describe('a cluster that begins protected', () => {
     assert.equal((await manage(first, 'kv', 'put', 'a', 'b')).code, 0)
     assert.doesNotMatch(first.process?.output ?? '', new RegExp(management))
     assert.equal(existsSync(join(first.dataDir, 'security/founding.json')), false)
+  })
+
+  it('tells a user without a token how to pass one, and does not exit with status 0', async () => {
+    for (const words of ['status', 'status -format=json', 'services', 'what-if']) {
+      const { code, output } = await ask(first, '', ...words.split(' '))
+      assert.equal(code, 1, output)
+      assertMentions(output, 'CONSUL_HTTP_TOKEN', '-token', 'management token')
+      if (words === 'what-if') assertMentions(output, first.name, 'permission')
+    }
   })
 
   it('lets servers and clients in with their tokens, each as often as it says', async () => {

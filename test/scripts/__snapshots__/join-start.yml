@@ -18,6 +18,8 @@ scripts/join.sh starts the containers a member is shown the cluster, a name that
       registrator explain rollcall-registry-1            (shows why a container is or is not registered)
     join: DNS works: a container on host1 resolved host2.node.consul to 10.0.77.16
     join: warning: this cluster is unsecured, so anyone who can reach 10.0.78.5 can read and change all of its data. Run scripts/join.sh --secure to secure it without downtime
+scripts/join.sh starts the containers a member of a secured cluster is told how to pass a token:
+  - - "  CONSUL_HTTP_TOKEN=TOKEN registry status            (replace TOKEN with the management token, which was printed once, when the cluster was secured)"
 scripts/join.sh starts the containers a host is no member before a leader is known, and says until when:
   - |
     join: using the public address 10.0.78.5 (set in compose/.env). This host also has 10.0.77.22 on lan0; to choose another address, use --public-ip ADDRESS

@@ -27,5 +27,10 @@ advice on refusals say how to get in when the management token is lost:
   - - The cluster already has a management token. If you have lost it, write 12 to the file acl-bootstrap-reset in the data directory of the leader, then run this command again.
 advice on refusals do not call a token unknown while the agent knows none:
   - - Check the agent log to see why the agent cannot reach a server.
+advice on lists without the rows that a token may not read says how to pass a token if none was given:
+  - |-
+    Some results are hidden because requests without a token may not read them. For details, run: registry acl why "GET /v1/catalog/nodes"
+    To pass a token, set CONSUL_HTTP_TOKEN, or use -token or -token-file. The management token can read everything.
+    It was printed once, by "scripts/join.sh" or "registry secure", when the cluster was secured.
 advice on lists without the rows that a token may not read names the token and the command that says more:
   - 'Some results are hidden because the token from -token may not read them. For details, run: registry acl why "GET /v1/catalog/nodes"'
