@@ -75,6 +75,7 @@ import type { Definitions } from './local/definitions.ts'
 import { LocalState } from './local/local-state.ts'
 import { Registrations } from './local/registrations.ts'
 import { ForcedLeaves } from './members/forced-leaves.ts'
+import { LivenessCheck } from './members/liveness-check.ts'
 import { poolState } from './members/pool-state.ts'
 import { Pools } from './members/pools.ts'
 import { agentMetrics } from './metrics/agent-metrics.ts'
@@ -93,6 +94,7 @@ import { type AgentParts, ClusterSecuritySetup } from './security/security-setup
 import { unprotected } from './security/unprotected.ts'
 import { ServerRole } from './server-role.ts'
 import { Operator } from './servers/operator.ts'
+import { loadLastLeaderTime } from './servers/outage-recorder.ts'
 import { setAbandonedLogAside } from './storage/abandoned-log.ts'
 import { openReplica } from './storage/damaged-log.ts'
 import { expectMatchingLog, type NodeFile, openNodeFile } from './storage/node-file.ts'
@@ -121,6 +123,7 @@ export class Agent implements AgentApi {
   readonly #forward: Forward
   readonly #pools: Pools
   readonly #forcedLeaves: ForcedLeaves
+  readonly #liveness: LivenessCheck
   readonly #localState: LocalState
   readonly #antiEntropy: AntiEntropy
   readonly local: LocalApi
@@ -175,10 +178,11 @@ export class Agent implements AgentApi {
     const keyrings = await openKeyrings(io, options)
     const tokens = await openTokens(io, options)
     const replica = options.server ? await openServerLog(io, options, nodeFile, store) : undefined
+    const lastLeaderAt = options.server ? await loadLastLeaderTime(io) : 0
     await nodeFile.saveId()
     await Snapshots.clear(io)
     const start = await startKind(io, options.bootId)
-    const agent = new Agent(io, options, { nodeFile, store, localState, keyrings, tokens, replica })
+    const agent = new Agent(io, options, { nodeFile, store, localState, keyrings, tokens, replica, lastLeaderAt })
     agent.containers.begin(start)
     if (start === 'alone' || start === 'uncertain') agent.containerReport.trustStoredReport()
     agent.#start()
@@ -186,7 +190,7 @@ export class Agent implements AgentApi {
   }
 
   private constructor(io: Io, options: AgentOptions, opened: OpenedState) {
-    const { nodeFile, store, localState, keyrings, tokens, replica } = opened
+    const { nodeFile, store, localState, keyrings, tokens, replica, lastLeaderAt } = opened
     const { name, datacenter, server } = options
     const deadlines = this.#deadlines
     this.#io = io
@@ -223,6 +227,7 @@ export class Agent implements AgentApi {
     const pools = new Pools({ io, deadlines, nodeFile, keyrings, agent: options, level, replication, restart, onEvent })
     this.#pools = pools
     this.#forcedLeaves = new ForcedLeaves(io, deadlines, pools)
+    this.#liveness = new LivenessCheck(io.clock, deadlines, pools.lan)
     this.keys = openKeyRotation({ io, deadlines, agent: options, pools, keyrings })
 
     const { acl } = this
@@ -280,7 +285,7 @@ export class Agent implements AgentApi {
       new ServerRole({
         ...{ io, deadlines, rpc, nodeFile, store, replica, replication, forward, pools, acl, datacenters, read },
         agent: options,
-        restart: this.#restart.resolve,
+        ...{ restart, lastLeaderAt },
       })
     const { leaderLoop } = this.#server ?? {}
     const operator = new Operator({
@@ -475,6 +480,10 @@ export class Agent implements AgentApi {
     return this.#pools.members(pool)
   }
 
+  unresponsiveMembers(): Promise<NodeName[]> {
+    return this.#liveness.unresponsive()
+  }
+
   poolState(): PoolState {
     return poolState(this.#pools)
   }
@@ -639,6 +648,7 @@ interface OpenedState {
   tokens: AgentTokens
   /** The replica; on servers only. */
   replica: Replica | undefined
+  lastLeaderAt: Millis
 }
 
 /** On a non-server agent, clients need the permissions that the servers demand, whatever its own configuration says. */

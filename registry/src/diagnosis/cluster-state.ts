@@ -117,11 +117,13 @@ export function clusterState(api: ClusterApi, hidesOutput = false): ClusterState
 /**
  * `clusterState` in steps of one host each, so that thousands of instances hold up no other request.
  * @param catalog that does not change meanwhile
+ * @param lan the members, if the caller knows their status better than gossip
  */
 export function* clusterStateSteps(
   api: ClusterApi,
   catalog: Pick<CatalogReads, 'nodes' | 'node'>,
   hidesOutput = false,
+  lan: readonly Member[] = api.members('lan'),
 ): Generator<undefined, ClusterState> {
   const leader = api.leader()
   const onlyPassing = api.configuration().DNSOnlyPassing === true
@@ -132,7 +134,7 @@ export function* clusterStateSteps(
     hasLeader: leader !== '',
     spellings: new Map<string, ServiceName>(),
   }
-  const members = new Map(api.members('lan').map((member) => [caseFolded(member.name), member]))
+  const members = new Map(lan.map((member) => [caseFolded(member.name), member]))
   const agents = agentFormats([...members.values()], { servers: [] })
   const builds = new Map(agents.map(({ name, build }) => [caseFolded(name), build]))
   const nodes = catalog.nodes().value
@@ -163,7 +165,7 @@ export function* clusterStateSteps(
     hosts,
     services,
     projects: projectStates(hosts, api.view.containerReports().value, leader !== ''),
-    servers: serverCounts(api, catalog),
+    servers: serverCounts(api, catalog, lan),
     hasLeader: leader !== '',
     isolation: refusals.length > 0 ? undefined : isolation,
     ownAddress: api.identity.address,
@@ -315,9 +317,12 @@ export const hidesHosts = (view: Pick<CatalogReads, 'nodes'>): boolean => view.n
 export const hidesRows = (view: ClusterApi['view']): boolean =>
   hidesHosts(view) || view.services().leftOut === true || view.containerReports().leftOut === true
 
-export function serverCounts(api: ClusterApi, catalog: Pick<CatalogReads, 'nodes' | 'node'>): ServerCounts {
+export function serverCounts(
+  api: ClusterApi,
+  catalog: Pick<CatalogReads, 'nodes' | 'node'>,
+  members: readonly Member[] = api.members('lan'),
+): ServerCounts {
   const voters = api.peers()
-  const members = api.members('lan')
   const byAddress = membersByRpcAddress(members)
   const away = voters.flatMap((address) => {
     const name = byAddress.get(address)?.name ?? serverNameAt(catalog, address)
@@ -338,10 +343,10 @@ export function serverNameAt(catalog: Pick<CatalogReads, 'nodes' | 'node'>, addr
   return catalog.nodes().value.find(isThere)?.name
 }
 
-/** When a host was lost, or a check turned, as far as the log of events goes back. */
+/** When a host was lost, or a check turned. Undefined unless the last event about the subject led to its present state. */
 export class ChangeTimes {
   readonly #events: Iterable<ClusterEvent>
-  #times: Map<string, number> | undefined
+  #lastEvents: Map<string, ClusterEvent> | undefined
 
   constructor(view: EventReads) {
     this.#events = view.clusterEvents().value
@@ -349,37 +354,45 @@ export class ChangeTimes {
 
   /** When the host was lost; wall clock. */
   hostLost({ name }: Node): number | undefined {
-    return this.#all.get(keyOf(name, ''))
+    const event = this.#last(name, membership)
+    return event?.kind === 'member-failed' ? event.at : undefined
   }
 
-  checkTurned({ node, id }: Check): number | undefined {
-    return this.#all.get(keyOf(node, id))
+  checkTurned({ node, id, status, createIndex, modifyIndex }: Check): number | undefined {
+    const event = this.#last(node, id)
+    if (event === undefined || event.index < createIndex) return undefined
+    if (event.kind !== 'maintenance' && event.status !== status) return undefined
+    const mayBeSkipped = event.index < Math.min(modifyIndex, this.#last('', skipped)?.index ?? 0)
+    return mayBeSkipped ? undefined : event.at
   }
 
-  /** Since when a check waits for a container's start. That is no event, so: its registration or its last change. */
-  startBegan(check: Check): number {
-    const registered = this.#all.get(keyOf(check.node, registration(check.serviceId)))
-    return Math.max(registered ?? Number.NEGATIVE_INFINITY, this.checkTurned(check) ?? Number.NEGATIVE_INFINITY)
+  /** The earliest time since which a check can have waited for a container's start, which is no event. */
+  startBegan({ node, id, serviceId }: Check): number {
+    const events = [this.#last(node, registration(serviceId)), this.#last(node, id)]
+    return Math.max(...events.map((event) => event?.at ?? Number.NEGATIVE_INFINITY))
   }
 
   /** The events are read only when something is wrong. */
-  get #all(): ReadonlyMap<string, number> {
-    if (this.#times !== undefined) return this.#times
-    this.#times = new Map()
-    for (const event of this.#events) {
-      const { kind, instance } = event
-      const check =
-        kind === 'maintenance'
-          ? maintenanceCheck(instance)
-          : kind === 'service-registered'
-            ? registration(instance)
-            : event.check
-      if (kind !== 'member-failed' && check === '') continue
-      const key = keyOf(event.node, check)
-      if (!this.#times.has(key)) this.#times.set(key, event.at)
+  #last(node: string, subject: string): ClusterEvent | undefined {
+    if (this.#lastEvents === undefined) {
+      this.#lastEvents = new Map()
+      for (const event of this.#events) {
+        const key = keyOf(event.node, subjectOf(event))
+        if (!this.#lastEvents.has(key)) this.#lastEvents.set(key, event)
+      }
     }
-    return this.#times
+    return this.#lastEvents.get(keyOf(node, subject))
   }
+}
+
+/** Subjects other than check ids. */
+const [membership, skipped] = ['\0\0member', '\0\0skipped']
+
+function subjectOf({ kind, instance, check }: ClusterEvent): string {
+  if (kind.startsWith('member-')) return membership
+  if (kind === 'events-skipped') return skipped
+  if (kind === 'maintenance') return maintenanceCheck(instance)
+  return kind === 'service-registered' ? registration(instance) : check
 }
 
 const maintenanceCheck = (instance: string) =>
