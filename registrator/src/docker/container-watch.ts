@@ -27,7 +27,7 @@ import { type SwarmService, swarmServiceId } from './swarm.ts'
 interface WatchOptions {
   engine: Engine
   log: Log
-  metrics: Metrics
+  metrics: Pick<Metrics, 'events' | 'streamEnds'>
   clock: () => Millis
   /** Keep the whole inspect response of each container, which takes ten times the memory of the rest. */
   keepInspected: boolean

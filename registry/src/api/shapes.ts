@@ -4,7 +4,7 @@
  */
 import type { CheckStatus } from '../model.ts'
 import type { NamingScheme } from './container-meta.ts'
-import type { ProjectShape } from './project-shapes.ts'
+import type { ProjectServiceShape, ProjectShape } from './project-shapes.ts'
 
 export interface KvPairShape {
   Key: string
@@ -508,6 +508,8 @@ export interface ServiceInstancesShape extends KnownServersShape {
   NearNames: string[]
   /** When there is no such service: its last event with its age, or ''. Absent from older agents. */
   LastEvent?: string
+  /** If there is no such service: the service of a multi-host project that has the name, or null. Absent in a cluster without projects. */
+  InProject?: { Project: string; Service: ProjectServiceShape } | null
   /** There are instances that the token of the request may not read. */
   ResultsFilteredByACLs: boolean
 }

@@ -43,7 +43,7 @@ const commandTopics: readonly CommandTopic[] = [
       ['status', 'Show cluster health and any problems'],
       ['services', 'List services, their hosts and their health'],
       ['dns NAME', 'Resolve a name and explain why any instances are excluded'],
-      ['projects [NAME]', 'List multi-host Compose projects, or the containers of a project'],
+      ['projects', 'List multi-host Compose projects; add NAME for its containers'],
       ['wait NAME', 'Wait until a service has a healthy instance'],
       ['kv get KEY', 'Print the value of a key, or list keys with -keys'],
       ['kv get -watch KEY', 'Print the value of a key each time it changes'],

@@ -4,6 +4,7 @@
  */
 
 import { dnsFacts } from '../agent/dns-facts.ts'
+import { catalogSpelling } from '../api/container-reports.ts'
 import { consulPort } from '../api/port-names.ts'
 import { shownTag } from '../api/secrets.ts'
 import type { ServiceInstancesShape } from '../api/shapes.ts'
@@ -13,7 +14,7 @@ import type { Instance } from '../model.ts'
 import { caseFolded } from '../store/table.ts'
 import type { EventReads } from '../store/view.ts'
 import type { ClusterApi, ServiceCounts } from './cluster-state.ts'
-import { ChangeTimes } from './cluster-state.ts'
+import { ChangeTimes, clusterState, mayHaveProjects } from './cluster-state.ts'
 import { dnsNames } from './dns-names.ts'
 import { eventSentence } from './event-sentence.ts'
 import { serviceHeadline } from './headline.ts'
@@ -24,6 +25,7 @@ import { nearNames } from './near-names.ts'
 import { outputLine } from './output-line.ts'
 import { time } from './phrase.ts'
 import { plainText } from './plain-text.ts'
+import { projectShape } from './projects/project-shapes.ts'
 
 /** @param asked the service's name, in any case @param now wall clock */
 export function serviceStatus(api: ClusterApi, asked: string, now: number): ServiceInstancesShape {
@@ -34,6 +36,13 @@ export function serviceStatus(api: ClusterApi, asked: string, now: number): Serv
   const answering = new Set(instances.filter((instance) => isHealthy(instance, onlyPassing)))
   const name = instances[0]?.service.name ?? asked
   const times = new ChangeTimes(view)
+  const projects = instances.length === 0 && mayHaveProjects(view) ? clusterState(api).projects.map(projectShape) : []
+  const ofProjects = projects.flatMap(({ Name, Services }) => Services.map((Service) => ({ Project: Name, Service })))
+  const inProject =
+    ofProjects.find(({ Service }) => Service.QualifiedName === asked) ??
+    ofProjects.find(({ Service }) => catalogSpelling(Service.QualifiedName) === catalogSpelling(asked))
+  const names = () =>
+    new Set([...view.services().value.keys(), ...ofProjects.map(({ Service }) => Service.QualifiedName)])
   return {
     ...knownServers(api),
     Time: rfc3339Time(now),
@@ -53,7 +62,8 @@ export function serviceStatus(api: ClusterApi, asked: string, now: number): Serv
       ...instanceShape(each, times),
       Answering: answering.has(each),
     })),
-    NearNames: instances.length > 0 || leftOut ? [] : nearNames(asked, [...view.services().value.keys()]),
+    NearNames: instances.length > 0 || leftOut || inProject ? [] : nearNames(asked, [...names()]),
+    ...(projects.length > 0 && { InProject: inProject ?? null }),
     LastEvent: instances.length > 0 ? '' : lastEvent(view, asked, now),
     ResultsFilteredByACLs: leftOut,
   }

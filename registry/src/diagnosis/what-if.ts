@@ -15,6 +15,7 @@ import {
   type ClusterState,
   clusterStateSteps,
   type HostState,
+  hidesHosts,
   hidesRows,
   membersByRpcAddress,
 } from './cluster-state.ts'

@@ -57,6 +57,7 @@ describe('multi-host projects in commands', () => {
     matchOutput(await type('projects'), 0)
     matchOutput(await type('projects', 'My_Shop'), 0)
     matchOutput(await type('projects', 'my-shop'), 1)
+    assertMentions((await type('services', 'my_shop-db')).output, 'registry projects my_shop')
     const { Services } = JSON.parse((await type('projects', '-format=json', 'my_shop')).output) as ProjectShape
     assert.deepEqual(
       Services.map(({ Containers }) => Containers[0]?.ExitCode),

@@ -6,6 +6,7 @@ import {
   type ReportedContainer,
   reportLimits,
 } from 'registry/container-reports'
+import { parseRfc3339 } from 'registry/go-time'
 import { composeServiceOf } from '../../docker/compose-labels.ts'
 import { type Container, portText } from '../../docker/container.ts'
 
@@ -13,7 +14,7 @@ export type ContainerFacts = Omit<ReportedContainer, 'end' | 'phase'>
 
 const cut = (text: string): string => text.slice(0, reportLimits.text).toWellFormed()
 const few = <Item>(items: readonly Item[]): Item[] => items.slice(0, reportLimits.listItems)
-const timeOf = (text = ''): number => Math.max(0, Date.parse(text) || 0)
+const timeOf = (text = ''): number => Math.max(0, parseRfc3339(text) ?? 0)
 
 /** Undefined if the container belongs to none of the projects. */
 export function containerFacts(container: Container, projects: readonly string[]): ContainerFacts | undefined {

@@ -144,7 +144,7 @@ export class ContainerHistory {
     const isLoop =
       series !== undefined && facts.restarts - series.restarts >= loopRestarts && now - series.startedAt >= gracePeriod
     const phase = phaseOf(facts, container, service, isLoop, now)
-    const isOut = phase === 'looping' || (phase === '' && end !== '' && end !== 'finished')
+    const isOut = phase === 'looping' || phase === 'stalled' || (phase === '' && end !== '' && end !== 'finished')
     if (isOut) service.outage ??= 'recovering'
     const dependencies = [...service.dependencies.values()].sort((one, other) => (one.service < other.service ? -1 : 1))
     return {

@@ -11,7 +11,6 @@ import { Reconciler } from 'registry/reconciler'
 import { ContainerWatch } from '../../docker/container-watch.ts'
 import type { Engine } from '../../docker/engine.ts'
 import type { Log } from '../../log.ts'
-import { Metrics } from '../../metrics.ts'
 import type { Lookup } from '../names/container-names.ts'
 import { ContainerHistory } from './container-history.ts'
 import { FailedLookups } from './failed-lookups.ts'
@@ -53,7 +52,7 @@ export class ContainerReporter {
     this.#watch = new ContainerWatch({
       engine: { ...engine, inspect },
       log,
-      metrics: new Metrics(),
+      metrics: { events: 0, streamEnds: 0 },
       clock,
       keepInspected: false,
       onChange,

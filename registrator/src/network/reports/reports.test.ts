@@ -118,7 +118,7 @@ describe('the history of a project container', () => {
     show(1, next, container('web'))
     assert.equal(show(10_000, next), 'created changing')
     assert.equal(show(gracePeriod, next), 'created stalled')
-    assert.equal(show(1, container('web', { id: 'new', ...starting(20) })), 'running')
+    assert.equal(show(1, container('web', { id: 'new', ...starting(20) })), 'running recovering')
   })
 
   it('continues an outage until the health check passes, but not a short restart', () => {

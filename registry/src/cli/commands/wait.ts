@@ -3,9 +3,9 @@
  * restart, the catalog of an agent without a leader may still list instances that are gone.
  */
 import { containerPhase, markOf } from '../../api/container-meta.ts'
-import type { ProjectShape } from '../../api/project-shapes.ts'
-import type { ServiceEntryShape } from '../../api/shapes.ts'
-import { type Client, nextIndex, type QueryOptions, UnexpectedAnswer } from '../../client/client.ts'
+import type { ProjectServiceShape } from '../../api/project-shapes.ts'
+import type { ServiceEntryShape, ServiceInstancesShape } from '../../api/shapes.ts'
+import { nextIndex, UnexpectedAnswer } from '../../client/client.ts'
 import { follow, pollWait } from '../../client/follow.ts'
 import { durationFlag, timing } from '../../client/node/command-timing.ts'
 import { datacenterFlag } from '../../client/node/connection-flags.ts'
@@ -14,10 +14,10 @@ import { checkText, decidingCheck, withoutTag } from '../../dns/explain/instance
 import { nameFrom, subjectOf } from '../../dns/name.ts'
 import { stringFlag } from '../../formats/typed-flags.ts'
 import { timerDelay } from '../../io/timer-delay.ts'
+import { shortened } from '../../lib/counts.ts'
 import { oneLine } from '../../lib/one-line.ts'
 import type { Index, Millis } from '../../model.ts'
 import { defineCommand, type Invocation, WrongUsage } from '../command.ts'
-import { projectReadiness } from './shared/project-readiness.ts'
 import { abandonedText, type DoubtfulHosts, doubtfulHosts, reasonedInstance } from './shared/service-entries.ts'
 
 /** Longest pause between retries: no query can block until the asked agent, or an instance's, is back. */
@@ -99,20 +99,23 @@ async function awaitAnswer(
     async (before) => {
       const { index, value: entries } = await client.health.service(service, { ...options, ...before?.blocking })
       const hosts = await doubtfulHosts(client, entries)
-      // Containers of projects have no names in DNS. Consul and older agents do not have the endpoint.
-      const mayBeProject = entries.length === 0 && typed === service
-      const { value: projects = [] } =
-        (mayBeProject && (await client.operator.projects(options).catch(() => options.signal.throwIfAborted()))) || {}
+      // Consul and older agents do not have the endpoint.
+      const missing =
+        entries.length > 0
+          ? undefined
+          : await client.operator.instances(service, options).catch(() => signal.throwIfAborted())
+      // The containers of projects have no names under .consul.
+      const inProject = typed === service ? missing?.InProject : undefined
       const value =
         entries.length > 0
           ? best(entries, target, hosts)
-          : (ofProject(projects, service) ?? (await absence(client, service, options)))
+          : (projectReadiness(inProject?.Service) ?? absence(service, missing ?? undefined))
       // An index of 0 would not block.
       const next = Math.max(1, nextIndex(before?.blocking.index ?? 0, index))
       const hasUnconfirmed = hosts.abandoned.size + hosts.unconfirmed.size > 0
       return {
         value,
-        blocking: { index: next, wait: projects.length > 0 ? projectPoll : hasUnconfirmed ? retryMax : pollWait },
+        blocking: { index: next, wait: inProject !== undefined ? projectPoll : hasUnconfirmed ? retryMax : pollWait },
       }
     },
     {
@@ -147,11 +150,6 @@ interface Blocker {
 /** The predicate of the sentence that ends the wait. */
 type Success = { text: string }
 
-function ofProject(projects: readonly ProjectShape[], service: string): Success | Blocker | undefined {
-  const found = projectReadiness(projects, service)
-  return found && (found.isReady ? { text: found.text } : { kind: found.text, text: found.text })
-}
-
 /** An instance that answers, or else the obstacle of one, if possible of one with the tag. */
 function best(entries: readonly ServiceEntryShape[], target: Target, hosts: DoubtfulHosts): Success | Blocker {
   const blockers = entries.map((entry) => blockerOf(entry, target, hosts))
@@ -177,13 +175,26 @@ function blockerOf(entry: ServiceEntryShape, { tag }: Target, hosts: DoubtfulHos
   return { kind: 'port', text }
 }
 
-async function absence(client: Client, service: string, options: QueryOptions): Promise<Blocker> {
-  // Consul and older agents do not have the endpoint.
-  const found = await client.operator.instances(service, options).catch(() => options.signal?.throwIfAborted())
+function absence(service: string, found: ServiceInstancesShape | undefined): Blocker {
   if (found?.ResultsFilteredByACLs) {
     const text = `your token cannot see the service: it needs service:read on "${service}" and node:read on the service's host`
     return { kind: 'hidden', text }
   }
   const event = found?.LastEvent ? ` Last event, ${found.LastEvent}` : ''
   return { kind: 'absent', text: `the service is not registered.${thereAre(found?.NearNames ?? [])}${event}` }
+}
+
+/** Undefined unless the service of a multi-host project has a container. */
+function projectReadiness(service: ProjectServiceShape | undefined): Success | Blocker | undefined {
+  const containers = service?.Containers.filter(({ OneOff }) => !OneOff) ?? []
+  if (service === undefined || containers.length === 0) return undefined
+  const hasFinished = containers.every(({ ExitCode }) => ExitCode === 0)
+  if (service.Job && hasFinished) return { text: `has finished on ${shortened(containers.map(({ Host }) => Host))}` }
+  const ready = service.Job ? undefined : containers.find(({ Status }) => Status === 'passing')
+  if (ready === undefined) {
+    const text = shortened(containers.map(({ Name, Host, Text }) => `${Name} on ${Host} (${Text})`))
+    return { kind: text, text: `no container is ready: ${text}` }
+  }
+  const check = ready.Image === '' ? 'health not reported' : 'no health check'
+  return { text: `${ready.Health === 'healthy' ? 'is healthy' : `is running (${check})`} on ${ready.Host}` }
 }

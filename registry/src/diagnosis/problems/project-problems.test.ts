@@ -156,7 +156,7 @@ describe('a multi-host project', () => {
     register(failing, 'no answer')
     register(stopping, drainingOutput)
     assert.deepEqual([failing.titles(), stopping.titles()], [['critical: my_shop-nginx is down'], []])
-    assert.deepEqual(stopping.whatIf('golden'), ['my_shop-nginx:'])
+    assert.deepEqual(stopping.whatIf('golden'), ['my-shop-nginx:'])
   })
 
   it('loses a host as one problem, which lasts until the services there are ready', () => {

@@ -2,7 +2,7 @@
 import type { Mount, ReportedContainer } from '../../api/container-reports.ts'
 import type { NodeName } from '../../model.ts'
 
-export type ContainerCondition =
+type ContainerCondition =
   | 'unknown'
   | 'healthy'
   | 'running'

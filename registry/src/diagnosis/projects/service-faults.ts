@@ -85,7 +85,7 @@ function faultOf(
 
 const isStopped = ({ state }: ContainerState): boolean => state !== 'created'
 
-export const beside = (container: ContainerState, all: readonly ContainerState[]): ContainerState[] =>
+const beside = (container: ContainerState, all: readonly ContainerState[]): ContainerState[] =>
   all.filter(({ host }) => host === container.host)
 
 /** A container can get into these conditions because a dependency is down. */

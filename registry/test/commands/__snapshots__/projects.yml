@@ -20,5 +20,5 @@ multi-host projects in commands lists projects and their containers, and suggest
     There is no multi-host project named "my-shop". Did you mean my_shop?
 multi-host projects in commands waits until a service is healthy or a job has finished:
   - |
-    Waiting for my_shop-db: my_shop-db-1 on host1: starting
-    Timed out after 500ms waiting for my_shop-db: my_shop-db-1 on host1: starting
+    Waiting for my_shop-db: no container is ready: my_shop-db-1 on host1 (starting)
+    Timed out after 500ms waiting for my_shop-db: no container is ready: my_shop-db-1 on host1 (starting)

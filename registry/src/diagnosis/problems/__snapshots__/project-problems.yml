@@ -61,7 +61,7 @@ a multi-host project has one problem with a stopped proxy:
 a multi-host project has one problem with a stopped server beside a proxy:
   - |-
     api needs attention
-    my_shop-api-1 on golden was stopped (0 seconds ago). A container on the same host that publishes a port may forward requests to api. If you no longer need the container, remove it with docker rm my_shop-api-1, which keeps its named volumes and bind mounts.
+    my_shop-api-1 on golden was stopped (0 seconds ago). A container that publishes a port may forward requests to api. If you no longer need the container, remove it with docker rm my_shop-api-1, which keeps its named volumes and bind mounts.
     golden: docker start my_shop-api-1
 a multi-host project has one problem with one crashed replica:
   - |-

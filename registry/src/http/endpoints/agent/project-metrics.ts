@@ -2,7 +2,7 @@
 import type { ProjectShape } from '../../../api/project-shapes.ts'
 import type { NamedSeries } from './prometheus-page.ts'
 
-export const projectMetrics = {
+const projectMetrics = {
   project_service_ready_containers:
     'Containers of the service that are running, and healthy if they have a health check.',
   project_service_problem: '1 if the service has a problem or a container in an unknown state, otherwise 0.',
