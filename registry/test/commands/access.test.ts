@@ -38,7 +38,7 @@ describe('commands under access control', () => {
 
   it('say when a list is empty because rows were left out', async () => {
     const hidden = await type(['catalog', 'nodes', '-format=json'], '')
-    assert.match(hidden.output, /^\[\]\n.*acl why "GET \/v1\/catalog\/nodes".*\n$/)
+    assert.match(hidden.output, /^\[\]\n.*acl why "GET \/v1\/catalog\/nodes".*\n.*CONSUL_HTTP_TOKEN.*\n.+\n$/)
     for (const words of [['members'], ['catalog', 'nodes'], ['catalog', 'services'], ['status']]) {
       assert.match((await type(words, '')).output, /acl why/)
       assert.doesNotMatch((await type(words)).output, /acl why/)

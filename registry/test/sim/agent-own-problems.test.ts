@@ -36,7 +36,7 @@ async function cluster() {
     return asked
   }
   /** Types one or several commands, and returns the output of the last. */
-  const type = async (line: string, on = 's1', token = management) => {
+  const type = async (line: string, on = 's1', token = management, fails = false) => {
     const door = createServer(async (request, response) => {
       const { method = '', url = '' } = request
       const path = `${url}${url.includes('?') ? '&' : '?'}token=${token}`
@@ -49,7 +49,7 @@ async function cluster() {
       for (const command of line.split('; ')) {
         const words = (command.match(/(?:[^ ']|'[^']*')+/g) ?? []).slice(1).map((word) => word.replaceAll("'", ''))
         const { code, output } = await typed(words, `127.0.0.1:${(door.address() as AddressInfo).port}`)
-        assert.notEqual(code, 1, output)
+        assert.equal(code === 1, fails, output)
         last = output
       }
       return last
@@ -135,7 +135,7 @@ describe('a registration that the catalog refuses', () => {
     matchSnapshot(Title)
     await type(`registry acl policy create -name=hosts -rules='node_prefix "" { policy = "read" }'`)
     const { secret } = await token('registry acl token create -policy-name=hosts')
-    for (const on of ['s1', 'c1']) assert.doesNotMatch(await type('registry status', on, secret), /hidden-/)
+    for (const on of ['s1', 'c1']) assert.doesNotMatch(await type('registry status', on, secret, true), /hidden-/)
   })
 })
 
