@@ -85,6 +85,13 @@ describe('multi-host projects in commands', () => {
     assertMentions(output, 'my-shop-db is healthy on host1', 'my_shop-migrate has finished on host1')
   })
 
+  it('says how to pass a token when it shows nothing without one', async () => {
+    await report({}, 'healthy')
+    const { output } = await typed(['projects'], address, '', { calledAs: 'registry' })
+    assertMentions(output, 'CONSUL_HTTP_TOKEN')
+    assert.doesNotMatch(output, /my_shop/)
+  })
+
   it('hides a service from a token that may not read it', async () => {
     await report(exited('killed', 137), 'killed')
     const Rules = ['node', 'service', 'agent'].map((each) => `${each}_prefix "" { policy = "read" }`).join('\n')

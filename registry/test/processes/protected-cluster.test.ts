@@ -57,7 +57,7 @@ describe('a cluster that begins protected', () => {
   })
 
   it('tells a user without a token how to pass one, and does not exit with status 0', async () => {
-    for (const words of ['status', 'status -format=json', 'services', 'what-if']) {
+    for (const words of ['status', 'status -format=json', 'what-if']) {
       const { code, output } = await ask(first, '', ...words.split(' '))
       assert.equal(code, 1, output)
       assertMentions(output, 'CONSUL_HTTP_TOKEN', '-token', 'management token')

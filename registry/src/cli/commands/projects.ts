@@ -24,6 +24,7 @@ Exits with status 1 if there is no project with that name. To check for problems
     $ registry projects
     $ registry projects blog`,
   errorPrefix: 'Error reading the projects',
+  reportsHiddenRows: true,
   flags: [datacenterFlag, formatFlag],
   async run(call) {
     const { client, args, out, err, style } = call

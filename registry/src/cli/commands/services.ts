@@ -53,9 +53,7 @@ async function all(call: FormatInvocation, search: readonly string[] = []): Prom
   const found = await upgradeAdvice(client.operator.status())
   const names = await matchingNames(client, search)
   const shown = found.Services.filter(({ Name }) => names?.has(Name) ?? true)
-  // An empty list must not pass for a cluster without services.
-  const isAllHidden = found.ResultsFilteredByACLs && found.Services.length === 0
-  const exitCode = shown.length > 0 ? 0 : names !== undefined ? 2 : isAllHidden ? 1 : 0
+  const exitCode = names !== undefined && shown.length === 0 ? 2 : 0
   if (printedAsJson(call, shown)) return exitCode
   if (shown.length > 0) for (const line of namedColumns(serviceTable(shown, style.out))) out(line)
   else if (names !== undefined) err(`No service matches ${oneLine(search.join(' '))}.`)

@@ -79,9 +79,15 @@ Exits with status 2 if a problem needs attention, or with status 1 if the status
 })
 
 /** A token that may see no host or no service must not make a script believe that all is well. */
-function exitCodeOf({ Problems, Hosts, Services, ResultsFilteredByACLs }: ClusterStatusShape): 0 | 1 | 2 {
+function exitCodeOf({
+  Problems,
+  Hosts,
+  Services,
+  Projects = [],
+  ResultsFilteredByACLs,
+}: ClusterStatusShape): 0 | 1 | 2 {
   if (Problems.length > 0) return 2
-  return ResultsFilteredByACLs && (Hosts.length === 0 || Services.length === 0) ? 1 : 0
+  return ResultsFilteredByACLs && (Hosts.length === 0 || Services.length + Projects.length === 0) ? 1 : 0
 }
 
 /** The servers only seem to be away to an agent that they do not let in. */
