@@ -19,7 +19,7 @@ import type { AccessControl } from './acl/access-control.ts'
 import type { ContainerReportApi } from './agent-api.ts'
 import type { Replication } from './rpc/replication.ts'
 
-const compareInterval: Millis = 1_000
+const checkInterval: Millis = 1_000
 const retryInterval: Millis = 2_000
 /** Keeps a command far below the size limit of a log entry. */
 const containersPerWrite = 30
@@ -39,6 +39,8 @@ export class ContainerReportSync implements ContainerReportApi {
   #expiresAt: Millis = Number.NEGATIVE_INFINITY
   #dueAt: Millis = 0
   #isWriting = false
+  /** The stored report that was found equal to `#report`. */
+  #equalReport: HostReport | undefined
 
   constructor(options: ContainerReportSyncOptions) {
     this.#options = options
@@ -52,6 +54,7 @@ export class ContainerReportSync implements ContainerReportApi {
   set(report: ContainerReport): void {
     const now = this.#options.io.clock.now()
     this.#report = report
+    this.#equalReport = undefined
     this.#expiresAt = now + reportLease
     this.#dueAt = now
     this.tick(now)
@@ -65,7 +68,7 @@ export class ContainerReportSync implements ContainerReportApi {
   tick(now: Millis): void {
     const { io, view, replication, acl, write } = this.#options
     if (now < this.#dueAt || this.#isWriting || view.level < containerReportsFormat || replication.leader === '') return
-    this.#dueAt = now + compareInterval
+    this.#dueAt = now + checkInterval
     const command = now < this.#expiresAt ? this.#update() : this.#expiry()
     if (command === undefined) return
     this.#isWriting = true
@@ -90,18 +93,19 @@ export class ContainerReportSync implements ContainerReportApi {
     const { view, node } = this.#options
     const stored = this.#stored
     if (this.#report === undefined || (stored === undefined && this.#report.projects.length === 0)) return undefined
+    const isCurrent = stored !== undefined && isReportCurrent(stored, view.nodeChecks(node).value)
+    if (isCurrent && stored === this.#equalReport) return undefined
     const { projects, containers } = this.#report
     const known = new Map(stored?.containers.map((each) => [each.id, each]))
     const changed = containers.filter((each) => !isDeepStrictEqual(each, known.get(each.id)))
     for (const { id } of containers) known.delete(id)
     const isSame = changed.length + known.size === 0 && isDeepStrictEqual(projects, stored?.projects)
-    if (isSame && stored !== undefined && isReportCurrent(stored, view.nodeChecks(node).value)) return undefined
-    if (view.node(node).value === undefined) return undefined
-    const isComplete = changed.length <= containersPerWrite
+    if (isSame) this.#equalReport = stored
+    if ((isSame && isCurrent) || view.node(node).value === undefined) return undefined
     return {
       ...{ type: 'containers.update', node, projects, removed: [...known.keys()] },
       containers: changed.slice(0, containersPerWrite),
-      isConfirmed: isComplete || (stored !== undefined && isReportCurrent(stored, view.nodeChecks(node).value)),
+      isConfirmed: isCurrent || changed.length <= containersPerWrite,
     }
   }
 

@@ -27,8 +27,8 @@ interface ReporterOptions {
 /** The interval between two calls of `tick`. Docker's events within it share one report. */
 export const reporterTick: Millis = 500
 const repeatInterval: Millis = reportLease / 4
-/** How often Docker's list is read without an event. Docker sends none for a container that it only creates. */
-const refreshInterval: Millis = 2_000
+/** The interval between two rounds without an event. `ContainerWatch` asks a quiet Docker less often. */
+const refreshInterval: Millis = repeatInterval / 2
 
 export class ContainerReporter {
   readonly #options: ReporterOptions

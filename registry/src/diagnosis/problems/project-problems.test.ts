@@ -53,8 +53,8 @@ describe('a multi-host project', () => {
   const harmless: Record<string, Record<string, Changes | null>> = {
     'stateless replicas and a finished job': {},
     'a job that another service lists in depends_on': { 'host2/web': needs('started', 'migrate') },
-    'a running job': {
-      'host2/migrate': reported('migrate', { health: '' }),
+    "a running job that fails its image's health check": {
+      'host2/migrate': reported('migrate', unhealthy),
       'host2/web': { ...created, ...needs('completed', 'migrate') },
     },
     'a container in a deployment': { 'host3/db': { ...created, phase: 'changing' } },

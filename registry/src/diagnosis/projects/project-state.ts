@@ -126,7 +126,8 @@ function servicesOf(all: readonly ContainerState[]): ProjectService[] {
     // `depends_on` without a condition is common for jobs, so it does not show that a service must keep running.
     const isServer = containers.some(isEntryPoint) || uses.some(({ kind }) => kind === 'healthy' || kind === 'lookup')
     const isJob =
-      uses.some(({ kind }) => kind === 'completed') || (!isServer && containers.every(({ end }) => end === 'finished'))
+      uses.some(({ kind }) => kind === 'completed') ||
+      (!isServer && containers.every(({ state, end }) => state === 'exited' && end === 'finished'))
     const own = needs.filter(({ client }) => containers.includes(client))
     return {
       ...{ project, name, qualifiedName: qualifiedName({ project, service: name }), containers, isJob },

@@ -43,7 +43,8 @@ function faultOf(
   others: readonly ContainerState[],
 ): ServiceFault | undefined {
   const serving = containers.filter(isServing)
-  const failed = containers.filter(hasFailed)
+  // A job often inherits the health check of a server's image.
+  const failed = containers.filter((each) => hasFailed(each) && !(isJob && each.condition === 'unhealthy'))
   const idle = isJob ? [] : containers.filter((each) => isIdle(each) && !each.isBasic)
   const isNeeded = dependents.length > 0
   const found = (kind: ServiceFault['kind'], tone: ServiceFault['tone'], culprits: ContainerState[]) =>
