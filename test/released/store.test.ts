@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
 import { pack } from 'msgpackr/pack'
-import { type Command, dated, encodeCommand, type Result } from '../../registry/src/store/command.ts'
+import { type Command, dated, encodeCommand, type Result, requiredFormat } from '../../registry/src/store/command.ts'
 import { writtenResult } from '../../registry/src/store/kv/value-encoding.ts'
 import type { Operation } from '../../registry/src/store/operation.ts'
 import { Store } from '../../registry/src/store/store.ts'
@@ -90,7 +90,7 @@ for (const { commit, level } of releases) {
           fc.property(anyLog, (commands) => {
             const log = new SharedLog(released, level)
             log.apply({ type: 'level.set', level })
-            for (const each of commands) if (each.type !== 'level.set') log.apply(each)
+            for (const each of commands) if (each.type !== 'level.set' && requiredFormat(each) <= level) log.apply(each)
             log.exchange()
           }),
           { numRuns: byEffort(40, 200) },

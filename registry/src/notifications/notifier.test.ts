@@ -138,6 +138,17 @@ describe('messages about problems', () => {
     )
   })
 
+  it('leave out a problem that was hidden behind another problem, and ends soon after it', () => {
+    const teller = new Teller()
+    teller.pass(5 * second, redis)
+    teller.covered.add(redis.id)
+    teller.pass(10 * minute, { ...redis, id: 'silent/hosts/host3' })
+    teller.covered.clear()
+    teller.pass(10 * second, redis)
+    teller.pass(5 * minute)
+    assert.deepEqual(teller.told, ['new silent/hosts/host3', 'over silent/hosts/host3 after 600 s'])
+  })
+
   it('wait for a receiver that is away, with growing pauses, and lose nothing', () => {
     const teller = new Teller()
     teller.isAway = true

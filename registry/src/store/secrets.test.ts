@@ -23,7 +23,8 @@ describe('a store without secrets', () => {
           const index = server.next++
           const result = server.store.apply(index, data)
           if (at < joinsAt) continue
-          if (command.type === 'level.set' && observer.level < newestFormat) {
+          const hasMissedEntries = at === joinsAt && at > 0
+          if (command.type === 'level.set' && observer.level < newestFormat && !hasMissedEntries) {
             observer.apply(index, data)
             observer.forgetSecrets(sha256)
             continue

@@ -1,4 +1,5 @@
 /** Building blocks of the store's tests: sample rows, arbitrary commands that often affect the same rows, and questions. */
+
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
 import {
@@ -26,6 +27,7 @@ import type { Operation } from '../../src/store/operation.ts'
 import { type ReplacementPair, type ReplacementRow, replacementRows } from '../../src/store/replacement.ts'
 import { encodeCommand, Store } from '../../src/store/store.ts'
 import type { Indexed, StoreView, Topic } from '../../src/store/view.ts'
+import { exited, reported } from '../reported-containers.ts'
 
 export function node(name: string, changes: Partial<NodeDefinition> = {}): NodeDefinition {
   return { id: '', name, address: '10.0.0.1', datacenter: 'dc1', taggedAddresses: null, meta: null, ...changes }
@@ -588,11 +590,25 @@ const commandWithSecrets: fc.Arbitrary<Command> = fc.oneof(
   ),
 )
 
+const reportCommand: fc.Arbitrary<Command> = fc.record({
+  type: fc.constant('containers.update' as const),
+  at: fc.nat(),
+  node: nodeName,
+  projects: fc.subarray(['my_shop', 'wiki']),
+  isConfirmed: fc.boolean(),
+  containers: fc.subarray([
+    reported('db'),
+    reported('db', exited('killed', 137)),
+    reported('web', { project: 'wiki' }),
+  ]),
+  removed: fc.subarray([reported('db').id]),
+})
+
 /** Logs of a cluster at any level: the commands of the newest one come only after it has risen. */
 export const anyLog: fc.Arbitrary<Command[]> = fc.oneof(
   fc.array(anyCommand, { maxLength: 60 }),
   fc
-    .array(fc.oneof(anyCommand, aclCommand, aclCommand, commandWithSecrets), { maxLength: 60 })
+    .array(fc.oneof(anyCommand, aclCommand, aclCommand, commandWithSecrets, reportCommand), { maxLength: 60 })
     .map((commands): Command[] => [{ type: 'level.set', level: newestFormat }, ...commands]),
 )
 
