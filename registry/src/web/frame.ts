@@ -65,7 +65,7 @@ export function body(page: Page, section: Section | undefined, state: FrameState
   return html`<a class="skip" href="${shown.address}#main">Skip to content</a>
 <header><a class="brand" href="./">Rollcall</a>
 <nav aria-label="Pages"><ul>${names.map(link)}</ul></nav>
-<form role="search" action="search" data-live><input type="hidden" name="go" value="1"><input type="search" name="q" value="${shown.search}" placeholder="Search" aria-label="Search services, hosts, tags and keys" aria-keyshortcuts="/" autocomplete="off" spellcheck="false"></form>
+<form role="search" action="search" data-live><input type="hidden" name="go" value="1"><input type="search" name="q" value="${shown.search}" placeholder="Search" aria-label="Search projects, services, hosts, tags and keys" aria-keyshortcuts="/" autocomplete="off" spellcheck="false"></form>
 <p class="live" id="live" role="status" data-build="${build}"><span id="connection"></span>${datacenter}<span class="wide">${leaderText(state)}</span></p>${reader && readerLink(reader, shown)}</header>
 ${staleness(state, section)}${section !== undefined && reader && limits(reader, shown)}
 <aside class="notice bad" id="lost" aria-label="Connection" data-own hidden>${mark('bad')} <span><strong role="alert">${state.agent} is not responding.</strong> Last updated <span class="age"></span> ago. This page will reconnect automatically.</span></aside>

@@ -13,6 +13,7 @@ import type { WebServices } from './web-options.ts'
 /** The links of the navigation, in their order: name and path. */
 export const sections = {
   Overview: '',
+  Projects: 'projects',
   Services: 'services',
   Hosts: 'hosts',
   Keys: 'keys',

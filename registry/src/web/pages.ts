@@ -11,6 +11,8 @@ import { hostPage } from './pages/host/host.ts'
 import { hostsPage } from './pages/hosts/hosts.ts'
 import { keyActionsPage, keysPage } from './pages/keys/keys-page.ts'
 import { overviewPage } from './pages/overview/overview.ts'
+import { projectPage } from './pages/projects/project.ts'
+import { projectsPage } from './pages/projects/projects.ts'
 import { searchPage } from './pages/search.ts'
 import { servicePage } from './pages/service/service.ts'
 import { servicesPage } from './pages/services/services.ts'
@@ -21,6 +23,8 @@ import { signInPage } from './pages/sign-in/sign-in.ts'
 /** The pages, looked up by `path`. `sections` in `page.ts` orders the navigation. */
 export const pages: readonly PageDefinition[] = [
   overviewPage,
+  projectsPage,
+  projectPage,
   servicesPage,
   servicePage,
   hostsPage,

@@ -1,5 +1,12 @@
 /** Where each page is seen in its states. */
-import { address, hostAddress, keyAddress, serviceAddress, sessionAddress } from '../../src/diagnosis/links.ts'
+import {
+  address,
+  hostAddress,
+  keyAddress,
+  projectAddress,
+  serviceAddress,
+  sessionAddress,
+} from '../../src/diagnosis/links.ts'
 import { hostileName, longName, oddName, type SampleCluster } from './sample-cluster.ts'
 
 /** Addresses by the page's path in `pages.ts`. The first shows the page in its usual state. */
@@ -7,6 +14,13 @@ type Addresses = Readonly<Record<string, readonly [string, ...string[]]>>
 
 export const addressesIn = ({ session, keys, cluster }: SampleCluster): Addresses => ({
   '': [''],
+  projects: ['projects'],
+  'projects/:name': [
+    projectAddress('shop'),
+    projectAddress('blog'),
+    address(projectAddress('shop'), { q: hostileName }),
+    projectAddress(`no ${hostileName}`),
+  ],
   services: [
     'services',
     address('services', { q: 'tag:v1', sort: 'instances' }),

@@ -29,7 +29,7 @@ export function everyPage(site: () => Site): void {
     const visitor = await Visitor.arrive(site().browser)
     const page = await visitor.open(site().agent, '')
     const names = await page.locator('header nav a').allTextContents()
-    assert.equal(names.length, 7)
+    assert.equal(names.length, 8)
     for (const name of names) {
       await page.locator('header nav').getByText(name, { exact: true }).click()
       await page.locator('header nav [aria-current]', { hasText: name }).waitFor()

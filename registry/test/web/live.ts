@@ -4,6 +4,7 @@ import type { Page } from 'playwright-core'
 import { until } from '../../../test/until.ts'
 import { lookFaults } from './look-faults.ts'
 import { register } from './sample-cluster.ts'
+import { blog, killed } from './sample-projects.ts'
 import type { Site } from './site.ts'
 import { StreamCounter } from './stream-counter.ts'
 import { connected, urlOf, Visitor } from './visitor.ts'
@@ -96,6 +97,30 @@ export function live(site: () => Site): void {
     await site().sample.cluster.settled()
     await register(host, { Name: 'after-the-return', Port: 5005 })
     await shows(page, 'after-the-return')
+  })
+
+  it('follows a project from healthy to a dead database to a dead host', async () => {
+    const { agent, sample } = site()
+    const host = sample.cluster.host(3)
+    const page = await visitor.open(agent, 'projects/blog')
+    const state = (text: RegExp) => page.locator('[id="container-host3/blog-db-1"] td', { hasText: text }).waitFor()
+    const problem = (text: string) => page.locator('.problems > li', { hasText: text })
+    await connected(page)
+    await state(/^✓ healthy/)
+    await sample.projects.report(host, blog({ db: killed }).host3)
+    await state(/^✕ killed/)
+    await problem('blog-db is down').getByRole('button', { name: 'docker logs --tail 20 blog-db-1' }).waitFor()
+    await page.locator('.diagram g.bad', { hasText: 'db' }).waitFor()
+    await host.process?.signal('SIGKILL')
+    await state(/^\? unknown/)
+    await problem('host3 is unreachable').waitFor()
+    await page.locator('.diagram g.unknown', { hasText: 'db on host3' }).waitFor()
+    assert.deepEqual(await page.locator('.containers th a').allTextContents(), ['host1', 'host2', 'host3'])
+    assert.deepEqual(visitor.complaints, [])
+    host.start('-server')
+    await sample.cluster.settled()
+    await sample.projects.report(host, blog().host3)
+    await state(/^✓ healthy/)
   })
 
   it('takes one stream for eight tabs', async () => {

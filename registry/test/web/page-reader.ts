@@ -1,6 +1,7 @@
 /** Reads pages of the web page as a person does: the text of `<main>`, from one store without a cluster. */
 import assert from 'node:assert/strict'
 import type { AgentApi } from '../../src/agent/agent-api.ts'
+import type { ReportedContainer } from '../../src/api/container-reports.ts'
 import type { CheckResult, Member, NodeName, ServiceDefinition } from '../../src/model.ts'
 import { serfHealthId } from '../../src/model.ts'
 import { PageRenderer, type RenderedPage } from '../../src/web/page-renderer.ts'
@@ -9,6 +10,7 @@ import { SingleNode } from '../api/single-node.ts'
 import { check as sampleCheck, service as sampleService } from '../store/samples.ts'
 import { pageDns } from './page-dns.ts'
 import { type PageWords, pageWords, plainText } from './page-words.ts'
+import { reportCommand } from './sample-projects.ts'
 
 type RegisteredCheck = Partial<CheckResult> & Pick<CheckResult, 'id'>
 
@@ -67,6 +69,25 @@ export class PageReader {
         checks: own.map((check) => checkResult(check, service.id)),
       })
     }
+  }
+
+  /** Registers the hosts, and stores their reports of project containers. */
+  report(hosts: Readonly<Record<NodeName, readonly ReportedContainer[]>>): void {
+    for (const [name, containers] of Object.entries(hosts)) {
+      if (this.node.store.node(name).value === undefined) this.register({ name })
+      const tags = { role: 'node', id: name, dc: 'dc1' }
+      const others = this.api.members('lan').filter((each) => each.name !== name)
+      const member: Member = { name, address: { host: '10.0.0.9', port: 8301 }, status: 'alive', tags, incarnation: 1 }
+      Object.assign(this.api, { members: () => [...others, member] })
+      this.node.apply(reportCommand(name, containers))
+    }
+  }
+
+  /** Makes a host of `report` unreachable. */
+  fail(name: NodeName): void {
+    const members = this.api.members('lan').map((each) => (each.name === name ? { ...each, status: 'failed' } : each))
+    Object.assign(this.api, { members: () => members })
+    this.register({ name, serfHealth: 'critical' })
   }
 
   /** The text between the tags, with single spaces. */

@@ -5,6 +5,8 @@
 import { fileURLToPath } from 'node:url'
 import { DaemonDouble } from '../../../registrator/test/daemon-double.ts'
 import { Cluster, freshAddresses, Host, Process, until } from '../processes/cluster.ts'
+import { ProjectReporter } from './project-reporter.ts'
+import { blog, killed, needs, projectContainer } from './sample-projects.ts'
 
 const registrator = fileURLToPath(new URL('../../../registrator/src/main.ts', import.meta.url))
 
@@ -30,12 +32,22 @@ const values: Readonly<Record<string, string | Uint8Array>> = {
   greeting: 'hello',
 }
 
+/** The containers on host1 of a project whose database is on the host that failed. */
+const shop = [
+  projectContainer('shop', hostileName, { image: hostileName, dependencies: needs('db', longName), restarts: 3 }),
+  projectContainer('shop', longName, {
+    ...{ ...killed, image: longName, urls: [`https://${longName}example.com`] },
+    mounts: [1, 2, 3, 4].map((at) => ({ type: 'bind', source: `/${longName}`, target: `/${at}`, isWritable: false })),
+  }),
+]
+
 const check = (status: string, output = '') => ({ TTL: '1h', Status: status, Name: 'answers', Notes: output })
 
 export class SampleCluster {
   readonly cluster = new Cluster(3)
   /** Its services are in the catalog, and it does not answer. */
   readonly lost = new Host('host4', freshAddresses(1)[0]!, this.cluster.folder)
+  readonly projects = new ProjectReporter()
   readonly #daemon = new DaemonDouble()
   #registrator: Process | undefined
   /** The id of one that holds a lock. */
@@ -49,7 +61,16 @@ export class SampleCluster {
     await until('the fourth agent to serve', () => this.lost.leader())
     await register(this.lost, { Name: 'web', ID: 'web-4', Port: 8080, Check: check('passing') })
     await until('its service in the catalog', async () => (await instances(one, 'web')) === 1)
+    await this.projects.report(this.lost, [projectContainer('shop', 'db')])
+    await until(
+      'its container in the project',
+      async () => (await one.json<unknown[]>('/v1/rollcall/projects')).length === 1,
+    )
     await this.lost.process?.signal('SIGKILL')
+    const { host1, host2, host3 } = blog()
+    await this.projects.report(one, [...host1, ...shop])
+    await this.projects.report(two, host2)
+    await this.projects.report(three, host3)
     await Promise.all([this.#startRegistrator(one), registerAll(one, two, three), putKeys(one)])
     this.session = await lock(one)
     await until('the catalog to know that it is gone', async () => {
@@ -66,6 +87,7 @@ export class SampleCluster {
   }
 
   async end(): Promise<void> {
+    this.projects.stop()
     await this.#registrator?.signal('SIGKILL')
     await this.#daemon.stop()
     if (this.lost.runs) await this.lost.process?.signal('SIGKILL')

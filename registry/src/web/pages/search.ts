@@ -10,7 +10,7 @@ import type { SearchGroup, SearchResult } from '../search/search-group.ts'
 
 export const searchPage: PageDefinition = { path: 'search', section: undefined, render: searchResults }
 
-function searchResults({ view, query, api }: PageContext): Page | Redirect {
+function searchResults({ query, api }: PageContext): Page | Redirect {
   const searchText = (query.get('q') ?? '').trim()
   const groups = search(api, searchText)
   const only = onlyMatch(groups)
@@ -21,13 +21,13 @@ function searchResults({ view, query, api }: PageContext): Page | Redirect {
       searchText === ''
         ? hints
         : groups.length === 0
-          ? nothing(searchText, nearestName(view, searchText))
+          ? nothing(searchText, nearestName(api, searchText))
           : found(searchText, groups, only),
-    topics: [{ kind: 'nodes' }, { kind: 'services' }, { kind: 'sessions' }],
+    topics: [{ kind: 'nodes' }, { kind: 'services' }, { kind: 'sessions' }, { kind: 'containerReports' }],
   }
 }
 
-const hints = html`<h1>Search everything</h1><p class="sub">Enter part of the name of a service, tag, host, container, check, key or session. You can also search for addresses, service metadata and DNS names. The filters from the Services page work here as well: <code>tag:v1</code>, <code>host:host1</code>, <code>meta.team:a</code>, <code>web|api</code>.</p>`
+const hints = html`<h1>Search everything</h1><p class="sub">Enter part of the name of a project, service, tag, host, container, check, key or session. You can also search for addresses, service metadata and DNS names. The filters from the Services page work here as well: <code>tag:v1</code>, <code>host:host1</code>, <code>meta.team:a</code>, <code>web|api</code>.</p>`
 
 function nothing(searchText: string, nearest: string | undefined): Html {
   return html`<h1>No matches for “${searchText}”</h1>

@@ -2,10 +2,10 @@
 import { type Health, type Tone, unchecked } from '../../diagnosis/health.ts'
 import { type Html, html } from '../html.ts'
 
-const marks: Readonly<Record<Tone, string>> = { good: '✓', warn: '!', bad: '✕' }
+export const markSigns: Readonly<Record<Tone, string>> = { good: '✓', warn: '!', bad: '✕' }
 
 /** Screen readers skip the mark: a word beside it has to say the same. */
-export const mark = (tone: Tone): Html => html`<span class="mark ${tone}" aria-hidden="true">${marks[tone]}</span>`
+export const mark = (tone: Tone): Html => html`<span class="mark ${tone}" aria-hidden="true">${markSigns[tone]}</span>`
 
 /** Neither green nor a warning: nothing is known. */
 export const uncheckedMark: Html = html`<span class="mark" aria-hidden="true">○</span>`

@@ -2,12 +2,21 @@
 
 import type { Problem } from '../../diagnosis/problems/problem.ts'
 import { type Html, html } from '../html.ts'
+import { copyButton } from './copy.ts'
 import { mark } from './marks.ts'
 
-export function problemList(problems: readonly Problem[]): Html | undefined {
+/** @param here the address of the page: a problem that leads to this page shows its command instead of the link */
+export function problemList(problems: readonly Problem[], here?: string): Html | undefined {
   if (problems.length === 0) return undefined
-  return html`<ul class="problems">${problems.map(
-    ({ id, tone, title, detail, next }) =>
-      html`<li class="${tone}" id="problem/${id}">${mark(tone)}<div><strong>${title}</strong><p>${detail}</p></div><a class="go" href="${next.address}">${next.label}</a></li>`,
-  )}</ul>`
+  return html`<ul class="problems">${problems.map((each) => row(each, each.next.address === here))}</ul>`
+}
+
+function row({ id, tone, title, detail, next }: Problem, isHere: boolean): Html {
+  // A command for any host would only repeat the page.
+  const command =
+    isHere &&
+    next.command !== undefined &&
+    next.on !== undefined &&
+    html`<p class="container"><span>On ${next.on}:</span> ${copyButton(next.command)}</p>`
+  return html`<li class="${tone}" id="problem/${id}">${mark(tone)}<div><strong>${title}</strong><p>${detail}</p>${command}</div>${!isHere && html`<a class="go" href="${next.address}">${next.label}</a>`}</li>`
 }

@@ -13,7 +13,7 @@ export interface SearchResult {
 }
 
 export interface SearchGroup {
-  title: 'Services' | 'Hosts' | 'Instances' | 'Keys' | 'Checks' | 'Sessions' | 'Pages'
+  title: 'Projects' | 'Services' | 'Hosts' | 'Instances' | 'Keys' | 'Checks' | 'Sessions' | 'Pages'
   /** The best of the matches. */
   results: readonly SearchResult[]
   /** The number of all matches. */

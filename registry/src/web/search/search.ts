@@ -1,5 +1,5 @@
 /**
- * Searches everything that has a name: services with their tags, hosts, instances, checks, sessions, keys and pages. Each search
+ * Searches everything that has a name: projects, services with their tags, hosts, instances, checks, sessions, keys and pages. Each search
  * reads the rows anew: that takes milliseconds, and an index would cost every agent memory for a page that nobody looks at.
  */
 
@@ -26,6 +26,7 @@ import type { CatalogReads, CatalogView, StoreView } from '../../store/view.ts'
 import { findKeys } from '../pages/keys/key-search.ts'
 import { instanceFilter } from '../pages/services/service-search.ts'
 import { NameMatcher, type Rank, ranks } from './name-matcher.ts'
+import { projectGroup, searchedProjects } from './project-group.ts'
 import { ResultCollector, resultsMax, type SearchGroup, type SearchResult } from './search-group.ts'
 
 /** The groups with the best matches first; none without words. */
@@ -50,6 +51,7 @@ export function search(api: AgentApi, words: string): SearchGroup[] {
   }
   const groups = [
     serviceGroup(matcher, services, selected, api),
+    projectGroup(matcher, searchedProjects(api), (name) => services.has(name)),
     hostGroup(matcher, view),
     instances,
     keyGroup(view, matcher),
@@ -78,8 +80,12 @@ export function onlyMatch(groups: readonly SearchGroup[]): SearchResult | undefi
 }
 
 /** The name that was probably meant. */
-export function nearestName(view: StoreView, words: string): string | undefined {
-  const names = [...view.services().value.keys(), ...view.nodes().value.map(({ name }) => name)]
+export function nearestName(api: AgentApi, words: string): string | undefined {
+  const { view } = api
+  const names = [
+    ...view.services().value.keys(),
+    ...[...view.nodes().value, ...searchedProjects(api)].map(({ name }) => name),
+  ]
   return nearestWord(words.trim().toLowerCase(), names)
 }
 
@@ -214,6 +220,7 @@ function sessionGroup(matcher: NameMatcher, sessions: readonly Session[]): Resul
 /** Pages by their names, and by words for what is on them. */
 const pageWords: readonly [path: string, title: string, detail: string][] = [
   ['./', 'Overview', 'problems and what runs where'],
+  ['projects', 'Projects', 'compose, stacks, applications, containers'],
   ['services', 'Services', 'names, tags, instances'],
   ['hosts', 'Hosts', 'nodes, agents, members'],
   ['keys', 'Keys', 'settings, key/value store, key-value, kv'],

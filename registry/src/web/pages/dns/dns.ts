@@ -48,7 +48,14 @@ ${form(inquiry, example)}
 ${typeof answer === 'object' && answerSections(inquiry, answer, context, facts)}
 ${answer === undefined && askedInVain(clusterState(api))}
 ${unresolvedNames(typeof answer === 'object' ? nameToTry(answer, example, facts) : example, facts)}`,
-    topics: [{ kind: 'nodes' }, { kind: 'services' }, { kind: 'checks' }, { kind: 'queries' }, { kind: 'notices' }],
+    topics: [
+      { kind: 'nodes' },
+      { kind: 'services' },
+      { kind: 'checks' },
+      { kind: 'queries' },
+      { kind: 'notices' },
+      { kind: 'containerReports' },
+    ],
   }
 }
 

@@ -13,7 +13,7 @@ import { address, hostLink, serviceLink } from '../../../diagnosis/links.ts'
 import { nearNames } from '../../../diagnosis/near-names.ts'
 import { time } from '../../../diagnosis/phrase.ts'
 import { consequences } from '../../../diagnosis/problems/host-problems.ts'
-import { count } from '../../../lib/counts.ts'
+import { count, shortened } from '../../../lib/counts.ts'
 import { shellWord } from '../../../lib/shell-word.ts'
 import type { ClusterEvent } from '../../../model.ts'
 import { caseFolded } from '../../../store/table.ts'
@@ -26,10 +26,12 @@ import { copyButton } from '../../parts/copy.ts'
 import { eventList } from '../../parts/event-list.ts'
 import { healthMark } from '../../parts/marks.ts'
 import { tokenLinks } from '../../parts/token-names.ts'
+import { type ContainerRow, containerRows } from '../projects/container-rows.ts'
 import { instanceTitle } from '../service/container-commands.ts'
 import { endpointOf } from '../service/instance-table.ts'
 import { advice } from './advice.ts'
 import { distances, facts, sessions } from './facts.ts'
+import { projectContainers } from './project-containers.ts'
 
 export const hostPage: PageDefinition = { path: 'hosts/:name', section: 'Hosts', render: host }
 
@@ -45,13 +47,17 @@ function host({ view, api, name, access }: PageContext): Page {
   const times = new ChangeTimes(view)
   const { node } = host
   const checks = [...host.checks, ...host.instances.flatMap((instance) => instance.checks)]
+  const containers = state.projects
+    .flatMap((each) => containerRows(each))
+    .filter(({ shape }) => shape.Host === node.name)
   const path = `/v1/health/node/${encodeURIComponent(node.name)}?pretty`
   return {
     title: node.name,
-    content: html`${crumb(node.name)}<h1>${headline(host, times)}</h1>
-<p class="sub">${host.isSilent ? consequences([host], state) : summary(host, state)}</p>
+    content: html`${crumb(node.name)}<h1>${headline(host, containers, times)}</h1>
+<p class="sub">${host.isSilent ? consequences([host], state) : summary(host, containers, state)}</p>
 <ul class="names" aria-label="Address and DNS name, click to copy">${names(host, api.identity.domain).map((each) => html`<li>${copyButton(each)}</li>`)}</ul>
 ${advice(host, state, api)}
+${projectContainers(containers)}
 <h2>Instances</h2>${instanceTable(host)}
 <div class="two"><section><h2>Checks</h2>${checkList(checks, {
       placeOf: ({ serviceName }) => (serviceName === '' ? 'host check' : serviceName),
@@ -66,6 +72,7 @@ ${advice(host, state, api)}
 <p>${copyButton(`${curl(api)} ${shellWord(`${agentUrl(api)}${path}`)}`)}</p>${!api.acl.enabled && html`<p><a href="${path}">View as JSON</a></p>`}</section></div>`,
     topics: [
       { kind: 'node', node: node.name },
+      { kind: 'containerReports' },
       { kind: 'sessions' },
       { kind: 'coordinates' },
       { kind: 'clusterEvents' },
@@ -74,7 +81,7 @@ ${advice(host, state, api)}
   }
 }
 
-function headline(host: HostState, times: ChangeTimes): Content {
+function headline(host: HostState, containers: readonly ContainerRow[], times: ChangeTimes): Content {
   const { node, isSilent, health, instances } = host
   if (isSilent && host.isOwn) return `Other agents cannot reach ${node.name}`
   if (isSilent) {
@@ -87,20 +94,30 @@ function headline(host: HostState, times: ChangeTimes): Content {
   if (health.word === 'joining') return `${node.name} is joining`
   if (health.tone !== 'good')
     return `${node.name} ${health.cause?.status === 'critical' ? 'is failing' : 'has a warning from'} check "${health.cause?.name || health.cause?.id}"`
+  const failing = containers.filter(({ shape }) => shape.Status === 'critical').map(({ shape }) => shape.Name)
+  if (failing.length > 0)
+    return `${node.name} is reachable, but ${shortened(failing)} ${failing.length === 1 ? 'needs' : 'need'} attention`
+  if (containers.some(({ shape }) => shape.Status === 'unknown'))
+    return `The state of the project containers on ${node.name} is unknown`
   const out = instances.filter(({ isLeftOut }) => isLeftOut).length
   if (out === 0) return `${node.name} is healthy`
   if (instances.length === 1) return `${node.name} is reachable, but its only instance is excluded from DNS`
   return `${node.name} is reachable, but ${out} of its ${count(instances.length, 'instance')} ${out === 1 ? 'is' : 'are'} excluded from DNS`
 }
 
-function summary({ role, instances }: HostState, { servers }: ClusterState): string {
+function summary(
+  { role, instances }: HostState,
+  containers: readonly ContainerRow[],
+  { servers }: ClusterState,
+): string {
   const part = {
     leader: `This host is the leader${servers.voters > 1 ? ` of ${servers.voters} servers` : ''}.`,
     server: `This host is one of ${servers.voters} servers.`,
     agent: 'This host runs a client agent.',
     external: 'This host was registered through the API and has no agent.',
   }
-  return `${part[role]} It has ${instances.length === 0 ? 'no instances' : count(instances.length, 'instance')}.`
+  const inProjects = containers.length === 0 ? '' : `${count(containers.length, 'project container')} and `
+  return `${part[role]} It has ${inProjects}${instances.length === 0 ? 'no instances' : count(instances.length, 'instance')}.`
 }
 
 /** A valid DNS label. */

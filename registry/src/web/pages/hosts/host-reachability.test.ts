@@ -23,31 +23,20 @@ function join(reader: PageReader, host: string, projects: string[], containers: 
   })
 }
 
-/** The lines from the first mention of the project on. */
-async function projectsOn(reader: PageReader): Promise<string[]> {
-  const { lines } = await reader.open('hosts')
-  const first = lines.findIndex((line) => line.includes('blog'))
-  return first === -1 ? [] : lines.slice(first)
-}
-
-describe('projects that span hosts, on the page', () => {
-  it('have the containers of each host with their addresses, and are not mentioned while there is none', async () => {
+describe('projects of hosts that send no report of containers', () => {
+  it('are links on the page Hosts, and are not mentioned while there is none', async () => {
     const reader = new PageReader()
     join(reader, 'host3', [])
     assert.doesNotMatch(await reader.read('hosts'), /project/i)
-    join(reader, 'host2', ['blog'], { db: { address: '10.212.2.1' }, cron: { isRunning: false } })
-    join(reader, 'host1', ['blog'], { web: { address: '10.212.1.1' }, cache: {} })
-    const lines = await projectsOn(reader)
-    assertMentions(lines, 'blog-web-1 (10.212.1.1)', 'blog-cache-1', 'blog-db-1 (10.212.2.1)', 'blog-cron-1')
-    matchSnapshot(lines)
+    join(reader, 'host1', ['blog', 'wiki'], { web: {} })
+    assertMentions(String((await reader.render('hosts')).body), 'href="projects/blog"', 'href="projects/wiki"')
   })
 
-  it('say what keeps names from leading to other hosts', async () => {
+  it('have a page with their containers, and with what keeps names from resolving', async () => {
     const reader = new PageReader()
-    join(reader, 'host1', ['blog', 'wiki'], { db: {}, web: { nameFault: 'own-dns' } })
+    reader.setServers({ golden: 'alive', host1: 'alive', host2: 'alive' })
+    join(reader, 'host1', ['blog'], { web: { nameFault: 'own-dns' }, cron: { isRunning: false } })
     join(reader, 'host2', ['blog'], { db: {} })
-    const lines = await projectsOn(reader)
-    assertMentions(lines, 'docker compose rm -sf db', 'blog-web-1', 'wiki')
-    matchSnapshot(lines)
+    matchSnapshot((await reader.open('projects/blog')).withoutLastSection)
   })
 })

@@ -1,16 +1,15 @@
 /** Which hosts reach each other in the private network of containers, as each of them says in a health check. */
 
-import { type ProjectOverview, placeText, projectOverviews } from '../../../api/project-text.ts'
-import { readProjects } from '../../../api/projects.ts'
-import type { HostState, InstanceState } from '../../../diagnosis/cluster-state.ts'
-import { hostLink } from '../../../diagnosis/links.ts'
+import type { ClusterState, HostState, InstanceState } from '../../../diagnosis/cluster-state.ts'
+import { hostLink, projectAddress } from '../../../diagnosis/links.ts'
+import { link } from '../../../diagnosis/phrase.ts'
 import { shortened } from '../../../lib/counts.ts'
 import { type Check, privateNetworkService } from '../../../model.ts'
 import { type Html, html } from '../../html.ts'
 import { checkList } from '../../parts/check-list.ts'
 
 /** The section on the private network; undefined while no host is in one. */
-export function networkWays(hosts: readonly HostState[]): Html | undefined {
+export function networkWays({ hosts, projects }: ClusterState): Html | undefined {
   const members = hosts.flatMap((host) => {
     const instance = host.instances.find(({ service }) => service.name === privateNetworkService)
     return instance === undefined ? [] : { host, instance }
@@ -20,15 +19,7 @@ export function networkWays(hosts: readonly HostState[]): Html | undefined {
   const checks = members.flatMap(({ host, instance }) => (host.isSilent ? [] : instance.checks))
   return html`<h2 id="network">Private network</h2><p>${headline(members)}</p>
 ${checkList(checks, { placeOf: ({ node }: Check) => html`${hostLink(node)}, containers in ${subnets.get(node)}` })}
-${projectOverviews(members.map(({ host, instance }) => readProjects(host.node.name, instance.service.meta))).map(projectPart)}`
-}
-
-function projectPart({ project, hosts, notes }: ProjectOverview): Html {
-  const items = hosts.map(({ host, containers }) => {
-    const listed = containers.map((each) => `${each.name} (${placeText(each)})`).join(', ')
-    return html`<li>${hostLink(host)}: ${listed || 'no containers'}</li>`
-  })
-  return html`<h3>Project ${project}</h3><ul>${items}</ul>${notes.map((note) => html`<p>${note}</p>`)}`
+${projects.length > 0 && html`<p>Projects in this network: ${projects.map(({ name }, at) => [at > 0 && ', ', link(projectAddress(name), name)])}</p>`}`
 }
 
 /** The instance's id ends with its subnet. */

@@ -86,8 +86,14 @@ function hosts({ view, api, query }: PageContext): Page {
     title: 'Hosts',
     content: html`<h1>${headline(rows)}</h1><p class="sub">${summary(state)}</p>
 ${list(rows, selectionOf(query), times, api.identity.name)}
-${networkWays(state.hosts)}`,
-    topics: [{ kind: 'nodes' }, { kind: 'services' }, { kind: 'checks' }, { kind: 'coordinates' }],
+${networkWays(state)}`,
+    topics: [
+      { kind: 'nodes' },
+      { kind: 'services' },
+      { kind: 'checks' },
+      { kind: 'coordinates' },
+      { kind: 'containerReports' },
+    ],
     polled: true,
   }
 }

@@ -1,4 +1,4 @@
-/** The first page: whether all is well, what to do if not, where everything runs, and what happened. */
+/** The first page: whether all is well, what to do if not, the projects, where everything runs, and what happened. */
 
 import { ChangeTimes, clusterState } from '../../../diagnosis/cluster-state.ts'
 import { headline, summary } from '../../../diagnosis/headline.ts'
@@ -13,19 +13,26 @@ import { tokenLinks } from '../../parts/token-names.ts'
 import { TimeZone } from '../../time-zone.ts'
 import { unfoundedCluster } from '../../unfounded-cluster.ts'
 import { eventDays } from '../events/event-days.ts'
+import { projectTable } from '../projects/project-table.ts'
+import { projectTopics, projectViews } from '../projects/project-view.ts'
 import { firstSteps } from './first-steps.ts'
 import { hostMap } from './host-map.ts'
+import { chosen } from './urgency.ts'
 
 export const overviewPage: PageDefinition = { path: '', section: 'Overview', render: overview }
 
 const eventsMax = 8
+const projectsMax = 12
 
 function overview({ view, api, access, services, timeZone }: PageContext): Page {
   const state = clusterState(api)
   if (!state.hasLeader && state.servers.voters === 0 && !isKeptOut(api)) return unfoundedCluster('Overview', state, api)
   const times = new ChangeTimes(view)
   const problems = withPoolProblems(api, allProblems(api.identity.name, state, times, services))
-  const isEmpty = state.services.size === 0
+  const projects = projectViews(state, problems)
+  const shown = chosen(projects, projectsMax, ({ status }) => (status === 'passing' || status === '' ? 'good' : 'bad'))
+  const containers = projects.flatMap((each) => each.containers)
+  const isEmpty = state.services.size + projects.length === 0
   if (isEmpty && problems.length === 0 && access.extent !== 'everything') return nothingToSee('Overview')
   const latest = recentEvents(view, eventsMax)
   return {
@@ -33,16 +40,12 @@ function overview({ view, api, access, services, timeZone }: PageContext): Page 
     content: html`<h1>${headline(state, problems)}</h1><p class="sub">${summary(state)}</p>
 ${problemList(problems)}
 ${isEmpty && access.extent === 'everything' && firstSteps(state, api)}
-<h2>Instances by host</h2>${hostMap(state.hosts, times)}
+${projects.length > 0 && html`<h2>Projects</h2>${projectTable(shown)}`}
+${shown.length < projects.length && html`<p class="more"><a href="projects">All ${projects.length} projects</a></p>`}
+<h2>${projects.length > 0 ? 'Services' : 'Instances'} by host</h2>${hostMap(state.hosts, containers, times)}
 <h2>Recent events</h2><div class="log">${eventDays(latest, { zone: new TimeZone(timeZone), tokenLink: tokenLinks({ access, view }), heading: 'h3' })}</div>
 <p><a href="events">All events</a></p>`,
-    topics: [
-      { kind: 'nodes' },
-      { kind: 'services' },
-      { kind: 'checks' },
-      { kind: 'clusterEvents' },
-      { kind: 'notices' },
-    ],
+    topics: [...projectTopics, { kind: 'clusterEvents' }],
     polled: true,
   }
 }

@@ -1,13 +1,14 @@
-projects that span hosts, on the page have the containers of each host with their addresses, and are not mentioned while there is none:
-  - - Project blog
-    - "host1: blog-web-1 (10.212.1.1), blog-cache-1 (this host only)"
-    - "host2: blog-db-1 (10.212.2.1), blog-cron-1 (stopped)"
-projects that span hosts, on the page say what keeps names from leading to other hosts:
-  - - Project blog
-    - "host1: blog-db-1 (this host only), blog-web-1 (this host only)"
-    - "host2: blog-db-1 (this host only)"
+projects of hosts that send no report of containers have a page with their containers, and with what keeps names from resolving:
+  - - Projects / blog
+    - "blog: 2 of 3 services are running"
+    - 3 services in 3 containers on 2 hosts.
+    - Services by host
+    - State Service Image and ports Volumes and mounts
+    - host1 limited details
+    - – stopped cron blog-cron-1
+    - ✓ running web blog-web-1
+    - host2 limited details
+    - ✓ running db blog-db-1
+    - Notes
+    - 'Health, exit codes, images and mounts on host1 and host2 are not known. Upgrade all hosts, then run "registry operator levels -raise": they need data format level 8.'
     - 'blog-web-1 on host1: a container with a custom DNS server cannot resolve the names of containers on other hosts. Remove "dns" from the service.'
-    - db exists on host1 and host2. Containers on these hosts always use the local db, even while it is stopped. To remove an unwanted copy, run "docker compose rm -sf db" on its host, and start the other services there with "up -d --no-deps NAME" or "up -d --scale db=0".
-    - Project wiki
-    - "host1: no containers"
-    - Only host1 lists this project. Run "scripts/join.sh --projects" on the other hosts as well.

@@ -1,0 +1,137 @@
+page Projects says how to add a project while there is none:
+  - - There are no multi-host projects yet
+    - A multi-host project is a Compose project whose containers run on several hosts and find each other by their service names. Other containers that publish a port are listed under Services.
+    - Add a project
+    - Name the project on each host. Replace blog with the names of all your multi-host projects, in quotes. The option --docker-dns restarts Docker once. scripts/join.sh --network --docker-dns --projects blog
+    - Start each service on the host where it belongs. Its container appears here with its health, image and volumes. docker compose -p blog up -d --no-deps db
+page Projects lists the projects with their state, hosts and sites:
+  - - 1 of 2 projects is running
+    - 2 multi-host Compose projects with 7 containers on 4 hosts.
+    - Project State Hosts Sites
+    - blog ✓ All 4 services are healthy 6 containers on host1, host2, host3
+    - blog.example.com
+    - wiki – No service is running 1 container on host4
+  - blog needs attention
+page of a project shows the sites, the containers of each host and the dependencies:
+  - - Projects / blog
+    - "blog: All 4 services are healthy"
+    - 4 services and 1 job in 6 containers on 3 hosts.
+    - blog.example.com
+    - Services by host
+    - State Service Image and ports Volumes and mounts
+    - host1
+    - ✓ healthy started at 2026-01-31 03:00:00 UTC nginx blog-nginx-1 nginx:1.27 32769 → 80/tcp
+    - /srv/blog/nginx.conf at /etc/nginx/nginx.conf, read-only
+    - host2
+    - ✓ finished exited at 2026-01-31 03:00:00 UTC migrate (job) blog-migrate-1 ghcr.io/acme/blog:1.4
+    - ✓ healthy started at 2026-01-31 03:00:00 UTC 2 restarts redis blog-redis-1 redis:7 6379/tcp
+    - anonymous volume at /data
+    - ✓ healthy started at 2026-01-31 03:00:00 UTC web blog-web-1 ghcr.io/acme/blog:1.4 8000/tcp
+    - host3
+    - ✓ healthy started at 2026-01-31 03:00:00 UTC db blog-db-1 postgres:15 5432/tcp
+    - blog_pgdata at /var/lib/postgresql/data
+    - ✓ healthy started at 2026-01-31 03:00:00 UTC web blog-web-1 ghcr.io/acme/blog:1.4 8000/tcp
+    - Dependencies
+    - nginx on host1 nginx ✓ healthy host1 web on host2 and host3 web ✓ healthy host2, host3 migrate on host2 migrate ✓ finished host2 redis on host2 redis ✓ healthy host2 db on host3 db ✓ healthy host3
+    - Arrows point to dependencies. Dashed arrows cross hosts.
+    - Recent events
+    - No recent events.
+    - All events
+  - migrate needs db on host3. nginx needs web on host2 and host3. web needs db on host3, migrate on host2 and redis on host2.
+page of a project tells a stopped database from a finished job, and gives the command:
+  - - Projects / blog
+    - "blog: db is down"
+    - 4 services and 1 job in 6 containers on 3 hosts.
+    - blog.example.com
+    - ✕
+    - blog-db is down
+    - blog-db-1 on host3 was stopped (at 2026-01-31 03:00:00 UTC). web depends on db.
+    - "On host3: docker start blog-db-1"
+page of a project keeps an unreachable host in its place, with the last report of its containers:
+  - - Projects / blog
+    - "blog: The state of db and web on host3 is unknown"
+    - 4 services and 1 job in 6 containers on 3 hosts.
+    - blog.example.com
+    - ✕
+    - host3 is unreachable (since 1970-01-01 00:00:00 UTC)
+    - No other host runs blog-db. blog-web is still running on other hosts.
+    - What to do
+    - Services by host
+    - State Service Image and ports Volumes and mounts
+    - host1
+    - ✓ healthy started at 2026-01-31 03:00:00 UTC nginx blog-nginx-1 nginx:1.27 32769 → 80/tcp
+    - /srv/blog/nginx.conf at /etc/nginx/nginx.conf, read-only
+    - host2
+    - ✓ finished exited at 2026-01-31 03:00:00 UTC migrate (job) blog-migrate-1 ghcr.io/acme/blog:1.4
+    - ✓ healthy started at 2026-01-31 03:00:00 UTC 2 restarts redis blog-redis-1 redis:7 6379/tcp
+    - anonymous volume at /data
+    - ✓ healthy started at 2026-01-31 03:00:00 UTC web blog-web-1 ghcr.io/acme/blog:1.4 8000/tcp
+    - host3 ✕ unreachable
+    - "? unknown last report: healthy db blog-db-1 postgres:15 5432/tcp"
+    - blog_pgdata at /var/lib/postgresql/data
+    - "? unknown last report: healthy web blog-web-1 ghcr.io/acme/blog:1.4 8000/tcp"
+    - Dependencies
+    - nginx on host1 nginx ✓ healthy host1 web on host2 and host3 web ? 1 of 2 up host2, host3 migrate on host2 migrate ✓ finished host2 redis on host2 redis ✓ healthy host2 db on host3 db ? unknown host3
+    - Arrows point to dependencies. Dashed arrows cross hosts.
+page of a project does not call a project healthy whose containers look up a missing service:
+  - "blog: blog-queue is down"
+page of a project suggests near names for an unknown project:
+  - - Projects / blgo
+    - There is no multi-host project named blgo
+    - Did you mean blog? Show all projects
+projects on other pages lead the overview, which shows each container once and leaves out the private network:
+  - - One problem needs attention
+    - 1 project with 6 containers. 2 registered services, 2 instances, 4 hosts. 2 instances have no health check.
+    - ✕
+    - blog-db is down
+    - blog-db-1 on host3 was killed (at 2026-01-31 03:00:00 UTC). web depends on db.
+    - View project
+    - Projects
+    - Project State Hosts Sites
+    - blog ✕ db is down 6 containers on host1, host2, host3
+    - blog.example.com
+    - Services by host
+    - golden leader
+    - 127.0.0.1
+    - No instances.
+    - host1
+    - 10.0.0.9
+    - ✓blog-nginxhealthy
+    - host2
+    - 10.0.0.9
+    - ✓blog-migratefinished
+    - ✓blog-redishealthy
+    - ✓blog-webhealthy
+    - host3
+    - 10.0.0.9
+    - ✕blog-dbkilled
+    - ✓blog-webhealthy
+projects on other pages are on the page of a host, which is not called healthy while a container is down:
+  - - Hosts / host3
+    - host3 is reachable, but blog-db-1 needs attention
+    - This host runs a client agent. It has 2 project containers and no instances.
+    - 10.0.0.9
+    - host3.node.consul
+    - Project containers
+    - State Service Image and ports Volumes and mounts
+    - ✕ killed exited at 2026-01-31 03:00:00 UTC blog-db blog-db-1 postgres:15 5432/tcp
+    - blog_pgdata at /var/lib/postgresql/data
+    - ✓ healthy started at 2026-01-31 03:00:00 UTC blog-web blog-web-1 ghcr.io/acme/blog:1.4 8000/tcp
+projects on other pages are found by name, site, service and image:
+  - - 6 matches for “blog”
+    - Press Enter to open blog.
+    - Projects
+    - blog All 4 services are healthy
+    - blog-db healthy, on host3
+    - blog-migrate finished, on host2
+    - blog-nginx healthy, on host1
+    - blog-redis healthy, on host2
+    - blog-web 2 of 2 containers up, on host2 and host3
+  - - 1 match for “example.com”
+    - Press Enter to open blog.
+    - Projects
+    - blog All 4 services are healthy
+  - - 1 match for “postgres”
+    - Press Enter to open blog-db.
+    - Projects
+    - blog-db healthy, on host3

@@ -1,0 +1,77 @@
+/** One multi-host Compose project: its problems, sites, containers, dependencies and events. */
+import { ChangeTimes, clusterState } from '../../../diagnosis/cluster-state.ts'
+import { projectAddress } from '../../../diagnosis/links.ts'
+import { nearNames } from '../../../diagnosis/near-names.ts'
+import { link } from '../../../diagnosis/phrase.ts'
+import { clusterProblems } from '../../../diagnosis/problems/problems.ts'
+import { count } from '../../../lib/counts.ts'
+import type { ClusterEvent } from '../../../model.ts'
+import { type Html, html } from '../../html.ts'
+import type { Page, PageContext, PageDefinition } from '../../page.ts'
+import { eventList } from '../../parts/event-list.ts'
+import { problemList } from '../../parts/problem-list.ts'
+import { dependencyDiagram } from './dependency-diagram.ts'
+import { siteLink } from './project-table.ts'
+import { type ProjectView, projectTopics, projectViews } from './project-view.ts'
+import { servicesByHost } from './services-by-host.ts'
+
+export const projectPage: PageDefinition = { path: 'projects/:name', section: 'Projects', render: project }
+
+const problemsMax = 5
+const eventsMax = 10
+
+const crumb = (name: string) => html`<p class="crumb"><a href="projects">Projects</a> / ${name}</p>`
+
+function project({ api, view, name, query, services }: PageContext): Page {
+  const state = clusterState(api)
+  const [found] = projectViews(
+    { projects: state.projects.filter((each) => each.name === name.toLowerCase()) },
+    clusterProblems(state, new ChangeTimes(view), services.clock.wall()),
+  )
+  const names = state.projects.map((each) => each.name)
+  if (found === undefined) return missingProject(name, names)
+  const { shape, summary, containers, problems } = found
+  const { Name, Services, Hosts, URLs, Notes } = shape
+  const diagram = dependencyDiagram(Services)
+  const others = problems.slice(problemsMax)
+  const events = eventsOf(found, view.clusterEvents().value)
+  return {
+    title: Name,
+    content: html`${crumb(Name)}<h1>${Name}: ${summary}</h1>
+<p class="sub">${size(found)} in ${count(containers.length, 'container')} on ${count(Hosts.length, 'host')}.</p>
+${URLs.length > 0 && html`<ul class="sites" aria-label="Sites">${URLs.map((url) => html`<li>${siteLink(url)}</li>`)}</ul>`}
+${problemList(problems.slice(0, problemsMax), projectAddress(Name))}
+${others.length > 0 && html`<details class="more"><summary>${count(others.length, 'more problem')}</summary>${problemList(others, projectAddress(Name))}</details>`}
+<div class="project"><section><h2>Services by host</h2>${servicesByHost(found, query.get('q') ?? '')}</section>
+${diagram && html`<section><h2>Dependencies</h2>${diagram}</section>`}</div>
+${Notes.length > 0 && html`<h2>Notes</h2><ul class="why text">${Notes.map((note) => html`<li>${note}</li>`)}</ul>`}
+<h2>Recent events</h2>${events.length === 0 ? html`<p class="soft">No recent events.</p>` : eventList(events, { limit: eventsMax })}
+<p><a href="events">All events</a></p>`,
+    topics: [...projectTopics, { kind: 'clusterEvents' }],
+    polled: true,
+  }
+}
+
+/** `4 services and 1 job`: the headline does not count jobs as services. */
+function size({ shape: { Services } }: ProjectView): string {
+  const jobs = Services.filter(({ Job }) => Job).length
+  return `${count(Services.length - jobs, 'service')}${jobs > 0 ? ` and ${count(jobs, 'job')}` : ''}`
+}
+
+/** The events of the project's containers, and the failures of its hosts. */
+function eventsOf({ shape: { Name, Hosts } }: ProjectView, events: Iterable<ClusterEvent>): ClusterEvent[] {
+  const isOfHost = ({ kind, node }: ClusterEvent) =>
+    (kind === 'member-failed' || kind === 'member-returned') && Hosts.some((host) => host.Name === node)
+  return [...events].filter((event) => event.project === Name || isOfHost(event))
+}
+
+function missingProject(name: string, names: readonly string[]): Page {
+  const near = nearNames(name, names).map((each, at) => [at > 0 && ' or ', link(projectAddress(each), each)])
+  const hint: Html | false = near.length > 0 && html`Did you mean ${near}? `
+  return {
+    title: name,
+    content: html`${crumb(name)}<h1>There is no multi-host project named ${name}</h1><p class="sub">${hint}<a href="projects">Show all projects</a></p>`,
+    topics: projectTopics,
+    status: 404,
+  }
+}

@@ -1,0 +1,47 @@
+/** All multi-host Compose projects. */
+import { ChangeTimes, clusterState } from '../../../diagnosis/cluster-state.ts'
+import { clusterProblems } from '../../../diagnosis/problems/problems.ts'
+import { allOf, capitalized, count, shortened } from '../../../lib/counts.ts'
+import { html } from '../../html.ts'
+import type { Page, PageContext, PageDefinition } from '../../page.ts'
+import { copyButton } from '../../parts/copy.ts'
+import { projectTable } from './project-table.ts'
+import { type ProjectView, projectTopics, projectViews } from './project-view.ts'
+
+export const projectsPage: PageDefinition = { path: 'projects', section: 'Projects', render: projects }
+
+function projects({ api, view, access, services }: PageContext): Page {
+  const state = clusterState(api)
+  const page = { title: 'Projects', topics: projectTopics, polled: true }
+  if (state.projects.length === 0)
+    return { ...page, content: access.extent === 'everything' ? firstProject : noneVisible }
+  const all = projectViews(state, clusterProblems(state, new ChangeTimes(view), services.clock.wall()))
+  const containers = all.flatMap((each) => each.containers)
+  const hosts = new Set(all.flatMap(({ shape }) => shape.Hosts.map(({ Name }) => Name)))
+  return {
+    ...page,
+    content: html`<h1>${headline(all)}</h1><p class="sub">${count(all.length, 'multi-host Compose project')} with ${count(containers.length, 'container')} on ${count(hosts.size, 'host')}.</p>
+${projectTable(all)}`,
+  }
+}
+
+function headline(all: readonly ProjectView[]): string {
+  const having = (...statuses: ProjectView['status'][]) =>
+    all.filter(({ status }) => statuses.includes(status)).map(({ shape }) => shape.Name)
+  const [unwell, unknown, running] = [having('critical', 'warning'), having('unknown'), having('passing')]
+  if (unwell.length > 0) return `${shortened(unwell)} ${unwell.length === 1 ? 'needs' : 'need'} attention`
+  if (unknown.length > 0) return `The state of ${shortened(unknown)} is unknown`
+  if (running.length === 0) return 'No project is running'
+  if (running.length < all.length)
+    return `${running.length} of ${all.length} projects ${running.length === 1 ? 'is' : 'are'} running`
+  return all.length === 1 ? `${running[0]} is running` : capitalized(allOf(all.length, 'project', ['', 'are running']))
+}
+
+const firstProject = html`<h1>There are no multi-host projects yet</h1>
+<p class="sub text">A multi-host project is a Compose project whose containers run on several hosts and find each other by their service names. Other containers that publish a port are listed under <a href="services">Services</a>.</p>
+<h2>Add a project</h2><ol class="steps">
+<li><b>Name the project on each host.</b> Replace <code>blog</code> with the names of all your multi-host projects, in quotes. The option <code>--docker-dns</code> restarts Docker once. ${copyButton('scripts/join.sh --network --docker-dns --projects blog')}</li>
+<li><b>Start each service on the host where it belongs.</b> Its container appears here with its health, image and volumes. ${copyButton('docker compose -p blog up -d --no-deps db')}</li></ol>`
+
+const noneVisible = html`<h1>There are no projects that you can see</h1>
+<p class="sub">To see a container of a project, you need an ACL token that can read its host and the service <code>PROJECT-SERVICE</code>, such as <code>blog-db</code>.</p>`
