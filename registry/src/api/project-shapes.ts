@@ -6,7 +6,8 @@ export type ProjectStatus = 'passing' | 'warning' | 'critical' | 'unknown'
 
 export interface ProjectShape {
   Name: string
-  Status: ProjectStatus
+  /** '' if nothing runs and nothing is wrong. */
+  Status: ProjectStatus | ''
   /** A sentence without a full stop: `All 4 services are running`, `db is down`. */
   Summary: string
   /** The hosts that take part in the project, sorted by name. */

@@ -22,6 +22,7 @@ import {
   parseState,
 } from '../notifications/notification-state.ts'
 import { Notifier } from '../notifications/notifier.ts'
+import { leaderProblemId, withoutFalseAlarm } from '../notifications/obsolete-alarms.ts'
 import type { Turn } from '../notifications/problem-history.ts'
 import { webhookPayload } from '../notifications/webhook-formats.ts'
 import { filesReadableByAll, readWebhookTarget } from './webhook-target.ts'
@@ -168,7 +169,7 @@ export class Notifications {
       const delay = takeoverAfter * (position === -1 ? speakers.length : position)
       void this.#once('cluster', () => this.#reportCluster(config, { delay, first }))
       void this.#once('own', () =>
-        this.#reportOwn(config, { delay: 0, mayReport: (id) => id !== 'leader' || position === 0 }),
+        this.#reportOwn(config, { delay: 0, mayReport: (id) => id !== leaderProblemId || position === 0 }),
       )
     } catch (error) {
       // A failure here must not end the agent.
@@ -234,6 +235,9 @@ export class Notifications {
   }
 
   async #reportOwn(config: NotifyConfig, turn: Turn): Promise<void> {
+    const { agent } = this.#options
+    if (this.#ownState !== undefined && agent.leader() !== '')
+      this.#ownState = withoutFalseAlarm(this.#ownState, this.#self.node, agent.view.clusterEvents().value)
     for (;;) {
       // After a restart, the state comes from the key.
       const state = this.#ownState ?? this.#stateIn(this.#ownKey).state

@@ -7,6 +7,7 @@ import type { ProjectShape } from '../api/project-shapes.ts'
 import type { ClusterProblemShape, ClusterStatusShape, ServiceStatusShape, StatusWord } from '../api/shapes.ts'
 import { rfc3339Time } from '../formats/go-time.ts'
 import { worstStatus } from '../health/worst-status.ts'
+import type { Millis } from '../model.ts'
 import type { ClusterApi } from './cluster-state.ts'
 import {
   byName,
@@ -27,8 +28,8 @@ import type { Phrase } from './phrase.ts'
 import { plainText } from './plain-text.ts'
 import { isKeptOut, withPoolProblems } from './problems/pool-problems.ts'
 import type { Problem } from './problems/problem.ts'
-import { allProblems } from './problems/problems.ts'
-import { projectShape } from './projects/project-shapes.ts'
+import { allProblems, clusterProblems } from './problems/problems.ts'
+import { problemsOf, projectShape } from './projects/project-shapes.ts'
 import { recentEvents } from './recent-events.ts'
 
 const eventsMax = 8
@@ -40,10 +41,13 @@ export function* clusterStatusSteps(api: ClusterApi, facts: OwnFacts): Generator
 }
 
 /** As `clusterStatusSteps`, for the projects alone. */
-export function* projectShapeSteps(api: ClusterApi): Generator<ProjectShape[] | undefined> {
-  const { projects } = yield* clusterStateSteps(api, api.view.catalogSnapshot())
-  yield projects.map(projectShape)
+export function* projectShapeSteps(api: ClusterApi, now: Millis): Generator<ProjectShape[] | undefined> {
+  const state = yield* clusterStateSteps(api, api.view.catalogSnapshot())
+  yield state.projects.length === 0 ? [] : projectShapes(state, clusterProblems(state, new ChangeTimes(api.view), now))
 }
+
+const projectShapes = ({ projects }: ClusterState, problems: readonly Problem[]): ProjectShape[] =>
+  projects.map((each) => projectShape(each, problemsOf(each, problems)))
 
 function describe(
   api: ClusterApi,
@@ -67,7 +71,7 @@ function describe(
     Problems: problems.map((problem) => problemShape(problem, state, now)),
     Hosts: state.hosts.map((host) => hostShape(host, times)),
     Services: shapes,
-    Projects: state.projects.map(projectShape).map(({ Services, Notes, ...overview }) => overview),
+    Projects: projectShapes(state, problems).map(({ Services, Notes, ...overview }) => overview),
     Events: recentEvents(view, eventsMax).map((event) => ({
       ID: event.id,
       Time: rfc3339Time(event.at),

@@ -1,6 +1,7 @@
 /** The first two sentences about a cluster, on the overview and in commands. */
 
 import { count, listed, spelled } from '../lib/counts.ts'
+import { privateNetworkService } from '../model.ts'
 import type { ClusterApi, ClusterState, ServiceCounts } from './cluster-state.ts'
 import { toleranceSentence } from './labels.ts'
 import { code, phrase } from './phrase.ts'
@@ -18,13 +19,17 @@ export function headline({ services, projects }: ClusterState, { length }: reado
   return isSure ? 'All services are healthy' : 'All services are running'
 }
 
-export function summary({ hosts, services, projects, servers: { spare } }: ClusterState): string {
+export function summary({ hosts, services: all, projects, servers: { spare } }: ClusterState): string {
+  const services = new Map([...all].filter(([name]) => name !== privateNetworkService))
   const sum = (field: keyof ServiceCounts) => [...services.values()].reduce((total, each) => total + each[field], 0)
   const [instances, answering, unchecked] = [sum('instances'), sum('answering'), sum('unchecked')]
   const containers = projectServices(projects).flatMap((each) => each.containers)
   const lead =
     projects.length === 0 ? '' : `${count(projects.length, 'project')} with ${count(containers.length, 'container')}. `
-  if (instances === 0) return `${lead}${count(hosts.length, 'host')}. No services are registered yet.`
+  if (instances === 0) {
+    const rest = lead === '' ? ' No services are registered yet.' : spare > 0 ? ` ${toleranceSentence(spare)}` : ''
+    return `${lead}${count(hosts.length, 'host')}.${rest}`
+  }
   return [
     `${lead}${count(services.size, lead === '' ? 'service' : 'registered service')}, ${count(instances, 'instance')}, ${count(hosts.length, 'host')}.`,
     answering < instances && `${count(answering, 'instance is', 'instances are')} in DNS.`,

@@ -36,7 +36,8 @@ export function serviceStatus(api: ClusterApi, asked: string, now: number): Serv
   const answering = new Set(instances.filter((instance) => isHealthy(instance, onlyPassing)))
   const name = instances[0]?.service.name ?? asked
   const times = new ChangeTimes(view)
-  const projects = instances.length === 0 && mayHaveProjects(view) ? clusterState(api).projects.map(projectShape) : []
+  const projects =
+    instances.length === 0 && mayHaveProjects(view) ? clusterState(api).projects.map((each) => projectShape(each)) : []
   const ofProjects = projects.flatMap(({ Name, Services }) => Services.map((Service) => ({ Project: Name, Service })))
   const inProject =
     ofProjects.find(({ Service }) => Service.QualifiedName === asked) ??

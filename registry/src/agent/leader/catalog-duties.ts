@@ -11,6 +11,7 @@ import {
   type NodeDefinition,
   type NodeId,
   type NodeName,
+  privateNetworkService,
   type ServiceDefinition,
   serfHealthId,
 } from '../../model.ts'
@@ -140,7 +141,7 @@ function arrivalCause({ address }: Member): string {
 }
 
 function failureCause({ services }: NonNullable<Known>, accuser: NodeName): string {
-  const count = services.filter(({ id }) => id !== consulServiceId).length
+  const count = services.filter(({ id, name }) => id !== consulServiceId && name !== privateNetworkService).length
   const lost =
     count === 0 ? '' : `; ${count === 1 ? 'its instance was' : `its ${count} instances were`} removed from DNS`
   return `unreachable from ${accuser === '' ? 'other agents' : accuser}${lost}`

@@ -130,7 +130,7 @@ function collapsed<Row>(
 
 function projectLines({ Projects = [] }: ClusterStatusShape, style: TextStyle): string[] {
   if (Projects.length === 0) return []
-  const isWell = ({ Status }: { Status: string }) => Status === 'passing'
+  const isWell = ({ Status }: { Status: string }) => Status === 'passing' || Status === ''
   const { shown, rest } = collapsed(Projects, allMax.projects, isWell)
   return [
     '',

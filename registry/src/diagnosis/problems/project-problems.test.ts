@@ -36,7 +36,7 @@ function shop(changes: Record<string, Changes | null> = {}) {
   return {
     ...{ reader, report, status },
     titles: () => status().Problems.map(({ Status, Title }) => `${Status}: ${Title}`),
-    project: () => [...projectShapeSteps(reader.api)].at(-1)![0]!,
+    project: () => [...projectShapeSteps(reader.api, 0)].at(-1)![0]!,
     whatIf: (...gone: string[]) =>
       [...whatIfSteps(reader.api, gone)].at(-1)!.Services.map(({ Name, Elsewhere }) => `${Name}:${Elsewhere}`),
     notified: () => reportedProblems(reader.api, clusterState(reader.api), reader.node.options),
@@ -218,8 +218,9 @@ describe('a multi-host project', () => {
       { kind: 'project-lookup', subject: 'my_shop/db', service: 'my_shop-db', reason: '', since: 0, facts },
     ]
     const found = [{}, stopped, null].map((db) => {
-      const { reader, status, titles } = shop({ 'host3/db': db })
+      const { reader, status, titles, project } = shop({ 'host3/db': db })
       reader.node.apply({ type: 'notices.set', node: 'host2', source: 'program/network-lookups', notices })
+      assert.equal(project().Status, titles().length === 0 ? 'passing' : 'critical')
       return { titles: titles(), names: status().MissingNames?.map(({ Name, Text }) => `${Name}: ${Text}`) }
     })
     assert.deepEqual(

@@ -1,4 +1,6 @@
 /** Projects as the API, `registry projects` and the web UI show them. */
+
+import { catalogSpelling } from '../../api/container-reports.ts'
 import type {
   ProjectContainerShape,
   ProjectServiceShape,
@@ -8,6 +10,8 @@ import type {
 import { rfc3339Time } from '../../formats/go-time.ts'
 import { count, listed, shortened } from '../../lib/counts.ts'
 import { containerReportsFormat } from '../../store/container-reports.ts'
+import { plainTitle } from '../plain-text.ts'
+import type { Problem } from '../problems/problem.ts'
 import {
   type ContainerState,
   conditionText,
@@ -20,20 +24,35 @@ import {
 import { type ProjectService, type ProjectState, runsOn } from './project-state.ts'
 import { splitData } from './service-faults.ts'
 
-export function projectShape(project: ProjectState): ProjectShape {
+/** @param problems the project's problems, the worst first. Failed lookups and health checks of the catalog do not show in its containers */
+export function projectShape(project: ProjectState, problems: readonly Problem[] = []): ProjectShape {
   const { name, hosts, services, notes } = project
   const Services = services.map(serviceShape)
   const basic = hosts.filter(({ report }) => report === 'basic').map((host) => host.name)
   const upgradeNote = `Health, exit codes, images and mounts on ${shortened(basic)} are not known. Upgrade all hosts, then run "registry operator levels -raise": they need data format level ${containerReportsFormat}.`
+  const status = worst(Services)
+  const [other] = status === 'passing' || status === '' ? problems : []
   return {
     Name: name,
-    Status: worst(Services) || 'passing',
-    Summary: summary(project),
+    Status: other === undefined ? status : other.tone === 'bad' ? 'critical' : 'warning',
+    Summary: other === undefined ? summary(project) : plainTitle(other.title),
     Hosts: hosts.map(({ name, report }) => ({ Name: name, Report: report })),
     Services,
     URLs: [...new Set(services.flatMap(({ containers }) => containers.flatMap(({ urls }) => urls)))].sort(),
     Notes: [...(basic.length > 0 ? [upgradeNote] : []), ...notes],
   }
+}
+
+/** The problems of a project, of its registered services, and of the hosts on which its containers are unknown. */
+export function problemsOf({ name, services }: ProjectState, all: readonly Problem[]): Problem[] {
+  const registered = new Set(services.map(({ qualifiedName }) => catalogSpelling(qualifiedName)))
+  const unknown = services.flatMap(({ containers }) => containers.filter(({ condition }) => condition === 'unknown'))
+  return all
+    .flatMap((each) => each.parts?.() ?? each)
+    .filter(({ project, service, host }) => {
+      if (project !== undefined) return project === name
+      return service === undefined ? unknown.some((each) => each.host === host) : registered.has(service)
+    })
 }
 
 const severities: readonly ProjectStatus[] = ['critical', 'warning', 'unknown', 'passing']

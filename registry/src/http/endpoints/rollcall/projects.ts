@@ -47,7 +47,7 @@ export async function readProjectShapes(call: EndpointCall): Promise<ProjectShap
   if (view.containerReports().value.length + view.locations(privateNetworkService).value.length === 0) return []
   const { projectShapeSteps } = await import('../../../diagnosis/cluster-status.ts')
   let found: ProjectShape[] = []
-  await forEachSliced(call, projectShapeSteps(call.api), (step) => {
+  await forEachSliced(call, projectShapeSteps(call.api, call.services.clock.wall()), (step) => {
     found = step ?? []
   })
   return found

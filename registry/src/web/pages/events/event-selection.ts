@@ -4,10 +4,11 @@ import { startedCause, startingOutput } from '../../../api/container-meta.ts'
 import { isCrash } from '../../../api/event-causes.ts'
 import { isStart } from '../../../diagnosis/event-sentence.ts'
 import { address } from '../../../diagnosis/links.ts'
+import { isContainerEvent } from '../../../diagnosis/projects/container-stories.ts'
 import { parseDuration } from '../../../formats/duration.ts'
 import { parseRfc3339, rfc3339Time } from '../../../formats/go-time.ts'
 import { shellWord } from '../../../lib/shell-word.ts'
-import type { ClusterEvent, ClusterEventKind } from '../../../model.ts'
+import { type ClusterEvent, type ClusterEventKind, clusterEventKinds } from '../../../model.ts'
 import { caseFolded } from '../../../store/table.ts'
 import type { TimeZone } from '../../time-zone.ts'
 
@@ -24,7 +25,7 @@ export const eventGroups = {
   failures: {
     title: 'Failures',
     filter: [
-      'Kind == "member-failed" or Kind == "lock-lost"',
+      'Kind == "member-failed" or Kind == "lock-lost" or Kind == "container-failed" or Kind == "container-unhealthy"',
       'Kind == "member-returned" and Count != 1',
       `Kind == "check-changed" and (Status == "critical" or Count != 1) and Cause != "${startingOutput}" and Cause != "${startedCause}"`,
       'Cause matches "exited with code [1-9]" and Cause not matches "code (130|143) "',
@@ -41,6 +42,7 @@ export const eventGroups = {
       'maintenance-ended',
     ],
   },
+  containers: { title: 'Containers', kinds: clusterEventKinds.filter(isContainerEvent) },
   checks: { title: 'Checks', kinds: ['check-changed'] },
   hosts: { title: 'Hosts', kinds: ['member-joined', 'member-failed', 'member-returned', 'member-left'] },
   servers: { title: 'Servers', kinds: ['leader-elected', 'server-added', 'server-removed', 'server-outage'] },
@@ -61,7 +63,7 @@ export type EventGroupName = keyof typeof eventGroups
 /** Whether the event tells of a failure, even one that is over. */
 export function isFailure(event: ClusterEvent): boolean {
   const { kind, status, count } = event
-  if (isCrash(event)) return true
+  if (isCrash(event) || kind === 'container-failed' || kind === 'container-unhealthy') return true
   if (kind === 'check-changed') return (status === 'critical' || count > 1) && !isStart(event)
   return kind === 'member-failed' || kind === 'lock-lost' || (kind === 'member-returned' && count > 1)
 }

@@ -30,7 +30,9 @@ function overview({ view, api, access, services, timeZone }: PageContext): Page 
   const times = new ChangeTimes(view)
   const problems = withPoolProblems(api, allProblems(api.identity.name, state, times, services))
   const projects = projectViews(state, problems)
-  const shown = chosen(projects, projectsMax, ({ status }) => (status === 'passing' || status === '' ? 'good' : 'bad'))
+  const shown = chosen(projects, projectsMax, ({ shape }) =>
+    shape.Status === 'passing' || shape.Status === '' ? 'good' : 'bad',
+  )
   const containers = projects.flatMap((each) => each.containers)
   const isEmpty = state.services.size + projects.length === 0
   if (isEmpty && problems.length === 0 && access.extent !== 'everything') return nothingToSee('Overview')

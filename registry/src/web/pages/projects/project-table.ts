@@ -12,12 +12,12 @@ export function projectTable(projects: readonly ProjectView[]): Html {
   return html`<table class="projects"><thead><tr><th scope="col">Project</th><th scope="col">State</th><th scope="col">Hosts</th><th scope="col">Sites</th></tr></thead><tbody>${projects.map(row)}</tbody></table>`
 }
 
-function row({ shape: { Name, Hosts, URLs }, containers, status, summary }: ProjectView): Html {
+function row({ shape: { Name, Status, Summary, Hosts, URLs }, containers }: ProjectView): Html {
   const hosts =
     Hosts.length > hostsMax
       ? count(Hosts.length, 'host')
       : Hosts.map(({ Name }, at) => [at > 0 && ', ', hostLink(Name)])
-  return html`<tr id="project-${Name}"><td><a class="go" href="${projectAddress(Name)}">${Name}</a></td><td>${statusMark(status)} ${summary}</td>
+  return html`<tr id="project-${Name}"><td><a class="go" href="${projectAddress(Name)}">${Name}</a></td><td>${statusMark(Status)} ${Summary}</td>
 <td class="soft">${count(containers.length, 'container')} on ${hosts}</td>
 <td>${URLs.slice(0, sitesMax).map((url) => html`<div>${siteLink(url)}</div>`)}${URLs.length > sitesMax && html`<small>and ${URLs.length - sitesMax} more</small>`}</td></tr>`
 }

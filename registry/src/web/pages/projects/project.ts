@@ -30,14 +30,14 @@ function project({ api, view, name, query, services }: PageContext): Page {
   )
   const names = state.projects.map((each) => each.name)
   if (found === undefined) return missingProject(name, names)
-  const { shape, summary, containers, problems } = found
-  const { Name, Services, Hosts, URLs, Notes } = shape
+  const { shape, containers, problems } = found
+  const { Name, Summary, Services, Hosts, URLs, Notes } = shape
   const diagram = dependencyDiagram(Services)
   const others = problems.slice(problemsMax)
   const events = eventsOf(found, view.clusterEvents().value)
   return {
     title: Name,
-    content: html`${crumb(Name)}<h1>${Name}: ${summary}</h1>
+    content: html`${crumb(Name)}<h1>${Name}: ${Summary}</h1>
 <p class="sub">${size(found)} in ${count(containers.length, 'container')} on ${count(Hosts.length, 'host')}.</p>
 ${URLs.length > 0 && html`<ul class="sites" aria-label="Sites">${URLs.map((url) => html`<li>${siteLink(url)}</li>`)}</ul>`}
 ${problemList(problems.slice(0, problemsMax), projectAddress(Name))}
@@ -46,7 +46,7 @@ ${others.length > 0 && html`<details class="more"><summary>${count(others.length
 ${diagram && html`<section><h2>Dependencies</h2>${diagram}</section>`}</div>
 ${Notes.length > 0 && html`<h2>Notes</h2><ul class="why text">${Notes.map((note) => html`<li>${note}</li>`)}</ul>`}
 <h2>Recent events</h2>${events.length === 0 ? html`<p class="soft">No recent events.</p>` : eventList(events, { limit: eventsMax })}
-<p><a href="events">All events</a></p>`,
+<p><a href="events?what=containers">All events of containers</a></p>`,
     topics: [...projectTopics, { kind: 'clusterEvents' }],
     polled: true,
   }

@@ -33,6 +33,14 @@ describe('page Projects', () => {
 })
 
 describe('page of a project', () => {
+  it('is linked from the address of a service that is not in the catalog', async () => {
+    assert.match(await htmlOf(withBlog(), 'services/blog-db'), /<a href="projects\/blog">/)
+  })
+
+  it('has its failures on the page Events', async () => {
+    assertMentions(await withBlog({ db: killed }).read('events?what=failures'), 'blog-db-1')
+  })
+
   it('shows the sites, the containers of each host and the dependencies', async () => {
     const reader = withBlog()
     matchSnapshot((await reader.open('projects/blog')).lines)

@@ -26,8 +26,8 @@ ${projectTable(all)}`,
 }
 
 function headline(all: readonly ProjectView[]): string {
-  const having = (...statuses: ProjectView['status'][]) =>
-    all.filter(({ status }) => statuses.includes(status)).map(({ shape }) => shape.Name)
+  const having = (...statuses: ProjectView['shape']['Status'][]) =>
+    all.filter(({ shape }) => statuses.includes(shape.Status)).map(({ shape }) => shape.Name)
   const [unwell, unknown, running] = [having('critical', 'warning'), having('unknown'), having('passing')]
   if (unwell.length > 0) return `${shortened(unwell)} ${unwell.length === 1 ? 'needs' : 'need'} attention`
   if (unknown.length > 0) return `The state of ${shortened(unknown)} is unknown`

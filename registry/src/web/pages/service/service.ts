@@ -1,8 +1,9 @@
 /** One service: whether it answers, why not on all instances, and under which names it is found. */
 
 import { dnsFacts } from '../../../agent/dns-facts.ts'
+import { catalogSpelling } from '../../../api/container-reports.ts'
 import { withoutSecrets } from '../../../api/secrets.ts'
-import { ChangeTimes } from '../../../diagnosis/cluster-state.ts'
+import { ChangeTimes, clusterState, mayHaveProjects } from '../../../diagnosis/cluster-state.ts'
 import { dnsNames, hasDnsName } from '../../../diagnosis/dns-names.ts'
 import type { TokenLink } from '../../../diagnosis/event-sentence.ts'
 import { serviceHeadline } from '../../../diagnosis/headline.ts'
@@ -10,8 +11,9 @@ import { startingCount, uncheckedCount } from '../../../diagnosis/health.ts'
 import { heardInstances, lostSentence } from '../../../diagnosis/heard-instances.ts'
 import { instanceName } from '../../../diagnosis/instance-names.ts'
 import { LastChanges } from '../../../diagnosis/last-changes.ts'
-import { address } from '../../../diagnosis/links.ts'
-import { type Phrase, phrase, time } from '../../../diagnosis/phrase.ts'
+import { address, projectAddress } from '../../../diagnosis/links.ts'
+import { link, type Phrase, phrase, time } from '../../../diagnosis/phrase.ts'
+import { projectServices } from '../../../diagnosis/projects/project-state.ts'
 import { leaderLostAt, ServiceHistories } from '../../../diagnosis/service-history.ts'
 import { isHealthy } from '../../../health/worst-status.ts'
 import { count, spelled } from '../../../lib/counts.ts'
@@ -58,6 +60,14 @@ async function service(context: PageContext): Promise<Page> {
   const past = hasPast ? history(histories.of(name, instances), scale) : undefined
   const live = [{ kind: 'clusterEvents' }, { kind: 'notices' }] as const
   if (instances.length === 0) {
+    const ofProjects = mayHaveProjects(view) ? projectServices(clusterState(api).projects) : []
+    const project = ofProjects.find(
+      ({ qualifiedName }) => catalogSpelling(qualifiedName) === catalogSpelling(name),
+    )?.project
+    if (project !== undefined) {
+      const content = html`${crumb}<h1>${name} is not registered in the catalog</h1><p class="sub">It is a service of the multi-host project ${link(projectAddress(project), project)}, which shows its containers.</p>`
+      return { title: name, content, topics: [{ kind: 'services' }, { kind: 'containerReports' }] }
+    }
     const content = html`${crumb}${missingService(context, events, past)}`
     return { title: name, content, topics: [{ kind: 'services' }, ...live], outdatedAt: scale.to, status: 404 }
   }

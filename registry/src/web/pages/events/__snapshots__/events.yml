@@ -5,6 +5,7 @@ the page Events begins with the last failure, of what it is asked about:
     - All
     - Failures
     - Services
+    - Containers
     - Checks
     - Hosts
     - Servers
@@ -21,6 +22,7 @@ the page Events shows what was around a moment, the nearest failure first:
     - All
     - Failures
     - Services
+    - Containers
     - Checks
     - Hosts
     - Servers
@@ -42,6 +44,7 @@ the page Events shows what was around a moment, the nearest failure first:
     - All
     - Failures
     - Services
+    - Containers
     - Checks
     - Hosts
     - Servers
@@ -54,6 +57,7 @@ the page Events groups events by the day of the reader, whose times it understan
     - All
     - Failures
     - Services
+    - Containers
     - Checks
     - Hosts
     - Servers
@@ -74,6 +78,7 @@ the page Events groups events by the day of the reader, whose times it understan
     - All
     - Failures
     - Services
+    - Containers
     - Checks
     - Hosts
     - Servers
@@ -94,6 +99,7 @@ the page Events shows failures, a service or host, a kind and a period, and the 
     - All
     - Failures
     - Services
+    - Containers
     - Checks
     - Hosts
     - Servers

@@ -36,7 +36,7 @@ page of a project shows the sites, the containers of each host and the dependenc
     - Arrows point to dependencies. Dashed arrows cross hosts.
     - Recent events
     - No recent events.
-    - All events
+    - All events of containers
   - migrate needs db on host3. nginx needs web on host2 and host3. web needs db on host3, migrate on host2 and redis on host2.
 page of a project tells a stopped database from a finished job, and gives the command:
   - - Projects / blog
@@ -81,7 +81,7 @@ page of a project suggests near names for an unknown project:
     - Did you mean blog? Show all projects
 projects on other pages lead the overview, which shows each container once and leaves out the private network:
   - - One problem needs attention
-    - 1 project with 6 containers. 2 registered services, 2 instances, 4 hosts. 2 instances have no health check.
+    - 1 project with 6 containers. 1 registered service, 1 instance, 4 hosts. 1 instance has no health check.
     - ✕
     - blog-db is down
     - blog-db-1 on host3 was killed (at 2026-01-31 03:00:00 UTC). web depends on db.
