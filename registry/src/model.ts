@@ -328,7 +328,7 @@ export const clusterEventKinds = [
   'container-stopped',
   /** The container exited by itself with status 0. */
   'container-finished',
-  /** `status` is `crashed`, `killed` or `out-of-memory`. */
+  /** `status` is `crashed`, `killed`, `out-of-memory` or `interrupted`. */
   'container-failed',
   'container-paused',
   'container-unhealthy',

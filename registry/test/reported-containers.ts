@@ -11,6 +11,7 @@ export function reported(service: string, changes: Changes = {}): ReportedContai
     ...{ id: createHash('sha256').update(name).digest('hex').slice(0, 12), name, project, service },
     ...{ image: `${service}:1`, state: 'running', health: 'healthy', end: '', phase: '', exitCode: 0, restarts: 0 },
     ...{ since: 1_000, isOneOff: false, hasDataPerHost: false, mounts: [], ports: [], dependencies: [], urls: [] },
+    isJob: false,
     ...changes,
   }
 }

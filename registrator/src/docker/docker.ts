@@ -42,9 +42,14 @@ const events = {
 /**
  * @param host like DOCKER_HOST: `unix:///path` or `tcp://host:port`, with the docker command's TLS variables; undefined: a default socket
  * @param deadline the timeout of each request
+ * @param moreEvents container events to subscribe to besides those that can change a registration
  * @throws Error when `host` has another form, or a file of DOCKER_CERT_PATH cannot be read
  */
-export function dockerEngine(host: string | undefined, deadline: Millis = callDeadline): Engine {
+export function dockerEngine(
+  host: string | undefined,
+  deadline: Millis = callDeadline,
+  moreEvents: readonly string[] = [],
+): Engine {
   const address = engineAddressOf(host)
   const docker = dockerAt(address)
   const inTime = <T>(call: Call<T>) => withDeadline(deadline, call)
@@ -104,7 +109,7 @@ export function dockerEngine(host: string | undefined, deadline: Millis = callDe
       }
     },
     async subscribe(onChange, onEnd): Promise<Subscription> {
-      const filters = JSON.stringify(events)
+      const filters = JSON.stringify({ ...events, event: [...events.event, ...moreEvents] })
       const stream = (await inTime((abortSignal) => docker.getEvents({ filters, abortSignal }))) as IncomingMessage
       let ended = false
       const end = (reason: Error) => {

@@ -51,7 +51,7 @@ export async function runNetwork(options: NetworkOptions, client: Client, log: L
   )
   const projects = isProtected ? options.projects : []
   const reporter = new ContainerReporter({
-    ...{ projects, engine: dockerEngine(process.env.DOCKER_HOST), agent: client.agent, log },
+    ...{ projects, engine: dockerEngine(process.env.DOCKER_HOST, undefined, ['create']), agent: client.agent, log },
     ...{ clock: () => performance.now(), wallClock: Date.now },
   })
   const onLookup = (lookup: Lookup) => reporter.noteLookup(lookup)

@@ -13,8 +13,11 @@ export interface ContainerReport {
 
 export const containerStates = ['created', 'running', 'paused', 'restarting', 'exited'] as const
 export const containerHealths = ['', 'starting', 'healthy', 'unhealthy'] as const
-/** `finished`: exited by itself with status 0. `stopped`: by `docker stop` or Compose. '' while the container runs. */
-export const containerEnds = ['', 'finished', 'stopped', 'crashed', 'killed', 'out-of-memory'] as const
+/**
+ * `finished`: exited by itself with status 0. `stopped`: by `docker stop` or Compose. `interrupted`: ended with Docker or the host,
+ * and was not started again. '' while the container runs.
+ */
+export const containerEnds = ['', 'finished', 'stopped', 'interrupted', 'crashed', 'killed', 'out-of-memory'] as const
 /**
  * What the host has seen over time, so that readers need no clock.
  * - `changing`: the container does not run, but its service changed a moment ago, as in a deployment.
@@ -46,6 +49,8 @@ export interface ReportedContainer {
   since: Millis
   /** `docker compose run` created the container. */
   isOneOff: boolean
+  /** The container has the label `jobLabel`. */
+  isJob: boolean
   /** The container has the label `dataPerHostLabel`. */
   hasDataPerHost: boolean
   mounts: readonly Mount[]
@@ -72,6 +77,9 @@ export interface Dependency {
 
 /** Says that a service is meant to have separate data on each host. */
 export const dataPerHostLabel = { key: 'rollcall.data', value: 'per-host' } as const
+
+/** With the value `true`, says that a service is meant to exit. */
+export const jobLabel = 'rollcall.job'
 
 export const reportLimits = { containers: 1_000, listItems: 64, text: 400 }
 /** A report counts for this time, unless the host repeats it. */

@@ -510,6 +510,8 @@ export interface ServiceInstancesShape extends KnownServersShape {
   LastEvent?: string
   /** If there is no such service: the service of a multi-host project that has the name, or null. Absent in a cluster without projects. */
   InProject?: { Project: string; Service: ProjectServiceShape } | null
+  /** If there is no such service: there are containers of projects that the token may not read. */
+  ProjectsFilteredByACLs?: true
   /** There are instances that the token of the request may not read. */
   ResultsFilteredByACLs: boolean
 }

@@ -43,11 +43,12 @@ export function* clusterStatusSteps(api: ClusterApi, facts: OwnFacts): Generator
 /** As `clusterStatusSteps`, for the projects alone. */
 export function* projectShapeSteps(api: ClusterApi, now: Millis): Generator<ProjectShape[] | undefined> {
   const state = yield* clusterStateSteps(api, api.view.catalogSnapshot())
-  yield state.projects.length === 0 ? [] : projectShapes(state, clusterProblems(state, new ChangeTimes(api.view), now))
+  const problems = state.projects.length === 0 ? [] : clusterProblems(state, new ChangeTimes(api.view), now)
+  yield state.projects.map((project) => {
+    const own = problemsOf(project, problems)
+    return { ...projectShape(project, own), Problems: own.map((each) => problemShape(each, state, now)) }
+  })
 }
-
-const projectShapes = ({ projects }: ClusterState, problems: readonly Problem[]): ProjectShape[] =>
-  projects.map((each) => projectShape(each, problemsOf(each, problems)))
 
 function describe(
   api: ClusterApi,
@@ -71,7 +72,9 @@ function describe(
     Problems: problems.map((problem) => problemShape(problem, state, now)),
     Hosts: state.hosts.map((host) => hostShape(host, times)),
     Services: shapes,
-    Projects: projectShapes(state, problems).map(({ Services, Notes, ...overview }) => overview),
+    Projects: state.projects
+      .map((each) => projectShape(each, problemsOf(each, problems)))
+      .map(({ Services, Notes, ...overview }) => overview),
     Events: recentEvents(view, eventsMax).map((event) => ({
       ID: event.id,
       Time: rfc3339Time(event.at),

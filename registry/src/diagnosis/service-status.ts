@@ -65,6 +65,7 @@ export function serviceStatus(api: ClusterApi, asked: string, now: number): Serv
     })),
     NearNames: instances.length > 0 || leftOut || inProject ? [] : nearNames(asked, [...names()]),
     ...(projects.length > 0 && { InProject: inProject ?? null }),
+    ...(instances.length === 0 && view.containerReports().leftOut && { ProjectsFilteredByACLs: true }),
     LastEvent: instances.length > 0 ? '' : lastEvent(view, asked, now),
     ResultsFilteredByACLs: leftOut,
   }

@@ -104,6 +104,7 @@ function parseContainer(value: unknown): ReportedContainer {
     restarts: fields.restarts as number,
     since: fields.since as number,
     isOneOff: flag(fields.isOneOff, 'isOneOff'),
+    isJob: flag(fields.isJob, 'isJob'),
     hasDataPerHost: flag(fields.hasDataPerHost, 'hasDataPerHost'),
     mounts: records('mounts').map(({ type, source, target, isWritable }) => ({
       type: oneOf(['volume', 'anonymous', 'bind'], type, 'mounts.type'),

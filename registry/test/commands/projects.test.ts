@@ -70,7 +70,9 @@ describe('multi-host projects in commands', () => {
     await report(exited('killed', 137), 'killed')
     const status = await type('status')
     assert.equal(status.code, 2)
-    assertMentions(status.output, 'my_shop-db is down')
+    for (const { output } of [status, await type('projects', 'my_shop')])
+      assertMentions(output, 'my_shop-db is down', 'docker logs')
+    assertMentions(await metrics(token), 'rollcall_project_problem{project="my_shop"} 1')
     assertMentions((await type('events', '-service=my_shop-db')).output, 'my_shop-db-1 on host1 was killed')
     assertMentions(await metrics(token), 'rollcall_project_service_problem{project="my_shop",service="db"} 1')
   })
@@ -78,6 +80,8 @@ describe('multi-host projects in commands', () => {
   it('waits until a service is healthy or a job has finished', async () => {
     await report({ health: 'starting' }, 'starting')
     matchOutput(await type('wait', '-timeout=500ms', 'my_shop-db'), 2)
+    await report({ isJob: true }, 'healthy')
+    assert.equal((await type('wait', '-timeout=500ms', 'my_shop-db')).code, 2)
     const waiting = type('wait', 'my-shop-db', 'my_shop-migrate')
     await report({}, 'healthy')
     const { code, output } = await waiting
@@ -90,6 +94,7 @@ describe('multi-host projects in commands', () => {
     const { output } = await typed(['projects'], address, '', { calledAs: 'registry' })
     assertMentions(output, 'CONSUL_HTTP_TOKEN')
     assert.doesNotMatch(output, /my_shop/)
+    assertMentions((await typed(['wait', '-timeout=500ms', 'my_shop-db'], address, '')).output, 'CONSUL_HTTP_TOKEN')
   })
 
   it('hides a service from a token that may not read it', async () => {

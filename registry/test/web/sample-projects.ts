@@ -15,7 +15,7 @@ export function projectContainer(project: string, service: string, changes: Chan
   return {
     ...{ id: crc32(name).toString(16).padStart(12, '0'), name, project, service, image: `${service}:1` },
     ...{ state: 'running', health: 'healthy', end: '', phase: '', exitCode: 0, restarts: 0 },
-    ...{ since: Date.UTC(2026, 0, 31, 3), isOneOff: false, hasDataPerHost: false },
+    ...{ since: Date.UTC(2026, 0, 31, 3), isOneOff: false, isJob: false, hasDataPerHost: false },
     ...{ mounts: [], ports: [], dependencies: [], urls: [], ...changes },
   }
 }

@@ -3,6 +3,7 @@ import {
   type Dependency,
   dataPerHostLabel,
   isSiteUrl,
+  jobLabel,
   type ReportedContainer,
   reportLimits,
 } from 'registry/container-reports'
@@ -14,7 +15,8 @@ export type ContainerFacts = Omit<ReportedContainer, 'end' | 'phase'>
 
 const cut = (text: string): string => text.slice(0, reportLimits.text).toWellFormed()
 const few = <Item>(items: readonly Item[]): Item[] => items.slice(0, reportLimits.listItems)
-const timeOf = (text = ''): number => Math.max(0, parseRfc3339(text) ?? 0)
+/** 0 for Docker's zero time. */
+export const timeOf = (text = ''): number => Math.max(0, parseRfc3339(text) ?? 0)
 
 /** Undefined if the container belongs to none of the projects. */
 export function containerFacts(container: Container, projects: readonly string[]): ContainerFacts | undefined {
@@ -39,6 +41,7 @@ export function containerFacts(container: Container, projects: readonly string[]
     health: phase === 'running' ? (health?.status ?? '') : '',
     ...{ exitCode: state.exitCode, restarts, isOneOff: compose.isOneOff },
     since: timeOf(state.running ? startedAt : hasStarted ? state.finishedAt : createdAt),
+    isJob: labels[jobLabel]?.trim().toLowerCase() === 'true',
     hasDataPerHost: labels[dataPerHostLabel.key]?.trim().toLowerCase() === dataPerHostLabel.value,
     mounts: few(mounts).map((each) => ({ ...each, source: cut(each.source), target: cut(each.target) })),
     ports: few(portsOf(container)),
@@ -48,13 +51,14 @@ export function containerFacts(container: Container, projects: readonly string[]
 }
 
 /** The host's ports of a stopped container are not known. */
-function portsOf({ exposed, published, requested }: Container): string[] {
+function portsOf({ exposed, bareExposed = [], published, requested }: Container): string[] {
   const open = requested ?? published
-  const closed = exposed.filter((port) => !open.some((each) => portText(each) === portText(port)))
+  const all = [...exposed, ...bareExposed.map((containerPort) => ({ containerPort, protocol: 'tcp' as const }))]
+  const closed = all.filter((port) => !open.some((each) => portText(each) === portText(port)))
   const hostPorts = open.flatMap((port) =>
     port.bindings.map(({ hostPort }) => `${requested ? '' : hostPort}->${portText(port)}`),
   )
-  return [...new Set(hostPorts), ...closed.map(portText)]
+  return [...new Set([...hostPorts, ...closed.map(portText)])]
 }
 
 const conditions: Readonly<Record<string, Dependency['kind']>> = {

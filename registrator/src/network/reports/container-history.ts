@@ -5,7 +5,7 @@
 import { type Dependency, type ReportedContainer, reportLimits } from 'registry/container-reports'
 import type { Millis } from 'registry/model'
 import type { Container } from '../../docker/container.ts'
-import { type ContainerFacts, containerFacts } from './container-facts.ts'
+import { type ContainerFacts, containerFacts, timeOf } from './container-facts.ts'
 
 /** A service may be without a running container for this time, as in a deployment or a restart. */
 export const gracePeriod: Millis = 6_000
@@ -94,7 +94,9 @@ export class ContainerHistory {
       if (service.fingerprint !== '') Object.assign(service, { fingerprint: '', changedAt: now, outage: undefined })
       else if (now - service.changedAt >= gracePeriod) this.#services.delete(key)
     }
-    this.#seen = new Map(found.map(({ facts, container }) => [facts.id, this.#see(facts, container, now)]))
+    const starts = containers.flatMap(({ state, startedAt }) => (state.running ? timeOf(startedAt) : []))
+    const restartedAt = this.#isFirst && starts.length > 0 ? Math.min(...starts) : longAgo
+    this.#seen = new Map(found.map(({ facts, container }) => [facts.id, this.#see(facts, container, now, restartedAt)]))
     this.#isFirst = false
     const reports = [...this.#seen.values()].map(({ report }) => report)
     // One-off containers pile up, and must not displace services.
@@ -130,7 +132,8 @@ export class ContainerHistory {
     }
   }
 
-  #see(facts: ContainerFacts, container: Container, now: Millis): Seen {
+  /** @param restartedAt at the first update, the earliest start of a running container: Docker may have been down until then */
+  #see(facts: ContainerFacts, container: Container, now: Millis, restartedAt: Millis): Seen {
     const before = this.#seen.get(facts.id)
     const changedAt = before !== undefined && runOf(before.report) === runOf(facts) ? before.changedAt : now
     const restarts = before?.report.restarts ?? facts.restarts
@@ -138,11 +141,15 @@ export class ContainerHistory {
     const series = isOver
       ? undefined
       : (before?.series ?? (facts.restarts > restarts ? { startedAt: now, restarts } : undefined))
-    const end = endOf(facts, container, before?.report)
+    const isInterrupted = facts.state === 'exited' && facts.since <= restartedAt && wasUp(before?.report, container)
+    const end = isInterrupted ? 'interrupted' : endOf(facts, container, before?.report)
     if (facts.isOneOff) return { report: { ...facts, end, phase: '' }, changedAt, series }
     const service = this.#service(facts)
     const isLoop =
-      series !== undefined && facts.restarts - series.restarts >= loopRestarts && now - series.startedAt >= gracePeriod
+      !facts.isJob &&
+      series !== undefined &&
+      facts.restarts - series.restarts >= loopRestarts &&
+      now - series.startedAt >= gracePeriod
     const phase = phaseOf(facts, container, service, isLoop, now)
     const isOut = phase === 'looping' || phase === 'stalled' || (phase === '' && end !== '' && end !== 'finished')
     if (isOut) service.outage ??= 'recovering'
@@ -167,6 +174,11 @@ function phaseOf(
   // A service that is down stays down while Compose replaces its container.
   if (now - service.changedAt < gracePeriod) return service.outage === undefined ? 'changing' : ''
   return state === 'created' && labels['com.docker.compose.replace'] !== undefined ? 'stalled' : ''
+}
+
+/** Whether the last report had the container running. When Docker shuts down, a report may still show that it stops the container. */
+function wasUp(report: ReportedContainer | undefined, { hasRestartPolicy }: Container): boolean {
+  return report?.state === 'running' || (report?.end === 'stopped' && report.phase === 'changing' && !hasRestartPolicy)
 }
 
 /** Only Docker's events tell `docker stop` from a crash. For an end that no process has watched, the exit code decides. */

@@ -30,11 +30,15 @@ const repeatInterval: Millis = reportLease / 4
 /** The interval between two rounds without an event. `ContainerWatch` asks a quiet Docker less often. */
 const refreshInterval: Millis = repeatInterval / 2
 
+const rememberedNamesMax = 1_000
+
 export class ContainerReporter {
   readonly #options: ReporterOptions
   readonly #watch: ContainerWatch
   readonly #history: ContainerHistory
   readonly #failedLookups = new FailedLookups()
+  /** The services behind aliases and container names, which Docker forgets when a container is removed. */
+  readonly #servicesByName = new Map<string, string>()
   readonly #reconciler: Reconciler
   #containers: readonly ReportedContainer[] | undefined
   #sent: { containers: unknown; notices: unknown; at: Millis } | undefined
@@ -82,7 +86,11 @@ export class ContainerReporter {
     // A container asks in its first milliseconds, before it is in the report.
     const asker = { project: client.project, name: client.name, service: serviceOf(client) }
     const [target] = destination?.containers ?? []
-    const service = target === undefined ? name : serviceOf(target)
+    const key = `${client.project}/${name}`
+    const service = target === undefined ? (this.#servicesByName.get(key) ?? name) : serviceOf(target)
+    if (target !== undefined) this.#servicesByName.set(key, service)
+    if (this.#servicesByName.size > rememberedNamesMax)
+      this.#servicesByName.delete(this.#servicesByName.keys().next().value as string)
     if (/[-_]run[-_][0-9a-f]+$/.test(client.name) || !/^[\w.-]+$/.test(service)) return
     if (target !== undefined && this.#history.noteLookup(asker, service, clock())) this.#reconciler.wake()
     const isFound = destination?.outcome !== 'internal' && destination?.containers.some(({ isRunning }) => isRunning)

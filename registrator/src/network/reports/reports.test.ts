@@ -66,6 +66,10 @@ describe('the facts of a project container', () => {
     assert.equal(containerFacts(docker, ['wiki']), undefined)
   })
 
+  it('have the ports of "expose" in the Compose file', () => {
+    assert.deepEqual(containerFacts(container('app', { bareExposed: [8000] }), projects)?.ports, ['8000/tcp'])
+  })
+
   for (const [labels, urls] of [
     [
       { 'a.rule': 'Host(`Shop.example`) || Host("www.shop.example")' },
@@ -105,6 +109,31 @@ describe('the history of a project container', () => {
       assert.equal(watched(show.reports)(0, container('db', ended(exitCode))), `exited ${end}`)
     })
   }
+
+  it('calls a container interrupted that ended when Docker was restarted, but not while only the reporter was away', () => {
+    const show = watched()
+    show(0, container('db'))
+    const [down, reporter] = [
+      container('db', ended(0)),
+      (seconds: number) => composeContainer('network', 'network', '', { startedAt: at(seconds) }),
+    ]
+    assert.equal(watched(show.reports)(0, down, reporter(3)), 'exited interrupted')
+    assert.equal(
+      watched(show.reports)(0, down, reporter(3), composeContainer('agent', 'agent', '', { startedAt: at(1) })),
+      'exited finished',
+    )
+    show(1, container('db', ended(0, { end: 'stopped' })))
+    assert.equal(watched(show.reports)(0, down, reporter(3)), 'exited interrupted')
+    show(gracePeriod, container('db', ended(0, { end: 'stopped' })))
+    assert.equal(watched(show.reports)(0, down, reporter(3)), 'exited stopped')
+  })
+
+  it('lets a labelled job be restarted again and again', () => {
+    const show = watched()
+    const run = (restarts: number) =>
+      container('cron', { restarts, startedAt: at(restarts + 1), labels: { 'rollcall.job': 'true' } })
+    assert.deepEqual(new Set([0, 1, 2, 3, 4].map((restarts) => show(gracePeriod, run(restarts)))), new Set(['running']))
+  })
 
   it('counts the grace period of a replacement from the end of its predecessor', () => {
     const show = watched()

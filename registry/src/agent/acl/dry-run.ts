@@ -19,6 +19,7 @@ const readable: Partial<Record<string, string[]>> = {
     'view',
     'read',
     'members',
+    'unresponsiveMembers',
     'ownMember',
     'leader',
     'peers',

@@ -9,6 +9,7 @@ import { oneLine } from '../../lib/one-line.ts'
 import type { TextStyle } from '../colour.ts'
 import { defineCommand, WrongUsage } from '../command.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'
+import { problemLines } from './shared/problem-lines.ts'
 import { markedStatus, projectTable } from './shared/project-table.ts'
 import { namedColumns } from './shared/service-table.ts'
 import { upgradeAdvice } from './shared/upgrade-advice.ts'
@@ -17,7 +18,7 @@ const width = 78
 
 export const projects = defineCommand({
   usage: 'projects [options] [NAME]',
-  help: `Lists the multi-host Compose projects. With NAME, lists the project's containers with their host, state, restarts and
+  help: `Lists the multi-host Compose projects. With NAME, lists the project's problems, its containers with their host, state, restarts and
 image, and the volumes, dependencies and sites of its services.
 Exits with status 1 if there is no project with that name. To check for problems in a script, use "registry status".
 
@@ -50,7 +51,10 @@ Exits with status 1 if there is no project with that name. To check for problems
   },
 })
 
-function projectLines({ Name, Summary, Services, URLs, Notes }: ProjectShape, style: TextStyle): string[] {
+function projectLines(
+  { Name, Summary, Services, URLs, Problems = [], Notes }: ProjectShape,
+  style: TextStyle,
+): string[] {
   const containers = Services.flatMap((service) =>
     service.Containers.map((each) => ({ ...each, service: service.Name })),
   )
@@ -69,6 +73,7 @@ function projectLines({ Name, Summary, Services, URLs, Notes }: ProjectShape, st
   return [
     style.strong(oneLine(`${Name}: ${Summary}`)),
     ...URLs,
+    ...Problems.flatMap((problem) => ['', ...problemLines(problem, style)]),
     ...table(['Service', 'Container', 'Host', 'State', 'Restarts', 'Image'], rows),
     ...table(['Container', 'Host', 'Mount', 'Source'], mounts),
     ...table(['Service', 'Depends on'], dependencies),

@@ -3,7 +3,7 @@
  * listed; where there are many, the healthy ones are only counted.
  */
 
-import type { ClusterProblemShape, ClusterStatusShape, HostStatusShape } from '../../api/shapes.ts'
+import type { ClusterStatusShape, HostStatusShape } from '../../api/shapes.ts'
 import { datacenterFlag } from '../../client/node/connection-flags.ts'
 import { healthLabel, remainingToleranceText, roleLabel, toleranceSentence } from '../../diagnosis/labels.ts'
 import { wrap } from '../../formats/flags.ts'
@@ -15,6 +15,7 @@ import { defineCommand } from '../command.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'
 import { absence, leaderlessNote } from '../known-servers.ts'
 import { unservedReason, unservedTitle } from '../unserved-agent.ts'
+import { problemLines } from './shared/problem-lines.ts'
 import { projectTable } from './shared/project-table.ts'
 import { namedColumns, serviceTable, tones } from './shared/service-table.ts'
 import { upgradeAdvice } from './shared/upgrade-advice.ts'
@@ -107,15 +108,6 @@ function serverLines(found: ClusterStatusShape): string[] {
     return [`${leader} ${count(Voters, 'server')}; ${tolerance}.`]
   }
   return [`${leader} ${unreachable}.`, ...(Spare < 0 ? [] : [`The cluster ${remainingToleranceText(Spare)}.`])]
-}
-
-function problemLines({ Status, Title, Detail, Next }: ClusterProblemShape, { health, strong }: TextStyle): string[] {
-  const location = Next.Node === '' ? '' : `on ${oneLine(Next.Node)}: `
-  return [
-    health(tones[Status], oneLine(Title)),
-    ...(Detail === '' ? [] : wrap(oneLine(Detail), width - 2, '  ').split('\n')),
-    `  > ${location}${strong(oneLine(Next.Command))}`,
-  ]
 }
 
 /** All rows, or those that are not well and how many others there are. */

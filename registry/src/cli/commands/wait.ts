@@ -35,7 +35,8 @@ accepted a connection. An instance without a health check is considered healthy 
 keeps waiting while the agent is down or the cluster has no leader.
 
 A service of a multi-host Compose project is named PROJECT-SERVICE. It is ready when a container runs and passes its Docker
-health check, if it has one. A job is ready when it has exited with status 0.
+health check, if it has one. A job is ready when it has exited with status 0. Give it the label
+rollcall.job=true, or it counts as ready while it runs.
 
     $ registry wait blog-db
     $ registry wait -timeout=5m blog-db.service.consul primary.redis.service.consul`,
@@ -178,6 +179,10 @@ function blockerOf(entry: ServiceEntryShape, { tag }: Target, hosts: DoubtfulHos
 function absence(service: string, found: ServiceInstancesShape | undefined): Blocker {
   if (found?.ResultsFilteredByACLs) {
     const text = `your token cannot see the service: it needs service:read on "${service}" and node:read on the service's host`
+    return { kind: 'hidden', text }
+  }
+  if (found?.ProjectsFilteredByACLs) {
+    const text = `the service does not exist yet, or your token cannot see it. Set CONSUL_HTTP_TOKEN to a token with service:read on "${service}" and node:read on its host`
     return { kind: 'hidden', text }
   }
   const event = found?.LastEvent ? ` Last event, ${found.LastEvent}` : ''

@@ -57,6 +57,11 @@ describe('a multi-host project', () => {
       'host2/migrate': reported('migrate', unhealthy),
       'host2/web': { ...created, ...needs('completed', 'migrate') },
     },
+    'a finished job that publishes a port': { 'golden/certbot': { ...exited('finished'), ports: ['->80/tcp'] } },
+    'a labelled job that runs on two hosts with data': {
+      'host2/backup': { isJob: true, ...mounted('/backups') },
+      'host3/backup': { isJob: true, ...mounted('/backups'), ...exited('finished'), state: 'restarting' },
+    },
     'a container in a deployment': { 'host3/db': { ...created, phase: 'changing' } },
     'a container that waits for its first health check': { 'host3/db': { health: 'starting' } },
     'a replica that waits for a migration': { 'host2/web': { ...created, phase: 'stalled' } },
@@ -106,6 +111,7 @@ describe('a multi-host project', () => {
       },
       'critical: my_shop-migrate has failed',
     ],
+    'a project that ended with Docker': [{ ...allStopped, 'host3/db': exited('interrupted') }, dbIsDown],
     'a stopped proxy': [{ 'golden/nginx': stopped }, 'critical: my_shop-nginx is down'],
     'a stopped server beside a proxy': [
       { 'golden/api': { ...stopped, ports: ['8000/tcp'] } },
@@ -134,6 +140,25 @@ describe('a multi-host project', () => {
       matchSnapshot(`${project().Summary}\n${Detail}\n${Next.Node}: ${Next.Command}`)
     })
   }
+
+  it('never advises starting one of several copies of a database', () => {
+    for (const db of [stopped, { state: 'paused', health: '' } as const, exited('interrupted')]) {
+      const { status, reader } = shop({ 'host2/db': { ...mounted('my_shop_data'), ...db } })
+      const advice = () =>
+        status()
+          .Problems.map(({ Next }) => Next.Command)
+          .join()
+      assert.doesNotMatch(advice(), /docker (start|unpause)/)
+      reader.register({ name: 'host3', serfHealth: 'critical' })
+      assert.doesNotMatch(advice(), /docker (start|unpause)/)
+    }
+  })
+
+  it('reports two running copies of a database, whatever else is wrong with it', () => {
+    for (const changes of [{ 'golden/db': stopped }, { 'host3/db': unhealthy }]) {
+      assertMentions(shop({ 'host2/db': mounted('my_shop_data'), ...changes }).titles(), 'separate data')
+    }
+  })
 
   it('reports a fault of services that depend on each other', () => {
     const { titles } = shop({

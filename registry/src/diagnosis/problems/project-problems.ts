@@ -22,9 +22,9 @@ import { collapseAbove, type Problem } from './problem.ts'
 export function projectProblems(state: ClusterState): Problem[] {
   const services = projectServices(state.projects)
   const faulty = services.filter(({ fault, cause }) => fault !== undefined && cause === undefined)
-  // The stopped copy of a service that has moved is one problem.
+  // The problem of a stopped copy mentions the data.
   const split = services.filter(
-    (each) => splitData(each).length > 0 && each.fault?.kind !== 'hiding' && each.fault?.kind !== 'degraded',
+    (each) => hostsOf(splitData(each).filter((copy) => each.fault === undefined || isUp(copy))).length > 1,
   )
   return [
     ...outdatedHosts(state, services),
@@ -32,6 +32,9 @@ export function projectProblems(state: ClusterState): Problem[] {
     ...collapseAbove(split, splitDataProblem, many('project-data', 'have data on several hosts')),
   ]
 }
+
+const hostsOf = (containers: readonly ContainerState[]): NodeName[] => [...new Set(containers.map(({ host }) => host))]
+const isUp = ({ state, condition }: ContainerState): boolean => state === 'running' || condition === 'looping'
 
 export const faultId = ({ project, name }: ProjectService): string => `project/${projectAddress(project)}:${name}`
 
@@ -46,14 +49,13 @@ function faultProblem(service: ProjectService, services: readonly ProjectService
   const [first] = containers as [ContainerState]
   const name = service.qualifiedName
   const serving = service.containers.filter(isServing)
-  const hosts = [...new Set(containers.map(({ host }) => host))]
   const titles: Record<ServiceFault['kind'], string> = {
     down: service.isJob
       ? `${name} has failed`
       : containers.every(isRecovering)
         ? `${name} is not ready yet`
         : `${name} is down`,
-    hiding: `${containerName(first)} hides ${name} on ${shortened([...new Set(serving.map(({ host }) => host))])}`,
+    hiding: `${containerName(first)} hides ${name} on ${shortened(hostsOf(serving))}`,
     degraded: `${containers.length} of ${count(service.containers.length, 'container')} of ${name} ${containers.length === 1 ? 'is' : 'are'} down`,
     suspect: `${name} is stopped`,
   }
@@ -64,20 +66,24 @@ function faultProblem(service: ProjectService, services: readonly ProjectService
     suspect: `A container that publishes a port may forward requests to ${service.name}. `,
   }
   // The time of a container that is up is that of its start.
-  const isUp = ['unhealthy', 'looping', 'paused'].includes(first.condition)
-  const since = first.since > 0 && !isUp ? first.since : undefined
+  const hasTime = containers.length === 1 && !['unhealthy', 'looping', 'paused'].includes(first.condition)
+  const since = first.since > 0 && hasTime ? first.since : undefined
   const isNeeded = kind === 'down' && service.dependents.length > 0
   const isSplit = splitData(service).length > 0
   return {
-    ...about(service, commandFor(first, kind === 'hiding' || (isSplit && kind === 'degraded')), first.host),
+    ...about(service, commandFor(first, kind === 'hiding' || isSplit), first.host),
     ...{ id: faultId(service), tone, since, title: titles[kind] },
-    host: hosts.length === 1 ? first.host : undefined,
+    host: hostsOf(containers).length === 1 ? first.host : undefined,
     ...(first.condition === 'booting' && { continues: silentId(first.host) }),
     detail: [
       phrase`${shortened(containers.map(conditionSentence))}${since !== undefined && phrase` (${time(since, 'ago')})`}. `,
       effects[kind],
       affectedText([service], services),
-      isSplit && kind !== 'down' && 'Each host has separate data, so do not start both containers. ',
+      isSplit &&
+        !isUp(first) &&
+        `${listed(hostsOf(splitData(service)))} have separate data for ${service.name}. Find out which copy is current before you start a container. `,
+      first.condition === 'interrupted' &&
+        phrase`To start it automatically, add ${code('restart: unless-stopped')} to the service. `,
       first.state === 'exited' &&
         !isNeeded &&
         phrase`If you no longer need the container, remove it with ${code(`docker rm ${shellWord(first.name)}`)}, which keeps its named volumes and bind mounts.`,
@@ -88,11 +94,11 @@ function faultProblem(service: ProjectService, services: readonly ProjectService
 function commandFor(container: ContainerState, isInTheWay: boolean): string {
   const name = shellWord(container.name)
   if (container.condition === 'unhealthy') return `docker inspect --format '{{json .State.Health}}' ${name}`
-  if (hasFailed(container) || isRecovering(container)) return `docker logs --tail 20 ${name}`
-  if (container.condition === 'paused') return `docker unpause ${name}`
+  if ((hasFailed(container) && container.condition !== 'interrupted') || isRecovering(container))
+    return `docker logs --tail 20 ${name}`
   // Starting the container could skip a migration, or bring up a second database.
   if (isInTheWay || container.state === 'created') return `docker compose -p ${container.project} ps -a`
-  return `docker start ${name}`
+  return `docker ${container.condition === 'paused' ? 'unpause' : 'start'} ${name}`
 }
 
 function dependentsText({ dependents, name }: ProjectService): string {
@@ -108,14 +114,13 @@ function affectedText(causes: readonly ProjectService[], services: readonly Proj
 
 function splitDataProblem(service: ProjectService): Problem {
   const containers = splitData(service)
-  const hosts = [...new Set(containers.map(({ host }) => host))]
   const sources = [...new Set(containers.flatMap(({ mounts }) => mounts.filter(isData).map(({ source }) => source)))]
   return {
     ...about(service, `registry projects ${service.project}`),
     id: `data-${faultId(service)}`,
     tone: 'bad',
-    title: `${service.qualifiedName} has separate data on ${shortened(hosts)}`,
-    detail: phrase`Each host has its own copy of ${shortened(sources)}, and clients may write to any copy. Check which copy is current, then run ${code(`docker compose rm -sf ${shellWord(service.name)}`)} on the other host, which keeps the volumes. If the copies are intended, add the label ${code(`${dataPerHostLabel.key}=${dataPerHostLabel.value}`)} to the service, or make the mounts read-only.`,
+    title: `${service.qualifiedName} has separate data on ${shortened(hostsOf(containers))}`,
+    detail: phrase`Each host has its own copy of ${shortened(sources)}, and clients may write to any copy. Check which copy is current, then run ${code(`docker compose rm -sf ${shellWord(service.name)}`)} on the other host, which keeps named volumes and bind mounts. If the copies are intended, add the label ${code(`${dataPerHostLabel.key}=${dataPerHostLabel.value}`)} to the service, or make the mounts read-only.`,
   }
 }
 

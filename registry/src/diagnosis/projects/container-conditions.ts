@@ -20,11 +20,11 @@ export interface ContainerState extends ReportedContainer {
   isBasic: boolean
 }
 
-export function conditionOf({ state, health, end, phase }: ReportedContainer): ContainerCondition {
+export function conditionOf({ state, health, end, phase, isJob }: ReportedContainer): ContainerCondition {
   if (phase !== '') return phase
   if (state === 'running') return health || 'running'
-  if (state === 'restarting') return 'looping'
-  return end || (state === 'exited' ? 'stopped' : state)
+  if (state === 'restarting' && !isJob) return 'looping'
+  return end || (state === 'created' || state === 'paused' ? state : 'stopped')
 }
 
 const hasCondition =
@@ -35,7 +35,7 @@ const hasCondition =
 export const isReady = hasCondition('healthy', 'running')
 /** A container usually serves long before its first health check. */
 export const isServing = hasCondition('healthy', 'running', 'starting')
-export const hasFailed = hasCondition('crashed', 'killed', 'out-of-memory', 'looping', 'unhealthy')
+export const hasFailed = hasCondition('crashed', 'interrupted', 'killed', 'out-of-memory', 'looping', 'unhealthy')
 export const isRecovering = hasCondition('recovering', 'booting')
 /** The container does not run, and has not failed. */
 export const isIdle = hasCondition('stopped', 'finished', 'paused', 'created', 'stalled')
@@ -83,6 +83,7 @@ export const containerName = ({ name, host }: ContainerState): string => `${name
 const predicates: Partial<Record<ContainerCondition, string>> = {
   unknown: 'is in an unknown state',
   stopped: 'was stopped',
+  interrupted: 'was not started again after Docker or the host had stopped',
   killed: 'was killed',
   'out-of-memory': 'ran out of memory',
   looping: 'keeps restarting',

@@ -18,6 +18,7 @@ const stories: Readonly<Record<ContainerEventKind, Story>> = {
 }
 
 export function containerStory(kind: ContainerEventKind, status: string): Story {
+  if (status === 'interrupted') return ['bad', 'stopped with Docker or the host']
   if (status === 'killed') return ['bad', 'was killed']
   return status === 'out-of-memory' ? ['bad', 'ran out of memory'] : stories[kind]
 }

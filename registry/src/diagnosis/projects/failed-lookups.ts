@@ -5,7 +5,7 @@ import { count, shortened } from '../../lib/counts.ts'
 import type { ClusterState } from '../cluster-state.ts'
 import type { MissingName } from '../missing-names.ts'
 import { phrase, time } from '../phrase.ts'
-import { conditionSentence, isServing } from './container-conditions.ts'
+import { conditionSentence, containerName, isServing } from './container-conditions.ts'
 import { isSameService, projectServices } from './project-state.ts'
 
 export function failedLookups({ hosts, projects }: ClusterState): MissingName[] {
@@ -22,9 +22,13 @@ export function failedLookups({ hosts, projects }: ClusterState): MissingName[] 
     if (containers.some(isServing) && !notices.some(({ host }) => isHidden(host))) return []
     const times = notices.reduce((sum, each) => sum + (Number(each.facts.times) || 1), 0)
     const since = Math.min(...notices.map((each) => each.since))
-    const clients = notices.flatMap(({ host, facts }) =>
-      (facts.clients?.split(' ') ?? []).map((each) => `${each} on ${host}`),
-    )
+    // Only the containers that the reader may see are named.
+    const clients = projectServices(projects)
+      .flatMap((each) => (each.project === project ? each.containers : []))
+      .filter((each) =>
+        notices.some(({ host, facts }) => host === each.host && facts.clients?.split(' ').includes(each.name)),
+      )
+      .map(containerName)
     const down = containers.filter((each) => !isServing(each))
     return {
       ...{ name, project, wanted, times, since },
@@ -32,7 +36,7 @@ export function failedLookups({ hosts, projects }: ClusterState): MissingName[] 
       lacking: down.some(({ isBasic, condition }) => !isBasic || condition === 'unknown') ? 'health' : 'container',
       hosts: notices.map(({ host }) => host),
       isPersistent: notices.some((each) => each.facts.persistent === 'true'),
-      asked: phrase`Queried ${times < 10 ? 'at least once' : `at least ${count(times, 'time')}`} since ${time(since)} by ${shortened(clients)}.`,
+      asked: phrase`Queried ${times < 10 ? 'at least once' : `at least ${count(times, 'time')}`} since ${time(since)} by ${shortened(clients) || 'a container'}.`,
       why: () =>
         down.length === 0
           ? `The project ${project} has no container named ${name} in a network that the client shares.`

@@ -10,7 +10,7 @@ import { type HostProjects, type ProjectContainer, readProjects } from '../../ap
 import { type NodeName, privateNetworkService, type ServiceName } from '../../model.ts'
 import { type HostReport, isReportCurrent, reportOf } from '../../store/container-reports.ts'
 import type { HostState } from '../cluster-state.ts'
-import { type ContainerState, conditionOf, isActive, isEntryPoint } from './container-conditions.ts'
+import { type ContainerState, conditionOf, isActive } from './container-conditions.ts'
 import { type ServiceFault, withFaults } from './service-faults.ts'
 
 export interface ProjectState {
@@ -105,7 +105,17 @@ function basicContainer(container: ProjectContainer): ReportedContainer {
   return {
     ...{ id, name, project, service: oneOffService ?? (serviceOf(container) || name) },
     ...{ state: isRunning ? 'running' : 'exited', isOneOff: oneOffService !== undefined },
-    ...{ image: '', health: '', end: '', phase: '', exitCode: 0, restarts: 0, since: 0, hasDataPerHost: false },
+    ...{
+      image: '',
+      health: '',
+      end: '',
+      phase: '',
+      exitCode: 0,
+      restarts: 0,
+      since: 0,
+      isJob: false,
+      hasDataPerHost: false,
+    },
     ...{ mounts: [], ports: [], dependencies: [], urls: [] },
   }
 }
@@ -124,8 +134,9 @@ function servicesOf(all: readonly ContainerState[]): ProjectService[] {
     const containers = group.filter(({ isOneOff }) => !isOneOff)
     const uses = needs.filter(({ service, client }) => isSameService(service, name) && !group.includes(client))
     // `depends_on` without a condition is common for jobs, so it does not show that a service must keep running.
-    const isServer = containers.some(isEntryPoint) || uses.some(({ kind }) => kind === 'healthy' || kind === 'lookup')
+    const isServer = uses.some(({ kind }) => kind === 'healthy' || kind === 'lookup')
     const isJob =
+      containers.some((each) => each.isJob) ||
       uses.some(({ kind }) => kind === 'completed') ||
       (!isServer && containers.every(({ state, end }) => state === 'exited' && end === 'finished'))
     const own = needs.filter(({ client }) => containers.includes(client))

@@ -53,7 +53,7 @@ function faultOf(
     const isMissed = (each: ContainerState) =>
       isNeeded ||
       each.condition === 'stalled' ||
-      (isEntryPoint(each) && each.condition !== 'created' && others.length > 0)
+      (isEntryPoint(each) && each.condition !== 'created' && others.some(({ state }) => state === 'running'))
     const recovering = containers.filter((each) => isRecovering(each) && (isNeeded || isEntryPoint(each)))
     const proxies = others.filter(isEntryPoint)
     const isSuspect = (each: ContainerState) =>

@@ -53,6 +53,11 @@ a multi-host project has one problem with a failed migration that holds up a dep
     migrate has failed
     my_shop-migrate-1 on host2 exited with status 3 (0 seconds ago). Probably as a result, my_shop-web-1 on host2 was recreated, but has not been started. If you no longer need the container, remove it with docker rm my_shop-migrate-1, which keeps its named volumes and bind mounts.
     host2: docker logs --tail 20 my_shop-migrate-1
+a multi-host project has one problem with a project that ended with Docker:
+  - |-
+    db is down
+    my_shop-db-1 on host3 was not started again after Docker or the host had stopped (0 seconds ago). To start it automatically, add restart: unless-stopped to the service. If you no longer need the container, remove it with docker rm my_shop-db-1, which keeps its named volumes and bind mounts.
+    host3: docker start my_shop-db-1
 a multi-host project has one problem with a stopped proxy:
   - |-
     nginx is down
@@ -71,17 +76,17 @@ a multi-host project has one problem with one crashed replica:
 a multi-host project has one problem with a volume on two hosts:
   - |-
     db has data on several hosts
-    Each host has its own copy of my_shop_data, and clients may write to any copy. Check which copy is current, then run docker compose rm -sf db on the other host, which keeps the volumes. If the copies are intended, add the label rollcall.data=per-host to the service, or make the mounts read-only.
+    Each host has its own copy of my_shop_data, and clients may write to any copy. Check which copy is current, then run docker compose rm -sf db on the other host, which keeps named volumes and bind mounts. If the copies are intended, add the label rollcall.data=per-host to the service, or make the mounts read-only.
     : registry projects my_shop
 a multi-host project has one problem with a writable bind mount on two hosts:
   - |-
     web has data on several hosts
-    Each host has its own copy of /srv/uploads, and clients may write to any copy. Check which copy is current, then run docker compose rm -sf web on the other host, which keeps the volumes. If the copies are intended, add the label rollcall.data=per-host to the service, or make the mounts read-only.
+    Each host has its own copy of /srv/uploads, and clients may write to any copy. Check which copy is current, then run docker compose rm -sf web on the other host, which keeps named volumes and bind mounts. If the copies are intended, add the label rollcall.data=per-host to the service, or make the mounts read-only.
     : registry projects my_shop
 a multi-host project has one problem with a stopped database that hides the moved database:
   - |-
     db has data on several hosts
-    my_shop-db-1 on host3 was stopped (0 seconds ago). Containers on host3 always use the local db, so they cannot reach my_shop-db-1 on host2. Each host has separate data, so do not start both containers. If you no longer need the container, remove it with docker rm my_shop-db-1, which keeps its named volumes and bind mounts.
+    my_shop-db-1 on host3 was stopped (0 seconds ago). Containers on host3 always use the local db, so they cannot reach my_shop-db-1 on host2. host2 and host3 have separate data for db. Find out which copy is current before you start a container. If you no longer need the container, remove it with docker rm my_shop-db-1, which keeps its named volumes and bind mounts.
     host3: docker compose -p my_shop ps -a
 a multi-host project lists failed lookups, which are a problem only if the service has no container:
   - - "db: my_shop-db-1 on host3 was stopped. Queried at least 10 times since 1970-01-01 00:00:00 UTC by my_shop-web-1 on host2."

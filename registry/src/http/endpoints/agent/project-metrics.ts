@@ -3,6 +3,7 @@ import type { ProjectShape } from '../../../api/project-shapes.ts'
 import type { NamedSeries } from './prometheus-page.ts'
 
 const projectMetrics = {
+  project_problem: '1 if the project has a problem or a container in an unknown state, otherwise 0.',
   project_service_ready_containers:
     'Containers of the service that are running, and healthy if they have a health check.',
   project_service_problem: '1 if the service has a problem or a container in an unknown state, otherwise 0.',
@@ -11,7 +12,10 @@ const projectMetrics = {
 } as const
 
 export function projectFamilies(projects: readonly ProjectShape[]): NamedSeries[] {
-  return projects.flatMap(({ Name: project, Services }) =>
+  const problems = projects.map(({ Name: project, Status, Problems = [] }) =>
+    gauge('project_problem', { project }, Number(Problems.length > 0 || Status === 'unknown')),
+  )
+  const details = projects.flatMap(({ Name: project, Services }) =>
     Services.flatMap(({ Name: service, Ready, Problem, Containers }) => [
       gauge('project_service_ready_containers', { project, service }, Ready),
       gauge('project_service_problem', { project, service }, Number(Problem)),
@@ -23,6 +27,7 @@ export function projectFamilies(projects: readonly ProjectShape[]): NamedSeries[
       ),
     ]),
   )
+  return [...problems, ...details]
 }
 
 function gauge(key: keyof typeof projectMetrics, labels: Record<string, string>, value: number): NamedSeries {
