@@ -26,7 +26,10 @@ const setUps = [
 ]
 
 export function reverseProxyTests(): void {
-  before(() => void hosts.type('host1', `docker import ${hosts.must(['test/docker/nginx.sh']).trim()} nginx`))
+  before(
+    () =>
+      void hosts.type('host1', `docker import ${hosts.must(['test/docker/debian-image.sh', 'nginx']).trim()} nginx`),
+  )
 
   for (const { title, project, upstream, networks } of setUps) {
     const compose = (host: HostName, words: string) => {
