@@ -79,6 +79,7 @@ export const testRows: readonly TestRow[] = [
   ['test/scripts/{join-*,env-file,counting-reporter}', 'ci', 'install', 10],
 
   // The rest: with --all, with their suite, and in rotation in CI.
+  ['test/docker/day-two', 'all', 'network', 900],
   ['test/docker/network-upgrade', 'all', 'network', 400],
   ['test/docker/{network-life,chaos}', 'all', 'network', 200],
   ['test/docker/manual{,-docker,-consul}', 'all', 'manual', 200],
@@ -146,7 +147,7 @@ export const pathRows: readonly PathRow[] = [
   // Data and programs that tests read or start without importing them.
   ['test/released/**', 'released'],
   ['test/docker/*', 'install', 'network'],
-  ['test/docker/differential/*', 'network'],
+  ['test/docker/{day-two,differential}/*', 'network'],
   ['test/{*.ts,scripts/*/*}'],
   ['registry/test/data/**', 'consul'],
   ['registrator/test/data/**', 'registrator'],
