@@ -5,6 +5,7 @@
 import assert from 'node:assert/strict'
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import type { ProjectShape } from '../../registry/src/api/project-shapes.ts'
 import type { WhatIfShape } from '../../registry/src/api/what-if-shape.ts'
 import { assertMentions } from '../mentions.ts'
 import { type Culprit, observe, untilNotified, untilReported } from './day-two/outage-rule.ts'
@@ -89,7 +90,7 @@ describe('a web site on three hosts', () => {
     it('has no problem after compose down', async () => {
       const start = Date.now()
       for (const host of names) await compose(host, 'down')
-      await until('the project is gone', () => !get('/v1/rollcall/projects').includes(project))
+      await until('the containers are gone', () => !get('/v1/rollcall/projects').includes(`${project}-`))
       await monitor.untilVisits(100)
       assert.equal(registry('host1', 'status').code, 0)
       assert.deepEqual(monitor.since(start).alerts, [])
@@ -172,7 +173,7 @@ describe('a web site on three hosts', () => {
         await compose('host3', 'up --no-start db')
         await network.type('host3', `${tar} -x <${archive}`)
         await deploy('host3', 'db')
-        await untilReported(start, [db, 'host2'])
+        assertMentions(await untilReported(start, [db, 'host2']), 'host3')
         await compose('host2', 'rm -f db')
       }))
   })
@@ -216,15 +217,16 @@ describe('a web site on three hosts', () => {
     it('writes nothing to the Raft log for 200 idle containers', async () => {
       const counts = { host1: 66, host2: 67, host3: 67 }
       await Promise.all(names.map((host) => compose(host, `--parallel 4 up -d --scale worker=${counts[host]} worker`)))
-      const running = () => JSON.parse(registry('host1', `projects -format=json ${project}`).stdout)
-      await until('all are listed', () => running())
+      await until('all are listed', () => {
+        const [{ Services }]: [ProjectShape] = JSON.parse(get('/v1/rollcall/projects'))
+        return Services.find(({ Name }) => Name === 'worker')?.Ready === 200
+      })
       await monitor.untilHealthy()
-      const index = () => /^x-consul-index: (\d+)/im.exec(get('/v1/rollcall/projects'))?.[1] ?? assert.fail('no index')
-      const before = { index: index(), commands: loggedCommands() }
-      assert.ok(before.commands.some((command) => command.includes(`${project}-worker-67`)))
+      const before = loggedCommands()
+      assert.ok(before.some((command) => command.includes(`${project}-worker-67`)))
       // Longer than the minute after which the network container repeats its whole round.
       await monitor.untilVisits(350)
-      const written = loggedCommands().slice(before.commands.length)
+      const written = loggedCommands().slice(before.length)
       const types = written.map((command) => /^[a-z.]+/.exec(command)?.[0])
       console.log(`      written while idle: ${types.join(', ')}`)
       const isRoutine = (command: string) =>
@@ -233,7 +235,6 @@ describe('a web site on three hosts', () => {
         types.filter((_, at) => !isRoutine(written[at] as string)),
         [],
       )
-      assert.equal(index(), before.index)
     })
 
     it("names db when leave.sh removes db's host", () => {

@@ -5,7 +5,7 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
-import { addresses, copyHostFiles, type HostName, Hosts, names, root } from './hosts.ts'
+import { addresses, type CommandResult, copyHostFiles, type HostName, Hosts, names, root } from './hosts.ts'
 
 export class PrivateHosts {
   readonly hosts: Hosts
@@ -72,6 +72,11 @@ export class PrivateHosts {
     const access = `-e CONSUL_HTTP_TOKEN=${this.managementToken}`
     const token = await this.type(member, `docker exec ${access} ${container} registry secure join-token -token-only`)
     return `join.sh --secure ${address} ${token} --network`
+  }
+
+  /** Runs the host's `registry` command with the management token. Does not throw when it fails. */
+  registry(host: HostName, words: string): CommandResult {
+    return this.hosts.try(host, `CONSUL_HTTP_TOKEN=${this.managementToken} /usr/local/bin/registry ${words}`)
   }
 
   get #tokenFile(): string {

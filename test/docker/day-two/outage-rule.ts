@@ -35,13 +35,14 @@ export async function observe(culprit: Culprit, change: (start: number) => Promi
   return timeline
 }
 
-/** Waits until the failures are an outage and a notification has arrived. Then asserts what `registry status` prints on that host. */
-export async function untilReported(start: number, culprit: Culprit, host: HostName = 'host1'): Promise<void> {
+/** Like `untilNotified`, but first waits until the failures are an outage. */
+export async function untilReported(start: number, culprit: Culprit, host: HostName = 'host1'): Promise<string> {
   await until('requests fail', () => duration(monitor.since(start)) > outageMin)
-  await untilNotified(start, culprit, host)
+  return untilNotified(start, culprit, host)
 }
 
-export async function untilNotified(start: number, culprit: Culprit, host: HostName = 'host1'): Promise<void> {
+/** Asserts that the notification and `registry status` on that host each have one problem. @returns the problem's text in the status */
+export async function untilNotified(start: number, culprit: Culprit, host: HostName = 'host1'): Promise<string> {
   const alert = await until('a notification', () => monitor.since(start).alerts[0])
   const { code, output } = registry(host, 'status -format=json')
   assert.equal(code, 2, output)
@@ -49,6 +50,7 @@ export async function untilNotified(start: number, culprit: Culprit, host: HostN
     assert.equal(problems.length, 1, `expected one problem: ${JSON.stringify(problems, null, 2)}`)
     assertMentions(problemText(problems[0]), ...culprit)
   }
+  return problemText(JSON.parse(output).Problems[0])
 }
 
 /** Once an agent has reported a problem, it must not be green again before the last request that fails. */

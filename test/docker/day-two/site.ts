@@ -2,7 +2,7 @@
 import { randomUUID } from 'node:crypto'
 import { chmodSync, cpSync, readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { type CommandResult, type HostName, names, root } from '../hosts.ts'
+import { type HostName, names, root } from '../hosts.ts'
 import { PrivateHosts } from '../private-hosts.ts'
 import { Monitor, webhook } from './monitor.ts'
 
@@ -10,6 +10,7 @@ export const project = 'book_shop'
 export const password = randomUUID()
 export const network = new PrivateHosts('day-two')
 export const { hosts } = network
+export const registry = network.registry.bind(network)
 export const monitor = new Monitor(hosts)
 
 /** The Debian packages of each image. */
@@ -68,15 +69,10 @@ export function deploy(host: HostName, words: string): Promise<string> {
   return compose(host, `up -d --no-deps --wait ${words}`)
 }
 
-/** Runs the host's `registry` command with the management token. */
-export function registry(host: HostName, words: string): CommandResult {
-  return hosts.try(host, `CONSUL_HTTP_TOKEN=${network.managementToken} /usr/local/bin/registry ${words}`)
-}
-
-/** The headers and the body of a response of host1's agent. */
+/** The body of a response of host1's agent. */
 export function get(path: string): string {
   const token = `X-Consul-Token: ${network.managementToken}`
-  return hosts.type('host1', `curl -fsSi --noproxy '*' -H '${token}' 'http://127.0.0.1:8500${path}'`)
+  return hosts.type('host1', `curl -fsS --noproxy '*' -H '${token}' 'http://127.0.0.1:8500${path}'`)
 }
 
 /** The directory of one of Rollcall's volumes. */
