@@ -12,6 +12,7 @@ import { joiningTests } from './protected-cluster/joining.ts'
 import { leavingTests } from './protected-cluster/leaving.ts'
 import { networkTests } from './protected-cluster/network.ts'
 import { powerCutTests } from './protected-cluster/power-cut.ts'
+import { projectStatusTests } from './protected-cluster/project-status.ts'
 import { projectTests } from './protected-cluster/projects.ts'
 import { reverseProxyTests } from './protected-cluster/reverse-proxy.ts'
 import { secretTests } from './protected-cluster/secrets.ts'
@@ -29,6 +30,7 @@ describe('a protected cluster', () => {
   describe('the private network', networkTests)
   describe('containers in several networks', severalNetworkTests)
   describe('Compose projects that span hosts', projectTests)
+  describe('the status of a project', projectStatusTests)
   describe('nginx', reverseProxyTests)
   describe('UDP', datagramTests)
   describe('firewalls', firewallTests)
