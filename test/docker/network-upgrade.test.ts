@@ -4,7 +4,9 @@
  */
 import assert from 'node:assert/strict'
 import type { ChildProcess } from 'node:child_process'
-import { copyHostFiles, type HostName, names, skipAfterFailure } from './hosts.ts'
+import type { ProjectShape } from '../../registry/src/api/project-shapes.ts'
+import { assertMentions } from '../mentions.ts'
+import { copyHostFiles, type HostName, names, skipAfterFailure, until } from './hosts.ts'
 import { LeakCapture } from './leak-capture.ts'
 import { PrivateHosts } from './private-hosts.ts'
 import { startPublicResolver } from './public-resolver.ts'
@@ -52,6 +54,25 @@ async function disturb(commands: string[]): Promise<void> {
     hosts.type('host2', command)
     await traffic.untilSent()
   }
+}
+
+/** Waits until host1 lists the project's containers with this image and no problem, and asserts what-if for the database's host. */
+async function untilProjectListed(image: string): Promise<void> {
+  const expected = ['shop-app-1 host2', 'shop-db-1 host3', 'shop-web-1 host1'].map((each) => `${each} running ${image}`)
+  await until('the containers are listed, and the status has no problem', () => {
+    const { Services }: ProjectShape = JSON.parse(network.registry('host1', 'projects -format=json shop').stdout)
+    const listed = Services.flatMap(({ Containers }) => Containers)
+    assert.deepEqual(
+      listed.map(({ Name, Host, State, Image }) => `${Name} ${Host} ${State} ${Image}`),
+      expected,
+    )
+    const status = network.registry('host1', 'status')
+    assert.equal(status.code, 0, status.output)
+    return true
+  })
+  const whatIf = network.registry('host1', 'what-if host3')
+  assert.equal(whatIf.code, 2, whatIf.output)
+  assertMentions(whatIf.output, 'shop-db')
 }
 
 describe(`the private network of ${release}`, () => {
@@ -104,7 +125,17 @@ describe(`the private network of ${release}`, () => {
         )
         await assertUndisturbed()
       })
+
+      it(`and lists the project's containers without details after the upgrade of ${host}`, () =>
+        untilProjectListed(''))
     }
+
+    it("and lists the project's containers with details after the data format level is raised", async () => {
+      const raised = network.registry('host1', 'operator levels -raise')
+      assert.equal(raised.code, 0, raised.output)
+      await untilProjectListed('node:24-bookworm-slim')
+      await assertUndisturbed()
+    })
 
     for (const [title, ...commands] of restarts) {
       it(`with the same addresses and connections after ${title}`, async () => {
