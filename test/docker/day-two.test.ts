@@ -34,8 +34,9 @@ async function startNginx(): Promise<void> {
   await monitor.untilHealthy()
 }
 
-async function redeployBothWebs(): Promise<void> {
-  for (const host of ['host2', 'host3'] as const) await deploy(host, '--force-recreate web')
+/** A normal change, which sends no notification. */
+async function routine(service: string, change: () => Promise<unknown>): Promise<void> {
+  assert.deepEqual((await observe([service], change)).alerts, [])
 }
 
 /** A fault that lasts until it has been reported. */
@@ -103,7 +104,7 @@ describe('a web site on three hosts', () => {
       await startNginx()
     })
 
-    it('replaces its only web', () => observe([web], () => deploy('host2', '--force-recreate web')))
+    it('replaces its only web', () => routine(web, () => deploy('host2', '--force-recreate web')))
   })
 
   describe('with a second web on host3', () => {
@@ -116,16 +117,14 @@ describe('a web site on three hosts', () => {
       await startNginx()
     })
 
-    it('sends no notification for ten redeployments, one host after the other', async () => {
-      const { alerts } = await observe([web], async () => {
-        for (let round = 0; round < 5; round++) await redeployBothWebs()
-      })
-      assert.deepEqual(alerts, [])
-    })
+    it('sends no notification for ten redeployments, one host after the other', () =>
+      routine(web, async () => {
+        for (let count = 0; count < 10; count++) await deploy(count % 2 ? 'host3' : 'host2', '--force-recreate web')
+      }))
 
-    it('restarts db', () => observe([db], () => compose('host2', 'restart db').then(() => deploy('host2', 'db'))))
+    it('restarts db', () => routine(db, () => compose('host2', 'restart db').then(() => deploy('host2', 'db'))))
 
-    it('recreates db', () => observe([db], () => deploy('host2', '--force-recreate db')))
+    it('recreates db', () => routine(db, () => deploy('host2', '--force-recreate db')))
 
     it('reports a stopped db, and the lookups that fail', () =>
       observe([db], async (start) => {
@@ -150,10 +149,10 @@ describe('a web site on three hosts', () => {
         () => hosts.type('host2', `docker start ${db}-1`),
       ))
 
-    it('goes on when one of two webs stops', () =>
-      observe([web], async () => {
+    it('reports one of two webs that is stopped', () =>
+      observe([web], async (start) => {
         await compose('host3', 'stop web')
-        await monitor.untilVisits(100)
+        await untilNotified(start, [web, 'host3'])
         await deploy('host3', 'web')
       }))
 

@@ -10,11 +10,22 @@ export type Culprit = [string, ...string[]]
 
 /** Requests that fail for longer than this many milliseconds are an outage. */
 const outageMin = 10_000
+/** Failures that are further apart do not belong to one outage. */
+const gapMax = 3000
 
 const firstNaming = ({ statuses }: Timeline, culprit: Culprit): Timeline['statuses'][number] | undefined =>
   statuses.find(({ problems }) => problems.some((problem) => mentions(problemText(problem), ...culprit)))
 
-const duration = ({ failures }: Timeline): number => (failures.at(-1)?.at ?? 0) - (failures[0]?.at ?? 0)
+/** The time of the last failed request that was part of an outage. */
+function outageEnd({ failures }: Timeline): number | undefined {
+  let [first, last, end] = [0, 0, undefined as number | undefined]
+  for (const { at } of failures) {
+    if (at - last > gapMax) first = at
+    if (at - first > outageMin) end = at
+    last = at
+  }
+  return end
+}
 
 /** Runs a change, waits until all is well again, prints the figures, and applies the rule if there was an outage. */
 export async function observe(culprit: Culprit, change: (start: number) => Promise<unknown>): Promise<Timeline> {
@@ -30,14 +41,15 @@ export async function observe(culprit: Culprit, change: (start: number) => Promi
     `named: ${seconds(named?.end)}; notified: ${alerts.map(({ at }) => seconds(at)).join(', ') || '-'}`,
   )
   assert.ok(alerts.length <= 1, `expected one notification at most: ${JSON.stringify(alerts, null, 2)}`)
-  if (duration(timeline) > outageMin) assertNotHidden(timeline, named?.end ?? assert.fail(`no status named ${culprit}`))
+  const end = outageEnd(timeline)
+  if (end !== undefined) assertNotHidden(timeline, named?.end ?? assert.fail(`no status named ${culprit}`), end)
   assert.equal(registry('host1', 'status').code, 0)
   return timeline
 }
 
 /** Like `untilNotified`, but first waits until the failures are an outage. */
 export async function untilReported(start: number, culprit: Culprit, host: HostName = 'host1'): Promise<string> {
-  await until('requests fail', () => duration(monitor.since(start)) > outageMin)
+  await until('requests fail', () => outageEnd(monitor.since(start)))
   return untilNotified(start, culprit, host)
 }
 
@@ -54,8 +66,7 @@ export async function untilNotified(start: number, culprit: Culprit, host: HostN
 }
 
 /** Once an agent has reported a problem, it must not be green again before the last request that fails. */
-function assertNotHidden({ statuses, failures }: Timeline, namedAt: number): void {
-  const lastFailure = failures.at(-1)?.at ?? 0
+function assertNotHidden({ statuses }: Timeline, namedAt: number, lastFailure: number): void {
   const hidden = names.flatMap((name) => {
     const own = statuses.filter(({ host, at, end }) => host === name && at >= namedAt && end < lastFailure)
     const first = own.findIndex(({ problems }) => problems.length > 0)
