@@ -5,6 +5,7 @@
 import assert from 'node:assert/strict'
 import type { ChildProcess } from 'node:child_process'
 import type { ProjectShape } from '../../registry/src/api/project-shapes.ts'
+import type { ClusterStatusShape } from '../../registry/src/api/shapes.ts'
 import { assertMentions } from '../mentions.ts'
 import { copyHostFiles, type HostName, names, skipAfterFailure, until } from './hosts.ts'
 import { LeakCapture } from './leak-capture.ts'
@@ -56,18 +57,21 @@ async function disturb(commands: string[]): Promise<void> {
   }
 }
 
-/** Waits until host1 lists the project's containers with this image and no problem, and asserts what-if for the database's host. */
+/** Waits until host1 lists the project's containers with this image, and asserts what-if for the database's host. */
 async function untilProjectListed(image: string): Promise<void> {
   const expected = ['shop-app-1 host2', 'shop-db-1 host3', 'shop-web-1 host1'].map((each) => `${each} running ${image}`)
-  await until('the containers are listed, and the status has no problem', () => {
+  await until('the containers are listed, and the only problem is the mix of versions', () => {
     const { Services }: ProjectShape = JSON.parse(network.registry('host1', 'projects -format=json shop').stdout)
     const listed = Services.flatMap(({ Containers }) => Containers)
     assert.deepEqual(
       listed.map(({ Name, Host, State, Image }) => `${Name} ${Host} ${State} ${Image}`),
       expected,
     )
-    const status = network.registry('host1', 'status')
-    assert.equal(status.code, 0, status.output)
+    const { Problems }: ClusterStatusShape = JSON.parse(network.registry('host1', 'status -format=json').stdout)
+    assert.deepEqual(
+      Problems.filter(({ ID }) => ID !== 'builds'),
+      [],
+    )
     return true
   })
   const whatIf = network.registry('host1', 'what-if host3')
