@@ -135,12 +135,14 @@ describe('a web site on three hosts', () => {
         await deploy('host2', 'db')
       }))
 
-    it('reports a host with one of two webs that is cut off', () =>
-      observe(['host3'], async (start) => {
+    it('reports a host with one of two webs that is cut off', async () => {
+      const cutOff = async (start: number) => {
         hosts.hosts('cut', 'host3')
         await untilNotified(start, ['host3'])
         hosts.hosts('heal', 'host3')
-      }))
+      }
+      await observe(['host3'], cutOff, 'host3')
+    })
 
     it('reports a killed db', () =>
       outage(

@@ -12,9 +12,13 @@ import { addresses, type HostName, names } from '../hosts.ts'
 export type Observation =
   | { kind: 'visit'; at: number; outcome: string }
   | { kind: 'status'; at: number; end: number; host: HostName; problems: ClusterProblemShape[] }
-  | { kind: 'notification'; at: number; ID: string; Problems: NotifiedProblem[] }
+  | ({ kind: 'notification'; at: number } & Notification)
 
-type NotifiedProblem = Pick<ClusterProblemShape, 'ID' | 'Title' | 'Detail'> & { State: 'new' | 'over' }
+interface Notification {
+  ID: string
+  Agent: string
+  Problems: (Pick<ClusterProblemShape, 'ID' | 'Title' | 'Detail'> & { State: 'new' | 'over' })[]
+}
 
 const [port, token = ''] = process.argv.slice(2)
 const print = (observation: Observation): void => console.log(JSON.stringify(observation))
@@ -39,8 +43,8 @@ async function poll(host: HostName): Promise<never> {
 }
 
 createServer(async (request, response) => {
-  const { ID, Problems } = (await json(request)) as { ID: string; Problems: NotifiedProblem[] }
-  print({ kind: 'notification', at: Date.now(), ID, Problems })
+  const notification = (await json(request)) as Notification
+  print({ kind: 'notification', at: Date.now(), ...notification })
   response.end()
 }).listen(Number(port))
 setInterval(visit, 200)

@@ -27,8 +27,15 @@ function outageEnd({ failures }: Timeline): number | undefined {
   return end
 }
 
-/** Runs a change, waits until all is well again, prints the figures, and applies the rule if there was an outage. */
-export async function observe(culprit: Culprit, change: (start: number) => Promise<unknown>): Promise<Timeline> {
+/**
+ * Runs a change, waits until all is well again, prints the figures, and applies the rule if there was an outage.
+ * @param cutOff a host that may also deliver its own report of a missing leader, between its return and its first contact with the leader
+ */
+export async function observe(
+  culprit: Culprit,
+  change: (start: number) => Promise<unknown>,
+  cutOff?: HostName,
+): Promise<Timeline> {
   const start = Date.now()
   await change(start)
   await monitor.untilHealthy()
@@ -40,7 +47,8 @@ export async function observe(culprit: Culprit, change: (start: number) => Promi
     `      failed: ${failures.length} of ${visits.length}, from ${seconds(failures[0]?.at)} to ${seconds(failures.at(-1)?.at)};`,
     `named: ${seconds(named?.end)}; notified: ${alerts.map(({ at }) => seconds(at)).join(', ') || '-'}`,
   )
-  assert.ok(alerts.length <= 1, `expected one notification at most: ${JSON.stringify(alerts, null, 2)}`)
+  const counted = alerts.filter(({ Agent, Problems }) => Agent !== cutOff || Problems.some(({ ID }) => ID !== 'leader'))
+  assert.ok(counted.length <= 1, `expected one notification at most: ${JSON.stringify(alerts, null, 2)}`)
   const end = outageEnd(timeline)
   if (end !== undefined) assertNotHidden(timeline, named?.end ?? assert.fail(`no status named ${culprit}`), end)
   assert.equal(registry('host1', 'status').code, 0)
