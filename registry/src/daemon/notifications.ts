@@ -236,8 +236,15 @@ export class Notifications {
 
   async #reportOwn(config: NotifyConfig, turn: Turn): Promise<void> {
     const { agent } = this.#options
-    if (this.#ownState !== undefined && agent.leader() !== '')
-      this.#ownState = withoutFalseAlarm(this.#ownState, this.#self.node, agent.view.clusterEvents().value)
+    const before = this.#ownState
+    if (before !== undefined && agent.leader() !== '') {
+      this.#ownState = withoutFalseAlarm(before, this.#self.node, agent.view.clusterEvents().value)
+      // No delivery will follow that could clear the failure.
+      if (this.#ownState !== before && this.#ownState.messages.length === 0) {
+        this.#undelivered = undefined
+        this.#own.retryNow()
+      }
+    }
     for (;;) {
       // After a restart, the state comes from the key.
       const state = this.#ownState ?? this.#stateIn(this.#ownKey).state

@@ -117,6 +117,10 @@ describe('a multi-host project', () => {
       { 'golden/api': { ...stopped, ports: ['8000/tcp'] } },
       'warning: my_shop-api is stopped',
     ],
+    'a server beside a proxy that is not ready after an outage': [
+      { 'golden/api': { health: 'starting', phase: 'recovering' } },
+      'critical: my_shop-api is not ready yet',
+    ],
     'one crashed replica': [{ 'host2/web': exited('crashed', 1) }, 'warning: 1 of 2 containers of my_shop-web is down'],
     'a volume on two hosts': [
       { 'host2/db': mounted('my_shop_data') },

@@ -54,12 +54,13 @@ function faultOf(
       isNeeded ||
       each.condition === 'stalled' ||
       (isEntryPoint(each) && each.condition !== 'created' && others.some(({ state }) => state === 'running'))
-    const recovering = containers.filter((each) => isRecovering(each) && (isNeeded || isEntryPoint(each)))
     const proxies = others.filter(isEntryPoint)
-    const isSuspect = (each: ContainerState) =>
-      isStopped(each) &&
-      each.ports.length > 0 &&
+    const mayBeProxied = (each: ContainerState) =>
       proxies.some(({ host, dependencies }) => host === each.host || dependencies.length === 0)
+    const recovering = containers.filter(
+      (each) => isRecovering(each) && (isNeeded || isEntryPoint(each) || mayBeProxied(each)),
+    )
+    const isSuspect = (each: ContainerState) => isStopped(each) && each.ports.length > 0 && mayBeProxied(each)
     return (
       found('down', 'bad', [...failed, ...idle.filter(isMissed), ...recovering]) ??
       found('suspect', 'warn', idle.filter(isSuspect))

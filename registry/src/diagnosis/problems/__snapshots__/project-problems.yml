@@ -68,6 +68,11 @@ a multi-host project has one problem with a stopped server beside a proxy:
     api needs attention
     my_shop-api-1 on golden was stopped (0 seconds ago). A container that publishes a port may forward requests to api. If you no longer need the container, remove it with docker rm my_shop-api-1, which keeps its named volumes and bind mounts.
     golden: docker start my_shop-api-1
+a multi-host project has one problem with a server beside a proxy that is not ready after an outage:
+  - |-
+    api is not ready yet
+    my_shop-api-1 on golden has not passed its health check since its restart (0 seconds ago).
+    golden: docker logs --tail 20 my_shop-api-1
 a multi-host project has one problem with one crashed replica:
   - |-
     web needs attention
