@@ -50,5 +50,7 @@ if sys.argv[1] == "migrate":
         time.sleep(0.2)
     execute("CREATE TABLE IF NOT EXISTS visits (id serial)")
 else:
+    # The new version also loads slowly, so requests fail although its container runs.
+    time.sleep(3 if os.environ.get("SLOW_MIGRATION") else 0)
     ThreadingHTTPServer.request_queue_size = 128
     ThreadingHTTPServer(("", 8000), Visit).serve_forever()
