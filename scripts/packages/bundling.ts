@@ -37,6 +37,8 @@ const lean: Plugin = {
       /dockerode\/lib\/(plugin|secret|config|task|node|session|buildkit)\.js$/,
     ]
     for (const filter of unusedParts) onLoad({ filter }, () => ({ contents: 'module.exports = {}' }))
+    // The certificates of Redis Cloud, which only the option `tls.profile` selects.
+    onLoad({ filter: /ioredis\/built\/constants\/TLSProfiles\.js$/ }, () => ({ contents: 'exports.default = {}' }))
     onLoad({ filter: /.*/, namespace: 'unused' }, () => ({ contents: 'module.exports = {}' }))
     // docker-modem takes `Duplex` from this copy of Node's module.
     onResolve({ filter: /^readable-stream$/ }, () => ({ path: 'node:stream', namespace: 'lazy' }))

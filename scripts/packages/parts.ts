@@ -27,8 +27,10 @@ export async function bundleParts(
   const { metafile } = await bundle({ entryPoints, outdir: folder, splitting: true, ...options })
   const files = Object.keys(metafile.outputs).map((path) => resolve(root, path))
   const numbered = partNumbers(files)
+  const modules = new Map(files.map((file) => [file, readFileSync(file, 'utf8')]))
+  if (options.minifySyntax) shortenSharedExports(modules)
   const convert = async (file: string) => {
-    const script = await asScript(numbered(readFileSync(file, 'utf8')), file, options)
+    const script = await asScript(numbered(modules.get(file) as string), file, options)
     rmSync(file)
     writeFileSync(join(folder, numbered(basename(file))), script)
   }
@@ -55,6 +57,39 @@ function partNumbers(files: readonly string[]): (text: string) => string {
 
 /** The statement with which esbuild ends a module: `export { a, b as c }`. */
 const exportList = /\bexport\s*\{([\w$,\s]+)\}(?![\s\S]*\bexport\s*\{)/
+
+const sharedImports = /\bimport\s*\{([\w$,\s]+)\}\s*from\s*"\.\/(chunk-\w+\.js)"/g
+
+/**
+ * Gives short aliases to the exports of shared parts, which only other parts import. Functions and classes keep their names in stack traces.
+ * @param modules the text of each part, by its path
+ */
+function shortenSharedExports(modules: Map<string, string>): void {
+  const entries = (list: string) => list.split(',').map((each) => each.trim().split(/\s+as\s+/) as [string, string?])
+  const exported = new Map<string, string[]>()
+  for (const [file, text] of modules) {
+    if (!basename(file).startsWith('chunk-')) continue
+    const aliased = text.replace(exportList, (_, list: string) => {
+      exported.set(
+        basename(file),
+        entries(list).map(([local, name = local]) => name),
+      )
+      return `export{${entries(list).map(([local], at) => `${local} as _${at}`)}}`
+    })
+    modules.set(file, aliased)
+  }
+  for (const [file, text] of modules) {
+    const aliased = text.replace(sharedImports, (_, list: string, part: string) => {
+      const aliasOf = (name: string) => {
+        const at = exported.get(part)?.indexOf(name) ?? -1
+        if (at === -1) throw new Error(`${basename(file)} imports ${name}, which ${part} does not export`)
+        return `_${at}`
+      }
+      return `import{${entries(list).map(([name, local = name]) => `${aliasOf(name)} as ${local}`)}}from"./${part}"`
+    })
+    modules.set(file, aliased)
+  }
+}
 
 async function asScript(module: string, sourcefile: string, options: PartOptions): Promise<string> {
   // esbuild's own conversion of exports has a getter that V8 cannot inline, and repeats its helpers in each part.
