@@ -79,7 +79,7 @@ export const testRows: readonly TestRow[] = [
   ['test/scripts/{join-*,env-file,counting-reporter}', 'ci', 'install', 10],
 
   // The rest: with --all, with their suite, and in rotation in CI.
-  ['test/docker/day-two', 'all', 'network', 900],
+  ['test/docker/day-two', 'all', 'network', 800],
   ['test/docker/network-upgrade', 'all', 'network', 400],
   ['test/docker/{network-life,chaos}', 'all', 'network', 200],
   ['test/docker/manual{,-docker,-consul}', 'all', 'manual', 200],

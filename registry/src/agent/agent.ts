@@ -222,8 +222,7 @@ export class Agent implements AgentApi {
     this.#forward = forward
 
     const onEvent = (pool: Pool, event: GossipEvent) => this.#onGossip(pool, event)
-    const level = () => store.level
-    const restart = this.#restart.resolve
+    const [level, restart] = [() => store.level, this.#restart.resolve]
     const pools = new Pools({ io, deadlines, nodeFile, keyrings, agent: options, level, replication, restart, onEvent })
     this.#pools = pools
     this.#forcedLeaves = new ForcedLeaves(io, deadlines, pools)

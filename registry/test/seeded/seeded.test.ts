@@ -22,7 +22,7 @@ const firstSeed: Readonly<Record<number, number>> = {
   18: 30_006,
   19: 10_005,
   24: 10_001,
-  25: 20_001,
+  25: 19,
   26: 22,
   27: 131,
   28: 317,
