@@ -34,11 +34,11 @@ export function projectOverviews(all: readonly HostProjects[]): ProjectOverview[
   })
 }
 
-/** Notes about settings that keep a project's containers from finding each other. */
-export function setupNotes(hosts: ProjectOverview['hosts']): string[] {
+/** Notes about settings that keep a project's containers from finding each other. @param hidesHosts the reader may not see all hosts */
+export function setupNotes(hosts: ProjectOverview['hosts'], hidesHosts = false): string[] {
   const containers = hosts.flatMap((each) => each.containers)
   const alone =
-    hosts.length > 1
+    hosts.length !== 1 || hidesHosts
       ? []
       : [`Only ${hosts[0]?.host} lists this project. Run "scripts/join.sh --projects" on the other hosts as well.`]
   const faults = Object.entries(nameFaultTexts).flatMap(([fault, text]) => {
@@ -54,6 +54,10 @@ export function placeText({ address, isRunning }: ProjectContainer): string {
 
 /** Compose gives each container the name of its service as the first alias that we keep. */
 export const serviceOf = ({ networks }: ProjectContainer): string => networks[0]?.aliases[0] ?? ''
+
+/** The service of a container that `docker compose run` has named; undefined for other containers. */
+export const oneOffServiceOf = ({ name, project }: ProjectContainer): string | undefined =>
+  /^[-_](.+)[-_]run[-_][0-9a-f]+$/.exec(name.slice(project.length))?.[1]
 
 /** Notes about services that run on several hosts. */
 function doubleNotes(containers: readonly ProjectContainer[]): string[] {

@@ -20,7 +20,6 @@ import {
   type Member,
   type Node,
   nodeMaintenanceId,
-  privateNetworkService,
   type Service,
   type ServiceName,
   serfHealthId,
@@ -165,7 +164,10 @@ export function* clusterStateSteps(
   return {
     hosts,
     services,
-    projects: projectStates(hosts, api.view.containerReports().value, leader !== ''),
+    projects: projectStates(hosts, api.view.containerReports().value, {
+      hasLeader: leader !== '',
+      hidesHosts: hidesHosts(catalog),
+    }),
     servers: serverCounts(api, catalog, lan),
     hasLeader: leader !== '',
     isolation: refusals.length > 0 ? undefined : isolation,
@@ -313,10 +315,6 @@ function countInstances({ instances, isSilent }: HostState, services: Map<Servic
 
 /** Whether there are hosts that the reader may not see. Servers among them count as well: nothing is known against them. */
 export const hidesHosts = (view: Pick<CatalogReads, 'nodes'>): boolean => view.nodes().leftOut === true
-
-/** A cheap test before `clusterState`. */
-export const mayHaveProjects = (view: ClusterApi['view']): boolean =>
-  view.containerReports().value.length + view.locations(privateNetworkService).value.length > 0
 
 /** Whether there are hosts, services or project containers that the reader may not see. */
 export const hidesRows = (view: ClusterApi['view']): boolean =>

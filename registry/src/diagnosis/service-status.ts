@@ -11,10 +11,11 @@ import type { ServiceInstancesShape } from '../api/shapes.ts'
 import { rfc3339Time } from '../formats/go-time.ts'
 import { isHealthy, worstStatus } from '../health/worst-status.ts'
 import type { Instance } from '../model.ts'
+import { hasProjects } from '../store/container-reports.ts'
 import { caseFolded } from '../store/table.ts'
 import type { EventReads } from '../store/view.ts'
 import type { ClusterApi, ServiceCounts } from './cluster-state.ts'
-import { ChangeTimes, clusterState, mayHaveProjects } from './cluster-state.ts'
+import { ChangeTimes, clusterState } from './cluster-state.ts'
 import { dnsNames } from './dns-names.ts'
 import { eventSentence } from './event-sentence.ts'
 import { serviceHeadline } from './headline.ts'
@@ -37,7 +38,7 @@ export function serviceStatus(api: ClusterApi, asked: string, now: number): Serv
   const name = instances[0]?.service.name ?? asked
   const times = new ChangeTimes(view)
   const projects =
-    instances.length === 0 && mayHaveProjects(view) ? clusterState(api).projects.map((each) => projectShape(each)) : []
+    instances.length === 0 && hasProjects(view) ? clusterState(api).projects.map((each) => projectShape(each)) : []
   const ofProjects = projects.flatMap(({ Name, Services }) => Services.map((Service) => ({ Project: Name, Service })))
   const inProject =
     ofProjects.find(({ Service }) => Service.QualifiedName === asked) ??

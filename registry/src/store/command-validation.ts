@@ -155,6 +155,17 @@ export function expectIndex(value: unknown, what: string): void {
   if (!Number.isSafeInteger(value) || (value as number) < 0) throw malformedField(what, 'an index', value)
 }
 
+export function expectShortText(value: unknown, what: string, lengthMax: number): string {
+  const text = expectText(value, what)
+  if (text.length > lengthMax) throw malformedField(what, `at most ${lengthMax} characters`, value)
+  return text
+}
+
+export function expectFew<Item>(items: Item[], max: number, what: string): Item[] {
+  if (items.length > max) throw malformedField(what, `at most ${max}`, items.length)
+  return items
+}
+
 export function expectBoolean(value: unknown, what: string): void {
   if (typeof value !== 'boolean') throw malformedField(what, 'true or false', value)
 }

@@ -10,19 +10,22 @@ import {
   type ReportedContainer,
   reportLimits,
 } from '../api/container-reports.ts'
-import { isProjectName } from '../api/projects.ts'
+import { isProjectName, readProjects } from '../api/projects.ts'
 import type { FormatVersion } from '../format-versions.ts'
-import { type Check, type Index, type NodeName, serfHealthId } from '../model.ts'
+import { type Check, type Index, type NodeName, privateNetworkService, serfHealthId } from '../model.ts'
 import {
   expectBoolean,
+  expectFew,
   expectIndex,
   expectList,
   expectRecord,
+  expectShortText,
   expectText,
   type Fields,
   malformedField,
 } from './command-validation.ts'
 import { caseFolded } from './table.ts'
+import type { Location, StoreView } from './view.ts'
 
 export const containerReportsFormat: FormatVersion = 8
 
@@ -48,6 +51,12 @@ export interface ContainerReportCommand extends Omit<HostReport, 'modifyIndex'> 
 
 export const reportOf = (hosts: readonly HostReport[], node: NodeName): HostReport | undefined =>
   hosts.find((each) => caseFolded(each.node) === caseFolded(node))
+
+/** Whether any host has a multi-host project. Much cheaper than the state of the cluster. */
+export function hasProjects(view: Pick<StoreView, 'containerReports' | 'locations'>): boolean {
+  const listsProjects = ({ node, service }: Location) => readProjects(node.name, service.meta).projects.length > 0
+  return view.containerReports().value.length > 0 || view.locations(privateNetworkService).value.some(listsProjects)
+}
 
 /** A report from before the host's last failure is outdated, even if the host is back. @param checks the node's checks */
 export function isReportCurrent({ isConfirmed, modifyIndex }: HostReport, checks: readonly Check[]): boolean {
@@ -121,17 +130,11 @@ function parseContainer(value: unknown): ReportedContainer {
   }
 }
 
-function limitedList(value: unknown, what: string, max = reportLimits.listItems): unknown[] {
-  const items = expectList(value, what)
-  if (items.length > max) throw malformedField(what, `at most ${max} items`, items.length)
-  return items
-}
+const limitedList = (value: unknown, what: string, max = reportLimits.listItems): unknown[] =>
+  expectFew(expectList(value, what), max, what)
 
-function shortText(value: unknown, what: string): string {
-  const text = expectText(value, what)
-  if (text.length > reportLimits.text) throw malformedField(what, `at most ${reportLimits.text} characters`, text)
-  return text.toWellFormed()
-}
+const shortText = (value: unknown, what: string): string =>
+  expectShortText(value, what, reportLimits.text).toWellFormed()
 
 function projectName(value: unknown): string {
   const name = shortText(value, 'project')

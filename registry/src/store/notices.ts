@@ -4,12 +4,13 @@ import type { FormatVersion } from '../format-versions.ts'
 import type { NodeName } from '../model.ts'
 import {
   expectBoolean,
+  expectFew,
   expectIndex,
   expectList,
   expectRecord,
+  expectShortText,
   expectText,
   type Fields,
-  malformedField,
 } from './command-validation.ts'
 import { caseFolded } from './table.ts'
 
@@ -33,26 +34,16 @@ export function withNoticeList(lists: readonly NoticeList[], { node, source, not
   return notices.length > 0 && hasRoom ? [...others, { node, source, notices }] : others
 }
 
-function expectShortText(value: unknown, what: string): void {
-  if (expectText(value, what).length > noticeTextMax)
-    throw malformedField(what, `at most ${noticeTextMax} characters`, value)
-}
-
-function expectFew<Item>(items: Item[], max: number, what: string): Item[] {
-  if (items.length > max) throw malformedField(what, `at most ${max}`, items.length)
-  return items
-}
-
 export const noticeShapes: Readonly<Record<NoticeCommand['type'], (command: Fields) => void>> = {
   'notices.set': ({ node, source, notices }) => {
     expectText(node, 'node')
-    expectShortText(source, 'source')
+    expectShortText(source, 'source', noticeTextMax)
     for (const each of expectFew(expectList(notices, 'notices'), noticesMax, 'notices')) {
       const notice = expectRecord(each, 'notice')
-      for (const field of ['kind', 'subject', 'service', 'reason']) expectShortText(notice[field], field)
+      for (const field of ['kind', 'subject', 'service', 'reason']) expectShortText(notice[field], field, noticeTextMax)
       expectIndex(notice.since, 'since')
       const facts = expectFew(Object.entries(expectRecord(notice.facts, 'facts')), noticeFactsMax, 'facts')
-      for (const text of facts.flat()) expectShortText(text, 'facts')
+      for (const text of facts.flat()) expectShortText(text, 'facts', noticeTextMax)
     }
   },
   'defaultChecks.set': ({ isOn }) => expectBoolean(isOn, 'isOn'),

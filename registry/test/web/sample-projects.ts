@@ -1,9 +1,7 @@
 /** Containers of multi-host Compose projects, as their hosts report them. */
-import { crc32 } from 'node:zlib'
 import type { Dependency, ReportedContainer } from '../../src/api/container-reports.ts'
 import type { ContainerReportCommand } from '../../src/store/container-reports.ts'
-
-type Changes = Partial<ReportedContainer>
+import { type Changes, reported } from '../reported-containers.ts'
 
 export const killed: Changes = { state: 'exited', health: '', end: 'killed', exitCode: 137 }
 export const stopped: Changes = { state: 'exited', health: '', end: 'stopped' }
@@ -11,13 +9,7 @@ export const stopped: Changes = { state: 'exited', health: '', end: 'stopped' }
 export const needs = (...services: string[]): Dependency[] => services.map((service) => ({ service, kind: 'healthy' }))
 
 export function projectContainer(project: string, service: string, changes: Changes = {}): ReportedContainer {
-  const name = changes.name ?? `${project}-${service}-1`
-  return {
-    ...{ id: crc32(name).toString(16).padStart(12, '0'), name, project, service, image: `${service}:1` },
-    ...{ state: 'running', health: 'healthy', end: '', phase: '', exitCode: 0, restarts: 0 },
-    ...{ since: Date.UTC(2026, 0, 31, 3), isOneOff: false, isJob: false, hasDataPerHost: false },
-    ...{ mounts: [], ports: [], dependencies: [], urls: [], ...changes },
-  }
+  return reported(service, { project, since: Date.UTC(2026, 0, 31, 3), ...changes })
 }
 
 /** A proxy, an application on two hosts, a migration, a database and a cache. @param changes by service */

@@ -35,7 +35,7 @@ export function containerFacts(container: Container, projects: readonly string[]
         : 'created'
   return {
     id: id.slice(0, 12),
-    // Compose gives a replacement a temporary name until it has removed the former container.
+    // Compose prefixes the name of a new container until it has removed the old container.
     name: cut(name.replace(/^[0-9a-f]{12}_/, '')),
     ...{ project: compose.project, service: cut(compose.service), image: cut(image), state: phase },
     health: phase === 'running' ? (health?.status ?? '') : '',

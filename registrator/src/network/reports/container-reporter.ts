@@ -6,7 +6,7 @@ import { isDeepStrictEqual } from 'node:util'
 import { type Client, UnexpectedAnswer } from 'registry/client'
 import { type ReportedContainer, reportLease } from 'registry/container-reports'
 import type { Millis } from 'registry/model'
-import { serviceOf } from 'registry/project-words'
+import { oneOffServiceOf, serviceOf } from 'registry/project-words'
 import { Reconciler } from 'registry/reconciler'
 import { ContainerWatch } from '../../docker/container-watch.ts'
 import type { Engine } from '../../docker/engine.ts'
@@ -91,7 +91,7 @@ export class ContainerReporter {
     if (target !== undefined) this.#servicesByName.set(key, service)
     if (this.#servicesByName.size > rememberedNamesMax)
       this.#servicesByName.delete(this.#servicesByName.keys().next().value as string)
-    if (/[-_]run[-_][0-9a-f]+$/.test(client.name) || !/^[\w.-]+$/.test(service)) return
+    if (oneOffServiceOf(client) !== undefined || !/^[\w.-]+$/.test(service)) return
     if (target !== undefined && this.#history.noteLookup(asker, service, clock())) this.#reconciler.wake()
     const isFound = destination?.outcome !== 'internal' && destination?.containers.some(({ isRunning }) => isRunning)
     if (isFound) this.#failedLookups.forget(client.project, service)

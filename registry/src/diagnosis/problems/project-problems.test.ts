@@ -7,6 +7,7 @@ import { drainingOutput } from '../../api/container-meta.ts'
 import { projectMeta } from '../../api/projects.ts'
 import { clusterState } from '../cluster-state.ts'
 import { clusterStatusSteps, projectShapeSteps } from '../cluster-status.ts'
+import { projectStates } from '../projects/project-state.ts'
 import { whatIfSteps } from '../what-if.ts'
 import { reportedProblems } from './reported-problems.ts'
 
@@ -113,11 +114,11 @@ describe('a multi-host project', () => {
     ],
     'a project that ended with Docker': [{ ...allStopped, 'host3/db': exited('interrupted') }, dbIsDown],
     'a stopped proxy': [{ 'golden/nginx': stopped }, 'critical: my_shop-nginx is down'],
-    'a stopped server beside a proxy': [
+    'a stopped server on the host of a proxy': [
       { 'golden/api': { ...stopped, ports: ['8000/tcp'] } },
       'warning: my_shop-api is stopped',
     ],
-    'a server beside a proxy that is not ready after an outage': [
+    'a server on the host of a proxy, which is not ready after an outage': [
       { 'golden/api': { health: 'starting', phase: 'recovering' } },
       'critical: my_shop-api is not ready yet',
     ],
@@ -219,6 +220,18 @@ describe('a multi-host project', () => {
     changes['host3/db'] = { health: 'starting', phase: 'booting' }
     report('host3')
     assert.deepEqual([status().Problems[0]?.Service, ids()], ['my_shop-db', ['silent/hosts/host3']])
+  })
+
+  it('notes that only one host lists it, unless hosts are hidden from the reader', () => {
+    const reader = new PageReader()
+    reader.register({
+      name: 'golden',
+      services: [{ name: 'rollcall-network', meta: projectMeta(['my_shop'], []).meta }],
+    })
+    const { hosts } = clusterState(reader.api)
+    const notes = (hidesHosts: boolean) => projectStates(hosts, [], { hasLeader: true, hidesHosts })[0]?.notes
+    assertMentions(notes(false), 'Only golden')
+    assert.deepEqual(notes(true), [])
   })
 
   it('is unknown without a leader', () => {

@@ -120,7 +120,7 @@ function splitDataProblem(service: ProjectService): Problem {
     id: `data-${faultId(service)}`,
     tone: 'bad',
     title: `${service.qualifiedName} has separate data on ${shortened(hostsOf(containers))}`,
-    detail: phrase`Each host has its own copy of ${shortened(sources)}, and clients may write to any copy. Check which copy is current, then run ${code(`docker compose rm -sf ${shellWord(service.name)}`)} on the other host, which keeps named volumes and bind mounts. If the copies are intended, add the label ${code(`${dataPerHostLabel.key}=${dataPerHostLabel.value}`)} to the service, or make the mounts read-only.`,
+    detail: phrase`Each host has a separate copy of ${shortened(sources)}, and clients may write to any copy. Check which copy is current, then run ${code(`docker compose -p ${service.project} rm -sf ${shellWord(service.name)}`)} on the other host, which keeps named volumes and bind mounts. If the copies are intended, add the label ${code(`${dataPerHostLabel.key}=${dataPerHostLabel.value}`)} to the service, or make the mounts read-only.`,
   }
 }
 

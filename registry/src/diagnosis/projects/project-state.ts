@@ -5,7 +5,7 @@
  */
 import { type ContainerReport, qualifiedName, type ReportedContainer } from '../../api/container-reports.ts'
 import type { ProjectHostShape } from '../../api/project-shapes.ts'
-import { projectOverviews, serviceOf, setupNotes } from '../../api/project-text.ts'
+import { oneOffServiceOf, serviceOf, setupNotes } from '../../api/project-text.ts'
 import { type HostProjects, type ProjectContainer, readProjects } from '../../api/projects.ts'
 import { type NodeName, privateNetworkService, type ServiceName } from '../../model.ts'
 import { type HostReport, isReportCurrent, reportOf } from '../../store/container-reports.ts'
@@ -24,7 +24,7 @@ export interface ProjectService {
   project: string
   name: string
   qualifiedName: ServiceName
-  /** Without those of `docker compose run`, which are never a problem. */
+  /** Without the containers of `docker compose run`, which are never a problem. */
   containers: ContainerState[]
   oneOffs: ContainerState[]
   /** The service is meant to exit. */
@@ -51,7 +51,7 @@ const byName = (one: { name: string }, other: { name: string }): number => colla
 export function projectStates(
   hosts: readonly HostState[],
   reports: readonly HostReport[],
-  hasLeader: boolean,
+  { hasLeader, hidesHosts }: { hasLeader: boolean; hidesHosts: boolean },
 ): ProjectState[] {
   const announced = hosts.flatMap(({ node, instances }) => {
     const network = instances.find(({ service }) => service.name === privateNetworkService)
@@ -61,16 +61,17 @@ export function projectStates(
     const listed = announced.find((each) => each.host === host.node.name)
     return hostContainers(host, reportOf(reports, host.node.name), listed, hasLeader)
   })
-  const overviews = projectOverviews(announced)
   return [...new Set(all.flatMap(({ projects }) => projects))].sort(collator.compare).map((name) => {
     const members = all.filter(({ projects }) => projects.includes(name))
     const containers = members.flatMap((host) => host.containers.filter(({ project }) => project === name))
-    const overview = overviews.find(({ project }) => project === name)
+    const listing = announced
+      .filter(({ projects }) => projects.includes(name))
+      .map(({ host, containers }) => ({ host, containers: containers.filter(({ project }) => project === name) }))
     return {
       name,
       hosts: members.map(({ name, report }) => ({ name, report })),
       services: withFaults(servicesOf(containers)),
-      notes: overview === undefined ? [] : setupNotes(overview.hosts),
+      notes: setupNotes(listing, hidesHosts),
     }
   })
 }
@@ -101,7 +102,7 @@ function hostContainers(
 
 function basicContainer(container: ProjectContainer): ReportedContainer {
   const { id = '', name, project, isRunning } = container
-  const oneOffService = /^[-_](.+)[-_]run[-_][0-9a-f]+$/.exec(name.slice(project.length))?.[1]
+  const oneOffService = oneOffServiceOf(container)
   return {
     ...{ id, name, project, service: oneOffService ?? (serviceOf(container) || name) },
     ...{ state: isRunning ? 'running' : 'exited', isOneOff: oneOffService !== undefined },

@@ -14,7 +14,7 @@ import type { ProjectService } from './project-state.ts'
 export interface ServiceFault {
   /**
    * - `down`: no container serves, and one has failed or is needed.
-   * - `hiding`: a container that does not serve hides those on other hosts from the containers beside it.
+   * - `hiding`: a local container that does not serve keeps the clients on its host from reaching containers on other hosts.
    * - `degraded`: some containers serve, and another has failed or is needed.
    * - `suspect`: the service is stopped, and a proxy may need it. Lookups within a host, or before an upgrade, are not known.
    */
@@ -67,19 +67,19 @@ function faultOf(
     )
   }
   // Docker answers for a name that exists on its host, whatever the state of the container.
-  const hiding = [...failed, ...idle].filter((each) => beside(each, serving).length === 0)
+  const hiding = [...failed, ...idle].filter((each) => onSameHost(each, serving).length === 0)
   const stopped = idle.filter(isStopped)
   return (
     found(
       'hiding',
       'bad',
-      hiding.filter((each) => beside(each, dependents).length > 0),
+      hiding.filter((each) => onSameHost(each, dependents).length > 0),
     ) ??
     found('degraded', 'warn', failed) ??
     found(
       'hiding',
       'warn',
-      hiding.filter((each) => isStopped(each) && beside(each, others).length > 0),
+      hiding.filter((each) => isStopped(each) && onSameHost(each, others).length > 0),
     ) ??
     found('degraded', 'warn', isNeeded ? stopped : [])
   )
@@ -87,7 +87,7 @@ function faultOf(
 
 const isStopped = ({ state }: ContainerState): boolean => state !== 'created'
 
-const beside = (container: ContainerState, all: readonly ContainerState[]): ContainerState[] =>
+const onSameHost = (container: ContainerState, all: readonly ContainerState[]): ContainerState[] =>
   all.filter(({ host }) => host === container.host)
 
 /** A container can get into these conditions because a dependency is down. */

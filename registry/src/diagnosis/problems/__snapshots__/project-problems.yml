@@ -63,12 +63,12 @@ a multi-host project has one problem with a stopped proxy:
     nginx is down
     my_shop-nginx-1 on golden was stopped (0 seconds ago). If you no longer need the container, remove it with docker rm my_shop-nginx-1, which keeps its named volumes and bind mounts.
     golden: docker start my_shop-nginx-1
-a multi-host project has one problem with a stopped server beside a proxy:
+a multi-host project has one problem with a stopped server on the host of a proxy:
   - |-
     api needs attention
     my_shop-api-1 on golden was stopped (0 seconds ago). A container that publishes a port may forward requests to api. If you no longer need the container, remove it with docker rm my_shop-api-1, which keeps its named volumes and bind mounts.
     golden: docker start my_shop-api-1
-a multi-host project has one problem with a server beside a proxy that is not ready after an outage:
+a multi-host project has one problem with a server on the host of a proxy, which is not ready after an outage:
   - |-
     api is not ready yet
     my_shop-api-1 on golden has not passed its health check since its restart (0 seconds ago).
@@ -81,12 +81,12 @@ a multi-host project has one problem with one crashed replica:
 a multi-host project has one problem with a volume on two hosts:
   - |-
     db has data on several hosts
-    Each host has its own copy of my_shop_data, and clients may write to any copy. Check which copy is current, then run docker compose rm -sf db on the other host, which keeps named volumes and bind mounts. If the copies are intended, add the label rollcall.data=per-host to the service, or make the mounts read-only.
+    Each host has a separate copy of my_shop_data, and clients may write to any copy. Check which copy is current, then run docker compose -p my_shop rm -sf db on the other host, which keeps named volumes and bind mounts. If the copies are intended, add the label rollcall.data=per-host to the service, or make the mounts read-only.
     : registry projects my_shop
 a multi-host project has one problem with a writable bind mount on two hosts:
   - |-
     web has data on several hosts
-    Each host has its own copy of /srv/uploads, and clients may write to any copy. Check which copy is current, then run docker compose rm -sf web on the other host, which keeps named volumes and bind mounts. If the copies are intended, add the label rollcall.data=per-host to the service, or make the mounts read-only.
+    Each host has a separate copy of /srv/uploads, and clients may write to any copy. Check which copy is current, then run docker compose -p my_shop rm -sf web on the other host, which keeps named volumes and bind mounts. If the copies are intended, add the label rollcall.data=per-host to the service, or make the mounts read-only.
     : registry projects my_shop
 a multi-host project has one problem with a stopped database that hides the moved database:
   - |-

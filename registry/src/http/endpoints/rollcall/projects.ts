@@ -3,7 +3,7 @@ import type { ProjectShape } from '../../../api/project-shapes.ts'
 import { BadRequest } from '../../../errors.ts'
 import { privateNetworkService } from '../../../model.ts'
 import { expectRecord } from '../../../store/command-validation.ts'
-import { parseReport } from '../../../store/container-reports.ts'
+import { hasProjects, parseReport } from '../../../store/container-reports.ts'
 import { bodyLimitMax, readBody } from '../../body.ts'
 import type { EndpointCall, Endpoints } from '../../endpoint.ts'
 import { forEachSliced } from '../../json/list-response.ts'
@@ -42,9 +42,8 @@ async function list(call: EndpointCall): Promise<HttpResponse<ProjectShape[]>> {
 
 /** The projects that the request's token may read. */
 export async function readProjectShapes(call: EndpointCall): Promise<ProjectShape[]> {
-  const { view } = call.api
   // An agent without projects does not load the diagnosis.
-  if (view.containerReports().value.length + view.locations(privateNetworkService).value.length === 0) return []
+  if (!hasProjects(call.api.view)) return []
   const { projectShapeSteps } = await import('../../../diagnosis/cluster-status.ts')
   let found: ProjectShape[] = []
   await forEachSliced(call, projectShapeSteps(call.api, call.services.clock.wall()), (step) => {

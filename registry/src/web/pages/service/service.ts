@@ -3,7 +3,7 @@
 import { dnsFacts } from '../../../agent/dns-facts.ts'
 import { catalogSpelling } from '../../../api/container-reports.ts'
 import { withoutSecrets } from '../../../api/secrets.ts'
-import { ChangeTimes, clusterState, mayHaveProjects } from '../../../diagnosis/cluster-state.ts'
+import { ChangeTimes, clusterState } from '../../../diagnosis/cluster-state.ts'
 import { dnsNames, hasDnsName } from '../../../diagnosis/dns-names.ts'
 import type { TokenLink } from '../../../diagnosis/event-sentence.ts'
 import { serviceHeadline } from '../../../diagnosis/headline.ts'
@@ -18,6 +18,7 @@ import { leaderLostAt, ServiceHistories } from '../../../diagnosis/service-histo
 import { isHealthy } from '../../../health/worst-status.ts'
 import { count, spelled } from '../../../lib/counts.ts'
 import { type ClusterEvent, consulServiceId, type Instance, type ServiceName } from '../../../model.ts'
+import { hasProjects } from '../../../store/container-reports.ts'
 import { caseFolded } from '../../../store/table.ts'
 import type { EventReads } from '../../../store/view.ts'
 import { type Html, html } from '../../html.ts'
@@ -60,7 +61,7 @@ async function service(context: PageContext): Promise<Page> {
   const past = hasPast ? history(histories.of(name, instances), scale) : undefined
   const live = [{ kind: 'clusterEvents' }, { kind: 'notices' }] as const
   if (instances.length === 0) {
-    const ofProjects = mayHaveProjects(view) ? projectServices(clusterState(api).projects) : []
+    const ofProjects = hasProjects(view) ? projectServices(clusterState(api).projects) : []
     const project = ofProjects.find(
       ({ qualifiedName }) => catalogSpelling(qualifiedName) === catalogSpelling(name),
     )?.project

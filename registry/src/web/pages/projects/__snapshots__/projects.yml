@@ -2,7 +2,7 @@ page Projects says how to add a project while there is none:
   - - There are no multi-host projects yet
     - A multi-host project is a Compose project whose containers run on several hosts and find each other by their service names. Other containers that publish a port are listed under Services.
     - Add a project
-    - Name the project on each host. Replace blog with the names of all your multi-host projects, in quotes. The option --docker-dns restarts Docker once. scripts/join.sh --network --docker-dns --projects blog
+    - Name the project on each host. Replace blog with the names of all your multi-host projects, in quotes. The cluster must be secured. The option --docker-dns restarts Docker once. scripts/join.sh --network --docker-dns --projects blog
     - Start each service on the host where it belongs. Its container appears here with its health, image and volumes. docker compose -p blog up -d --no-deps db
 page Projects lists the projects with their state, hosts and sites:
   - - 1 of 2 projects is running
