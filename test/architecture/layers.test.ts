@@ -25,6 +25,7 @@ const registratorImports: Record<string, string[]> = {
   sync: ['docker', 'services', 'notices'],
   network: ['docker'],
   starter: ['docker', 'notices'],
+  plugin: ['docker'],
 }
 
 const files = sourceFiles()

@@ -1,0 +1,13 @@
+import type { Client } from 'registry/client'
+import type { Hosts } from './hosts.ts'
+
+/** Everything that the plugin talks to. `access/open-cluster.ts` creates the value. */
+export interface Cluster {
+  /** All members of the cluster, including those that are down or to which the user has no access. */
+  hosts: Hosts
+  /** The agent of a reachable host. The token may read the catalog, create sessions, and write keys below `rollcall/deploy/`. */
+  registry: Client
+  /** Shows a line to the user. */
+  log(line: string): void
+  close(): void
+}

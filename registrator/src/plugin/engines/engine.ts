@@ -1,0 +1,109 @@
+/**
+ * A client of one host's Docker Engine API. The proxy must pass unknown fields, headers and raw streams through unchanged, so this client
+ * works on the level of HTTP, unlike dockerode.
+ */
+import { once } from 'node:events'
+import http, { type IncomingMessage, type OutgoingHttpHeaders } from 'node:http'
+import { type Duplex, Readable } from 'node:stream'
+import { text } from 'node:stream/consumers'
+import { HostUnreachable, PluginError } from '../errors.ts'
+
+export interface EngineRequest {
+  method: string
+  /** Path and query. Without an API version, the engine uses its own. */
+  path: string
+  headers?: OutgoingHttpHeaders
+  /** A stream, or a value to send as JSON. */
+  body?: unknown
+  signal?: AbortSignal
+}
+
+/** Opens a connection to the engine's socket. The connection must allow half-closing. */
+export type Dial = () => Promise<Duplex>
+
+export class Engine {
+  readonly host: string
+  readonly #dial: Dial
+  readonly #agent = new http.Agent({ keepAlive: true })
+
+  constructor(host: string, dial: Dial) {
+    this.host = host
+    this.#dial = dial
+    this.#agent.createConnection = (_options, done) => {
+      dial().then(
+        (socket) => done?.(null, socket),
+        (error) => done?.(error, undefined as never),
+      )
+      return undefined
+    }
+  }
+
+  /** A raw connection, for attach, exec and BuildKit. @throws HostUnreachable */
+  async connect(): Promise<Duplex> {
+    try {
+      return await this.#dial()
+    } catch (error) {
+      throw new HostUnreachable(this.host, error)
+    }
+  }
+
+  /** Resolves when the response's headers arrive, whatever its status. @throws HostUnreachable */
+  async open({ method, path, headers, body, signal }: EngineRequest): Promise<IncomingMessage> {
+    const isJson = body !== undefined && !(body instanceof Readable)
+    const request = http.request({
+      agent: this.#agent,
+      method,
+      path,
+      headers: { ...(isJson && { 'content-type': 'application/json' }), ...headers },
+      ...(signal && { signal }),
+    })
+    // After the headers, the response reports errors.
+    request.on('error', () => {})
+    if (body instanceof Readable) body.on('error', (error) => request.destroy(error)).pipe(request)
+    else request.end(isJson ? JSON.stringify(body) : undefined)
+    try {
+      const [response] = await once(request, 'response')
+      return response
+    } catch (error) {
+      throw new HostUnreachable(this.host, signal?.reason?.name === 'TimeoutError' ? 'no response in time' : error)
+    }
+  }
+
+  /** Like `open`. @throws PluginError with the engine's status and message if the status is 400 or above */
+  async stream(request: EngineRequest): Promise<IncomingMessage> {
+    const response = await this.open(request)
+    const status = response.statusCode ?? 500
+    if (status < 400) return response
+    const body = await this.#text(response)
+    throw new PluginError(status, `${this.host}: ${body.startsWith('{') ? JSON.parse(body).message : body.trim()}`)
+  }
+
+  /** Returns the JSON of the response, or undefined if the response is empty. */
+  async call<T = unknown>(method: string, path: string, body?: unknown): Promise<T> {
+    const json = await this.#text(await this.stream({ method, path, body }))
+    return json === '' ? (undefined as T) : JSON.parse(json)
+  }
+
+  /** A GET request. Returns undefined for status 404. */
+  async find<T>(path: string): Promise<T | undefined> {
+    try {
+      return await this.call<T>('GET', path)
+    } catch (error) {
+      if (error instanceof PluginError && error.status === 404) return undefined
+      throw error
+    }
+  }
+
+  /** Closes idle connections and fails the requests in progress. Later requests open new connections. */
+  disconnect(): void {
+    this.#agent.destroy()
+  }
+
+  async #text(response: IncomingMessage): Promise<string> {
+    try {
+      return await text(response)
+    } catch (error) {
+      throw new HostUnreachable(this.host, error)
+    }
+  }
+}

@@ -1,0 +1,66 @@
+/** Decides on which host each container of a project runs. Pure. */
+import type { ComposeProject } from './compose-project.ts'
+
+export interface HostFacts {
+  name: string
+  /** False for a host that is down. Its other facts are then unknown. */
+  isReachable: boolean
+  /** Whether the host can join a network that spans hosts. */
+  hasPrivateNetwork: boolean
+  /** As in image manifests: `amd64`, `arm64`. */
+  architecture?: string
+  /** The labels of the engine, for `engine.labels.*`. */
+  engineLabels: Record<string, string>
+  /** The node's Meta, for `node.labels.*`. */
+  nodeLabels: Record<string, string>
+  /** The ports that containers of other projects publish. */
+  usedPorts: { port: number; protocol: string; address: string; container: string }[]
+}
+
+/** The host of each container of a service, by container number. Compose counts from 1. */
+export type ReplicaHosts = Record<number, string>
+
+export interface PlacementInput {
+  project: ComposeProject
+  /** The project directory on the user's machine. */
+  directory: string
+  /** The first host is the one that the user connected to. */
+  hosts: HostFacts[]
+  /** Where each service runs, or ran before `down`. May name hosts that have left the cluster. */
+  previous: Record<string, ReplicaHosts>
+  /** The hosts that hold each data item, by `DataItem.key`. New data has no entry. */
+  data: Record<string, string[]>
+  /** The services whose existing containers have anonymous volumes, which Compose passes on to their replacements. */
+  anonymousVolumes: string[]
+  /** The networks that exist already, by Docker's name. */
+  networks: Record<string, { hosts: string[]; spansHosts: boolean }>
+  /** The host of each container that the project refers to with `container:NAME`. */
+  containers: Record<string, string>
+  /** The architectures for which a service's image exists, where known. */
+  architectures: Record<string, string[]>
+}
+
+export interface ServicePlacement {
+  replicas: ReplicaHosts
+  /** The host for one-off containers, also when the service has no replicas. */
+  host: string
+  /** Completes "The service runs there because …". */
+  reason: string
+}
+
+export interface Placement {
+  /** Lacks the services that have a conflict. */
+  services: Record<string, ServicePlacement>
+  /** Why services cannot be placed, and what to do. */
+  conflicts: { services: string[]; message: string }[]
+  warnings: string[]
+}
+
+/** A service stays on an unreachable host if it ran there or has data there; the caller decides whether the command can continue. */
+export function placeProject({ project, hosts }: PlacementInput): Placement {
+  const services = Object.entries(project.services).map(([name, { labels }]) => {
+    const host = labels?.['rollcall.host'] ?? hosts[0]?.name ?? ''
+    return [name, { replicas: { 1: host }, host, reason: '' }]
+  })
+  return { services: Object.fromEntries(services), conflicts: [], warnings: [] }
+}
