@@ -147,6 +147,11 @@ boot_script='
     ln -sfn "$(readlink "$each" || echo "/run/machine-bin/$name")" "$folder/bin/$name"
   done
   mount --bind "$folder/bin" /usr/local/bin
+  # Directories that each host has for itself: the files of projects, a place for data, and CLI plugins.
+  for each in /var/lib/rollcall-projects /var/local /usr/local/lib/docker; do
+    mkdir -p "$each" "$folder/disk$each"
+    mount --bind "$folder/disk$each" "$each"
+  done
   # Ranges of users for userns-remap.
   for each in subuid subgid; do
     echo daemon:200000:65536 >"$folder/$each"

@@ -25,7 +25,7 @@ export function pathOnHost(
   { project, adoptedDirectory }: Pick<FileSet, 'project' | 'adoptedDirectory'>,
   mount: ProjectMount,
 ): string {
-  return `${(mount.isData && adoptedDirectory) || `/var/lib/rollcall/projects/${project}`}/${mount.path}`
+  return `${(mount.isData && adoptedDirectory) || `/var/lib/rollcall-projects/${project}`}/${mount.path}`
 }
 
 export class ProjectFiles {
