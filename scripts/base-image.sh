@@ -20,7 +20,7 @@ image=${NODE_IMAGE:-node:24-bookworm-slim}
 # Shells with the usual commands (setpriv is in util-linux, getent in libc-bin), the C++ runtime Node is linked with, names of services and users.
 packages=(base-files base-passwd bash coreutils dash findutils grep sed mawk netbase libc-bin util-linux libstdc++6 libatomic1)
 # The official image installs these when rollcall/network is built.
-packages+=(conntrack iproute2 iptables nftables wireguard-go wireguard-tools)
+packages+=(conntrack iproute2 iptables nftables perl-base wireguard-go wireguard-tools)
 npm_version=11.19.1
 # Additional packages of compose/redis.
 redis_packages=(redis-server)

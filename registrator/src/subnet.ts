@@ -50,3 +50,20 @@ export function freeSubnet(taken: readonly Subnet[]): Subnet | undefined {
   }
   return undefined
 }
+
+/** The range of this prefix length that contains the subnet. */
+export const widened = ({ first }: Subnet, bits: number): Subnet => ({
+  first: first - (first % 2 ** (32 - bits)),
+  bits,
+})
+
+export function contains(range: Subnet, address: string): boolean {
+  const parsed = parseSubnet(address)
+  return parsed !== undefined && overlaps(parsed, range)
+}
+
+/** The ranges of this prefix length into which the range divides. */
+export function divided(range: Subnet, bits: number): Subnet[] {
+  const size = 2 ** (32 - bits)
+  return Array.from({ length: sizeOf(range) / size }, (_, at) => ({ first: range.first + at * size, bits }))
+}

@@ -20,7 +20,14 @@ export const routesOf = (...lines: string[]): Route[] =>
 /** Has the tunnel's interface, and no routes or rules. */
 export const emptyKernel: KernelState & { tunnel: Tunnel } = {
   tunnel: readTunnel('[{"mtu":1420,"flags":["UP"]}]', '\t\t1\toff'),
-  ...{ routes: [], unreachable: [], rules: { filter: [], nat: [] }, unreadableTables: [], nftChains: [] },
+  ...{
+    routes: [],
+    unreachable: [],
+    proxyArp: [],
+    rules: { filter: [], nat: [], raw: [] },
+    unreadableTables: [],
+    nftChains: [],
+  },
 }
 
 export const settings = {
@@ -117,6 +124,7 @@ export function host(containers: InspectedContainer[], files: Record<string, str
   })
   const names = new ContainerNames({
     ...{ observer, dns: { address: '172.17.0.1', port: 8654 }, hasProjects: true, now: () => world.now },
+    askPeer: async () => undefined,
     isAlive: (name) => !world.dead.has(name),
     isPeerInSync: (address, digest) => world.isPeerInSync(address, digest),
     pause: (time) => world.pause(time),

@@ -20,6 +20,8 @@ export interface NetworkContext extends Pick<DesiredNetwork, 'port' | 'mtu' | 'p
   containers?: ContainerParts | undefined
   /** Why the projects in the options stay on this host. */
   projectRefusal?: string | undefined
+  /** Whether this host may join networks that span hosts. */
+  maySpan?: boolean | undefined
   /** Starts a full round now. */
   wake: () => void
   /** The wall clock. */

@@ -39,9 +39,17 @@ function projectsWith(...services: string[]): ContainerInput {
   )
   return {
     projects: ['blog'],
-    docker: { containers, bridges: ['br-blog'], members: [], bypassing: [], occupied: [], usesNftables: false },
+    docker: {
+      containers,
+      bridges: ['br-blog'],
+      members: [],
+      bypassing: [],
+      occupied: [],
+      usesNftables: false,
+      spanning: { parts: [], containers: [], projects: [] },
+    },
     owners: new Map(),
-    resolver: { servers: ['172.17.0.1'], options: [], searchDomains: [] },
+    resolver: { servers: ['172.17.0.1'], fallbacks: [], options: [], searchDomains: [] },
     savedSlots: [],
     listener: { address: '172.17.0.1', port: 1001, servesAll: true },
     revision: 1,

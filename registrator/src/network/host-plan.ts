@@ -1,16 +1,20 @@
 /** Decides everything that one reconciliation does on this host, from an observation and the state of the previous plan. Pure. */
+import { readNetworks } from 'registry/spanning-networks'
 import { parseSubnet, type Subnet } from '../subnet.ts'
 import { type ContainerInput, type ContainerPlan, planContainers } from './containers/container-plan.ts'
 import type { Slots } from './containers/tunnel-addresses.ts'
-import { guardedRanges } from './firewall/leak-guard.ts'
+import { guardedRanges, guardedSubnets } from './firewall/leak-guard.ts'
 import { vacatedAddresses } from './firewall/member-rules.ts'
 import { staleConnectionPlan } from './firewall/stale-connections.ts'
 import type { HostEntry } from './host-entries.ts'
 import type { KernelState, Routing, Tunnel } from './kernel-state.ts'
 import { type Command, type DesiredNetwork, networkPlan } from './network-plan.ts'
+import { subnetOf } from './spanning/spanning-plan.ts'
 
 export interface Observation extends Omit<DesiredNetwork, 'subnet' | 'moved' | 'guarded' | 'containers'> {
   own: HostEntry
+  /** Whether this host may join networks that span hosts. */
+  maySpan?: boolean | undefined
   kernel: KernelState & { tunnel: Tunnel }
   /** Undefined: the plan removes the rules that follow containers, and keeps their state. */
   containers?: ContainerInput | undefined
@@ -40,7 +44,8 @@ export function plan({ own, kernel, containers: input, ...observed }: Observatio
   const before = previous.containers
   const everUsed = new Set([...vacatedAddresses(kernel.rules.filter), ...(before?.cacheKey.docker.occupied ?? [])])
   const vacated = [...everUsed].filter((address) => !input?.docker.occupied.includes(address)).sort()
-  const surroundings = { own, others, routes: kernel.routes, hasDns: dns !== undefined, vacated }
+  const spanningMtu = observed.maySpan ? observed.mtu : undefined
+  const surroundings = { own, others, routes: kernel.routes, hasDns: dns !== undefined, vacated, spanningMtu }
   const containers = input && planContainers(input, surroundings, before)
   const guarded = rangesToGuard(kernel, [own, ...others], [...(containers?.blocks.values() ?? [])])
   const commands = networkPlan({ ...observed, subnet: own.subnet, moved, guarded, containers }, kernel)
@@ -57,7 +62,11 @@ export function plan({ own, kernel, containers: input, ...observed }: Observatio
 /** @param blocks the address blocks of projects */
 export function rangesToGuard(kernel: Routing, hosts: readonly HostEntry[], blocks: readonly Subnet[] = []): Subnet[] {
   const endpoints = hosts.flatMap(({ address }) => parseSubnet(address) ?? [])
-  return guardedRanges(kernel, [...hosts.map(({ subnet }) => subnet), ...blocks], endpoints)
+  const spanning = hosts.flatMap(({ meta }) => readNetworks(meta)?.parts ?? []).flatMap((part) => subnetOf(part) ?? [])
+  return [
+    ...guardedRanges(kernel, [...hosts.map(({ subnet }) => subnet), ...blocks], endpoints),
+    ...guardedSubnets(kernel, spanning, endpoints),
+  ]
 }
 
 function natRulesOf(containers: ContainerPlan | undefined): string[] {

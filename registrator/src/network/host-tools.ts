@@ -62,13 +62,15 @@ export class HostTools {
       known === undefined ? await this.#iptablesProgram('iptables-save') : 'true',
       // Some kernels have no nftables.
       known === undefined ? '{ nft -j list chains 2>/dev/null || true; }' : 'true',
+      '{ grep -lx 1 /proc/sys/net/ipv4/conf/*/proxy_arp 2>/dev/null || true; }',
       `if ip -j address show dev ${tunnel} 2>/dev/null; then printf '\\0'; wg show ${tunnel} dump; fi`,
     ].join(" && printf '\\0' && ")
     const output = await run('sh', ['-c', script], '', 'reading the routes, firewall rules and tunnel state')
-    const [routes = '', rules = '', chains = '', shown = '', dump] = output.split('\0')
+    const [routes = '', rules = '', chains = '', proxies = '', shown = '', dump] = output.split('\0')
     this.#firewall = known ?? (await this.#readFirewall(rules, chains))
     return {
       tunnel: dump === undefined ? undefined : readTunnel(shown, dump),
+      proxyArp: proxies.match(/[^/]+(?=\/proxy_arp$)/gm) ?? [],
       routes: readRoutes(routes),
       unreachable: readUnreachable(routes),
       ...this.#firewall,
@@ -97,13 +99,13 @@ export class HostTools {
     return this.state()
   }
 
-  async execute({ program, args, input = [] }: Command): Promise<void> {
+  async execute({ program, args, input = [], summary }: Command): Promise<void> {
     const name = program === 'iptables-restore' ? await this.#iptablesProgram(program) : program
     const lines = input.map((line) => `${line}\n`).join('')
     // conntrack opens /dev/stdin, which fails for the socket that Node provides.
     if (program === 'conntrack')
       await run('sh', ['-c', 'cat | conntrack "$@"', program, ...args], lines, `"${program}"`)
-    else await run(name, args, lines)
+    else await run(name, args, lines, summary)
   }
 
   /** @throws Error when the kernel has no WireGuard and wireguard-go does not run either */

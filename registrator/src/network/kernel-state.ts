@@ -32,6 +32,8 @@ export interface Tunnel {
 export interface KernelState extends FirewallState, Routing {
   /** Undefined if there is no tunnel interface. */
   tunnel: Tunnel | undefined
+  /** The interfaces that have proxy ARP. */
+  proxyArp: readonly string[]
 }
 
 export interface Routing {
@@ -58,12 +60,14 @@ export interface NftChain {
 }
 
 /** Tables in the order of changes: a connection that is let through before its NAT rule exists stays untranslated. */
-export const tables = ['nat', 'filter'] as const
+export const tables = ['raw', 'nat', 'filter'] as const
 export type Table = (typeof tables)[number]
 
 export interface Route {
   subnet: Subnet
   device: string
+  /** The preferred source address, for routes into the tunnel. */
+  source?: string
 }
 
 /** The state without the counters and times that traffic changes. */
@@ -111,10 +115,12 @@ function readPeer(line: string): TunnelPeer {
 
 /** @param shown by `ip -j route show table all`; left out are the default route, and those of the kernel to own addresses */
 export function readRoutes(shown: string): Route[] {
-  const routes = JSON.parse(shown || '[]') as { dst: string; dev?: string; type?: string }[]
-  return routes.flatMap(({ dst, dev = '', type }) => {
+  const routes = JSON.parse(shown || '[]') as { dst: string; dev?: string; type?: string; prefsrc?: string }[]
+  return routes.flatMap(({ dst, dev = '', type, prefsrc }) => {
     const subnet = parseSubnet(dst)
-    return subnet === undefined || type !== undefined ? [] : [{ subnet, device: dev }]
+    return subnet === undefined || type !== undefined
+      ? []
+      : [{ subnet, device: dev, ...(dev === tunnel && prefsrc && { source: prefsrc }) }]
   })
 }
 
@@ -156,7 +162,7 @@ export function readNftOutline(listed: string): string[] {
 
 /** @param saved by `iptables-save` */
 export function readRules(saved: string): Record<Table, string[]> {
-  const rules: Record<string, string[]> = { filter: [], nat: [] }
+  const rules: Record<string, string[]> = { filter: [], nat: [], raw: [] }
   let table = ''
   for (const line of saved.split('\n')) {
     if (line.startsWith('*')) table = line.slice(1)

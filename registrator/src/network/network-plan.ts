@@ -3,9 +3,10 @@
  * in line. Pure; remembers nothing of earlier commands. Touches only the tunnel, routes for the network's addresses, and chains of its own.
  */
 
-import { addressIn, overlaps, parseSubnet, pool, type Subnet, subnetText } from '../subnet.ts'
+import { sliceBits } from 'registry/spanning-networks'
+import { addressIn, parseSubnet, type Subnet, subnetText } from '../subnet.ts'
 import type { ContainerPlan } from './containers/container-plan.ts'
-import { projectPool, rangesOf } from './containers/tunnel-addresses.ts'
+import { isInPools, rangesOf } from './containers/tunnel-addresses.ts'
 import { fragmentationPlan, fragmentationRemoval } from './firewall/fragmentation.ts'
 import { guardRouteLines } from './firewall/leak-guard.ts'
 import { desiredChains } from './firewall/main-chains.ts'
@@ -13,12 +14,16 @@ import { rulePlan } from './firewall/rule-plan.ts'
 import type { HostEntry } from './host-entries.ts'
 import { type KernelState, type Tunnel, tunnel } from './kernel-state.ts'
 import { handshakeLifetime } from './peer-reachability.ts'
+import { proxyArpPlan } from './spanning/proxy-arp.ts'
+import { gatewayOf } from './spanning/spanning-plan.ts'
 
 export interface Command {
-  program: 'ip' | 'wg' | 'iptables-restore' | 'nft' | 'conntrack'
+  program: 'ip' | 'wg' | 'iptables-restore' | 'nft' | 'conntrack' | 'perl'
   args: string[]
   /** Standard input, one instruction a line: on a busy host, starting a process takes longer than its work. */
   input?: string[]
+  /** Replaces the program and its arguments in messages. */
+  summary?: string
 }
 
 export interface DesiredNetwork {
@@ -39,7 +44,9 @@ export interface DesiredNetwork {
   /** The ranges that must not be reached except through the tunnel. */
   guarded: readonly Subnet[]
   /** Undefined: no rule follows the containers. */
-  containers?: Pick<ContainerPlan, 'rules' | 'blocks' | 'ingresses'> | undefined
+  containers?:
+    | (Pick<ContainerPlan, 'rules' | 'blocks' | 'ingresses'> & Partial<Pick<ContainerPlan, 'spanning'>>)
+    | undefined
   /** Hosts that gave another address since the last plan. */
   moved: ReadonlySet<string>
   /** The current time in seconds since 1970. */
@@ -57,7 +64,12 @@ export function networkPlan(desired: DesiredNetwork, state: KernelState & { tunn
     ...rulePlan(desiredChains(desired, state), state.rules),
     ...fragmentationPlan(desired.mtu, desired.containers?.ingresses ?? [], state.nftChains),
     ...peerCommands(desired, state.tunnel),
-    ...ipCommands([...tunnelLines(desired, state.tunnel), ...routeLines(desired, state)]),
+    ...ipCommands([
+      ...tunnelLines(desired, state.tunnel),
+      ...routeLines(desired, state),
+      ...sliceLines(desired, state),
+    ]),
+    ...proxyArpPlan(desired.containers?.spanning?.networks.map(({ bridge }) => bridge) ?? [], state.proxyArp),
   ]
 }
 
@@ -86,7 +98,7 @@ function peerCommands(desired: DesiredNetwork, actual: Tunnel): Command[] {
   for (const { publicKey } of actual.peers) if (!wanted.has(publicKey)) settings.push('peer', publicKey, 'remove')
   for (const [publicKey, { host, address, port, subnet }] of wanted) {
     const existing = actual.peers.find((each) => each.publicKey === publicKey)
-    const range = rangesOf({ host, subnet }, desired.containers?.blocks).sort().join()
+    const range = rangesOf({ host, subnet }, desired.containers).sort().join()
     const endpoint = address.includes(':') ? `[${address}]:${port}` : `${address}:${port}`
     const args: string[] = []
     // The kernel answers a host where it was heard last, which is not the address that a host behind translation knows of itself.
@@ -120,12 +132,25 @@ function routeLines(desired: DesiredNetwork, { routes }: KernelState): string[] 
   const elsewhere = new Set(routes.filter(({ device }) => device !== tunnel).map(({ subnet }) => subnetText(subnet)))
   const route = (verb: string) => (subnet: string) => `route ${verb} ${subnet} dev ${tunnel}`
   return [
-    ...[...actual].filter((subnet) => !wanted.has(subnet) && isInPool(subnet)).map(route('delete')),
+    ...[...actual]
+      .filter((subnet) => !wanted.has(subnet) && isInPools(parseSubnet(subnet) as Subnet))
+      .map(route('delete')),
     ...[...wanted].filter((subnet) => !actual.has(subnet) && !elsewhere.has(subnet)).map(route('add')),
   ]
 }
 
-function isInPool(text: string): boolean {
-  const subnet = parseSubnet(text)
-  return subnet !== undefined && (overlaps(subnet, pool) || overlaps(subnet, projectPool))
+/** With the gateway as their source, the host's ICMP errors are accepted by the other host, and reach a container in several networks. */
+function sliceLines({ containers }: DesiredNetwork, { routes }: KernelState): string[] {
+  const route = (slice: Subnet, source: string) => `${subnetText(slice)} dev ${tunnel} src ${source}`
+  const wanted = (containers?.spanning?.networks ?? []).flatMap(({ slice, remotes }) =>
+    remotes.map((remote) => route(remote.slice, gatewayOf(slice))),
+  )
+  const actual = routes.flatMap(({ subnet, device, source }) =>
+    device === tunnel && subnet.bits === sliceBits && source !== undefined ? route(subnet, source) : [],
+  )
+  return [
+    // Unlike `delete`, `flush` succeeds if the route has just disappeared with its bridge.
+    ...actual.filter((each) => !wanted.includes(each)).map((each) => `route flush exact ${each}`),
+    ...wanted.filter((each) => !actual.includes(each)).map((each) => `route replace ${each}`),
+  ]
 }

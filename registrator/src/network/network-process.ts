@@ -18,7 +18,7 @@ import { InterfaceMonitor } from './interface-monitor.ts'
 import { ContainerNames, type Lookup } from './names/container-names.ts'
 import { ListenerProbe } from './names/listener-probe.ts'
 import { NameListener } from './names/name-listener.ts'
-import { isPeerInSync } from './names/peer-query.ts'
+import { askPeer, isPeerInSync } from './names/peer-query.ts'
 import { hasToken, type NetworkOptions } from './network-command.ts'
 import { PrivateNetwork } from './private-network.ts'
 import { ContainerReporter, reporterTick } from './reports/container-reporter.ts'
@@ -37,6 +37,7 @@ export async function runNetwork(options: NetworkOptions, client: Client, log: L
   const context: NetworkContext = {
     ...{ client, docker: new DockerNetwork(process.env.DOCKER_HOST), tools, log, port, mtu, privateKeyFile, dns },
     projectRefusal: options.projects.length > 0 && !isProtected ? openClusterText : undefined,
+    maySpan: isProtected && dns !== undefined,
     wake: () => monitor.notify(),
     now: () => Date.now(),
     timeText: (seconds) => `${new Date(seconds * 1000).toISOString().slice(0, 19)}Z`,
@@ -51,11 +52,15 @@ export async function runNetwork(options: NetworkOptions, client: Client, log: L
   )
   const projects = isProtected ? options.projects : []
   const reporter = new ContainerReporter({
-    ...{ projects, engine: dockerEngine(process.env.DOCKER_HOST, undefined, ['create']), agent: client.agent, log },
+    projects: () => {
+      const deployed = isProtected ? containers.observer.deployedProjects : []
+      return deployed && [...new Set([...projects, ...deployed])]
+    },
+    ...{ engine: dockerEngine(process.env.DOCKER_HOST, undefined, ['create']), agent: client.agent, log },
     ...{ clock: () => performance.now(), wallClock: Date.now },
   })
   const onLookup = (lookup: Lookup) => reporter.noteLookup(lookup)
-  const containers = containerParts({ ...options, projects }, context, health, { onChange, onLookup })
+  const containers: ContainerParts = containerParts({ ...options, projects }, context, health, { onChange, onLookup })
   const network = new PrivateNetwork({ ...context, containers }, health)
   const stopped = new AbortController()
   for (const signal of ['SIGTERM', 'SIGINT'] as const) process.on(signal, () => stopped.abort())
@@ -127,7 +132,7 @@ function containerParts(
     now: () => performance.now(),
   })
   const names = new ContainerNames({
-    ...{ observer, isPeerInSync, onLookup, pause, now },
+    ...{ observer, askPeer, isPeerInSync, onLookup, pause, now },
     dns: { address, port: Number(port) },
     hasProjects: projects.length > 0,
     isAlive: (host) => health.isAlive(host),

@@ -69,6 +69,7 @@ describe('the plan for the kernel of a host', () => {
     tunnel: { publicKey: '(none)', port: 40000, peers: [], mtu: 1420, isUp: false, addresses: [] },
     routes: readRoutes('[{"dst":"default","dev":"ens160"},{"dst":"10.210.1.1","dev":"rollcall","type":"local"}]'),
     rules: {
+      raw: [],
       filter: docker,
       nat: ['-N POSTROUTING', '-N PREROUTING', '-A POSTROUTING -s 10.210.1.0/24 ! -o rollcall0 -j MASQUERADE'],
     },
@@ -78,6 +79,7 @@ describe('the plan for the kernel of a host', () => {
     unreachable: desired.guarded,
     unreadableTables: [],
     nftChains: [],
+    proxyArp: [],
     tunnel: readTunnel(
       '[{"mtu":1420,"flags":["POINTOPOINT","UP"],"addr_info":[{"local":"10.210.1.1"}]}]',
       `private\t${key('a')}\t51820\toff\n${key('b')}\t(none)\t10.0.77.16:51820\t10.210.2.0/24\t990\t12\t34\t25\n`,

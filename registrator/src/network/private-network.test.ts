@@ -67,7 +67,7 @@ describe('a host of the private network for which all is well', () => {
       index: 7,
       output: '',
       guests: [] as string[],
-      rules: { filter: [], nat: [] } as KernelState['rules'],
+      rules: { filter: [], nat: [], raw: [] } as KernelState['rules'],
     }
     const state = async () => ({
       ...emptyKernel,
@@ -116,7 +116,7 @@ describe('a host of the private network for which all is well', () => {
   it('puts flushed rules back in the next round, also when they are flushed again at once', async () => {
     const { world, round } = await calmHost()
     for (const _ of [1, 2]) {
-      world.rules = { filter: [], nat: [] }
+      world.rules = { filter: [], nat: [], raw: [] }
       assert.equal(await round(), 'full execute report')
     }
   })

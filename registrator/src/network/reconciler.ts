@@ -1,5 +1,6 @@
 /** Configures this host for a given set of hosts: observes the kernel and Docker, calls `plan`, and applies the result. */
 import { isDeepStrictEqual } from 'node:util'
+import { withoutRouted } from 'registry/spanning-networks'
 import type { Subnet } from '../subnet.ts'
 import type { ContainerObservation } from './containers/container-observer.ts'
 import type { ContainerInput } from './containers/container-plan.ts'
@@ -11,6 +12,7 @@ import type { HostEntry, Hosts } from './host-entries.ts'
 import { type HostPlan, initialState, type Observation, plan, rangesToGuard } from './host-plan.ts'
 import { type KernelState, settingsOf, tunnel } from './kernel-state.ts'
 import { type Command, guardPlan } from './network-plan.ts'
+import { isBridgeReady } from './spanning/spanning-plan.ts'
 
 /** The kernel's state, valid until this process changes the kernel. */
 export interface KernelSnapshot {
@@ -45,6 +47,7 @@ export class Reconciler {
   #containerError: string | undefined
   #listenerError: string | undefined
   #savedRoutes: string | undefined
+  #meta: HostEntry['meta']
 
   constructor(context: NetworkContext) {
     this.#context = context
@@ -52,7 +55,7 @@ export class Reconciler {
 
   /** This host's projects and containers, as Meta of its entry. */
   get meta(): HostEntry['meta'] {
-    return this.#state.containers?.meta
+    return this.#meta
   }
 
   /** Sentences for the health check. */
@@ -119,21 +122,23 @@ export class Reconciler {
       const observed = await this.#observe({ ...rest, own, kernel })
       try {
         const input = await this.#observeContainers()
+        // Docker may have created a network since the kernel was read.
+        if (input?.docker.spanning.parts.some((part) => !isBridgeReady(part, kernel.routes)))
+          observed.kernel = await this.#currentKernel(kernel)
         await this.#apply(plan({ ...observed, containers: input }, this.#state))
+        this.#meta = this.#state.containers?.meta
         this.#applied = input
         this.#containerError = undefined
         if (input !== undefined) this.#serve(input)
       } catch (error) {
         this.#applied = undefined
+        this.#meta = this.#state.containers && withoutRouted(this.#state.containers.meta)
         if (containers === undefined) throw error
         const message = `multi-host Compose projects and containers in several networks cannot reach other hosts: ${(error as Error).message}`
         if (message !== this.#containerError) log('error', message)
         this.#containerError = message
         // The network works without these rules. Some of the commands may have run.
-        const current = await tools.state()
-        await this.#apply(
-          plan({ ...observed, kernel: { ...current, tunnel: current.tunnel ?? kernel.tunnel } }, this.#state),
-        )
+        await this.#apply(plan({ ...observed, kernel: await this.#currentKernel(kernel) }, this.#state))
       }
       return kernel
     })
@@ -142,12 +147,12 @@ export class Reconciler {
   async execute(commands: readonly Command[]): Promise<void> {
     const { log, tools } = this.#context
     for (const command of commands) {
-      const { program, args, input = [] } = command
+      const { program, args, input = [], summary = `${program} ${args.join(' ')}` } = command
       // The plan would have the same command for nft in every round.
       if (program === 'nft' && this.#failures.get(program) === `${input}`) continue
       this.#revision++
       const shown = input.length > loggedLinesMax ? [`${input.length} lines`] : input
-      log('info', [`${program} ${args.join(' ')}`, ...shown].join('\n  '))
+      log('info', [summary, ...shown].join('\n  '))
       await tools.execute(command).catch((error: Error) => {
         if (faultsWithout[program] === undefined) throw error
         if (!this.#failures.has(program)) log('warn', `${faultsWithout[program]}: ${error.message}`)
@@ -156,11 +161,16 @@ export class Reconciler {
     }
   }
 
+  async #currentKernel({ tunnel }: Observation['kernel']): Promise<Observation['kernel']> {
+    const current = await this.#context.tools.state()
+    return { ...current, tunnel: current.tunnel ?? tunnel }
+  }
+
   async #observe(known: Pick<Observation, keyof Cluster | 'kernel'>): Promise<Observation> {
-    const { docker, tools, port, mtu, privateKeyFile, now } = this.#context
+    const { docker, tools, port, mtu, privateKeyFile, maySpan, now } = this.#context
     const reads = [docker.guests(), docker.needsMasquerade(), tools.publicKey(privateKeyFile)] as const
     const [guests, needsMasquerade, publicKey] = await Promise.all(reads)
-    return { ...known, port, mtu, privateKeyFile, publicKey, guests, needsMasquerade, now: now() / 1000 }
+    return { ...known, port, mtu, privateKeyFile, publicKey, guests, needsMasquerade, maySpan, now: now() / 1000 }
   }
 
   /** Also opens the DNS listener, whose port the rules need. */
@@ -169,7 +179,9 @@ export class Reconciler {
     if (containers === undefined) return undefined
     const observed = await containers.observer.observe()
     this.#needsContainerRules =
-      observed.projects.length > 0 || observed.docker.members.some(({ needsTranslation }) => needsTranslation)
+      observed.projects.length > 0 ||
+      observed.docker.spanning.parts.length > 0 ||
+      observed.docker.members.some(({ needsTranslation }) => needsTranslation)
     this.#listenerError = undefined
     const bound = await containers.listener?.listen().catch(({ message }: Error) => {
       this.#listenerError = `containers cannot resolve the names of containers on other hosts: ${message}`
@@ -195,6 +207,7 @@ export class Reconciler {
     if (planned === undefined) return
     this.#context.containers?.names.serve({
       neighbourhood: planned.neighbourhood,
+      spanning: planned.spanning,
       digests: planned.digests,
       owners,
       revision,

@@ -49,10 +49,11 @@ export const isProjectName = (text: string): boolean => /^[a-z0-9][a-z0-9_-]*$/.
 /** A name as `readProjects` returns it. */
 export const publishedName = (name: string): string => encodeURIComponent(name).replaceAll('~', '%7E')
 
-/** Encodes projects as Meta; the last containers may not fit. Names may have letters, digits, `_`, `.` and `-`. */
+/** Encodes projects as Meta; the last containers may not fit beside `used`. Names may have letters, digits, `_`, `.` and `-`. */
 export function projectMeta(
   projects: readonly string[],
   containers: readonly ProjectContainer[],
+  used: Meta = {},
 ): { meta: Meta; leftOut: number } {
   let text = projects.join(' ')
   let leftOut = 0
@@ -61,14 +62,14 @@ export function projectMeta(
     const short = (text: string) => publishedName(text).replace(new RegExp(`^${project}`), '~')
     const places = networks.map((each) => `${short(each.name)}${each.isInternal ? '@' : '='}${each.aliases}`)
     const line = `;${[project, short(name), address || (isRunning ? 'running' : 'stopped'), nameFault, ...places].join(' ')}`
-    if (leftOut > 0 || text.length + line.length > metaCapacity()) leftOut++
+    if (leftOut > 0 || text.length + line.length > metaCapacity(used)) leftOut++
     else text += line
   }
   // Details come last, so that they displace no container. Releases up to 0.5.0 skip these lines.
   for (const [at, { id = '-', address, networks }] of containers.slice(0, containers.length - leftOut).entries()) {
     const details = [id, ...networks.map((each) => each.address ?? '-')].join(' ').replace(/(^-| -)+$/, '')
     const line = `;+ ${at} ${details}`
-    if (address !== '' && details !== '' && text.length + line.length <= metaCapacity()) text += line
+    if (address !== '' && details !== '' && text.length + line.length <= metaCapacity(used)) text += line
   }
   return { meta: textAsMeta('projects', text), leftOut }
 }

@@ -2,6 +2,7 @@
 import type { Millis } from 'registry/model'
 import type { HostTools } from '../host-tools.ts'
 import { type ResolverSettings, readResolverSettings } from '../names/resolver-settings.ts'
+import { type SpanningFacts, spanningFacts } from '../spanning/local-parts.ts'
 import type { DockerContainers, DockerState } from './docker-containers.ts'
 import {
   bypassingContainers,
@@ -33,6 +34,7 @@ interface DockerFacts extends Pick<DockerState, 'occupied' | 'usesNftables'> {
   bypassing: { name: string; network: string }[]
   /** The bridges of the projects' own networks. */
   bridges: string[]
+  spanning: SpanningFacts
 }
 
 export interface ContainerObservation extends Pick<ObserverOptions, 'projects'>, Pick<DockerState, 'owners'> {
@@ -82,6 +84,16 @@ export class ContainerObserver {
     return this.#files?.resolver.servers ?? [this.#options.dnsAddress]
   }
 
+  /** The host's name servers besides `nameservers`. */
+  get fallbackNameservers(): readonly string[] {
+    return this.#files?.resolver.fallbacks ?? []
+  }
+
+  /** The Compose projects that `docker rollcall` has deployed to this host. Undefined until Docker has answered. */
+  get deployedProjects(): readonly string[] | undefined {
+    return this.#state?.docker.spanning.projects
+  }
+
   hasChangedSince(containerId: string, revision: number): boolean {
     return (this.#events.get(containerId) ?? 0) > revision
   }
@@ -112,6 +124,7 @@ export class ContainerObserver {
       members: localMembers(containers, networks),
       bypassing: bypassingContainers(containers, networks),
       bridges: projectBridges(projects, networks),
+      spanning: spanningFacts(containers, networks, resolver),
       ...{ occupied, usesNftables },
     }
     const before = this.#state?.docker

@@ -1,15 +1,18 @@
 /** The addresses, Meta, rules and names that follow from the containers of all hosts. Pure. */
 import { nameFaultTexts } from 'registry/project-words'
 import { type ProjectContainer, projectMeta, publishedName, readProjects } from 'registry/projects'
+import { networksMeta, withEndpoints } from 'registry/spanning-networks'
 import { addressIn, type Subnet } from '../../subnet.ts'
 import { type ContainerRules, mergedRules } from '../firewall/chain.ts'
 import type { Ingress } from '../firewall/fragmentation.ts'
 import { type ListenerTarget, listenerRules } from '../firewall/listener-rules.ts'
 import { memberRules } from '../firewall/member-rules.ts'
 import { projectRules } from '../firewall/project-rules.ts'
+import { spanningRules } from '../firewall/spanning-rules.ts'
 import type { HostEntry } from '../host-entries.ts'
 import { bridge, type Route } from '../kernel-state.ts'
 import { pairDigest } from '../names/listener-protocol.ts'
+import { planSpanning, type SpanningPlan } from '../spanning/spanning-plan.ts'
 import type { ContainerObservation } from './container-observer.ts'
 import { isNdots, type LocalContainer } from './local-containers.ts'
 import { readMembers, withMembers } from './member-meta.ts'
@@ -28,6 +31,8 @@ interface Surroundings {
   hasDns: boolean
   /** Addresses in the network `rollcall` that containers have given up. */
   vacated: readonly string[]
+  /** The MTU of the tunnel. Undefined if this host may not join networks that span hosts. */
+  spanningMtu: number | undefined
 }
 
 /** Another host that lists projects, its address in the tunnel, and what the two hosts know of each other. */
@@ -45,6 +50,7 @@ export interface ContainerPlan {
   blocks: ReadonlyMap<string, Subnet>
   meta: Readonly<Record<string, string>>
   neighbourhood: Neighbourhood
+  spanning: SpanningPlan | undefined
   digests: PeerDigest[]
   slots: Slots
   /** Sentences for the health check of this host. */
@@ -55,7 +61,7 @@ export interface ContainerPlan {
 
 export function planContainers(
   input: ContainerInput,
-  { own, others, routes, hasDns, vacated }: Surroundings,
+  { own, others, routes, hasDns, vacated, spanningMtu: mtu }: Surroundings,
   previous: ContainerPlan | undefined,
 ): ContainerPlan {
   const { projects, docker, resolver, savedSlots, listener } = input
@@ -64,7 +70,17 @@ export function planContainers(
   const { containers, members, bridges } = docker
   const { slots, addressed, unaddressed } = withAddresses(containers, own, previous?.slots ?? savedSlots)
   const runningFirst = addressed.toSorted((one, other) => Number(other.isRunning) - Number(one.isRunning))
-  const { meta, leftOut } = projectMeta(projects, runningFirst)
+  const spanning =
+    mtu === undefined || docker.usesNftables
+      ? undefined
+      : planSpanning(docker.spanning, others, routes, previous?.spanning)
+  const nameservers = [...resolver.servers, ...resolver.fallbacks.filter((each) => !each.startsWith('127.'))].slice(
+    0,
+    2,
+  )
+  const networks = spanning && mtu ? networksMeta({ ...spanning.announced, mtu, nameservers }) : {}
+  const endpoints = spanning?.containers.flatMap((each) => each.endpoints) ?? []
+  const { meta, leftOut } = projectMeta(projects, runningFirst, networks)
   // Read the Meta back as other hosts do, so that both sides compare the same names.
   const published = new Map(readProjects(own.host, meta).containers.map((each) => [each.name, each]))
   const local = containers.flatMap(({ name, attachments, startedAt }) => {
@@ -84,6 +100,7 @@ export function planContainers(
     }))
   return {
     rules: mergedRules([
+      spanningRules(spanning?.networks ?? []),
       ...(projects.length > 0 ? [projectRules(local, remote)] : []),
       memberRules(members, own.subnet, vacated),
       ...(listener
@@ -95,16 +112,17 @@ export function planContainers(
               bridges,
               clients,
               projects: local,
+              spanning,
             }),
           ]
         : []),
     ]),
     // The network `rollcall` keeps the MTU with which it was created.
     ingresses: [...clients, ...(members.length > 0 ? [{ bridge }] : [])],
-    meta: withMembers(meta, members),
+    meta: withMembers(withEndpoints({ ...networks, ...meta }, endpoints), members),
     neighbourhood: new Neighbourhood({ containers: local, members }, { containers: remote, members: remoteMembers }),
     warnings: [...warnings, ...warningsOf(input, Math.max(leftOut, unaddressed))],
-    ...{ blocks, digests, slots, cacheKey },
+    ...{ blocks, spanning, digests, slots, cacheKey },
   }
 }
 
@@ -144,7 +162,12 @@ function warningsOf({ projects, docker, resolver }: ContainerInput, excess: numb
     warnings.push(
       `${excess} project containers are not visible to other hosts: this host has too many. Remove some containers, or list fewer projects in --projects`,
     )
-  if (docker.usesNftables && (projects.length > 0 || docker.members.some(({ needsTranslation }) => needsTranslation)))
+  if (
+    docker.usesNftables &&
+    (projects.length > 0 ||
+      docker.spanning.parts.length > 0 ||
+      docker.members.some(({ needsTranslation }) => needsTranslation))
+  )
     warnings.push(
       `Docker's nftables backend blocks traffic between hosts: multi-host projects, and containers that are in "rollcall" and another network, require the iptables backend. Set "firewall-backend": "iptables" in /etc/docker/daemon.json, then run "systemctl restart docker", which restarts all containers`,
     )

@@ -151,7 +151,7 @@ describe('the projects that a host has named', () => {
 describe('the chains of projects', () => {
   /** The rules of iptables after these lines. Like iptables, it refuses a jump to nothing. */
   function after(rules: KernelState['rules'], lines: readonly string[]): KernelState['rules'] {
-    const next = { filter: [...rules.filter], nat: [...rules.nat] }
+    const next = { filter: [...rules.filter], nat: [...rules.nat], raw: [...rules.raw] }
     let table: Table = 'nat'
     for (const line of lines) {
       const [verb = '', name = verb.slice(1)] = line.startsWith(':') ? [line.split(' ')[0]] : line.split(' ')
@@ -181,7 +181,7 @@ describe('the chains of projects', () => {
       guarded: [],
       moved: new Set<string>(),
     }
-    const bare = { filter: [], nat: [] }
+    const bare = { filter: [], nat: [], raw: [] }
     const lines = (rules: KernelState['rules'], projects?: ContainerPlan) =>
       restored(networkPlan({ ...base, containers: projects }, { ...emptyKernel, rules }))
     let rules: KernelState['rules'] = bare

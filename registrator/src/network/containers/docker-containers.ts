@@ -3,12 +3,14 @@ import type { IncomingMessage } from 'node:http'
 import { createInterface } from 'node:readline'
 import type Docker from 'dockerode'
 import type { Millis } from 'registry/model'
+import { nameserversLabel } from 'registry/spanning-networks'
 import { dockerAtHost, ignoreNotFound } from '../../docker/docker.ts'
 import { networkName } from '../../docker/private-address.ts'
+import { partOf } from '../spanning/local-parts.ts'
 import type { InspectedContainer, ListedNetwork } from './local-containers.ts'
 
 export interface DockerState {
-  /** The containers of the listed projects, and those that run in the network `rollcall`. */
+  /** The containers of the listed or deployed projects and of networks that span hosts, and those that run in the network `rollcall`. */
   containers: InspectedContainer[]
   networks: ListedNetwork[]
   /** The ids of all running containers, by their addresses. */
@@ -76,13 +78,15 @@ export class DockerContainers {
     const abortSignal = AbortSignal.timeout(requestTimeout)
     const listed = await this.#docker.listContainers({ all: true, abortSignal })
     const networks = (await this.#docker.listNetworks({ abortSignal })) as ListedNetwork[]
+    const spanning = networks.filter(partOf).map(({ Name }) => Name)
     const inspected = new Map<string, Inspection>()
     const owners = new Map<string, string>()
     for (const { Id, Names, State, Labels, NetworkSettings } of listed) {
       const attached = NetworkSettings?.Networks ?? {}
       for (const { IPAddress } of Object.values(attached)) if (IPAddress) owners.set(IPAddress, Id)
       const isListed = projects.includes(Labels?.['com.docker.compose.project'] ?? '')
-      if (!isListed && !attached[networkName]?.IPAddress) continue
+      const isDeployed = Labels?.[nameserversLabel] !== undefined || spanning.some((name) => name in attached)
+      if (!isListed && !isDeployed && !attached[networkName]?.IPAddress) continue
       const fingerprint = JSON.stringify([Names, State, NetworkSettings])
       const layout = JSON.stringify([Names, Object.keys(attached)])
       const known = this.#inspected.get(Id)

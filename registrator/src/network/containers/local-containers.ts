@@ -1,5 +1,6 @@
 /** This host's containers that talk to other hosts, from Docker's answers: those of listed projects, and the members of `rollcall`. Pure. */
 import type { NameFault, ProjectContainer } from 'registry/projects'
+import { clientAlias } from 'registry/spanning-networks'
 import { composeServiceOf } from '../../docker/compose-labels.ts'
 import { isPrivateNetwork } from '../../docker/private-address.ts'
 import { parseSubnet } from '../../subnet.ts'
@@ -21,6 +22,7 @@ interface InspectedAttachment {
   Gateway?: string
   Aliases?: string[] | null
   DNSNames?: string[] | null
+  Links?: string[] | null
   GwPriority?: number
 }
 
@@ -64,10 +66,12 @@ type Attached = InspectedAttachment & { network: ListedNetwork }
 
 const projectOf = ({ Labels }: ListedNetwork): string | undefined => Labels?.['com.docker.compose.project']
 
-function bridgeOf({ Id, Driver, Internal, Options }: ListedNetwork): string | undefined {
+const bridgeOf = (network: ListedNetwork): string | undefined => (network.Internal ? undefined : bridgeNameOf(network))
+
+export function bridgeNameOf({ Id, Driver, Options }: ListedNetwork): string | undefined {
   const bridge = Options?.['com.docker.network.bridge.name'] || `br-${Id.slice(0, 12)}`
   // The name becomes a word of an iptables rule.
-  return Driver === 'bridge' && !Internal && /^\w[\w.-]*$/.test(bridge) ? bridge : undefined
+  return Driver === 'bridge' && /^\w[\w.-]*$/.test(bridge) ? bridge : undefined
 }
 
 /** Bridges of the networks that Compose has made for these projects. */
@@ -86,16 +90,15 @@ export function localContainers(
     const { State, Config, HostConfig } = container
     const compose = composeServiceOf({ labels: Config.Labels ?? {} })
     if (compose === undefined || !projects.includes(compose.project)) return []
-    const { project, service } = compose
+    const { project } = compose
     const attached = attachedNetworks(container, networks)
     const own = attached
       .filter(({ network }) => projectOf(network) === project && network.Driver === 'bridge')
-      .map((each) => {
-        const aliases = aliasesOf(container, each)
-        // `serviceOf` takes the first alias for the service.
-        aliases.sort((one, other) => Number(other === service.toLowerCase()) - Number(one === service.toLowerCase()))
-        return { name: each.network.Name, aliases, isInternal: each.network.Internal }
-      })
+      .map((each) => ({
+        name: each.network.Name,
+        aliases: aliasesOf(container, each),
+        isInternal: each.network.Internal,
+      }))
     return [
       {
         ...{ ...identityOf(container), project, isRunning: State.Running, networks: own },
@@ -152,12 +155,15 @@ export function bypassingContainers(
 
 const byName = (one: { name: string }, other: { name: string }): number => (one.name < other.name ? -1 : 1)
 
-function identityOf({ Name, Id }: InspectedContainer): { name: string; id: string } {
+export function identityOf({ Name, Id }: InspectedContainer): { name: string; id: string } {
   return { name: Name.replace(/^\//, ''), id: Id.slice(0, 12) }
 }
 
 /** The container's networks in Docker's order, which decides the default route and the answer for a name in several networks. */
-function attachedNetworks({ NetworkSettings }: InspectedContainer, networks: readonly ListedNetwork[]): Attached[] {
+export function attachedNetworks(
+  { NetworkSettings }: InspectedContainer,
+  networks: readonly ListedNetwork[],
+): Attached[] {
   return Object.entries(NetworkSettings?.Networks ?? {})
     .flatMap(([name, attachment]) => {
       const network = networks.find(({ Name }) => Name === name)
@@ -189,13 +195,18 @@ function attachmentsOf(attached: readonly Attached[], project?: string): Network
 }
 
 /** The container's names in one network besides its name and id, in lower case. Names under `.consul` stay the registry's. */
-function aliasesOf(container: InspectedContainer, { Aliases, DNSNames }: InspectedAttachment): string[] {
+export function aliasesOf(container: InspectedContainer, { Aliases, DNSNames }: InspectedAttachment): string[] {
   const { name, id } = identityOf(container)
   const service = container.Config.Labels?.['com.docker.compose.service']
-  const aliases = [...(Aliases ?? []), ...(DNSNames ?? [])].filter(
-    (each) => (each !== name || each === service) && each !== id && /^[\w.-]+$/.test(each) && !/\.consul$/i.test(each),
-  )
-  return [...new Set(aliases.map((each) => each.toLowerCase()))]
+  const aliases = [...(Aliases ?? []), ...(DNSNames ?? [])]
+    .map(clientAlias)
+    .filter(
+      (each) =>
+        (each !== name || each === service) && each !== id && /^[\w.-]+$/.test(each) && !/\.consul$/i.test(each),
+    )
+  // `serviceOf` takes the first alias for the service.
+  const rank = (alias: string) => Number(alias !== service?.toLowerCase())
+  return [...new Set(aliases.map((each) => each.toLowerCase()))].sort((one, other) => rank(one) - rank(other))
 }
 
 export const isNdots = (option: string): boolean => option.startsWith('ndots:')

@@ -75,7 +75,7 @@ describe('a member of the network "rollcall"', () => {
       vacatedAddresses(
         rulesOf(
           await host(running).apply([], {
-            rules: { filter: filter.filter((each) => each.startsWith('-A ')), nat: [] },
+            rules: { filter: filter.filter((each) => each.startsWith('-A ')), nat: [], raw: [] },
           }),
         ),
       )

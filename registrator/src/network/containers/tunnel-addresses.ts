@@ -5,10 +5,13 @@
  * anew. An address goes to another name only when all are given, and then the one that was not in use for longest: other hosts and open
  * connections have forgotten it by then.
  */
-import { pool, type Subnet, subnetText } from '../../subnet.ts'
+import { overlaps, pool, type Subnet, subnetText } from '../../subnet.ts'
+import type { SpanningPlan } from '../spanning/spanning-plan.ts'
 
 /** The addresses for projects: right after `pool`, and twice its size. */
 export const projectPool: Subnet = { first: 0x0ad4_0000, bits: 14 }
+
+export const isInPools = (range: Subnet): boolean => overlaps(range, pool) || overlaps(range, projectPool)
 
 /** The number of addresses in the block of one host. */
 export const addressCount = 510
@@ -47,10 +50,12 @@ export function assignSlots(running: readonly string[], before: Slots): Slots {
   return [...idle, ...used]
 }
 
-/** The address ranges that are routed to a host. @param blocks the address blocks of the hosts that share a project with this host */
+/** The address ranges that are routed to a host: its subnet, its block if it shares a project with this host, and its slices of shared networks. */
 export function rangesOf(
   { host, subnet }: { host: string; subnet: Subnet },
-  blocks?: ReadonlyMap<string, Subnet>,
+  shared?: { blocks: ReadonlyMap<string, Subnet>; spanning?: SpanningPlan | undefined },
 ): string[] {
-  return [subnet, blocks?.get(host) ?? []].flat().map(subnetText)
+  const remotes = shared?.spanning?.networks.flatMap((each) => each.remotes) ?? []
+  const slices = remotes.filter((each) => each.host === host).map(({ slice }) => slice)
+  return [subnet, shared?.blocks.get(host) ?? [], slices].flat().map(subnetText)
 }

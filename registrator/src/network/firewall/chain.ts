@@ -5,6 +5,8 @@ export interface Chain {
   table: Table
   name: string
   rules: readonly string[]
+  /** The first of these chains that exists jumps to this chain, before any other rule. */
+  from?: readonly string[]
 }
 
 /** The rules that follow the containers. */

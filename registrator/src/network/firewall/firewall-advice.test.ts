@@ -15,7 +15,7 @@ function advice(filter: string[], ...inputChains: string[][]): string {
   const nftChains = readNftChains(
     JSON.stringify({ nftables: [{ metainfo: { version: '1.0.6' } }, withoutHook, ...chains] }),
   )
-  return blockedListenerText('172.17.0.1', 8656, { rules: { filter, nat: [] }, nftChains })
+  return blockedListenerText('172.17.0.1', 8656, { rules: { filter, nat: [], raw: [] }, nftChains })
 }
 const toolsIn = (text: string) => [...new Set(text.match(/\b(ufw|firewall-cmd|nft|iptables)\b/g))]
 const ofIptables = ['ip', 'filter', 'INPUT']
@@ -82,6 +82,6 @@ COMMIT
       ...['-N FORWARD', '-A FORWARD -i rollcall0 -j DOCKER-USER', '-A FORWARD (unreadable)'],
     ])
     const chain = { table: 'filter', name: 'ROLLCALL', rules: [], from: ['DOCKER-USER', 'FORWARD'] } as const
-    assert.deepEqual(rulePlan([chain], { filter, nat: [] }), [])
+    assert.deepEqual(rulePlan([chain], { filter, nat: [], raw: [] }), [])
   })
 })

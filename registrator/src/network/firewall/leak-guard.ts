@@ -30,6 +30,19 @@ export function guardedRanges(kernel: Routing, assigned: readonly Subnet[], endp
   })
 }
 
+/**
+ * The subnets of networks that span hosts, except those in which this host reaches something else. They need no rule in the chain: on
+ * a host of the network, the route to the bridge keeps their packets from leaving.
+ */
+export function guardedSubnets(kernel: Routing, subnets: readonly Subnet[], endpoints: readonly Subnet[]): Subnet[] {
+  const broader = (subnet: Subnet) =>
+    otherRoutes(kernel)
+      .map((each) => each.subnet)
+      .filter(({ bits }) => bits < subnet.bits && bits >= projectPool.bits)
+  const free = subnets.filter((subnet) => ![...broader(subnet), ...endpoints].some((each) => overlaps(each, subnet)))
+  return [...new Map(free.map((each) => [each.first, each])).values()].sort((one, other) => one.first - other.first)
+}
+
 export const routesFileOf = (privateKeyFile: string): string => `${privateKeyFile}.routes`
 
 /** Lines for `ip -batch`. A range is added before the range that it replaces is deleted. */

@@ -7,6 +7,7 @@ import { addressIn, pool, type Subnet, subnetText } from '../../subnet.ts'
 import type { NetworkAttachment } from '../containers/local-containers.ts'
 import { bridge, tunnel } from '../kernel-state.ts'
 import { defaultListenerPort } from '../names/listener-protocol.ts'
+import { gatewayOf, type SpanningPlan } from '../spanning/spanning-plan.ts'
 import { type ContainerRules, jump, subchain, whileLeased } from './chain.ts'
 
 export interface ListenerTarget {
@@ -27,13 +28,14 @@ interface ListenerClients {
   /** The attachments of projects' containers and of the members of `rollcall`. */
   clients: readonly NetworkAttachment[]
   projects: readonly { attachments: readonly NetworkAttachment[] }[]
+  spanning?: Pick<SpanningPlan, 'networks' | 'containers'> | undefined
 }
 
 const protocols = ['udp', 'tcp'] as const
 
 export function listenerRules(
   target: ListenerTarget,
-  { servers, hasDns, subnet, bridges, clients, projects }: ListenerClients,
+  { servers, hasDns, subnet, bridges, clients, projects, spanning }: ListenerClients,
 ): Partial<ContainerRules> {
   const listener = subchain(
     'nat',
@@ -44,7 +46,10 @@ export function listenerRules(
   const known = (target.servesAll ? clients : projects.flatMap(({ attachments }) => attachments))
     .filter((each) => !bridges.includes(each.bridge))
     .map((each) => `-s ${each.address}/32 -i ${each.bridge}`)
-  const from = new Set([...bridges.map((each) => `-i ${each}`), ...known])
+  const { networks = [], containers = [] } = spanning ?? {}
+  const from = new Set([...[...bridges, ...networks.map((each) => each.bridge)].map((each) => `-i ${each}`), ...known])
+  // Deployed containers ask their gateway, the only address of the host that an internal network reaches.
+  const toGateway = ({ slice, bridge }: (typeof networks)[number]) => `-d ${gatewayOf(slice)}/32 -i ${bridge}`
   const askers = subchain(
     'nat',
     'ASKERS',
@@ -55,6 +60,7 @@ export function listenerRules(
     ...(hasDns ? [`-i ${bridge}`] : []),
   ]
   const redirects = [
+    ...networks.map((each) => ({ condition: toGateway(each), to: listener })),
     ...(target.servesAll ? everyBridge : []).map((condition) => ({ condition, to: listener })),
     ...servers.map((server) => ({ condition: `-d ${server}/32`, to: askers })),
   ]
@@ -67,5 +73,19 @@ export function listenerRules(
     ),
   )
   const fromOtherHosts = `-s ${subnetText(pool)} -d ${addressIn(subnet, 1)}/32 -i ${tunnel} -p udp -m udp --dport ${defaultListenerPort}`
-  return { chains: [listener, askers, queries], destination: [jump(queries), `${fromOtherHosts} ${jump(listener)}`] }
+  const destination = [jump(queries), `${fromOtherHosts} ${jump(listener)}`]
+  if (networks.length === 0) return { chains: [listener, askers, queries], destination }
+  // Without the lease, the agent answers. Docker would also try its next server, but the kernel limits the rate of ICMP errors.
+  const agent = subchain('nat', 'AGENT', [
+    ...containers
+      .flatMap((each) => (each.resolvesElsewhere ? each.addresses : []))
+      .map((each) => `-s ${each}/32 -j RETURN`),
+    ...networks
+      .filter(({ isInternal }) => hasDns && !isInternal)
+      .map((each) => `${toGateway(each)} -j DNAT --to-destination ${target.address}`),
+  ])
+  return {
+    chains: [listener, askers, queries, agent],
+    destination: [...destination, `-p udp -m udp --dport 53 ${jump(agent)}`],
+  }
 }

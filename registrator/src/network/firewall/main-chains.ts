@@ -1,15 +1,10 @@
 /** The chains that built-in chains jump to, and the chains below them. Pure. */
 import { pool, subnetText } from '../../subnet.ts'
-import { blockOf, rangesOf } from '../containers/tunnel-addresses.ts'
+import { blockOf, isInPools, rangesOf } from '../containers/tunnel-addresses.ts'
 import { bridge, type KernelState, tunnel } from '../kernel-state.ts'
 import type { DesiredNetwork } from '../network-plan.ts'
 import { type Chain, jump, rejection, subchainPrefix, whileLeased } from './chain.ts'
 import { guardChain } from './leak-guard.ts'
-
-export interface DesiredChain extends Chain {
-  /** The first of these chains that exists jumps to this chain, before any other rule. */
-  from?: readonly string[]
-}
 
 const forwardChain = 'ROLLCALL'
 const sourceChain = 'ROLLCALL-SOURCE'
@@ -19,11 +14,11 @@ export const isOwnChain = (name = ''): boolean =>
   [forwardChain, dnsChain, sourceChain].includes(name) || name.startsWith(subchainPrefix)
 
 /** A chain comes after the chains that it jumps to. */
-export function desiredChains(desired: DesiredNetwork, kernel: KernelState): DesiredChain[] {
+export function desiredChains(desired: DesiredNetwork, kernel: KernelState): Chain[] {
   const { subnet, dns, guests, needsMasquerade, containers, guarded, others, downHosts } = desired
   const { rules } = containers ?? {}
   const own = containers?.blocks.size ? [subnet, blockOf(subnet)] : [subnet]
-  const guard = guardChain(guarded, kernel, rules?.senders ?? [], own)
+  const guard = guardChain(guarded.filter(isInPools), kernel, rules?.senders ?? [], own)
   const down = rules === undefined ? [] : others.filter(({ host }) => downHosts.has(host))
   return [
     ...(rules?.chains ?? []),
@@ -37,7 +32,7 @@ export function desiredChains(desired: DesiredNetwork, kernel: KernelState): Des
         jump(guard),
         // Open connections are left alone: they survive a short outage.
         ...down
-          .flatMap((entry) => rangesOf(entry, containers?.blocks))
+          .flatMap((entry) => rangesOf(entry, containers))
           .map((range) => `-d ${range} -o ${tunnel} -m conntrack --ctstate NEW ${whileLeased} ${jump(rejection)}`),
         ...(rules?.forward ?? []),
         `-i ${tunnel} -o ${bridge} -j ACCEPT`,

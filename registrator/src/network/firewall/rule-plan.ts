@@ -1,13 +1,14 @@
 /** Compares the host's iptables rules with the desired chains, and returns the command that brings them in line. Pure. */
 import { type KernelState, type Table, tables } from '../kernel-state.ts'
 import type { Command } from '../network-plan.ts'
-import { type DesiredChain, dnsChain, isOwnChain } from './main-chains.ts'
+import type { Chain } from './chain.ts'
+import { dnsChain, isOwnChain } from './main-chains.ts'
 
 /** The chain of scripts/host/dns-standby.sh, which answers while the agent is replaced: its rules come before ours. */
 const standbyChain = 'ROLLCALL-DNS'
 
 /** Also removes the chains of ours that are not desired. */
-export function rulePlan(chains: readonly DesiredChain[], rules: KernelState['rules']): Command[] {
+export function rulePlan(chains: readonly Chain[], rules: KernelState['rules']): Command[] {
   return restoreCommands((table) =>
     ruleLines(
       chains.filter((chain) => chain.table === table),
@@ -31,7 +32,7 @@ function restoreCommands(linesOf: (table: Table) => string[]): Command[] {
   return input.length === 0 ? [] : [{ program: 'iptables-restore', args: ['--noflush', '--wait'], input }]
 }
 
-function ruleLines(chains: readonly DesiredChain[], existing: readonly string[]): string[] {
+function ruleLines(chains: readonly Chain[], existing: readonly string[]): string[] {
   const contents = Map.groupBy(existing, (line) => line.split(' ', 2)[1])
   const foreignJumps = (name: string) =>
     existing.filter((line) => line.endsWith(` -j ${name}`) && !isOwnChain(line.split(' ', 2)[1]))

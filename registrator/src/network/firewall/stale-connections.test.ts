@@ -44,7 +44,7 @@ describe('conntrack entries', () => {
     await clients.apply()
     const server = host([inspected('blog', 'app', { blog_back: '172.20.0.2', blog_front: '172.21.0.2' })])
     const nat = ['-A ROLLCALL-P-TARGET -d 10.212.2.1/32 -j DNAT --to-destination 172.20.0.2']
-    const deleted = inputOf(await server.apply([clients.entry()], { rules: { nat, filter: [] } }), 'conntrack')
+    const deleted = inputOf(await server.apply([clients.entry()], { rules: { nat, filter: [], raw: [] } }), 'conntrack')
     assert.deepEqual(
       deleted.filter((line) => line.includes('10.212.')),
       ['-D -p udp --orig-src 10.212.4.1 --orig-dst 10.212.2.1'],

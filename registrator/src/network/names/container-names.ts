@@ -5,16 +5,21 @@
  * container, and until the project's other hosts accept the container's packets, so that the first connection succeeds.
  */
 import type { Millis } from 'registry/model'
-import type { Destination } from 'registry/projects'
-import { overlaps, parseSubnet, pool, type Subnet } from '../../subnet.ts'
+import type { Destination, ProjectContainer } from 'registry/projects'
+import type { NetworkEndpoint } from 'registry/spanning-networks'
+import { contains, parseSubnet, pool, type Subnet } from '../../subnet.ts'
 import type { ContainerObserver } from '../containers/container-observer.ts'
 import type { PeerDigest } from '../containers/container-plan.ts'
 import { type AttachedContainer, Neighbourhood } from '../containers/neighbourhood.ts'
 import { projectPool } from '../containers/tunnel-addresses.ts'
+import type { SpanningContainer } from '../spanning/local-parts.ts'
+import { addressOfReverseName, type PeerLookups, SpanningNames } from '../spanning/spanning-names.ts'
+import type { SpanningPlan } from '../spanning/spanning-plan.ts'
 import type { Endpoint, NameSource, Resolution } from './name-listener.ts'
 
 interface ServedNames {
   neighbourhood: Neighbourhood
+  spanning?: SpanningPlan | undefined
   digests: readonly PeerDigest[]
   /** The ids of all running containers, by their addresses. */
   owners: ReadonlyMap<string, string>
@@ -24,17 +29,19 @@ interface ServedNames {
 
 /** A query of a project's container for a name of the project. Without a destination, no container has the name. */
 export interface Lookup {
-  client: AttachedContainer
+  client: ProjectContainer
   name: string
   destination: Destination | undefined
 }
 
-interface ContainerNamesOptions {
-  observer: Pick<ContainerObserver, 'revision' | 'nameservers' | 'hasChangedSince' | 'isAheadOf'>
+interface ContainerNamesOptions extends PeerLookups {
+  observer: Pick<
+    ContainerObserver,
+    'revision' | 'nameservers' | 'fallbackNameservers' | 'hasChangedSince' | 'isAheadOf'
+  >
   /** Where the registry answers containers of the private network. Other containers use its port 53. */
   dns: Endpoint
   hasProjects: boolean
-  isAlive: (host: string) => boolean
   isPeerInSync: (address: string, digest: string) => Promise<boolean | undefined>
   onLookup?: (lookup: Lookup) => void
   pause: (time: Millis) => Promise<void>
@@ -46,6 +53,8 @@ interface ContainerNamesOptions {
 const waitMax: Millis = 3_000
 /** Time for the event of a starting container to arrive. It limits the wait of build steps, which Docker never reports. */
 const eventDelay: Millis = 100
+/** The longest that the lookup of another host waits for Docker's latest events. */
+const peerWaitMax: Millis = 1_500
 const syncInterval: Millis = 25
 /** Older containers are known to the other hosts, or will not become known by waiting. */
 const newContainerAge: Millis = 10_000
@@ -56,11 +65,13 @@ export class ContainerNames implements NameSource {
   readonly #unknownClients = new Set<string>()
   /** The waits for other hosts, by container name. */
   readonly #syncs = new Map<string, { startedAt: number; done: Promise<unknown> }>()
+  readonly #spanning: SpanningNames
   #served: ServedNames
   #nextUpdate = Promise.withResolvers<void>()
 
   constructor(options: ContainerNamesOptions) {
     this.#options = options
+    this.#spanning = new SpanningNames(options)
     const none = { containers: [], members: [] }
     this.#served = { neighbourhood: new Neighbourhood(none, none), digests: [], owners: new Map(), revision: 0 }
   }
@@ -68,6 +79,7 @@ export class ContainerNames implements NameSource {
   serve(names: ServedNames): void {
     if (names.revision !== this.#served.revision) this.#unknownClients.clear()
     this.#served = names
+    this.#spanning.serve(names.spanning)
     for (const [name, { startedAt }] of this.#syncs) if (!this.#isNew(startedAt)) this.#syncs.delete(name)
     this.#nextUpdate.resolve()
     this.#nextUpdate = Promise.withResolvers()
@@ -78,6 +90,19 @@ export class ContainerNames implements NameSource {
     return revision === this.#options.observer.revision && digests.some((each) => each.digest === digest)
   }
 
+  async localEndpoints(peer: string, networks: readonly string[], name: string): Promise<NetworkEndpoint[]> {
+    const { observer, pause } = this.#options
+    const { revision } = observer
+    if (this.#served.revision < revision && contains(pool, peer)) {
+      const expiry = pause(peerWaitMax).then(() => 'expired')
+      while (
+        this.#served.revision < revision &&
+        (await Promise.race([this.#nextUpdate.promise, expiry])) !== 'expired'
+      );
+    }
+    return this.#spanning.localEndpoints(peer, networks, name)
+  }
+
   async resolve(client: string, name: string): Promise<Resolution> {
     const address = addressOfReverseName(name)
     const isSingleLabel = name !== '' && !name.includes('.')
@@ -85,18 +110,59 @@ export class ContainerNames implements NameSource {
     if (this.#served.revision === 0) await this.#untilReady(client, false)
     const { neighbourhood } = this.#served
     const mayBeNeighbour =
-      this.#options.hasProjects && (isSingleLabel || neighbourhood.remoteNames.has(name) || isIn(address, projectPool))
+      this.#options.hasProjects &&
+      (isSingleLabel || neighbourhood.remoteNames.has(name) || contains(projectPool, address))
     // The members of `rollcall` get other answers, and may ask from their address in another network.
     const mayBeMember =
-      isSingleLabel || name.endsWith('.consul') || isIn(address, pool) || neighbourhood.membersNamed(name).length > 0
-    if (mayBeNeighbour || (mayBeMember && !isIn(client, pool))) await this.#untilReady(client, mayBeNeighbour)
-    return this.#resolution(client, name, address)
+      isSingleLabel ||
+      name.endsWith('.consul') ||
+      contains(pool, address) ||
+      neighbourhood.membersNamed(name).length > 0
+    if (mayBeNeighbour || (mayBeMember && !contains(pool, client)) || this.#spanning.isInSlice(client))
+      await this.#untilReady(client, mayBeNeighbour)
+    const container = this.#spanning.clientAt(client)
+    if (container !== undefined) return this.#spanningResolution(container, client, name, address)
+    // An unknown container may be in an internal network. After a failure, Docker asks the container's next name server.
+    return this.#spanning.isInSlice(client) ? { upstreams: [] } : this.#resolution(client, name, address)
+  }
+
+  async #spanningResolution(
+    container: SpanningContainer,
+    client: string,
+    name: string,
+    address: string,
+  ): Promise<Resolution> {
+    const { observer, onLookup } = this.#options
+    const mayBeContainer = /^[\w.-]+$/.test(name) && !name.endsWith('.consul')
+    const found = mayBeContainer ? await this.#spanning.find(container, name, this.#isNew(container.startedAt)) : []
+    const [first] = found
+    const asker = asProjectContainer(container.endpoints[0] as NetworkEndpoint)
+    const isOfProject = asker.project !== '' && address === '' && first?.project === asker.project
+    const destination = { outcome: 'other-hosts', containers: found.map(asProjectContainer) } as const
+    if (isOfProject) onLookup?.({ client: asker, name, destination })
+    if (first?.address) {
+      const answer =
+        address === '' ? { addresses: this.#addressesOf(found) } : { target: `${first.name}.${first.networkName}` }
+      return { upstreams: [], answer }
+    }
+    const isSingleLabel = mayBeContainer && !name.includes('.')
+    // The name of a stopped container must not lead to a service or a host of that name.
+    if (first !== undefined && isSingleLabel) return { upstreams: [], answer: { addresses: [] } }
+    const { upstreams, ...rest } = this.#resolution(client, name, address)
+    const isMember = this.#served.neighbourhood.memberAddresses.has(client)
+    if (asker.project !== '' && isSingleLabel && !isMember && !rest.answer)
+      onLookup?.({ client: asker, name, destination: undefined })
+    if (container.resolvesElsewhere || upstreams.length === 0) return { ...rest, upstreams: [] }
+    return {
+      ...rest,
+      upstreams: [...upstreams, ...observer.fallbackNameservers.map((address) => ({ address, port: 53 }))],
+    }
   }
 
   #resolution(client: string, name: string, address: string): Resolution {
     const { neighbourhood } = this.#served
     const { observer, dns } = this.#options
-    const isMember = isIn(client, pool) || neighbourhood.memberAddresses.has(client)
+    const isMember = contains(pool, client) || neighbourhood.memberAddresses.has(client)
     const servers = observer.nameservers.map((each) => ({ address: each, port: 53 }))
     const upstreams = isMember ? [dns, ...servers.slice(1)] : servers
     if (address !== '') {
@@ -121,7 +187,7 @@ export class ContainerNames implements NameSource {
 
   /** Prefers the hosts that are alive. */
   #addressesOf(containers: readonly { host: string; address: string }[]): string[] {
-    const alive = containers.filter(({ host }) => this.#options.isAlive(host))
+    const alive = containers.filter(({ host }) => host === '' || this.#options.isAlive(host))
     return (alive.length > 0 ? alive : containers).map(({ address }) => address)
   }
 
@@ -132,7 +198,7 @@ export class ContainerNames implements NameSource {
       return timeout
     }
     // Builds run in Docker's default network, whose gateway is the address of the listener.
-    const mayBeBuildStep = isIn(client, parseSubnet(`${this.#options.dns.address}/16`) as Subnet)
+    const mayBeBuildStep = contains(parseSubnet(`${this.#options.dns.address}/16`) as Subnet, client)
     while (!this.#isIdentified(client) && !this.#unknownClients.has(client)) {
       const waits = [this.#nextUpdate.promise, expiry(), ...(mayBeBuildStep ? [this.#untilQuiet()] : [])]
       if ((await Promise.race(waits)) === 'expired') this.#unknownClients.add(client)
@@ -177,12 +243,7 @@ export class ContainerNames implements NameSource {
   }
 }
 
-/** '' for any other name. */
-function addressOfReverseName(name: string): string {
-  return /^((?:\d+\.){4})in-addr\.arpa$/.exec(name)?.[1]?.split('.').slice(0, 4).reverse().join('.') ?? ''
-}
-
-function isIn(address: string, range: Subnet): boolean {
-  const parsed = parseSubnet(address)
-  return parsed !== undefined && overlaps(parsed, range)
+function asProjectContainer({ project, name, address, network, aliases }: NetworkEndpoint): ProjectContainer {
+  const networks = [{ name: network, aliases, isInternal: false }]
+  return { host: '', project, name, address, isRunning: address !== '', nameFault: undefined, networks }
 }

@@ -1,6 +1,8 @@
 /**
  * Besides DNS queries, the listener accepts the datagram `rollcall? DIGEST`, and replies with `yes` or `no`. Another host sends this datagram to check
- * that both hosts have applied each other's containers. A probe from a container sends it to check that no firewall blocks the listener. Pure.
+ * that both hosts have applied each other's containers. A probe from a container sends it to check that no firewall blocks the listener.
+ *
+ * It answers the datagram `rollcall= NETWORK,NETWORK NAME` of another host with the local containers that have this name. Pure.
  */
 import { crc32 } from 'node:zlib'
 import { textInMeta } from 'registry/meta-text'
@@ -10,6 +12,7 @@ import type { HostEntry } from '../host-entries.ts'
 export const defaultListenerPort = 8656
 
 export const syncPrefix = 'rollcall? '
+export const lookupPrefix = 'rollcall= '
 
 /** A short text that is the same on two hosts if each knows the other's current projects. Only accidental collisions matter. */
 export function pairDigest(one: HostEntry['meta'], other: HostEntry['meta']): string {

@@ -9,7 +9,7 @@ import { assertMentions } from '../../../../test/mentions.ts'
 import { NameListener, type NameSource } from './name-listener.ts'
 
 function listenerOf(resolve: NameSource['resolve'], options = {}): NameListener {
-  const source = { resolve, isInSync: (digest: string) => digest === 'current' }
+  const source = { resolve, localEndpoints: async () => [], isInSync: (digest: string) => digest === 'current' }
   return new NameListener(source, { address: '127.0.0.1', port: 0, log() {}, ...options })
 }
 

@@ -10,8 +10,9 @@ import { decode, encode } from 'registry/dns-codec'
 import { framed, takeMessage } from 'registry/dns-framing'
 import { classes, type Message, opcodes, rcodes, record, type Transport, types } from 'registry/dns-message'
 import type { Millis } from 'registry/model'
+import { endpointLine, type NetworkEndpoint } from 'registry/spanning-networks'
 import type { Log } from '../../log.ts'
-import { syncPrefix } from './listener-protocol.ts'
+import { lookupPrefix, syncPrefix } from './listener-protocol.ts'
 
 export type Endpoint = { address: string; port: number }
 
@@ -29,6 +30,8 @@ export interface NameSource {
   /** @param name in lower case; '' for a query that is not an ordinary question */
   resolve(client: string, name: string): Promise<Resolution>
   isInSync(digest: string): boolean
+  /** For the host that has the tunnel address `peer`. */
+  localEndpoints(peer: string, networks: readonly string[], name: string): Promise<NetworkEndpoint[]>
 }
 
 /** TTL of answers in seconds. A container keeps its address, so this only delays the discovery of further instances. */
@@ -64,7 +67,7 @@ export class NameListener {
     if (this.#bound !== undefined) return this.#bound
     const { address, log } = this.#options
     const udp = createSocket('udp4').on('message', async (packet, from) => {
-      const reply = this.#syncReply(packet) ?? (await this.#reply(packet, from.address, 'udp'))
+      const reply = await (this.#peerReply(packet, from.address) ?? this.#reply(packet, from.address, 'udp'))
       if (reply !== undefined && from.port !== 0 && this.#sockets?.udp === udp)
         udp.send(reply, from.port, from.address, () => {})
     })
@@ -101,9 +104,14 @@ export class NameListener {
     this.#sockets = this.#bound = undefined
   }
 
-  #syncReply(packet: Buffer): string | undefined {
-    if (packet.toString('latin1', 0, syncPrefix.length) !== syncPrefix) return undefined
-    return this.#source.isInSync(packet.toString('latin1', syncPrefix.length)) ? 'yes' : 'no'
+  #peerReply(packet: Buffer, peer: string): string | Promise<string> | undefined {
+    const text = packet.toString('latin1')
+    if (text.startsWith(syncPrefix)) return this.#source.isInSync(text.slice(syncPrefix.length)) ? 'yes' : 'no'
+    if (!text.startsWith(lookupPrefix)) return undefined
+    const [networks = '', name = ''] = text.slice(lookupPrefix.length).split(' ')
+    return this.#source
+      .localEndpoints(peer, networks.split(','), name)
+      .then((found) => `${found.map(endpointLine).join(';')};`)
   }
 
   #serve(socket: Socket): void {

@@ -4,6 +4,8 @@ import { nameservers } from 'registry/resolv-conf'
 export interface ResolverSettings {
   /** Name servers whose queries go to the listener. */
   servers: readonly string[]
+  /** The host's other name servers, including those on loopback. */
+  fallbacks: readonly string[]
   options: readonly string[]
   searchDomains: readonly string[]
 }
@@ -14,5 +16,6 @@ export function readResolverSettings(text: string, registryAddress: string): Res
   const servers = [...new Set([registryAddress, ...(listed[0] === registryAddress ? [] : listed)])]
   const valuesOf = (key: string) =>
     [...text.matchAll(new RegExp(`^\\s*${key}[ \\t]+(.*)`, 'gm'))].flatMap(([, rest = '']) => rest.trim().split(/\s+/))
-  return { servers, options: valuesOf('options'), searchDomains: valuesOf('search') }
+  const fallbacks = nameservers(text).filter((address) => !address.includes(':') && !servers.includes(address))
+  return { servers, fallbacks, options: valuesOf('options'), searchDomains: valuesOf('search') }
 }

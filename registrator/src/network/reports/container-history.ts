@@ -39,12 +39,12 @@ const runOf = ({ id, state, since }: ContainerFacts): string => `${id} ${state} 
 const longAgo = Number.NEGATIVE_INFINITY
 
 export class ContainerHistory {
-  readonly #projects: readonly string[]
+  readonly #projects: () => readonly string[]
   #seen = new Map<string, Seen>()
   #services = new Map<string, ServiceHistory>()
   #isFirst = true
 
-  constructor(projects: readonly string[]) {
+  constructor(projects: () => readonly string[]) {
     this.#projects = projects
   }
 
@@ -80,7 +80,7 @@ export class ContainerHistory {
   /** @param containers all containers of the engine */
   update(containers: readonly Container[], now: Millis): ReportedContainer[] {
     const found = containers.flatMap((container) => {
-      const facts = containerFacts(container, this.#projects)
+      const facts = containerFacts(container, this.#projects())
       return facts === undefined ? [] : { facts, container }
     })
     const groups = Map.groupBy(

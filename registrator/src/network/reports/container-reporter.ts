@@ -16,7 +16,8 @@ import { ContainerHistory } from './container-history.ts'
 import { FailedLookups } from './failed-lookups.ts'
 
 interface ReporterOptions {
-  projects: readonly string[]
+  /** The listed and the deployed projects. Undefined while they are not known. */
+  projects: () => readonly string[] | undefined
   engine: Engine
   agent: Pick<Client['agent'], 'containerReport' | 'reportContainers' | 'tellNotices'>
   log: Log
@@ -40,14 +41,15 @@ export class ContainerReporter {
   /** The services behind aliases and container names, which Docker forgets when a container is removed. */
   readonly #servicesByName = new Map<string, string>()
   readonly #reconciler: Reconciler
+  #projects: readonly string[] = []
   #containers: readonly ReportedContainer[] | undefined
-  #sent: { containers: unknown; notices: unknown; at: Millis } | undefined
+  #sent: { projects: unknown; containers: unknown; notices: unknown; at: Millis } | undefined
   #failure = ''
 
   constructor(options: ReporterOptions) {
-    const { engine, projects, log, clock } = options
+    const { engine, log, clock } = options
     this.#options = options
-    this.#history = new ContainerHistory(projects)
+    this.#history = new ContainerHistory(() => this.#projects)
     const inspect: Engine['inspect'] = async (id) => {
       const container = await engine.inspect(id)
       return container && { ...container, env: [], command: [] }
@@ -78,6 +80,7 @@ export class ContainerReporter {
     this.#watch.tick(now)
     // The grace period ends without an event.
     if (this.#containers?.some(({ phase }) => phase === 'changing')) this.#reconciler.wake()
+    if (`${this.#options.projects() ?? this.#projects}` !== `${this.#projects}`) this.#reconciler.wake()
     this.#reconciler.tick(now)
   }
 
@@ -99,9 +102,12 @@ export class ContainerReporter {
   }
 
   async #report(): Promise<void> {
-    const { agent, projects, clock } = this.#options
+    const { agent, clock } = this.#options
+    const projects = this.#options.projects()
+    if (projects === undefined) return
+    this.#projects = projects
     // A host without projects only withdraws its last report.
-    if (projects.length === 0 && this.#sent !== undefined) return
+    if (projects.length === 0 && isDeepStrictEqual(projects, this.#sent?.projects)) return
     if (projects.length > 0) await this.#watch.refresh()
     if (this.#containers === undefined) {
       const former = await agent.containerReport().catch(unlessUnknown)
@@ -113,11 +119,11 @@ export class ContainerReporter {
     this.#containers = containers
     const sent = this.#sent
     const isDue = sent === undefined || now - sent.at >= repeatInterval
-    const isReported = !isDue && isDeepStrictEqual(containers, sent.containers)
+    const isReported = !isDue && isDeepStrictEqual([projects, containers], [sent.projects, sent.containers])
     if (!isReported) await agent.reportContainers({ projects, containers }).catch(unlessUnknown)
     if ((isDue && notices.length > 0) || !isDeepStrictEqual(notices, sent?.notices))
       await agent.tellNotices('network-lookups', notices).catch(unlessUnknown)
-    this.#sent = { containers, notices, at: isReported ? sent.at : now }
+    this.#sent = { projects, containers, notices, at: isReported ? sent.at : now }
     this.#failure = ''
   }
 }

@@ -21,7 +21,7 @@ const starting = (seconds: number): Partial<Container> => ({
 
 /** Returns a function that shows containers after some time, and returns `state end phase` of the first. */
 function watched(former: ReportedContainer[] = []) {
-  const history = new ContainerHistory(projects)
+  const history = new ContainerHistory(() => projects)
   history.restore(former, 0)
   let now = 0
   const show = (elapsed: number, ...containers: Container[]) => {

@@ -1,15 +1,24 @@
 /** Docker networks as one cluster-wide resource. A network that spans hosts has the same subnet and, for clients, the same ID on each host. */
+
+import { clientAlias, nameserversLabel, replicaSuffix } from 'registry/spanning-networks'
+import { networkName as privateNetworkName } from '../../docker/private-address.ts'
+import { contains, subnetText } from '../../subnet.ts'
 import type { Cluster } from '../engines/cluster.ts'
 import type {
   ContainerDetails,
   ContainerRequest,
   ContainerSummary,
   EndpointSettings,
+  Labels,
   NetworkDetails,
   NetworkRequest,
 } from '../engines/docker-shapes.ts'
 import type { Host } from '../engines/hosts.ts'
-import { PluginError } from '../errors.ts'
+import { messageOf, PluginError, Refusal } from '../errors.ts'
+import { fixedAddress, gatewayOf } from './addresses.ts'
+import { ClusterNetworks, containersIn, findNetwork } from './cluster-networks.ts'
+import { NetworkRegistry } from './network-registry.ts'
+import { clientDetails, type Network, type Part, predefinedNames } from './parts.ts'
 
 export interface NetworkSurvey {
   /** By name. */
@@ -28,46 +37,126 @@ export interface NewContainer {
   hasReplicas: boolean
 }
 
+/** Marks the containers whose aliases get `replicaSuffix`, also in networks that are connected later. */
+const replicaLabel = 'rollcall.replica'
+const projectLabel = 'com.docker.compose.project'
+/** An address is reserved for this many milliseconds, until Docker lists its container. */
+const reservationTime = 60_000
+
+type Endpoint = EndpointSettings & { GwPriority?: number; DNSNames?: string[] | null }
+type Identity = Pick<NewContainer, 'name' | 'predecessor'> & { labels: Labels }
+
 export class Networks {
   readonly #cluster: Cluster
+  readonly #registry: NetworkRegistry
+  readonly #networks: ClusterNetworks
+  /** The ID for clients, by Docker's ID on a host. */
+  readonly #clientIds = new Map<string, string>()
+  /** By address. */
+  readonly #reservations = new Map<string, { name: string; at: number }>()
 
   constructor(cluster: Cluster) {
     this.#cluster = cluster
+    this.#registry = new NetworkRegistry(cluster.registry)
+    this.#networks = new ClusterNetworks(cluster, this.#registry)
   }
 
   async survey(): Promise<NetworkSurvey> {
-    return { networks: {}, privateNetworkHosts: this.#cluster.hosts.all.map(({ name }) => name) }
+    const [all, announcements] = await Promise.all([this.#networks.all(), this.#registry.announcements()])
+    const networks = all
+      .filter(({ name }) => !predefinedNames.includes(name))
+      .map(({ name, parts, isSpanning }) => {
+        const hosts = parts.map(({ host }) => host.name)
+        const isPrivate = name === privateNetworkName && hosts.every((host) => announcements.has(host))
+        return [name, { hosts, spansHosts: isSpanning || isPrivate }]
+      })
+    const privateNetworkHosts = this.#cluster.hosts.all
+      .map(({ name }) => name)
+      .filter((name) => announcements.get(name)?.networks)
+    return { networks: Object.fromEntries(networks), privateNetworkHosts }
   }
 
   /** @param query the client's query string, with its `?` */
   async list(query: string): Promise<NetworkDetails[]> {
-    return (await this.#cluster.hosts.primary()).engine.call('GET', `/networks${query}`)
+    const { id, dangling, ...filters } = parseFilters(query)
+    const matching = (filters: object) =>
+      this.#networks.parts(`?filters=${encodeURIComponent(JSON.stringify(filters))}`)
+    const [parts, unused] = await Promise.all([matching(filters), dangling && matching({ dangling })])
+    const passes = (part: Part) => unused?.some(({ details }) => details.Id === part.details.Id)
+    // A network is dangling only if all its parts are.
+    const hasUse = ({ parts }: Network) =>
+      dangling?.some((each) => /^(true|1)$/.test(each)) ? parts.every(passes) : parts.some(passes)
+    return (await this.#networks.all(parts))
+      .filter((network) => (id?.some((each) => network.id.includes(each)) ?? true) && (!dangling || hasUse(network)))
+      .map(clientDetails)
   }
 
   /** @param reference a name, an ID or the start of an ID. @throws PluginError 404 */
   async inspect(reference: string): Promise<NetworkDetails> {
-    return (await this.#cluster.hosts.primary()).engine.call('GET', `/networks/${reference}`)
+    return clientDetails(await this.#networks.withContainers(findNetwork(await this.#networks.all(), reference)))
   }
 
   /** @param hosts where the network is needed first. Undefined if that is not known */
   async create(request: NetworkRequest, hosts: readonly Host[] | undefined): Promise<{ Id: string }> {
-    const [first] = await Promise.all(
-      (hosts ?? this.#cluster.hosts.all).map(({ engine }) =>
-        engine.call<{ Id: string }>('POST', '/networks/create', request),
-      ),
-    )
-    if (!first) throw new PluginError(500, 'no host')
-    return first
+    return { Id: await this.#networks.create(request, hosts) }
   }
 
-  async remove(reference: string): Promise<void> {
-    const { Name } = await this.inspect(reference)
-    for (const { host } of await this.#cluster.hosts.collect(`/networks/${Name}`))
-      await host.engine.call('DELETE', `/networks/${Name}`)
+  remove(reference: string): Promise<void> {
+    return this.#networks.remove(reference)
   }
 
   /** Extends the container's networks to its host, and sets their names, the addresses and the name servers in `request`. */
-  async prepareContainer(_host: Host, _container: NewContainer): Promise<void> {}
+  async prepareContainer(host: Host, { name, request, predecessor, hasReplicas }: NewContainer): Promise<void> {
+    const { HostConfig } = request
+    const ownServers = HostConfig.Dns ?? []
+    const labels = {
+      ...request.Labels,
+      [nameserversLabel]: `${ownServers}`,
+      ...(hasReplicas && { [replicaLabel]: 'true' }),
+    }
+    request.Labels = labels
+    const mode = HostConfig.NetworkMode || 'default'
+    const requested = request.NetworkingConfig?.EndpointsConfig ?? {}
+    const isNetwork = (reference: string) =>
+      !['default', ...predefinedNames].includes(reference) && !reference.startsWith('container:')
+    const references = [...new Set([mode, ...Object.keys(requested)])].filter(isNetwork)
+    if (references.length === 0) return
+    const [networks, announcements] = await Promise.all([this.#networks.all(), this.#registry.announcements()])
+    const endpoints: Record<string, Endpoint | null> = Object.fromEntries(
+      Object.entries(requested).filter(([key]) => !isNetwork(key)),
+    )
+    const parts: Part[] = []
+    for (const reference of references) {
+      const part = await this.#partOn(host, findNetwork(networks, reference), labels)
+      const { Name } = part.details
+      if (reference === mode) HostConfig.NetworkMode = Name
+      endpoints[Name] = await this.#endpoint(part, requested[reference] ?? endpoints[Name], {
+        name,
+        predecessor,
+        labels,
+      })
+      parts.push(part)
+    }
+    request.NetworkingConfig = { EndpointsConfig: endpoints }
+    const spanning = parts.filter(({ slice }) => slice)
+    const open = spanning.filter(({ details }) => !details.Internal)
+    // Docker gives out a neighbour's address in the first network that both share. Other hosts cannot reach a local network.
+    const isLocal = ({ slice, details }: Part) =>
+      !slice && details.Driver === 'bridge' && details.Name !== privateNetworkName
+    if (parts.some(isLocal) && !Object.values(endpoints).some((each) => each?.GwPriority))
+      for (const { details } of open) endpoints[details.Name] = { ...endpoints[details.Name], GwPriority: 1 }
+    const { slice } = open[0] ?? spanning[0] ?? {}
+    const hostServers = announcements.get(host.name)?.networks?.nameservers ?? []
+    // On older engines, Compose connects all networks but the first after it has created the container.
+    const maySpanLater = networks.some(
+      ({ isSpanning, parts }) =>
+        isSpanning &&
+        projectLabel in labels &&
+        parts[0].details.Labels?.[projectLabel] === request.Labels[projectLabel],
+    )
+    const listener = slice ? gatewayOf(slice) : maySpanLater ? hostServers[0] : undefined
+    if (listener) HostConfig.Dns = [...new Set([listener, ...(ownServers.length > 0 ? ownServers : hostServers)])]
+  }
 
   /** `POST /networks/REFERENCE/connect` or `/disconnect`, for a container of this host. */
   async changeConnection(
@@ -76,12 +165,106 @@ export class Networks {
     action: 'connect' | 'disconnect',
     body: { Container: string; EndpointConfig?: EndpointSettings | null },
   ): Promise<void> {
-    await host.engine.call('POST', `/networks/${reference}/${action}`, body)
+    const network = findNetwork(await this.#networks.all(), reference)
+    const send = (body: unknown) =>
+      host.engine.call<void>('POST', `/networks/${encodeURIComponent(network.name)}/${action}`, body)
+    if (action === 'disconnect') return send(body)
+    const path = `/containers/${encodeURIComponent(body.Container)}/json`
+    const { Name, Config, State } = await host.engine.call<ContainerDetails & { State: { Running: boolean } }>(
+      'GET',
+      path,
+    )
+    const labels = Config.Labels ?? {}
+    const part = await this.#partOn(host, network, labels)
+    // Compose prefixes the name of a replacement until it has removed the predecessor.
+    const name = Name.replace(/^\/([0-9a-f]{12}_)?/, '')
+    const predecessor = (await containersIn(host, network.name)).find(({ Names }) => Names.includes(`/${name}`))
+    const EndpointConfig = await this.#endpoint(part, body.EndpointConfig, { name, predecessor, labels })
+    if (State.Running) await this.#untilRouted(host, [network.name])
+    await send({ ...body, EndpointConfig })
   }
 
   /** Resolves when the container may start: each reachable host of its networks has the routes to this host. */
-  async untilRouted(_host: Host, _container: ContainerDetails): Promise<void> {}
+  untilRouted(host: Host, container: ContainerDetails): Promise<void> {
+    return this.#untilRouted(host, Object.keys(container.NetworkSettings?.Networks ?? {}))
+  }
 
   /** Changes containers into what the client asked for: cluster-wide network IDs, and the client's aliases and name servers. */
-  async present(_containers: readonly (ContainerSummary | ContainerDetails)[]): Promise<void> {}
+  async present(containers: readonly (ContainerSummary | ContainerDetails)[]): Promise<void> {
+    const endpoints: Endpoint[] = containers.flatMap((each) => Object.values(each.NetworkSettings?.Networks ?? {}))
+    const unknown = endpoints.flatMap(({ NetworkID: id }) => (id && !this.#clientIds.has(id) ? id : []))
+    if (unknown.length > 0) {
+      for (const { details, id } of await this.#networks.parts()) this.#clientIds.set(details.Id, id)
+    }
+    for (const endpoint of endpoints) {
+      endpoint.NetworkID &&= this.#clientIds.get(endpoint.NetworkID) ?? endpoint.NetworkID
+      endpoint.Aliases &&= endpoint.Aliases.map(clientAlias)
+      endpoint.DNSNames &&= endpoint.DNSNames.map(clientAlias)
+    }
+    for (const container of containers) {
+      if (!('Config' in container)) continue
+      const servers = container.Config.Labels?.[nameserversLabel]
+      if (servers !== undefined) container.HostConfig.Dns = servers.split(',').filter(Boolean)
+    }
+  }
+
+  async #untilRouted(host: Host, names: readonly string[]): Promise<void> {
+    if (names.every((name) => predefinedNames.includes(name))) return
+    const networks = (await this.#networks.all()).filter(({ name, isSpanning }) => isSpanning && names.includes(name))
+    if (networks.length === 0) return
+    await this.#registry.untilRouted(host.name, networks).catch((error) => {
+      if (error instanceof PluginError) throw error
+      // Routes stay in place without the registry, so an existing container may start.
+      this.#cluster.log(`Cannot check the routes between the hosts: ${messageOf(error)}`)
+    })
+  }
+
+  async #partOn(host: Host, { name, parts }: Network, labels: Labels): Promise<Part> {
+    return parts.find((part) => part.host === host) ?? this.#networks.extend(name, host, labels[projectLabel])
+  }
+
+  async #endpoint(
+    part: Part,
+    requested: Endpoint | null | undefined,
+    { name, predecessor, labels }: Identity,
+  ): Promise<Endpoint> {
+    const { host, details, slice } = part
+    const { NetworkID: _, ...endpoint } = requested ?? {}
+    if (slice === undefined) return endpoint
+    if (replicaLabel in labels)
+      endpoint.Aliases &&= endpoint.Aliases.map((alias) => (alias === name ? alias : alias + replicaSuffix))
+    const wanted = endpoint.IPAMConfig?.IPv4Address
+    if (wanted && !contains(slice, wanted))
+      throw new Refusal(
+        `the address ${wanted} is outside ${subnetText(slice)}, the range of the network ${details.Name} on ${host.name}. Remove the address, or give the network its own subnet`,
+      )
+    if (wanted || name === '' || labels['com.docker.compose.oneoff'] === 'True') return endpoint
+    const addressOf = (container: ContainerSummary | undefined) => {
+      const { IPAMConfig, IPAddress } = container?.NetworkSettings?.Networks?.[details.Name] ?? {}
+      return IPAMConfig?.IPv4Address || IPAddress || ''
+    }
+    const taken = new Set((await containersIn(host, details.Name)).map(addressOf))
+    const at = performance.now()
+    for (const [address, reservation] of this.#reservations) {
+      if (at - reservation.at > reservationTime) this.#reservations.delete(address)
+      else if (reservation.name !== name) taken.add(address)
+    }
+    const former = predecessor?.NetworkSettings?.Networks?.[details.Name]?.IPAMConfig?.IPv4Address
+    const IPv4Address = fixedAddress(slice, name, former, taken)
+    if (IPv4Address === undefined) return endpoint
+    this.#reservations.set(IPv4Address, { name, at })
+    return { ...endpoint, IPAMConfig: { ...endpoint.IPAMConfig, IPv4Address } }
+  }
+}
+
+/** Docker accepts `{"label":["a"]}` and `{"label":{"a":true}}`. */
+function parseFilters(query: string): Partial<Record<string, string[]>> {
+  try {
+    const filters: Record<string, object> = JSON.parse(new URLSearchParams(query).get('filters') || '{}')
+    return Object.fromEntries(
+      Object.entries(filters).map(([key, values]) => [key, Array.isArray(values) ? values : Object.keys(values)]),
+    )
+  } catch (error) {
+    throw new PluginError(400, `invalid filter: ${messageOf(error)}`)
+  }
 }

@@ -1,0 +1,42 @@
+/**
+ * The iptables rules for networks that span hosts. No address is translated. Rules name the bridge as well as the addresses, and
+ * WireGuard accepts from a host only the slices that it shares with this host, so a forged address leads into no other network. Pure.
+ */
+import { subnetText } from '../../subnet.ts'
+import { tunnel } from '../kernel-state.ts'
+import { gatewayOf, type SpanningNetwork } from '../spanning/spanning-plan.ts'
+import { type Chain, type ContainerRules, jump, rejection, subchain, whileLeased } from './chain.ts'
+
+export function spanningRules(networks: readonly SpanningNetwork[]): Partial<ContainerRules> {
+  if (networks.length === 0) return {}
+  const chains = networks.map(networkChain)
+  // From release 28 on, Docker drops packets for a container in this table unless they come from the container's bridge.
+  const direct = networks.map(({ slice }) => `-d ${subnetText(slice)} -i ${tunnel} -j ACCEPT`)
+  return {
+    chains: [...chains, { ...subchain('raw', 'DIRECT', direct), from: ['PREROUTING'] }],
+    forward: networks.map(({ subnet }, at) => `-d ${subnetText(subnet)} ${jump(chains[at] as Chain)}`),
+    // Comes before Docker's masquerading.
+    source: networks.map(
+      ({ slice, subnet }) => `-s ${subnetText(slice)} -d ${subnetText(subnet)} -o ${tunnel} -j ACCEPT`,
+    ),
+  }
+}
+
+/** For all forwarded packets whose destination is in the network. */
+function networkChain({ localId, bridge, subnet, slice, remotes, vacated }: SpanningNetwork): Chain {
+  return subchain('filter', `N-${localId}`, [
+    `-i ${bridge} -o ${bridge} -j RETURN`,
+    `-i ${tunnel} -o ${bridge} -m conntrack --ctstate RELATED -j ACCEPT`,
+    // A gateway is another host itself. Its programs and this host's containers must not reach each other.
+    ...remotes.flatMap(({ slice }) => ['-s', '-d'].map((end) => `${end} ${gatewayOf(slice)}/32 ${jump(rejection)}`)),
+    `-s ${subnetText(slice)} -i ${bridge} -o ${tunnel} -j ACCEPT`,
+    // The bridge would keep sending packets to the stopped container's MAC address.
+    ...vacated.map(
+      (address) => `-d ${address}/32 -i ${tunnel} -m conntrack --ctstate NEW ${whileLeased} ${jump(rejection)}`,
+    ),
+    `-s ${subnetText(subnet)} -i ${tunnel} -o ${bridge} -j ACCEPT`,
+    `-o ${tunnel} -j DROP`,
+    // Others come in through published ports. Docker before 28 leaves that to the policy of the chain FORWARD.
+    '-m conntrack ! --ctstate RELATED,ESTABLISHED,DNAT -j DROP',
+  ])
+}

@@ -1,0 +1,100 @@
+/** This host's parts of the networks that span hosts, and their containers, from Docker's answers. Pure. */
+import { isProjectName, publishedName } from 'registry/projects'
+import {
+  type NetworkEndpoint,
+  type NetworkPart,
+  nameserversLabel,
+  partLabels,
+  sliceBits,
+} from 'registry/spanning-networks'
+import { composeServiceOf } from '../../docker/compose-labels.ts'
+import { parseSubnet, type Subnet, subnetText } from '../../subnet.ts'
+import {
+  aliasesOf,
+  attachedNetworks,
+  bridgeNameOf,
+  type InspectedContainer,
+  identityOf,
+  type ListedNetwork,
+} from '../containers/local-containers.ts'
+import type { ResolverSettings } from '../names/resolver-settings.ts'
+
+export interface LocalPart extends NetworkPart {
+  bridge: string
+  isInternal: boolean
+}
+
+/** A container in at least one network that spans hosts. */
+export interface SpanningContainer {
+  /** In Docker's order, which decides the answer for a name that several networks have. */
+  endpoints: NetworkEndpoint[]
+  /** The container's addresses in all its networks. */
+  addresses: string[]
+  /** The names of linked containers, by alias. */
+  links: Record<string, string>
+  /** The listener must not pass on other queries: the container has its own name servers, or only internal networks. */
+  resolvesElsewhere: boolean
+  /** In milliseconds since 1970. */
+  startedAt: number
+}
+
+export interface SpanningFacts {
+  parts: LocalPart[]
+  containers: SpanningContainer[]
+  /** The Compose projects with deployed containers. */
+  projects: string[]
+}
+
+export function parseSlice(text = ''): Subnet | undefined {
+  const slice = parseSubnet(text)
+  return slice?.bits === sliceBits ? slice : undefined
+}
+
+/** Undefined for an ordinary network. */
+export function partOf(network: ListedNetwork): LocalPart | undefined {
+  const { Id, Name, Internal: isInternal, Labels } = network
+  const id = /^[0-9a-f]{12}/.exec(Labels?.[partLabels.id] ?? '')?.[0]
+  const slice = parseSlice(Labels?.[partLabels.slice])
+  const bridge = bridgeNameOf(network)
+  if (id === undefined || slice === undefined || bridge === undefined) return undefined
+  return { id, localId: Id.slice(0, 12), name: publishedName(Name), slice: subnetText(slice), bridge, isInternal }
+}
+
+export function spanningFacts(
+  inspected: readonly InspectedContainer[],
+  networks: readonly ListedNetwork[],
+  resolver: ResolverSettings,
+): SpanningFacts {
+  const parts = networks.flatMap((each) => partOf(each) ?? []).sort((one, other) => (one.id < other.id ? -1 : 1))
+  const projects = new Set<string>()
+  const sorted = inspected.toSorted((one, other) => (one.Name < other.Name ? -1 : 1))
+  const containers = sorted.flatMap((container): SpanningContainer[] => {
+    const { State, Config, HostConfig } = container
+    const compose = composeServiceOf({ labels: Config.Labels ?? {} })
+    const project = compose !== undefined && isProjectName(compose.project) ? compose.project : ''
+    const requested = Config.Labels?.[nameserversLabel]
+    if (project !== '' && requested !== undefined) projects.add(project)
+    const attached = attachedNetworks(container, networks)
+    const endpoints = attached.flatMap((each) => {
+      const part = partOf(each.network)
+      if (part === undefined) return []
+      const address = (State.Running && each.IPAddress) || ''
+      return { ...identityOf(container), network: part.id, address, project, aliases: aliasesOf(container, each) }
+    })
+    if (endpoints.length === 0) return []
+    const [ownServer = ''] = requested?.split(',') ?? HostConfig.Dns ?? []
+    const links = attached.flatMap(({ Links }) => Links ?? []).map((link) => link.toLowerCase().split(':'))
+    return [
+      {
+        endpoints,
+        addresses: State.Running ? attached.flatMap(({ IPAddress }) => IPAddress || []) : [],
+        links: Object.fromEntries(links.map(([name, alias]) => [alias ?? name, name])),
+        resolvesElsewhere:
+          (ownServer !== '' && !resolver.servers.includes(ownServer)) ||
+          attached.every(({ network }) => network.Internal),
+        startedAt: State.startedAt ?? 0,
+      },
+    ]
+  })
+  return { parts, containers, projects: [...projects].sort() }
+}

@@ -1,0 +1,98 @@
+/** Joins this host's parts of networks with the parts that other hosts announce. Pure. */
+import {
+  type HostNetworks,
+  type NetworkEndpoint,
+  type NetworkPart,
+  readEndpoints,
+  readNetworks,
+  routeKey,
+  subnetBits,
+} from 'registry/spanning-networks'
+import { addressIn, contains, type Subnet, subnetText, widened } from '../../subnet.ts'
+import type { HostEntry } from '../host-entries.ts'
+import { bridge, type Route, tunnel } from '../kernel-state.ts'
+import { type LocalPart, parseSlice, type SpanningContainer, type SpanningFacts } from './local-parts.ts'
+
+/** Another host's part of a network. */
+export interface RemotePart {
+  host: string
+  /** The host's address in the tunnel. */
+  hostAddress: string
+  slice: Subnet
+  endpoints: NetworkEndpoint[]
+}
+
+export interface SpanningNetwork extends Omit<LocalPart, 'slice'> {
+  subnet: Subnet
+  slice: Subnet
+  remotes: RemotePart[]
+  /** The local addresses that containers have given up. */
+  vacated: string[]
+}
+
+export interface SpanningPlan {
+  networks: SpanningNetwork[]
+  containers: readonly SpanningContainer[]
+  announced: Pick<HostNetworks, 'ranges' | 'projects' | 'parts' | 'routed'>
+}
+
+/** A host with many routes announces only the first. */
+const rangesMax = 32
+
+export const gatewayOf = (slice: Subnet): string => addressIn(slice, 1)
+
+export function subnetOf({ slice }: NetworkPart): Subnet | undefined {
+  const parsed = parseSlice(slice)
+  return parsed && widened(parsed, subnetBits)
+}
+
+/** Docker brings a bridge up last, so the kernel has its route only after Docker has added its firewall rules. */
+export const isBridgeReady = (part: LocalPart, routes: readonly Route[]): boolean =>
+  routes.some(
+    ({ device, subnet }) => device === part.bridge && subnet.bits === subnetBits && contains(subnet, part.slice),
+  )
+
+export function planSpanning(
+  { parts: all, containers, projects }: SpanningFacts,
+  others: readonly HostEntry[],
+  routes: readonly Route[],
+  previous: SpanningPlan | undefined,
+): SpanningPlan {
+  const parts = all.filter((part) => isBridgeReady(part, routes))
+  const peers = others.map(({ host, subnet, meta }) => ({
+    ...{ host, hostAddress: addressIn(subnet, 1) },
+    ...{ parts: readNetworks(meta)?.parts ?? [], endpoints: readEndpoints(meta) },
+  }))
+  const used = new Set(containers.flatMap(({ addresses }) => addresses))
+  const formerlyUsed = new Set([
+    ...(previous?.containers.flatMap(({ addresses }) => addresses) ?? []),
+    ...(previous?.networks.flatMap(({ vacated }) => vacated) ?? []),
+  ])
+  const networks = parts.map((part): SpanningNetwork => {
+    const slice = parseSlice(part.slice) as Subnet
+    const subnet = widened(slice, subnetBits)
+    const taken = new Set([slice.first])
+    const remotes = peers.flatMap(({ parts, endpoints, ...peer }) => {
+      const slice = parseSlice(parts.find(({ id }) => id === part.id)?.slice)
+      if (slice === undefined || taken.has(slice.first) || !contains(subnet, subnetText(slice))) return []
+      taken.add(slice.first)
+      return { ...peer, slice, endpoints: endpointsIn(part.id, slice, endpoints) }
+    })
+    const vacated = [...formerlyUsed].filter((address) => !used.has(address) && contains(slice, address)).sort()
+    return { ...part, subnet, slice, remotes, vacated }
+  })
+  const routed = networks.flatMap(({ id, remotes }) =>
+    remotes.map(({ slice }) => routeKey({ id, slice: subnetText(slice) })),
+  )
+  const isForeign = ({ device, subnet }: Route) =>
+    ![tunnel, bridge, ...all.map((part) => part.bridge)].includes(device) &&
+    !/^(br-[0-9a-f]{12}|docker0)$/.test(device) &&
+    subnet.bits < 32
+  const ranges = [...new Set(routes.filter(isForeign).map(({ subnet }) => subnetText(subnet)))].slice(0, rangesMax)
+  return { networks, containers, announced: { ranges, projects, parts, routed } }
+}
+
+/** A host speaks only for the addresses of its own slice. */
+export function endpointsIn(id: string, slice: Subnet, endpoints: readonly NetworkEndpoint[]): NetworkEndpoint[] {
+  return endpoints.filter(({ network, address }) => network === id && (address === '' || contains(slice, address)))
+}

@@ -1,0 +1,223 @@
+/**
+ * Finds, creates, extends and removes the parts of networks. A network exists while a reachable host has a part of it. Each step can
+ * be repeated, so the next call completes an operation that was interrupted.
+ */
+import { randomBytes } from 'node:crypto'
+import { subnetBits } from 'registry/spanning-networks'
+import { networkName as privateNetworkName } from '../../docker/private-address.ts'
+import { overlaps, parseSubnet, type Subnet, widened } from '../../subnet.ts'
+import type { Cluster } from '../engines/cluster.ts'
+import type { ContainerSummary, NetworkDetails, NetworkRequest } from '../engines/docker-shapes.ts'
+import type { Host } from '../engines/hosts.ts'
+import { PluginError, Refusal } from '../errors.ts'
+import type { Announcements, NetworkRegistry } from './network-registry.ts'
+import {
+  canSpan,
+  entryOf,
+  type Network,
+  networksOf,
+  ordinaryId,
+  type Part,
+  partOf,
+  partRequest,
+  predefinedNames,
+  requestOf,
+} from './parts.ts'
+import { type Allocation, allocate, rangeOf, type SubnetEntry } from './subnet-table.ts'
+
+export class ClusterNetworks {
+  readonly #cluster: Cluster
+  readonly #registry: NetworkRegistry
+  #queue: Promise<unknown> = Promise.resolve()
+
+  constructor(cluster: Cluster, registry: NetworkRegistry) {
+    this.#cluster = cluster
+    this.#registry = registry
+  }
+
+  /** @param query Docker's query string, with its `?` */
+  async parts(query = ''): Promise<Part[]> {
+    const lists = await this.#cluster.hosts.collect<NetworkDetails[]>(`/networks${query}`)
+    return lists.flatMap(({ host, value }) => value.map((details) => partOf(host, details)))
+  }
+
+  async all(known?: Part[]): Promise<Network[]> {
+    const parts = known ?? (await this.parts())
+    const networks = networksOf(parts, [])
+    const isUnambiguous = networks.flatMap((each) => each.parts).length === parts.length
+    return isUnambiguous ? networks : networksOf(parts, await this.#registry.table())
+  }
+
+  /** The network with the running containers of each part. */
+  async withContainers(network: Network): Promise<Network> {
+    const parts = network.parts.map(async (part) => ({
+      ...part,
+      details: (await part.host.engine.find<NetworkDetails>(`/networks/${part.details.Id}`)) ?? part.details,
+    }))
+    return { ...network, parts: (await Promise.all(parts)) as Network['parts'] }
+  }
+
+  /** @returns the network's ID */
+  create(request: NetworkRequest, planned: readonly Host[] | undefined): Promise<string> {
+    return this.#enqueue(async () => {
+      const { hosts } = this.#cluster
+      const [parts, announcements] = await Promise.all([this.parts(), this.#registry.announcements()])
+      if (parts.some(({ details }) => details.Name === request.Name))
+        throw new PluginError(409, `network with name ${request.Name} already exists`)
+      const targets = (await hosts.reachable()).filter((host) => planned?.includes(host) ?? true)
+      const fallback = planned !== undefined && targets.length > 0 ? targets : [await hosts.primary()]
+      const joining = (targets.length > 0 ? targets : fallback).filter(({ name }) => announcements.get(name)?.networks)
+      if (canSpan(request) && joining.length > 0) return this.#span(request, undefined, joining, parts, announcements)
+      await Promise.all(fallback.map((host) => createOn(host, request)))
+      return ordinaryId(request.Name)
+    })
+  }
+
+  /** Makes the network usable for a container of this project on this host. @returns the host's part */
+  extend(name: string, host: Host, project: string | undefined): Promise<Part> {
+    return this.#enqueue(async () => {
+      const [parts, announcements] = await Promise.all([this.parts(), this.#registry.announcements()])
+      const network = findNetwork(await this.all(parts), name)
+      const present = network.parts.find((part) => part.host === host)
+      if (present !== undefined) return present
+      const announced = announcements.get(host.name)
+      if (network.isSpanning && announced?.networks !== undefined)
+        await this.#span(requestOf(network), network, [host], parts, announcements)
+      else {
+        const isSplitByHand = !network.isSpanning && announced?.listedProjects.includes(project ?? '')
+        const users = await Promise.all(
+          network.parts.map(async ({ host }) => ((await containersIn(host, name)).length > 0 ? host.name : [])),
+        )
+        if (name === privateNetworkName || (users.flat().length > 0 && !isSplitByHand))
+          throw new Refusal(
+            network.isSpanning || name === privateNetworkName
+              ? `${host.name} cannot join the network ${name}. Run "scripts/join.sh --secure --network" of this release on ${host.name}, or place the service on another host`
+              : `the network ${name} does not span hosts, and has containers on ${users.flat().join(' and ')}. Place the service there instead of on ${host.name}, or remove the network and create it again without its own ipam, driver or IPv6`,
+          )
+        if (network.isSpanning) await this.#removeParts(network)
+        await createOn(host, requestOf(network))
+      }
+      return partOf(host, await host.engine.call('GET', `/networks/${encodeURIComponent(name)}`))
+    })
+  }
+
+  remove(reference: string): Promise<void> {
+    return this.#enqueue(async () => {
+      const all = await this.parts()
+      const found = findNetwork(await this.all(all), reference)
+      const { name, id, isSpanning } = found
+      if (predefinedNames.includes(name) || name === privateNetworkName)
+        throw new PluginError(403, `${name} is a pre-defined network and cannot be removed`)
+      const leftovers = all.filter((part) => part.details.Name === name && part.slice && part.id !== id)
+      const network = await this.withContainers({ ...found, parts: [...found.parts, ...leftovers] })
+      const users = network.parts
+        .filter(({ details }) => Object.keys(details.Containers ?? {}).length > 0)
+        .map(({ host }) => host.name)
+      const reachable = (await this.#cluster.hosts.reachable()).map((host) => host.name)
+      for (const [host, { endpoints }] of isSpanning ? await this.#registry.announcements() : []) {
+        const isUsed = endpoints.some(({ network, address }) => id.startsWith(network) && address !== '')
+        if (isUsed && !reachable.includes(host) && this.#cluster.hosts.all.some((each) => each.name === host))
+          users.push(`${host}, which is unreachable`)
+      }
+      if (users.length > 0)
+        throw new PluginError(
+          403,
+          `error while removing network: network ${name} has active endpoints on ${users.join(' and ')}`,
+        )
+      await this.#removeParts(network)
+    })
+  }
+
+  /** Records the removal first, so that nothing changes without a quorum. A part that remains revives the entry when it is extended. */
+  async #removeParts({ name, id, isSpanning, parts }: Network): Promise<void> {
+    if (isSpanning)
+      await this.#registry.update(name, (table) => {
+        const entry = table.find((each) => each.id === id)
+        return entry && { ...entry, isRemoved: true }
+      })
+    await Promise.all(parts.map(removePart))
+  }
+
+  async #span(
+    request: NetworkRequest,
+    network: Network | undefined,
+    hosts: readonly Host[],
+    parts: readonly Part[],
+    announcements: Announcements,
+  ): Promise<string> {
+    const { Name: name, Internal: isInternal = false } = request
+    const pool = await this.#registry.pool()
+    const allocation: Allocation = {
+      ...{ name, isInternal, pool, newId: randomBytes(32).toString('hex'), existing: network && entryOf(network) },
+      hosts: hosts.map((host) => host.name),
+      members: this.#cluster.hosts.all.map((host) => host.name),
+      occupied: occupiedRanges(parts, announcements, pool),
+    }
+    const entry = (await this.#registry.update(name, (table) => allocate(table, allocation))) as SubnetEntry
+    const mtu = Math.min(...[...announcements.values()].flatMap(({ networks }) => networks?.mtu ?? []))
+    const creations = hosts.map(async (host) => {
+      const isInTheWay = ({ details, slice }: Part) =>
+        details.Name === name || (slice && overlaps(slice, rangeOf(entry.subnet)))
+      for (const part of parts.filter((each) => each.host === host && isInTheWay(each))) {
+        const { Name, Containers } = await host.engine.call<NetworkDetails>('GET', `/networks/${part.details.Id}`)
+        if (part.slice === undefined || Object.keys(Containers ?? {}).length > 0)
+          throw new Refusal(
+            `the network ${name} cannot extend to ${host.name}, which has a separate network ${Name}. On ${host.name}, remove its containers and run "docker network rm ${Name}"`,
+          )
+        await removePart(part)
+      }
+      await createOn(host, partRequest(request, entry, host.name, mtu))
+    })
+    for (const result of await Promise.allSettled(creations)) if (result.status === 'rejected') throw result.reason
+    return entry.id
+  }
+
+  #enqueue<T>(work: () => Promise<T>): Promise<T> {
+    const done = this.#queue.then(work)
+    this.#queue = done.catch(() => {})
+    return done
+  }
+}
+
+/** @param reference a name, or the start of the ID for clients or of a part's ID. @throws PluginError 404 */
+export function findNetwork(networks: readonly Network[], reference: string): Network {
+  const named = networks.find(({ name }) => name === reference)
+  const hasId = ({ id, parts }: Network) =>
+    [id, ...parts.map(({ details }) => details.Id)].some((each) => each.startsWith(reference))
+  const [found, other] = named ? [named] : networks.filter(hasId)
+  if (found === undefined) throw new PluginError(404, `network ${reference} not found`)
+  if (other !== undefined) throw new PluginError(400, `network ${reference} is ambiguous`)
+  return found
+}
+
+/** Includes stopped containers. */
+export function containersIn({ engine }: Host, name: string): Promise<ContainerSummary[]> {
+  return engine.call('GET', `/containers/json?all=1&filters=${encodeURIComponent(JSON.stringify({ network: [name] }))}`)
+}
+
+/** Engines before 25 allow duplicate names unless they are asked to check. */
+const createOn = ({ engine }: Host, request: NetworkRequest): Promise<unknown> =>
+  engine.call('POST', '/networks/create', { ...request, CheckDuplicate: true })
+
+async function removePart({ host, details }: Part): Promise<void> {
+  await host.engine.call('DELETE', `/networks/${details.Id}`).catch((error) => {
+    if (error.status !== 404) throw error
+  })
+}
+
+function occupiedRanges(parts: readonly Part[], announcements: Announcements, pool: Subnet): Allocation['occupied'] {
+  const ranges = (texts: readonly (string | undefined)[], network?: string) =>
+    texts
+      .flatMap((text) => parseSubnet(text ?? '') ?? [])
+      .map((range) => (network ? { range: widened(range, subnetBits), network } : { range }))
+  return [
+    ...parts.flatMap(({ details, slice }) =>
+      ranges(details.IPAM?.Config?.map(({ Subnet }) => Subnet) ?? [], slice && details.Name),
+    ),
+    ...[...announcements.values()].flatMap(({ address, networks }) => [
+      // A route that is broader than the pool, such as 10.0.0.0/8 into a VPN, only loses the subnets that are in use.
+      ...ranges([address, ...(networks?.ranges ?? [])]).filter(({ range }) => range.bits >= pool.bits),
+      ...(networks?.parts ?? []).flatMap(({ slice, name }) => ranges([slice], name)),
+    ]),
+  ]
+}

@@ -1,0 +1,129 @@
+/** What the plugin keeps and learns in the registry about networks: the table of subnets, and the announcements of the hosts. */
+import { type Client, nextIndex, textOf } from 'registry/client'
+import { type Millis, privateNetworkService } from 'registry/model'
+import { readProjects } from 'registry/projects'
+import {
+  type HostNetworks,
+  type NetworkEndpoint,
+  readEndpoints,
+  readNetworks,
+  routeKey,
+} from 'registry/spanning-networks'
+import { type Subnet, subnetText } from '../../subnet.ts'
+import { messageOf, PluginError } from '../errors.ts'
+import type { Network, Part } from './parts.ts'
+import { parsePool, poolKey, type SubnetEntry, type SubnetTable, tableKey, withEntry } from './subnet-table.ts'
+
+export interface Announcement {
+  address: string
+  /** Undefined if the host cannot join networks that span hosts. */
+  networks: HostNetworks | undefined
+  endpoints: NetworkEndpoint[]
+  /** The projects in the host's `--projects` list. */
+  listedProjects: string[]
+}
+
+/** The hosts of the private network, by name. */
+export type Announcements = ReadonlyMap<string, Announcement>
+
+const routeTimeout: Millis = 30_000
+
+export class NetworkRegistry {
+  readonly #client: Client
+
+  constructor(client: Client) {
+    this.#client = client
+  }
+
+  /** Needs no leader. */
+  async announcements(): Promise<Announcements> {
+    return (await this.#readAnnouncements({})).value
+  }
+
+  /** Needs no leader. */
+  async table(): Promise<SubnetTable> {
+    return JSON.parse((await this.#client.kv.text(tableKey, { stale: true })) ?? '[]')
+  }
+
+  async pool(): Promise<Subnet> {
+    return parsePool(await this.#client.kv.text(poolKey, { stale: true }))
+  }
+
+  /** Stores the entry that `change` returns. Calls `change` again if another client has changed the table in the meantime. */
+  async update(
+    name: string,
+    change: (table: SubnetTable) => SubnetEntry | undefined,
+  ): Promise<SubnetEntry | undefined> {
+    try {
+      for (;;) {
+        const { value: pair } = await this.#client.kv.get(tableKey)
+        const table: SubnetTable = pair === undefined ? [] : JSON.parse(textOf(pair))
+        const entry = change(table)
+        if (entry === undefined || table.some((each) => JSON.stringify(each) === JSON.stringify(entry))) return entry
+        const text = JSON.stringify(withEntry(table, entry))
+        if (await this.#client.kv.put(tableKey, text, { cas: pair?.ModifyIndex ?? 0 })) return entry
+      }
+    } catch (error) {
+      if (error instanceof PluginError) throw error
+      throw new PluginError(503, `cannot record the network ${name} in the registry: ${messageOf(error)}`, {
+        cause: error,
+      })
+    }
+  }
+
+  /** Waits until `host` and each other host of these networks have routes to each other. @throws PluginError after a timeout */
+  async untilRouted(host: string, networks: readonly Network[]): Promise<void> {
+    const deadline = performance.now() + routeTimeout
+    for (let index = 0; ; ) {
+      const wait = Math.ceil(deadline - performance.now())
+      const result = await this.#readAnnouncements(index === 0 ? {} : { index, wait: Math.max(wait, 1) })
+      const [pending] = networks.flatMap((network) => {
+        const late = hostsWithoutRoutes(host, network, result.value)
+        return late.length === 0 ? [] : { name: network.name, late }
+      })
+      if (pending === undefined) return
+      if (wait <= 0)
+        throw new PluginError(
+          504,
+          `the network ${pending.name} is not ready on ${pending.late.join(' and ')} after ${routeTimeout / 1000} s. Run "registry network" to see the state of the private network`,
+        )
+      index = nextIndex(index, result.index)
+    }
+  }
+
+  async #readAnnouncements(options: {
+    index?: number
+    wait?: Millis
+  }): Promise<{ index: number; value: Announcements }> {
+    const { index, value } = await this.#client.catalog.service(privateNetworkService, { ...options, stale: true })
+    const entries = value.map(({ Node, ServiceAddress: address, ServiceMeta: meta }): [string, Announcement] => [
+      Node,
+      {
+        address,
+        networks: readNetworks(meta),
+        endpoints: readEndpoints(meta),
+        listedProjects: readProjects(Node, meta).projects,
+      },
+    ])
+    return { index, value: new Map(entries) }
+  }
+}
+
+/** The hosts that keep a container on `host` from starting. A host that has left the private network is not among them. */
+export function hostsWithoutRoutes(host: string, { parts }: Network, announcements: Announcements): string[] {
+  const networksOf = (part: Part) => announcements.get(part.host.name)?.networks
+  const joined = parts.filter(networksOf)
+  const own = joined.find((part) => part.host.name === host)
+  if (own === undefined) return []
+  // The announcement may be about an earlier part with the same slice.
+  const isUnknown = (part: Part) => !networksOf(part)?.parts.some(({ localId }) => part.details.Id.startsWith(localId))
+  const lacksRoute = (from: Part, to: Part) =>
+    from !== to &&
+    !networksOf(from)?.routed.includes(routeKey({ id: to.id.slice(0, 12), slice: subnetText(to.slice as Subnet) }))
+  // No host can have a route to an unknown part, so only the part's own host is at fault.
+  const unknown = joined.filter(isUnknown)
+  const late = joined.filter((part) =>
+    part === own ? joined.some((other) => lacksRoute(own, other)) : lacksRoute(part, own),
+  )
+  return (unknown.length > 0 ? unknown : late).map((part) => part.host.name)
+}
