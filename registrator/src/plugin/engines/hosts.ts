@@ -19,6 +19,7 @@ export class Hosts {
   readonly all: readonly Host[]
   readonly #failures = new Map<Host, HostUnreachable>()
   readonly #pings = new Map<Host, Promise<void>>()
+  readonly #apiVersions = new Map<Host, string>()
   #firstPings: Promise<unknown> | undefined
   #timer: NodeJS.Timeout | undefined
 
@@ -48,6 +49,11 @@ export class Hosts {
   /** Why a host is not among the reachable hosts. */
   failureOf(host: Host): HostUnreachable | undefined {
     return this.#failures.get(host)
+  }
+
+  /** The newest version of Docker's API that a reachable host supports. */
+  apiVersionOf(host: Host): string {
+    return this.#apiVersions.get(host) ?? ''
   }
 
   /** Sends a GET request to each reachable host. Leaves out the hosts that respond with 404 or that have just become unreachable. */
@@ -86,6 +92,7 @@ export class Hosts {
       })
       response.on('error', () => {}).resume()
       this.#failures.delete(host)
+      this.#apiVersions.set(host, String(response.headers['api-version']))
     } catch (error) {
       this.#failures.set(host, error instanceof HostUnreachable ? error : new HostUnreachable(host.name, error))
       // Requests to a host that has lost power would otherwise wait forever.

@@ -1,15 +1,80 @@
-/** The server that Docker clients talk to. */
-import http, { type Server } from 'node:http'
+/** A server that speaks the Docker Engine API and passes each request to the hosts that it concerns. */
+import http, { type IncomingMessage, type Server, type ServerResponse } from 'node:http'
+import type { Duplex } from 'node:stream'
 import type { Cluster } from '../engines/cluster.ts'
+import type { Host } from '../engines/hosts.ts'
+import { messageOf, PluginError } from '../errors.ts'
+import { Deployments } from '../projects/deployments.ts'
+import { resourcesOf } from '../projects/resources.ts'
+import { Turns } from '../projects/turns.ts'
+import { Call, type ProxyContext, splitPath } from './call.ts'
+import { ContainerDirectory } from './container-directory.ts'
+import { containerRoutes } from './container-routes.ts'
+import { resourceRoutes } from './resource-routes.ts'
+import { refusedRoutes, systemRoutes } from './system-routes.ts'
 
 export interface DockerProxy {
   /** Not listening yet. */
   server: Server
+  context: ProxyContext
   /** Finishes the work on projects and releases their locks. */
   close(): Promise<void>
 }
 
-/** A proxy for any client, as the context uses it. */
-export function createProxy(_cluster: Cluster): DockerProxy {
-  return { server: http.createServer(), close: async () => {} }
+const routes = [...refusedRoutes, ...containerRoutes, ...resourceRoutes, ...systemRoutes]
+
+export function createProxy(cluster: Cluster): DockerProxy {
+  const resources = resourcesOf(cluster)
+  const context: ProxyContext = {
+    ...resources,
+    deployments: new Deployments(resources),
+    containers: new ContainerDirectory(resources),
+    turns: new Turns(),
+  }
+  // Builds and copies take as long as they take.
+  const server = http.createServer({ requestTimeout: 0, keepAliveTimeout: 0 }, (request, response) => answer(context, request, response))
+  server.on('upgrade', (request, client, head) => hijack(context, request, client, head))
+  return { server, context, close: () => context.deployments.close() }
+}
+
+const statusOf = (error: unknown): number => (error instanceof PluginError ? error.status : 500)
+
+async function answer(context: ProxyContext, request: IncomingMessage, response: ServerResponse): Promise<void> {
+  const call = new Call(request, response)
+  const line = `${request.method} ${splitPath(request.url).route}`
+  try {
+    for (const [pattern, handle] of routes) {
+      const match = pattern.exec(line)
+      if (match !== null) return void (await handle(context, call, ...match.slice(1)))
+    }
+  } catch (error) {
+    if (response.headersSent) response.destroy()
+    else call.send(statusOf(error), { message: messageOf(error) })
+  }
+}
+
+/** Attach, exec and BuildKit turn the connection into a raw stream. */
+async function hijack(context: ProxyContext, request: IncomingMessage, client: Duplex, head: Buffer): Promise<void> {
+  client.on('error', () => {})
+  try {
+    const engine = await (await hijackedHost(context, splitPath(request.url).route)).engine.connect()
+    const headers = request.rawHeaders.map((word, at) => word + (at % 2 === 0 ? ': ' : '\r\n')).join('')
+    engine.write(`${request.method} ${request.url} HTTP/1.1\r\n${headers}\r\n`, 'latin1')
+    engine.write(head)
+    // The end of the standard input closes only one direction.
+    engine.on('error', () => client.destroy()).pipe(client).on('finish', () => client.destroy())
+    client.on('close', () => engine.destroy()).pipe(engine)
+  } catch (error) {
+    const body = JSON.stringify({ message: messageOf(error) })
+    const headers = `Content-Type: application/json\r\nContent-Length: ${Buffer.byteLength(body)}`
+    client.end(`HTTP/1.1 ${statusOf(error)} Error\r\n${headers}\r\n\r\n${body}`)
+  }
+}
+
+async function hijackedHost({ containers, hosts }: ProxyContext, route: string): Promise<Host> {
+  const [, kind, reference = '', action] = route.split('/')
+  if (kind === 'containers' && action === 'attach') return (await containers.find(reference)).host
+  if (kind === 'exec') return containers.findExec(reference)
+  if (kind === 'session' || kind === 'grpc') return hosts.primary()
+  throw new PluginError(501, `Rollcall does not support a raw stream for ${route}`)
 }

@@ -1,0 +1,88 @@
+/** Reads from Compose's command line what the command will change. Compose itself validates the words. Pure. */
+import type { ComposeProject } from '../placement/compose-project.ts'
+
+export interface ComposeArguments {
+  /** The options before the command that select the project, ready for `docker compose config`. */
+  projectOptions: string[]
+  /** '' if there is none. */
+  command: string
+  /** The values of each option, by its long name. A switch has the value `true` unless it is given a value. */
+  options: Map<string, string[]>
+  /** The words after the command that are not options. For `run`, only the service. */
+  operands: string[]
+}
+
+const globalNames: Record<string, string> = { f: 'file', p: 'project-name', h: 'help' }
+const commandNames: Record<string, string> = { d: 'detach', t: 'timeout', s: 'signal', h: 'help' }
+const runNames: Record<string, string> = { d: 'detach', e: 'env', l: 'label', p: 'publish', u: 'user', v: 'volume', w: 'workdir' }
+const projectOptionNames = ['file', 'project-name', 'project-directory', 'env-file', 'profile', 'compatibility']
+const optionsWithValue = new Set(
+  `file project-name project-directory env-file profile ansi parallel progress
+   attach no-attach exit-code-from pull scale timeout wait-timeout rmi signal policy
+   cap-add cap-drop entrypoint env env-from-file label name publish user volume workdir`.split(/\s+/),
+)
+
+export function parseComposeArguments(args: readonly string[]): ComposeArguments {
+  const parsed: ComposeArguments = { projectOptions: [], command: '', options: new Map(), operands: [] }
+  const rest = [...args]
+  const add = (name: string, attached: string | undefined): void => {
+    const value = attached ?? (optionsWithValue.has(name) ? (rest.shift() ?? '') : 'true')
+    parsed.options.set(name, [...(parsed.options.get(name) ?? []), value])
+    if (projectOptionNames.includes(name)) parsed.projectOptions.push(`--${name}=${value}`)
+  }
+  for (let word = rest.shift(); word !== undefined; word = rest.shift()) {
+    const [, long, attached] = /^--([^=]+)(?:=(.*))?$/s.exec(word) ?? []
+    if (long !== undefined) add(long, attached)
+    else if (/^-[^-]/.test(word)) addShortOptions(word, shortNames(parsed.command), add)
+    else if (word === '--') continue
+    else if (parsed.command === '') parsed.command = word
+    else parsed.operands.push(word)
+    // The remaining words are the container's command.
+    if (['run', 'exec'].includes(parsed.command) && parsed.operands.length > 0) break
+  }
+  return parsed
+}
+
+function shortNames(command: string): Record<string, string> {
+  if (command === '') return globalNames
+  if (command === 'run' || command === 'exec') return runNames
+  return command === 'rm' ? { h: 'help' } : commandNames
+}
+
+/** One word can hold several switches, followed by one option with its value: `-dt5`. */
+function addShortOptions(word: string, names: Record<string, string>, add: (name: string, value: string | undefined) => void): void {
+  for (let at = 1; at < word.length; at++) {
+    const name = names[word.charAt(at)] ?? word.charAt(at)
+    const hasValue = optionsWithValue.has(name)
+    add(name, (hasValue && word.slice(at + 1).replace(/^=/, '')) || undefined)
+    if (hasValue) return
+  }
+}
+
+export const isSet = ({ options }: ComposeArguments, name: string): boolean => /^(true|1|t)$/i.test(options.get(name)?.at(-1) ?? '')
+
+/** The replica counts that `--scale web=3` or `scale web=3` ask for. */
+export function requestedScales({ command, options, operands }: ComposeArguments): [service: string, count: number][] {
+  return (command === 'scale' ? operands : (options.get('scale') ?? [])).flatMap((word) => {
+    const [, service, count] = /^(.+)=(\d+)$/.exec(word) ?? []
+    return service === undefined ? [] : [[service, Number(count)]]
+  })
+}
+
+/** The services that the command may change. @param profiles the profiles that the environment enables */
+export function affectedServices(parsed: ComposeArguments, { services }: ComposeProject, profiles: readonly string[]): string[] {
+  const enabled = parsed.options.get('profile') ?? profiles
+  const isEnabled = ({ profiles = [] }: { profiles?: string[] }): boolean =>
+    profiles.length === 0 || profiles.some((profile) => enabled.includes(profile) || enabled.includes('*'))
+  const named = parsed.operands.map((word) => word.replace(/=.*/, ''))
+  const affected = new Set(named.length > 0 ? named : Object.keys(services).filter((name) => isEnabled(services[name] ?? {})))
+  const startsDependencies = ['up', 'create', 'run', 'start', 'scale', 'watch'].includes(parsed.command) && !isSet(parsed, 'no-deps')
+  for (const name of affected) {
+    if (startsDependencies) for (const dependency of Object.keys(services[name]?.depends_on ?? {})) affected.add(dependency)
+    // `down db` also removes the services that depend on db.
+    for (const [other, { depends_on = {} }] of parsed.command === 'down' ? Object.entries(services) : []) {
+      if (name in depends_on) affected.add(other)
+    }
+  }
+  return [...affected].filter((name) => name in services)
+}

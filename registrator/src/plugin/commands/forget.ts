@@ -1,0 +1,45 @@
+/**
+ * `docker rollcall forget PROJECT [SERVICE...]`: deletes the records of where services and their data were. Touches no container and no
+ * data. The next `up` looks for the data on every host again.
+ */
+import type { Cluster } from '../engines/cluster.ts'
+import { composeIdentity } from '../engines/labels.ts'
+import { PluginError } from '../errors.ts'
+import { Deployment } from '../projects/deployment.ts'
+import { resourcesOf } from '../projects/resources.ts'
+
+export async function forget(cluster: Cluster, [project = '', ...named]: string[]): Promise<number> {
+  const resources = resourcesOf(cluster)
+  const projects = [...(await resources.records.projects()).keys()]
+  if (!projects.includes(project)) {
+    const problem = project === '' ? 'expected the name of a project' : `there is no record of a project ${JSON.stringify(project)}`
+    throw new PluginError(400, `${problem}. Recorded projects: ${projects.join(', ') || 'none'}`)
+  }
+  const deployment = await Deployment.begin(resources, project)
+  try {
+    const { record } = deployment.state
+    const known = Object.keys(record.services)
+    const unknown = named.find((name) => !known.includes(name))
+    if (unknown !== undefined) {
+      throw new PluginError(400, `project ${project} has no record of a service ${JSON.stringify(unknown)}. Recorded services: ${known.join(', ')}`)
+    }
+    for (const name of named.length > 0 ? named : known) {
+      const { volumes = [], paths = {} } = record.services[name] ?? {}
+      for (const volume of volumes) await resources.records.changeVolume(volume, (stored) => stored && { ...stored, hosts: {} })
+      // Other services may share the data.
+      for (const key of Object.keys(paths)) for (const other of Object.values(record.services)) delete other.paths[key]
+      delete record.services[name]
+      record.containers = record.containers.filter(({ Labels }) => composeIdentity(Labels)?.service !== name)
+      console.log(`Forgot where ${name} ran and where its data was.`)
+    }
+    if (Object.keys(record.services).length === 0) record.adoptedDirectories = {}
+    await deployment.save()
+    const remaining = deployment.state.containers.filter(({ container }) => !(String(composeIdentity(container.Labels)?.service) in record.services))
+    for (const { host, container } of remaining) {
+      cluster.log(`Warning: container ${container.Names[0]?.slice(1)} still exists, and keeps its service on ${host} until you remove it.`)
+    }
+    return 0
+  } finally {
+    await deployment.end()
+  }
+}

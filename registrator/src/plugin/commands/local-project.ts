@@ -1,0 +1,48 @@
+/** Reads the project that a Compose command line refers to. */
+import { existsSync, readFileSync, realpathSync } from 'node:fs'
+import { delimiter, dirname, join, resolve } from 'node:path'
+import { text } from 'node:stream/consumers'
+import { parseEnv } from 'node:util'
+import { readProject } from '../projects/docker-cli.ts'
+import type { ProjectModel } from '../projects/project-planner.ts'
+import { setReplicaCount } from '../projects/requested-project.ts'
+import { affectedServices, type ComposeArguments, requestedScales } from './compose-arguments.ts'
+
+export interface LocalProject extends ProjectModel {
+  /** The services that the command may change. */
+  services: string[]
+}
+
+const fileNames = ['compose.yaml', 'compose.yml', 'docker-compose.yaml', 'docker-compose.yml']
+
+/** The standard input if the command line has `-f -`. Compose runs more than once, and each run needs the text. */
+export const readInput = async ({ options }: ComposeArguments): Promise<string | undefined> =>
+  options.get('file')?.includes('-') ? text(process.stdin) : undefined
+
+export async function readLocalProject(parsed: ComposeArguments, input: string | undefined): Promise<LocalProject> {
+  const project = await readProject(parsed.projectOptions, input)
+  for (const [name, count] of requestedScales(parsed)) {
+    const service = project.services[name]
+    if (service !== undefined) setReplicaCount(service, count)
+  }
+  // Like Compose, keep the symbolic links in the shell's name of the directory.
+  const { PWD = '' } = process.env
+  const current = existsSync(PWD) && realpathSync(PWD) === process.cwd() ? PWD : process.cwd()
+  const variable = (directory: string, name: string): string => {
+    const files = parsed.options.get('env-file')?.map((file) => resolve(current, file)) ?? [join(directory, '.env')]
+    const values = files.filter(existsSync).map((file) => parseEnv(readFileSync(file, 'utf8'))[name])
+    return process.env[name] ?? values.findLast(Boolean) ?? ''
+  }
+  // `docker compose config` does not print the directory.
+  const files = parsed.options.get('file') ?? variable(current, 'COMPOSE_FILE').split(delimiter).filter(Boolean)
+  const file = files.find((each) => each !== '-')
+  const implied = files.length === 0 ? directoryWithFile(current) : file && dirname(file)
+  const directory = resolve(current, parsed.options.get('project-directory')?.at(-1) ?? implied ?? '')
+  const profiles = variable(directory, 'COMPOSE_PROFILES').split(',')
+  return { project, directory, services: affectedServices(parsed, project, profiles) }
+}
+
+function directoryWithFile(directory: string): string | undefined {
+  if (fileNames.some((name) => existsSync(join(directory, name)))) return directory
+  return dirname(directory) === directory ? undefined : directoryWithFile(dirname(directory))
+}

@@ -1,0 +1,41 @@
+/** `docker rollcall plan [COMPOSE OPTIONS] [SERVICE...]`: shows where each service would run and why. Changes nothing. */
+import type { Cluster } from '../engines/cluster.ts'
+import type { Placement } from '../placement/placement.ts'
+import { unsupportedKeys } from '../placement/unsupported.ts'
+import { ProjectPlanner } from '../projects/project-planner.ts'
+import { observeProject } from '../projects/project-state.ts'
+import { type Resources, resourcesOf } from '../projects/resources.ts'
+import { parseComposeArguments } from './compose-arguments.ts'
+import { type LocalProject, readInput, readLocalProject } from './local-project.ts'
+import { planTable } from './tables.ts'
+
+/** Exits with status 1 if `up` would be refused. */
+export async function plan(cluster: Cluster, args: string[]): Promise<number> {
+  const given = parseComposeArguments(args)
+  const parsed = { ...given, command: 'up', operands: [given.command, ...given.operands].filter(Boolean) }
+  const local = await readLocalProject(parsed, await readInput(parsed))
+  const unknown = parsed.operands.find((name) => !(name in local.project.services))
+  if (unknown !== undefined) {
+    cluster.log(`Error: project ${local.project.name} has no service ${JSON.stringify(unknown)}. Its services are ${Object.keys(local.project.services).join(', ')}.`)
+    return 2
+  }
+  const { services, conflicts, warnings } = await planProject(resourcesOf(cluster), local)
+  const selected = <T>(all: Record<string, T>): Record<string, T> =>
+    Object.fromEntries(Object.entries(all).filter(([name]) => local.services.includes(name)))
+  const usedHosts = Object.values(selected(services)).flatMap(({ replicas }) => Object.values(replicas))
+  const errors = [
+    ...unsupportedKeys({ ...local.project, services: selected(local.project.services) }),
+    ...conflicts.filter((conflict) => conflict.services.some((name) => local.services.includes(name))).map(({ message }) => message),
+    ...cluster.hosts.all.flatMap((host) => (usedHosts.includes(host.name) && cluster.hosts.failureOf(host)?.message) || []),
+  ]
+  console.log(planTable(selected(services)))
+  for (const warning of warnings) cluster.log(`Warning: ${warning}`)
+  for (const error of errors) cluster.log(`Error: ${error}`)
+  return errors.length > 0 ? 1 : 0
+}
+
+export async function planProject(resources: Resources, local: LocalProject): Promise<Placement> {
+  const { name } = local.project
+  const state = await observeProject(resources, name, await resources.records.project(name))
+  return new ProjectPlanner(resources, state).place(local)
+}

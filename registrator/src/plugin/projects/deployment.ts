@@ -1,0 +1,197 @@
+/**
+ * A period in which this process holds a project's lock and changes the project. Placement is recorded before a container is created, so
+ * the next command continues in the same places if this process dies.
+ */
+import type { Volume } from '../engines/docker-shapes.ts'
+import type { Host } from '../engines/hosts.ts'
+import { composeIdentity, mountsInLabels, projectLabel } from '../engines/labels.ts'
+import { messageOf, Refusal } from '../errors.ts'
+import type { ServicePlacement } from '../placement/placement.ts'
+import type { ProjectMount } from '../placement/project-data.ts'
+import { unsupportedKeys } from '../placement/unsupported.ts'
+import { namedVolumesOf, union } from './observed-record.ts'
+import { lockProject, type ProjectLock } from './project-lock.ts'
+import { type ProjectModel, ProjectPlanner } from './project-planner.ts'
+import { observeProject, refreshProject, type ProjectState } from './project-state.ts'
+import { emptyProjectRecord, type ProjectRecord } from './records.ts'
+import type { Resources } from './resources.ts'
+import { Turns } from './turns.ts'
+
+const mountKey = ({ path, isData }: ProjectMount): string => `${isData} ${path}`
+
+export class Deployment {
+  readonly state: ProjectState
+  readonly planner: ProjectPlanner
+  readonly #resources: Resources
+  readonly #lock: ProjectLock | undefined
+  readonly #turns = new Turns()
+  /** What has been copied to each host, and from which directory. */
+  readonly #copied = new Map<string, { directory: string; mounts: Map<string, ProjectMount> }>()
+  readonly #shownWarnings = new Set<string>()
+  #savedRecord: string
+
+  private constructor(resources: Resources, lock: ProjectLock | undefined, state: ProjectState, saved: ProjectRecord) {
+    this.#resources = resources
+    this.#lock = lock
+    this.state = state
+    this.planner = new ProjectPlanner(resources, state)
+    this.#savedRecord = JSON.stringify(saved)
+  }
+
+  /** Takes the lock, and records the containers and data that the project has already. */
+  static async begin(resources: Resources, name: string): Promise<Deployment> {
+    for (const host of await resources.hosts.reachable()) {
+      if (await resources.inventory.isOwn(host, { Labels: { [projectLabel]: name } })) {
+        throw new Refusal(`Rollcall itself runs as project ${name} on ${host.name}. Choose another project name with -p.`)
+      }
+    }
+    const lock = name === '' ? undefined : await lockProject(resources, name)
+    try {
+      const saved = lock ? await resources.records.project(name) : emptyProjectRecord()
+      const deployment = new Deployment(resources, lock, await observeProject(resources, name, saved), saved)
+      await Promise.all([deployment.save(), deployment.#adoptVolumes()])
+      return deployment
+    } catch (error) {
+      await lock?.release()
+      throw error
+    }
+  }
+
+  async confirmLock(): Promise<void> {
+    await this.#lock?.confirm()
+  }
+
+  /** Writes the record if it has changed. */
+  save(): Promise<void> {
+    return this.#turns.take('record', async () => {
+      const text = JSON.stringify(this.state.record)
+      if (this.#lock === undefined || text === this.#savedRecord) return
+      await this.#resources.records.saveProject(this.state.name, this.state.record, this.#lock.session)
+      this.#savedRecord = text
+    })
+  }
+
+  /**
+   * @param services the services to change; undefined for all
+   * @param advice replaces the last sentence of the message
+   * @throws Refusal if a container or data of the services is on an unreachable host
+   */
+  async requireHostsOf(services: readonly string[] | undefined, advice?: string): Promise<void> {
+    const { hosts, records } = this.#resources
+    if (hosts.all.every((host) => hosts.failureOf(host) === undefined)) return
+    const { record } = this.state
+    const volumes = await records.volumes('stale')
+    for (const [name, service] of Object.entries(record.services)) {
+      if (services !== undefined && !services.includes(name)) continue
+      const containers = record.containers.filter(({ Labels }) => composeIdentity(Labels)?.service === name)
+      const used = union(
+        containers.map(({ host }) => host),
+        ...Object.values(service.paths),
+        ...service.volumes.map((volume) => Object.keys(volumes.get(volume)?.hosts ?? {})),
+      )
+      for (const host of used) if (hosts.all.some((each) => each.name === host)) this.reachableHost(host, name, advice)
+    }
+  }
+
+  /** @throws Refusal that names the service */
+  reachableHost(name: string, service: string, advice?: string): Host {
+    const { hosts } = this.#resources
+    const host = hosts.all.find((each) => each.name === name)
+    const failure = host === undefined ? `${name} is not in the cluster` : hosts.failureOf(host)?.message
+    if (host !== undefined && failure === undefined) return host
+    const next = advice ?? `Try again when ${name} is back, or name only other services and add --no-deps.`
+    throw new Refusal(`cannot change service ${service} on ${name}: ${failure?.replace(/\.$/, '')}. ${next}`)
+  }
+
+  /** Places the whole project. @throws Refusal if one of `services` is unsupported, has a conflict or needs an unreachable host */
+  place(model: ProjectModel, services: readonly string[]): Promise<Record<string, ServicePlacement>> {
+    return this.#turns.take('placement', async () => {
+      const selected = Object.entries(model.project.services).filter(([name]) => services.includes(name))
+      const unsupported = unsupportedKeys({ ...model.project, services: Object.fromEntries(selected) })
+      if (unsupported.length > 0) throw new Refusal(unsupported.join('\n'))
+      const placement = await this.planner.place(model)
+      const conflicts = placement.conflicts.filter((conflict) => conflict.services.some((name) => services.includes(name)))
+      if (conflicts.length > 0) throw new Refusal(conflicts.map(({ message }) => message).join('\n'))
+      for (const name of services) {
+        for (const host of Object.values(placement.services[name]?.replicas ?? {})) this.reachableHost(host, name)
+      }
+      for (const warning of placement.warnings) this.warn(warning)
+      return placement.services
+    })
+  }
+
+  warn(warning: string): void {
+    if (!this.#shownWarnings.has(warning)) this.#resources.log(`Warning: ${warning}`)
+    this.#shownWarnings.add(warning)
+  }
+
+  /** Makes sure that the host has current copies of these mounts, and of the mounts of its existing containers. */
+  copyFiles(host: Host, directory: string, added: readonly ProjectMount[]): Promise<void> {
+    return this.#turns.take(host, async () => {
+      const copied = this.#copied.get(host.name)
+      const all = [...this.#mountsInUse(host), ...(copied?.mounts.values() ?? []), ...added]
+      const mounts = new Map(all.map((mount) => [mountKey(mount), mount]))
+      if (mounts.size === 0 || (copied?.directory === directory && mounts.size === copied.mounts.size)) return
+      const { record } = this.state
+      record.fileHosts = union(record.fileHosts, [host.name])
+      if (this.planner.usesDirectoryInPlace(host.name)) record.adoptedDirectories[host.name] ??= directory
+      await this.save()
+      await this.#synchronize(host, directory, [...mounts.values()])
+      this.#copied.set(host.name, { directory, mounts })
+    })
+  }
+
+  /** Reads the containers again and records them. */
+  async observe(): Promise<void> {
+    await this.#turns.take('observation', () => refreshProject(this.#resources, this.state))
+    await this.save()
+  }
+
+  /** Records the result, removes the copies that no container needs any more, and releases the lock. Never fails. */
+  async end(): Promise<void> {
+    if (this.#lock === undefined) return
+    try {
+      await this.observe()
+      await Promise.all((await this.#resources.hosts.reachable()).map((host) => this.#removeUnusedFiles(host)))
+      await this.save()
+    } catch (error) {
+      this.warn(`cannot update the record of project ${this.state.name}: ${messageOf(error)}`)
+    }
+    await this.#lock.release()
+  }
+
+  async #removeUnusedFiles(host: Host): Promise<void> {
+    const { record, name } = this.state
+    if (!record.fileHosts.includes(host.name)) return
+    const mounts = this.#mountsInUse(host)
+    const copied = this.#copied.get(host.name)
+    if (mounts.length === 0) {
+      await this.#resources.files.cleanUp(host, name)
+      record.fileHosts = record.fileHosts.filter((each) => each !== host.name)
+    } else if (copied !== undefined && new Set(mounts.map(mountKey)).size < copied.mounts.size) {
+      await this.#synchronize(host, copied.directory, mounts)
+    }
+  }
+
+  #synchronize(host: Host, directory: string, mounts: readonly ProjectMount[]): Promise<void> {
+    const { name: project, record } = this.state
+    const adoptedDirectory = record.adoptedDirectories[host.name]
+    return this.#resources.files.synchronize(host, { project, directory, mounts, adoptedDirectory })
+  }
+
+  #mountsInUse(host: Host): ProjectMount[] {
+    return this.state.containers.flatMap((each) => (each.host === host.name ? mountsInLabels(each.container.Labels) : []))
+  }
+
+  async #adoptVolumes(): Promise<void> {
+    const { hosts, records, volumes } = this.#resources
+    const mounted = this.state.containers.flatMap(({ host, container }) => namedVolumesOf(container).map((name) => ({ host, name })))
+    if (mounted.length === 0) return
+    const recorded = await records.volumes('consistent')
+    for (const { host, name } of mounted) {
+      if (recorded.get(name)?.hosts[host] === 'created') continue
+      const volume = await hosts.all.find((each) => each.name === host)?.engine.find<Volume>(`/volumes/${name}`)
+      if (volume !== undefined) await volumes.adopt(host, volume)
+    }
+  }
+}

@@ -1,0 +1,121 @@
+/**
+ * Decides when a `Deployment` begins and ends. Docker's API does not tell where a client's command ends, so a deployment lasts until the
+ * project has not been changed for a few seconds. `docker rollcall compose` knows the command, and announces it.
+ */
+import { statSync } from 'node:fs'
+import type { ComposeIdentity } from '../engines/labels.ts'
+import { messageOf } from '../errors.ts'
+import { Deployment } from './deployment.ts'
+import { readProject } from './docker-cli.ts'
+import type { ProjectModel } from './project-planner.ts'
+import type { Resources } from './resources.ts'
+import { Turns } from './turns.ts'
+
+const idleTimeout = 5000
+
+/** The Compose command that this proxy serves. */
+export interface Announcement extends ProjectModel {
+  /** The services that the command may change. */
+  services: string[]
+  /** The hosts of each service's containers, if the command creates containers or pulls images. */
+  hosts: Record<string, string[]>
+}
+
+interface OpenDeployment {
+  deployment: Promise<Deployment>
+  models: Map<string, Promise<ProjectModel | undefined>>
+  pendingChanges: number
+  timer?: NodeJS.Timeout
+}
+
+export class Deployments {
+  announcement: Announcement | undefined
+  readonly #resources: Resources
+  readonly #open = new Map<string, OpenDeployment>()
+  /** A deployment begins only after its predecessor has ended. */
+  readonly #turns = new Turns()
+  readonly #endings = new Set<Promise<void>>()
+
+  constructor(resources: Resources) {
+    this.#resources = resources
+  }
+
+  /** Runs a change under the project's lock. @param project '' for a container that belongs to no project */
+  async change<T>(project: string, work: (deployment: Deployment) => Promise<T>): Promise<T> {
+    const begin = (): Promise<Deployment> => Deployment.begin(this.#resources, project)
+    if (project === '') return work(await begin())
+    const open: OpenDeployment = this.#open.get(project) ?? { deployment: this.#turns.take(project, begin), models: new Map(), pendingChanges: 0 }
+    this.#open.set(project, open)
+    clearTimeout(open.timer)
+    open.pendingChanges++
+    let timeout = 0
+    try {
+      const deployment = await open.deployment
+      await deployment.confirmLock()
+      timeout = idleTimeout
+      return await work(deployment)
+    } finally {
+      if (--open.pendingChanges === 0) open.timer = setTimeout(() => this.#end(project), timeout)
+    }
+  }
+
+  /** Like `change`, for a request of Compose. Unless the command was announced, it may concern any service, so all hosts of the project must be reachable. */
+  changeByCompose<T>(project: string, work: (deployment: Deployment) => Promise<T>): Promise<T> {
+    return this.change(project, async (deployment) => {
+      const advice = 'To change only other services, use `docker rollcall compose` with their names.'
+      if (this.announcement?.project.name !== project) await deployment.requireHostsOf(undefined, advice)
+      return work(deployment)
+    })
+  }
+
+  /** The project of a container, as announced or as read from the files that its labels name. Call during a change. */
+  modelOf(identity: ComposeIdentity): Promise<ProjectModel | undefined> {
+    const { project, directory, files, environmentFiles } = identity
+    const { announcement } = this
+    if (announcement?.project.name === project) return Promise.resolve({ project: announcement.project, directory })
+    const key = JSON.stringify([...files, ...environmentFiles, `${directory}/.env`].map((file) => [file, modificationTime(file)]))
+    const models = this.#open.get(project)?.models
+    const options = ['-p', project, '--project-directory', directory, ...files.flatMap((file) => ['-f', file]), ...environmentFiles.flatMap((file) => ['--env-file', file])]
+    const model =
+      models?.get(key) ??
+      readProject(options).then(
+        (read) => ({ project: read, directory }),
+        (error) => {
+          this.#resources.log(`Warning: cannot read project ${project}, so its containers are placed one by one: ${messageOf(error)}`)
+          return undefined
+        },
+      )
+    models?.set(key, model)
+    return model
+  }
+
+  /** The directory from which a container's files are refreshed, if this machine has the project. */
+  localDirectoryOf({ project, directory, files }: ComposeIdentity): string | undefined {
+    if (this.announcement?.project.name === project) return this.announcement.directory
+    return files.length > 0 && files.every((file) => modificationTime(file) !== undefined) ? directory : undefined
+  }
+
+  async close(): Promise<void> {
+    await Promise.all([...this.#open.keys()].map((project) => this.#end(project)))
+    await Promise.all(this.#endings)
+  }
+
+  async #end(project: string): Promise<void> {
+    const open = this.#open.get(project)
+    if (open === undefined) return
+    clearTimeout(open.timer)
+    this.#open.delete(project)
+    const ending = this.#turns.take(project, () => open.deployment.then((deployment) => deployment.end(), () => {}))
+    this.#endings.add(ending)
+    await ending
+    this.#endings.delete(ending)
+  }
+}
+
+function modificationTime(file: string): number | undefined {
+  try {
+    return statSync(file).mtimeMs
+  } catch {
+    return undefined
+  }
+}

@@ -1,0 +1,162 @@
+/** Gathers the facts that placement needs, once for each command, and calls the pure planner. Changes nothing in the cluster. */
+import type { ContainerSummary } from '../engines/docker-shapes.ts'
+import type { Located } from '../engines/inventory.ts'
+import { composeIdentity } from '../engines/labels.ts'
+import type { NetworkSurvey } from '../networks/networks.ts'
+import type { ComposeProject } from '../placement/compose-project.ts'
+import { type HostFacts, type Placement, type PlacementInput, placeProject, type ReplicaHosts } from '../placement/placement.ts'
+import { dataOf } from '../placement/project-data.ts'
+import { type DataLocation, searchData } from './data-search.ts'
+import { isAnonymousVolume } from './observed-record.ts'
+import type { ProjectState } from './project-state.ts'
+import { inRegistry } from './records.ts'
+import { replicaCount } from './requested-project.ts'
+import type { Resources } from './resources.ts'
+
+/** A project and the directory that its relative paths refer to. */
+export interface ProjectModel {
+  project: ComposeProject
+  directory: string
+}
+
+/** Docker reports the kernel's names. */
+const architectureNames: Record<string, string> = { x86_64: 'amd64', aarch64: 'arm64', armv7l: 'arm', armv6l: 'arm', i686: '386' }
+
+export class ProjectPlanner {
+  readonly #resources: Resources
+  readonly #state: ProjectState
+  readonly #data = new Map<string, DataLocation>()
+  readonly #architectures = new Map<string, Promise<string[] | undefined>>()
+  /** Earlier results, so that the containers of one command agree with each other. */
+  readonly #planned: Record<string, ReplicaHosts> = {}
+  #survey: Promise<{ hosts: HostFacts[]; networks: NetworkSurvey['networks'] }> | undefined
+
+  constructor(resources: Resources, state: ProjectState) {
+    this.#resources = resources
+    this.#state = state
+  }
+
+  /** Calls must not overlap. Data that is missing or cannot be looked for counts as a conflict. */
+  async place({ project, directory }: ProjectModel): Promise<Placement> {
+    const items = dataOf(project, directory)
+    const unknown = items.filter(({ key }) => !this.#data.has(key) || this.#data.get(key)?.fault !== undefined)
+    const [{ hosts, networks }, locations, all] = await Promise.all([
+      this.survey(),
+      unknown.length === 0 ? [] : searchData(this.#resources, { ...this.#state, directory }, unknown),
+      namesOtherContainers(project) ? this.#resources.inventory.containers() : [],
+    ])
+    for (const [at, { key }] of unknown.entries()) this.#data.set(key, locations[at] as DataLocation)
+    const located = items.map((item) => ({ ...item, ...(this.#data.get(item.key) as DataLocation) }))
+    const previous: PlacementInput['previous'] = {}
+    for (const [name, service] of Object.entries(project.services)) {
+      const localHost = located.find(({ services, localHost }) => localHost && services.includes(name))?.localHost
+      const replicas = {
+        ...(localHost && replicaCount(service) === 1 && { 1: localHost }),
+        ...this.#state.record.services[name]?.replicas,
+        ...this.#planned[name],
+      }
+      if (Object.keys(replicas).length > 0) previous[name] = replicas
+    }
+    const placement = placeProject({
+      project,
+      directory,
+      hosts,
+      networks,
+      previous,
+      data: Object.fromEntries(located.filter(({ hosts }) => hosts.length > 0).map(({ key, hosts }) => [key, hosts])),
+      anonymousVolumes: this.#servicesWithAnonymousVolumes(),
+      containers: containerHosts(project, all),
+      architectures: await this.#imageArchitectures(project, hosts),
+    })
+    for (const [name, { replicas }] of Object.entries(placement.services)) this.#planned[name] = replicas
+    const faults = located.flatMap(({ services, fault }) => (fault ? [{ services, message: fault }] : []))
+    return { ...placement, conflicts: [...faults, ...placement.conflicts] }
+  }
+
+  /** The hosts and networks as they were before this command changed them. */
+  survey(): Promise<{ hosts: HostFacts[]; networks: NetworkSurvey['networks'] }> {
+    this.#survey ??= this.#takeSurvey().catch((error) => {
+      this.#survey = undefined
+      throw error
+    })
+    return this.#survey
+  }
+
+  /** Notes that a new container uses this data. */
+  settle(keys: readonly string[], host: string): void {
+    for (const key of keys) {
+      const location = this.#data.get(key)
+      if (location !== undefined && !location.hosts.includes(host)) location.hosts.push(host)
+    }
+  }
+
+  /** Whether the host keeps the project's data in the project directory itself. */
+  usesDirectoryInPlace(host: string): boolean {
+    const locations = [...this.#data].filter(([key]) => key.startsWith('project:')).map(([, location]) => location)
+    const hasCopy = locations.some(({ hosts, inPlaceOn }) => hosts.includes(host) && !inPlaceOn?.includes(host))
+    return !hasCopy && locations.some(({ inPlaceOn }) => inPlaceOn?.includes(host))
+  }
+
+  async #takeSurvey(): Promise<{ hosts: HostFacts[]; networks: NetworkSurvey['networks'] }> {
+    const { hosts, networks, registry } = this.#resources
+    const [survey, engines, { value: nodes }] = await Promise.all([
+      networks.survey(),
+      hosts.collect<{ Architecture: string; Labels: string[] | null }>('/info'),
+      inRegistry(() => registry.catalog.nodes({ stale: true })),
+    ])
+    const facts = hosts.all.map((host): HostFacts => {
+      const engine = engines.find((each) => each.host === host)?.value
+      const neighbours = this.#state.otherContainers.filter((each) => each.host === host)
+      return {
+        name: host.name,
+        isReachable: engine !== undefined,
+        hasPrivateNetwork: survey.privateNetworkHosts.includes(host.name),
+        ...(engine && { architecture: architectureNames[engine.Architecture] ?? engine.Architecture }),
+        engineLabels: Object.fromEntries((engine?.Labels ?? []).map((label) => label.split(/=(.*)/s))),
+        nodeLabels: nodes.find(({ Node }) => Node === host.name)?.Meta ?? {},
+        usedPorts: neighbours.flatMap(({ value: { Names, Ports } }) =>
+          (Ports ?? []).flatMap(({ PublicPort: port, Type: protocol, IP: address = '' }) =>
+            port ? [{ port, protocol, address, container: Names[0]?.slice(1) ?? '' }] : [],
+          ),
+        ),
+      }
+    })
+    return { hosts: facts, networks: survey.networks }
+  }
+
+  #servicesWithAnonymousVolumes(): string[] {
+    return this.#state.containers.flatMap(({ container: { Labels, Mounts } }) => {
+      const identity = composeIdentity(Labels)
+      const hasVolume = Mounts?.some(({ Name = '' }) => isAnonymousVolume(Name))
+      return identity && !identity.isOneOff && hasVolume ? [identity.service] : []
+    })
+  }
+
+  async #imageArchitectures(project: ComposeProject, hosts: readonly HostFacts[]): Promise<Record<string, string[]>> {
+    const [builder, ...others] = hosts.flatMap(({ architecture }) => architecture ?? [])
+    if (builder === undefined || others.every((each) => each === builder)) return {}
+    const entries = Object.entries(project.services).map(async ([name, { image, build, platform }]) => {
+      if (build !== undefined || image === undefined) return platform ? [] : [[name, [builder]]]
+      if (!this.#architectures.has(image)) this.#architectures.set(image, this.#resources.images.architecturesOf(image))
+      const architectures = await this.#architectures.get(image)
+      return architectures ? [[name, architectures]] : []
+    })
+    return Object.fromEntries((await Promise.all(entries)).flat())
+  }
+}
+
+const containerReferences = ({ services }: ComposeProject): string[] =>
+  Object.values(services)
+    .flatMap(({ network_mode, pid, ipc, volumes_from = [] }) => [network_mode, pid, ipc, ...volumes_from])
+    .flatMap((text) => /^container:([^:]+)/.exec(text ?? '')?.[1] ?? [])
+
+const namesOtherContainers = (project: ComposeProject): boolean => containerReferences(project).length > 0
+
+function containerHosts(project: ComposeProject, all: readonly Located<ContainerSummary>[]): Record<string, string> {
+  const entries = containerReferences(project).flatMap((reference) => {
+    const found =
+      all.find(({ value }) => value.Names.includes(`/${reference}`)) ?? all.find(({ value }) => value.Id.startsWith(reference))
+    return found ? [[reference, found.host.name]] : []
+  })
+  return Object.fromEntries(entries)
+}

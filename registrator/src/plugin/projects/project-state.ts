@@ -1,0 +1,34 @@
+/** A project's containers and record, as one command sees them. */
+import type { ContainerSummary } from '../engines/docker-shapes.ts'
+import type { Located } from '../engines/inventory.ts'
+import { composeIdentity } from '../engines/labels.ts'
+import { type HostContainer, observedRecord } from './observed-record.ts'
+import type { ProjectRecord } from './records.ts'
+import type { Resources } from './resources.ts'
+
+export interface ProjectState {
+  /** '' for containers that belong to no project. Their record is never saved. */
+  name: string
+  record: ProjectRecord
+  containers: HostContainer[]
+  /** The containers of other projects, and Rollcall's own, whose ports are taken. */
+  otherContainers: Located<ContainerSummary>[]
+}
+
+export async function observeProject(resources: Resources, name: string, record: ProjectRecord): Promise<ProjectState> {
+  const state: ProjectState = { name, record, containers: [], otherContainers: [] }
+  await refreshProject(resources, state)
+  return state
+}
+
+/** Replaces the containers and the record of the state. Changes that were made to the record in the meantime are kept. */
+export async function refreshProject({ hosts }: Resources, state: ProjectState): Promise<void> {
+  const lists = await hosts.collect<ContainerSummary[]>('/containers/json?all=1')
+  const all = lists.flatMap(({ host, value: list }) => list.map((value) => ({ host, value })))
+  const isMember = ({ value }: Located<ContainerSummary>): boolean => composeIdentity(value.Labels)?.project === state.name
+  const containers = all.filter(isMember).map(({ host, value }) => ({ host: host.name, container: value }))
+  const unreachable = hosts.all.filter((host) => !lists.some((list) => list.host === host)).map((host) => host.name)
+  state.record = observedRecord(state.record, containers, unreachable)
+  state.containers = containers
+  state.otherContainers = all.filter((each) => !isMember(each))
+}

@@ -1,0 +1,25 @@
+/** The cluster-wide resources that one proxy shares among its requests. */
+import type { Cluster } from '../engines/cluster.ts'
+import { Inventory } from '../engines/inventory.ts'
+import { ProjectFiles } from '../files/project-files.ts'
+import { Images } from '../images/images.ts'
+import { Networks } from '../networks/networks.ts'
+import { Records } from './records.ts'
+import { Volumes } from './volumes.ts'
+
+export interface Resources extends Cluster {
+  inventory: Inventory
+  records: Records
+  volumes: Volumes
+  networks: Networks
+  images: Images
+  files: ProjectFiles
+}
+
+export function resourcesOf(cluster: Cluster): Resources {
+  const inventory = new Inventory(cluster.hosts)
+  const records = new Records(cluster.registry)
+  const volumes = new Volumes(cluster.hosts, inventory, records)
+  const [networks, images, files] = [new Networks(cluster), new Images(cluster), new ProjectFiles(cluster)]
+  return { ...cluster, inventory, records, volumes, networks, images, files }
+}

@@ -1,0 +1,135 @@
+/** `POST /containers/create`: chooses the host, and gives the host what the container needs. */
+import { posix } from 'node:path'
+import type { ContainerRequest, ContainerSummary } from '../engines/docker-shapes.ts'
+import type { Host } from '../engines/hosts.ts'
+import { type ComposeIdentity, composeIdentity, mountsLabel, pathsLabel } from '../engines/labels.ts'
+import { PluginError, Refusal } from '../errors.ts'
+import { pathOnHost } from '../files/project-files.ts'
+import { dataOf, projectMountsOf } from '../placement/project-data.ts'
+import type { Deployment } from '../projects/deployment.ts'
+import { isAnonymousVolume, serviceRecordIn, union } from '../projects/observed-record.ts'
+import type { ProjectModel } from '../projects/project-planner.ts'
+import { replicaCount, requestedMounts, requestedProject, sharedContainers } from '../projects/requested-project.ts'
+import type { ProxyContext } from './call.ts'
+
+export interface Creation {
+  /** The client's path and query. */
+  path: string
+  name: string
+  request: ContainerRequest
+}
+
+export async function createContainer(context: ProxyContext, creation: Creation): Promise<{ Id: string }> {
+  const { deployments, containers, images } = context
+  const { name, request } = creation
+  request.Labels ??= {}
+  request.HostConfig ??= {}
+  // Docker's command line pulls the image when it gets this error.
+  if ((await images.inspect(request.Image)) === undefined) throw new PluginError(404, `No such image: ${request.Image}`)
+  await containers.requireFreeName(name)
+  const identity = composeIdentity(request.Labels)
+  if (identity !== undefined) {
+    return deployments.changeByCompose(identity.project, async (deployment) =>
+      create(context, deployment, creation, identity, await deployments.modelOf(identity)),
+    )
+  }
+  // No path is below this directory, so the mounts of `docker run` are paths of the host.
+  const directory = '/\0'
+  const single = { project: '', service: name || 'container', number: 1, isOneOff: false, directory, files: [], environmentFiles: [] }
+  return deployments.change('', (deployment) => create(context, deployment, creation, single, undefined))
+}
+
+async function create(
+  context: ProxyContext,
+  deployment: Deployment,
+  { path, name, request }: Creation,
+  identity: ComposeIdentity,
+  read: ProjectModel | undefined,
+): Promise<{ Id: string }> {
+  const { service, number, isOneOff, directory } = identity
+  const project = requestedProject(read?.project ?? { name: identity.project, services: {} }, identity, request)
+  const model = { project, directory }
+  const placement = (await deployment.place(model, [service]))[service]
+  const host = deployment.reachableHost((!isOneOff && placement?.replicas[number]) || placement?.host || '', service)
+  const predecessor = isOneOff ? undefined : predecessorOf(deployment, identity)
+  await requireCompanions(context, host, service, request)
+  if (!isOneOff) serviceRecordIn(deployment.state.record, service).replicas[number] = host.name
+  await Promise.all([
+    context.images.provide(host, request.Image),
+    provideMounts(context, deployment, host, model, service, request),
+  ])
+  if (predecessor !== undefined) warnOfChangedPaths(deployment, service, predecessor, request)
+  const hasReplicas = !isOneOff && replicaCount(project.services[service] ?? {}) > 1
+  const finalName = predecessor === undefined ? name : name.replace(/^[0-9a-f]{12}_/, '')
+  // One at a time, so that no two containers get the same address.
+  return context.turns.take(host, async () => {
+    await context.networks.prepareContainer(host, { name: finalName, request, predecessor, hasReplicas })
+    await deployment.confirmLock()
+    const created = await host.engine.call<{ Id: string }>('POST', path, request)
+    context.containers.remember(created.Id, host, request.Labels)
+    return created
+  })
+}
+
+/** The label `com.docker.compose.replace` holds an ID in some releases of Compose and a name in others. */
+function predecessorOf(deployment: Deployment, { service, number }: ComposeIdentity): ContainerSummary | undefined {
+  return deployment.state.containers
+    .map(({ container }) => container)
+    .find(({ Labels }) => {
+      const other = composeIdentity(Labels)
+      return other?.service === service && other.number === number && !other.isOneOff
+    })
+}
+
+/** Placement has planned for these. A mistake here would replace an anonymous volume with an empty volume, so check the facts. */
+async function requireCompanions({ hosts, containers }: ProxyContext, host: Host, service: string, request: ContainerRequest): Promise<void> {
+  const refuse = (subject: string, other: Host): never => {
+    throw new Refusal(`${service} belongs on ${host.name}, but needs ${subject}, which is on ${other.name}. Place ${service} on ${other.name}.`)
+  }
+  for (const reference of sharedContainers(request)) {
+    const owner = await containers.find(reference)
+    if (owner.host !== host) refuse(`container ${reference.slice(0, 12)}`, owner.host)
+  }
+  for (const { type, source, target } of requestedMounts(request)) {
+    const copies = type === 'volume' && isAnonymousVolume(source) ? await hosts.collect(`/volumes/${source}`) : []
+    if (copies[0] && !copies.some((copy) => copy.host === host)) refuse(`its anonymous volume at ${target}`, copies[0].host)
+  }
+}
+
+/** Records the placement, creates the volumes, copies the files, and points the request at the copies. */
+async function provideMounts(
+  { volumes }: ProxyContext,
+  deployment: Deployment,
+  host: Host,
+  { project, directory }: ProjectModel,
+  service: string,
+  request: ContainerRequest,
+): Promise<void> {
+  const data = dataOf(project, directory).filter(({ services }) => services.includes(service))
+  const names = data.filter(({ kind }) => kind === 'volume').map(({ name }) => name)
+  const files = projectMountsOf(project, directory, service)
+  const record = serviceRecordIn(deployment.state.record, service)
+  record.volumes = union(record.volumes, names)
+  await deployment.save()
+  for (const name of names) await volumes.provide(host, name, request.Labels['rollcall.data'] === 'per-host')
+  if (files.length > 0) await deployment.copyFiles(host, directory, files)
+  deployment.planner.settle(data.map(({ key }) => key), host.name)
+  const adoptedDirectory = deployment.state.record.adoptedDirectories[host.name]
+  for (const { type, source, redirect } of requestedMounts(request)) {
+    const file = files.find(({ path }) => type === 'bind' && path === (posix.relative(directory, source) || '.'))
+    if (file !== undefined) redirect(pathOnHost({ project: project.name, adoptedDirectory }, file))
+  }
+  if (project.name === '') return
+  request.Labels[mountsLabel] = JSON.stringify(files)
+  request.Labels[pathsLabel] = JSON.stringify(data.filter(({ kind }) => kind !== 'volume').map(({ key }) => key))
+}
+
+/** A path such as `../data` or `${DATA}` can differ between two users of the same file. */
+function warnOfChangedPaths(deployment: Deployment, service: string, { Mounts }: ContainerSummary, request: ContainerRequest): void {
+  for (const { type, source, target, read_only } of requestedMounts(request)) {
+    const before = Mounts?.find(({ Type, Destination, RW }) => Type === 'bind' && RW && Destination === target)
+    if (type === 'bind' && !read_only && before !== undefined && posix.relative(before.Source, source) !== '') {
+      deployment.warn(`${service} now mounts ${source} at ${target}. Its former data stays in ${before.Source}.`)
+    }
+  }
+}

@@ -1,0 +1,139 @@
+/** Knows which host has which container. For an unreachable host, the records of the projects stand in, with an unknown state. */
+import { isIPv4 } from 'node:net'
+import type { ContainerDetails, ContainerSummary, Labels } from '../engines/docker-shapes.ts'
+import type { Host } from '../engines/hosts.ts'
+import type { Located } from '../engines/inventory.ts'
+import { messageOf, PluginError, Refusal } from '../errors.ts'
+import { matchesFilters } from '../projects/list-filters.ts'
+import type { RecordedContainer } from '../projects/records.ts'
+import type { Resources } from '../projects/resources.ts'
+
+export interface Owner {
+  host: Host
+  labels: Labels
+  /** Set while the host is unreachable. */
+  recorded?: RecordedContainer
+}
+
+export class ContainerDirectory {
+  readonly #resources: Resources
+  /** By the full ID of a container or an exec instance. */
+  readonly #owners = new Map<string, Owner>()
+  readonly #shownWarnings = new Set<string>()
+
+  constructor(resources: Resources) {
+    this.#resources = resources
+  }
+
+  remember(id: string, host: Host, labels: Labels): void {
+    this.#owners.set(id, { host, labels })
+  }
+
+  async list(query: string): Promise<object[]> {
+    const found = await this.#resources.inventory.containers(query)
+    for (const { host, value } of found) this.remember(value.Id, host, value.Labels)
+    await this.#resources.networks.present(found.map(({ value }) => value))
+    const unknown = (await this.#recorded())
+      .filter(({ value: { Id, Names, Labels } }) => matchesFilters(query, { id: Id, names: Names, labels: Labels }))
+      .map(unknownSummary)
+    const limit = Number(new URLSearchParams(query).get('limit'))
+    return [...found.map(withHost), ...unknown].sort((a, b) => b.Created - a.Created).slice(0, limit > 0 ? limit : undefined)
+  }
+
+  /** @param reference a name, an ID or the start of an ID */
+  async find(reference: string): Promise<Owner> {
+    const { hosts } = this.#resources
+    const known = this.#owners.get(reference)
+    if (known !== undefined && hosts.failureOf(known.host) === undefined) return known
+    const { owners, hasOwn } = await this.#search(reference)
+    const [owner, other] = owners
+    if (owner !== undefined && other === undefined) return owner
+    if (owner !== undefined) {
+      const names = owners.map(({ host }) => host.name).join(' and ')
+      throw new Refusal(`${names} have a container ${reference}. Use the container's ID instead.`)
+    }
+    if (hasOwn) throw new Refusal(`container ${reference} belongs to Rollcall. Use Docker on the host itself to reach the container.`)
+    if (known !== undefined) throw hosts.failureOf(known.host)
+    throw new PluginError(404, `No such container: ${reference}`)
+  }
+
+  async findExec(id: string): Promise<Host> {
+    const host = this.#owners.get(id)?.host ?? (await this.#resources.hosts.collect(`/exec/${id}/json`))[0]?.host
+    if (host === undefined) throw new PluginError(404, `No such exec instance: ${id}`)
+    return host
+  }
+
+  /** Names are unique in the cluster, as they are on one engine. */
+  async requireFreeName(name: string): Promise<void> {
+    if (name === '') return
+    const plain = name.replace(/^\//, '')
+    const holder = (await this.#search(encodeURIComponent(plain))).owners.find((owner) => owner.name === `/${plain}`)
+    if (holder === undefined) return
+    throw new Refusal(
+      `Conflict. The container name "/${plain}" is already in use on ${holder.host.name}. Remove or rename that container to reuse the name.`,
+    )
+  }
+
+  async #search(reference: string): Promise<{ owners: (Owner & { name: string })[]; hasOwn: boolean }> {
+    const { hosts, inventory } = this.#resources
+    const found = await hosts.collect<ContainerDetails & { Config: { Image: string } }>(`/containers/${reference}/json`)
+    const owners: (Owner & { name: string })[] = []
+    for (const { host, value } of found) {
+      if (!(await inventory.isOwn(host, value.Config))) owners.push({ host, labels: value.Config.Labels ?? {}, name: value.Name })
+    }
+    const hasOwn = owners.length < found.length
+    for (const { host, value } of await this.#recorded()) {
+      if (value.Names.includes(`/${reference}`) || (reference.length >= 4 && value.Id.startsWith(reference))) {
+        owners.push({ host, labels: value.Labels, name: value.Names[0] ?? '', recorded: value })
+      }
+    }
+    // As in Docker, a name wins over the start of an ID.
+    const named = owners.filter(({ name }) => name === `/${reference}`)
+    return { owners: named.length > 0 ? named : owners, hasOwn }
+  }
+
+  /** The recorded containers of the unreachable hosts. */
+  async #recorded(): Promise<Located<RecordedContainer>[]> {
+    const { hosts, records } = this.#resources
+    const unreachable = hosts.all.filter((host) => hosts.failureOf(host) !== undefined)
+    if (unreachable.length === 0) return []
+    for (const host of unreachable) this.#warn(host.name, `the state of containers on ${host.name} is unknown. ${hosts.failureOf(host)?.message}`)
+    const projects = await records.projects().catch((error) => {
+      this.#warn('', `the containers of unreachable hosts are not listed: ${messageOf(error)}`)
+      return []
+    })
+    const containers = [...projects.values()].flatMap((project) => project.containers)
+    return unreachable.flatMap((host) => containers.filter((each) => each.host === host.name).map((value) => ({ host, value })))
+  }
+
+  #warn(subject: string, warning: string): void {
+    if (!this.#shownWarnings.has(subject)) this.#resources.log(`Warning: ${warning}`)
+    this.#shownWarnings.add(subject)
+  }
+}
+
+/** Shows the host in the status, and its address for the ports that are published on all addresses. */
+function withHost({ host, value }: Located<ContainerSummary>): ContainerSummary {
+  const Ports = (value.Ports ?? []).map((port) => (port.IP === '0.0.0.0' && isIPv4(host.address) ? { ...port, IP: host.address } : port))
+  return { ...value, Ports, Status: `${value.Status} on ${host.name}` }
+}
+
+function unknownSummary({ value: { host, ...container } }: Located<RecordedContainer>): ContainerSummary {
+  const Status = `Unknown: ${host} is unreachable`
+  return { ...container, ImageID: '', State: 'unknown', Status, Ports: [], Mounts: [], NetworkSettings: { Networks: {} } }
+}
+
+/** Has no health, so that an outdated record never satisfies `depends_on`. */
+export function unknownDetails({ Id, Names, Image, Created, Labels }: RecordedContainer): object {
+  return {
+    Id,
+    Name: Names[0],
+    Created: new Date(Created * 1000).toISOString(),
+    State: { Status: 'unknown' },
+    // With a terminal, the log is plain text.
+    Config: { Image, Labels, Tty: true },
+    HostConfig: {},
+    Mounts: [],
+    NetworkSettings: { Networks: {}, Ports: {} },
+  }
+}
