@@ -4,9 +4,11 @@ export interface ComposeProject {
   name: string
   services: Record<string, ComposeService>
   networks?: Record<string, ComposeNetwork>
-  volumes?: Record<string, { name?: string; external?: boolean }>
+  volumes?: Record<string, { name?: string; external?: boolean; driver_opts?: Record<string, string> }>
   configs?: Record<string, { file?: string; external?: boolean }>
   secrets?: Record<string, { file?: string; external?: boolean }>
+  /** Not from Compose: the bind mounts that the file writes as `../PATH`, as absolute paths. See `parentPathsOf`. */
+  parentPaths?: string[]
 }
 
 export interface ComposeService {
@@ -16,7 +18,12 @@ export interface ComposeService {
   container_name?: string
   labels?: Record<string, string>
   scale?: number
-  deploy?: { mode?: string; replicas?: number; placement?: { constraints?: string[] } }
+  deploy?: {
+    mode?: string
+    replicas?: number
+    placement?: { constraints?: string[]; max_replicas_per_node?: number }
+    resources?: { reservations?: { devices?: unknown[] } }
+  }
   ports?: { target: number; published?: string; protocol?: string; host_ip?: string }[]
   volumes?: { type: string; source?: string; target: string; read_only?: boolean }[]
   volumes_from?: string[]
@@ -26,7 +33,11 @@ export interface ComposeService {
   network_mode?: string
   pid?: string
   ipc?: string
+  links?: string[]
   devices?: unknown[]
+  gpus?: unknown
+  models?: unknown
+  use_api_socket?: boolean
   depends_on?: Record<string, unknown>
 }
 

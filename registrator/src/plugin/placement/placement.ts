@@ -1,5 +1,9 @@
 /** Decides on which host each container of a project runs. Pure. */
+import { assignHosts } from './assignment.ts'
 import type { ComposeProject } from './compose-project.ts'
+import { groupsOf } from './groups.ts'
+import { networksOf } from './project-networks.ts'
+import { warningsOf } from './warnings.ts'
 
 export interface HostFacts {
   name: string
@@ -57,10 +61,33 @@ export interface Placement {
 }
 
 /** A service stays on an unreachable host if it ran there or has data there; the caller decides whether the command can continue. */
-export function placeProject({ project, hosts }: PlacementInput): Placement {
-  const services = Object.entries(project.services).map(([name, { labels }]) => {
-    const host = labels?.['rollcall.host'] ?? hosts[0]?.name ?? ''
-    return [name, { replicas: { 1: host }, host, reason: '' }]
+export function placeProject(input: PlacementInput): Placement {
+  const groups = groupsOf(input, 'ignore')
+  let best = { groups, ...assignHosts(input, groups) }
+  if (needsMissingTunnel(input, best.services)) {
+    // Either the project avoids the hosts without the private network, or each of its networks stays on one host.
+    const [avoiding, tied] = (['avoid', 'tie'] as const).map((policy) => {
+      const groups = groupsOf(input, policy)
+      return { groups, ...assignHosts(input, groups) }
+    }) as [typeof best, typeof best]
+    const advantage =
+      tied.conflicts.length - avoiding.conflicts.length ||
+      tied.moves.length - avoiding.moves.length ||
+      (input.hosts[0]?.hasPrivateNetwork ? 1 : -1)
+    best = advantage > 0 ? avoiding : tied
+  }
+  const { services, conflicts, moves } = best
+  return { services, conflicts, warnings: [...moves, ...warningsOf(input, best.groups, services)] }
+}
+
+/** Whether a new network would have to span a host that has no private network. */
+function needsMissingTunnel(input: PlacementInput, services: Placement['services']): boolean {
+  return networksOf(input).some((network) => {
+    const used = new Set(network.services.flatMap((name) => Object.values(services[name]?.replicas ?? {})))
+    return (
+      network.isNew &&
+      used.size > 1 &&
+      input.hosts.some((host) => used.has(host.name) && host.isReachable && !host.hasPrivateNetwork)
+    )
   })
-  return { services: Object.fromEntries(services), conflicts: [], warnings: [] }
 }

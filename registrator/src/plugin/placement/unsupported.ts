@@ -1,7 +1,30 @@
 /** The Compose keys that cannot work across hosts. Pure. */
 import type { ComposeProject } from './compose-project.ts'
+import { parseConstraint } from './constraints.ts'
 
 /** Each message names the key and the alternative. */
-export function unsupportedKeys(_project: ComposeProject): string[] {
-  return []
+export function unsupportedKeys(project: ComposeProject): string[] {
+  const messages = new Set<string>()
+  const reject = (key: string, alternative: string) => messages.add(`${key} is not supported. ${alternative}`)
+  for (const [name, service] of Object.entries(project.services)) {
+    if (service.deploy?.mode === 'global')
+      reject(
+        `services.${name}.deploy.mode: global`,
+        'Set deploy.replicas to the number of hosts, and deploy.placement.max_replicas_per_node to 1.',
+      )
+    for (const constraint of service.deploy?.placement?.constraints ?? [])
+      if (!parseConstraint(constraint))
+        reject(
+          `services.${name}.deploy.placement.constraints: "${constraint}"`,
+          'Compare node.hostname, node.platform.arch, node.platform.os, node.labels.NAME or engine.labels.NAME with == or !=.',
+        )
+    for (const { type } of service.volumes ?? [])
+      if (type === 'cluster' || type === 'npipe')
+        reject(`services.${name}.volumes: type ${type}`, 'Use a named volume or a bind mount.')
+    if (service.models) reject(`services.${name}.models`, 'Run the model server as a service.')
+    for (const kind of ['configs', 'secrets'] as const)
+      for (const { source } of service[kind] ?? [])
+        if (project[kind]?.[source]?.external) reject(`${kind}.${source}.external`, 'Use file or environment.')
+  }
+  return [...messages]
 }

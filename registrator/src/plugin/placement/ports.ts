@@ -1,0 +1,28 @@
+/** Published ports that two containers cannot have on the same host. Pure. */
+import type { ComposeService } from './compose-project.ts'
+import type { HostFacts } from './placement.ts'
+
+export type PublishedPort = HostFacts['usedPorts'][number]
+
+/** Leaves out ranges and ports that Docker chooses. @param container the owner's name in messages */
+export function fixedPortsOf(service: ComposeService | undefined, container: string): PublishedPort[] {
+  if (service?.network_mode === 'host') return []
+  return (service?.ports ?? [])
+    .map(({ published, protocol = 'tcp', host_ip = '' }) => ({
+      port: Number(published),
+      protocol,
+      address: host_ip,
+      container,
+    }))
+    .filter(({ port }) => port > 0)
+}
+
+/** The first used port that prevents publishing one of the wanted ports. */
+export function clashOf(wanted: readonly PublishedPort[], used: readonly PublishedPort[]): PublishedPort | undefined {
+  return used.find((a) =>
+    wanted.some((b) => a.port === b.port && a.protocol === b.protocol && (covers(a, b) || covers(b, a))),
+  )
+}
+
+const covers = ({ address }: PublishedPort, other: PublishedPort): boolean =>
+  address === '' || address === other.address || address === (other.address.includes(':') ? '::' : '0.0.0.0')

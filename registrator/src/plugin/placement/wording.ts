@@ -1,0 +1,15 @@
+/** Phrases that the reasons, conflicts and warnings of a placement share. */
+import type { Mount } from './project-data.ts'
+
+/** "a, b and c" */
+export const listOf = (names: Iterable<string>): string =>
+  [...new Set(names)].join(', ').replace(/, ([^,]*)$/, ' and $1')
+
+export function describeData({ kind, name }: Mount): string {
+  if (kind === 'volume') return `the volume ${name}`
+  if (kind === 'path') return `the path ${name}`
+  return name === '.' ? 'the project directory' : `the path ./${name}`
+}
+
+export const readOnlyAdvice = (mount: Mount): string =>
+  `If no container writes to ${describeData(mount)}, mount it with :ro.`
