@@ -27,7 +27,7 @@ export function assignHosts(input: PlacementInput, groups: readonly Group[]): As
     const remedies = [...new Set(obstacles.map(({ remedy }) => remedy))].filter(Boolean)
     assignment.conflicts.push({
       services,
-      message: [`Cannot place ${listOf(services)}: ${reasons}.`, ...remedies].join(' '),
+      message: [`Cannot place ${listOf(services)}: ${reasons}.`, ...remedies].join('\n  - '),
     })
   }
   const ranking = rankingOf(input, groups)
@@ -68,7 +68,8 @@ export function assignHosts(input: PlacementInput, groups: readonly Group[]): As
 function rankingOf(input: PlacementInput, groups: readonly Group[]): string[] {
   const free = groups.filter(({ requirements }) => requirements.every(({ kind }) => kind !== 'choice'))
   const scores = input.hosts.map(({ name, usedPorts }) => {
-    const ranOnlyHere = ({ services }: Group) => previousHostsOf(input, services).join() === name
+    const ranOnlyHere = ({ services }: Group) =>
+      services.some((service) => Object.values(input.previous[service] ?? {}).join() === name)
     const fits = ({ services, requirements }: Group) =>
       requirements.every(({ hosts }) => hosts.includes(name)) &&
       services.every((service) => !clashOf(fixedPortsOf(input.project.services[service], service), usedPorts))

@@ -10,7 +10,6 @@ export type Candidates = { hosts: string[] } | { obstacles: Obstacle[] }
 
 export function candidatesOf(input: PlacementInput, group: Group): Candidates {
   const members = input.hosts.map(({ name }) => name)
-  const previous = previousHostsOf(input, group.services)
   const anonymous = group.services.filter((name) => input.anonymousVolumes.includes(name))
   const requirements = [...group.requirements]
   for (const name of anonymous)
@@ -30,7 +29,7 @@ export function candidatesOf(input: PlacementInput, group: Group): Candidates {
     copies,
   )
   if (chosen.length > 0) copies = chosen
-  const used = copies.filter((host) => previousHostsOf(input, owners).includes(host))
+  const used = copies.filter((host) => owners.some((name) => Object.values(input.previous[name] ?? {}).includes(host)))
   if (used.length > 0) copies = used
 
   const lost = [
@@ -49,7 +48,7 @@ export function candidatesOf(input: PlacementInput, group: Group): Candidates {
   if (copies.length === 1 && hosts.includes(copies[0] as string)) return { hosts: copies }
   const remedy =
     'Set the label rollcall.host to the host with the right data.' +
-    (previous.length > 1 ? ' If each host should have separate data, add the label rollcall.data=per-host.' : '')
+    (used.length > 1 ? ' If each host should have separate data, add the label rollcall.data=per-host.' : '')
   return { obstacles: data.filter(({ hosts }) => hosts.length > 1).map(({ reason }) => ({ reason, remedy })) }
 }
 

@@ -37,7 +37,8 @@ export function requirementsOf(
   const labelled = labelledHostsOf(service)
   if (labelled.length > 0) {
     const hosts = hostsWhere((host) => labelled.includes(host.name))
-    const remedy = hosts.length > 0 ? 'Change the label.' : `Use one of the hosts ${listOf(hostsWhere(() => true))}.`
+    const remedy =
+      hosts.length > 0 ? 'Change the label rollcall.host.' : `Use one of the hosts ${listOf(hostsWhere(() => true))}.`
     add('choice', hosts, `the label rollcall.host of ${name} is ${labelled.join(',')}`, remedy)
   }
   for (const constraint of service.deploy?.placement?.constraints ?? []) {

@@ -1,0 +1,7 @@
+unsupportedKeys names each key and its alternative:
+  - - "services.app.deploy.mode: global is not supported. Set deploy.replicas to the number of hosts, and deploy.placement.max_replicas_per_node to 1."
+    - 'services.app.deploy.placement.constraints: "node.id == 1" is not supported. Compare node.hostname, node.platform.arch, node.platform.os, node.labels.NAME or engine.labels.NAME with == or !=.'
+    - 'services.app.deploy.placement.constraints: "node.hostname = a" is not supported. Compare node.hostname, node.platform.arch, node.platform.os, node.labels.NAME or engine.labels.NAME with == or !=.'
+    - "services.app.volumes: type cluster is not supported. Use a named volume or a bind mount."
+    - services.app.models is not supported. Run the model server as a service.
+    - secrets.token.external is not supported. Use file or environment.

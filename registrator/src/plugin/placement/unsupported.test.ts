@@ -1,0 +1,22 @@
+import assert from 'node:assert/strict'
+import { matchSnapshot } from '../../../../test/snapshot.ts'
+import { unsupportedKeys } from './unsupported.ts'
+
+describe('unsupportedKeys', () => {
+  const secrets = { token: { external: true } }
+
+  it('names each key and its alternative', () => {
+    const app = {
+      deploy: { mode: 'global', placement: { constraints: ['node.id == 1', 'node.hostname = a'] } },
+      volumes: [{ type: 'cluster', source: 'disk', target: '/mnt' }],
+      secrets: [{ source: 'token' }],
+      models: { chat: null },
+    }
+    matchSnapshot(unsupportedKeys({ name: 'shop', services: { app }, secrets }))
+  })
+
+  it('accepts what Compose ignores on a single host', () => {
+    const deploy = { update_config: {}, placement: { constraints: ['node.role == manager'], preferences: [{}] } }
+    assert.deepEqual(unsupportedKeys({ name: 'shop', services: { app: { deploy } }, secrets }), [])
+  })
+})
