@@ -1,0 +1,112 @@
+/** Makes Docker find the plugin, and creates the context `rollcall`. Where systemd runs, systemd starts the context's proxy on demand. */
+import { execFile } from 'node:child_process'
+import { createHash } from 'node:crypto'
+import { existsSync, lstatSync, mkdirSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { homedir } from 'node:os'
+import { join } from 'node:path'
+import { promisify } from 'node:util'
+import { messageOf } from '../errors.ts'
+import { dockerDirectory, pluginDirectory } from './settings.ts'
+
+const run = (environment: NodeJS.ProcessEnv, file: string, ...args: string[]) =>
+  promisify(execFile)(file, args, { env: environment, timeout: 20_000 })
+
+const succeeds = (result: Promise<unknown>): Promise<boolean> =>
+  result.then(
+    () => true,
+    () => false,
+  )
+
+export const contextSocket = (environment: NodeJS.ProcessEnv): string =>
+  join(pluginDirectory(environment), 'docker.sock')
+
+/** The executable file that started this plugin. Launchers name themselves, because their paths outlast upgrades. */
+const ownFile = (environment: NodeJS.ProcessEnv): string => environment.ROLLCALL_PLUGIN || (process.argv[1] as string)
+
+/** A link to the ssh agent that `connect` used. A service of systemd does not inherit SSH_AUTH_SOCK from the user's shell. */
+export const sshAgentLink = (environment: NodeJS.ProcessEnv): string => join(pluginDirectory(environment), 'ssh-agent')
+
+/** Docker does not search PATH for plugins, which is where npm puts its commands. */
+export async function linkPlugin(environment: NodeJS.ProcessEnv): Promise<void> {
+  if (await succeeds(run(environment, 'docker', 'rollcall', 'version'))) return
+  const directory = join(dockerDirectory(environment), 'cli-plugins')
+  const link = join(directory, 'docker-rollcall')
+  mkdirSync(directory, { recursive: true })
+  if (lstatSync(link, { throwIfNoEntry: false })?.isSymbolicLink()) rmSync(link)
+  if (existsSync(link)) return
+  symlinkSync(realpathSync(ownFile(environment)), link)
+  console.log(`Installed the plugin as ${link}`)
+}
+
+/** Returns what to tell the user. The plugin works without the context, so a failure is only a message. */
+export async function createContext(environment: NodeJS.ProcessEnv): Promise<string> {
+  const socket = contextSocket(environment)
+  const options = [
+    'rollcall',
+    '--description',
+    'All hosts of the Rollcall cluster',
+    '--docker',
+    `host=unix://${socket}`,
+  ]
+  try {
+    const exists = await succeeds(run(environment, 'docker', 'context', 'inspect', 'rollcall'))
+    await run(environment, 'docker', 'context', exists ? 'update' : 'create', ...options)
+  } catch (error) {
+    return `Warning: cannot create the context "rollcall": ${messageOf(error).trim().split('\n').at(-1)}`
+  }
+  const use = 'docker context use rollcall'
+  return (await activateSocket(environment).catch(() => false))
+    ? `To use plain docker compose on all hosts, run: ${use}`
+    : `To use plain docker compose on all hosts, keep "docker rollcall serve" running, and run: ${use}`
+}
+
+async function activateSocket(environment: NodeJS.ProcessEnv): Promise<boolean> {
+  const isRoot = process.getuid?.() === 0
+  const systemctl = (...args: string[]) => run(environment, 'systemctl', isRoot ? '--system' : '--user', ...args)
+  await systemctl('show-environment')
+  const home = environment.HOME || homedir()
+  const directory = isRoot
+    ? '/etc/systemd/system'
+    : join(environment.XDG_CONFIG_HOME || join(home, '.config'), 'systemd/user')
+  // Each configuration directory has its own cluster, and so its own units.
+  const configuration = dockerDirectory(environment)
+  const hash = createHash('sha256').update(configuration).digest('hex').slice(0, 8)
+  const name = `docker-rollcall${configuration === join(home, '.docker') ? '' : `-${hash}`}`
+  mkdirSync(directory, { recursive: true })
+  for (const [type, text] of Object.entries(systemdUnits(environment)))
+    writeFileSync(join(directory, `${name}.${type}`), text)
+  rmSync(sshAgentLink(environment), { force: true })
+  if (environment.SSH_AUTH_SOCK) symlinkSync(environment.SSH_AUTH_SOCK, sshAgentLink(environment))
+  await systemctl('daemon-reload')
+  await systemctl('enable', `${name}.socket`)
+  // A running proxy has the former settings.
+  await systemctl('stop', `${name}.service`)
+  await systemctl('restart', `${name}.socket`)
+  return true
+}
+
+export function systemdUnits(environment: NodeJS.ProcessEnv): { socket: string; service: string } {
+  const escaped = (text: string) => text.replaceAll('%', '%%')
+  const quoted = (text: string) => escaped(JSON.stringify(text))
+  const { PATH, HOME } = environment
+  const variables = Object.entries({ PATH, HOME, DOCKER_CONFIG: dockerDirectory(environment) })
+  const unit = '# Written by "docker rollcall connect".\n[Unit]\nDescription=Docker context "rollcall"\n'
+  return {
+    socket: `${unit}
+[Socket]
+ListenStream=${escaped(contextSocket(environment))}
+SocketMode=0600
+DirectoryMode=0700
+
+[Install]
+WantedBy=sockets.target
+`,
+    service: `${unit}
+[Service]
+ExecStart=${[ownFile(environment), 'rollcall', 'serve'].map((word) => quoted(word).replaceAll('$', '$$$$')).join(' ')}
+Environment=${variables.flatMap(([name, value]) => (value ? quoted(`${name}=${value}`) : [])).join(' ')}
+# The proxy needs its ssh processes to release its locks.
+KillMode=mixed
+`,
+  }
+}

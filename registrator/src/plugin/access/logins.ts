@@ -1,0 +1,39 @@
+/** The logins of one command: one for each URL. */
+import { Engine } from '../engines/engine.ts'
+import { accessTo, type HostAccess } from './host-access.ts'
+
+export class Logins {
+  readonly #accesses = new Map<string, HostAccess>()
+  /** The logins that have not had their turn to prompt. */
+  readonly #firstAttempts: Promise<HostAccess>[] = []
+  readonly #mayPrompt: boolean
+
+  constructor(mayPrompt: boolean) {
+    this.#mayPrompt = mayPrompt
+  }
+
+  /** Starts the login in the background. */
+  to(url: string): HostAccess {
+    const known = this.#accesses.get(url)
+    if (known) return known
+    const access = accessTo(url)
+    this.#accesses.set(url, access)
+    const done = () => access
+    this.#firstAttempts.push(access.login().then(done, done))
+    return access
+  }
+
+  engine(name: string, url: string): Engine {
+    return new Engine(name, this.to(url).docker)
+  }
+
+  /** On a terminal, lets the refused logins prompt, one after the other. */
+  async prompt(): Promise<void> {
+    if (!this.#mayPrompt) return
+    for (const attempt of this.#firstAttempts.splice(0)) await (await attempt).prompt().catch(() => {})
+  }
+
+  close(): void {
+    for (const access of this.#accesses.values()) access.close()
+  }
+}

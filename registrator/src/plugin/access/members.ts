@@ -1,0 +1,46 @@
+/** Reads the members of the cluster. Needs no quorum. */
+import { type CheckShape, type Client, UnexpectedAnswer, Unreachable } from 'registry/client'
+import { messageOf, PluginError } from '../errors.ts'
+import { tokenAdvice } from './deploy-token.ts'
+
+export interface Member {
+  name: string
+  address: string
+}
+
+const left = 3
+
+/** Gossip forgets a failed member when agents restart, and the catalog lacks a member that joined without a leader, so both count. */
+export async function readMembers(registry: Client): Promise<Member[]> {
+  try {
+    const [{ value: gossip }, catalog] = await Promise.all([registry.agent.members(), catalogMembers(registry)])
+    const members = new Map(catalog.map((member) => [member.name, member]))
+    for (const { Name: name, Addr: address, Status } of gossip) {
+      if (Status === left) members.delete(name)
+      else members.set(name, { name, address })
+    }
+    // An agent always lists itself, unless the token may not see it.
+    if (gossip.length === 0) throw new UnexpectedAnswer(403, 'the token may not read nodes')
+    return [...members.values()].sort((a, b) => a.name.localeCompare(b.name))
+  } catch (error) {
+    if (error instanceof UnexpectedAnswer && error.status === 403)
+      throw new PluginError(403, `cannot read the list of hosts: ${error.text.trim()}. ${tokenAdvice}`)
+    if (!(error instanceof Unreachable || error instanceof UnexpectedAnswer)) throw error
+    throw new PluginError(
+      503,
+      `cannot read the list of hosts: ${messageOf(error).replace(/^http:\/\/registry.*?: /, '')}`,
+    )
+  }
+}
+
+/** External nodes have no check `serfHealth`. */
+async function catalogMembers(registry: Client): Promise<Member[]> {
+  const stale = { stale: true }
+  const [{ value: nodes }, checks] = await Promise.all([
+    registry.catalog.nodes(stale),
+    registry.read('/v1/health/state/any', {}, { ...stale, filter: 'CheckID == "serfHealth"' }),
+  ])
+  if (checks.status !== 200) throw new UnexpectedAnswer(checks.status, checks.text)
+  const agents = new Set(JSON.parse(checks.text).map(({ Node }: CheckShape) => Node))
+  return nodes.filter(({ Node }) => agents.has(Node)).map(({ Node, Address }) => ({ name: Node, address: Address }))
+}

@@ -1,0 +1,72 @@
+/** What `connect` saves below Docker's configuration directory, and the NAME=URL pairs with which the user says how to reach hosts. */
+import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
+import { homedir } from 'node:os'
+import { join, resolve } from 'node:path'
+import { messageOf, PluginError } from '../errors.ts'
+
+export interface KnownHost {
+  name: string
+  /** `unix://…`, `ssh://…`, or `none` for an agent without Docker. */
+  url: string
+  /** The member's address when the plugin chose the URL. Absent if the user chose the URL. */
+  memberAddress?: string
+  /** The address that ssh connects to. */
+  publicAddress?: string
+}
+
+export interface Settings {
+  /** The URL of the host that the user connected to. */
+  entry: string
+  /** The ssh URL that the user gave for this very machine. Logins to new hosts imitate this URL, or else `entry`. */
+  template?: string
+  /** The first host is the one that the user connected to. */
+  hosts: KnownHost[]
+  token?: string
+}
+
+export const dockerDirectory = (environment: NodeJS.ProcessEnv): string =>
+  resolve(environment.DOCKER_CONFIG || join(environment.HOME || homedir(), '.docker'))
+
+export const pluginDirectory = (environment: NodeJS.ProcessEnv): string =>
+  join(dockerDirectory(environment), 'rollcall')
+
+const settingsFile = (environment: NodeJS.ProcessEnv): string => join(pluginDirectory(environment), 'settings.json')
+
+export function readSettings(environment: NodeJS.ProcessEnv): Settings | undefined {
+  const file = settingsFile(environment)
+  try {
+    const settings: Settings = JSON.parse(readFileSync(file, 'utf8'))
+    for (const url of [settings.entry, ...settings.hosts.map((host) => host.url)]) engineUrl(url)
+    return settings
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined
+    throw new PluginError(500, `cannot read ${file}: ${messageOf(error)}. Run "docker rollcall connect" again`)
+  }
+}
+
+export function writeSettings(environment: NodeJS.ProcessEnv, settings: Settings): void {
+  const file = settingsFile(environment)
+  mkdirSync(pluginDirectory(environment), { recursive: true, mode: 0o700 })
+  writeFileSync(`${file}.${process.pid}`, `${JSON.stringify(settings, null, 2)}\n`, { mode: 0o600 })
+  renameSync(`${file}.${process.pid}`, file)
+}
+
+/** Also accepts `[USER@]HOST`. Rejects everything that ssh or a remote shell could take for more than a name. */
+export function engineUrl(text: string): string {
+  const url = text === 'none' || text.includes('://') ? text : `ssh://${text}`
+  if (/^(none|unix:\/\/\/.+|ssh:\/\/(\w[\w.@-]*@)?(\w[\w.-]*|\[[\da-f:.]+\])(:\d+)?(\/[\w./-]*)?)$/i.test(url))
+    return url
+  throw new PluginError(400, `expected [USER@]HOST, ssh://[USER@]HOST[:PORT], unix:///PATH or none, received "${text}"`)
+}
+
+export function parseHosts(pairs: readonly string[]): KnownHost[] {
+  const hosts = pairs.map((pair) => {
+    const [, name, url] = /^([^=]+)=(.+)$/.exec(pair.trim()) ?? []
+    if (!name || !url)
+      throw new PluginError(400, `expected NAME=URL, such as host1=ssh://root@host1, received "${pair}"`)
+    return { name, url: engineUrl(url) }
+  })
+  const repeated = hosts.find((host) => hosts.find(({ name }) => name === host.name) !== host)
+  if (repeated) throw new PluginError(400, `expected one URL for each host, received several for ${repeated.name}`)
+  return hosts
+}

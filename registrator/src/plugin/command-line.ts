@@ -1,0 +1,79 @@
+/** Parses the plugin's arguments, and has its help. */
+import { PluginError } from './errors.ts'
+
+export const summary = 'Run Compose projects across the hosts of a Rollcall cluster'
+
+const commands = {
+  connect: [
+    '[--no-context] [[USER@]HOST] [NAME=URL...]',
+    'Connect to a cluster through any of its hosts',
+    `Logs in to every host with ssh, saves the settings, and creates the context "rollcall".
+Without a host, checks the saved cluster again, or connects to the cluster of this host.
+NAME=URL sets how to reach a member: [USER@]HOST, ssh://[USER@]HOST[:PORT], unix:///PATH,
+or none if the member has no Docker.`,
+  ],
+  compose: ['ARGS...', 'Run Docker Compose on all hosts'],
+  plan: ['[COMPOSE OPTIONS]', 'Show where each service would run, and why'],
+  forget: ['PROJECT [SERVICE...]', 'Give up the recorded hosts and data of services'],
+  serve: ['', 'Serve the context "rollcall" in the foreground'],
+  version: ['', 'Show the version'],
+}
+
+export type Command = keyof typeof commands
+
+export interface CommandLine {
+  command: Command | 'docker-cli-plugin-metadata' | undefined
+  args: string[]
+  help: boolean
+  /** Docker's option `--config`. */
+  config: string | undefined
+}
+
+/** Exits with status 2. */
+export class UsageError extends PluginError {
+  readonly isUsageError = true
+
+  constructor(message: string) {
+    super(400, `${message}. See "docker rollcall --help"`)
+  }
+}
+
+const isHelp = (word = ''): boolean => /^(-h|--help|help)$/.test(word)
+
+export function parseCommandLine(words: readonly string[]): CommandLine {
+  const rest = [...words]
+  let config: string | undefined
+  while (rest[0]?.startsWith('-') && !isHelp(rest[0]) && rest[0] !== '--version') {
+    const [, option = '', inline] = /^(--[^=]*|-.?)=?(.+)?$/s.exec(rest.shift() ?? '') ?? []
+    const hasValue = /^(-[cHl]|--(config|context|host|log-level|tls(cacert|cert|key)))$/.test(option)
+    if (!hasValue && !/^(-D|--debug|--tls|--tlsverify)$/.test(option))
+      throw new UsageError(`unknown option "${option}"`)
+    const value = hasValue ? (inline ?? rest.shift()) : undefined
+    if (option === '--config') config = value
+  }
+  let help = false
+  while (rest[0] === 'rollcall' || isHelp(rest[0])) help = rest.shift() !== 'rollcall' || help
+  const [word, ...args] = rest
+  const command = (word === '--version' ? 'version' : word) as CommandLine['command']
+  if (command === undefined) return { command, args, help: true, config }
+  if (command !== 'docker-cli-plugin-metadata' && !Object.hasOwn(commands, command))
+    throw new UsageError(`unknown command "${command}"`)
+  // Compose has its own help.
+  help ||= command !== 'compose' && args.some((each) => each === '-h' || each === '--help')
+  if (!help && (command === 'serve' || command === 'version') && args.length > 0)
+    throw new UsageError(`${command} takes no arguments`)
+  if (!help && command === 'forget' && args.length === 0) throw new UsageError('forget requires a project')
+  return { command, args, help, config }
+}
+
+export function usageOf(command: CommandLine['command']): string {
+  const [args, ...paragraphs] = commands[command as Command] ?? [
+    'COMMAND',
+    summary,
+    `Commands:\n${Object.entries(commands)
+      .map(([name, [, text]]) => `  ${name.padEnd(10)}${text}`)
+      .join('\n')}`,
+    'Run "docker rollcall COMMAND --help" for more information on a command.',
+  ]
+  return [['Usage:  docker rollcall', command, args].filter(Boolean).join(' '), ...paragraphs].join('\n\n')
+}

@@ -1,0 +1,39 @@
+#!/usr/bin/env node
+/** The Docker CLI plugin `docker-rollcall`. Docker calls it with its own options and the word `rollcall`; it also runs without both. */
+import { rollcallVersion } from 'registry/versions'
+import { parseCommandLine, summary, usageOf } from './command-line.ts'
+import { PluginError } from './errors.ts'
+
+async function run(args: string[]): Promise<number> {
+  const line = parseCommandLine(args)
+  const print = (text: string) => {
+    console.log(text)
+    return 0
+  }
+  if (line.config) process.env.DOCKER_CONFIG = line.config
+  if (line.help || !line.command) return print(usageOf(line.command))
+  // Docker asks every plugin for its metadata, so the commands load on demand.
+  switch (line.command) {
+    case 'docker-cli-plugin-metadata':
+      return print(
+        JSON.stringify({
+          SchemaVersion: '0.1.0',
+          Vendor: 'Rollcall',
+          Version: rollcallVersion,
+          ShortDescription: summary,
+        }),
+      )
+    case 'version':
+      return print(rollcallVersion)
+    default:
+      return (await import('./run-command.ts')).runCommand(line.command, line.args)
+  }
+}
+
+run(process.argv.slice(2))
+  .catch((error) => {
+    console.error(error instanceof PluginError ? `docker rollcall: ${error.message}` : error)
+    return error?.isUsageError ? 2 : 1
+  })
+  // On macOS, output to a pipe is asynchronous.
+  .then((status) => process.stdout.write('', () => process.exit(status)))
