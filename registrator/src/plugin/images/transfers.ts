@@ -1,0 +1,74 @@
+/** The two ways in which an image reaches a host: a pull, and a copy from another host. */
+import type { IncomingMessage } from 'node:http'
+import { Transform } from 'node:stream'
+import type { Host } from '../engines/hosts.ts'
+import { HostUnreachable, PluginError } from '../errors.ts'
+import { parseImageName } from './image-name.ts'
+
+export interface ProgressMessage {
+  id?: string
+  error?: string
+  errorDetail?: { message?: string }
+}
+
+export function startPull({ engine }: Host, query: string, auth: string | undefined): Promise<IncomingMessage> {
+  return engine.stream({
+    method: 'POST',
+    path: `/images/create${query}`,
+    headers: auth ? { 'x-registry-auth': auth } : {},
+  })
+}
+
+/** Also records the time, if the image has this name already. */
+export async function tag({ engine }: Host, image: string, name: string): Promise<void> {
+  const { repository, version } = parseImageName(name)
+  await engine.call('POST', `/images/${image}/tag?${new URLSearchParams({ repo: repository, tag: version })}`)
+}
+
+/** Streams the image's archive through this process, at the speed of the slower host. */
+export async function copy(from: Host, to: Host, name: string, advance: (bytes: number) => void): Promise<void> {
+  const archive = await from.engine.stream({ method: 'GET', path: `/images/${name}/get` })
+  const body = new Transform({
+    transform(chunk: Buffer, _encoding, done) {
+      advance(chunk.length)
+      done(null, chunk)
+    },
+  })
+  let sourceFailure: HostUnreachable | undefined
+  archive.pipe(body)
+  archive.on('error', (error) => {
+    sourceFailure = new HostUnreachable(from.name, error)
+    body.destroy(error)
+  })
+  try {
+    const headers = { 'content-type': 'application/x-tar' }
+    await untilComplete(to, await to.engine.stream({ method: 'POST', path: '/images/load?quiet=1', headers, body }))
+  } catch (error) {
+    throw sourceFailure ?? error
+  } finally {
+    archive.destroy()
+  }
+}
+
+/** An engine that has sent status 200 reports a failure as a message. */
+export async function untilComplete(host: Host, response: IncomingMessage): Promise<void> {
+  for await (const message of messagesOf(host, response)) {
+    const failure = failureIn(message)
+    if (failure) throw new PluginError(500, `${host.name}: ${failure}`)
+  }
+}
+
+export const failureIn = ({ error, errorDetail }: ProgressMessage): string | undefined => errorDetail?.message ?? error
+
+export async function* messagesOf(host: Host, response: IncomingMessage): AsyncIterable<ProgressMessage> {
+  let rest = ''
+  try {
+    for await (const chunk of response.setEncoding('utf8')) {
+      const lines = `${rest}${chunk}`.split('\n')
+      rest = lines.pop() ?? ''
+      for (const line of lines) if (line.startsWith('{')) yield JSON.parse(line)
+    }
+  } catch (error) {
+    throw new HostUnreachable(host.name, error)
+  }
+}
