@@ -4,7 +4,9 @@ import { Logins } from './access/logins.ts'
 import { openCluster } from './access/open-cluster.ts'
 import { registryThrough } from './access/registry-client.ts'
 import { serve } from './access/serve.ts'
-import * as projectCommands from './commands/project-commands.ts'
+import { compose, needsCluster } from './commands/compose.ts'
+import { forget } from './commands/forget.ts'
+import { plan } from './commands/plan.ts'
 import { Hosts } from './engines/hosts.ts'
 
 export async function runCommand(
@@ -12,7 +14,6 @@ export async function runCommand(
   args: string[],
 ): Promise<number> {
   const { env } = process
-  const { compose, plan, forget, needsCluster } = { needsCluster: (_args: string[]) => true, ...projectCommands }
   // ssh prompts on the terminal, whatever standard input is.
   const logins = new Logins(process.stderr.isTTY)
   if (command === 'connect') return connect(env, logins, args)

@@ -1,5 +1,5 @@
 /** Reads from Compose's command line what the command will change. Compose itself validates the words. Pure. */
-import type { ComposeProject } from '../placement/compose-project.ts'
+import type { ComposeProject, ComposeService } from '../placement/compose-project.ts'
 
 export interface ComposeArguments {
   /** The options before the command that select the project, ready for `docker compose config`. */
@@ -14,7 +14,15 @@ export interface ComposeArguments {
 
 const globalNames: Record<string, string> = { f: 'file', p: 'project-name', h: 'help' }
 const commandNames: Record<string, string> = { d: 'detach', t: 'timeout', s: 'signal', h: 'help' }
-const runNames: Record<string, string> = { d: 'detach', e: 'env', l: 'label', p: 'publish', u: 'user', v: 'volume', w: 'workdir' }
+const runNames: Record<string, string> = {
+  d: 'detach',
+  e: 'env',
+  l: 'label',
+  p: 'publish',
+  u: 'user',
+  v: 'volume',
+  w: 'workdir',
+}
 const projectOptionNames = ['file', 'project-name', 'project-directory', 'env-file', 'profile', 'compatibility']
 const optionsWithValue = new Set(
   `file project-name project-directory env-file profile ansi parallel progress
@@ -50,7 +58,11 @@ function shortNames(command: string): Record<string, string> {
 }
 
 /** One word can hold several switches, followed by one option with its value: `-dt5`. */
-function addShortOptions(word: string, names: Record<string, string>, add: (name: string, value: string | undefined) => void): void {
+function addShortOptions(
+  word: string,
+  names: Record<string, string>,
+  add: (name: string, value: string | undefined) => void,
+): void {
   for (let at = 1; at < word.length; at++) {
     const name = names[word.charAt(at)] ?? word.charAt(at)
     const hasValue = optionsWithValue.has(name)
@@ -59,7 +71,8 @@ function addShortOptions(word: string, names: Record<string, string>, add: (name
   }
 }
 
-export const isSet = ({ options }: ComposeArguments, name: string): boolean => /^(true|1|t)$/i.test(options.get(name)?.at(-1) ?? '')
+export const isSet = ({ options }: ComposeArguments, name: string): boolean =>
+  /^(true|1|t)$/i.test(options.get(name)?.at(-1) ?? '')
 
 /** The replica counts that `--scale web=3` or `scale web=3` ask for. */
 export function requestedScales({ command, options, operands }: ComposeArguments): [service: string, count: number][] {
@@ -70,15 +83,23 @@ export function requestedScales({ command, options, operands }: ComposeArguments
 }
 
 /** The services that the command may change. @param profiles the profiles that the environment enables */
-export function affectedServices(parsed: ComposeArguments, { services }: ComposeProject, profiles: readonly string[]): string[] {
+export function affectedServices(
+  parsed: ComposeArguments,
+  { services }: ComposeProject,
+  profiles: readonly string[],
+): string[] {
   const enabled = parsed.options.get('profile') ?? profiles
-  const isEnabled = ({ profiles = [] }: { profiles?: string[] }): boolean =>
+  const isEnabled = ({ profiles = [] }: ComposeService): boolean =>
     profiles.length === 0 || profiles.some((profile) => enabled.includes(profile) || enabled.includes('*'))
   const named = parsed.operands.map((word) => word.replace(/=.*/, ''))
-  const affected = new Set(named.length > 0 ? named : Object.keys(services).filter((name) => isEnabled(services[name] ?? {})))
-  const startsDependencies = ['up', 'create', 'run', 'start', 'scale', 'watch'].includes(parsed.command) && !isSet(parsed, 'no-deps')
+  const affected = new Set(
+    named.length > 0 ? named : Object.keys(services).filter((name) => isEnabled(services[name] ?? {})),
+  )
+  const startsDependencies =
+    ['up', 'create', 'run', 'start', 'scale', 'watch'].includes(parsed.command) && !isSet(parsed, 'no-deps')
   for (const name of affected) {
-    if (startsDependencies) for (const dependency of Object.keys(services[name]?.depends_on ?? {})) affected.add(dependency)
+    if (startsDependencies)
+      for (const dependency of Object.keys(services[name]?.depends_on ?? {})) affected.add(dependency)
     // `down db` also removes the services that depend on db.
     for (const [other, { depends_on = {} }] of parsed.command === 'down' ? Object.entries(services) : []) {
       if (name in depends_on) affected.add(other)

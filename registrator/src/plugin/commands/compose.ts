@@ -42,7 +42,12 @@ export async function compose(cluster: Cluster, args: string[]): Promise<number>
   }
 }
 
-async function runCommand(context: ProxyContext, args: string[], input: string | undefined, run: RunCompose): Promise<number> {
+async function runCommand(
+  context: ProxyContext,
+  args: string[],
+  input: string | undefined,
+  run: RunCompose,
+): Promise<number> {
   const { deployments } = context
   const parsed = parseComposeArguments(args)
   const creates = creatingCommands.includes(parsed.command)
@@ -75,7 +80,10 @@ async function runCommand(context: ProxyContext, args: string[], input: string |
   return typeof outcome === 'number' ? outcome : run(outcome)
 }
 
-const hostsOf = (placements: Record<string, { replicas: object; host: string }>, services: string[]): Record<string, string[]> =>
+const hostsOf = (
+  placements: Record<string, { replicas: object; host: string }>,
+  services: string[],
+): Record<string, string[]> =>
   Object.fromEntries(
     Object.entries(placements)
       .filter(([name]) => services.includes(name))
@@ -86,14 +94,22 @@ const hostsOf = (placements: Record<string, { replicas: object; host: string }>,
  * Places the services, and brings their built images and files to the hosts before Compose starts to draw its progress.
  * Returns the arguments for Compose, or the exit status of a failed build.
  */
-async function prepare(context: ProxyContext, deployment: Deployment, local: LocalProject, args: string[], run: RunCompose): Promise<string[] | number> {
+async function prepare(
+  context: ProxyContext,
+  deployment: Deployment,
+  local: LocalProject,
+  args: string[],
+  run: RunCompose,
+): Promise<string[] | number> {
   const { project, directory, services } = local
   const hosts = hostsOf(await deployment.place(local, services), services)
   context.deployments.announcement = { ...local, hosts }
   const parsed = parseComposeArguments(args)
   const built = await imagesToBuild(context, local, parsed)
   if (built.size > 0) {
-    const output = ['ansi', 'progress'].flatMap((name) => parsed.options.get(name)?.map((value) => `--${name}=${value}`) ?? [])
+    const output = ['ansi', 'progress'].flatMap(
+      (name) => parsed.options.get(name)?.map((value) => `--${name}=${value}`) ?? [],
+    )
     const status = await run([...parsed.projectOptions, ...output, 'build', ...built.keys()])
     if (status !== 0) return status
   }
@@ -108,14 +124,24 @@ async function prepare(context: ProxyContext, deployment: Deployment, local: Loc
 }
 
 /** The image of each service that Compose would certainly build. Images that Compose builds later are copied when their containers are created. */
-async function imagesToBuild({ images }: ProxyContext, { project, services }: LocalProject, parsed: ComposeArguments): Promise<Map<string, string>> {
+async function imagesToBuild(
+  { images }: ProxyContext,
+  { project, services }: LocalProject,
+  parsed: ComposeArguments,
+): Promise<Map<string, string>> {
   const built = new Map<string, string>()
-  if (parsed.command !== 'up' || ['no-build', 'compatibility', 'quiet-build'].some((name) => isSet(parsed, name)) || process.env.COMPOSE_COMPATIBILITY) return built
+  if (
+    parsed.command !== 'up' ||
+    ['no-build', 'compatibility', 'quiet-build'].some((name) => isSet(parsed, name)) ||
+    process.env.COMPOSE_COMPATIBILITY
+  )
+    return built
   for (const name of services) {
     const { build, image } = project.services[name] ?? {}
     const imageName = image ?? `${project.name}-${name}`
     // With a name in the file, Compose tries to pull a missing image first.
-    const isNeeded = async (): Promise<boolean> => image === undefined && (await images.inspect(imageName)) === undefined
+    const isNeeded = async (): Promise<boolean> =>
+      image === undefined && (await images.inspect(imageName)) === undefined
     if (build !== undefined && (isSet(parsed, 'build') || (await isNeeded()))) built.set(name, imageName)
   }
   return built

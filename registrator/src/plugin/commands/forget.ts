@@ -12,7 +12,8 @@ export async function forget(cluster: Cluster, [project = '', ...named]: string[
   const resources = resourcesOf(cluster)
   const projects = [...(await resources.records.projects()).keys()]
   if (!projects.includes(project)) {
-    const problem = project === '' ? 'expected the name of a project' : `there is no record of a project ${JSON.stringify(project)}`
+    const problem =
+      project === '' ? 'expected the name of a project' : `there is no record of a project ${JSON.stringify(project)}`
     throw new PluginError(400, `${problem}. Recorded projects: ${projects.join(', ') || 'none'}`)
   }
   const deployment = await Deployment.begin(resources, project)
@@ -21,11 +22,15 @@ export async function forget(cluster: Cluster, [project = '', ...named]: string[
     const known = Object.keys(record.services)
     const unknown = named.find((name) => !known.includes(name))
     if (unknown !== undefined) {
-      throw new PluginError(400, `project ${project} has no record of a service ${JSON.stringify(unknown)}. Recorded services: ${known.join(', ')}`)
+      throw new PluginError(
+        400,
+        `project ${project} has no record of a service ${JSON.stringify(unknown)}. Recorded services: ${known.join(', ')}`,
+      )
     }
     for (const name of named.length > 0 ? named : known) {
       const { volumes = [], paths = {} } = record.services[name] ?? {}
-      for (const volume of volumes) await resources.records.changeVolume(volume, (stored) => stored && { ...stored, hosts: {} })
+      for (const volume of volumes)
+        await resources.records.changeVolume(volume, (stored) => stored && { ...stored, hosts: {} })
       // Other services may share the data.
       for (const key of Object.keys(paths)) for (const other of Object.values(record.services)) delete other.paths[key]
       delete record.services[name]
@@ -34,9 +39,13 @@ export async function forget(cluster: Cluster, [project = '', ...named]: string[
     }
     if (Object.keys(record.services).length === 0) record.adoptedDirectories = {}
     await deployment.save()
-    const remaining = deployment.state.containers.filter(({ container }) => !(String(composeIdentity(container.Labels)?.service) in record.services))
+    const remaining = deployment.state.containers.filter(
+      ({ container }) => !(String(composeIdentity(container.Labels)?.service) in record.services),
+    )
     for (const { host, container } of remaining) {
-      cluster.log(`Warning: container ${container.Names[0]?.slice(1)} still exists, and keeps its service on ${host} until you remove it.`)
+      cluster.log(
+        `Warning: container ${container.Names[0]?.slice(1)} still exists, and keeps its service on ${host} until you remove it.`,
+      )
     }
     return 0
   } finally {

@@ -20,11 +20,6 @@ export const readInput = async ({ options }: ComposeArguments): Promise<string |
   options.get('file')?.includes('-') ? text(process.stdin) : undefined
 
 export async function readLocalProject(parsed: ComposeArguments, input: string | undefined): Promise<LocalProject> {
-  const project = await readProject(parsed.projectOptions, input)
-  for (const [name, count] of requestedScales(parsed)) {
-    const service = project.services[name]
-    if (service !== undefined) setReplicaCount(service, count)
-  }
   // Like Compose, keep the symbolic links in the shell's name of the directory.
   const { PWD = '' } = process.env
   const current = existsSync(PWD) && realpathSync(PWD) === process.cwd() ? PWD : process.cwd()
@@ -38,6 +33,11 @@ export async function readLocalProject(parsed: ComposeArguments, input: string |
   const file = files.find((each) => each !== '-')
   const implied = files.length === 0 ? directoryWithFile(current) : file && dirname(file)
   const directory = resolve(current, parsed.options.get('project-directory')?.at(-1) ?? implied ?? '')
+  const project = await readProject(parsed.projectOptions, directory, input)
+  for (const [name, count] of requestedScales(parsed)) {
+    const service = project.services[name]
+    if (service !== undefined) setReplicaCount(service, count)
+  }
   const profiles = variable(directory, 'COMPOSE_PROFILES').split(',')
   return { project, directory, services: affectedServices(parsed, project, profiles) }
 }

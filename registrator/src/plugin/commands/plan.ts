@@ -16,7 +16,9 @@ export async function plan(cluster: Cluster, args: string[]): Promise<number> {
   const local = await readLocalProject(parsed, await readInput(parsed))
   const unknown = parsed.operands.find((name) => !(name in local.project.services))
   if (unknown !== undefined) {
-    cluster.log(`Error: project ${local.project.name} has no service ${JSON.stringify(unknown)}. Its services are ${Object.keys(local.project.services).join(', ')}.`)
+    cluster.log(
+      `Error: project ${local.project.name} has no service ${JSON.stringify(unknown)}. Its services are ${Object.keys(local.project.services).join(', ')}.`,
+    )
     return 2
   }
   const { services, conflicts, warnings } = await planProject(resourcesOf(cluster), local)
@@ -25,8 +27,12 @@ export async function plan(cluster: Cluster, args: string[]): Promise<number> {
   const usedHosts = Object.values(selected(services)).flatMap(({ replicas }) => Object.values(replicas))
   const errors = [
     ...unsupportedKeys({ ...local.project, services: selected(local.project.services) }),
-    ...conflicts.filter((conflict) => conflict.services.some((name) => local.services.includes(name))).map(({ message }) => message),
-    ...cluster.hosts.all.flatMap((host) => (usedHosts.includes(host.name) && cluster.hosts.failureOf(host)?.message) || []),
+    ...conflicts
+      .filter((conflict) => conflict.services.some((name) => local.services.includes(name)))
+      .map(({ message }) => message),
+    ...cluster.hosts.all.flatMap(
+      (host) => (usedHosts.includes(host.name) && cluster.hosts.failureOf(host)?.message) || [],
+    ),
   ]
   console.log(planTable(selected(services)))
   for (const warning of warnings) cluster.log(`Warning: ${warning}`)

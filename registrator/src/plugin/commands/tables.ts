@@ -7,11 +7,20 @@ import type { ServicePlacement } from '../placement/placement.ts'
 import type { HostContainer } from '../projects/observed-record.ts'
 
 /** Well-known ports of other protocols than HTTP. */
-const nonHttpPorts = new Set([21, 22, 25, 53, 143, 389, 465, 587, 993, 1433, 1883, 3306, 4222, 5432, 5672, 6379, 9092, 11211, 26379, 27017])
+const nonHttpPorts = new Set([
+  21, 22, 25, 53, 143, 389, 465, 587, 993, 1433, 1883, 3306, 4222, 5432, 5672, 6379, 9092, 11211, 26379, 27017,
+])
 
 function table(rows: readonly string[][]): string {
   const width = (column: number): number => Math.max(...rows.map((row) => row[column]?.length ?? 0))
-  return rows.map((row) => row.map((cell, column) => cell.padEnd(width(column))).join('   ').trimEnd()).join('\n')
+  return rows
+    .map((row) =>
+      row
+        .map((cell, column) => cell.padEnd(width(column)))
+        .join('   ')
+        .trimEnd(),
+    )
+    .join('\n')
 }
 
 /** Such as "host1 (2), host2". */
@@ -21,7 +30,11 @@ function countedHosts(hosts: readonly string[]): string {
 }
 
 export function planTable(services: Record<string, ServicePlacement>): string {
-  const rows = Object.entries(services).map(([name, { replicas, reason }]) => [name, countedHosts(Object.values(replicas)) || '-', reason])
+  const rows = Object.entries(services).map(([name, { replicas, reason }]) => [
+    name,
+    countedHosts(Object.values(replicas)) || '-',
+    reason,
+  ])
   return table([['SERVICE', 'HOSTS', 'REASON'], ...rows.sort()])
 }
 
@@ -31,9 +44,20 @@ export function runningTable(containers: readonly HostContainer[], hosts: readon
     ({ container }) => composeIdentity(container.Labels)?.service ?? '',
   )
   const rows = [...services].map(([name, members]) => {
-    const urls = members.flatMap(({ host, container }) => urlsOf(container, host, hosts.find((each) => each.name === host)?.address ?? host))
-    const states = new Set(members.map(({ container: { State, Status } }) => (State === 'exited' ? Status.replace(/\).*/, ')').toLowerCase() : State)))
-    return [name, countedHosts(members.map(({ host }) => host)), [...states].join(', '), [...new Set(urls)].sort().join(', ')]
+    const urls = members.flatMap(({ host, container }) =>
+      urlsOf(container, host, hosts.find((each) => each.name === host)?.address ?? host),
+    )
+    const states = new Set(
+      members.map(({ container: { State, Status } }) =>
+        State === 'exited' ? Status.replace(/\).*/, ')').toLowerCase() : State,
+      ),
+    )
+    return [
+      name,
+      countedHosts(members.map(({ host }) => host)),
+      [...states].join(', '),
+      [...new Set(urls)].sort().join(', '),
+    ]
   })
   return table([['SERVICE', 'HOSTS', 'STATE', 'URLS'], ...rows.sort()])
 }

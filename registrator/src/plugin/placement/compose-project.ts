@@ -16,6 +16,7 @@ export interface ComposeService {
   build?: object
   platform?: string
   container_name?: string
+  profiles?: string[]
   labels?: Record<string, string>
   scale?: number
   deploy?: {

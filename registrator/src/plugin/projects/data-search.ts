@@ -39,7 +39,9 @@ export async function searchData(
     hasVolumes ? resources.records.volumes('consistent') : new Map<string, VolumeRecord>(),
   ])
   const search = new DataSearch(resources, project, reachable)
-  return Promise.all(items.map((item) => (item.kind === 'volume' ? search.volume(item, volumes.get(item.name)) : search.path(item))))
+  return Promise.all(
+    items.map((item) => (item.kind === 'volume' ? search.volume(item, volumes.get(item.name)) : search.path(item))),
+  )
 }
 
 class DataSearch {
@@ -100,7 +102,8 @@ class DataSearch {
       const hasChosenDirectory = Object.values(record.services).some(({ paths }) =>
         Object.entries(paths).some(([key, hosts]) => key.startsWith('project:') && hosts.includes(host.name)),
       )
-      const inPlace = item.kind === 'project' && !hasChosenDirectory ? [posix.join(directory, item.name), directory] : []
+      const inPlace =
+        item.kind === 'project' && !hasChosenDirectory ? [posix.join(directory, item.name), directory] : []
       const paths = [this.#pathOn(host, item), ...inPlace]
       const [usual, samePath, sameDirectory] = await Promise.all(paths.map((path) => this.#examine(host, path)))
       const isLocal = sameDirectory?.isLocal === true
@@ -119,7 +122,10 @@ class DataSearch {
     const failure = hosts.all.map((host) => hosts.failureOf(host)).find(Boolean)
     if (failure === undefined) return location
     const advice = `Try again when ${failure.host} is back, or remove ${failure.host} from the cluster.`
-    return { ...location, fault: `cannot tell whether ${failure.host} holds ${subject}, because ${failure.message}. ${advice}` }
+    return {
+      ...location,
+      fault: `cannot tell whether ${failure.host} holds ${subject}, because ${failure.message}. ${advice}`,
+    }
   }
 
   #missing({ services }: DataItem, subject: string, host: Host): string {

@@ -12,7 +12,7 @@ import { unsupportedKeys } from '../placement/unsupported.ts'
 import { namedVolumesOf, union } from './observed-record.ts'
 import { lockProject, type ProjectLock } from './project-lock.ts'
 import { type ProjectModel, ProjectPlanner } from './project-planner.ts'
-import { observeProject, refreshProject, type ProjectState } from './project-state.ts'
+import { observeProject, type ProjectState, refreshProject } from './project-state.ts'
 import { emptyProjectRecord, type ProjectRecord } from './records.ts'
 import type { Resources } from './resources.ts'
 import { Turns } from './turns.ts'
@@ -42,7 +42,9 @@ export class Deployment {
   static async begin(resources: Resources, name: string): Promise<Deployment> {
     for (const host of await resources.hosts.reachable()) {
       if (await resources.inventory.isOwn(host, { Labels: { [projectLabel]: name } })) {
-        throw new Refusal(`Rollcall itself runs as project ${name} on ${host.name}. Choose another project name with -p.`)
+        throw new Refusal(
+          `Rollcall itself runs as project ${name} on ${host.name}. Choose another project name with -p.`,
+        )
       }
     }
     const lock = name === '' ? undefined : await lockProject(resources, name)
@@ -110,7 +112,9 @@ export class Deployment {
       const unsupported = unsupportedKeys({ ...model.project, services: Object.fromEntries(selected) })
       if (unsupported.length > 0) throw new Refusal(unsupported.join('\n'))
       const placement = await this.planner.place(model)
-      const conflicts = placement.conflicts.filter((conflict) => conflict.services.some((name) => services.includes(name)))
+      const conflicts = placement.conflicts.filter((conflict) =>
+        conflict.services.some((name) => services.includes(name)),
+      )
       if (conflicts.length > 0) throw new Refusal(conflicts.map(({ message }) => message).join('\n'))
       for (const name of services) {
         for (const host of Object.values(placement.services[name]?.replicas ?? {})) this.reachableHost(host, name)
@@ -180,12 +184,16 @@ export class Deployment {
   }
 
   #mountsInUse(host: Host): ProjectMount[] {
-    return this.state.containers.flatMap((each) => (each.host === host.name ? mountsInLabels(each.container.Labels) : []))
+    return this.state.containers.flatMap((each) =>
+      each.host === host.name ? mountsInLabels(each.container.Labels) : [],
+    )
   }
 
   async #adoptVolumes(): Promise<void> {
     const { hosts, records, volumes } = this.#resources
-    const mounted = this.state.containers.flatMap(({ host, container }) => namedVolumesOf(container).map((name) => ({ host, name })))
+    const mounted = this.state.containers.flatMap(({ host, container }) =>
+      namedVolumesOf(container).map((name) => ({ host, name })),
+    )
     if (mounted.length === 0) return
     const recorded = await records.volumes('consistent')
     for (const { host, name } of mounted) {

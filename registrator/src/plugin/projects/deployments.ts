@@ -44,7 +44,11 @@ export class Deployments {
   async change<T>(project: string, work: (deployment: Deployment) => Promise<T>): Promise<T> {
     const begin = (): Promise<Deployment> => Deployment.begin(this.#resources, project)
     if (project === '') return work(await begin())
-    const open: OpenDeployment = this.#open.get(project) ?? { deployment: this.#turns.take(project, begin), models: new Map(), pendingChanges: 0 }
+    const open: OpenDeployment = this.#open.get(project) ?? {
+      deployment: this.#turns.take(project, begin),
+      models: new Map(),
+      pendingChanges: 0,
+    }
     this.#open.set(project, open)
     clearTimeout(open.timer)
     open.pendingChanges++
@@ -73,15 +77,26 @@ export class Deployments {
     const { project, directory, files, environmentFiles } = identity
     const { announcement } = this
     if (announcement?.project.name === project) return Promise.resolve({ project: announcement.project, directory })
-    const key = JSON.stringify([...files, ...environmentFiles, `${directory}/.env`].map((file) => [file, modificationTime(file)]))
+    const key = JSON.stringify(
+      [...files, ...environmentFiles, `${directory}/.env`].map((file) => [file, modificationTime(file)]),
+    )
     const models = this.#open.get(project)?.models
-    const options = ['-p', project, '--project-directory', directory, ...files.flatMap((file) => ['-f', file]), ...environmentFiles.flatMap((file) => ['--env-file', file])]
+    const options = [
+      '-p',
+      project,
+      '--project-directory',
+      directory,
+      ...files.flatMap((file) => ['-f', file]),
+      ...environmentFiles.flatMap((file) => ['--env-file', file]),
+    ]
     const model =
       models?.get(key) ??
-      readProject(options).then(
+      readProject(options, directory).then(
         (read) => ({ project: read, directory }),
         (error) => {
-          this.#resources.log(`Warning: cannot read project ${project}, so its containers are placed one by one: ${messageOf(error)}`)
+          this.#resources.log(
+            `Warning: cannot read project ${project}, so its containers are placed one by one: ${messageOf(error)}`,
+          )
           return undefined
         },
       )
@@ -95,6 +110,11 @@ export class Deployments {
     return files.length > 0 && files.every((file) => modificationTime(file) !== undefined) ? directory : undefined
   }
 
+  /** A client that connects may be the next command, for which earlier plans and copies are outdated. */
+  endIdle(): void {
+    for (const [project, { pendingChanges }] of this.#open) if (pendingChanges === 0) void this.#end(project)
+  }
+
   async close(): Promise<void> {
     await Promise.all([...this.#open.keys()].map((project) => this.#end(project)))
     await Promise.all(this.#endings)
@@ -105,7 +125,12 @@ export class Deployments {
     if (open === undefined) return
     clearTimeout(open.timer)
     this.#open.delete(project)
-    const ending = this.#turns.take(project, () => open.deployment.then((deployment) => deployment.end(), () => {}))
+    const ending = this.#turns.take(project, () =>
+      open.deployment.then(
+        (deployment) => deployment.end(),
+        () => {},
+      ),
+    )
     this.#endings.add(ending)
     await ending
     this.#endings.delete(ending)

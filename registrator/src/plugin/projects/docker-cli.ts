@@ -2,21 +2,28 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { constants } from 'node:os'
+import { relative } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { PluginError } from '../errors.ts'
 import type { ComposeProject } from '../placement/compose-project.ts'
+import { parentPathsOf } from '../placement/project-data.ts'
 
 /** Docker tells its plugins how it was called. */
 const docker = (): string => process.env.DOCKER_CLI_PLUGIN_ORIGINAL_CLI_COMMAND || 'docker'
 
 /** The environment without the variables that select an engine, or that Docker set for this plugin. */
 function environmentFor(socket: string): NodeJS.ProcessEnv {
-  const kept = Object.entries(process.env).filter(([name]) => !/^DOCKER_(CONTEXT|TLS|CERT_PATH|CLI_PLUGIN_(SOCKET|ORIGINAL))/.test(name))
+  const kept = Object.entries(process.env).filter(
+    ([name]) => !/^DOCKER_(CONTEXT|TLS|CERT_PATH|CLI_PLUGIN_(SOCKET|ORIGINAL))/.test(name),
+  )
   return { ...Object.fromEntries(kept), DOCKER_HOST: `unix://${socket}` }
 }
 
 const cannotRun = (error: Error): never => {
-  throw new PluginError(500, `cannot run ${docker()}: ${error.message}. Install Docker's command line and its Compose plugin.`)
+  throw new PluginError(
+    500,
+    `cannot run ${docker()}: ${error.message}. Install Docker's command line and its Compose plugin.`,
+  )
 }
 
 /**
@@ -24,7 +31,10 @@ const cannotRun = (error: Error): never => {
  * @param input replaces the standard input
  */
 export async function runDocker(socket: string, args: readonly string[], input?: string): Promise<number> {
-  const child = spawn(docker(), args, { env: environmentFor(socket), stdio: [input === undefined ? 'inherit' : 'pipe', 'inherit', 'inherit'] })
+  const child = spawn(docker(), args, {
+    env: environmentFor(socket),
+    stdio: [input === undefined ? 'inherit' : 'pipe', 'inherit', 'inherit'],
+  })
   child.stdin?.on('error', () => {}).end(input)
   // The terminal sends Ctrl-C to Compose as well, which then needs the proxy to stop its containers.
   const onSignal = (signal: NodeJS.Signals): void => void (signal === 'SIGINT' || child.kill(signal))
@@ -43,15 +53,29 @@ export async function runDocker(socket: string, args: readonly string[], input?:
  * @param options Compose's options before the command, such as `-f`
  * @throws PluginError with Compose's message
  */
-export async function readProject(options: readonly string[], input = ''): Promise<ComposeProject> {
-  const read = async (...profiles: string[]): Promise<ComposeProject> => {
-    const args = ['compose', ...options, ...profiles, 'config', '--format', 'json']
+export async function readProject(options: readonly string[], directory: string, input = ''): Promise<ComposeProject> {
+  const read = async (profiles: readonly string[], ...flags: string[]): Promise<ComposeProject> => {
+    const args = ['compose', ...options, ...profiles, 'config', '--format', 'json', ...flags]
     const child = spawn(docker(), args, { env: environmentFor('/dev/null') })
     child.stdin.on('error', () => {}).end(input)
-    const [output, errors, [status]] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'exit').catch(cannotRun)])
+    const [output, errors, [status]] = await Promise.all([
+      text(child.stdout),
+      text(child.stderr),
+      once(child, 'exit').catch(cannotRun),
+    ])
     if (status !== 0) throw new PluginError(400, errors.trim())
     // The output is a Compose file again, so it escapes each dollar sign.
     return { services: {}, ...JSON.parse(output.replaceAll('$$', '$')) }
   }
-  return read('--profile', '*').catch(() => read())
+  const readAll = (...flags: string[]): Promise<ComposeProject> =>
+    read(['--profile', '*'], ...flags).catch(() => read([], ...flags))
+  const project = await readAll()
+  const mayHaveParentPaths = Object.values(project.services)
+    .flatMap(({ volumes = [] }) => volumes)
+    .some(
+      ({ type, source = '', read_only }) =>
+        type === 'bind' && read_only && relative(directory, source).startsWith('..'),
+    )
+  if (mayHaveParentPaths) project.parentPaths = parentPathsOf(await readAll('--no-path-resolution'), directory)
+  return project
 }

@@ -9,7 +9,9 @@ interface Entry {
 
 /** An entry never matches a filter that needs facts from its engine, such as `status`. */
 export function matchesFilters(query: string, { id, names, labels }: Entry): boolean {
-  const filters: Record<string, string[] | Record<string, boolean>> = JSON.parse(new URLSearchParams(query).get('filters') || '{}')
+  const filters: Record<string, string[] | Record<string, boolean>> = JSON.parse(
+    new URLSearchParams(query).get('filters') || '{}',
+  )
   const hasLabel = (filter: string): boolean =>
     Object.entries(labels).some(([name, value]) => filter === name || filter === `${name}=${value}`)
   return Object.entries(filters).every(([kind, given]) => {

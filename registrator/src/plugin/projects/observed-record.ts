@@ -14,7 +14,9 @@ export const isAnonymousVolume = (name: string): boolean => /^[0-9a-f]{64}$/.tes
 export const namedVolumesOf = ({ Mounts }: ContainerSummary): string[] =>
   (Mounts ?? []).flatMap(({ Type, Name = '' }) => (Type === 'volume' && !isAnonymousVolume(Name) ? [Name] : []))
 
-export const union = <T>(...lists: (readonly T[] | undefined)[]): T[] => [...new Set(lists.flatMap((list) => list ?? []))]
+export const union = <T>(...lists: (readonly T[] | undefined)[]): T[] => [
+  ...new Set(lists.flatMap((list) => list ?? [])),
+]
 
 export function serviceRecordIn(record: ProjectRecord, service: string): ServiceRecord {
   if (!Object.hasOwn(record.services, service)) record.services[service] = { replicas: {}, volumes: [], paths: {} }

@@ -61,7 +61,11 @@ export function lockProject({ registry, log }: Cluster, project: string): Promis
   })
 }
 
-async function acquire({ registry, log }: Pick<Cluster, 'registry' | 'log'>, project: string, session: string): Promise<void> {
+async function acquire(
+  { registry, log }: Pick<Cluster, 'registry' | 'log'>,
+  project: string,
+  session: string,
+): Promise<void> {
   const key = lockKey(project)
   const self = thisProcess()
   const deadline = Date.now() + waitLimit
@@ -87,7 +91,12 @@ function thisProcess(): Holder {
   const namespace = process.platform === 'linux' ? readlinkSync('/proc/self/ns/pid') : ''
   const machine = hostname()
   const bootMinute = Math.round((Date.now() / 1000 - uptime()) / 60)
-  return { user: process.env.USER ?? 'a user', machine, processSpace: `${machine} ${bootMinute} ${namespace}`, pid: process.pid }
+  return {
+    user: process.env.USER ?? 'a user',
+    machine,
+    processSpace: `${machine} ${bootMinute} ${namespace}`,
+    pid: process.pid,
+  }
 }
 
 function holderIn(text: string | undefined): Partial<Holder> {

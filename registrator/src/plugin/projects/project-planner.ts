@@ -4,7 +4,13 @@ import type { Located } from '../engines/inventory.ts'
 import { composeIdentity } from '../engines/labels.ts'
 import type { NetworkSurvey } from '../networks/networks.ts'
 import type { ComposeProject } from '../placement/compose-project.ts'
-import { type HostFacts, type Placement, type PlacementInput, placeProject, type ReplicaHosts } from '../placement/placement.ts'
+import {
+  type HostFacts,
+  type Placement,
+  type PlacementInput,
+  placeProject,
+  type ReplicaHosts,
+} from '../placement/placement.ts'
 import { dataOf } from '../placement/project-data.ts'
 import { type DataLocation, searchData } from './data-search.ts'
 import { isAnonymousVolume } from './observed-record.ts'
@@ -20,7 +26,13 @@ export interface ProjectModel {
 }
 
 /** Docker reports the kernel's names. */
-const architectureNames: Record<string, string> = { x86_64: 'amd64', aarch64: 'arm64', armv7l: 'arm', armv6l: 'arm', i686: '386' }
+const architectureNames: Record<string, string> = {
+  x86_64: 'amd64',
+  aarch64: 'arm64',
+  armv7l: 'arm',
+  armv6l: 'arm',
+  i686: '386',
+}
 
 export class ProjectPlanner {
   readonly #resources: Resources
@@ -155,7 +167,8 @@ const namesOtherContainers = (project: ComposeProject): boolean => containerRefe
 function containerHosts(project: ComposeProject, all: readonly Located<ContainerSummary>[]): Record<string, string> {
   const entries = containerReferences(project).flatMap((reference) => {
     const found =
-      all.find(({ value }) => value.Names.includes(`/${reference}`)) ?? all.find(({ value }) => value.Id.startsWith(reference))
+      all.find(({ value }) => value.Names.includes(`/${reference}`)) ??
+      all.find(({ value }) => value.Id.startsWith(reference))
     return found ? [[reference, found.host.name]] : []
   })
   return Object.fromEntries(entries)

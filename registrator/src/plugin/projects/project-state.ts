@@ -25,7 +25,8 @@ export async function observeProject(resources: Resources, name: string, record:
 export async function refreshProject({ hosts }: Resources, state: ProjectState): Promise<void> {
   const lists = await hosts.collect<ContainerSummary[]>('/containers/json?all=1')
   const all = lists.flatMap(({ host, value: list }) => list.map((value) => ({ host, value })))
-  const isMember = ({ value }: Located<ContainerSummary>): boolean => composeIdentity(value.Labels)?.project === state.name
+  const isMember = ({ value }: Located<ContainerSummary>): boolean =>
+    composeIdentity(value.Labels)?.project === state.name
   const containers = all.filter(isMember).map(({ host, value }) => ({ host: host.name, container: value }))
   const unreachable = hosts.all.filter((host) => !lists.some((list) => list.host === host)).map((host) => host.name)
   state.record = observedRecord(state.record, containers, unreachable)

@@ -20,18 +20,30 @@ export function requestedMounts({ HostConfig }: ContainerRequest): RequestedMoun
     const [source = '', target, options = ''] = bind.split(':')
     if (target === undefined) return []
     const redirect = (path: string): void => void all.splice(at, 1, path + bind.slice(source.length))
-    return [{ type: source.startsWith('/') ? 'bind' : 'volume', source, target, read_only: options.split(',').includes('ro'), redirect }]
+    return [
+      {
+        type: source.startsWith('/') ? 'bind' : 'volume',
+        source,
+        target,
+        read_only: options.split(',').includes('ro'),
+        redirect,
+      },
+    ]
   })
   const mounts = (HostConfig.Mounts ?? []).flatMap((mount): RequestedMount[] => {
     const { Type: type, Source: source, Target: target, ReadOnly = false } = mount
     if (!source || (type !== 'bind' && type !== 'volume')) return []
-    return [{ type, source, target, read_only: ReadOnly, redirect: (path) => void Object.assign(mount, { Source: path }) }]
+    return [
+      { type, source, target, read_only: ReadOnly, redirect: (path) => void Object.assign(mount, { Source: path }) },
+    ]
   })
   return [...binds, ...mounts]
 }
 
 /** The containers whose namespaces or volumes the new container shares. */
-export function sharedContainers({ HostConfig: { NetworkMode, PidMode, IpcMode, VolumesFrom } }: ContainerRequest): string[] {
+export function sharedContainers({
+  HostConfig: { NetworkMode, PidMode, IpcMode, VolumesFrom },
+}: ContainerRequest): string[] {
   const namespaces = [NetworkMode, PidMode, IpcMode].flatMap((mode) => /^container:(.+)/.exec(mode ?? '')?.[1] ?? [])
   return [...namespaces, ...(VolumesFrom ?? []).map((entry) => entry.replace(/:.*/, ''))]
 }
@@ -71,10 +83,18 @@ function newService(project: ComposeProject, request: ContainerRequest): Compose
   const networks = [NetworkMode, ...Object.keys(request.NetworkingConfig?.EndpointsConfig ?? {})].filter(
     (network) => !/^(|default|bridge|host|none|container:.*)$/.test(network),
   )
-  project.networks = { ...Object.fromEntries(networks.map((name) => [name, { name, external: true }])), ...project.networks }
+  project.networks = {
+    ...Object.fromEntries(networks.map((name) => [name, { name, external: true }])),
+    ...project.networks,
+  }
   const ports = Object.entries(PortBindings ?? {}).flatMap(([port, bindings]) => {
     const [target, protocol = 'tcp'] = port.split('/')
-    return (bindings ?? []).map(({ HostIp = '', HostPort = '' }) => ({ target: Number(target), protocol, published: HostPort, host_ip: HostIp }))
+    return (bindings ?? []).map(({ HostIp = '', HostPort = '' }) => ({
+      target: Number(target),
+      protocol,
+      published: HostPort,
+      host_ip: HostIp,
+    }))
   })
   return {
     image: request.Image,

@@ -65,7 +65,9 @@ export class Volumes {
     await this.#records.changeVolume(name, (record = { request, hosts: {} }) => {
       const others = Object.keys(record.hosts)
       if (!isPerHost && others.length > 0 && !others.includes(host.name)) {
-        throw new Refusal(`volume ${name} is on ${others.join(' and ')}, so a container on ${host.name} cannot mount it`)
+        throw new Refusal(
+          `volume ${name} is on ${others.join(' and ')}, so a container on ${host.name} cannot mount it`,
+        )
       }
       if (existing === undefined && record.hosts[host.name] === 'created') {
         throw new Refusal(`volume ${name} has just disappeared from ${host.name}`)
@@ -87,11 +89,14 @@ export class Volumes {
     }
     const project = (record?.request ?? found[0]?.value)?.Labels?.[projectLabel]
     const related = found.filter(
-      ({ host, value }) => record?.hosts[host.name] || (project !== undefined && value.Labels?.[projectLabel] === project),
+      ({ host, value }) =>
+        record?.hosts[host.name] || (project !== undefined && value.Labels?.[projectLabel] === project),
     )
     if (record === undefined && found.length > 1 && related.length < found.length) {
       const hosts = found.map(({ host }) => host.name).join(' and ')
-      throw new Refusal(`${hosts} have separate volumes named ${name}. Run \`docker volume rm\` on the host that you mean.`)
+      throw new Refusal(
+        `${hosts} have separate volumes named ${name}. Run \`docker volume rm\` on the host that you mean.`,
+      )
     }
     for (const { host } of record === undefined ? found : related) await this.#removeCopy(host, name, query)
     await this.#records.changeVolume(name, () => undefined)
@@ -123,7 +128,9 @@ export class Volumes {
   }
 }
 
-const recordedVolume = ({ request: { Name, Driver, Labels, DriverOpts } }: VolumeRecord): Volume & Record<string, unknown> => ({
+const recordedVolume = ({
+  request: { Name, Driver, Labels, DriverOpts },
+}: VolumeRecord): Volume & Record<string, unknown> => ({
   Name,
   Driver: Driver || 'local',
   Labels: Labels ?? null,

@@ -16,7 +16,10 @@ export interface ProxyContext extends Resources {
 }
 
 /** The first route whose pattern matches "METHOD /path", without the API version, handles the call. */
-export type Route = [pattern: RegExp, handle: (context: ProxyContext, call: Call, ...groups: string[]) => Promise<unknown>]
+export type Route = [
+  pattern: RegExp,
+  handle: (context: ProxyContext, call: Call, ...groups: string[]) => Promise<unknown>,
+]
 
 export function splitPath(url = '/'): { route: string; query: string } {
   const [, route = '', query = ''] = /^(?:\/v[\d.]+)?([^?]*)(.*)$/s.exec(url) ?? []
@@ -69,7 +72,13 @@ export class Call {
     const { method = 'GET', headers } = this.request
     const { connection: _connection, ...passed } = headers
     const hasBody = headers['transfer-encoding'] !== undefined || Number(headers['content-length']) > 0
-    return engine.open({ method, path: this.path, headers: passed, signal: this.signal, body: hasBody ? this.request : undefined })
+    return engine.open({
+      method,
+      path: this.path,
+      headers: passed,
+      signal: this.signal,
+      body: hasBody ? this.request : undefined,
+    })
   }
 
   async relay(reply: IncomingMessage): Promise<void> {

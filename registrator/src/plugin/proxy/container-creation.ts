@@ -35,7 +35,15 @@ export async function createContainer(context: ProxyContext, creation: Creation)
   }
   // No path is below this directory, so the mounts of `docker run` are paths of the host.
   const directory = '/\0'
-  const single = { project: '', service: name || 'container', number: 1, isOneOff: false, directory, files: [], environmentFiles: [] }
+  const single = {
+    project: '',
+    service: name || 'container',
+    number: 1,
+    isOneOff: false,
+    directory,
+    files: [],
+    environmentFiles: [],
+  }
   return deployments.change('', (deployment) => create(context, deployment, creation, single, undefined))
 }
 
@@ -82,9 +90,16 @@ function predecessorOf(deployment: Deployment, { service, number }: ComposeIdent
 }
 
 /** Placement has planned for these. A mistake here would replace an anonymous volume with an empty volume, so check the facts. */
-async function requireCompanions({ hosts, containers }: ProxyContext, host: Host, service: string, request: ContainerRequest): Promise<void> {
+async function requireCompanions(
+  { hosts, containers }: ProxyContext,
+  host: Host,
+  service: string,
+  request: ContainerRequest,
+): Promise<void> {
   const refuse = (subject: string, other: Host): never => {
-    throw new Refusal(`${service} belongs on ${host.name}, but needs ${subject}, which is on ${other.name}. Place ${service} on ${other.name}.`)
+    throw new Refusal(
+      `${service} belongs on ${host.name}, but needs ${subject}, which is on ${other.name}. Place ${service} on ${other.name}.`,
+    )
   }
   for (const reference of sharedContainers(request)) {
     const owner = await containers.find(reference)
@@ -92,7 +107,8 @@ async function requireCompanions({ hosts, containers }: ProxyContext, host: Host
   }
   for (const { type, source, target } of requestedMounts(request)) {
     const copies = type === 'volume' && isAnonymousVolume(source) ? await hosts.collect(`/volumes/${source}`) : []
-    if (copies[0] && !copies.some((copy) => copy.host === host)) refuse(`its anonymous volume at ${target}`, copies[0].host)
+    if (copies[0] && !copies.some((copy) => copy.host === host))
+      refuse(`its anonymous volume at ${target}`, copies[0].host)
   }
 }
 
@@ -113,7 +129,10 @@ async function provideMounts(
   await deployment.save()
   for (const name of names) await volumes.provide(host, name, request.Labels['rollcall.data'] === 'per-host')
   if (files.length > 0) await deployment.copyFiles(host, directory, files)
-  deployment.planner.settle(data.map(({ key }) => key), host.name)
+  deployment.planner.settle(
+    data.map(({ key }) => key),
+    host.name,
+  )
   const adoptedDirectory = deployment.state.record.adoptedDirectories[host.name]
   for (const { type, source, redirect } of requestedMounts(request)) {
     const file = files.find(({ path }) => type === 'bind' && path === (posix.relative(directory, source) || '.'))
@@ -125,7 +144,12 @@ async function provideMounts(
 }
 
 /** A path such as `../data` or `${DATA}` can differ between two users of the same file. */
-function warnOfChangedPaths(deployment: Deployment, service: string, { Mounts }: ContainerSummary, request: ContainerRequest): void {
+function warnOfChangedPaths(
+  deployment: Deployment,
+  service: string,
+  { Mounts }: ContainerSummary,
+  request: ContainerRequest,
+): void {
   for (const { type, source, target, read_only } of requestedMounts(request)) {
     const before = Mounts?.find(({ Type, Destination, RW }) => Type === 'bind' && RW && Destination === target)
     if (type === 'bind' && !read_only && before !== undefined && posix.relative(before.Source, source) !== '') {

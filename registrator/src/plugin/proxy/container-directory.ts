@@ -37,7 +37,9 @@ export class ContainerDirectory {
       .filter(({ value: { Id, Names, Labels } }) => matchesFilters(query, { id: Id, names: Names, labels: Labels }))
       .map(unknownSummary)
     const limit = Number(new URLSearchParams(query).get('limit'))
-    return [...found.map(withHost), ...unknown].sort((a, b) => b.Created - a.Created).slice(0, limit > 0 ? limit : undefined)
+    return [...found.map(withHost), ...unknown]
+      .sort((a, b) => b.Created - a.Created)
+      .slice(0, limit > 0 ? limit : undefined)
   }
 
   /** @param reference a name, an ID or the start of an ID */
@@ -52,7 +54,10 @@ export class ContainerDirectory {
       const names = owners.map(({ host }) => host.name).join(' and ')
       throw new Refusal(`${names} have a container ${reference}. Use the container's ID instead.`)
     }
-    if (hasOwn) throw new Refusal(`container ${reference} belongs to Rollcall. Use Docker on the host itself to reach the container.`)
+    if (hasOwn)
+      throw new Refusal(
+        `container ${reference} belongs to Rollcall. Use Docker on the host itself to reach the container.`,
+      )
     if (known !== undefined) throw hosts.failureOf(known.host)
     throw new PluginError(404, `No such container: ${reference}`)
   }
@@ -79,7 +84,8 @@ export class ContainerDirectory {
     const found = await hosts.collect<ContainerDetails & { Config: { Image: string } }>(`/containers/${reference}/json`)
     const owners: (Owner & { name: string })[] = []
     for (const { host, value } of found) {
-      if (!(await inventory.isOwn(host, value.Config))) owners.push({ host, labels: value.Config.Labels ?? {}, name: value.Name })
+      if (!(await inventory.isOwn(host, value.Config)))
+        owners.push({ host, labels: value.Config.Labels ?? {}, name: value.Name })
     }
     const hasOwn = owners.length < found.length
     for (const { host, value } of await this.#recorded()) {
@@ -97,13 +103,16 @@ export class ContainerDirectory {
     const { hosts, records } = this.#resources
     const unreachable = hosts.all.filter((host) => hosts.failureOf(host) !== undefined)
     if (unreachable.length === 0) return []
-    for (const host of unreachable) this.#warn(host.name, `the state of containers on ${host.name} is unknown. ${hosts.failureOf(host)?.message}`)
+    for (const host of unreachable)
+      this.#warn(host.name, `the state of containers on ${host.name} is unknown. ${hosts.failureOf(host)?.message}`)
     const projects = await records.projects().catch((error) => {
       this.#warn('', `the containers of unreachable hosts are not listed: ${messageOf(error)}`)
       return []
     })
     const containers = [...projects.values()].flatMap((project) => project.containers)
-    return unreachable.flatMap((host) => containers.filter((each) => each.host === host.name).map((value) => ({ host, value })))
+    return unreachable.flatMap((host) =>
+      containers.filter((each) => each.host === host.name).map((value) => ({ host, value })),
+    )
   }
 
   #warn(subject: string, warning: string): void {
@@ -114,13 +123,23 @@ export class ContainerDirectory {
 
 /** Shows the host in the status, and its address for the ports that are published on all addresses. */
 function withHost({ host, value }: Located<ContainerSummary>): ContainerSummary {
-  const Ports = (value.Ports ?? []).map((port) => (port.IP === '0.0.0.0' && isIPv4(host.address) ? { ...port, IP: host.address } : port))
+  const Ports = (value.Ports ?? []).map((port) =>
+    port.IP === '0.0.0.0' && isIPv4(host.address) ? { ...port, IP: host.address } : port,
+  )
   return { ...value, Ports, Status: `${value.Status} on ${host.name}` }
 }
 
 function unknownSummary({ value: { host, ...container } }: Located<RecordedContainer>): ContainerSummary {
   const Status = `Unknown: ${host} is unreachable`
-  return { ...container, ImageID: '', State: 'unknown', Status, Ports: [], Mounts: [], NetworkSettings: { Networks: {} } }
+  return {
+    ...container,
+    ImageID: '',
+    State: 'unknown',
+    Status,
+    Ports: [],
+    Mounts: [],
+    NetworkSettings: { Networks: {} },
+  }
 }
 
 /** Has no health, so that an outdated record never satisfies `depends_on`. */

@@ -52,7 +52,10 @@ export const containerRoutes: Route[] = [
     },
   ],
   [/^\w+ \/exec\/([^/]+)\//, async ({ containers }, call, id = '') => call.forward(await containers.findExec(id))],
-  [/^POST \/commit$/, async ({ containers }, call) => call.forward((await containers.find(call.parameter('container'))).host)],
+  [
+    /^POST \/commit$/,
+    async ({ containers }, call) => call.forward((await containers.find(call.parameter('container'))).host),
+  ],
 ]
 
 async function inspect({ containers, networks }: ProxyContext, call: Call, reference = ''): Promise<void> {
@@ -94,5 +97,7 @@ export async function change(
     deployment.reachableHost(owner.host.name, identity.service)
     return work(owner, deployment)
   }
-  return call.isFromCompose ? deployments.changeByCompose(identity.project, checkedWork) : deployments.change(identity.project, checkedWork)
+  return call.isFromCompose
+    ? deployments.changeByCompose(identity.project, checkedWork)
+    : deployments.change(identity.project, checkedWork)
 }

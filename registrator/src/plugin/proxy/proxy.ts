@@ -32,7 +32,9 @@ export function createProxy(cluster: Cluster): DockerProxy {
     turns: new Turns(),
   }
   // Builds and copies take as long as they take.
-  const server = http.createServer({ requestTimeout: 0, keepAliveTimeout: 0 }, (request, response) => answer(context, request, response))
+  const server = http.createServer({ requestTimeout: 0, keepAliveTimeout: 0 }, (request, response) =>
+    answer(context, request, response),
+  )
   server.on('upgrade', (request, client, head) => hijack(context, request, client, head))
   return { server, context, close: () => context.deployments.close() }
 }
@@ -62,7 +64,10 @@ async function hijack(context: ProxyContext, request: IncomingMessage, client: D
     engine.write(`${request.method} ${request.url} HTTP/1.1\r\n${headers}\r\n`, 'latin1')
     engine.write(head)
     // The end of the standard input closes only one direction.
-    engine.on('error', () => client.destroy()).pipe(client).on('finish', () => client.destroy())
+    engine
+      .on('error', () => client.destroy())
+      .pipe(client)
+      .on('finish', () => client.destroy())
     client.on('close', () => engine.destroy()).pipe(engine)
   } catch (error) {
     const body = JSON.stringify({ message: messageOf(error) })

@@ -11,20 +11,28 @@ import { change } from './container-routes.ts'
 export const resourceRoutes: Route[] = [
   [/^GET \/networks\/?$/, async ({ networks }, call) => call.send(200, await networks.list(call.query))],
   [/^POST \/networks\/create$/, createNetwork],
-  [/^GET \/networks\/([^/]+)$/, async ({ networks }, call, reference = '') => call.send(200, await networks.inspect(reference))],
+  [
+    /^GET \/networks\/([^/]+)$/,
+    async ({ networks }, call, reference = '') => call.send(200, await networks.inspect(reference)),
+  ],
   [/^DELETE \/networks\/([^/]+)$/, removeNetwork],
   [
     /^POST \/networks\/([^/]+)\/(connect|disconnect)$/,
     async (context, call, reference = '', action) => {
       const body = await call.body<{ Container: string; EndpointConfig?: EndpointSettings | null }>()
       await change(context, call, body.Container, ({ host }) =>
-        context.turns.take(host, () => context.networks.changeConnection(host, reference, action as 'connect' | 'disconnect', body)),
+        context.turns.take(host, () =>
+          context.networks.changeConnection(host, reference, action as 'connect' | 'disconnect', body),
+        ),
       )
       call.send(200)
     },
   ],
 
-  [/^GET \/volumes\/?$/, async ({ volumes }, call) => call.send(200, { Volumes: await volumes.list(call.query), Warnings: [] })],
+  [
+    /^GET \/volumes\/?$/,
+    async ({ volumes }, call) => call.send(200, { Volumes: await volumes.list(call.query), Warnings: [] }),
+  ],
   [
     /^POST \/volumes\/create$/,
     async (context, call) => {
@@ -43,25 +51,42 @@ export const resourceRoutes: Route[] = [
   ],
 
   [/^GET \/images\/json$/, async ({ images }, call) => call.send(200, await images.list(call.query))],
-  [/^GET \/images\/(.+)\/json$/, async (context, call, name = '') => call.send(200, (await findImage(context, name)).value)],
-  [/^DELETE \/images\/(.+)$/, async ({ images }, call, name = '') => call.send(200, await images.remove(name, call.query))],
+  [
+    /^GET \/images\/(.+)\/json$/,
+    async (context, call, name = '') => call.send(200, (await findImage(context, name)).value),
+  ],
+  [
+    /^DELETE \/images\/(.+)$/,
+    async ({ images }, call, name = '') => call.send(200, await images.remove(name, call.query)),
+  ],
   [/^POST \/images\/create$/, pull],
   [
     /^\w+ \/images\/(.+)\/(?:tag|push|history|get)$/,
     async (context, call, name = '') => call.forward((await findImage(context, name)).host),
   ],
-  [/^GET \/images\/get$/, async (context, call) => call.forward((await findImage(context, call.parameter('names'))).host)],
+  [
+    /^GET \/images\/get$/,
+    async (context, call) => call.forward((await findImage(context, call.parameter('names'))).host),
+  ],
 ]
 
 /** Runs a change under the lock of the project that the labels name, if any. */
-function inProject<T>({ deployments }: ProxyContext, call: Call, labels: Labels | null | undefined, work: (deployment?: Deployment) => Promise<T>): Promise<T> {
+function inProject<T>(
+  { deployments }: ProxyContext,
+  call: Call,
+  labels: Labels | null | undefined,
+  work: (deployment?: Deployment) => Promise<T>,
+): Promise<T> {
   const project = labels?.[projectLabel]
   if (!project) return work()
   return call.isFromCompose ? deployments.changeByCompose(project, work) : deployments.change(project, work)
 }
 
 /** The planned hosts of some services of the announced command. Undefined if there are none. */
-function announcedHosts({ deployments, hosts }: ProxyContext, isWanted: (service: ComposeService) => boolean): Host[] | undefined {
+function announcedHosts(
+  { deployments, hosts }: ProxyContext,
+  isWanted: (service: ComposeService) => boolean,
+): Host[] | undefined {
   const { announcement } = deployments
   const names = Object.entries(announcement?.project.services ?? {})
     .filter(([, service]) => isWanted(service))
@@ -116,6 +141,7 @@ async function pull(context: ProxyContext, call: Call): Promise<void> {
   const hosts = announcedHosts(context, (service) => repositoryOf(service.image ?? '') === repositoryOf(image))
   const auth = call.request.headers['x-registry-auth']?.toString()
   call.response.setHeader('content-type', 'application/json')
-  for await (const line of context.images.pull(hosts ?? [primary], call.query, auth)) call.response.write(`${line.trimEnd()}\n`)
+  for await (const line of context.images.pull(hosts ?? [primary], call.query, auth))
+    call.response.write(`${line.trimEnd()}\n`)
   call.response.end()
 }

@@ -11,7 +11,10 @@ export const refusedRoutes: Route[] = [
   [
     /^POST \/(containers|images|volumes|networks|build)\/prune$/,
     async () => {
-      throw new PluginError(403, 'prune would remove stopped containers or unused data on every host, so Rollcall does not allow it. Prune one host instead: docker -H ssh://HOST system prune')
+      throw new PluginError(
+        403,
+        'prune would remove stopped containers or unused data on every host, so Rollcall does not allow it. Prune one host instead: docker -H ssh://HOST system prune',
+      )
     },
   ],
 ]
@@ -27,7 +30,10 @@ export const systemRoutes: Route[] = [
   [
     /^(.*)$/s,
     async (_context, _call, request) => {
-      throw new PluginError(501, `Rollcall does not support ${request} across hosts. Run the command against one host: docker -H ssh://HOST COMMAND`)
+      throw new PluginError(
+        501,
+        `Rollcall does not support ${request} across hosts. Run the command against one host: docker -H ssh://HOST COMMAND`,
+      )
     },
   ],
 ]
@@ -40,6 +46,8 @@ async function oldestApiVersion({ hosts }: ProxyContext): Promise<string> {
 }
 
 async function ping(context: ProxyContext, call: Call): Promise<void> {
+  // Every command of Docker and Compose starts with a ping.
+  context.deployments.endIdle()
   const reply = await call.open(await context.hosts.primary())
   reply.headers['api-version'] = await oldestApiVersion(context)
   await call.relay(reply)
@@ -59,7 +67,9 @@ async function events({ hosts, inventory }: ProxyContext, call: Call): Promise<v
     }
   }
   await hosts.primary()
-  const streams = await Promise.all((await hosts.reachable()).map(async (host) => ({ host, reply: await call.open(host) })))
+  const streams = await Promise.all(
+    (await hosts.reachable()).map(async (host) => ({ host, reply: await call.open(host) })),
+  )
   const failed = streams.find(({ reply }) => reply.statusCode !== 200)
   if (failed !== undefined) return call.relay(failed.reply)
   call.response.writeHead(200, { 'content-type': streams[0]?.reply.headers['content-type'] }).flushHeaders()
