@@ -69,7 +69,7 @@ COMMIT
 `
 
   it('is named with the command that finds the rule', () => {
-    assert.deepEqual(readRules(saved), { filter: [], nat: ['-N PREROUTING'] })
+    assert.deepEqual(readRules(saved), { filter: [], raw: [], nat: ['-N PREROUTING'] })
     const texts = unreadableTableTexts({ unreadableTables: readUnreadableTables(saved) })
     assertMentions(texts, 'nft -a list table ip filter')
     matchSnapshot(texts)
