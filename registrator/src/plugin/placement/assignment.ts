@@ -6,7 +6,7 @@ import { clashOf, fixedPortsOf, type PublishedPort } from './ports.ts'
 import { networksOf } from './project-networks.ts'
 import { listOf } from './wording.ts'
 
-export interface Assignment extends Omit<Placement, 'warnings'> {
+interface Assignment extends Omit<Placement, 'warnings'> {
   /** A warning for each service that leaves a host. */
   moves: string[]
 }

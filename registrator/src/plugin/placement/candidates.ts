@@ -6,7 +6,7 @@ import { listOf } from './wording.ts'
 
 export type Obstacle = Pick<Requirement, 'reason' | 'remedy'>
 
-export type Candidates = { hosts: string[] } | { obstacles: Obstacle[] }
+type Candidates = { hosts: string[] } | { obstacles: Obstacle[] }
 
 export function candidatesOf(input: PlacementInput, group: Group): Candidates {
   const members = input.hosts.map(({ name }) => name)

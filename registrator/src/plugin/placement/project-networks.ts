@@ -2,7 +2,7 @@
 import type { ComposeNetwork } from './compose-project.ts'
 import type { PlacementInput } from './placement.ts'
 
-export interface ProjectNetwork {
+interface ProjectNetwork {
   /** Docker's name. */
   name: string
   services: string[]
