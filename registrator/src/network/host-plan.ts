@@ -1,15 +1,15 @@
 /** Decides everything that one reconciliation does on this host, from an observation and the state of the previous plan. Pure. */
 import { readNetworks } from 'registry/spanning-networks'
-import { parseSubnet, type Subnet } from '../subnet.ts'
+import { addressIn, parseSubnet, type Subnet } from '../subnet.ts'
 import { type ContainerInput, type ContainerPlan, planContainers } from './containers/container-plan.ts'
 import type { Slots } from './containers/tunnel-addresses.ts'
 import { guardedRanges, guardedSubnets } from './firewall/leak-guard.ts'
 import { vacatedAddresses } from './firewall/member-rules.ts'
-import { staleConnectionPlan } from './firewall/stale-connections.ts'
+import { masqueradedConnectionPlan, staleConnectionPlan } from './firewall/stale-connections.ts'
 import type { HostEntry } from './host-entries.ts'
 import type { KernelState, Routing, Tunnel } from './kernel-state.ts'
 import { type Command, type DesiredNetwork, networkPlan } from './network-plan.ts'
-import { subnetOf } from './spanning/spanning-plan.ts'
+import { gatewayOf, subnetOf } from './spanning/spanning-plan.ts'
 
 export interface Observation extends Omit<DesiredNetwork, 'subnet' | 'moved' | 'guarded' | 'containers'> {
   own: HostEntry
@@ -53,6 +53,12 @@ export function plan({ own, kernel, containers: input, ...observed }: Observatio
   if (input === undefined || containers === undefined) return { commands, guarded, state }
   // The kernel knows the translations of an earlier process, and the previous plan those that a firewall reload has removed.
   const deletions = staleConnectionPlan([...kernel.rules.nat, ...natRulesOf(before)], natRulesOf(containers))
+  const connected = containers.spanning?.networks.filter(({ slice }) =>
+    kernel.routes.some(({ source }) => source === gatewayOf(slice)),
+  )
+  deletions.push(
+    ...masqueradedConnectionPlan(commands, connected?.map(({ subnet }) => subnet) ?? [], addressIn(own.subnet, 1)),
+  )
   // Right after the rules, because a stale entry delivers to the wrong container.
   commands.splice(commands.findIndex(({ program }) => program === 'iptables-restore') + 1, 0, ...deletions)
   const isSaved = `${containers.slots}` === `${before?.slots ?? input.savedSlots}`

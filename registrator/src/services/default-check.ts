@@ -15,12 +15,12 @@ const touchyImage = /(^|[/-])(mysql|mariadb|percona)(-(server|galera|cluster|xtr
 /** Undefined if this port gets no check. */
 export function defaultCheck(
   { health, image, startedAt }: Container,
-  { containerPort, protocol, metadata }: ServicePort,
+  { containerPort, protocol, metadata, isIsolated }: ServicePort,
   target: CheckTarget,
   prefix: string,
 ): CheckRegistration | undefined {
   const hasSetting = [...metadata.values].some(([key, value]) => key.startsWith('check_') && value !== '')
-  if (protocol !== 'tcp' || health !== undefined || hasSetting || target.address === '') return undefined
+  if (protocol !== 'tcp' || health !== undefined || hasSetting || isIsolated || target.address === '') return undefined
   if (touchyPorts.has(containerPort) || touchyImage.test(image)) return undefined
   return {
     CheckID: defaultCheckId(target.serviceId),

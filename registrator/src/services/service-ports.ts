@@ -5,7 +5,9 @@
  */
 
 import { isLoopback } from 'registry/ip'
+import { nameserversLabel } from 'registry/spanning-networks'
 import { hostIn, typedHost } from 'registry/typed-values'
+import { composeServiceOf } from '../docker/compose-labels.ts'
 import { type Binding, byPortAndProtocol, type Container, type ExposedPort, type Network } from '../docker/container.ts'
 import { isPrivateNetwork } from '../docker/private-address.ts'
 import { portRanges, rangeReason } from './known-ports.ts'
@@ -52,6 +54,8 @@ export interface ServicePort extends ExposedPort {
   isPublished: boolean
   /** The port is known from `bareExposed` alone. Names by image do not count it, or an upgrade would change them. */
   isBare?: boolean
+  /** The address is reachable only within its network, so the agent cannot check it. */
+  isIsolated?: boolean
   /** Why clients on other hosts would not reach this container there. */
   unreachable: string | undefined
 }
@@ -113,7 +117,7 @@ interface PortContext {
 }
 
 type PortAddress = Pick<ServicePort, 'address' | 'reachablePort' | 'addressRule'> &
-  Partial<Pick<ServicePort, 'dualStack' | 'privateAddress' | 'binding' | 'isPublished' | 'unreachable'>>
+  Partial<Pick<ServicePort, 'dualStack' | 'privateAddress' | 'binding' | 'isPublished' | 'isIsolated' | 'unreachable'>>
 
 /** `warning`: why the port has no address although its settings ask for one. */
 type PortEndpoints = { endpoints: PortAddress[]; warning?: string }
@@ -135,6 +139,12 @@ function bridgeEndpoints(
   const bindings = bindingsOf(holder, exposed)
   const inside = rules.internal || wanted !== undefined
   const privateNetwork = holder.networks.find(isPrivateNetwork)
+  const isOpen = bindings.some(({ address }) => !isLoopback(address))
+  const shared = inside || isOpen ? undefined : deployedProxyNetwork(container, holder, rules)
+  if (shared !== undefined && !isPrivateNetwork(shared)) {
+    const addressRule = `the container's address in the network ${shared.name}, which Traefik must share`
+    return { endpoints: [{ address: shared.address, reachablePort, addressRule, isIsolated: true }] }
+  }
   if (!inside && bindings.length > 0) {
     // Each host has a loopback and a docker0 of its own, so that clients elsewhere would reach themselves.
     const isOwn = (address: string) => isLoopback(address) || address === rules.bridgeAddress || gateways.has(address)
@@ -231,6 +241,25 @@ function addressFromLabel({ labels }: Container, { ipLabel }: AddressRules): str
 function proxyNetwork({ labels, networks }: Container, rules: AddressRules): string | undefined {
   const label = rules.labels.has('traefik') ? labels['traefik.docker.network'] : undefined
   return networks.find(({ name }) => name === label)?.name
+}
+
+/**
+ * The network that a container of `docker rollcall` with Traefik's labels shares with Traefik. Without a label that names the network,
+ * the guess is `rollcall`, then a network that does not belong to the project, then the container's first network.
+ */
+function deployedProxyNetwork(container: Container, holder: Container, rules: AddressRules): Network | undefined {
+  const { labels } = container
+  const isRouted = Object.keys(labels).some((key) => /^traefik\.(enable$|http\.|tcp\.|udp\.)/i.test(key))
+  if (!(nameserversLabel in labels && rules.labels.has('traefik') && isRouted)) return undefined
+  if (/^(false|0)$/i.test(labels['traefik.enable'] ?? '') || holder.networkMode === 'bridge') return undefined
+  const networks = holder.networks.filter(({ address }) => address !== '')
+  const project = composeServiceOf(container)?.project
+  return (
+    networks.find(({ name }) => name === labels['traefik.docker.network']) ??
+    networks.find(isPrivateNetwork) ??
+    networks.find(({ name }) => !name.startsWith(`${project}_`)) ??
+    networkOf(holder, undefined)
+  )
 }
 
 /** The wanted network; without one, the network the container was started in, else the first by name with an address. */

@@ -2,6 +2,7 @@
  * Deletes the conntrack entries that a change of the NAT rules has made wrong. The kernel consults these rules only for the first packet of
  * a connection, so a steady UDP sender would keep reaching the old address, even after another container has taken that address. Pure.
  */
+import { type Subnet, subnetText } from '../../subnet.ts'
 import type { Command } from '../network-plan.ts'
 import { subchainPrefix } from './chain.ts'
 
@@ -20,6 +21,20 @@ export function staleConnectionPlan(before: readonly string[], after: readonly s
     ),
   ].map((filter) => `-D ${filter}`)
   return input.length === 0 ? [] : [{ program: 'conntrack', args: ['--load-file', '-'], input }]
+}
+
+/**
+ * Docker puts its rules before ours when it starts. Until our rules are first again, it masquerades packets for other hosts' slices.
+ * @param address this host's address in the tunnel
+ */
+export function masqueradedConnectionPlan(
+  commands: readonly Command[],
+  subnets: readonly Subnet[],
+  address: string,
+): Command[] {
+  const isReordered = commands.some(({ input }) => input?.some((line) => line.startsWith('-I POSTROUTING ')))
+  const input = subnets.map((subnet) => `-D --orig-dst ${subnetText(subnet)} --reply-dst ${address}`)
+  return isReordered && input.length > 0 ? [{ program: 'conntrack', args: ['--load-file', '-'], input }] : []
 }
 
 /** Makes long-lived sockets that were redirected to this UDP port of the listener pass the rules again. */

@@ -52,6 +52,8 @@ export class Networks {
   readonly #networks: ClusterNetworks
   /** The ID for clients, by Docker's ID on a host. */
   readonly #clientIds = new Map<string, string>()
+  /** The IDs of the containers that a warning has named. */
+  readonly #warned = new Set<string>()
   /** By address. */
   readonly #reservations = new Map<string, { name: string; at: number }>()
 
@@ -139,6 +141,7 @@ export class Networks {
     }
     request.NetworkingConfig = { EndpointsConfig: endpoints }
     const spanning = parts.filter(({ slice }) => slice)
+    if (hasReplicas && predecessor === undefined && spanning.length > 0) await this.#warnOfSingleReplica(labels)
     const open = spanning.filter(({ details }) => !details.Internal)
     // Docker gives out a neighbour's address in the first network that both share. Other hosts cannot reach a local network.
     const isLocal = ({ slice, details }: Part) =>
@@ -217,6 +220,23 @@ export class Networks {
       // Routes stay in place without the registry, so an existing container may start.
       this.#cluster.log(`Cannot check the routes between the hosts: ${messageOf(error)}`)
     })
+  }
+
+  /** Docker cannot change the aliases of a container, and Compose keeps the first container when it scales a service up. */
+  async #warnOfSingleReplica(labels: Labels): Promise<void> {
+    const service = labels['com.docker.compose.service']
+    const label = ['project', 'service', 'config-hash', 'oneoff']
+      .map((key) => `com.docker.compose.${key}`)
+      .map((key) => `${key}=${labels[key]}`)
+    const path = `/containers/json?all=1&filters=${encodeURIComponent(JSON.stringify({ label }))}`
+    for (const { host, value } of await this.#cluster.hosts.collect<ContainerSummary[]>(path)) {
+      const single = value.find(({ Labels }) => !(replicaLabel in Labels))
+      if (single === undefined || this.#warned.has(single.Id)) continue
+      this.#warned.add(single.Id)
+      this.#cluster.log(
+        `Warning: on ${host.name}, the name ${service} resolves only to ${single.Names[0]?.slice(1)}, which was created before the service had replicas. To resolve all replicas there, run "up" again with "--force-recreate ${service}".`,
+      )
+    }
   }
 
   async #partOn(host: Host, { name, parts }: Network, labels: Labels): Promise<Part> {

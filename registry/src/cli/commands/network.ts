@@ -3,6 +3,7 @@
 import { placeText, projectOverviews } from '../../api/project-text.ts'
 import { readProjects } from '../../api/projects.ts'
 import type { ServiceEntryShape } from '../../api/shapes.ts'
+import { networkOverviews } from '../../api/spanning-networks.ts'
 import { privateNetworkService } from '../../model.ts'
 import { columns, defineCommand } from '../command.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'
@@ -17,8 +18,8 @@ export const network = defineCommand({
   usage: 'network [options]',
   takesNoArguments: true,
   help: `The private network lets containers on different hosts reach each other directly. This command shows each
-host's subnet, the state of its WireGuard tunnels, and the containers of multi-host Compose projects. Exits with status
-2 if a tunnel is down.
+host's subnet, the state of its WireGuard tunnels, and the containers of multi-host networks and Compose projects.
+Exits with status 2 if a tunnel is down.
 
     $ registry network`,
   errorPrefix: 'Error',
@@ -45,6 +46,18 @@ host's subnet, the state of its WireGuard tunnels, and the containers of multi-h
       out(`${Node.Node}:`)
       const reported = Checks.filter(({ ServiceID, Status }) => ServiceID !== '' || Status !== 'passing')
       for (const line of reported.flatMap(({ Output }) => Output.split('\n'))) out(`  ${line}`)
+    }
+    for (const { name, hosts: parts } of networkOverviews(
+      hosts.map(({ Node, Service }) => ({ host: Node.Node, meta: Service.Meta })),
+    )) {
+      out('')
+      out(`Network ${name}:`)
+      const addresses = parts.flatMap(({ host, slice, endpoints }) =>
+        endpoints.length === 0
+          ? [[host, slice, '(no containers)']]
+          : endpoints.map(({ name, address }) => [host, slice, name, address || 'stopped']),
+      )
+      for (const line of columns(addresses)) out(`  ${line}`)
     }
     const projects = projectOverviews(hosts.map(({ Node, Service }) => readProjects(Node.Node, Service.Meta)))
     for (const { project, hosts: members, notes } of projects) {

@@ -35,7 +35,7 @@ Exits with status 1 if there is no project with that name. To check for problems
     if (name === undefined) {
       if (printedAsJson(call, all)) return 0
       if (all.length === 0)
-        err('No multi-host Compose project was found. To add one, run "scripts/join.sh --projects NAME" on its hosts.')
+        err('No multi-host Compose project was found. To deploy one, run "docker rollcall compose up -d".')
       for (const line of projectTable(all, style.out)) out(line)
       return 0
     }
