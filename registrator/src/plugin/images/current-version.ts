@@ -12,8 +12,10 @@ export const imagesNamed = (hosts: Hosts, name: string, query = ''): Promise<Hos
 
 /** The images that are the current version, in the order of the hosts. */
 export async function currentVersion(hosts: Hosts, images: HostImage[]): Promise<HostImage[]> {
-  const like = (image: HostImage | undefined) =>
-    images.filter(({ value }) => image && isSameVersion(value, image.value))
+  const matching = (others: HostImage[]) =>
+    images.filter(({ value }) => others.some((other) => isSameVersion(value, other.value)))
+  // A copy has no digest, so it matches the variant for another architecture only through its source.
+  const like = (image: HostImage | undefined) => matching(matching(image ? [image] : []))
   if (like(images[0]).length === images.length) return images
   const primaryHost = await hosts.primary()
   const candidates = images.map(async (image) => ({

@@ -9,7 +9,7 @@ import { registryAuth } from './credentials.ts'
 import { currentVersion, type HostImage, imagesNamed } from './current-version.ts'
 import { isIdOf, parseImageName } from './image-name.ts'
 import { copy, failureIn, messagesOf, startPull, tag, untilComplete } from './transfers.ts'
-import { architecturesIn, digestsOf, isSameVersion } from './versions.ts'
+import { architecturesIn, digestsOf } from './versions.ts'
 
 /** An entry of `GET /images/json`. */
 interface ImageSummary {
@@ -153,17 +153,16 @@ export class Images {
       return listed.length === 0 ? undefined : [...new Set(listed)]
     } catch {
       // Without its registry, the image can only be copied.
-      return images.length > 0 ? present : undefined
+      return present.length > 0 ? present : undefined
     }
   }
 
   async #transfer(host: Host, name: string): Promise<void> {
     const { hosts } = this.#cluster
-    const all = await imagesNamed(hosts, name, '?manifests=1')
-    const sources = await currentVersion(hosts, all)
-    const [first] = sources
+    const sources = await currentVersion(hosts, await imagesNamed(hosts, name, '?manifests=1'))
+    const first = sources.find(({ value }) => value.Architecture !== '') ?? sources[0]
     if (first === undefined) throw noSuchImage(name)
-    if (all.some((image) => image.host === host && isSameVersion(image.value, first.value))) return
+    if (sources.some((image) => image.host === host)) return
     const [architecture, firstArchitecture] = await Promise.all([architectureOf(host), architectureOf(first.host)])
     const isId = isIdOf(name, first.value)
     const { repository, reference, isDigest } = parseImageName(name)
@@ -172,7 +171,9 @@ export class Images {
     let pullFailure = ''
     if (digest !== undefined) {
       // An image that is foreign to its host was pulled with `platform`, to run under emulation.
-      const platform = first.value.Architecture === firstArchitecture ? '' : `linux/${first.value.Architecture}`
+      const platform = ['', firstArchitecture].includes(first.value.Architecture)
+        ? ''
+        : `linux/${first.value.Architecture}`
       try {
         const query = `?${new URLSearchParams({ fromImage: digest, platform })}`
         await untilComplete(host, await startPull(host, query, await this.#authFor(digest)))

@@ -7,6 +7,7 @@ export interface ImageDetails {
   RepoTags?: string[] | null
   RepoDigests?: string[] | null
   Created?: string
+  /** Empty, like all other details, if the containerd store has skipped the download of a layer that it had unpacked before. */
   Architecture: string
   Size: number
   Config?: ({ Labels?: Labels | null } & Record<string, unknown>) | null
@@ -27,7 +28,8 @@ export interface Candidate {
 /** Engines add further keys with default values, depending on their version and store. */
 const configKeys = 'Cmd Entrypoint Env ExposedPorts Healthcheck Labels Shell StopSignal User Volumes WorkingDir'
 
-function contentOf({ Architecture, RootFS, Config }: ImageDetails): string {
+function contentOf({ Id, Architecture, RootFS, Config }: ImageDetails): string {
+  if (Architecture === '') return Id
   const config = configKeys.split(' ').map((key) => Config?.[key] ?? '')
   return JSON.stringify([Architecture, RootFS.Layers, config.map((value) => (Object.keys(value).length ? value : ''))])
 }
@@ -68,5 +70,5 @@ export function architecturesIn({ Architecture, Manifests = [] }: ImageDetails):
   const others = Manifests.flatMap(({ Available, ImageData }) =>
     Available && ImageData ? [ImageData.Platform.architecture] : [],
   )
-  return [...new Set([Architecture, ...others])]
+  return [...new Set([Architecture, ...others])].filter(Boolean)
 }
