@@ -1,0 +1,69 @@
+/** Lines, messages and raw bytes over a pair of streams. */
+import type { Writable } from 'node:stream'
+
+export class ChannelClosed extends Error {}
+
+export class Channel {
+  readonly #input: AsyncIterator<Buffer>
+  readonly #output: Writable
+  #buffered: Buffer = Buffer.alloc(0)
+
+  constructor(input: AsyncIterable<Buffer>, output: Writable) {
+    this.#input = input[Symbol.asyncIterator]()
+    this.#output = output
+  }
+
+  /** Resolves when the stream has accepted the data. */
+  write(data: string | Buffer): Promise<void> {
+    return new Promise((resolve, reject) => {
+      this.#output.write(data, (cause) => (cause ? reject(new ChannelClosed(cause.message, { cause })) : resolve()))
+    })
+  }
+
+  send(message: unknown): Promise<void> {
+    return this.write(`${JSON.stringify(message)}\n`)
+  }
+
+  /** Skips empty lines, which only show that the peer is alive. */
+  async receive<T>(): Promise<T> {
+    for (;;) {
+      const line = await this.line()
+      if (line !== '') return JSON.parse(line)
+    }
+  }
+
+  async line(): Promise<string> {
+    const parts: Buffer[] = []
+    for (;;) {
+      await this.#fill()
+      const end = this.#buffered.indexOf('\n')
+      parts.push(this.#take(end === -1 ? this.#buffered.length : end + 1))
+      if (end !== -1) return Buffer.concat(parts).toString().trim()
+    }
+  }
+
+  async *bytes(count: number): AsyncIterable<Buffer> {
+    for (let left = count; left > 0; ) {
+      await this.#fill()
+      const chunk = this.#take(left)
+      left -= chunk.length
+      yield chunk
+    }
+  }
+
+  async #fill(): Promise<void> {
+    while (this.#buffered.length === 0) {
+      const { done, value } = await this.#input.next().catch((cause: Error) => {
+        throw new ChannelClosed(cause.message, { cause })
+      })
+      if (done) throw new ChannelClosed('the connection was closed')
+      this.#buffered = value
+    }
+  }
+
+  #take(count: number): Buffer {
+    const chunk = this.#buffered.subarray(0, count)
+    this.#buffered = this.#buffered.subarray(chunk.length)
+    return chunk
+  }
+}

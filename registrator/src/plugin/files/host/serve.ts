@@ -1,0 +1,99 @@
+/** The host's side of the protocol. It changes files only after all content has arrived, so a lost connection changes nothing. */
+import { createHash } from 'node:crypto'
+import { appendFileSync, chmodSync, closeSync, mkdirSync, openSync, readdirSync, rmdirSync, rmSync } from 'node:fs'
+import { type Channel, ChannelClosed } from '../channel.ts'
+import {
+  type Hashes,
+  type Listing,
+  type LocalEntry,
+  type Progress,
+  protocolVersion,
+  type Request,
+  type TreeName,
+} from '../protocol.ts'
+import { applySteps, recover, setOwner } from './apply.ts'
+import { examinePath } from './examine.ts'
+import { Manifest } from './manifest.ts'
+import { planSteps } from './plan.ts'
+import { Tree } from './tree.ts'
+
+/** Returns when the file systems of the tree have written everything to disk. */
+type Flush = (tree: TreeName) => void
+
+/** Answers requests until the channel closes. @param base the directory that holds the mounts `host`, `project`, `projects` and `adopted` */
+export async function serve(channel: Channel, base: string, flush: Flush): Promise<void> {
+  try {
+    await channel.send(protocolVersion)
+    for (;;) {
+      const request = await channel.receive<Request>()
+      if (request.action === 'examine') {
+        await channel.send(request.paths.map((path) => examinePath(`${base}/${request.root}`, path)))
+      } else if (request.action === 'synchronize') {
+        // With userns-remap, older versions of runc open the source of a mount as the container's root.
+        setOwner(`${base}/project`, { uid: 0, gid: request.rootGroup })
+        chmodSync(`${base}/project`, request.rootGroup === 0 ? 0o700 : 0o710)
+        await channel.send(await synchronize(channel, base, request.tree, flush))
+      } else {
+        if (readdirSync(`${base}/project`).length === 0) rmdirSync(`${base}/projects/${request.project}`)
+        await channel.send(true)
+      }
+    }
+  } catch (error) {
+    if (!(error instanceof ChannelClosed)) throw error
+  }
+}
+
+async function synchronize(channel: Channel, base: string, name: TreeName, flush: Flush): Promise<Progress> {
+  const root = `${base}/${name}`
+  const staging = `${base}/project/${name}-incoming`
+  const stagedFile = (path: string) => `${staging}/${createHash('sha256').update(path).digest('hex')}`
+  const manifest = new Manifest(`${base}/project/${name}-manifest.json`)
+  recover(new Tree(root), manifest, stagedFile)
+  manifest.save()
+  rmSync(staging, { recursive: true, force: true })
+  try {
+    await channel.send(manifest.hashes satisfies Hashes)
+    const { mounts, entries } = await channel.receive<Listing>()
+    const local = new Map(entries)
+    manifest.hashes = entries.flatMap(([, { stamp, content }]) => (stamp ? [[stamp, content]] : []))
+    const received = new Set<string>()
+    // Containers keep writing during a transfer, so each transfer is followed by a new plan.
+    for (;;) {
+      const tree = new Tree(root)
+      const plan = planSteps({ tree, manifest, mounts, local, isAdopted: name === 'adopted' })
+      if (plan.unreadable !== undefined) return { failure: 'unreadable', path: plan.unreadable }
+      const wanted = plan.steps
+        .filter((step) => step.action === 'write' && step.entry.type === 'file' && !received.has(step.path))
+        .map(({ path }) => path)
+      if (wanted.length === 0) {
+        const skipped = applySteps(tree, manifest, plan, stagedFile, () => flush(name))
+        return { skipped: [...plan.skipped, ...skipped] }
+      }
+      mkdirSync(staging, { recursive: true })
+      await channel.send({ wanted } satisfies Progress)
+      let changed: string | undefined
+      for (const path of wanted) {
+        if (!(await receiveFile(channel, stagedFile(path), local.get(path) as LocalEntry))) changed ??= path
+        received.add(path)
+      }
+      if (changed !== undefined) return { failure: 'changed', path: changed }
+    }
+  } finally {
+    if (manifest.pending.size === 0) rmSync(staging, { recursive: true, force: true })
+  }
+}
+
+/** @returns whether the content is what the listing announced */
+async function receiveFile(channel: Channel, file: string, { size, content }: LocalEntry): Promise<boolean> {
+  const hash = createHash('sha256')
+  const descriptor = openSync(file, 'wx', 0o600)
+  try {
+    for await (const chunk of channel.bytes(size)) {
+      hash.update(chunk)
+      appendFileSync(descriptor, chunk)
+    }
+  } finally {
+    closeSync(descriptor)
+  }
+  return hash.digest('base64') === content
+}

@@ -1,0 +1,79 @@
+/** Lists and reads the sources of mounts on the user's machine. */
+import { createHash } from 'node:crypto'
+import { type BigIntStats, createReadStream } from 'node:fs'
+import { lstat, readdir, readlink, stat } from 'node:fs/promises'
+import { isWithin, type LocalEntry, type Mount, parentOf, stampOf, toBuffer } from './protocol.ts'
+
+export interface LocalMount extends Mount {
+  /** The absolute path on the user's machine, as bytes. */
+  source: string
+}
+
+export interface Owner {
+  uid: number
+  gid: number
+}
+
+/** A file that has changed within this many milliseconds can change again without getting a new timestamp. */
+const timestampResolution = 2000
+/** The number of IDs that userns-remap gives to containers. */
+const remappedIds = 65536n
+
+/** @param root the host's user and group that a container sees as root */
+export async function listFiles(
+  mounts: readonly LocalMount[],
+  root: Owner,
+  knownHashes: ReadonlyMap<string, string>,
+): Promise<Map<string, LocalEntry>> {
+  const entries = new Map<string, LocalEntry>()
+  const placeholder: LocalEntry = { ...root, type: 'directory', content: '', size: 0, mode: 0o755, modifiedAt: 0 }
+  const shifted = (id: bigint, offset: number) => Number(id) + (id < remappedIds ? offset : 0)
+  const entryOf = (stats: BigIntStats): LocalEntry => ({
+    ...placeholder,
+    mode: Number(stats.mode) & 0o7777,
+    uid: shifted(stats.uid, root.uid),
+    gid: shifted(stats.gid, root.gid),
+    modifiedAt: Number(stats.mtimeMs) / 1000,
+  })
+
+  async function visit(path: string, source: string): Promise<void> {
+    const file = toBuffer(source)
+    try {
+      // Docker follows the links on the way to a mount's source. The container follows all other links.
+      const stats = await (mounts.some((mount) => isWithin(mount.path, path)) ? stat : lstat)(file, { bigint: true })
+      if (stats.isSymbolicLink()) {
+        entries.set(path, { ...entryOf(stats), type: 'link', mode: 0o777, content: await readlink(file, 'latin1') })
+      } else if (stats.isDirectory()) {
+        entries.set(path, entryOf(stats))
+        for (const name of await readdir(file, 'latin1')) await visit(`${path}/${name}`, `${source}/${name}`)
+      } else if (stats.isFile()) {
+        const [stamp, size] = [stampOf(stats), Number(stats.size)]
+        const isSettled = Date.now() - Number(stats.ctimeMs) > timestampResolution
+        const content = knownHashes.get(stamp) ?? (await hashOf(source, size))
+        entries.set(path, { ...entryOf(stats), type: 'file', content, size, ...(isSettled && { stamp }) })
+      }
+    } catch (error) {
+      const { code = '' } = error as NodeJS.ErrnoException
+      if (['EACCES', 'EPERM'].includes(code)) entries.set(path, { ...placeholder, isUnreadable: true })
+      else if (!['ENOENT', 'ENOTDIR'].includes(code)) throw error
+    }
+  }
+
+  for (const { path, source } of mounts.toSorted((a, b) => a.path.length - b.path.length)) {
+    if (!entries.has(path)) await visit(path, source)
+    for (let each = path; each !== ''; each = parentOf(each))
+      if (!entries.has(each)) entries.set(each, { ...placeholder, isPlaceholder: true })
+  }
+  return entries
+}
+
+/** Leaves out what has been appended since the file was listed. */
+export async function* contentOf(source: string, size: number): AsyncIterable<Buffer> {
+  if (size > 0) yield* createReadStream(toBuffer(source), { end: size - 1 })
+}
+
+async function hashOf(source: string, size: number): Promise<string> {
+  const hash = createHash('sha256')
+  for await (const chunk of contentOf(source, size)) hash.update(chunk)
+  return hash.digest('base64')
+}

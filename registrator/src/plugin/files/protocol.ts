@@ -1,0 +1,89 @@
+/**
+ * The messages between the plugin and `registrator files` on a host: lines of JSON, and the raw content of files.
+ *
+ * The host greets with `protocolVersion`. It answers `examine` with a list of `HostPath`. It answers `synchronize` with the `Hashes` that it
+ * knows, receives a `Listing`, and sends `Progress` until it wants no more files.
+ *
+ * Paths of files are relative to the root of their tree, and hold one byte per character, because a file name need not be UTF-8.
+ */
+import type { BigIntStats } from 'node:fs'
+import { readFileSync } from 'node:fs'
+
+export const protocolVersion = 1
+
+/** Rollcall's directory for the project, or the directories of an adopted project. */
+export type TreeName = 'project' | 'adopted'
+
+export type Request =
+  | { action: 'examine'; root: 'host' | 'adopted'; paths: readonly string[] }
+  | { action: 'synchronize'; tree: TreeName; rootGroup: number }
+  | { action: 'remove-if-empty'; project: string }
+
+export interface HostPath {
+  exists: boolean
+  hasData: boolean
+  identity?: string | undefined
+}
+
+export interface Attributes {
+  mode: number
+  uid: number
+  gid: number
+}
+
+export interface Entry extends Attributes {
+  type: 'file' | 'directory' | 'link'
+  /** The SHA-256 of a file, or the target of a link. */
+  content: string
+  size: number
+}
+
+export interface LocalEntry extends Entry {
+  /** In seconds. */
+  modifiedAt: number
+  /** The key under which the host remembers the hash. */
+  stamp?: string
+  /** A directory that stands in for a missing source, or for a parent of a mount. */
+  isPlaceholder?: boolean
+  isUnreadable?: boolean
+}
+
+export interface Mount {
+  path: string
+  isData: boolean
+  /** Whether the source is the project directory, or a directory above it. */
+  isProject: boolean
+}
+
+export type Hashes = [stamp: string, hash: string][]
+
+export interface Listing {
+  mounts: Mount[]
+  entries: [path: string, entry: LocalEntry][]
+}
+
+export type Progress =
+  | { wanted: string[] }
+  /** Done. The local changes of these paths were not applied. */
+  | { skipped: string[] }
+  | { failure: 'unreadable' | 'changed'; path: string }
+
+export const toBytes = (path: string): string => Buffer.from(path).toString('latin1')
+export const toBuffer = (bytes: string): Buffer => Buffer.from(bytes, 'latin1')
+
+export const parentOf = (path: string): string => path.slice(0, Math.max(path.lastIndexOf('/'), 0))
+export const nameOf = (path: string): string => path.slice(path.lastIndexOf('/') + 1)
+export const isWithin = (path: string, directory: string): boolean => `${path}/`.startsWith(`${directory}/`)
+
+/** Changes whenever the file changes. */
+export const stampOf = ({ ino, size, mtimeNs, ctimeNs }: BigIntStats): string =>
+  [ino, size, mtimeNs, ctimeNs].map((number) => number.toString(36)).join('.')
+
+/** Equal only for the same file under the same running kernel. Hosts that were cloned from one disk have equal inodes and times. */
+export function identityOf({ dev, ino }: BigIntStats): string | undefined {
+  try {
+    return `${readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim()} ${dev} ${ino}`
+  } catch {
+    return undefined
+  }
+}
