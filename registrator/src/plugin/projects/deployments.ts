@@ -15,8 +15,6 @@ const idleTimeout = 5000
 
 /** The Compose command that this proxy serves. */
 export interface Announcement extends ProjectModel {
-  /** The services that the command may change. */
-  services: string[]
   /** The hosts of each service's containers, if the command creates containers or pulls images. */
   hosts: Record<string, string[]>
 }

@@ -1,0 +1,125 @@
+/** Proxies between three engine doubles and a real agent, and a client that sends Compose's requests. */
+import { once } from 'node:events'
+import type { AddressInfo } from 'node:net'
+import { connect } from 'registry/connect'
+import type { ContainerRequest, ContainerSummary } from '../../src/plugin/engines/docker-shapes.ts'
+import { Engine } from '../../src/plugin/engines/engine.ts'
+import { type Host, Hosts } from '../../src/plugin/engines/hosts.ts'
+import type { FileSet } from '../../src/plugin/files/project-files.ts'
+import { createProxy } from '../../src/plugin/proxy/proxy.ts'
+import { dial, EngineDouble } from './engine-double.ts'
+
+export const project = 'web-shop_2'
+
+export interface Service {
+  host?: string
+  binds?: string[]
+  directory?: string
+  labels?: Record<string, string>
+}
+
+export function composeRequest(
+  service: string,
+  { host, binds = [], directory = '/home/shop', labels }: Service,
+): ContainerRequest {
+  const own = { project, service, oneoff: 'False', 'container-number': '1', 'project.working_dir': directory }
+  const Labels = Object.fromEntries(Object.entries(own).map(([name, value]) => [`com.docker.compose.${name}`, value]))
+  return {
+    Image: 'app',
+    Labels: { ...Labels, ...labels, ...(host && { 'rollcall.host': host }) },
+    HostConfig: { Binds: [...binds], NetworkMode: 'none' },
+  }
+}
+
+export class ProxyBench {
+  readonly engines = [new EngineDouble('host1'), new EngineDouble('host2'), new EngineDouble('host3')] as const
+  readonly log: string[] = []
+  /** The calls that would copy or remove files. */
+  readonly fileCalls: string[] = []
+  agent: string
+
+  constructor(agent: string) {
+    this.agent = agent
+  }
+
+  /** The hosts that have a container of this service. */
+  hostsOf(service: string) {
+    return this.engines.flatMap(({ name, containers }) =>
+      containers.filter(({ Labels }) => Labels['com.docker.compose.service'] === service).map(() => name),
+    )
+  }
+
+  cluster() {
+    const hosts = new Hosts(
+      this.engines.map((each, at) => ({ name: each.name, address: `10.0.0.${at + 1}`, engine: each.engine() })),
+    )
+    const log = (line: string) => void this.log.push(line)
+    return { hosts, registry: connect({ address: this.agent }, {}), log, close: () => hosts.close() }
+  }
+
+  /** One command: a new proxy, which knows only what the hosts and the registry tell. */
+  async command<T>(work: (client: Client) => Promise<T>, { isAnnounced = true } = {}): Promise<T> {
+    const cluster = this.cluster()
+    const { server, context, close } = createProxy(cluster)
+    Object.assign(context.files, {
+      examine: async (host: Host, paths: string[]) => {
+        const existing = this.engines.find(({ name }) => name === host.name)!.paths
+        return paths.map((path) => ({ exists: existing.has(path), hasData: existing.has(path), isLocal: false }))
+      },
+      synchronize: async ({ name }: Host, { mounts }: FileSet) =>
+        this.fileCalls.push(`copy to ${name}: ${mounts.map(({ path }) => path)}`),
+      cleanUp: async ({ name }: Host) => this.fileCalls.push(`clean ${name}`),
+    })
+    if (isAnnounced)
+      context.deployments.announcement = {
+        project: { name: project, services: {} },
+        directory: '/home/shop',
+        hosts: {},
+      }
+    await once(server.listen(0, '127.0.0.1'), 'listening')
+    try {
+      return await work(new Client((server.address() as AddressInfo).port))
+    } finally {
+      await close()
+      server.close().closeAllConnections()
+      cluster.close()
+    }
+  }
+
+  up(service: string, settings: Service = {}) {
+    return this.command((client) => client.up(service, settings))
+  }
+
+  down() {
+    return this.command(async (client) => {
+      for (const { Id } of await client.list()) await client.call('DELETE', `/containers/${Id}`)
+    })
+  }
+
+  close() {
+    for (const { server } of this.engines) server.close()
+  }
+}
+
+class Client extends Engine {
+  constructor(port: number) {
+    super('proxy', () => dial(port))
+  }
+
+  override open(request: Parameters<Engine['open']>[0]) {
+    return super.open({ ...request, headers: { 'user-agent': 'compose/2.26.1' } })
+  }
+
+  list() {
+    return this.call<ContainerSummary[]>('GET', '/containers/json?all=1')
+  }
+
+  async up(service: string, settings: Service = {}, name = `${project}-${service}-1`) {
+    const { Id } = await this.call<{ Id: string }>(
+      'POST',
+      `/containers/create?name=${name}`,
+      composeRequest(service, settings),
+    )
+    await this.call('POST', `/containers/${Id}/start`)
+  }
+}

@@ -1,0 +1,282 @@
+import assert from 'node:assert/strict'
+import { Cluster } from '../../../registry/test/processes/cluster.ts'
+import { assertMentions, mentioning } from '../../../test/mentions.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
+import { until } from '../../../test/until.ts'
+import { forget } from '../../src/plugin/commands/forget.ts'
+import type { Volume } from '../../src/plugin/engines/docker-shapes.ts'
+import { composeRequest, ProxyBench, project } from './proxy-bench.ts'
+
+describe("the plugin's proxy", () => {
+  const agents = new Cluster(1)
+  const volume = { binds: ['shop_data:/data:rw'] }
+  const path = { binds: ['/srv/db:/data:rw'] }
+  const relativePath = { binds: ['/home/shop/data:/data:rw'] }
+  let bench: ProxyBench
+  const host = (number: 1 | 2 | 3) => bench.engines[number - 1]!
+  const changes = () => bench.engines.flatMap(({ changes }) => changes.splice(0))
+  const forgetService = async (...args: string[]) => {
+    const cluster = bench.cluster()
+    await forget(cluster, args).finally(cluster.close)
+  }
+
+  before(() => agents.begin())
+  after(() => agents.end())
+  beforeEach(async () => {
+    await agents.host(1).http('DELETE', '/v1/kv/rollcall/deploy/?recurse')
+    bench = new ProxyBench(`${agents.host(1).address}:8500`)
+  })
+  afterEach(() => bench.close())
+
+  for (const [kind, data] of Object.entries({
+    'a volume': volume,
+    'an absolute path': path,
+    'a relative path': relativePath,
+  })) {
+    describe(`with data in ${kind}`, () => {
+      beforeEach(async () => {
+        await bench.up('db', { ...data, host: 'host2' })
+        await bench.down()
+        changes()
+      })
+
+      it('returns to the data after down, without the label', async () => {
+        await bench.up('db', data)
+        assert.deepEqual(bench.hostsOf('db'), ['host2'])
+      })
+
+      it('refuses a label that names another host', async () => {
+        await assert.rejects(bench.up('db', { ...data, host: 'host3' }), mentioning('host2', 'host3'))
+        assert.deepEqual(changes(), [])
+      })
+
+      it('creates nothing while the host of the data is down, also under another service name', async () => {
+        host(2).isDown = true
+        for (const name of ['db', 'database'])
+          await assert.rejects(bench.up(name, data), mentioning('host2', 'unreachable'))
+        assert.deepEqual(changes(), [])
+      })
+
+      it('refuses to replace data that has vanished, until the user gives it up', async () => {
+        host(2).paths.clear()
+        host(2).volumes.clear()
+        await assert.rejects(bench.up('db', data), mentioning('host2', `docker rollcall forget ${project} db`))
+        assert.deepEqual(changes(), [])
+        await forgetService(project, 'db')
+        await bench.up('db', { ...data, host: 'host3' })
+        assert.deepEqual(bench.hostsOf('db'), ['host3'])
+      })
+
+      it('finds the data again after its record was forgotten', async () => {
+        await forgetService(project)
+        await bench.up('db', data)
+        assert.deepEqual(bench.hostsOf('db'), ['host2'])
+      })
+
+      it('does not guess while a host is down and there is no record', async () => {
+        await forgetService(project)
+        host(2).isDown = true
+        await assert.rejects(bench.up('db', data), mentioning('cannot tell', 'host2'))
+        assert.deepEqual(changes(), [])
+      })
+    })
+  }
+
+  it('uses the same data from another checkout', async () => {
+    await bench.up('db', { ...relativePath, host: 'host2' })
+    await bench.down()
+    await bench.up('db', { binds: ['/builds/17/data:/data:rw'], directory: '/builds/17' })
+    assert.deepEqual([...host(2).paths], [host(2).containers[0]?.Mounts?.[0]?.Source])
+  })
+
+  it('warns when a replacement mounts another path', async () => {
+    await bench.up('db', path)
+    await bench.command((client) => client.up('db', { binds: ['/db:/data:rw'] }, 'replacement'))
+    matchSnapshot(bench.log.join('\n'))
+  })
+
+  it('makes a second command wait, which then sees the placement of the first', async () => {
+    let second: Promise<void> | undefined
+    await bench.command(async (client) => {
+      await client.call('POST', '/volumes/create', {
+        Name: 'shop_data',
+        Labels: { 'com.docker.compose.project': project },
+      })
+      second = bench.command((other) => other.up('db', { ...volume, host: 'host3' }, 'other'))
+      await until('the second command waits', () => bench.log.some((line) => line.startsWith('Waiting')))
+      await client.up('db', { ...volume, host: 'host2' })
+    })
+    await assert.rejects(second!, mentioning('host2', 'host3'))
+    assert.deepEqual(bench.hostsOf('db'), ['host2'])
+  })
+
+  it('stops changing a project when its lock has passed to another command', async () => {
+    await bench.command(async (client) => {
+      await client.up('web')
+      const [session] = await agents.host(1).json<{ ID: string }[]>('/v1/session/list')
+      await agents.host(1).http('PUT', `/v1/session/destroy/${session?.ID}`)
+      await assert.rejects(client.up('db', volume), mentioning(project, 'again'))
+    })
+    assert.deepEqual(bench.hostsOf('db'), [])
+  })
+
+  it('lists but changes nothing without the registry', async () => {
+    await bench.up('web')
+    changes()
+    bench.agent = `${agents.host(1).address}:1`
+    await assert.rejects(bench.down(), mentioning('quorum'))
+    assert.equal((await bench.command((client) => client.list())).length, 1)
+    assert.deepEqual(changes(), [])
+  })
+
+  it('refuses a record of a newer format', async () => {
+    await agents.host(1).put(`rollcall/deploy/projects/${project}`, '{"format":2}')
+    await assert.rejects(bench.up('web'), matchSnapshot)
+  })
+
+  describe('while a host is down', () => {
+    beforeEach(async () => {
+      await bench.up('db', { ...volume, host: 'host2', labels: { password: 'swordfish' } })
+      await bench.up('web', { host: 'host1' })
+      host(2).isDown = true
+      changes()
+    })
+
+    it('shows its containers as unknown, without health and without their labels', () =>
+      bench.command(async (client) => {
+        const statuses = (await client.list()).map(({ State, Status }) => `${State}, ${Status}`)
+        assert.deepEqual(statuses.sort(), ['running, Up on host1', 'unknown, Unknown: host2 is unreachable'])
+        const details = await client.call<{ State: object }>('GET', `/containers/${project}-db-1/json`)
+        assert.deepEqual(details.State, { Status: 'unknown' })
+        assert.doesNotMatch(JSON.stringify(details), /swordfish/)
+      }))
+
+    it('changes the services of other hosts only if the command is known', async () => {
+      const stop = (isAnnounced: boolean) =>
+        bench.command((client) => client.call('POST', `/containers/${project}-web-1/stop`), { isAnnounced })
+      await assert.rejects(stop(false), matchSnapshot)
+      assert.deepEqual(changes(), [])
+      await stop(true)
+      assert.deepEqual(changes(), [`POST /containers/${project}-web-1/stop`])
+    })
+
+    it('keeps the record of its volume', () =>
+      assert.rejects(
+        bench.command((client) => client.call('DELETE', '/volumes/shop_data')),
+        mentioning('shop_data', 'host2'),
+      ))
+  })
+
+  describe('adopting a project', () => {
+    const startByHand = (number: 1 | 2 | 3, settings: object) =>
+      host(number).start(host(number).create(`${project}-db-1`, composeRequest('db', settings)))
+
+    it('ignores the empty volumes that Compose made on other hosts', async () => {
+      host(1).createVolume({ Name: 'shop_data' })
+      startByHand(3, volume)
+      host(3).containers = []
+      await bench.up('db', volume)
+      assert.deepEqual(bench.hostsOf('db'), ['host3'])
+    })
+
+    it('asks for a label if several hosts have data', async () => {
+      for (const number of [2, 3] as const) host(number).paths.add('/srv/db')
+      await assert.rejects(bench.up('db', path), mentioning('host2', 'host3', 'rollcall.host'))
+    })
+
+    it('keeps a data directory where the project was checked out on its host', async () => {
+      startByHand(2, { binds: ['/opt/shop/data:/data:rw'], directory: '/opt/shop' })
+      await bench.down()
+      await bench.up('db', relativePath)
+      assert.equal(host(2).containers[0]?.Mounts?.[0]?.Source, '/opt/shop/data')
+    })
+  })
+
+  it('creates a volume with its labels when the first container needs it, and frees the service when it is removed', async () => {
+    await bench.command((client) => client.call('POST', '/volumes/create', { Name: 'shop_data', Labels: { a: 'b' } }))
+    assert.deepEqual(changes(), [])
+    const { Volumes } = await bench.command((client) => client.call<{ Volumes: Volume[] }>('GET', '/volumes'))
+    assert.deepEqual(
+      Volumes.map(({ Name }) => Name),
+      ['shop_data'],
+    )
+    await bench.up('db', { ...volume, host: 'host3' })
+    assert.deepEqual(host(3).volumes.get('shop_data')?.Labels, { a: 'b' })
+    await bench.down()
+    await bench.command((client) => client.call('DELETE', '/volumes/shop_data'))
+    await bench.up('db', { ...volume, host: 'host1' })
+    assert.deepEqual(
+      bench.engines.map(({ volumes }) => volumes.size),
+      [1, 0, 0],
+    )
+  })
+
+  it('does not remove unrelated volumes of one name', async () => {
+    for (const number of [1, 2] as const) host(number).createVolume({ Name: 'data' })
+    await assert.rejects(
+      bench.command((client) => client.call('DELETE', '/volumes/data')),
+      matchSnapshot,
+    )
+    assert.deepEqual(changes(), [])
+  })
+
+  it('runs a container without a project on the host of its volume', async () => {
+    await bench.up('db', { ...volume, host: 'host3' })
+    await bench.command((client) =>
+      client.call('POST', '/containers/create?name=backup', { Image: 'app', HostConfig: { Binds: volume.binds } }),
+    )
+    assert.deepEqual(host(3).containers.at(-1)?.Names, ['/backup'])
+  })
+
+  it('keeps container names unique across hosts', async () => {
+    await bench.up('web', { host: 'host2' })
+    await assert.rejects(
+      bench.command((client) => client.up('other', { host: 'host1' }, `${project}-web-1`)),
+      mentioning('already in use', 'host2'),
+    )
+  })
+
+  it('copies mounted files before the container exists, and removes them with the last container', async () => {
+    await bench.up('web', { host: 'host2', binds: ['/home/shop/nginx.conf:/nginx.conf:ro'] })
+    assertMentions(host(2).containers[0]?.Mounts?.[0]?.Source, '/var/lib/rollcall-projects/', project, 'nginx.conf')
+    await bench.down()
+    assert.deepEqual(bench.fileCalls, ['copy to host2: nginx.conf', 'clean host2'])
+  })
+
+  it("hides Rollcall's own containers and volumes, and refuses to touch them or to prune", async () => {
+    const Labels = { 'com.docker.compose.project': 'discovery', 'com.docker.compose.service': 'registry' }
+    const { Id } = host(2).create('agent', { Image: 'rollcall/registry', Labels, HostConfig: {} })
+    host(2).createVolume({ Name: 'discovery_data', Labels })
+    await bench.command(async (client) => {
+      assert.deepEqual(await client.list(), [])
+      assert.deepEqual(await client.call('GET', '/volumes'), { Volumes: [], Warnings: [] })
+      for (const path of [`/containers/${Id}`, '/containers/agent', '/volumes/discovery_data']) {
+        await assert.rejects(client.call('DELETE', path), mentioning('belongs to Rollcall'))
+      }
+      for (const kind of ['containers', 'images', 'volumes', 'networks', 'build']) {
+        await assert.rejects(client.call('POST', `/v1.47/${kind}/prune`), mentioning('every host', 'system prune'))
+      }
+      await assert.rejects(client.call('POST', '/swarm/init'), matchSnapshot)
+    })
+    assert.deepEqual(changes(), [])
+  })
+
+  it('offers the oldest API version of all hosts', async () => {
+    host(3).apiVersion = '1.41'
+    const { headers } = await bench.command((client) => client.open({ method: 'GET', path: '/_ping' }))
+    assert.equal(headers['api-version'], '1.41')
+  })
+
+  it('keeps the output of an attached container open after its input has ended', async () => {
+    await bench.up('web', { host: 'host3' })
+    host(3).server.on('upgrade', (_request, socket) => socket.resume().on('end', () => socket.end('late output')))
+    const output = await bench.command(async (client) => {
+      const socket = await client.connect()
+      socket.end(
+        `POST /containers/${project}-web-1/attach HTTP/1.1\r\nHost: docker\r\nConnection: Upgrade\r\nUpgrade: tcp\r\n\r\n`,
+      )
+      return (await socket.toArray()).join('')
+    })
+    assert.equal(output, 'late output')
+  })
+})
