@@ -12,6 +12,7 @@ export const suites = [
   'agents',
   'consensus',
   'consul',
+  'deploy',
   'doctor',
   'examples',
   'install',
@@ -80,6 +81,7 @@ export const testRows: readonly TestRow[] = [
 
   // The rest: with --all, with their suite, and in rotation in CI.
   ['test/docker/day-two', 'all', 'network', 800],
+  ['test/docker/deploy{,-data,-faults,-network}', 'all', 'deploy', 400],
   ['test/docker/network-upgrade', 'all', 'network', 400],
   ['test/docker/{network-life,chaos}', 'all', 'network', 200],
   ['test/docker/manual{,-docker,-consul}', 'all', 'manual', 200],
@@ -125,7 +127,8 @@ export const pathRows: readonly PathRow[] = [
   ['registry/src/{diagnosis,cli/doctor}/**', 'doctor'],
   ['registry/src/{cli,client,config,daemon}/**', 'agents', 'consul'],
   ['registry/{src/{formats,lib}/**,src/*,bin/*}', 'agents', 'consul'],
-  ['registrator/src/network/**', 'network'],
+  ['registrator/src/plugin/**', 'deploy'],
+  ['registrator/src/network/**', 'network', 'deploy'],
   ['registrator/src/starter/**', 'install'],
   ['registrator/src/**', 'registrator'],
   ['distributed_*/src/**', 'examples'],
@@ -147,7 +150,8 @@ export const pathRows: readonly PathRow[] = [
   // Data and programs that tests read or start without importing them.
   ['test/released/**', 'released'],
   ['test/docker/*', 'install', 'network'],
-  ['test/docker/{day-two,differential}/*', 'network'],
+  ['test/docker/{day-two,differential}/*', 'network', 'deploy'],
+  ['test/docker/deploy/site/*', 'deploy'],
   ['test/{*.ts,scripts/*/*}'],
   ['registry/test/data/**', 'consul'],
   ['registrator/test/data/**', 'registrator'],

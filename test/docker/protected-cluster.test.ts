@@ -11,6 +11,7 @@ import { firewallTests } from './protected-cluster/firewalls.ts'
 import { joiningTests } from './protected-cluster/joining.ts'
 import { leavingTests } from './protected-cluster/leaving.ts'
 import { networkTests } from './protected-cluster/network.ts'
+import { pluginTests } from './protected-cluster/plugin.ts'
 import { powerCutTests } from './protected-cluster/power-cut.ts'
 import { projectStatusTests } from './protected-cluster/project-status.ts'
 import { projectTests } from './protected-cluster/projects.ts'
@@ -35,6 +36,7 @@ describe('a protected cluster', () => {
   describe('UDP', datagramTests)
   describe('firewalls', firewallTests)
   describe('a generated Compose project', differentialTests)
+  describe('docker rollcall', pluginTests)
   // Late, so that logs and captures cover the earlier tests. A power cut ends the capture of its host.
   describe('secrets', secretTests)
   describe('a power cut', powerCutTests)

@@ -1,6 +1,6 @@
 /** Debian's sshd inside host2 and host3, with keys that are made here, and an `ssh` for host1 that knows these keys and no others. */
 import { mkdirSync, writeFileSync } from 'node:fs'
-import { addresses, type Hosts } from './hosts.ts'
+import { addresses, type HostName, type Hosts } from './hosts.ts'
 
 /**
  * Each login is a line "Accepted publickey" in FOLDER/HOST.log.
@@ -19,11 +19,14 @@ export function startSshServers(hosts: Hosts, folder: string, path: (host: strin
   IdentityFile ${folder}/user\n  IdentitiesOnly yes\n  IdentityAgent none\n  UserKnownHostsFile ${folder}/known\n  BatchMode yes\n`,
   )
   writeFileSync(`${folder}/bin/ssh`, `#!/bin/sh\nexec /usr/bin/ssh -F ${folder}/config "$@"\n`, { mode: 0o755 })
-  for (const host of ['host2', 'host3'] as const) {
-    const options = `-h ${folder}/host -o AuthorizedKeysFile=${folder}/user.pub -o StrictModes=no -o PasswordAuthentication=no -o PidFile=none`
-    // With PAM, a root without a password is not taken for locked.
-    const session = `-o UsePAM=yes -o "SetEnv PATH=${path(host)} DOCKER_CONFIG=$DOCKER_CONFIG"`
-    hosts.type(host, `mkdir -p /run/sshd; /usr/sbin/sshd -f /dev/null -E ${folder}/${host}.log ${options} ${session}`)
-  }
+  for (const host of ['host2', 'host3'] as const) startSshServer(hosts, folder, host, path(host))
   return `${folder}/bin`
+}
+
+/** Also after a reboot of the host. */
+export function startSshServer(hosts: Hosts, folder: string, host: HostName, path = '$PATH'): void {
+  const options = `-h ${folder}/host -o AuthorizedKeysFile=${folder}/user.pub -o StrictModes=no -o PasswordAuthentication=no -o PidFile=none`
+  // With PAM, a root without a password is not taken for locked.
+  const session = `-o UsePAM=yes -o "SetEnv PATH=${path} DOCKER_CONFIG=$DOCKER_CONFIG"`
+  hosts.type(host, `mkdir -p /run/sshd; /usr/sbin/sshd -f /dev/null -E ${folder}/${host}.log ${options} ${session}`)
 }

@@ -1,4 +1,4 @@
-/** The Compose file of a generated project. Every deployment uses the same file. */
+/** The Compose file of a generated project. Deployments differ only in the labels that place the services. */
 import { readFileSync } from 'node:fs'
 import { transformSync } from 'esbuild'
 import type { Ports, ServerSettings } from './program.ts'
@@ -6,7 +6,8 @@ import { networksOf, type Project, type Service } from './project.ts'
 
 const read = (file: string) => readFileSync(new URL(file, import.meta.url), 'utf8')
 
-export function composeFile(project: Project): string {
+/** @param hosts where the plugin places the services */
+export function composeFile(project: Project, hosts?: readonly [string, string]): string {
   const program = transformSync(read('program.ts'), { loader: 'ts', format: 'cjs' }).code
   // start.sh connects to the wildcard port.
   const ports: Ports = { '*': 7000, ...Object.fromEntries(project.networks.map(({ name }, at) => [name, 7001 + at])) }
@@ -23,6 +24,7 @@ export function composeFile(project: Project): string {
       stop_signal: 'SIGKILL',
       container_name: container === `${project.name}-${name}-1` ? undefined : container,
       hostname,
+      labels: hosts && { 'rollcall.host': hosts[service.host] },
       networks: Object.fromEntries(memberships.map(({ network, aliases }) => [network.key, { aliases }])),
     }
   }

@@ -38,11 +38,42 @@ export function hostByHost(network: PrivateHosts, project: Project, hosts: reado
   }
 }
 
+/**
+ * `docker rollcall compose` for each service, with external networks from the context.
+ * @param type runs a shell command where the plugin is connected and serves the context
+ */
+export function throughPlugin(
+  network: PrivateHosts,
+  project: Project,
+  hosts: readonly [HostName, HostName],
+  type: (words: string) => Promise<string>,
+): Deployment {
+  const compose = (words: string) =>
+    type(`docker rollcall compose -f - ${words} <<'END'\n${composeFile(project, hosts)}\nEND`)
+  const forExternalNetworks = async (verb: string) => {
+    for (const { name } of externalNetworksOf(project)) await type(`docker --context rollcall network ${verb} ${name}`)
+  }
+  return {
+    type: (service, words) => network.type(hosts[service.host], words),
+    async start(service) {
+      if (service === project.services[0]) await forExternalNetworks('create')
+      await compose(`up -d ${service.name}`)
+    },
+    async remove() {
+      await compose('down')
+      await forExternalNetworks('rm')
+    },
+  }
+}
+
+const externalNetworksOf = ({ networks }: Project) =>
+  networks.filter(({ name, isExternal }) => isExternal && name !== 'rollcall')
+
 function withCompose(network: PrivateHosts, project: Project, hostOf: (service: Service) => HostName): Deployment {
   const file = composeFile(project)
   const compose = (host: HostName, words: string) =>
     network.type(host, `docker compose -f - ${words} <<'END'\n${file}\nEND`)
-  const externalNetworks = project.networks.filter(({ name, isExternal }) => isExternal && name !== 'rollcall')
+  const externalNetworks = externalNetworksOf(project)
   const forExternalNetworks = (host: HostName, verb: string) =>
     network.type(host, externalNetworks.map(({ name }) => `docker network ${verb} ${name}`).join(' && '))
   const usedHosts = new Set<HostName>()

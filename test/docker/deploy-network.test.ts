@@ -1,0 +1,15 @@
+/** The networks of `docker rollcall` behave like the networks of one engine. */
+import { DeployCluster } from './deploy/cluster.ts'
+import { differentialTests } from './deploy/differential.ts'
+import { sentinelTests } from './deploy/sentinel.ts'
+import { skipAfterFailure } from './hosts.ts'
+
+describe('docker rollcall and networks', () => {
+  const cluster = new DeployCluster('deploy-network')
+  skipAfterFailure()
+  before(() => cluster.startConnected())
+  after(() => cluster.stop())
+
+  describe('a generated Compose project', () => differentialTests(cluster))
+  describe('Redis Sentinel', () => sentinelTests(cluster))
+})

@@ -1,0 +1,136 @@
+/**
+ * Three hosts for the tests of `docker rollcall`. The user works on host1, and reaches host2 and host3 with ssh.
+ * ROLLCALL_TEST_COMPOSE names another Compose program for the user.
+ */
+import assert from 'node:assert/strict'
+import { type ChildProcess, type ChildProcessByStdio, spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { join } from 'node:path'
+import type { Readable } from 'node:stream'
+import { type CommandResult, composeProgram, type HostName, type Hosts, names, root, until } from '../hosts.ts'
+import { PrivateHosts } from '../private-hosts.ts'
+import { startPublicResolver } from '../public-resolver.ts'
+import { startSshServer, startSshServers } from '../ssh-servers.ts'
+
+export interface RunningCommand {
+  child: ChildProcessByStdio<null, Readable, Readable>
+  /** What the command has printed so far. */
+  output(): string
+  result: Promise<CommandResult>
+}
+
+const dockerConfig = '/var/local/docker-config'
+
+export class DeployCluster {
+  readonly network: PrivateHosts
+  readonly hosts: Hosts
+  readonly sshFolder: string
+  #resolver: ChildProcess | undefined
+
+  constructor(network: PrivateHosts | string) {
+    this.network = typeof network === 'string' ? new PrivateHosts(network) : network
+    this.hosts = this.network.hosts
+    this.sshFolder = this.network.script('host1', '../ssh')
+  }
+
+  /** Starts hosts that have Docker and Rollcall's images, and belong to no cluster. */
+  async startHosts({ hasDockerDns = false } = {}): Promise<void> {
+    this.network.up(hasDockerDns ? {} : Object.fromEntries(names.map((host) => [host, { dns: undefined }])))
+    this.#resolver = await startPublicResolver(this.hosts.set)
+    startSshServers(this.hosts, this.sshFolder)
+    this.installCompose()
+  }
+
+  /** Gives the user a configuration directory of their own, because the plugin saves its settings there. */
+  installCompose(): void {
+    const compose = process.env.ROLLCALL_TEST_COMPOSE ?? composeProgram(2)
+    this.hosts.type(
+      'host1',
+      `mkdir -p ${dockerConfig}/cli-plugins; ln -sf ${compose} ${dockerConfig}/cli-plugins/docker-compose`,
+    )
+  }
+
+  /** @param joinOptions more options of join.sh */
+  async startConnected(joinOptions = ''): Promise<void> {
+    await this.startHosts({ hasDockerDns: joinOptions.includes('--projects') })
+    await this.network.join(joinOptions)
+    await this.type('docker rollcall connect')
+  }
+
+  stop(): void {
+    this.#resolver?.kill()
+    this.network.down()
+  }
+
+  /** Powers a host on, with its ssh server. */
+  boot(host: HostName): void {
+    this.hosts.hosts('start', host)
+    if (host !== 'host1') startSshServer(this.hosts, this.sshFolder, host)
+  }
+
+  /** Waits until the hosts agree again after a fault. */
+  async untilRecovered(): Promise<void> {
+    for (const host of names)
+      await until(
+        `${host} sees three members`,
+        () => this.network.registry(host, 'members').stdout.match(/ alive /g)?.length === 3,
+      )
+    this.hosts.untilVotingAndSaved()
+  }
+
+  /** Starts a shell command of the user. */
+  start(words: string): RunningCommand {
+    const setup = `unset DOCKER_HOST; export DOCKER_CONFIG=${dockerConfig} PATH=${this.sshFolder}/bin:$PATH; cd /var/local`
+    const child = spawn('scripts/hosts.sh', ['run', 'host1', '--', 'bash', '-c', `${setup}\n${words}`], {
+      cwd: root,
+      env: this.hosts.environment,
+      stdio: ['ignore', 'pipe', 'pipe'],
+    })
+    let [stdout, output] = ['', '']
+    child.stdout.on('data', (text) => {
+      stdout += text
+    })
+    for (const stream of [child.stdout, child.stderr])
+      stream.on('data', (text) => {
+        output += text
+      })
+    const result = once(child, 'close').then(([code]) => ({ code, output: output.trim(), stdout: stdout.trim() }))
+    return { child, output: () => output, result }
+  }
+
+  /** Runs a command of the user, which must succeed. @returns its standard output */
+  async type(words: string): Promise<string> {
+    const { code, output, stdout } = await this.start(words).result
+    assert.equal(code, 0, `$ ${words}\nexit ${code}: ${output}`)
+    return stdout
+  }
+
+  /** Runs a command of the user, which must fail. @returns all that it printed */
+  async refused(words: string): Promise<string> {
+    const { code, output } = await this.start(words).result
+    assert.notEqual(code, 0, `expected a failure of: ${words}\n${output}`)
+    return output
+  }
+
+  /** Starts a command that runs until `stop` presses Ctrl-C. */
+  async background(words: string): Promise<{ output(): string; stop(): Promise<unknown> }> {
+    const { output, result } = this.start(`set -m; ${words} & echo "group $!"; wait`)
+    const group = await until(`${words} starts`, () => /^group (\d+)$/m.exec(output())?.[1])
+    return { output, stop: () => this.start(`kill -INT -- -${group}`).result.then(() => result) }
+  }
+
+  /** Serves the context while the tests of a suite run. */
+  serveContext(): void {
+    let server: { stop(): Promise<unknown> } | undefined
+    before(async () => {
+      server = await this.background('docker rollcall serve')
+      await until('the context responds', () => this.type('docker --context rollcall version'))
+    })
+    after(() => server?.stop())
+  }
+
+  /** This machine's path for a path in a host's /var/local or /var/lib/rollcall-projects. */
+  pathOn(host: HostName, path: string): string {
+    return join(this.hosts.disk(host), 'disk', path)
+  }
+}

@@ -1,0 +1,81 @@
+/** Plain Docker and plain Compose in the context `rollcall`. The tests depend on their order. */
+import assert from 'node:assert/strict'
+import { assertMentions } from '../../mentions.ts'
+import { names } from '../hosts.ts'
+import type { DeployCluster } from './cluster.ts'
+import { Ledger } from './ledger.ts'
+
+export function contextTests(cluster: DeployCluster): void {
+  const { hosts } = cluster
+  const ledger = new Ledger(cluster, 'in_the-context')
+  const docker = (words: string) => cluster.type(`cd ${ledger.directory} && docker ${words}`)
+  const redis = (network: string, words: string) =>
+    `docker run --rm --network ${network} -l rollcall.host=host3 rollcall/redis timeout 5 redis-cli ${words}`
+  const everything = () =>
+    names.map((host) => hosts.type(host, 'docker ps -aq; docker images -q; docker volume ls -q; docker network ls -q'))
+
+  cluster.serveContext()
+  before(() => cluster.type('docker context use rollcall'))
+  after(() => cluster.type('docker context use default'))
+
+  it('deploys on all hosts with docker compose up, and changes nothing the second time', async () => {
+    ledger.define({ replicas: 3 }).place({ db: 'host2' })
+    await docker('compose up -d --wait')
+    assert.deepEqual(ledger.layout(), { db: 'host2', web: 'host1 host2 host3' })
+    ledger.addRow()
+    ledger.assertRows()
+    const before = ledger.containers()
+    await docker('compose up -d')
+    assert.deepEqual(ledger.containers(), before)
+    assertMentions(await docker('ps'), `${ledger.name}-db-1`, `${ledger.name}-web-3`)
+  })
+
+  it('is open only to its user', async () => {
+    const socket = await docker(`context inspect --format '{{.Endpoints.docker.Host}}' rollcall`)
+    assert.equal(await cluster.type(`stat -c %a ${socket.replace('unix://', '')}`), '600')
+  })
+
+  it('creates an internal network that spans hosts, and that is isolated from the project', async () => {
+    await docker('network create --internal shared')
+    await docker('run -d --name cache --network shared -l rollcall.host=host2 rollcall/redis')
+    assert.equal(hosts.type('host2', 'docker exec cache sh -c "until redis-cli ping 2>/dev/null; do :; done"'), 'PONG')
+    assert.equal(await cluster.type(redis('shared', '-h cache ping')), 'PONG')
+    const address = hosts.type('host2', `docker exec ${ledger.name}-db-1 hostname -i`)
+    assert.equal(await cluster.type(redis(`${ledger.name}_default`, `-h ${address} ping`)), 'PONG')
+    await cluster.refused(redis('shared', `-h ${address} ping`))
+    await docker('rm -f cache')
+    await docker('network rm shared')
+  })
+
+  it('refuses to prune', async () => {
+    await docker('compose stop')
+    const before = everything()
+    for (const words of [
+      'system prune -af --volumes',
+      'container prune -f',
+      'volume prune -f',
+      'image prune -af',
+      'network prune -f',
+    ])
+      assertMentions(await cluster.refused(`docker ${words}`), 'prune')
+    assert.deepEqual(everything(), before)
+  })
+
+  it("does not let Rollcall's own containers be removed", async () => {
+    const own = () =>
+      names.map((host) => hosts.type(host, 'docker ps -q --filter label=com.docker.compose.project=rollcall'))
+    const before = own()
+    await cluster.refused(`docker rm -f ${before[1]?.split('\n')[0]}`)
+    await docker('rm -f $(docker ps -aq)')
+    assert.deepEqual(ledger.containers(), [])
+    assert.deepEqual(own(), before)
+  })
+
+  it('brings the project back with its data', async () => {
+    ledger.place({})
+    await docker('compose up -d --wait')
+    ledger.assertRows()
+    await docker('compose down --volumes')
+    assert.deepEqual([ledger.containers(), ledger.resources('volume'), ledger.resources('network')], [[], [], []])
+  })
+}
