@@ -59,6 +59,7 @@ export const testRows: readonly TestRow[] = [
   ],
   ['registry/test/processes/{backups,recorded-commands,stop}', 'default', 'agents', 15],
   ['registrator/test/{container-problems,imports,many-containers,process}', 'default', 'registrator'],
+  ['registrator/test/plugin/*', 'default', 'registrator', 10],
   ['test/architecture/*', 'default', 'manual'],
   ['test/manual/{manual-page,printed-sentences,update-page}', 'default', 'manual'],
   ['test/released/{released,store,scenarios}', 'default', 'released', 15],

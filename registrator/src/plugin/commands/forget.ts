@@ -35,7 +35,7 @@ export async function forget(cluster: Cluster, [project = '', ...named]: string[
       for (const key of Object.keys(paths)) for (const other of Object.values(record.services)) delete other.paths[key]
       delete record.services[name]
       record.containers = record.containers.filter(({ Labels }) => composeIdentity(Labels)?.service !== name)
-      console.log(`Forgot where ${name} ran and where its data was.`)
+      cluster.log(`Forgot where ${name} ran and where its data was.`)
     }
     if (Object.keys(record.services).length === 0) record.adoptedDirectories = {}
     await deployment.save()

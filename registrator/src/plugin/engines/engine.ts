@@ -4,6 +4,7 @@
  */
 import { once } from 'node:events'
 import http, { type IncomingMessage, type OutgoingHttpHeaders } from 'node:http'
+import type { Socket } from 'node:net'
 import { type Duplex, Readable } from 'node:stream'
 import { text } from 'node:stream/consumers'
 import { HostUnreachable, PluginError } from '../errors.ts'
@@ -24,13 +25,18 @@ export type Dial = () => Promise<Duplex>
 export class Engine {
   readonly host: string
   readonly #dial: Dial
+  readonly #sockets = new Set<Duplex & Partial<Pick<Socket, 'bytesRead' | 'bytesWritten'>>>()
   readonly #agent = new http.Agent({ keepAlive: true })
 
   constructor(host: string, dial: Dial) {
     this.host = host
-    this.#dial = dial
+    this.#dial = async () => {
+      const socket = await dial()
+      this.#sockets.add(socket)
+      return socket.once('close', () => this.#sockets.delete(socket))
+    }
     this.#agent.createConnection = (_options, done) => {
-      dial().then(
+      this.#dial().then(
         (socket) => done?.(null, socket),
         (error) => done?.(error, undefined as never),
       )
@@ -92,6 +98,11 @@ export class Engine {
       if (error instanceof PluginError && error.status === 404) return undefined
       throw error
     }
+  }
+
+  /** The bytes that the open connections have carried. */
+  get traffic(): number {
+    return [...this.#sockets].reduce((sum, { bytesRead = 0, bytesWritten = 0 }) => sum + bytesRead + bytesWritten, 0)
   }
 
   /** Closes idle connections and fails the requests in progress. Later requests open new connections. */

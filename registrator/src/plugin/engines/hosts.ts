@@ -13,6 +13,7 @@ export interface Host {
 /** Includes the ssh login. */
 const pingTimeout = 15_000
 const pingInterval = 3000
+const busyTraffic = 100_000
 
 export class Hosts {
   /** The first host is the one that the user connected to. */
@@ -84,6 +85,7 @@ export class Hosts {
   }
 
   async #sendPing(host: Host): Promise<void> {
+    const trafficBefore = host.engine.traffic
     try {
       const response = await host.engine.stream({
         method: 'GET',
@@ -94,6 +96,8 @@ export class Hosts {
       this.#failures.delete(host)
       this.#apiVersions.set(host, String(response.headers['api-version']))
     } catch (error) {
+      // On a slow link, the ping waits behind the copy of an image.
+      if (host.engine.traffic - trafficBefore > busyTraffic) return
       this.#failures.set(host, error instanceof HostUnreachable ? error : new HostUnreachable(host.name, error))
       // Requests to a host that has lost power would otherwise wait forever.
       host.engine.disconnect()
