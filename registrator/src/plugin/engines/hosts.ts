@@ -13,12 +13,14 @@ export interface Host {
 /** Includes the ssh login. */
 const pingTimeout = 15_000
 const pingInterval = 3000
+const busyTraffic = 100_000
 
 export class Hosts {
   /** The first host is the one that the user connected to. */
   readonly all: readonly Host[]
   readonly #failures = new Map<Host, HostUnreachable>()
   readonly #pings = new Map<Host, Promise<void>>()
+  readonly #apiVersions = new Map<Host, string>()
   #firstPings: Promise<unknown> | undefined
   #timer: NodeJS.Timeout | undefined
 
@@ -50,6 +52,11 @@ export class Hosts {
     return this.#failures.get(host)
   }
 
+  /** The newest version of Docker's API that a reachable host supports. */
+  apiVersionOf(host: Host): string {
+    return this.#apiVersions.get(host) ?? ''
+  }
+
   /** Sends a GET request to each reachable host. Leaves out the hosts that respond with 404 or that have just become unreachable. */
   async collect<T>(path: string): Promise<{ host: Host; value: T }[]> {
     await this.primary()
@@ -78,6 +85,7 @@ export class Hosts {
   }
 
   async #sendPing(host: Host): Promise<void> {
+    const trafficBefore = host.engine.traffic
     try {
       const response = await host.engine.stream({
         method: 'GET',
@@ -86,7 +94,10 @@ export class Hosts {
       })
       response.on('error', () => {}).resume()
       this.#failures.delete(host)
+      this.#apiVersions.set(host, String(response.headers['api-version']))
     } catch (error) {
+      // On a slow link, the ping waits behind the copy of an image.
+      if (host.engine.traffic - trafficBefore > busyTraffic) return
       this.#failures.set(host, error instanceof HostUnreachable ? error : new HostUnreachable(host.name, error))
       // Requests to a host that has lost power would otherwise wait forever.
       host.engine.disconnect()
