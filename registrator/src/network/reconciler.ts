@@ -122,10 +122,7 @@ export class Reconciler {
       const observed = await this.#observe({ ...rest, own, kernel })
       try {
         const input = await this.#observeContainers()
-        // Docker may have created a network since the kernel was read.
-        if (input?.docker.spanning.parts.some((part) => !isBridgeReady(part, kernel.routes)))
-          observed.kernel = await this.#currentKernel(kernel)
-        await this.#apply(plan({ ...observed, containers: input }, this.#state))
+        await this.#applyWithContainers({ ...observed, containers: input })
         this.#meta = this.#state.containers?.meta
         this.#applied = input
         this.#containerError = undefined
@@ -158,6 +155,23 @@ export class Reconciler {
         if (!this.#failures.has(program)) log('warn', `${faultsWithout[program]}: ${error.message}`)
         this.#failures.set(program, `${input}`)
       })
+    }
+  }
+
+  /** Docker may create or remove a bridge at any time. A command that fails for that reason must not disconnect the other networks. */
+  async #applyWithContainers(observed: Observation): Promise<void> {
+    const parts = observed.containers?.docker.spanning.parts ?? []
+    const readyIn = ({ routes }: KernelState) => parts.filter((part) => isBridgeReady(part, routes)).length
+    let { kernel } = observed
+    if (readyIn(kernel) < parts.length) kernel = await this.#currentKernel(kernel)
+    for (;;) {
+      try {
+        return await this.#apply(plan({ ...observed, kernel }, this.#state))
+      } catch (error) {
+        const before = readyIn(kernel)
+        if (before > 0) kernel = await this.#currentKernel(kernel)
+        if (readyIn(kernel) >= before) throw error
+      }
     }
   }
 

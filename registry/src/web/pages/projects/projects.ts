@@ -40,8 +40,8 @@ function headline(all: readonly ProjectView[]): string {
 const firstProject = html`<h1>There are no multi-host projects yet</h1>
 <p class="sub text">A multi-host project is a Compose project whose containers run on several hosts and find each other by their service names. Other containers that publish a port are listed under <a href="services">Services</a>.</p>
 <h2>Add a project</h2><ol class="steps">
-<li><b>Name the project on each host.</b> Replace <code>blog</code> with the names of all your multi-host projects, in quotes. The cluster must be secured. The option <code>--docker-dns</code> restarts Docker once. ${copyButton('scripts/join.sh --network --docker-dns --projects blog')}</li>
-<li><b>Start each service on the host where it belongs.</b> Its container appears here with its health, image and volumes. ${copyButton('docker compose -p blog up -d --no-deps db')}</li></ol>`
+<li><b>Connect to the cluster.</b> Replace <code>HOST</code> with any of its hosts. The cluster must be secured and have the private network. ${copyButton('docker rollcall connect root@HOST')}</li>
+<li><b>Deploy the project.</b> Run the command in the directory of the Compose file. The containers appear here with their health, images and volumes. ${copyButton('docker rollcall compose up -d')}</li></ol>`
 
 const noneVisible = html`<h1>There are no projects that you can see</h1>
 <p class="sub">To see a container of a project, you need an ACL token that can read its host and the service <code>PROJECT-SERVICE</code>, such as <code>blog-db</code>.</p>`

@@ -2,8 +2,8 @@ page Projects says how to add a project while there is none:
   - - There are no multi-host projects yet
     - A multi-host project is a Compose project whose containers run on several hosts and find each other by their service names. Other containers that publish a port are listed under Services.
     - Add a project
-    - Name the project on each host. Replace blog with the names of all your multi-host projects, in quotes. The cluster must be secured. The option --docker-dns restarts Docker once. scripts/join.sh --network --docker-dns --projects blog
-    - Start each service on the host where it belongs. Its container appears here with its health, image and volumes. docker compose -p blog up -d --no-deps db
+    - Connect to the cluster. Replace HOST with any of its hosts. The cluster must be secured and have the private network. docker rollcall connect root@HOST
+    - Deploy the project. Run the command in the directory of the Compose file. The containers appear here with their health, images and volumes. docker rollcall compose up -d
 page Projects lists the projects with their state, hosts and sites:
   - - 1 of 2 projects is running
     - 2 multi-host Compose projects with 7 containers on 4 hosts.
