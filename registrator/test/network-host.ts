@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict'
 import { createHash } from 'node:crypto'
 import { type ProjectContainer, projectMeta, readProjects } from 'registry/projects'
+import { type NetworkEndpoint, partLabels } from 'registry/spanning-networks'
 import { ContainerObserver } from '../src/network/containers/container-observer.ts'
 import type { DockerState } from '../src/network/containers/docker-containers.ts'
 import type { InspectedContainer, ListedNetwork } from '../src/network/containers/local-containers.ts'
@@ -9,7 +10,7 @@ import type { HostEntry } from '../src/network/host-entries.ts'
 import { initialState, plan } from '../src/network/host-plan.ts'
 import { type KernelState, type Route, readTunnel, type Tunnel } from '../src/network/kernel-state.ts'
 import { ContainerNames } from '../src/network/names/container-names.ts'
-import { parseSubnet, type Subnet } from '../src/subnet.ts'
+import { parseSubnet, type Subnet, subnetText } from '../src/subnet.ts'
 
 export const subnet = (text: string): Subnet => parseSubnet(text) ?? assert.fail(text)
 
@@ -53,13 +54,19 @@ export function databaseHost(number: number, ...dbs: [project: string, address: 
   return entry(number, projectMeta(projects, containers).meta)
 }
 
-/** A network with the name PROJECT_NAME belongs to that project. */
-function network(Name: string): ListedNetwork {
+export const digestOf = (text: string): string => createHash('sha256').update(text).digest('hex')
+
+/** A network with the name PROJECT_NAME belongs to that project. An address in 10.216.0.0/16 makes it a part of a network that spans hosts. */
+function network(Name: string, address: string): ListedNetwork {
   const [project = '', rest] = Name.split('_')
+  const part = address.startsWith('10.216.') && {
+    [partLabels.id]: digestOf(Name),
+    [partLabels.slice]: subnetText(subnet(`${address}/25`)),
+  }
   return {
     ...{ Id: Name.replace('_', '').padEnd(64, '0'), Name, Internal: Name.endsWith('internal') },
     Driver: Name.endsWith('macvlan') ? 'macvlan' : 'bridge',
-    Labels: rest === undefined ? {} : { 'com.docker.compose.project': project },
+    Labels: { ...(rest !== undefined && { 'com.docker.compose.project': project }), ...part },
     Options: Name === 'rollcall' ? { 'com.docker.network.bridge.name': 'rollcall0' } : {},
   }
 }
@@ -72,7 +79,7 @@ export function inspected(
   HostConfig = {},
 ): InspectedContainer {
   const Name = `/${project}-${service}-1`
-  const Id = createHash('sha256').update(Name).digest('hex')
+  const Id = digestOf(Name)
   const Labels = { 'com.docker.compose.project': project, 'com.docker.compose.service': service }
   const attachments = Object.entries(addresses).map(([name, IPAddress]) => [
     name,
@@ -92,7 +99,7 @@ export function dockerState(containers: InspectedContainer[]): DockerState {
   )
   return {
     containers,
-    networks: [...new Set(attachments.map(({ name }) => name))].map(network),
+    networks: [...new Map(attachments.map(({ name, address }) => [name, network(name, address)])).values()],
     owners: new Map(attachments.map(({ address, Id }) => [address, Id])),
     occupied: attachments.filter(({ name }) => name === 'rollcall').map(({ address }) => address),
     usesNftables: false,
@@ -107,6 +114,11 @@ export function host(containers: InspectedContainer[], files: Record<string, str
     now: 60_000,
     dead: new Set<string>(),
     pause: (_time: number) => new Promise<void>(() => {}),
+    askPeer: async (
+      _address: string,
+      _networks: readonly string[],
+      _name: string,
+    ): Promise<NetworkEndpoint[] | undefined> => undefined,
     isPeerInSync: async (_address: string, _digest: string): Promise<boolean | undefined> =>
       assert.fail('asked a peer'),
   }
@@ -124,17 +136,17 @@ export function host(containers: InspectedContainer[], files: Record<string, str
   })
   const names = new ContainerNames({
     ...{ observer, dns: { address: '172.17.0.1', port: 8654 }, hasProjects: true, now: () => world.now },
-    askPeer: async () => undefined,
+    askPeer: (...args) => world.askPeer(...args),
     isAlive: (name) => !world.dead.has(name),
     isPeerInSync: (address, digest) => world.isPeerInSync(address, digest),
     pause: (time) => world.pause(time),
   })
   let state = initialState
   const planned = () => state.containers ?? assert.fail('no plan')
-  async function apply(others: HostEntry[] = [], kernel: Partial<KernelState> = {}) {
+  async function apply(others: HostEntry[] = [], kernel: Partial<KernelState> = {}, maySpan = false) {
     const input = { ...(await observer.observe()), listener: { address: '172.17.0.1', port: 8656, servesAll: true } }
     const found = { ...emptyKernel, ...kernel, tunnel: emptyKernel.tunnel }
-    const next = plan({ ...settings, own: entry(number), others, kernel: found, containers: input }, state)
+    const next = plan({ ...settings, maySpan, own: entry(number), others, kernel: found, containers: input }, state)
     if (next.slotsToSave) files['/slots'] = JSON.stringify(next.slotsToSave)
     state = next.state
     names.serve({ ...planned(), owners: input.owners, revision: input.revision })

@@ -360,6 +360,31 @@ describe('desiredServices', () => {
       assert.equal(service({ labels: new Set() }).Meta.prometheus_io_scrape, undefined)
     })
 
+    it('give a deployed container without a published port its address in the network that it shares with Traefik', () => {
+      const networks = ['blog_back', 'blog_default', 'proxy'].map((name, at) => ({
+        name,
+        id: '',
+        address: `10.216.${at * 8}.2`,
+        address6: '',
+      }))
+      const compose = { 'com.docker.compose.project': 'blog', 'com.docker.compose.service': 'web' }
+      const deployed = { ...compose, 'traefik.enable': 'true', 'rollcall.dns': '' }
+      const registered = (more: Partial<Container>) => {
+        const container = { labels: deployed, networks, networkMode: 'blog_default', published: [], ...more }
+        const found = service({ labels: both, hasDefaultChecks: true }, container)
+        return found && [found.Address, found.Checks.length]
+      }
+      assert.deepEqual(registered({}), ['10.216.16.2', 0])
+      assert.deepEqual(registered({ networks: networks.slice(0, 2) }), ['10.216.8.2', 0])
+      assert.deepEqual(registered({ labels: { ...deployed, 'traefik.docker.network': 'blog_back' } }), [
+        '10.216.0.2',
+        0,
+      ])
+      assert.deepEqual(registered({ published: base.published }), ['10.0.0.5', 1])
+      assert.equal(registered({ labels: { ...compose, 'traefik.enable': 'true' } }), undefined)
+      assert.equal(registered({ labels: { ...compose, 'rollcall.dns': '' } }), undefined)
+    })
+
     it('give way to settings, and come before what -tags says', () => {
       const env = ['SERVICE_TAGS=blue,traefik.http.routers.web.rule=Host(`c`)', 'SERVICE_PROMETHEUS_IO_SCRAPE=false']
       const { Tags, Meta } = service({ labels: both, tags: 'green,traefik.enable=false' }, { env })

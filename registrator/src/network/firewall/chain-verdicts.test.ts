@@ -1,19 +1,14 @@
 /** What each iptables chain of the network does with a packet. Each chain is tested alone, so that no other chain hides a gap. */
 import assert from 'node:assert/strict'
 import type { ProjectContainer } from 'registry/projects'
+import { chainsOf, type Packet, packet, verdict } from '../../../test/chain-verdicts.ts'
 import { emptyKernel, entry, host, inspected, settings, subnet } from '../../../test/network-host.ts'
-import { overlaps } from '../../subnet.ts'
 import type { NetworkAttachment } from '../containers/local-containers.ts'
-import { type Command, networkPlan } from '../network-plan.ts'
+import { networkPlan } from '../network-plan.ts'
 import { mergedRules } from './chain.ts'
 import { listenerRules } from './listener-rules.ts'
 import { memberRules } from './member-rules.ts'
 import { projectRules } from './project-rules.ts'
-
-/** The keys are the options of iptables that match the values. `--rcheck` is the lease of the running network program. */
-type Packet = Record<'-s' | '-d' | '-i' | '-o' | '-p' | '--dport' | '--ctstate' | '--ctdir', string> & {
-  '--rcheck': boolean
-}
 
 const container = (project: string, address: string, networks = [project]): ProjectContainer => ({
   ...{ host: '', project, name: address, isRunning: true, address, nameFault: undefined },
@@ -67,42 +62,6 @@ function plannedChains({ servesAll = true, hasDns = true } = {}): Map<string, st
     containers: { ingresses: [], rules, blocks: new Map([['host3', subnet('10.212.6.0/23')]]) },
   }
   return chainsOf(networkPlan(desired, emptyKernel))
-}
-
-function chainsOf(commands: readonly Command[]): Map<string, string[]> {
-  const lines = commands.find(({ program }) => program === 'iptables-restore')?.input ?? []
-  const rulesOf = (chain: string) => lines.filter((line) => line.startsWith(`-A ${chain} `))
-  return new Map(lines.flatMap((line) => /^:(\S+)/.exec(line)?.[1] ?? []).map((chain) => [chain, rulesOf(chain)]))
-}
-
-function matches(conditions: string, packet: Packet): boolean {
-  return [...conditions.matchAll(/(! )?(-\S+)(?: ([^-!\s]\S*))?/g)].every(([, not, option = '', value = '']) => {
-    if (['-A', '-m', '--seconds', '--name', '--mask', '--rsource'].includes(option)) return true
-    const actual = packet[option as keyof Packet] ?? assert.fail(`unknown option ${option} in ${conditions}`)
-    if (typeof actual === 'boolean') return actual
-    if (value.endsWith('+')) return actual.startsWith(value.slice(0, -1)) === !not
-    const isAddress = option === '-s' || option === '-d'
-    return (isAddress ? overlaps(subnet(value), subnet(actual)) : value.split(',').includes(actual)) === !not
-  })
-}
-
-/** The target and its argument, or RETURN if the packet leaves the chain undecided. */
-function verdict(chains: Map<string, string[]>, chain: string, packet: Packet): string {
-  for (const rule of chains.get(chain) ?? assert.fail(`no chain ${chain}`)) {
-    const [conditions = '', target = ''] = rule.split(' -j ')
-    if (!matches(conditions, packet)) continue
-    if (target === 'RETURN') break
-    const result = chains.has(target) ? verdict(chains, target, packet) : target.replace(/ --(to-\w+|reject-with)/, '')
-    if (result !== 'RETURN') return result
-  }
-  return 'RETURN'
-}
-
-/** The first packet of a TCP connection. Source and destination are an interface and an address. */
-function packet(from: string, to: string, more: Partial<Packet> = {}): Packet {
-  const [[input = '', source = ''], [output = '', destination = '']] = [from.split(' '), to.split(' ')] as const
-  const usual = { '-p': 'tcp', '--dport': '80', '--ctstate': 'NEW', '--ctdir': 'ORIGINAL', '--rcheck': true }
-  return { '-i': input, '-s': source, '-o': output, '-d': destination, ...usual, ...more }
 }
 
 const [blog, sharedBlog, forum] = ['br-blog 172.20.0.2', 'proxy0 172.30.0.9', 'br-forum 172.21.0.2']

@@ -1,0 +1,9 @@
+networks in the plugin removes no part while a host has a container in the network, or without a quorum:
+  - "PluginError: error while removing network: network blog has active endpoints on host3"
+  - "PluginError: cannot record the network blog in the registry: No cluster leader"
+networks in the plugin keeps the part that a host had during the removal out of the next network, and replaces it when it is unused:
+  - 'Refusal: the network blog cannot extend to host1, which has a separate network blog. On host1, remove its containers and run "docker network rm blog"'
+networks in the plugin copies an ordinary network to another host only while it is unused:
+  - "Refusal: the network lan does not span hosts, and has containers on host2. Place the service there instead of on host3, or remove the network and create it again without its own ipam, driver or IPv6"
+networks in the plugin leaves out a host with an older release:
+  - 'Refusal: host3 cannot join the network blog. Run "scripts/join.sh --secure --network" of this release on host3, or place the service on another host'

@@ -1,0 +1,204 @@
+/** `Networks` between three engines and a registry that are data. */
+import assert from 'node:assert/strict'
+import { randomBytes } from 'node:crypto'
+import { setImmediate as nextTurn } from 'node:timers/promises'
+import { networksMeta, partLabels, routeKey } from 'registry/spanning-networks'
+import { matchSnapshot } from '../../../../test/snapshot.ts'
+import type { Cluster } from '../engines/cluster.ts'
+import type { ContainerDetails, ContainerRequest, ContainerSummary, NetworkDetails } from '../engines/docker-shapes.ts'
+import type { Host } from '../engines/hosts.ts'
+import { PluginError } from '../errors.ts'
+import { Networks, type NewContainer } from './networks.ts'
+
+class FakeHost {
+  readonly name: string
+  networks: NetworkDetails[] = []
+  /** They all run. */
+  containers: ContainerSummary[] = []
+  isDown = false
+  canSpan = true
+  hasRoutes = true
+  readonly engine = { call: this.#call.bind(this), find: (path: string) => this.#call('GET', path) }
+
+  constructor(name: string) {
+    this.name = name
+  }
+
+  get parts() {
+    return this.networks.flatMap(({ Id, Name: name, Labels }) => {
+      const { [partLabels.id]: id, [partLabels.slice]: slice = '' } = Labels ?? {}
+      return id ? { id: id.slice(0, 12), localId: Id.slice(0, 12), name, slice } : []
+    })
+  }
+
+  async #call(method: string, path: string, body?: unknown): Promise<unknown> {
+    const [, kind, reference] = path.replace(/\?.*/, '').split('/')
+    if (kind === 'containers') return this.containers
+    if (reference === undefined) return this.networks
+    if (reference === 'create') return this.networks.push({ ...body!, Id: randomBytes(32).toString('hex') } as never)
+    const found = this.networks.find(({ Id, Name }) => [Id, Name].includes(reference))
+    if (found === undefined) throw new PluginError(404, 'not found')
+    if (method === 'DELETE') this.networks = this.networks.filter((each) => each !== found)
+    const users = this.containers.filter(({ NetworkSettings }) => NetworkSettings?.Networks?.[found.Name])
+    return { ...found, Containers: Object.fromEntries(users.map(({ Id }) => [Id, {}])) }
+  }
+}
+
+function bench() {
+  const all = [new FakeHost('host1'), new FakeHost('host2'), new FakeHost('host3')] as const
+  const reachable = () => all.filter(({ isDown }) => !isDown)
+  const state = { table: '[]', index: 1, hasQuorum: true, change: Promise.withResolvers<void>() }
+  const entryOf = ({ name, parts, canSpan, hasRoutes }: FakeHost) => {
+    const routed = hasRoutes ? all.flatMap((each) => each.parts.map(routeKey)) : []
+    const meta = networksMeta({ mtu: 1400, nameservers: ['172.17.0.1'], ranges: [], projects: [], parts, routed })
+    return { Node: name, ServiceAddress: '10.0.0.1', ServiceMeta: canSpan ? meta : {} }
+  }
+  const registry = {
+    catalog: {
+      async service(_name: string, { index }: { index?: number }) {
+        if (index) await state.change.promise
+        return { index: 1, value: all.map(entryOf) }
+      },
+    },
+    kv: {
+      text: async (key: string) => (key.endsWith('/networks') ? state.table : undefined),
+      get: async () => ({ value: { Value: btoa(state.table), ModifyIndex: state.index } }),
+      async put(_key: string, text: string, { cas }: { cas: number }) {
+        if (!state.hasQuorum) throw new Error('No cluster leader')
+        return cas === state.index && Object.assign(state, { table: text, index: cas + 1 })
+      },
+    },
+  }
+  const hosts = {
+    ...{ all, reachable: async () => reachable(), primary: async () => reachable()[0] },
+    collect: (path: string) =>
+      Promise.all(reachable().map(async (host) => ({ host, value: await host.engine.find(path) }))),
+  }
+  /** Each call is a new command. */
+  const networks = () => new Networks({ hosts, registry, log() {} } as unknown as Cluster)
+  const create = (Name: string, on?: FakeHost[], more = {}) => networks().create({ Name, ...more }, on as never)
+  async function run(host: FakeHost, network: string, more: Partial<NewContainer> = {}, Dns: string[] = []) {
+    const request: ContainerRequest = {
+      ...{ Image: '', Labels: {}, HostConfig: { NetworkMode: network, Dns } },
+      NetworkingConfig: { EndpointsConfig: { [network]: { Aliases: ['web'] } } },
+    }
+    const container = { name: 'web-1', request, predecessor: undefined, hasReplicas: false, ...more }
+    await networks().prepareContainer(host as unknown as Host, container)
+    const { Labels, HostConfig, NetworkingConfig } = request
+    const NetworkSettings = { Networks: NetworkingConfig?.EndpointsConfig }
+    const created = { Id: `${host.containers.length}`, Labels, Config: { Labels }, HostConfig, NetworkSettings }
+    host.containers.push(created as never)
+    return created as unknown as ContainerDetails & ContainerSummary
+  }
+  const slices = () => all.map(({ parts }) => `${parts.map(({ slice }) => slice)}`)
+  return { all, state, networks, create, run, slices }
+}
+
+const addressOf = (container: ContainerSummary) => container.NetworkSettings?.Networks?.blog?.IPAMConfig?.IPv4Address
+
+describe('networks in the plugin', () => {
+  it('extends a network to the host of a container, which may name the network by its ID', async () => {
+    const { all, create, run, slices, networks } = bench()
+    const { Id } = await create('blog', [all[0]])
+    const { HostConfig } = await run(all[2], Id)
+    assert.deepEqual(slices(), ['10.216.0.0/25', '', '10.216.0.128/25'])
+    assert.deepEqual(HostConfig, { NetworkMode: 'blog', Dns: ['10.216.0.129', '172.17.0.1'] })
+    assert.deepEqual((await networks().survey()).networks, { blog: { hosts: ['host1', 'host3'], spansHosts: true } })
+    const byId = (id: string) => networks().list(`?filters={"id":{"${id}":true}}`)
+    assert.deepEqual([(await byId(Id)).map(({ Id }) => Id), await byId('x')], [[Id], []])
+  })
+
+  it('gives networks that two clients create at once different subnets', async () => {
+    const { all, create, slices } = bench()
+    await Promise.all([create('blog', [all[0]]), create('wiki', [all[1]])])
+    assert.deepEqual(slices(), ['10.216.0.0/25', '10.216.8.0/25', ''])
+  })
+
+  it("keeps the predecessor's address, and gives no other container that address", async () => {
+    const { all, create, run } = bench()
+    await create('blog')
+    const [first, second] = [await run(all[0], 'blog'), await run(all[0], 'blog')]
+    assert.notEqual(addressOf(first), addressOf(second))
+    assert.equal(addressOf(await run(all[0], 'blog', { predecessor: second })), addressOf(second))
+    assert.equal(addressOf(await run(all[0], 'blog', { name: '' })), undefined)
+  })
+
+  it("hides the aliases of replicas from Docker, and shows the client's settings", async () => {
+    const { all, create, run, networks } = bench()
+    const { Id } = await create('blog')
+    const container = await run(all[1], 'blog', { hasReplicas: true }, ['192.0.2.53'])
+    const endpoint = Object.assign(container.NetworkSettings!.Networks!.blog!, { NetworkID: all[1].networks[0]!.Id })
+    assert.deepEqual(
+      [endpoint.Aliases, container.HostConfig.Dns],
+      [['web.rollcall-replica'], ['10.216.0.129', '192.0.2.53']],
+    )
+    await networks().present([container])
+    assert.deepEqual([endpoint.Aliases, container.HostConfig.Dns, endpoint.NetworkID], [['web'], ['192.0.2.53'], Id])
+  })
+
+  it('lets a container start only when the other reachable hosts have their routes', async () => {
+    const { all, create, run, networks, state } = bench()
+    await create('blog')
+    const container = await run(all[0], 'blog')
+    all[1].hasRoutes = all[2].hasRoutes = false
+    all[2].isDown = true
+    const waiting = networks().untilRouted(all[0] as never, container)
+    assert.equal(await Promise.race([waiting, nextTurn('waiting')]), 'waiting')
+    all[1].hasRoutes = true
+    state.change.resolve()
+    await waiting
+  })
+
+  it('removes no part while a host has a container in the network, or without a quorum', async () => {
+    const { all, create, run, networks, slices, state } = bench()
+    await create('blog')
+    await run(all[2], 'blog')
+    await assert.rejects(networks().remove('blog'), matchSnapshot)
+    all[2].containers = []
+    state.hasQuorum = false
+    await assert.rejects(networks().remove('blog'), matchSnapshot)
+    assert.deepEqual(slices(), ['10.216.0.0/25', '10.216.0.128/25', '10.216.1.0/25'])
+  })
+
+  it('keeps the part that a host had during the removal out of the next network, and replaces it when it is unused', async () => {
+    const { all, create, run, networks } = bench()
+    await create('blog')
+    await run(all[0], 'blog')
+    all[0].isDown = true
+    await networks().remove('blog')
+    const { Id } = await create('blog')
+    all[0].isDown = false
+    assert.equal((await networks().inspect('blog')).Id, Id)
+    await assert.rejects(run(all[0], 'blog'), matchSnapshot)
+    all[0].containers = []
+    await run(all[0], 'blog')
+    assert.deepEqual(
+      all[0].parts.map(({ id }) => id),
+      [Id.slice(0, 12)],
+    )
+  })
+
+  it('joins a network whose only part is on a host that is down', async () => {
+    const { all, create } = bench()
+    const first = await create('blog', [all[1]])
+    all[1].isDown = true
+    assert.deepEqual(await create('blog', [all[0]]), first)
+  })
+
+  it('copies an ordinary network to another host only while it is unused', async () => {
+    const { all, create, run, networks } = bench()
+    await create('lan', undefined, { IPAM: { Config: [{ Subnet: '192.168.9.0/24' }] } })
+    await run(all[1], 'lan')
+    await assert.rejects(run(all[2], 'lan'), matchSnapshot)
+    assert.deepEqual((await networks().survey()).networks, { lan: { hosts: ['host1', 'host2'], spansHosts: false } })
+  })
+
+  it('leaves out a host with an older release', async () => {
+    const { all, create, run, networks } = bench()
+    all[2].canSpan = false
+    await create('blog')
+    await run(all[0], 'blog')
+    assert.deepEqual((await networks().survey()).privateNetworkHosts, ['host1', 'host2'])
+    await assert.rejects(run(all[2], 'blog'), matchSnapshot)
+  })
+})
