@@ -81,7 +81,7 @@ if command -v npm >/dev/null || { [[ -d node_modules/esbuild ]] && scripts/node.
     awaited="waiting for $(npm_wait "$(scripts/node.sh npm config get registry 2>/dev/null)"). $other_way" \
       logged 'installing the dependencies' scripts/node.sh npm ci --loglevel=http || { show_log; fail 'npm ci failed, so esbuild is not available to bundle the code'; }
   fi
-  # Bundle all four even for one image: the classic builder executes all stages before the requested one.
+  # Bundle all programs even for one image: the classic builder executes all stages before the requested one.
   # Parallel builds share dist/, so they take turns where the system has flock.
   exec 8<compose/Dockerfile
   ! command -v flock >/dev/null || flock 8

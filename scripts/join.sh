@@ -55,12 +55,13 @@
 #   COMPOSE              Compose command to use if both are installed, for example COMPOSE=docker-compose.
 #   CONSUL_HTTP_TOKEN    Management token of a secured cluster. If it is set, --hand-out includes a join token.
 #   ROLLCALL_BIN         Directory for the `registry` and `registrator` commands (default: /usr/local/bin, or
-#                        ~/.local/bin if you are not root).
+#                        ~/.local/bin if you are not root). If it is set, the Docker plugin is installed in its
+#                        subdirectory cli-plugins.
 #
 # The script detects the host's public address, the address of docker0 and the group of the Docker socket, and
 # saves them in compose/.env. It keeps existing settings unless an argument changes them. It then builds any
-# missing or outdated images, starts the Compose project in compose/, installs the `registry` and `registrator`
-# commands, and waits until this host has joined.
+# missing or outdated images, starts the Compose project in compose/, installs the `registry`, `registrator` and
+# `docker rollcall` commands, and waits until this host has joined.
 set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/host/needs-linux.sh"
 source "$(dirname "${BASH_SOURCE[0]}")/host/common.sh"
@@ -69,6 +70,7 @@ source "$root/scripts/host/progress.sh"
 source "$root/scripts/host/project.sh"
 source "$root/scripts/host/host-addresses.sh"
 source "$root/scripts/host/host-commands.sh"
+source "$root/scripts/host/docker-plugin.sh"
 source "$root/scripts/host/dns-standby.sh"
 source "$root/scripts/host/protection.sh"
 source "$root/scripts/host/private-network.sh"
@@ -113,6 +115,7 @@ main() {
   retry_withdrawal
   set_up_names
   registry=$(container_name registry)
+  save_deploy_token
   set_up_further_hosts
   start_traefik
   end_if_over_ssh
@@ -378,6 +381,7 @@ start_project() {
   [[ $(docker inspect --format '{{.HostConfig.RestartPolicy.Name}}' "$container") != no ]] ||
     docker update --restart=unless-stopped "$container" >/dev/null
   install_commands
+  install_plugin
   ! has_network || install_boot_routes
 }
 

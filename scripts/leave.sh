@@ -26,6 +26,7 @@ source "$root/scripts/host/env-file.sh"
 source "$root/scripts/host/progress.sh"
 source "$root/scripts/host/project.sh"
 source "$root/scripts/host/host-commands.sh"
+source "$root/scripts/host/docker-plugin.sh"
 source "$root/scripts/host/dns-standby.sh"
 source "$root/scripts/host/join-files.sh"
 source "$root/scripts/host/private-network.sh"
@@ -230,7 +231,7 @@ say_what_goes() {
   say 'the following parts of Rollcall will be removed from this host:'
   containers "$programs|registry" | xargs -r docker inspect --format '{{.Name}}' | sed 's|^/||' | say_removed containers
   docker ps -a --filter "name=^/?$traefik_container\$" --format '{{.Names}}' | say_removed 'Traefik, which serves the websites of all hosts'
-  installed_commands | say_removed commands
+  { installed_commands && installed_plugins; } | say_removed commands
   [[ -n $purge ]] || return 0
   volumes | say_removed 'volumes, including all their data'
   images | say_removed images
@@ -273,6 +274,7 @@ leave_here() {
       say 'this host is not a member of a cluster: it has no Rollcall containers, data or settings'
       end_network yes
       remove_commands
+      remove_plugin
       [[ -z $purge ]] || purge_all
       return
     fi
@@ -315,6 +317,7 @@ leave_here() {
     say "${name:-this host} has left the cluster. Rollcall's containers were removed; your own containers were not"
   fi
   remove_commands
+  remove_plugin
   [[ -z $purge ]] || purge_all
   say_what_stays
   if [[ -n $member ]]; then

@@ -27,6 +27,7 @@ source "$root/scripts/host/progress.sh"
 source "$root/scripts/host/project.sh"
 source "$root/scripts/host/dns-standby.sh"
 source "$root/scripts/host/docker-dns.sh"
+source "$root/scripts/host/docker-plugin.sh"
 source "$root/scripts/host/private-network.sh"
 # Timeouts in seconds: for the cluster to spare this server, and for the new registry to be healthy.
 turn_seconds=600 healthy_seconds=180
@@ -253,4 +254,5 @@ else
 fi
 for service in "${services[@]:1}"; do keep_former "$service"; done
 compose_up -d || fail "the agent is up to date, but Rollcall's other containers could not be started (see above). Fix the error, then run this script again"
+install_plugin
 say "the agent and the registrator are running build $(build_of "$new_image")"

@@ -2,7 +2,7 @@
  * Makes the installer's decisions about the cluster. Runs in the registry's container, where the agent may be of any release.
  * Node reads this file from standard input, so the file can import only Node's modules and types. common.sh lists the exit statuses.
  */
-import { readFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { type IncomingMessage, request } from 'node:http'
 import { text } from 'node:stream/consumers'
 import { setTimeout } from 'node:timers/promises'
@@ -22,6 +22,13 @@ type Traces = { status: string; serverId: string; inCatalog: boolean; tokens: nu
 const alive = 1
 const memberStatuses = ['none', 'alive', 'leaving', 'left', 'failed']
 const tokenFile = '/data/security/tokens/agent'
+/** `docker rollcall connect` reads this file, and creates the same policy (registrator/src/plugin/access/deploy-token.ts). */
+const deployTokenFile = '/data/deploy-token'
+export const deployRules = `key_prefix "rollcall/deploy/" { policy = "write" }
+session_prefix "" { policy = "write" }
+node_prefix "" { policy = "read" }
+service_prefix "" { policy = "read" }
+`
 /** A session holds this key while a host is upgraded. The session expires if the script is killed. */
 const lockPath = '/v1/kv/rollcall/upgrade'
 
@@ -212,6 +219,28 @@ const commands: Record<string, (...args: string[]) => Promise<Result>> = {
   'await-healthy': (host, goal, seconds) => poll(Number(seconds), () => checkHealth(host, goal)),
   /** Waits until the registrator has confirmed this host's containers. */
   'await-confirmed': () => poll(10, async () => [(await readSelf()).Member.Tags.unconfirmed ? no : yes]),
+
+  'save-deploy-token': (host) =>
+    poll(10, async () => {
+      const { status, body: tokens } = await send<AclTokenShape[]>('GET', '/v1/acl/tokens')
+      if (status === 403) return [yes]
+      const Description = `docker rollcall, saved on ${host}`
+      let token = tokens?.find((each) => each.Description === Description)
+      if (tokens && !token) {
+        const policy = {
+          Name: 'rollcall-deploy',
+          Description: 'Lets docker rollcall deploy projects',
+          Rules: deployRules,
+        }
+        // Fails if the policy exists.
+        await send('PUT', '/v1/acl/policy', JSON.stringify(policy))
+        const request = JSON.stringify({ Description, Policies: [{ Name: policy.Name }] })
+        token = (await send<AclTokenShape>('PUT', '/v1/acl/token', request)).body
+      }
+      if (token?.SecretID?.length !== 36) return [no]
+      writeFileSync(deployTokenFile, `${token.SecretID}\n`, { mode: 0o600 })
+      return [yes]
+    }),
 
   /** Prints the effect on the quorum. A cluster without a leader gives no answer. */
   async 'removal-risk'(host) {

@@ -5,6 +5,7 @@
 #   preview_protection    says what --secure changes on a host that runs open; on a terminal it asks
 #   prepare_protection    starts the registry of this host as a member of a protected cluster, and gives each program its token
 #   make_host_token       makes `host_token`, with which other hosts join
+#   save_deploy_token     leaves a token for `docker rollcall connect` in the agent's data directory
 
 token_seconds=90 management=''
 
@@ -174,4 +175,12 @@ make_host_token() {
   registry_container=$(container_of registry)
   host_token=$(CONSUL_HTTP_TOKEN=$management docker exec -u 10001 -e CONSUL_HTTP_TOKEN "$registry_container" \
     registry secure join-token -token-only -uses=2 -ttl=24h) || host_token=-
+}
+
+# Only a run that has the management token can create the token, so other hosts do not gain any permission.
+save_deploy_token() {
+  local operator_token=${management:-${CONSUL_HTTP_TOKEN:-}}
+  is_secure && [[ -n $operator_token ]] || return 0
+  { [[ -n $found ]] && cluster save-deploy-token "$name"; } || [[ -z $management ]] ||
+    say 'no token for "docker rollcall" was created; set CONSUL_HTTP_TOKEN to the management token when you run "docker rollcall connect"'
 }

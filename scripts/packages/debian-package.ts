@@ -76,6 +76,8 @@ export async function buildDebianPackage(options: PackageOptions): Promise<strin
     mkdirSync(join(tree, 'usr/bin'), { recursive: true })
     cpSync(executable, join(tree, 'usr/bin/registry'))
     symlinkSync('registry', join(tree, 'usr/bin/registrator'))
+    mkdirSync(join(tree, 'usr/libexec/docker/cli-plugins'), { recursive: true })
+    symlinkSync('../../../bin/registry', join(tree, 'usr/libexec/docker/cli-plugins/docker-rollcall'))
     const program = readFileSync(executable)
     const depends = ['adduser', ...libraryPackages(program)]
     if (program.readUInt16LE(18) !== machines[architecture]) {

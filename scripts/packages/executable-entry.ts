@@ -1,6 +1,7 @@
 /**
- * Where the single executable begins. It is two programs: the registrator when it is called by a link of that name, or with that word
- * first, otherwise the registry, also under the name `consul`. The word `licenses` prints those of all that is in the file.
+ * Where the single executable begins. It is three programs: the registrator when it is called by a link of that name, or with that word
+ * first; the Docker CLI plugin when it is called as `docker-rollcall`, or with the word `rollcall` first; otherwise the registry, also
+ * under the name `consul`. The word `licenses` prints those of all that is in the file.
  */
 import { basename } from 'node:path'
 import { getAsset } from 'node:sea'
@@ -15,6 +16,9 @@ if (calledAs === 'registrator' || words[0] === 'registrator') {
   // Without a listener Node would open its debugger at this signal.
   process.on('SIGUSR1', () => {})
   void import('../../registrator/src/main.ts')
+} else if (calledAs === 'docker-rollcall' || words[0] === 'rollcall') {
+  process.env.ROLLCALL_PLUGIN = process.execPath
+  void import('../../registrator/src/plugin/main.ts')
 } else if (words[0] === 'licenses') {
   // The reader of the output has closed the pipe.
   process.stdout.on('error', () => process.exit(1))
@@ -31,4 +35,5 @@ function printOtherWords(): void {
   console.log('\nAlso in this file:')
   console.log('    licenses       Shows the licences of all that it contains')
   console.log(`    registrator    Registers containers; "${calledAs} registrator -help" says more`)
+  console.log(`    rollcall       Runs the Docker CLI plugin; "${calledAs} rollcall connect" installs it`)
 }

@@ -1,5 +1,5 @@
 /**
- * Makes the npm package `rollcall`: the four programs as commands, and the library `rollcall/client` with its types. It depends on
+ * Makes the npm package `rollcall`: the programs as commands, and the library `rollcall/client` with its types. It depends on
  * no other package. The same sources give the same bytes.
  *
  *   scripts/node.sh node scripts/packages/npm-package.ts [FOLDER]       FOLDER/rollcall-VERSION.tgz; by default in dist/release/
@@ -11,7 +11,7 @@ import { createHash } from 'node:crypto'
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
-import { gunzipSync } from 'node:zlib'
+import { brotliCompressSync, gunzipSync } from 'node:zlib'
 import zopfli from '@gfx/zopfli'
 import { bundle, programs, root } from './bundling.ts'
 import { bundleParts, writeProgram } from './parts.ts'
@@ -46,6 +46,7 @@ async function build(folder: string): Promise<void> {
   mkdirSync(folder, { recursive: true })
   const commands = Object.keys(programs)
   const metafile = await bundleParts(programs, join(folder, 'parts'))
+  compressLargeParts(join(folder, 'parts'))
   const parts = nameByContent(join(folder, 'parts'))
   for (const name of commands) await writeProgram(join(folder, 'programs', `${name}.js`), name, parts)
   // Readable, since people debug their programs with it. It contains no other package.
@@ -64,6 +65,16 @@ async function build(folder: string): Promise<void> {
     bin: 'scripts/packages/bin',
   }
   for (const [name, from] of Object.entries(copies)) cpSync(join(root, from), join(folder, name), { recursive: true })
+}
+
+/** Brotli makes a large part a seventh smaller than the archive's gzip does. A small part gains more from its neighbours in the archive. */
+function compressLargeParts(folder: string): void {
+  for (const name of readdirSync(folder)) {
+    const script = readFileSync(join(folder, name))
+    if (script.length < 20_000) continue
+    writeFileSync(join(folder, `${name}.br`), brotliCompressSync(script))
+    rmSync(join(folder, name))
+  }
 }
 
 /** Renames the folder, so that an agent which runs on after `npm update` fails to load a part rather than load one of another build. */

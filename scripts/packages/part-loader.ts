@@ -35,8 +35,13 @@ export function runParts(first: string, { folder, read, has }: PartFiles): void 
 
 export function runFolder(first: string, folder: string): void {
   const { existsSync, readFileSync } = process.getBuiltinModule('node:fs')
-  const read = (name: string) => readFileSync(`${folder}/${name}`)
-  runParts(first, { folder, read, has: (name) => existsSync(`${folder}/${name}`) })
+  const has = (name: string) => existsSync(`${folder}/${name}`)
+  // The npm package has its large parts compressed.
+  const read = (name: string) =>
+    has(`${name}.br`)
+      ? process.getBuiltinModule('node:zlib').brotliDecompressSync(readFileSync(`${folder}/${name}.br`))
+      : readFileSync(`${folder}/${name}`)
+  runParts(first, { folder, read, has })
 }
 
 /** Packages try optional modules, and catch the error. */

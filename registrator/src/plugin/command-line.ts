@@ -12,6 +12,7 @@ Without a host, checks the saved cluster again, or connects to the cluster of th
 NAME=URL sets how to reach a member: [USER@]HOST, ssh://[USER@]HOST[:PORT], unix:///PATH,
 or none if the member has no Docker.`,
   ],
+  disconnect: ['', 'Remove the saved settings and the context'],
   compose: ['ARGS...', 'Run Docker Compose on all hosts'],
   plan: ['[COMPOSE OPTIONS]', 'Show where each service would run, and why'],
   forget: ['PROJECT [SERVICE...]', 'Give up the recorded hosts and data of services'],
@@ -60,7 +61,7 @@ export function parseCommandLine(words: readonly string[]): CommandLine {
     throw new UsageError(`unknown command "${command}"`)
   // Compose has its own help.
   help ||= command !== 'compose' && args.some((each) => each === '-h' || each === '--help')
-  if (!help && (command === 'serve' || command === 'version') && args.length > 0)
+  if (!help && /^(disconnect|serve|version)$/.test(command) && args.length > 0)
     throw new UsageError(`${command} takes no arguments`)
   if (!help && command === 'forget' && args.length === 0) throw new UsageError('forget requires a project')
   return { command, args, help, config }

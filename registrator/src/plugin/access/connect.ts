@@ -1,15 +1,16 @@
-/** `docker rollcall connect`: saves the settings for a cluster, checks every host, and creates the context. */
+/** `docker rollcall connect`: saves the settings for a cluster, checks every host, and creates the context. `disconnect` undoes that. */
 import { lookup } from 'node:dns/promises'
+import { existsSync, rmSync } from 'node:fs'
 import { UsageError } from '../command-line.ts'
 import { messageOf } from '../errors.ts'
 import { findAgent } from './agent-container.ts'
-import { createContext, linkPlugin } from './context.ts'
+import { createContext, linkPlugin, removeContext } from './context.ts'
 import { isOwnAddress, localUrl } from './discovery.ts'
 import { enroll } from './enrollment.ts'
 import { parseSshUrl } from './host-access.ts'
 import type { Logins } from './logins.ts'
 import { openCluster } from './open-cluster.ts'
-import { engineUrl, parseHosts, readSettings, type Settings } from './settings.ts'
+import { engineUrl, parseHosts, pluginDirectory, readSettings, type Settings } from './settings.ts'
 import { sshConfiguration } from './ssh-login.ts'
 
 export async function connect(variables: NodeJS.ProcessEnv, logins: Logins, args: string[]): Promise<number> {
@@ -37,6 +38,15 @@ export async function connect(variables: NodeJS.ProcessEnv, logins: Logins, args
   } finally {
     logins.close()
   }
+}
+
+/** Changes nothing in the cluster. */
+export async function disconnect(environment: NodeJS.ProcessEnv): Promise<number> {
+  if (!existsSync(pluginDirectory(environment))) return 0
+  await removeContext(environment)
+  rmSync(pluginDirectory(environment), { recursive: true })
+  console.log('Removed the settings and the context of "docker rollcall".')
+  return 0
 }
 
 async function choicesOf(environment: NodeJS.ProcessEnv, logins: Logins, words: string[]): Promise<Settings> {

@@ -2,8 +2,8 @@
 import { execFile } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { existsSync, lstatSync, mkdirSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
-import { homedir } from 'node:os'
-import { join } from 'node:path'
+import { homedir, userInfo } from 'node:os'
+import { dirname, join } from 'node:path'
 import { promisify } from 'node:util'
 import { messageOf } from '../errors.ts'
 import { dockerDirectory, pluginDirectory } from './settings.ts'
@@ -55,26 +55,39 @@ export async function createContext(environment: NodeJS.ProcessEnv): Promise<str
     return `Warning: cannot create the context "rollcall": ${messageOf(error).trim().split('\n').at(-1)}`
   }
   const use = 'docker context use rollcall'
-  return (await activateSocket(environment).catch(() => false))
+  return (await succeeds(activateSocket(environment)))
     ? `To use plain docker compose on all hosts, run: ${use}`
     : `To use plain docker compose on all hosts, keep "docker rollcall serve" running, and run: ${use}`
 }
 
-async function activateSocket(environment: NodeJS.ProcessEnv): Promise<boolean> {
-  const isRoot = process.getuid?.() === 0
-  const systemctl = (...args: string[]) => run(environment, 'systemctl', isRoot ? '--system' : '--user', ...args)
-  await systemctl('show-environment')
+export async function removeContext(environment: NodeJS.ProcessEnv): Promise<void> {
+  await succeeds(run(environment, 'docker', 'context', 'rm', '--force', 'rollcall'))
+  const { systemctl, name, path } = systemdOf(environment)
+  if (!existsSync(`${path}.socket`)) return
+  await succeeds(systemctl('disable', '--now', `${name}.socket`, `${name}.service`))
+  for (const type of ['socket', 'service']) rmSync(`${path}.${type}`, { force: true })
+  await succeeds(systemctl('daemon-reload'))
+}
+
+/** The user's service manager, and the name and path of the units without their suffix. */
+function systemdOf(environment: NodeJS.ProcessEnv) {
   const home = environment.HOME || homedir()
-  const directory = isRoot
+  const isSystem = process.getuid?.() === 0 && dockerDirectory(environment) === join(userInfo().homedir, '.docker')
+  const systemctl = (...args: string[]) => run(environment, 'systemctl', isSystem ? '--system' : '--user', ...args)
+  const directory = isSystem
     ? '/etc/systemd/system'
     : join(environment.XDG_CONFIG_HOME || join(home, '.config'), 'systemd/user')
   // Each configuration directory has its own cluster, and so its own units.
-  const configuration = dockerDirectory(environment)
-  const hash = createHash('sha256').update(configuration).digest('hex').slice(0, 8)
-  const name = `docker-rollcall${configuration === join(home, '.docker') ? '' : `-${hash}`}`
-  mkdirSync(directory, { recursive: true })
-  for (const [type, text] of Object.entries(systemdUnits(environment)))
-    writeFileSync(join(directory, `${name}.${type}`), text)
+  const hash = createHash('sha256').update(dockerDirectory(environment)).digest('hex').slice(0, 8)
+  const name = `docker-rollcall${dockerDirectory(environment) === join(home, '.docker') ? '' : `-${hash}`}`
+  return { systemctl, name, path: join(directory, name) }
+}
+
+async function activateSocket(environment: NodeJS.ProcessEnv): Promise<void> {
+  const { systemctl, name, path } = systemdOf(environment)
+  await systemctl('show-environment')
+  mkdirSync(dirname(path), { recursive: true })
+  for (const [type, text] of Object.entries(systemdUnits(environment))) writeFileSync(`${path}.${type}`, text)
   rmSync(sshAgentLink(environment), { force: true })
   if (environment.SSH_AUTH_SOCK) symlinkSync(environment.SSH_AUTH_SOCK, sshAgentLink(environment))
   await systemctl('daemon-reload')
@@ -82,7 +95,6 @@ async function activateSocket(environment: NodeJS.ProcessEnv): Promise<boolean> 
   // A running proxy has the former settings.
   await systemctl('stop', `${name}.service`)
   await systemctl('restart', `${name}.socket`)
-  return true
 }
 
 export function systemdUnits(environment: NodeJS.ProcessEnv): { socket: string; service: string } {
