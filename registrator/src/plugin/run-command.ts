@@ -1,22 +1,21 @@
 /** Runs the commands that work with a cluster. */
-import { connect } from './access/connect.ts'
+import { connect, disconnect } from './access/connect.ts'
 import { Logins } from './access/logins.ts'
 import { openCluster } from './access/open-cluster.ts'
 import { registryThrough } from './access/registry-client.ts'
 import { serve } from './access/serve.ts'
+import type { Command } from './command-line.ts'
 import { compose, needsCluster } from './commands/compose.ts'
 import { forget } from './commands/forget.ts'
 import { plan } from './commands/plan.ts'
 import { Hosts } from './engines/hosts.ts'
 
-export async function runCommand(
-  command: 'connect' | 'serve' | 'compose' | 'plan' | 'forget',
-  args: string[],
-): Promise<number> {
+export async function runCommand(command: Exclude<Command, 'version'>, args: string[]): Promise<number> {
   const { env } = process
   // ssh prompts on the terminal, whatever standard input is.
   const logins = new Logins(process.stderr.isTTY)
   if (command === 'connect') return connect(env, logins, args)
+  if (command === 'disconnect') return disconnect(env)
   if (command === 'serve') return serve(env)
   const cluster =
     command === 'compose' && !needsCluster(args)
