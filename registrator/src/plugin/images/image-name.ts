@@ -1,6 +1,6 @@
 /** The parts of an image reference, `[REGISTRY/]PATH[:TAG][@DIGEST]`. Pure. */
 
-export interface ImageName {
+interface ImageName {
   /** As Docker prints it: without `docker.io/` and `library/`. */
   repository: string
   registry: string

@@ -5,7 +5,7 @@ import type { Host } from '../engines/hosts.ts'
 import { HostUnreachable, PluginError } from '../errors.ts'
 import { parseImageName } from './image-name.ts'
 
-export interface ProgressMessage {
+interface ProgressMessage {
   id?: string
   error?: string
   errorDetail?: { message?: string }

@@ -17,7 +17,7 @@ export interface ImageDetails {
   Manifests?: { Available: boolean; ImageData?: { Platform: { architecture: string } } }[]
 }
 
-export interface Candidate {
+interface Candidate {
   value: ImageDetails
   /** Whether the image is on the host that builds, tags and loads images. */
   isPrimary: boolean

@@ -7,7 +7,7 @@ import { FileGroups, type Group, isHandwritten, isSource, stemOf } from './file-
 import type { Copy, Manifest } from './manifest.ts'
 import type { HostEntry, Tree } from './tree.ts'
 
-export interface PlanInput {
+interface PlanInput {
   tree: Tree
   manifest: Pick<Manifest, 'copies' | 'dataMounts'>
   mounts: readonly Mount[]
