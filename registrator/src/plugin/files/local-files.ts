@@ -55,7 +55,7 @@ export async function listFiles(
     } catch (error) {
       const { code = '' } = error as NodeJS.ErrnoException
       if (['EACCES', 'EPERM'].includes(code)) entries.set(path, { ...placeholder, isUnreadable: true })
-      else if (!['ENOENT', 'ENOTDIR'].includes(code)) throw error
+      else if (!['ENOENT', 'ENOTDIR', 'ELOOP'].includes(code)) throw error
     }
   }
 
