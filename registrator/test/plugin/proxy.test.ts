@@ -89,6 +89,14 @@ describe("the plugin's proxy", () => {
     assert.deepEqual([...host(2).paths], [host(2).containers[0]?.Mounts?.[0]?.Source])
   })
 
+  it('does not miss the removed copy of a file inside a data directory', async () => {
+    const settings = { binds: ['/home/shop:/app:rw', '/home/shop/password.txt:/run/secrets/password:ro'] }
+    await bench.up('db', settings)
+    await bench.down()
+    await bench.up('db', settings)
+    assert.deepEqual(bench.hostsOf('db'), ['host1'])
+  })
+
   it('warns when a replacement mounts another path', async () => {
     await bench.up('db', path)
     await bench.command((client) => client.up('db', { binds: ['/db:/data:rw'] }, 'replacement'))

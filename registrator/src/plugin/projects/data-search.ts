@@ -39,8 +39,14 @@ export async function searchData(
     hasVolumes ? resources.records.volumes('consistent') : new Map<string, VolumeRecord>(),
   ])
   const search = new DataSearch(resources, project, reachable)
+  // `down` removes the copy of a secret even from a mounted directory, so only the outer path must exist.
+  const isNested = ({ key }: DataItem): boolean =>
+    key.startsWith('project:') &&
+    items.some((other) => key !== other.key && (other.key === 'project:.' || key.startsWith(`${other.key}/`)))
   return Promise.all(
-    items.map((item) => (item.kind === 'volume' ? search.volume(item, volumes.get(item.name)) : search.path(item))),
+    items.map((item) =>
+      item.kind === 'volume' ? search.volume(item, volumes.get(item.name)) : search.path(item, !isNested(item)),
+    ),
   )
 }
 
@@ -75,7 +81,7 @@ class DataSearch {
     return this.#unrecorded(`volume ${item.name}`, { hosts: (await Promise.all(filled)).flat() })
   }
 
-  async path(item: DataItem): Promise<DataLocation> {
+  async path(item: DataItem, mustExist: boolean): Promise<DataLocation> {
     const { record, containers } = this.#project
     const recorded = union(...Object.values(record.services).map(({ paths }) => paths[item.key]))
     if (recorded.length === 0) return this.#findPath(item)
@@ -85,7 +91,7 @@ class DataSearch {
           name === host.name && State === 'running' && item.services.includes(composeIdentity(Labels)?.service ?? ''),
       )
     const faults = this.#reachable
-      .filter((host) => recorded.includes(host.name) && !isInUse(host))
+      .filter((host) => mustExist && recorded.includes(host.name) && !isInUse(host))
       .map(async (host) => {
         const path = this.#pathOn(host, item)
         return (await this.#examine(host, path)).exists ? [] : [this.#missing(item, path, host)]
