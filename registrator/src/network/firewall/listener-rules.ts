@@ -78,7 +78,7 @@ export function listenerRules(
   // Without the lease, the agent answers. Docker would also try its next server, but the kernel limits the rate of ICMP errors.
   const agent = subchain('nat', 'AGENT', [
     ...containers
-      .flatMap((each) => (each.resolvesElsewhere ? each.addresses : []))
+      .flatMap((each) => (each.resolver === 'host' ? [] : each.addresses))
       .map((each) => `-s ${each}/32 -j RETURN`),
     ...networks
       .filter(({ isInternal }) => hasDns && !isInternal)

@@ -122,7 +122,7 @@ export class ContainerNames implements NameSource {
       await this.#untilReady(client, mayBeNeighbour)
     const container = this.#spanning.clientAt(client)
     if (container !== undefined) return this.#spanningResolution(container, client, name, address)
-    // An unknown container may be in an internal network. After a failure, Docker asks the container's next name server.
+    // An unknown container may be in an internal network.
     return this.#spanning.isInSlice(client) ? { upstreams: [] } : this.#resolution(client, name, address)
   }
 
@@ -152,7 +152,9 @@ export class ContainerNames implements NameSource {
     const isMember = this.#served.neighbourhood.memberAddresses.has(client)
     if (asker.project !== '' && isSingleLabel && !isMember && !rest.answer)
       onLookup?.({ client: asker, name, destination: undefined })
-    if (container.resolvesElsewhere || upstreams.length === 0) return { ...rest, upstreams: [] }
+    // After a failure, Docker asks the container's next name server. Docker 20.10 waits for that server even in an internal network.
+    if (container.resolver === 'none') return { answer: { addresses: [] }, upstreams: [] }
+    if (container.resolver === 'own' || upstreams.length === 0) return { ...rest, upstreams: [] }
     return {
       ...rest,
       upstreams: [...upstreams, ...observer.fallbackNameservers.map((address) => ({ address, port: 53 }))],

@@ -32,8 +32,8 @@ export interface SpanningContainer {
   addresses: string[]
   /** The names of linked containers, by alias. */
   links: Record<string, string>
-  /** The listener must not pass on other queries: the container has its own name servers, or only internal networks. */
-  resolvesElsewhere: boolean
+  /** Who resolves the names outside the container's networks: nobody if all its networks are internal. */
+  resolver: 'host' | 'own' | 'none'
   /** In milliseconds since 1970. */
   startedAt: number
 }
@@ -83,15 +83,14 @@ export function spanningFacts(
     })
     if (endpoints.length === 0) return []
     const [ownServer = ''] = requested?.split(',') ?? HostConfig.Dns ?? []
+    const hasOwnServer = ownServer !== '' && !resolver.servers.includes(ownServer)
     const links = attached.flatMap(({ Links }) => Links ?? []).map((link) => link.toLowerCase().split(':'))
     return [
       {
         endpoints,
         addresses: State.Running ? attached.flatMap(({ IPAddress }) => IPAddress || []) : [],
         links: Object.fromEntries(links.map(([name, alias]) => [alias ?? name, name])),
-        resolvesElsewhere:
-          (ownServer !== '' && !resolver.servers.includes(ownServer)) ||
-          attached.every(({ network }) => network.Internal),
+        resolver: hasOwnServer ? 'own' : attached.every(({ network }) => network.Internal) ? 'none' : 'host',
         startedAt: State.startedAt ?? 0,
       },
     ]

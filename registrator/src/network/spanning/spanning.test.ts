@@ -235,10 +235,10 @@ describe('names in networks that span hosts', () => {
   })
 
   it('are the only names for a container in internal networks or with its own name server', async () => {
-    const upstreams = async (client: string, settings = {}) =>
-      (await (await pair(localContainers(settings))).one.names.resolve(client, 'example.com')).upstreams
-    assert.deepEqual(await upstreams(web), [{ address: '172.17.0.1', port: 53 }])
-    assert.deepEqual(await upstreams(vault), [])
-    assert.deepEqual(await upstreams(web, { Dns: ['192.0.2.53'] }), [])
+    const resolution = async (client: string, settings = {}) =>
+      (await pair(localContainers(settings))).one.names.resolve(client, 'example.com')
+    assert.deepEqual(await resolution(web), { upstreams: [{ address: '172.17.0.1', port: 53 }] })
+    assert.deepEqual(await resolution(vault), { upstreams: [], answer: { addresses: [] } })
+    assert.deepEqual(await resolution(web, { Dns: ['192.0.2.53'] }), { upstreams: [] })
   })
 })
