@@ -41,7 +41,13 @@ export class HealthMonitor {
   }
 
   /** Also starts the placeholder and the next probe. An unanswered probe takes seconds, so only later checks use its result. */
-  async check(subnet: Subnet, others: HostEntry[], kernel: KernelState, warnings: string[]): Promise<Reachability> {
+  async check(
+    subnet: Subnet,
+    others: HostEntry[],
+    kernel: KernelState,
+    warnings: string[],
+    needsDockerDns = true,
+  ): Promise<Reachability> {
     const { client, mtu, now, timeText } = this.#context
     const foreign = foreignRoutes(kernel)
     this.#runningProbe ??= this.#probe(others.filter((other) => conflictingRoute(other.subnet, foreign) === undefined))
@@ -51,7 +57,11 @@ export class HealthMonitor {
     const largest = this.#largestPackets
     const result = peerReachability({
       ...{ others, peers: kernel.tunnel?.peers ?? [], foreign, alive, largest, mtu, now: now() / 1000, timeText },
-      ...{ before: this.#last?.liveness, lacksNames: this.#placeholder.lacksNames, otherWarnings: warnings },
+      ...{
+        before: this.#last?.liveness,
+        lacksNames: needsDockerDns && this.#placeholder.lacksNames,
+        otherWarnings: warnings,
+      },
     })
     const isStable = result.status === 'passing' && others.every(({ host }) => largest.has(host))
     this.#last = { ...result, alive, isStable }

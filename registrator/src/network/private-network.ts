@@ -171,7 +171,9 @@ export class PrivateNetwork {
 
   async #report(claim: Claim, kernel: KernelState): Promise<void> {
     const downBefore = `${[...this.#health.downHosts]}`
-    const health = await this.#health.check(claim.subnet, this.#hosts.others, kernel, this.#reconciler.warnings(kernel))
+    const warnings = this.#reconciler.warnings(kernel)
+    const needsDockerDns = this.#context.containers?.observer.needsDockerDns
+    const health = await this.#health.check(claim.subnet, this.#hosts.others, kernel, warnings, needsDockerDns)
     if (downBefore !== `${[...this.#health.downHosts]}`) await this.#reconcile()
     void this.#context.containers?.probe.run()
     await this.#registration.updateCheck(claim, health)

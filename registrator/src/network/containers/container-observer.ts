@@ -6,6 +6,7 @@ import { type SpanningFacts, spanningFacts } from '../spanning/local-parts.ts'
 import type { DockerContainers, DockerState } from './docker-containers.ts'
 import {
   bypassingContainers,
+  hasMemberWithDefaultDns,
   type LocalContainer,
   type LocalMember,
   localContainers,
@@ -58,6 +59,7 @@ export class ContainerObserver {
   readonly #events = new Map<string, number>()
   #files: Pick<ContainerObservation, 'resolver' | 'savedSlots'> | undefined
   #state: Pick<ContainerObservation, 'docker' | 'owners'> | undefined
+  #hasMemberWithDefaultDns = false
   #revision = 1
   #lastRead = { revision: 0, expiresAt: Number.NEGATIVE_INFINITY }
 
@@ -94,6 +96,11 @@ export class ContainerObserver {
     return this.#state?.docker.spanning.projects
   }
 
+  /** Whether containers depend on Docker sending their queries to the agent. `docker rollcall` gives its containers name servers. */
+  get needsDockerDns(): boolean {
+    return this.#options.projects.length > 0 || this.#hasMemberWithDefaultDns
+  }
+
   hasChangedSince(containerId: string, revision: number): boolean {
     return (this.#events.get(containerId) ?? 0) > revision
   }
@@ -127,6 +134,7 @@ export class ContainerObserver {
       spanning: spanningFacts(containers, networks, resolver),
       ...{ occupied, usesNftables },
     }
+    this.#hasMemberWithDefaultDns = hasMemberWithDefaultDns(containers)
     const before = this.#state?.docker
     this.#state = { owners, docker: before && JSON.stringify(before) === JSON.stringify(facts) ? before : facts }
     this.#lastRead.expiresAt = now() + rereadIntervals[isQuiet ? 'quiet' : 'afterEvent']

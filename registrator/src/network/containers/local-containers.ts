@@ -2,7 +2,7 @@
 import type { NameFault, ProjectContainer } from 'registry/projects'
 import { clientAlias } from 'registry/spanning-networks'
 import { composeServiceOf } from '../../docker/compose-labels.ts'
-import { isPrivateNetwork } from '../../docker/private-address.ts'
+import { isPrivateNetwork, networkName } from '../../docker/private-address.ts'
 import { parseSubnet } from '../../subnet.ts'
 import type { ResolverSettings } from '../names/resolver-settings.ts'
 import type { Member } from './member-meta.ts'
@@ -135,6 +135,17 @@ export function localMembers(
     ]
   })
   return found.sort(byName)
+}
+
+/** Whether a user's container runs in the network `rollcall` with Docker's default name servers. */
+export function hasMemberWithDefaultDns(containers: readonly InspectedContainer[]): boolean {
+  return containers.some(
+    ({ Name, State, HostConfig, NetworkSettings }) =>
+      State.Running &&
+      NetworkSettings?.Networks?.[networkName] &&
+      !HostConfig.Dns?.length &&
+      !Name.startsWith('/rollcall-'),
+  )
 }
 
 /** The containers whose packets for other hosts do not pass this host, with the network that they take instead. */

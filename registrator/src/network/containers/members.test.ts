@@ -4,7 +4,7 @@ import { matchSnapshot } from '../../../../test/snapshot.ts'
 import { dockerState, entry, host, inspected } from '../../../test/network-host.ts'
 import { vacatedAddresses } from '../firewall/member-rules.ts'
 import type { Command } from '../network-plan.ts'
-import { type InspectedContainer, localMembers } from './local-containers.ts'
+import { hasMemberWithDefaultDns, type InspectedContainer, localMembers } from './local-containers.ts'
 import { readMembers, withMembers } from './member-meta.ts'
 
 const member = (more = {}, address = '10.210.1.2') =>
@@ -14,6 +14,19 @@ function withAttachment(container: InspectedContainer, settings: object): Inspec
   Object.assign(container.NetworkSettings?.Networks?.rollcall ?? assert.fail(), settings)
   return container
 }
+
+describe("Docker's DNS setting", () => {
+  it("matters only while a user's container is in the network rollcall without a name server", () => {
+    const member = (project: string, settings = {}) => inspected(project, 'web', { rollcall: '10.210.1.2' }, settings)
+    const others = [
+      member('rollcall'),
+      member('blog', { Dns: ['172.17.0.1'] }),
+      inspected('blog', 'db', { blog_default: '172.20.0.2' }),
+    ]
+    assert.equal(hasMemberWithDefaultDns(others), false)
+    assert.equal(hasMemberWithDefaultDns([...others, member('wiki')]), true)
+  })
+})
 
 describe('a member of the network "rollcall"', () => {
   it('needs translation if Docker gives its default route to another network', () => {

@@ -157,7 +157,11 @@ export class Networks {
         projectLabel in labels &&
         parts[0].details.Labels?.[projectLabel] === request.Labels[projectLabel],
     )
-    const listener = slice ? gatewayOf(slice) : maySpanLater ? hostServers[0] : undefined
+    const listener = slice
+      ? gatewayOf(slice)
+      : maySpanLater || privateNetworkName in endpoints
+        ? hostServers[0]
+        : undefined
     if (listener) HostConfig.Dns = [...new Set([listener, ...(ownServers.length > 0 ? ownServers : hostServers)])]
   }
 
