@@ -1,7 +1,7 @@
 /** Plain Docker and plain Compose in the context `rollcall`. The tests depend on their order. */
 import assert from 'node:assert/strict'
 import { assertMentions } from '../../mentions.ts'
-import { names } from '../hosts.ts'
+import { names, until } from '../hosts.ts'
 import type { DeployCluster } from './cluster.ts'
 import { Ledger } from './ledger.ts'
 
@@ -12,7 +12,9 @@ export function contextTests(cluster: DeployCluster): void {
   const redis = (network: string, words: string) =>
     `docker run --rm --network ${network} -l rollcall.host=host3 rollcall/redis timeout 5 redis-cli ${words}`
   const everything = () =>
-    names.map((host) => hosts.type(host, 'docker ps -aq; docker images -q; docker volume ls -q; docker network ls -q'))
+    names.map((host) =>
+      hosts.type(host, '{ docker ps -aq; docker images -q; docker volume ls -q; docker network ls -q; } | sort'),
+    )
 
   cluster.serveContext()
   before(() => cluster.type('docker context use rollcall'))
@@ -38,11 +40,15 @@ export function contextTests(cluster: DeployCluster): void {
   it('creates an internal network that spans hosts, and that is isolated from the project', async () => {
     await docker('network create --internal shared')
     await docker('run -d --name cache --network shared -l rollcall.host=host2 rollcall/redis')
-    assert.equal(hosts.type('host2', 'docker exec cache sh -c "until redis-cli ping 2>/dev/null; do :; done"'), 'PONG')
+    await until('the cache listens', () => hosts.type('host2', 'docker exec cache redis-cli ping'))
     assert.equal(await cluster.type(redis('shared', '-h cache ping')), 'PONG')
-    const address = hosts.type('host2', `docker exec ${ledger.name}-db-1 hostname -i`)
+    const address = hosts.type(
+      'host2',
+      `docker inspect --format '{{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}' ${ledger.name}-db-1`,
+    )
     assert.equal(await cluster.type(redis(`${ledger.name}_default`, `-h ${address} ping`)), 'PONG')
-    await cluster.refused(redis('shared', `-h ${address} ping`))
+    const attempt = await cluster.start(redis('shared', `-h ${address} ping`)).result
+    assert.ok(attempt.code === 124 || attempt.output.includes('Could not connect to Redis'), attempt.output)
     await docker('rm -f cache')
     await docker('network rm shared')
   })
