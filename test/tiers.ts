@@ -63,7 +63,11 @@ export const testRows: readonly TestRow[] = [
   ['test/architecture/*', 'default', 'manual'],
   ['test/manual/{manual-page,printed-sentences,update-page}', 'default', 'manual'],
   ['test/released/{released,store,scenarios}', 'default', 'released', 15],
-  ['test/scripts/{dns-standby,env-settings,host-commands,image,images,needs-linux,program-text}', 'default', 'install'],
+  [
+    'test/scripts/{dns-standby,env-settings,docker-plugin,host-commands,image,images,needs-linux,program-text}',
+    'default',
+    'install',
+  ],
   ['test/scripts/{cluster,demo-loopback,leave,probes,upgrade}', 'default', 'install', 25],
   ['test/scripts/{plan,test-runner,release-stamp}', 'default', 'packages'],
 

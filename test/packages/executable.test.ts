@@ -56,7 +56,8 @@ describe('the single executable', () => {
       copyFileSync(library, join(root, library))
     }
     for (const name of ['proc', 'data']) mkdirSync(join(root, name))
-    for (const name of ['registry', 'consul', 'registrator']) symlinkSync('registry-linux-x64', join(root, name))
+    for (const name of ['registry', 'consul', 'registrator', 'docker-rollcall'])
+      symlinkSync('registry-linux-x64', join(root, name))
 
     const start = 'ip link set lo up && mount --rbind /proc "$0/proc" && exec env -i /usr/sbin/chroot "$0" "$@"'
     const words = ['/registry', 'agent', '-server', '-bootstrap', '-node=alone', '-data-dir=/data']
@@ -78,6 +79,8 @@ describe('the single executable', () => {
     assert.match(inRoot('/registry', 'licenses'), /Apache License[\s\S]*Node\.js is licensed[\s\S]*\nhono \d/)
     assert.match(inRoot('/registrator', '--help'), /^Usage: registrator /)
     assert.match(inRoot('/registry', 'registrator', '--help'), /^Usage: registrator /)
+    assert.equal(JSON.parse(inRoot('/docker-rollcall', 'docker-cli-plugin-metadata')).Vendor, 'Rollcall')
+    assert.match(inRoot('/registry', 'rollcall', '--help'), /^Usage: +docker rollcall /)
     assert.deepEqual(await agent.signal('SIGTERM'), { code: 0, signal: null })
   })
 

@@ -81,7 +81,7 @@ describe('the npm package', () => {
   it('is installed without a network, scripts and warnings', () => {
     assert.match(basename(archive), /^rollcall-\d+\.\d+\.\d+\.tgz$/)
     assert.match(installation, /^\s*added 1 package in \w+\s*$/)
-    const commands = ['distributed_app', 'distributed_client', 'registrator', 'registry']
+    const commands = ['distributed_app', 'distributed_client', 'docker-rollcall', 'registrator', 'registry']
     assert.deepEqual(readdirSync(join(installed, 'node_modules/.bin')), commands)
   })
 
@@ -119,6 +119,14 @@ describe('the npm package', () => {
     await registrator.shows(/\bENGINE\b/)
     for (const each of [app, client, registrator]) assert.equal((await each.signal('SIGTERM')).code, 0, each.output)
     assert.equal(spawnSync(command('registry'), ['nonsense'], { env: environment }).status, 127)
+  })
+
+  it('has a Docker CLI plugin that also runs through a link', () => {
+    const link = join(folder, 'docker-rollcall')
+    run(folder, 'ln', '-s', command('docker-rollcall'), link)
+    assert.equal(JSON.parse(run(folder, link, 'docker-cli-plugin-metadata')).SchemaVersion, '0.1.0')
+    const env = { ...environment, ROLLCALL_ENGINES: `host1=${daemon.host}`, CONSUL_HTTP_ADDR: `unix://${folder}/none` }
+    assertMentions(spawnSync(link, ['rollcall', 'plan'], { env, encoding: 'utf8' }).stderr, 'list of hosts')
   })
 
   it('is called consul if there is a link of that name, and says what it was made from', () => {

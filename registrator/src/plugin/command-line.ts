@@ -72,7 +72,7 @@ export function usageOf(command: CommandLine['command']): string {
     'COMMAND',
     summary,
     `Commands:\n${Object.entries(commands)
-      .map(([name, [, text]]) => `  ${name.padEnd(10)}${text}`)
+      .map(([name, [, text]]) => `  ${name.padEnd(12)}${text}`)
       .join('\n')}`,
     'Run "docker rollcall COMMAND --help" for more information on a command.',
   ]

@@ -1,6 +1,7 @@
 /** `docker rollcall connect`: saves the settings for a cluster, checks every host, and creates the context. `disconnect` undoes that. */
 import { lookup } from 'node:dns/promises'
 import { existsSync, rmSync } from 'node:fs'
+import { hostname as ownName } from 'node:os'
 import { UsageError } from '../command-line.ts'
 import { messageOf } from '../errors.ts'
 import { findAgent } from './agent-container.ts'
@@ -91,6 +92,7 @@ async function isThisMachine(url: string): Promise<boolean> {
   if (!url.startsWith('ssh://')) return false
   const { hostname, port, proxyjump, proxycommand } = await sshConfiguration(parseSshUrl(url).destination)
   if (!hostname || port !== '22' || proxyjump || proxycommand) return false
+  if (hostname === ownName().toLowerCase()) return true
   const { address } = await lookup(hostname).catch(() => ({ address: '' }))
   return address.startsWith('127.') || isOwnAddress(address)
 }

@@ -1,13 +1,17 @@
 /** Connections to one host's Docker engine and agent: through local sockets, or through an ssh login that is renewed when it ends. */
 import { once } from 'node:events'
 import net, { type NetConnectOpts, type Socket } from 'node:net'
+import { setTimeout as pause } from 'node:timers/promises'
 import type { Dial } from '../engines/engine.ts'
 import { messageOf } from '../errors.ts'
-import { SshLogin } from './ssh-login.ts'
+import { isSilence, SshLogin } from './ssh-login.ts'
 
-export interface HostAccess {
+interface Dials {
   docker: Dial
   agent: Dial
+}
+
+export interface HostAccess extends Dials {
   /** Starts the login, unless it has started. */
   login(): Promise<unknown>
   /** Repeats a login that failed for lack of a passphrase, password or host key, and lets ssh prompt. */
@@ -18,6 +22,8 @@ export interface HostAccess {
 /** An agent in the host's network has no port 8400. */
 const agentPorts = [8400, 8500]
 const agentProbe = '/v1/status/leader'
+/** How long a failed login counts, so that the steps of one command wait only once for a dead host. */
+const failureLifetime = 3000
 export const defaultSocket = '/var/run/docker.sock'
 
 /** @param url `unix://PATH`, or `ssh://[USER@]HOST[:PORT][/PATH]` */
@@ -36,7 +42,7 @@ export function accessTo(url: string): HostAccess {
   }
 }
 
-/** ssh accepts no IPv6 address in a URL before version 9.3. */
+/** `destination` is the argument for ssh. */
 export function parseSshUrl(url: string): {
   destination: string
   user: string
@@ -55,46 +61,55 @@ function sshAccess(url: string): HostAccess {
   const { destination, path } = parseSshUrl(url)
   const forwards = [path || defaultSocket, ...agentPorts.map((port) => `127.0.0.1:${port}`)]
   let login: SshLogin | undefined
-  let routes: Promise<{ docker: Dial; agent: Dial }> | undefined
+  let dials: Promise<Dials> | undefined
   let isRefused = false
   let isClosed = false
 
-  function start(mayPrompt: boolean) {
+  const forget = () => {
+    dials = undefined
+  }
+  function onEnded(message: string): void {
+    if (!isSilence(message)) return void forget()
+    dials = Promise.reject(new Error(message))
+    dials.catch(() => setTimeout(forget, failureLifetime).unref())
+  }
+
+  function start(mayPrompt: boolean): Promise<Dials> {
     if (isClosed) return Promise.reject(new Error('the connection is closed'))
-    const current = new SshLogin(destination, forwards, mayPrompt)
-    login = current
-    const forwarded = (index: number) => async () => current.watch(await dial({ path: current.socketOf(index) }))
-    const command = (text: string) => async () => {
-      const { socket, ended } = current.run(text)
-      return Object.assign(socket, { ended })
-    }
-    const relay = (port: number) =>
-      command(`bash -c 'exec 3<>/dev/tcp/127.0.0.1/${port} || exit; cat <&0 >&3 2>&- & cat <&3; kill $! 2>&-'`)
-    routes = current.ready.then(
+    const started = new SshLogin(destination, forwards, mayPrompt)
+    login = started
+    dials = started.ready.then(
       () => {
-        current.ended.then(() => {
-          routes = undefined
-        })
-        const dialStdio = command(`docker ${path && `-H unix://${path} `}system dial-stdio`)
-        return {
-          docker: firstWorking('/_ping', [forwarded(0), dialStdio]),
-          agent: firstWorking(agentProbe, [forwarded(1), forwarded(2), ...agentPorts.map(relay)]),
-        }
+        started.ended.then(onEnded)
+        return dialsThrough(started, path)
       },
       (error) => {
         // A refused login is not repeated, because servers ban clients that keep failing.
         isRefused = /Permission denied|Host key verification|authentication failures/.test(error.message)
-        if (!isRefused) routes = undefined
+        if (!isRefused) setTimeout(forget, failureLifetime).unref()
+        else if (!mayPrompt) error.message += ` Check that "ssh ${destination}" works without a prompt`
         throw error
       },
     )
-    return routes
+    return dials
   }
 
-  const connected = () => routes ?? start(false)
+  const connected = () => dials ?? start(false)
+  const dialTo = (server: keyof Dials) => async () => {
+    const used = connected()
+    const open = (await used)[server]
+    try {
+      return await open()
+    } catch (error) {
+      // ssh closes its sockets a moment before it exits.
+      await Promise.race([login?.ended, pause(300)])
+      if (dials === used) throw error
+      return (await connected())[server]()
+    }
+  }
   return {
-    docker: async () => (await connected()).docker(),
-    agent: async () => (await connected()).agent(),
+    docker: dialTo('docker'),
+    agent: dialTo('agent'),
     login: connected,
     prompt: async () => {
       if (!isRefused) return
@@ -105,6 +120,21 @@ function sshAccess(url: string): HostAccess {
       isClosed = true
       login?.close()
     },
+  }
+}
+
+/** Remote commands take over where the server forbids forwarding, or where Docker's socket has another path. */
+function dialsThrough(login: SshLogin, path: string): Dials {
+  const forwarded = (index: number) => async () => login.watch(await dial({ path: login.socketOf(index) }))
+  const command = (text: string) => async () => {
+    const { socket, ended } = login.run(text)
+    return Object.assign(socket, { ended })
+  }
+  const relay = (port: number) =>
+    command(`bash -c 'exec 3<>/dev/tcp/127.0.0.1/${port} || exit; cat <&0 >&3 2>&- & cat <&3; kill $! 2>&-'`)
+  return {
+    docker: firstWorking('/_ping', [forwarded(0), command(`docker ${path && `-H unix://${path} `}system dial-stdio`)]),
+    agent: firstWorking(agentProbe, [forwarded(1), forwarded(2), ...agentPorts.map(relay)]),
   }
 }
 

@@ -7,8 +7,10 @@ export class Logins {
   /** The logins that have not had their turn to prompt. */
   readonly #firstAttempts: Promise<HostAccess>[] = []
   readonly #mayPrompt: boolean
+  readonly #open: typeof accessTo
 
-  constructor(mayPrompt: boolean) {
+  constructor(mayPrompt: boolean, open = accessTo) {
+    this.#open = open
     this.#mayPrompt = mayPrompt
   }
 
@@ -16,7 +18,7 @@ export class Logins {
   to(url: string): HostAccess {
     const known = this.#accesses.get(url)
     if (known) return known
-    const access = accessTo(url)
+    const access = this.#open(url)
     this.#accesses.set(url, access)
     const done = () => access
     this.#firstAttempts.push(access.login().then(done, done))

@@ -123,7 +123,8 @@ export class Proxies {
   async #refreshed(): Promise<OpenProxy> {
     const former = this.#current
     if (former && this.#now() - former.checkedAt < listLifetime) return former
-    if (former && !(await former.cluster.isOutdated().catch(() => true))) {
+    // A rejected token may have been replaced in the settings. While no agent responds, no project can be locked.
+    if (former && !(await former.cluster.isOutdated().catch((error) => error.status === 403))) {
       former.checkedAt = this.#now()
       return former
     }

@@ -37,7 +37,7 @@ export class SshLogin {
   readonly ready: Promise<void>
   readonly ended: Promise<string>
   /** Not in TMPDIR, which on macOS is too long for the path of a socket. */
-  readonly #directory = mkdtempSync('/tmp/rollcall-')
+  readonly #directory = mkdtempSync('/tmp/rollcall-login-')
   readonly #destination: string
   readonly #child: ChildProcess
   readonly #sockets = new Set<Socket>()
@@ -52,7 +52,7 @@ export class SshLogin {
     this.#child = child
     this.ended = ended
     child.stderr?.on('data', (message: string) => {
-      if (message.includes('not responding')) for (const each of this.#sockets) each.destroy(new Error(message.trim()))
+      if (isSilence(message)) for (const each of this.#sockets) each.destroy(new Error(message.trim()))
     })
     this.ready = new Promise((resolve, reject) => {
       socket.once('data', resolve)
@@ -117,6 +117,9 @@ function startSsh(args: string[], directory: string): SshProcess {
   })
   return { socket, ended, child }
 }
+
+/** Whether ssh gave up on an established connection because the host stopped responding. */
+export const isSilence = (message: string): boolean => message.includes('not responding')
 
 const lastLines = (output: string): string =>
   output

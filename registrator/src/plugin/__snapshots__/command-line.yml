@@ -1,0 +1,37 @@
+the plugin's command line shows its help:
+  - |
+    Usage:  docker rollcall COMMAND
+
+    Run Compose projects across the hosts of a Rollcall cluster
+
+    Commands:
+      connect     Connect to a cluster through any of its hosts
+      disconnect  Remove the saved settings and the context
+      compose     Run Docker Compose on all hosts
+      plan        Show where each service would run, and why
+      forget      Give up the recorded hosts and data of services
+      serve       Serve the context "rollcall" in the foreground
+      version     Show the version
+
+    Run "docker rollcall COMMAND --help" for more information on a command.
+the plugin's command line exits with status 2 for "deploy":
+  - |
+    docker rollcall: unknown command "deploy". See "docker rollcall --help"
+the plugin's command line exits with status 2 for "--fast plan":
+  - |
+    docker rollcall: unknown option "--fast". See "docker rollcall --help"
+the plugin's command line exits with status 2 for "serve now":
+  - |
+    docker rollcall: serve takes no arguments. See "docker rollcall --help"
+the plugin's command line exits with status 2 for "forget":
+  - |
+    docker rollcall: forget requires a project. See "docker rollcall --help"
+the plugin's command line exits with status 2 for "connect a b":
+  - |
+    docker rollcall: connect takes one host, and learns the other hosts from it. See "docker rollcall --help"
+the plugin's command line exits with status 2 for "connect a=-oProxyCommand=x":
+  - |
+    docker rollcall: expected [USER@]HOST, ssh://[USER@]HOST[:PORT], unix:///PATH or none, received "-oProxyCommand=x". See "docker rollcall --help"
+the plugin's command line says how to connect, without a stack trace:
+  - |
+    docker rollcall: not connected to a cluster. Run "docker rollcall connect USER@HOST" with any of its hosts

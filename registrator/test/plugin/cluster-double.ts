@@ -1,0 +1,113 @@
+/** Hosts with just enough of an engine and an agent for the plugin to log in, and an `ssh` that only prints a configuration. */
+import { once } from 'node:events'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import http, { type IncomingMessage, type ServerResponse } from 'node:http'
+import net from 'node:net'
+import { tmpdir, userInfo } from 'node:os'
+import { join } from 'node:path'
+import { json } from 'node:stream/consumers'
+import { parseSshUrl } from '../../src/plugin/access/host-access.ts'
+import { Logins } from '../../src/plugin/access/logins.ts'
+
+export const tokens = {
+  management: '00000000-0000-0000-0000-00000000000a',
+  deploy: '00000000-0000-0000-0000-00000000000d',
+  host: '00000000-0000-0000-0000-00000000000f',
+}
+
+export interface MachineDouble {
+  name: string
+  address: string
+  isDown?: boolean
+  hasLeader?: boolean
+  hasDeployToken?: boolean
+}
+
+const ssh = `#!/bin/sh
+host=\${3#*@} user=${userInfo().username}
+case $3 in *@*) user=\${3%@*} ;; esac
+echo "user $user"
+cat "\${0%/*}/alias-$host" 2>/dev/null || echo "hostname $host"`
+
+export class ClusterDouble {
+  readonly directory = mkdtempSync(join(tmpdir(), 'rollcall-access-'))
+  readonly environment = { DOCKER_CONFIG: this.directory, DOCKER_HOST: `unix://${this.directory}/none` }
+  /** By the host in an ssh URL. */
+  readonly machines: Record<string, MachineDouble> = {}
+  gossip: { Name: string; Addr: string; Status: number }[] = []
+  catalog: { Node: string; Address: string; isExternal?: boolean }[] = []
+  isSecured = false
+  readonly logins: string[] = []
+  readonly writes: { host: string; path: string; body: unknown }[] = []
+  readonly #path = process.env.PATH
+  readonly #servers: http.Server[] = []
+
+  constructor() {
+    writeFileSync(join(this.directory, 'ssh'), ssh, { mode: 0o755 })
+    process.env.PATH = `${this.directory}:${this.#path}`
+  }
+
+  join(name: string, address: string): MachineDouble {
+    this.gossip.push({ Name: name, Addr: address, Status: 1 })
+    this.catalog.push({ Node: name, Address: address })
+    this.machines[address] = { name, address }
+    return this.machines[address]
+  }
+
+  alias(name: string, hostname: string, machine: MachineDouble): void {
+    writeFileSync(join(this.directory, `alias-${name}`), `hostname ${hostname}\n`)
+    this.machines[name] = machine
+  }
+
+  newLogins(): Logins {
+    return new Logins(false, (url) => {
+      this.logins.push(url)
+      const path = join(this.directory, `${this.#servers.length}`)
+      const machine = this.machines[parseSshUrl(url).host]
+      const server = http.createServer((request, response) => machine && this.#answer(machine, request, response))
+      this.#servers.push(server.listen(path))
+      const dial = async () => {
+        if (!machine || machine.isDown) throw new Error('No route to host')
+        const socket = net.connect(path)
+        await once(socket, 'connect')
+        return socket
+      }
+      return { docker: dial, agent: dial, login: async () => {}, prompt: async () => {}, close: () => {} }
+    })
+  }
+
+  close(): void {
+    process.env.PATH = this.#path
+    for (const server of this.#servers) server.close().closeAllConnections()
+    rmSync(this.directory, { recursive: true })
+  }
+
+  async #answer(machine: MachineDouble, request: IncomingMessage, response: ServerResponse): Promise<void> {
+    const { pathname: path, searchParams } = new URL(request.url ?? '', 'http://host')
+    const send = (body: unknown, status = 200) => void response.writeHead(status).end(JSON.stringify(body))
+    const token = request.headers['x-consul-token']
+    if (path.endsWith('/archive')) {
+      const saved =
+        searchParams.get('path') === '/data/deploy-token' ? machine.hasDeployToken && tokens.deploy : tokens.host
+      return this.isSecured && saved ? void response.end(`name\0\0${saved}\n\0\0`) : send({}, 404)
+    }
+    const allowed = path.startsWith('/v1/acl/')
+      ? [tokens.management]
+      : [tokens.management, tokens.deploy, ...(request.method === 'GET' ? [tokens.host] : [])]
+    if (this.isSecured && /^\/v1\/(?!status)/.test(path) && !allowed.includes(`${token}`)) return send('denied', 403)
+    if (request.method === 'PUT') {
+      this.writes.push({ host: machine.name, path, body: await json(request) })
+      return send({ SecretID: tokens.deploy })
+    }
+    if (/catalog|health/.test(path) && !searchParams.has('stale')) return send('No cluster leader', 500)
+    const bodies: Record<string, unknown> = {
+      '/containers/json': [{ Id: 'agent' }],
+      '/containers/agent/json': { Config: { Env: [`NODE_NAME=${machine.name}`, `PUBLIC_IP=${machine.address}`] } },
+      '/v1/status/leader': machine.hasLeader === false ? '' : '192.0.2.1:8300',
+      '/v1/agent/members': this.gossip,
+      '/v1/catalog/nodes': this.catalog,
+      '/v1/health/state/any': this.catalog.filter(({ isExternal }) => !isExternal),
+    }
+    send(bodies[path] ?? [])
+  }
+}
