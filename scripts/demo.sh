@@ -6,8 +6,8 @@
 #   scripts/demo.sh --down
 #
 # Modes (by default, the script chooses a mode and explains its choice):
-#   --docker       Start three Docker daemons and set them up with scripts/join.sh, like three real hosts. Requires
-#                  root. Installs Debian's docker.io package if it is missing.
+#   --docker       Start three Docker daemons and set them up with scripts/join.sh, like three real hosts, and
+#                  deploy with `docker rollcall compose`. Requires root. Installs Debian's docker.io package if it is missing.
 #   --book         Start the same daemons, and follow the service discovery chapter of The Docker Book.
 #   --loopback     Run three agents, the application and the client without Docker, on 127.0.77.22, .16 and .17.
 #

@@ -37,6 +37,23 @@ join_cluster() { # HOST [ADDRESS]
 
 container_on() { on "$1" docker ps --filter "label=com.docker.compose.service=$2" --format '{{.Names}}'; }
 
+# The hosts have no ssh servers, so ROLLCALL_ENGINES names their sockets. The plugin cannot use Compose 1.
+deploy_programs() {
+  local host engines='' words=(docker rollcall compose -f compose/demo/cluster.yml up -d)
+  if ! on host1 docker compose version >/dev/null 2>&1; then
+    join_on host1 --with app
+    join_on host2 --with app
+    join_on host3 --with client
+    return
+  fi
+  for host in host1 host2 host3; do engines+=$host=$(docker_host "$host"),; done
+  say "host1\$ ${words[*]}"
+  # Variables of the user's shell may point to a real cluster.
+  quietly 'deploying the application' on host1 env -u CONSUL_HTTP_ADDR -u CONSUL_HTTP_TOKEN -u CONSUL_HTTP_TOKEN_FILE \
+    "ROLLCALL_ENGINES=${engines%,}" "${words[@]}" || fail 'could not deploy the application; see the error above'
+  sed -n '/^SERVICE /,$p' "$folder/output"
+}
+
 docker_story() {
   local client registry=registry
   find_compose
@@ -52,10 +69,8 @@ docker_story() {
   until_so 60 'redis.service.consul on host3' dns_has host3 redis.service.consul 10.0.77.16
   type_on host3 <<<'dig +short @172.17.0.1 redis.service.consul'
 
-  step 'Run an application on two hosts, and a client that discovers it on the third'
-  join_on host1 --with app
-  join_on host2 --with app
-  join_on host3 --with client
+  step 'Deploy an application to two hosts, and a client that discovers it to the third'
+  deploy_programs
   client=$(container_on host3 distributed_client)
   follow host3 "$client" "$folder/client.log"
   until_so 60 'a report of four instances' report_is_complete "$folder/client.log" 10.0.77.22 10.0.77.16

@@ -85,7 +85,7 @@ describe('the demo on three Docker engines', () => {
     hosts.must(['scripts/hosts.sh', 'down'])
   })
 
-  it('shows join.sh in forty lines, of which none looks like a failure, and leaves the settings of the clone alone', () => {
+  it('shows join.sh and the plugin in forty lines, of which none looks like a failure, and leaves the settings of the clone alone', () => {
     const file = join(root, 'compose/.env')
     const settings = () => existsSync(file) && readFileSync(file, 'utf8')
     const before = settings()
@@ -93,6 +93,10 @@ describe('the demo on three Docker engines', () => {
     assert.ok(output.split('\n').filter((line) => line !== '').length <= 40, output)
     assert.doesNotMatch(output, /\b(err|warn|fail|cannot)/i)
     assert.match(output, /^host2\$ \.\/scripts\/join\.sh 10\.0\.77\.22\nhost2 has joined the cluster$/m)
+    assert.match(
+      output,
+      /^host1\$ docker rollcall compose .* up -d\n.*\ndistributed_app +host1, host2 .*\ndistributed_client +host3 /m,
+    )
     assert.equal(output.match(/^Application .* found on node/gm)?.length, 4, output)
     assert.equal(output.match(/^We can also resolve DNS/gm)?.length, 1, output)
     assert.equal(settings(), before)
@@ -118,7 +122,12 @@ describe('the demo on three Docker engines', () => {
         hosts.type(host, `${hosts.disk(host)}/rollcall/scripts/join.sh ${words}`)
       hosts.hosts('start', 'host1')
       hosts.untilVotingAndSaved()
-      assertMentions(joinScript('host2'), 'scripts/join.sh --secure')
+      await until('four healthy instances', () => hosts.dig('host3', 'distributed_app.service.consul').length === 2)
+      // Only the containers that join.sh starts get tokens.
+      for (const host of names) {
+        hosts.type(host, 'docker ps -q --filter label=com.docker.compose.project=demo | xargs docker stop')
+        assertMentions(joinScript(host, `--with ${host === 'host3' ? 'client' : 'app'}`), 'scripts/join.sh --secure')
+      }
       const outputs = names.map((host) => joinScript(host, '--secure'))
       for (const output of outputs) assertMentions(output.split('\n').at(-1), 'registry secure -require-tokens')
       assert.equal(hosts.ask('host2', 'GET', '/v1/kv/a').status, 404)
