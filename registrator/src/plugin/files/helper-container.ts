@@ -82,13 +82,12 @@ export async function runHelper<T>(host: Host, id: string, converse: (channel: C
   const stdout = new PassThrough()
   const stderr = attach(socket, id, stdout)
   const channel = new Channel(stdout, socket)
-  let removal: Promise<unknown> | undefined
   let version: unknown
   try {
-    await channel.line()
     // Unlike the raw connection, this request fails when the host becomes unreachable.
     const waiting = await engine.stream({ method: 'POST', path: `/containers/${id}/wait?condition=removed` })
-    removal = buffer(waiting).catch(() => socket.destroy())
+    const removal = buffer(waiting).catch(() => socket.destroy())
+    await channel.line()
     await engine.call('POST', `/containers/${id}/start`)
     version = await channel.receive()
     const result = await converse(channel)
