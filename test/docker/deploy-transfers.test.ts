@@ -78,7 +78,8 @@ describe('images and files on different engines', () => {
 
   it("lets hosts pull the same version from a registry with the user's password", async () => {
     const program = join(root, '.cache/docker-registry/usr/bin/docker-registry')
-    const unpack = 'source scripts/tools/debian.sh && debian_unpack docker-registry bookworm "$PWD/.cache/docker-registry"'
+    const unpack =
+      'source scripts/tools/debian.sh && debian_unpack docker-registry bookworm "$PWD/.cache/docker-registry"'
     lab.must(['bash', '-c', `[ -x ${program} ] || { ${unpack}; }`])
     const configuration = {
       version: '0.1',
