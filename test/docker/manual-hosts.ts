@@ -3,14 +3,16 @@
  * each other; those with the same beginning share a test file, and the files can run side by side.
  */
 import assert from 'node:assert/strict'
-import { mkdtempSync, rmSync } from 'node:fs'
+import { cpSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { OpenShell } from '../manual/open-shell.ts'
 import { pages } from '../manual/pages.ts'
 import { typeStep } from '../manual/type-step.ts'
-import { addresses, copyHostFiles, type HostName, Hosts, names, root, until } from './hosts.ts'
-import { startSshServers } from './ssh-servers.ts'
+import { addresses, composeConfig, copyHostFiles, type HostName, Hosts, names, root, until } from './hosts.ts'
+import { startSshServer, startSshServers } from './ssh-servers.ts'
+
+const example = 'compose/examples/counter'
 
 /** Tests of all pages with this beginning. */
 export function typePages(beginning: 'joined' | 'consul' | 'docker'): void {
@@ -40,6 +42,7 @@ export function typePages(beginning: 'joined' | 'consul' | 'docker'): void {
       }
       rmSync(join(folder, host), { recursive: true, force: true })
       copyHostFiles(join(folder, host))
+      cpSync(join(root, example), join(folder, host, example), { recursive: true })
     }
     if (beginning !== 'joined') return
     for (const host of names)
@@ -54,10 +57,18 @@ export function typePages(beginning: 'joined' | 'consul' | 'docker'): void {
       return true
     })
   }
+  let sshPrograms: string | undefined
   /** Returns the command that lets host1 log in to the other hosts. The installer writes to their /opt, which must not be the machine's. */
   const enableSsh = () => {
     for (const host of ['host2', 'host3'] as const) hosts.type(host, 'mount -t tmpfs none /opt')
-    return `PATH=${startSshServers(hosts, join(folder, 'ssh'))}:$PATH`
+    const keys = join(folder, 'ssh')
+    // The servers of an earlier page end if their host restarts.
+    if (sshPrograms) for (const host of ['host2', 'host3'] as const) startSshServer(hosts, keys, host)
+    sshPrograms ??= startSshServers(hosts, keys)
+    const own = mkdtempSync(join(folder, 'docker-'))
+    // `docker rollcall connect` writes to Docker's configuration.
+    cpSync(composeConfig(), join(own, 'docker'), { recursive: true })
+    return `export DOCKER_CONFIG=${own}/docker PATH=${sshPrograms}:$PATH`
   }
   const openShell = (host: HostName) =>
     new OpenShell(join(folder, host), hosts.environment, [join(root, 'scripts/hosts.sh'), 'run', host, '--'])
