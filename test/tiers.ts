@@ -63,7 +63,11 @@ export const testRows: readonly TestRow[] = [
   ['test/architecture/*', 'default', 'manual'],
   ['test/manual/{manual-page,printed-sentences,update-page}', 'default', 'manual'],
   ['test/released/{released,store,scenarios}', 'default', 'released', 15],
-  ['test/scripts/{dns-standby,env-settings,host-commands,image,images,needs-linux,program-text}', 'default', 'install'],
+  [
+    'test/scripts/{dns-standby,env-settings,docker-plugin,host-commands,image,images,needs-linux,program-text}',
+    'default',
+    'install',
+  ],
   ['test/scripts/{cluster,demo-loopback,leave,probes,upgrade}', 'default', 'install', 25],
   ['test/scripts/{plan,test-runner,release-stamp}', 'default', 'packages'],
 
@@ -83,6 +87,7 @@ export const testRows: readonly TestRow[] = [
   // The rest: with --all, with their suite, and in rotation in CI.
   ['test/docker/day-two', 'all', 'network', 800],
   ['test/docker/deploy{,-data,-faults,-network}', 'all', 'deploy', 400],
+  ['test/docker/deploy-transfers', 'all', 'deploy', 120],
   ['test/docker/network-upgrade', 'all', 'network', 400],
   ['test/docker/{network-life,chaos}', 'all', 'network', 200],
   ['test/docker/manual{,-docker,-consul}', 'all', 'manual', 200],
