@@ -12,7 +12,7 @@ import type { SpanningContainer } from './local-parts.ts'
 import { endpointsIn, type RemotePart, type SpanningNetwork, type SpanningPlan } from './spanning-plan.ts'
 
 /** `host` is '' for this host. */
-export type FoundEndpoint = NetworkEndpoint & { host: string; networkName: string }
+type FoundEndpoint = NetworkEndpoint & { host: string; networkName: string }
 
 export interface PeerLookups {
   /** The endpoints of another host that have this name. Undefined if the host does not reply. */

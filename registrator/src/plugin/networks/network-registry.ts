@@ -14,7 +14,7 @@ import { messageOf, PluginError } from '../errors.ts'
 import type { Network, Part } from './parts.ts'
 import { parsePool, poolKey, type SubnetEntry, type SubnetTable, tableKey, withEntry } from './subnet-table.ts'
 
-export interface Announcement {
+interface Announcement {
   address: string
   /** Undefined if the host cannot join networks that span hosts. */
   networks: HostNetworks | undefined
@@ -110,7 +110,7 @@ export class NetworkRegistry {
 }
 
 /** The hosts that keep a container on `host` from starting. A host that has left the private network is not among them. */
-export function hostsWithoutRoutes(host: string, { parts }: Network, announcements: Announcements): string[] {
+function hostsWithoutRoutes(host: string, { parts }: Network, announcements: Announcements): string[] {
   const networksOf = (part: Part) => announcements.get(part.host.name)?.networks
   const joined = parts.filter(networksOf)
   const own = joined.find((part) => part.host.name === host)
