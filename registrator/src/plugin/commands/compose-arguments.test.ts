@@ -38,7 +38,7 @@ describe("Compose's command line", () => {
   const services = {
     db: {},
     web: { depends_on: { db: {} } },
-    front: { depends_on: { web: {} } },
+    front: { depends_on: { web: { restart: true } } },
     debug: { profiles: ['tools'] },
   }
   for (const [line, expected] of Object.entries({
@@ -48,6 +48,9 @@ describe("Compose's command line", () => {
     'up --no-deps -t 3 front': 'front',
     'run debug db': 'debug',
     'scale web=3': 'db web',
+    'restart web': 'front web',
+    'restart --no-deps web': 'web',
+    'restart db': 'db',
     'stop web': 'web',
     'down web': 'front web',
   })) {

@@ -100,9 +100,11 @@ export function affectedServices(
   for (const name of affected) {
     if (startsDependencies)
       for (const dependency of Object.keys(services[name]?.depends_on ?? {})) affected.add(dependency)
-    // `down db` also removes the services that depend on db.
-    for (const [other, { depends_on = {} }] of parsed.command === 'down' ? Object.entries(services) : []) {
-      if (name in depends_on) affected.add(other)
+    // `down db` also removes the services that depend on db, and `restart db` restarts those with `restart: true`.
+    for (const [other, { depends_on = {} }] of Object.entries(services)) {
+      const dependency = depends_on[name] as { restart?: boolean } | undefined
+      const restarts = parsed.command === 'restart' && dependency?.restart && !isSet(parsed, 'no-deps')
+      if (restarts || (dependency && parsed.command === 'down')) affected.add(other)
     }
   }
   return [...affected].filter((name) => name in services)
