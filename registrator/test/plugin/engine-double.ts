@@ -1,8 +1,10 @@
 /** An in-memory Docker engine with containers, volumes and files, on a loopback port. It has every image and no networks. */
 import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
+import type { ServerResponse } from 'node:http'
 import net from 'node:net'
-import { serve } from '@hono/node-server'
+import { type HttpBindings, serve } from '@hono/node-server'
+import { RESPONSE_ALREADY_SENT } from '@hono/node-server/utils/response'
 import { Hono } from 'hono'
 import type { ContainerRequest, ContainerSummary, Volume } from '../../src/plugin/engines/docker-shapes.ts'
 import { Engine } from '../../src/plugin/engines/engine.ts'
@@ -23,9 +25,11 @@ export class EngineDouble {
   readonly paths = new Set<string>()
   /** All requests other than GET. */
   readonly changes: string[] = []
+  /** The response to the latest request for events. */
+  events!: ServerResponse
   apiVersion = '1.51'
   isDown = false
-  readonly #app = new Hono()
+  readonly #app = new Hono<{ Bindings: HttpBindings }>()
   readonly server = serve({ fetch: this.#app.fetch, hostname: '127.0.0.1', port: 0 })
 
   constructor(name: string) {
@@ -42,6 +46,11 @@ export class EngineDouble {
     app.notFound((c) => c.json({ message: 'not found' }, 404))
     app.get('/_ping', (c) => c.text('OK', 200, { 'api-version': this.apiVersion }))
     app.get('/info', (c) => c.json({ Architecture: 'x86_64', Labels: [] }))
+    app.get('/events', (c) => {
+      this.events = c.env.outgoing.writeHead(200, { 'content-type': 'application/json' })
+      this.events.flushHeaders()
+      return RESPONSE_ALREADY_SENT
+    })
     app.get('/networks', (c) => c.json([]))
     app.get('/images/*', (c) => c.json({ Id: 'sha256:1', Architecture: 'amd64', RootFS: {} }))
     app.get('/containers/json', (c) => c.json(this.containers.filter(({ Labels }) => matching(c.req.url, Labels))))
@@ -67,6 +76,8 @@ export class EngineDouble {
       this.volumes.has(c.req.param('name')) ? c.json(this.volumes.get(c.req.param('name'))) : c.notFound(),
     )
     app.delete('/volumes/:name', (c) => {
+      if (this.containers.some(({ Mounts }) => Mounts?.some(({ Name }) => Name === c.req.param('name'))))
+        return c.json({ message: 'volume is in use' }, 409)
       this.volumes.delete(c.req.param('name'))
       this.paths.delete(`/volumes/${c.req.param('name')}`)
       return c.body(null, 204)
@@ -82,7 +93,7 @@ export class EngineDouble {
   }
 
   createVolume(request: Volume) {
-    const volume = { ...request, Driver: 'local', Mountpoint: `/volumes/${request.Name}` }
+    const volume = { Driver: 'local', ...request, Options: request.DriverOpts, Mountpoint: `/volumes/${request.Name}` }
     this.volumes.set(request.Name, volume)
     return volume
   }

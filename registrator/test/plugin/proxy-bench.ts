@@ -6,6 +6,8 @@ import type { ContainerRequest, ContainerSummary } from '../../src/plugin/engine
 import { Engine } from '../../src/plugin/engines/engine.ts'
 import { type Host, Hosts } from '../../src/plugin/engines/hosts.ts'
 import type { FileSet } from '../../src/plugin/files/project-files.ts'
+import type { Resources } from '../../src/plugin/projects/resources.ts'
+import type { ProxyContext } from '../../src/plugin/proxy/call.ts'
 import { createProxy } from '../../src/plugin/proxy/proxy.ts'
 import { dial, EngineDouble } from './engine-double.ts'
 
@@ -37,6 +39,8 @@ export class ProxyBench {
   /** The calls that would copy or remove files. */
   readonly fileCalls: string[] = []
   agent: string
+  /** Runs while a host examines paths. */
+  duringExamination = async () => {}
 
   constructor(agent: string) {
     this.agent = agent
@@ -57,12 +61,11 @@ export class ProxyBench {
     return { hosts, registry: connect({ address: this.agent }, {}), log, close: () => hosts.close() }
   }
 
-  /** One command: a new proxy, which knows only what the hosts and the registry tell. */
-  async command<T>(work: (client: Client) => Promise<T>, { isAnnounced = true } = {}): Promise<T> {
-    const cluster = this.cluster()
-    const { server, context, close } = createProxy(cluster)
-    Object.assign(context.files, {
+  /** Replaces the helper containers. */
+  withFiles<T extends Resources>(resources: T): T {
+    Object.assign(resources.files, {
       examine: async (host: Host, paths: string[]) => {
+        await this.duringExamination()
         const existing = this.engines.find(({ name }) => name === host.name)!.paths
         return paths.map((path) => ({ exists: existing.has(path), hasData: existing.has(path), isLocal: false }))
       },
@@ -70,6 +73,17 @@ export class ProxyBench {
         this.fileCalls.push(`copy to ${name}: ${mounts.map(({ path }) => path)}`),
       cleanUp: async ({ name }: Host) => this.fileCalls.push(`clean ${name}`),
     })
+    return resources
+  }
+
+  /** One command: a new proxy, which knows only what the hosts and the registry tell. */
+  async command<T>(
+    work: (client: Client, context: ProxyContext) => Promise<T>,
+    { isAnnounced = true } = {},
+  ): Promise<T> {
+    const cluster = this.cluster()
+    const { server, context, close } = createProxy(cluster)
+    this.withFiles(context)
     if (isAnnounced)
       context.deployments.announcement = {
         project: { name: project, services: {} },
@@ -78,7 +92,7 @@ export class ProxyBench {
       }
     await once(server.listen(0, '127.0.0.1'), 'listening')
     try {
-      return await work(new Client((server.address() as AddressInfo).port))
+      return await work(new Client((server.address() as AddressInfo).port), context)
     } finally {
       await close()
       server.close().closeAllConnections()

@@ -1,10 +1,15 @@
 import assert from 'node:assert/strict'
+import { once } from 'node:events'
 import { Cluster } from '../../../registry/test/processes/cluster.ts'
 import { assertMentions, mentioning } from '../../../test/mentions.ts'
 import { matchSnapshot } from '../../../test/snapshot.ts'
 import { until } from '../../../test/until.ts'
 import { forget } from '../../src/plugin/commands/forget.ts'
 import type { Volume } from '../../src/plugin/engines/docker-shapes.ts'
+import { Engine } from '../../src/plugin/engines/engine.ts'
+import { HostUnreachable } from '../../src/plugin/errors.ts'
+import { resourcesOf } from '../../src/plugin/projects/resources.ts'
+import type { ProxyContext } from '../../src/plugin/proxy/call.ts'
 import { composeRequest, ProxyBench, project } from './proxy-bench.ts'
 
 describe("the plugin's proxy", () => {
@@ -17,7 +22,11 @@ describe("the plugin's proxy", () => {
   const changes = () => bench.engines.flatMap(({ changes }) => changes.splice(0))
   const forgetService = async (...args: string[]) => {
     const cluster = bench.cluster()
-    await forget(cluster, args).finally(cluster.close)
+    await forget(cluster, args, bench.withFiles(resourcesOf(cluster))).finally(cluster.close)
+  }
+  const bringBack = async (number: 1 | 2 | 3, { hosts }: ProxyContext) => {
+    host(number).isDown = false
+    await until('the host responds to a ping', async () => (await hosts.reachable()).length === 3)
   }
 
   before(() => agents.begin())
@@ -67,6 +76,12 @@ describe("the plugin's proxy", () => {
         assert.deepEqual(bench.hostsOf('db'), ['host3'])
       })
 
+      it('names the recorded service when the data of a renamed service has vanished', async () => {
+        host(2).paths.clear()
+        host(2).volumes.clear()
+        await assert.rejects(bench.up('postgres', data), mentioning(`docker rollcall forget ${project} db`))
+      })
+
       it('finds the data again after its record was forgotten', async () => {
         await forgetService(project)
         await bench.up('db', data)
@@ -82,6 +97,55 @@ describe("the plugin's proxy", () => {
     })
   }
 
+  it('does not start a stopped container whose data directory has vanished', async () => {
+    await bench.up('db', { ...path, host: 'host2' })
+    const start = () => bench.command((client) => client.call('POST', `/containers/${project}-db-1/start`))
+    host(2).containers[0]!.State = 'exited'
+    await start()
+    host(2).containers[0]!.State = 'exited'
+    host(2).paths.clear()
+    changes()
+    await assert.rejects(start(), mentioning('/srv/db', 'host2'))
+    assert.deepEqual(changes(), [])
+  })
+
+  it('does not guess when a host returns during the search for data', async () => {
+    host(2).paths.add('/srv/db')
+    host(2).isDown = true
+    await bench.command(async (client, context) => {
+      bench.duringExamination = () => bringBack(2, context)
+      await assert.rejects(client.up('db', path), mentioning('cannot tell', 'host2'))
+    })
+  })
+
+  it('keeps the files of containers that it has not seen, on a host that returns during a command', async () => {
+    await bench.up('web', { host: 'host2', binds: ['/home/shop/web.conf:/web.conf:ro'] })
+    host(2).isDown = true
+    await bench.command(async (client, context) => {
+      await client.up('cache')
+      await bringBack(2, context)
+      const settings = { host: 'host2', binds: ['/home/shop/api.conf:/api.conf:ro'] }
+      await assert.rejects(client.up('api', settings), mentioning('host2', 'again'))
+    })
+    assert.deepEqual(bench.fileCalls, ['copy to host2: web.conf'])
+  })
+
+  it('does not remove a volume for a client that gave up waiting for the lock', async () => {
+    host(2).createVolume({ Name: 'shop_data', Labels: { 'com.docker.compose.project': project } })
+    await bench.command(async (second, { deployments }) => {
+      await bench.command(async (first) => {
+        await first.up('web')
+        const removal = second.call('DELETE', '/volumes/shop_data')
+        await until('the second command waits', () => bench.log.some((line) => line.startsWith('Waiting')))
+        second.disconnect()
+        await assert.rejects(removal)
+      })
+      await deployments.change(project, async () => {})
+      await second.up('cache')
+    })
+    assert.ok(host(2).volumes.has('shop_data'))
+  })
+
   it('uses the same data from another checkout', async () => {
     await bench.up('db', { ...relativePath, host: 'host2' })
     await bench.down()
@@ -95,6 +159,18 @@ describe("the plugin's proxy", () => {
     await bench.down()
     await bench.up('db', settings)
     assert.deepEqual(bench.hostsOf('db'), ['host1'])
+  })
+
+  it('does not miss that copy after another container of the directory has started', async () => {
+    const settings = { binds: ['/home/shop:/app:rw', '/home/shop/password.txt:/run/secrets/password:ro'] }
+    await bench.up('job', settings)
+    await bench.down()
+    await bench.up('db', { binds: ['/home/shop:/app:rw'] })
+    await bench.command(async (client) => {
+      await client.call('POST', `/containers/${project}-db-1/start`)
+      await client.up('job', settings)
+    })
+    assert.deepEqual(bench.hostsOf('job'), ['host1'])
   })
 
   it('warns when a replacement mounts another path', async () => {
@@ -198,6 +274,42 @@ describe("the plugin's proxy", () => {
       await bench.up('db', relativePath)
       assert.equal(host(2).containers[0]?.Mounts?.[0]?.Source, '/opt/shop/data')
     })
+
+    for (const [state, exists] of Object.entries({ finds: true, 'gives up': false })) {
+      it(`${state} that directory after forget if it ${exists ? 'exists' : 'has vanished'}`, async () => {
+        startByHand(2, { binds: ['/opt/shop/data:/data:rw'], directory: '/opt/shop' })
+        if (!exists) await bench.up('web')
+        await bench.down()
+        if (!exists) host(2).paths.clear()
+        await forgetService(project, 'db')
+        await bench.up('db', { ...relativePath, host: 'host2' })
+        assert.equal(host(2).containers[0]?.Mounts?.[0]?.Source === '/opt/shop/data', exists)
+      })
+    }
+
+    it('keeps its own data directories when another service is started by hand on their host', async () => {
+      await bench.up('db', { ...relativePath, host: 'host2' })
+      const request = composeRequest('cache', { binds: ['/opt/shop/cache:/data:rw'], directory: '/opt/shop' })
+      host(2).start(host(2).create('cache', request))
+      await bench.command((client) => client.up('db', relativePath, 'replacement'))
+      const [before, , after] = host(2).containers.map(({ Mounts }) => Mounts?.[0]?.Source)
+      assert.equal(after, before)
+      await assert.rejects(
+        bench.up('cache', { binds: ['/home/shop/cache:/data:rw'] }),
+        mentioning('host2', 'no longer exists'),
+      )
+    })
+
+    it('keeps the options of a volume when its host is replaced', async () => {
+      const DriverOpts = { type: 'nfs', device: ':/shop' }
+      host(2).createVolume({ Name: 'shop_data', DriverOpts })
+      await bench.up('db', volume)
+      await bench.down()
+      host(2).volumes.clear()
+      await forgetService(project, 'db')
+      await bench.up('db', volume)
+      assert.deepEqual(host(1).volumes.get('shop_data')?.DriverOpts, DriverOpts)
+    })
   })
 
   it('creates a volume with its labels when the first container needs it, and frees the service when it is removed', async () => {
@@ -217,6 +329,35 @@ describe("the plugin's proxy", () => {
       bench.engines.map(({ volumes }) => volumes.size),
       [1, 0, 0],
     )
+  })
+
+  it('creates a volume with the driver and options of `docker run --mount`', async () => {
+    const DriverConfig = { Name: 'nfs', Options: { device: ':/shop' } }
+    const Mounts = [{ Type: 'volume', Source: 'shared', Target: '/data', VolumeOptions: { DriverConfig } }]
+    await bench.command((client) => client.call('POST', '/containers/create', { Image: 'app', HostConfig: { Mounts } }))
+    const created = host(1).volumes.get('shared')
+    assert.deepEqual({ Name: created?.Driver, Options: created?.DriverOpts }, DriverConfig)
+  })
+
+  it('removes no copy of a volume that is in use on one host', async () => {
+    const labels = { 'rollcall.data': 'per-host' }
+    await bench.up('one', { ...volume, labels, host: 'host1' })
+    await bench.down()
+    await bench.up('two', { ...volume, labels, host: 'host2' })
+    changes()
+    await assert.rejects(
+      bench.command((client) => client.call('DELETE', '/volumes/shop_data')),
+      mentioning('in use', 'host2'),
+    )
+    assert.deepEqual(changes(), [])
+  })
+
+  it('removes a volume whose host was forgotten', async () => {
+    await bench.up('db', volume)
+    await bench.down()
+    await forgetService(project)
+    await bench.command((client) => client.call('DELETE', '/volumes/shop_data'))
+    assert.equal(host(1).volumes.size, 0)
   })
 
   it('does not remove unrelated volumes of one name', async () => {
@@ -261,6 +402,12 @@ describe("the plugin's proxy", () => {
       for (const path of [`/containers/${Id}`, '/containers/agent', '/volumes/discovery_data']) {
         await assert.rejects(client.call('DELETE', path), mentioning('belongs to Rollcall'))
       }
+      const mounting = {
+        Image: 'app',
+        Labels: { 'rollcall.host': 'host2' },
+        HostConfig: { Binds: ['discovery_data:/data'] },
+      }
+      await assert.rejects(client.call('POST', '/containers/create', mounting), mentioning('belongs to Rollcall'))
       for (const kind of ['containers', 'images', 'volumes', 'networks', 'build']) {
         await assert.rejects(client.call('POST', `/v1.47/${kind}/prune`), mentioning('every host', 'system prune'))
       }
@@ -286,5 +433,50 @@ describe("the plugin's proxy", () => {
       return (await socket.toArray()).join('')
     })
     assert.equal(output, 'late output')
+  })
+
+  it('ends an attachment when the connections to its host are given up', async () => {
+    await bench.up('web', { host: 'host3' })
+    host(3).server.on('upgrade', (_request, socket) =>
+      socket
+        .on('end', () => socket.end())
+        .resume()
+        .write('output'),
+    )
+    await bench.command(async (client, { hosts }) => {
+      const socket = await client.connect()
+      socket.write(
+        `POST /containers/${project}-web-1/attach HTTP/1.1\r\nHost: docker\r\nConnection: Upgrade\r\nUpgrade: tcp\r\n\r\n`,
+      )
+      await once(socket, 'data')
+      hosts.all[2]!.engine.disconnect()
+      await until('the attachment ends', () => socket.readableEnded).finally(() => socket.destroy())
+    })
+  })
+
+  it('survives a host that stops while it sends events', () =>
+    bench.command(async (client, { hosts }) => {
+      const reply = await client.stream({ method: 'GET', path: '/events' })
+      const send = (number: 1 | 2, Attributes: object) =>
+        host(number).events.write(`${JSON.stringify({ Actor: { Attributes } })}\n`)
+      const { engine } = hosts.all[1]!
+      const failed = Promise.withResolvers<void>()
+      engine.call = async () => {
+        setImmediate(failed.resolve)
+        throw new HostUnreachable('host2', 'connection refused')
+      }
+      send(2, { 'com.docker.compose.project': project })
+      await failed.promise
+      engine.disconnect()
+      await once(host(2).events, 'close')
+      send(1, { name: 'web' })
+      assertMentions(String(await once(reply, 'data')), 'web')
+      reply.destroy()
+    }))
+
+  it('gives up a request whose connection never opens', async () => {
+    const controller = new AbortController()
+    const engine = new Engine('host1', () => new Promise(() => setImmediate(() => controller.abort())))
+    await assert.rejects(engine.open({ method: 'GET', path: '/_ping', signal: controller.signal }), HostUnreachable)
   })
 })

@@ -4,6 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Cluster } from '../engines/cluster.ts'
+import { composeIdentity } from '../engines/labels.ts'
 import { projectMountsOf } from '../placement/project-data.ts'
 import type { Deployment } from '../projects/deployment.ts'
 import { runDocker } from '../projects/docker-cli.ts'
@@ -68,6 +69,11 @@ async function runCommand(
   const outcome = await deployments.change(local.project.name, async (deployment) => {
     const isWholeProject = parsed.command === 'down' && parsed.operands.length === 0
     await deployment.requireHostsOf(isWholeProject || isSet(parsed, 'remove-orphans') ? undefined : local.services)
+    if (['start', 'restart'].includes(parsed.command))
+      await deployment.requireDataOf(({ Labels }) => {
+        const identity = composeIdentity(Labels)
+        return identity?.isOneOff === false && local.services.includes(identity.service)
+      })
     const prepared = creates ? await prepare(context, deployment, local, args, run) : args
     if (typeof prepared === 'number' || staysAttached) return prepared
     const status = await run(prepared)

@@ -2,14 +2,20 @@
  * `docker rollcall forget PROJECT [SERVICE...]`: deletes the records of where services and their data were. Touches no container and no
  * data. The next `up` looks for the data on every host again.
  */
+import { posix } from 'node:path'
 import type { Cluster } from '../engines/cluster.ts'
 import { composeIdentity } from '../engines/labels.ts'
 import { PluginError } from '../errors.ts'
 import { Deployment } from '../projects/deployment.ts'
-import { resourcesOf } from '../projects/resources.ts'
+import { projectPathsOn } from '../projects/observed-record.ts'
+import type { ProjectRecord } from '../projects/records.ts'
+import { type Resources, resourcesOf } from '../projects/resources.ts'
 
-export async function forget(cluster: Cluster, [project = '', ...named]: string[]): Promise<number> {
-  const resources = resourcesOf(cluster)
+export async function forget(
+  cluster: Cluster,
+  [project = '', ...named]: string[],
+  resources = resourcesOf(cluster),
+): Promise<number> {
   const projects = [...(await resources.records.projects()).keys()]
   if (!projects.includes(project)) {
     const problem =
@@ -27,6 +33,7 @@ export async function forget(cluster: Cluster, [project = '', ...named]: string[
         `project ${project} has no record of a service ${JSON.stringify(unknown)}. Recorded services: ${known.join(', ')}`,
       )
     }
+    await forgetVanishedDirectories(resources, record)
     for (const name of named.length > 0 ? named : known) {
       const { volumes = [], paths = {} } = record.services[name] ?? {}
       for (const volume of volumes)
@@ -37,7 +44,6 @@ export async function forget(cluster: Cluster, [project = '', ...named]: string[
       record.containers = record.containers.filter(({ Labels }) => composeIdentity(Labels)?.service !== name)
       cluster.log(`Forgot where ${name} ran and where its data was.`)
     }
-    if (Object.keys(record.services).length === 0) record.adoptedDirectories = {}
     await deployment.save()
     const remaining = deployment.state.containers.filter(
       ({ container }) => !(String(composeIdentity(container.Labels)?.service) in record.services),
@@ -50,5 +56,16 @@ export async function forget(cluster: Cluster, [project = '', ...named]: string[
     return 0
   } finally {
     await deployment.end()
+  }
+}
+
+/** No search can find an adopted directory again, so its record stays while the directory may have the data. */
+async function forgetVanishedDirectories({ hosts, files }: Resources, record: ProjectRecord): Promise<void> {
+  for (const [name, directory] of Object.entries(record.adoptedDirectories)) {
+    const host = hosts.all.find((each) => each.name === name)
+    if (host !== undefined && hosts.failureOf(host) !== undefined) continue
+    const paths = projectPathsOn(record, name).map((path) => posix.resolve(directory, path))
+    const facts = host === undefined ? [] : await files.examine(host, paths.length > 0 ? paths : [directory])
+    if (!facts.some(({ exists }) => exists)) delete record.adoptedDirectories[name]
   }
 }

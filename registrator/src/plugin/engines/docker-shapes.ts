@@ -15,6 +15,10 @@ export interface MountRequest {
   Source?: string
   Target: string
   ReadOnly?: boolean
+  VolumeOptions?: {
+    Labels?: Labels | null
+    DriverConfig?: { Name?: string; Options?: Record<string, string> | null } | null
+  } | null
 }
 
 /** The body of `POST /containers/create`. */
@@ -24,6 +28,7 @@ export interface ContainerRequest {
   HostConfig: {
     Binds?: string[] | null
     Mounts?: MountRequest[] | null
+    VolumeDriver?: string
     VolumesFrom?: string[] | null
     NetworkMode?: string
     PidMode?: string
@@ -36,7 +41,7 @@ export interface ContainerRequest {
   NetworkingConfig?: { EndpointsConfig?: Record<string, EndpointSettings | null> | null } | null
 }
 
-export interface MountPoint {
+interface MountPoint {
   Type: string
   Name?: string
   Source: string

@@ -9,7 +9,7 @@ import { type Duplex, Readable } from 'node:stream'
 import { text } from 'node:stream/consumers'
 import { HostUnreachable, PluginError } from '../errors.ts'
 
-export interface EngineRequest {
+interface EngineRequest {
   method: string
   /** Path and query. Without an API version, the engine uses its own. */
   path: string
@@ -68,7 +68,8 @@ export class Engine {
     if (body instanceof Readable) body.on('error', (error) => request.destroy(error)).pipe(request)
     else request.end(isJson ? JSON.stringify(body) : undefined)
     try {
-      const [response] = await once(request, 'response')
+      // A request that still waits for its connection does not report the signal.
+      const [response] = await once(request, 'response', { signal })
       return response
     } catch (error) {
       throw new HostUnreachable(this.host, signal?.reason?.name === 'TimeoutError' ? 'no response in time' : error)
@@ -105,9 +106,10 @@ export class Engine {
     return [...this.#sockets].reduce((sum, { bytesRead = 0, bytesWritten = 0 }) => sum + bytesRead + bytesWritten, 0)
   }
 
-  /** Closes idle connections and fails the requests in progress. Later requests open new connections. */
+  /** Closes all connections, including raw connections, and fails the requests in progress. Later requests open new connections. */
   disconnect(): void {
     this.#agent.destroy()
+    for (const socket of this.#sockets) socket.destroy()
   }
 
   async #text(response: IncomingMessage): Promise<string> {

@@ -12,7 +12,7 @@ const ownImage = /^rollcall\/(registry|registrator|network)(:|$)/
 /** Set by the installer on the DNS standby, the file server and Traefik, and by the plugin on its temporary containers. */
 const ownLabels = ['rollcall.former', 'rollcall.files', 'rollcall.settings', 'rollcall.helper']
 
-export const filterQuery = (filters: Record<string, string[]>): string =>
+const filterQuery = (filters: Record<string, string[]>): string =>
   `filters=${encodeURIComponent(JSON.stringify(filters))}`
 
 export class Inventory {

@@ -4,11 +4,11 @@
  */
 import { posix } from 'node:path'
 import type { Host } from '../engines/hosts.ts'
-import { composeIdentity } from '../engines/labels.ts'
+import type { HostUnreachable } from '../errors.ts'
 import { type PathFacts, pathOnHost } from '../files/project-files.ts'
 import type { DataItem } from '../placement/project-data.ts'
-import { type HostContainer, union } from './observed-record.ts'
-import type { ProjectRecord, VolumeRecord } from './records.ts'
+import { type HostContainer, projectPathsOn, union } from './observed-record.ts'
+import type { ProjectRecord, ServiceRecord, VolumeRecord } from './records.ts'
 import type { Resources } from './resources.ts'
 
 export interface DataLocation {
@@ -21,28 +21,27 @@ export interface DataLocation {
   localHost?: string
 }
 
-export interface SearchedProject {
+interface SearchedProject {
   name: string
   directory: string
   record: ProjectRecord
   containers: readonly HostContainer[]
 }
 
+/** @param allItems includes the items that need no search */
 export async function searchData(
   resources: Resources,
   project: SearchedProject,
   items: readonly DataItem[],
+  allItems: readonly DataItem[],
 ): Promise<DataLocation[]> {
   const hasVolumes = items.some(({ kind }) => kind === 'volume')
-  const [reachable, volumes] = await Promise.all([
-    resources.hosts.reachable(),
-    hasVolumes ? resources.records.volumes('consistent') : new Map<string, VolumeRecord>(),
-  ])
-  const search = new DataSearch(resources, project, reachable)
+  const volumes = hasVolumes ? await resources.records.volumes('consistent') : new Map<string, VolumeRecord>()
+  const search = new DataSearch(resources, project, await resources.hosts.reachable())
   // `down` removes the copy of a secret even from a mounted directory, so only the outer path must exist.
   const isNested = ({ key }: DataItem): boolean =>
     key.startsWith('project:') &&
-    items.some((other) => key !== other.key && (other.key === 'project:.' || key.startsWith(`${other.key}/`)))
+    allItems.some((other) => key !== other.key && (other.key === 'project:.' || key.startsWith(`${other.key}/`)))
   return Promise.all(
     items.map((item) =>
       item.kind === 'volume' ? search.volume(item, volumes.get(item.name)) : search.path(item, !isNested(item)),
@@ -55,17 +54,21 @@ class DataSearch {
   readonly #project: SearchedProject
   readonly #reachable: Host[]
   readonly #batches = new Map<Host, { paths: string[]; facts: Promise<PathFacts[]> }>()
+  /** Why a host was left out of the search. The host may be back by the end of the search. */
+  #failure: HostUnreachable | undefined
 
   constructor(resources: Resources, project: SearchedProject, reachable: Host[]) {
     this.#resources = resources
     this.#project = project
     this.#reachable = reachable
+    this.#noteFailure()
   }
 
   async volume(item: DataItem, record: VolumeRecord | undefined): Promise<DataLocation> {
     const copies = await this.#resources.hosts.collect<{ Driver: string; Mountpoint: string; Options: object | null }>(
       `/volumes/${encodeURIComponent(item.name)}`,
     )
+    this.#noteFailure()
     const recorded = Object.keys(record?.hosts ?? {})
     if (recorded.length > 0) {
       const lost = (await this.#resources.hosts.reachable()).find(
@@ -87,8 +90,10 @@ class DataSearch {
     if (recorded.length === 0) return this.#findPath(item)
     const isInUse = (host: Host): boolean =>
       containers.some(
-        ({ host: name, container: { State, Labels } }) =>
-          name === host.name && State === 'running' && item.services.includes(composeIdentity(Labels)?.service ?? ''),
+        ({ host: name, container: { State, Mounts } }) =>
+          name === host.name &&
+          State === 'running' &&
+          Mounts?.some(({ Source }) => Source === this.#pathOn(host, item)),
       )
     const faults = this.#reachable
       .filter((host) => mustExist && recorded.includes(host.name) && !isInUse(host))
@@ -105,9 +110,7 @@ class DataSearch {
     const location = { hosts: [] as string[], inPlaceOn: [] as string[] }
     let localHost: string | undefined
     const searches = this.#reachable.map(async (host) => {
-      const hasChosenDirectory = Object.values(record.services).some(({ paths }) =>
-        Object.entries(paths).some(([key, hosts]) => key.startsWith('project:') && hosts.includes(host.name)),
-      )
+      const hasChosenDirectory = projectPathsOn(record, host.name).length > 0
       const inPlace =
         item.kind === 'project' && !hasChosenDirectory ? [posix.join(directory, item.name), directory] : []
       const paths = [this.#pathOn(host, item), ...inPlace]
@@ -123,9 +126,13 @@ class DataSearch {
     return this.#unrecorded(subject, { ...location, ...(localHost && { localHost }) })
   }
 
-  #unrecorded(subject: string, location: DataLocation): DataLocation {
+  #noteFailure(): void {
     const { hosts } = this.#resources
-    const failure = hosts.all.map((host) => hosts.failureOf(host)).find(Boolean)
+    this.#failure ??= hosts.all.map((host) => hosts.failureOf(host)).find(Boolean)
+  }
+
+  #unrecorded(subject: string, location: DataLocation): DataLocation {
+    const failure = this.#failure
     if (failure === undefined) return location
     const advice = `Try again when ${failure.host} is back, or remove ${failure.host} from the cluster.`
     return {
@@ -134,9 +141,15 @@ class DataSearch {
     }
   }
 
-  #missing({ services }: DataItem, subject: string, host: Host): string {
-    const command = `docker rollcall forget ${this.#project.name} ${services[0]}`
-    const reset = this.#project.name === '' ? 'remove the volume' : `run \`${command}\``
+  #missing({ key, kind, name }: DataItem, subject: string, host: Host): string {
+    // The service may have been renamed, and a volume may have been recorded by another project.
+    const hasItem = ({ volumes, paths }: ServiceRecord): boolean =>
+      kind === 'volume' ? volumes.includes(name) : key in paths
+    const [service] = Object.entries(this.#project.record.services).find(([, each]) => hasItem(each)) ?? []
+    const reset =
+      service === undefined
+        ? `run \`docker --context rollcall volume rm ${name}\``
+        : `remove the containers that mount it, and run \`docker rollcall forget ${this.#project.name} ${service}\``
     return `${subject} was on ${host.name}, and no longer exists there. Restore the data. If you have moved or deleted the data on purpose, ${reset}.`
   }
 

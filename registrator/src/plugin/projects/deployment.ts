@@ -2,14 +2,14 @@
  * A period in which this process holds a project's lock and changes the project. Placement is recorded before a container is created, so
  * the next command continues in the same places if this process dies.
  */
-import type { Volume } from '../engines/docker-shapes.ts'
+import type { ContainerSummary, Volume } from '../engines/docker-shapes.ts'
 import type { Host } from '../engines/hosts.ts'
 import { composeIdentity, mountsInLabels, projectLabel } from '../engines/labels.ts'
 import { messageOf, Refusal } from '../errors.ts'
 import type { ServicePlacement } from '../placement/placement.ts'
-import type { ProjectMount } from '../placement/project-data.ts'
+import type { DataItem, ProjectMount } from '../placement/project-data.ts'
 import { unsupportedKeys } from '../placement/unsupported.ts'
-import { namedVolumesOf, union } from './observed-record.ts'
+import { dataPathsOf, namedVolumesOf, union } from './observed-record.ts'
 import { lockProject, type ProjectLock } from './project-lock.ts'
 import { type ProjectModel, ProjectPlanner } from './project-planner.ts'
 import { observeProject, type ProjectState, refreshProject } from './project-state.ts'
@@ -100,7 +100,12 @@ export class Deployment {
     const { hosts } = this.#resources
     const host = hosts.all.find((each) => each.name === name)
     const failure = host === undefined ? `${name} is not in the cluster` : hosts.failureOf(host)?.message
-    if (host !== undefined && failure === undefined) return host
+    if (host !== undefined && failure === undefined) {
+      if (!this.state.unobservedHosts.includes(name)) return host
+      throw new Refusal(
+        `cannot change service ${service} on ${name}, which was unreachable a moment ago. Run the command again.`,
+      )
+    }
     const next = advice ?? `Try again when ${name} is back, or name only other services and add --no-deps.`
     throw new Refusal(`cannot change service ${service} on ${name}: ${failure?.replace(/\.$/, '')}. ${next}`)
   }
@@ -121,6 +126,25 @@ export class Deployment {
       }
       for (const warning of placement.warnings) this.warn(warning)
       return placement.services
+    })
+  }
+
+  /** Docker replaces a missing directory with an empty directory when a container starts. @throws Refusal if recorded data has vanished */
+  requireDataOf(isWanted: (container: ContainerSummary) => boolean): Promise<void> {
+    return this.#turns.take('placement', async () => {
+      const { containers, record } = this.state
+      const items = containers.flatMap(({ host, container }) => {
+        const { service = '', directory = '' } = composeIdentity(container.Labels) ?? {}
+        return (isWanted(container) ? dataPathsOf(container, directory) : [])
+          .filter((key) => record.services[service]?.paths[key]?.includes(host))
+          .map((key): DataItem => {
+            const [kind, name = ''] = key.split(/:(.*)/s)
+            return { key, kind: kind as DataItem['kind'], name, services: [service] }
+          })
+      })
+      // Only the search for data without a record needs the directory.
+      const faults = (await this.planner.locate(items, '')).flatMap(({ fault }) => fault ?? [])
+      if (faults.length > 0) throw new Refusal(union(faults).join('\n'))
     })
   }
 
@@ -166,7 +190,7 @@ export class Deployment {
 
   async #removeUnusedFiles(host: Host): Promise<void> {
     const { record, name } = this.state
-    if (!record.fileHosts.includes(host.name)) return
+    if (!record.fileHosts.includes(host.name) || this.state.unobservedHosts.includes(host.name)) return
     const mounts = this.#mountsInUse(host)
     const copied = this.#copied.get(host.name)
     if (mounts.length === 0) {

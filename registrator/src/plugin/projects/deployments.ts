@@ -14,7 +14,7 @@ import { Turns } from './turns.ts'
 const idleTimeout = 5000
 
 /** The Compose command that this proxy serves. */
-export interface Announcement extends ProjectModel {
+interface Announcement extends ProjectModel {
   /** The hosts of each service's containers, if the command creates containers or pulls images. */
   hosts: Record<string, string[]>
 }

@@ -1,7 +1,7 @@
 /** Brings a project's record up to date with its containers. This also adopts a project that was started without the plugin. Pure. */
-import { posix } from 'node:path'
 import type { ContainerSummary } from '../engines/docker-shapes.ts'
 import { composeIdentity, pathsLabel } from '../engines/labels.ts'
+import { dataOf } from '../placement/project-data.ts'
 import type { ProjectRecord, ServiceRecord } from './records.ts'
 
 export interface HostContainer {
@@ -43,7 +43,9 @@ export function observedRecord(
     // Docker creates a missing directory only when the container starts.
     for (const key of container.State === 'created' ? [] : dataPathsOf(container, identity.directory)) {
       service.paths[key] = union(service.paths[key], [host])
-      if (key.startsWith('project:') && container.Labels[pathsLabel] === undefined) {
+      const isAdopted = key.startsWith('project:') && container.Labels[pathsLabel] === undefined
+      // A host has one directory for the project's data, and another directory would hide the recorded data.
+      if (isAdopted && projectPathsOn(previous, host).length === 0) {
         record.adoptedDirectories[host] ??= identity.directory
       }
     }
@@ -58,13 +60,21 @@ export function observedRecord(
   return record
 }
 
-function dataPathsOf({ Labels, Mounts }: ContainerSummary, directory: string): string[] {
+/** The recorded data paths that are relative to the project's directory on this host. */
+export const projectPathsOn = ({ services }: ProjectRecord, host: string): string[] =>
+  Object.values(services)
+    .flatMap(({ paths }) => Object.entries(paths))
+    .flatMap(([key, hosts]) =>
+      key.startsWith('project:') && hosts.includes(host) ? [key.slice('project:'.length)] : [],
+    )
+
+/** The keys of a container's data paths. */
+export function dataPathsOf({ Labels, Mounts }: ContainerSummary, directory: string): string[] {
   const labelled = Labels[pathsLabel]
   if (labelled !== undefined) return JSON.parse(labelled)
-  return (Mounts ?? [])
+  const volumes = (Mounts ?? [])
     .filter(({ Type, RW }) => Type === 'bind' && RW)
-    .map(({ Source }) => {
-      const path = posix.relative(directory, Source)
-      return directory === '' || /^\.\.(\/|$)/.test(path) ? `path:${Source}` : `project:${path || '.'}`
-    })
+    .map(({ Source, Destination }) => ({ type: 'bind', source: Source, target: Destination }))
+  // No path is below the directory that stands in for an unknown directory.
+  return dataOf({ name: '', services: { container: { volumes } } }, directory || '/\0').map(({ key }) => key)
 }

@@ -11,7 +11,7 @@ import {
   placeProject,
   type ReplicaHosts,
 } from '../placement/placement.ts'
-import { dataOf } from '../placement/project-data.ts'
+import { type DataItem, dataOf } from '../placement/project-data.ts'
 import { type DataLocation, searchData } from './data-search.ts'
 import { isAnonymousVolume } from './observed-record.ts'
 import type { ProjectState } from './project-state.ts'
@@ -50,15 +50,11 @@ export class ProjectPlanner {
 
   /** Calls must not overlap. Data that is missing or cannot be looked for counts as a conflict. */
   async place({ project, directory }: ProjectModel): Promise<Placement> {
-    const items = dataOf(project, directory)
-    const unknown = items.filter(({ key }) => !this.#data.has(key) || this.#data.get(key)?.fault !== undefined)
-    const [{ hosts, networks }, locations, all] = await Promise.all([
+    const [{ hosts, networks }, located, all] = await Promise.all([
       this.survey(),
-      unknown.length === 0 ? [] : searchData(this.#resources, { ...this.#state, directory }, unknown),
+      this.locate(dataOf(project, directory), directory),
       namesOtherContainers(project) ? this.#resources.inventory.containers() : [],
     ])
-    for (const [at, { key }] of unknown.entries()) this.#data.set(key, locations[at] as DataLocation)
-    const located = items.map((item) => ({ ...item, ...(this.#data.get(item.key) as DataLocation) }))
     const previous: PlacementInput['previous'] = {}
     for (const [name, service] of Object.entries(project.services)) {
       const localHost = located.find(({ services, localHost }) => localHost && services.includes(name))?.localHost
@@ -83,6 +79,15 @@ export class ProjectPlanner {
     for (const [name, { replicas }] of Object.entries(placement.services)) this.#planned[name] = replicas
     const faults = located.flatMap(({ services, fault }) => (fault ? [{ services, message: fault }] : []))
     return { ...placement, conflicts: [...faults, ...placement.conflicts] }
+  }
+
+  /** Searches for each item once, unless the search ends in a fault. Calls must not overlap. */
+  async locate(items: readonly DataItem[], directory: string): Promise<(DataItem & DataLocation)[]> {
+    const unknown = items.filter(({ key }) => !this.#data.has(key) || this.#data.get(key)?.fault !== undefined)
+    const locations =
+      unknown.length === 0 ? [] : await searchData(this.#resources, { ...this.#state, directory }, unknown, items)
+    for (const [at, { key }] of unknown.entries()) this.#data.set(key, locations[at] as DataLocation)
+    return items.map((item) => ({ ...item, ...(this.#data.get(item.key) as DataLocation) }))
   }
 
   /** The hosts and networks as they were before this command changed them. */

@@ -11,12 +11,14 @@ export interface ProjectState {
   name: string
   record: ProjectRecord
   containers: HostContainer[]
+  /** The hosts whose containers are unknown, even if the hosts have become reachable since. */
+  unobservedHosts: string[]
   /** The containers of other projects, and Rollcall's own, whose ports are taken. */
   otherContainers: Located<ContainerSummary>[]
 }
 
 export async function observeProject(resources: Resources, name: string, record: ProjectRecord): Promise<ProjectState> {
-  const state: ProjectState = { name, record, containers: [], otherContainers: [] }
+  const state: ProjectState = { name, record, containers: [], unobservedHosts: [], otherContainers: [] }
   await refreshProject(resources, state)
   return state
 }
@@ -31,5 +33,6 @@ export async function refreshProject({ hosts }: Resources, state: ProjectState):
   const unreachable = hosts.all.filter((host) => !lists.some((list) => list.host === host)).map((host) => host.name)
   state.record = observedRecord(state.record, containers, unreachable)
   state.containers = containers
+  state.unobservedHosts = unreachable
   state.otherContainers = all.filter((each) => !isMember(each))
 }

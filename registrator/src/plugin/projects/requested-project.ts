@@ -2,11 +2,11 @@
  * Merges a request to create a container into the project's model. The request is the truth about this container: the model lacks the
  * options of `compose run`, may lack the user's shell variables, and does not exist for `docker run`. Pure.
  */
-import type { ContainerRequest } from '../engines/docker-shapes.ts'
+import type { ContainerRequest, Volume } from '../engines/docker-shapes.ts'
 import type { ComposeProject, ComposeService } from '../placement/compose-project.ts'
 import { isAnonymousVolume } from './observed-record.ts'
 
-export interface RequestedMount {
+interface RequestedMount {
   type: 'bind' | 'volume'
   source: string
   target: string
@@ -38,6 +38,17 @@ export function requestedMounts({ HostConfig }: ContainerRequest): RequestedMoun
     ]
   })
   return [...binds, ...mounts]
+}
+
+/** The volume that Docker would create for this request if the volume did not exist. */
+export function requestedVolume({ HostConfig: { Mounts, VolumeDriver } }: ContainerRequest, Name: string): Volume {
+  const { Labels = null, DriverConfig } = Mounts?.find(({ Source }) => Source === Name)?.VolumeOptions ?? {}
+  return {
+    Name,
+    Driver: DriverConfig?.Name || VolumeDriver || 'local',
+    DriverOpts: DriverConfig?.Options ?? null,
+    Labels,
+  }
 }
 
 /** The containers whose namespaces or volumes the new container shares. */

@@ -50,18 +50,23 @@ export class Volumes {
   }
 
   /** Records that a container of the host mounts the volume. */
-  adopt(host: string, volume: Volume & { Options?: Record<string, string> | null }): Promise<void> {
-    const { Name, Driver = 'local', Labels = null, Options = null } = volume
-    return this.#records.changeVolume(Name, (record) => ({
-      request: record?.request ?? { Name, Driver, Labels, DriverOpts: Options },
+  adopt(host: string, volume: Volume): Promise<void> {
+    return this.#records.changeVolume(volume.Name, (record) => ({
+      request: record?.request ?? requestFor(volume),
       hosts: { ...record?.hosts, [host]: 'created' },
     }))
   }
 
-  /** Creates the volume on the host, unless it exists there. @param isPerHost whether other hosts may have separate volumes of this name */
-  async provide(host: Host, name: string, isPerHost: boolean): Promise<void> {
-    const existing = await host.engine.find<Volume>(`/volumes/${name}`)
-    let request: Volume = { Name: name }
+  /**
+   * Creates the volume on the host, unless it exists there.
+   * @param wanted applies only if the volume has no record and exists on no host
+   * @param isPerHost whether other hosts may have separate volumes of this name
+   */
+  async provide(host: Host, wanted: Volume, isPerHost: boolean): Promise<void> {
+    const name = wanted.Name
+    const [existing, [copy]] = await Promise.all([host.engine.find<Volume>(`/volumes/${name}`), this.#copies(name)])
+    const model = existing ?? copy?.value
+    let request = model === undefined ? wanted : requestFor(model)
     await this.#records.changeVolume(name, (record = { request, hosts: {} }) => {
       const others = Object.keys(record.hosts)
       if (!isPerHost && others.length > 0 && !others.includes(host.name)) {
@@ -92,13 +97,21 @@ export class Volumes {
       ({ host, value }) =>
         record?.hosts[host.name] || (project !== undefined && value.Labels?.[projectLabel] === project),
     )
-    if (record === undefined && found.length > 1 && related.length < found.length) {
+    const hasRecordedHosts = Object.keys(record?.hosts ?? {}).length > 0
+    if (!hasRecordedHosts && found.length > 1 && related.length < found.length) {
       const hosts = found.map(({ host }) => host.name).join(' and ')
       throw new Refusal(
         `${hosts} have separate volumes named ${name}. Run \`docker volume rm\` on the host that you mean.`,
       )
     }
-    for (const { host } of record === undefined ? found : related) await this.#removeCopy(host, name, query)
+    const removed = hasRecordedHosts ? related : found
+    // Each engine protects only its own copy, and `down -v SERVICE` relies on the refusal.
+    for (const { host, value } of removed.length > 1 ? await this.#inventory.containers() : []) {
+      if (removed.some((copy) => copy.host === host) && value.Mounts?.some(({ Name }) => Name === name)) {
+        throw new Refusal(`cannot remove volume ${name}: it is in use by ${value.Names[0]?.slice(1)} on ${host.name}`)
+      }
+    }
+    for (const { host } of removed) await this.#removeCopy(host, name, query)
     await this.#records.changeVolume(name, () => undefined)
   }
 
@@ -126,6 +139,11 @@ export class Volumes {
     }
     return copies
   }
+}
+
+function requestFor(volume: Volume & { Options?: Record<string, string> | null }): Volume {
+  const { Name, Driver = 'local', Labels = null, Options = null } = volume
+  return { Name, Driver, Labels, DriverOpts: Options }
 }
 
 const recordedVolume = ({

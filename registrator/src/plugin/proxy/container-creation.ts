@@ -9,10 +9,16 @@ import { dataOf, projectMountsOf } from '../placement/project-data.ts'
 import type { Deployment } from '../projects/deployment.ts'
 import { isAnonymousVolume, serviceRecordIn, union } from '../projects/observed-record.ts'
 import type { ProjectModel } from '../projects/project-planner.ts'
-import { replicaCount, requestedMounts, requestedProject, sharedContainers } from '../projects/requested-project.ts'
+import {
+  replicaCount,
+  requestedMounts,
+  requestedProject,
+  requestedVolume,
+  sharedContainers,
+} from '../projects/requested-project.ts'
 import type { ProxyContext } from './call.ts'
 
-export interface Creation {
+interface Creation {
   /** The client's path and query. */
   path: string
   name: string
@@ -127,7 +133,8 @@ async function provideMounts(
   const record = serviceRecordIn(deployment.state.record, service)
   record.volumes = union(record.volumes, names)
   await deployment.save()
-  for (const name of names) await volumes.provide(host, name, request.Labels['rollcall.data'] === 'per-host')
+  const isPerHost = request.Labels['rollcall.data'] === 'per-host'
+  for (const name of names) await volumes.provide(host, requestedVolume(request, name), isPerHost)
   if (files.length > 0) await deployment.copyFiles(host, directory, files)
   deployment.planner.settle(
     data.map(({ key }) => key),

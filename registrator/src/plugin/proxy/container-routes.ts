@@ -73,8 +73,10 @@ function start(context: ProxyContext, call: Call, reference = ''): Promise<void>
     const identity = composeIdentity(labels)
     const directory = identity && call.isFromCompose ? context.deployments.localDirectoryOf(identity) : undefined
     const mounts = mountsInLabels(labels)
+    const details = await host.engine.call<ContainerDetails>('GET', `/containers/${reference}/json`)
+    await deployment?.requireDataOf(({ Id }) => Id === details.Id)
     if (directory !== undefined && mounts.length > 0) await deployment?.copyFiles(host, directory, mounts)
-    await context.networks.untilRouted(host, await host.engine.call('GET', `/containers/${reference}/json`))
+    await context.networks.untilRouted(host, details)
     const reply = await call.open(host)
     // From now on, the container's data paths must exist on this host.
     if ((labels[pathsLabel] ?? '[]') !== '[]') await deployment?.observe()

@@ -66,6 +66,7 @@ async function hijack(context: ProxyContext, request: IncomingMessage, client: D
     // The end of the standard input closes only one direction.
     engine
       .on('error', () => client.destroy())
+      .on('close', () => engine.readableEnded || client.destroy())
       .pipe(client)
       .on('finish', () => client.destroy())
     client.on('close', () => engine.destroy()).pipe(engine)

@@ -79,7 +79,14 @@ function inProject<T>(
 ): Promise<T> {
   const project = labels?.[projectLabel]
   if (!project) return work()
-  return call.isFromCompose ? deployments.changeByCompose(project, work) : deployments.change(project, work)
+  const checkedWork = (deployment: Deployment): Promise<T> => {
+    // The user may have cancelled the command while it waited for the lock.
+    call.signal.throwIfAborted()
+    return work(deployment)
+  }
+  return call.isFromCompose
+    ? deployments.changeByCompose(project, checkedWork)
+    : deployments.change(project, checkedWork)
 }
 
 /** The planned hosts of some services of the announced command. Undefined if there are none. */

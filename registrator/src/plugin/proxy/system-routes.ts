@@ -61,7 +61,8 @@ async function version(context: ProxyContext, call: Call): Promise<void> {
 /** Merges the streams of the reachable hosts. The stream continues when a host fails. */
 async function events({ hosts, inventory }: ProxyContext, call: Call): Promise<void> {
   const copy = async (host: Host, input: NodeJS.ReadableStream): Promise<void> => {
-    for await (const line of createInterface({ input })) {
+    // The stream can fail after the loop has ended with another error.
+    for await (const line of createInterface({ input }).on('error', () => {})) {
       const Labels: Labels = JSON.parse(line.slice(line.indexOf('{'))).Actor?.Attributes ?? {}
       if (!(await inventory.isOwn(host, { Labels, Image: Labels.image ?? '' }))) call.response.write(`${line}\n`)
     }
