@@ -9,7 +9,7 @@ import type { PrivateHosts } from '../../test/docker/private-hosts.ts'
 import { until } from '../../test/until.ts'
 import { median } from '../bench/median.ts'
 
-const turns = 5
+const turns = 15
 const port = 7000
 
 /** Sends without end to a client that says "more", and back to all others what they say. */
@@ -32,7 +32,7 @@ const client = `
   echo.on("data", () => {
     times.push(performance.now() - sent)
     sent = performance.now()
-    if (times.length < 1000) return echo.write("a")
+    if (times.length < 502) return echo.write("a")
     echo.destroy()
     const stream = open(), since = performance.now()
     let bytes = 0
@@ -40,8 +40,8 @@ const client = `
     stream.on("data", ({ length }) => {
       bytes += length
       const took = performance.now() - since
-      if (took < 3000) return
-      console.log(bytes / took / 1000, times.sort((a, b) => a - b)[500])
+      if (took < 1500) return
+      console.log(bytes / took / 1000, times.sort((a, b) => a - b)[250])
       process.exit()
     })
   })`
