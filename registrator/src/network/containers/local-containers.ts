@@ -1,6 +1,6 @@
 /** This host's containers that talk to other hosts, from Docker's answers: those of listed projects, and the members of `rollcall`. Pure. */
 import type { NameFault, ProjectContainer } from 'registry/projects'
-import { clientAlias } from 'registry/spanning-networks'
+import { clientAlias, nameserversLabel, partLabels } from 'registry/spanning-networks'
 import { composeServiceOf } from '../../docker/compose-labels.ts'
 import { isPrivateNetwork, networkName } from '../../docker/private-address.ts'
 import { parseSubnet } from '../../subnet.ts'
@@ -64,7 +64,11 @@ export interface LocalMember extends Member {
 
 type Attached = InspectedAttachment & { network: ListedNetwork }
 
-const projectOf = ({ Labels }: ListedNetwork): string | undefined => Labels?.['com.docker.compose.project']
+const spansHosts = ({ Labels }: ListedNetwork): boolean => Labels?.[partLabels.id] !== undefined
+
+/** A network that spans hosts needs no translation, so it counts for no project here. */
+const projectOf = (network: ListedNetwork): string | undefined =>
+  spansHosts(network) ? undefined : network.Labels?.['com.docker.compose.project']
 
 const bridgeOf = (network: ListedNetwork): string | undefined => (network.Internal ? undefined : bridgeNameOf(network))
 
@@ -99,10 +103,12 @@ export function localContainers(
         aliases: aliasesOf(container, each),
         isInternal: each.network.Internal,
       }))
+    if (own.length === 0 && attached.some(({ network }) => spansHosts(network))) return []
+    const Dns = Config.Labels?.[nameserversLabel]?.split(',').filter(Boolean) ?? HostConfig.Dns ?? null
     return [
       {
         ...{ ...identityOf(container), project, isRunning: State.Running, networks: own },
-        nameFault: nameProblemOf(HostConfig, resolver),
+        nameFault: nameProblemOf({ ...HostConfig, Dns }, resolver),
         attachments: State.Running ? attachmentsOf(attached, project) : [],
         startedAt: State.startedAt ?? 0,
       },

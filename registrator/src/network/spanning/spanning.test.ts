@@ -99,6 +99,12 @@ describe('the routes of networks that span hosts', () => {
     assert.equal(linesOf(commands, /^route replace unreachable 10\.216\.\d+\.0\/21 /).length, 3)
   })
 
+  it('replace address translation in a project that the host still lists', async () => {
+    const listed = host([inspected('blog', 'web', { blog_default: web }, { Dns: ['10.216.0.1'] })])
+    await listed.apply([], {}, true)
+    assert.deepEqual(listed.published(), [])
+  })
+
   it('are not offered by a host of an unsecured cluster, or with the nftables backend', async () => {
     const [unsecured, nftables] = [host(localContainers()), host(localContainers())]
     nftables.docker.usesNftables = true
