@@ -22,7 +22,7 @@ or none if the member has no Docker.`,
 
 export type Command = keyof typeof commands
 
-export interface CommandLine {
+interface CommandLine {
   command: Command | 'docker-cli-plugin-metadata' | undefined
   args: string[]
   help: boolean

@@ -2,7 +2,7 @@
 import { text } from 'node:stream/consumers'
 import type { Engine } from '../engines/engine.ts'
 
-export interface AgentContainer {
+interface AgentContainer {
   id: string
   name: string
   address: string

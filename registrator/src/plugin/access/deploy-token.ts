@@ -2,7 +2,7 @@
 import { type Client, UnexpectedAnswer } from 'registry/client'
 
 /** `scripts/host/cluster.ts` creates the same policy. */
-export const deployRules = `key_prefix "rollcall/deploy/" { policy = "write" }
+const deployRules = `key_prefix "rollcall/deploy/" { policy = "write" }
 session_prefix "" { policy = "write" }
 node_prefix "" { policy = "read" }
 service_prefix "" { policy = "read" }
