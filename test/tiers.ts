@@ -161,6 +161,7 @@ export const pathRows: readonly PathRow[] = [
   ['test/{*.ts,scripts/*/*}'],
   ['registry/test/data/**', 'consul'],
   ['registrator/test/data/**', 'registrator'],
+  ['registrator/test/plugin/ssh-user.ts'],
   ['registry/test/{api,commands,conformance,certificates,scenarios}/**'],
   ['registry/test/{explore,seeded}/*', 'consensus'],
   ['registry/test/processes/*', 'agents'],

@@ -58,6 +58,51 @@ describe('the Debian package', () => {
     assert.equal((await run('ps', '-o', 'user=', '-p', id)).trim(), 'rollcall')
   })
 
+  it("the Docker plugin makes systemd start the context's proxy, until it disconnects", async () => {
+    const script = (path: string, text: string) =>
+      run('sh', '-c', 'printf "#!/bin/bash\\n%s\\n" "$1" >"$0" && chmod +x "$0"', path, text)
+    // Stand-ins for Docker's command line, and for an engine without containers.
+    await script('/usr/local/bin/docker', 'true')
+    await script(
+      '/usr/local/bin/engine',
+      `while read -r line && ((\${#line} > 1)); do :; done; printf 'HTTP/1.1 200 OK\\r\\nConnection: close\\r\\n\\r\\n[]'`,
+    )
+    await run(
+      'systemd-run',
+      'systemd-socket-activate',
+      '--inetd',
+      '--accept',
+      '-l',
+      '/run/engine.sock',
+      '/usr/local/bin/engine',
+    )
+    await until('the engine', () => run('ls', '/run/engine.sock'))
+    const plugin = (...words: string[]) =>
+      run(
+        'env',
+        'HOME=/root',
+        'PATH=/usr/local/bin:/usr/bin',
+        '/usr/libexec/docker/cli-plugins/docker-rollcall',
+        'rollcall',
+        ...words,
+      )
+    const name = (await run('registry', 'members')).split('\n')[1]?.split(' ')[0]
+    assert.doesNotMatch(await plugin('connect', `${name}=unix:///run/engine.sock`), /rollcall serve/)
+    const socket = '/root/.docker/rollcall/docker.sock'
+    assert.equal((await run('stat', '--format=%a', socket)).trim(), '600')
+    await assert.rejects(run('systemctl', 'is-active', 'docker-rollcall.service'))
+    // Any HTTP client will do. The proxy responds that the path is not part of Docker's API.
+    await assert.rejects(
+      run('registry', 'members', `-http-addr=unix://${socket}`),
+      /Unexpected response code: (404|501)/,
+    )
+    await plugin('disconnect')
+    assert.equal(
+      await run('sh', '-c', 'systemctl list-units --plain --no-legend "docker-rollcall*"; ls /root/.docker'),
+      '',
+    )
+  })
+
   it('an upgrade keeps the data, and the server stays in its cluster', async () => {
     await run('dpkg', '--install', file(versions[1]))
     assert.equal((await run('registry', 'kv', 'get', 'color')).trim(), 'blue')
