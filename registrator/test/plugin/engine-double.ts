@@ -1,4 +1,4 @@
-/** An in-memory Docker engine with containers, volumes and files, on a loopback port. It has every image and no networks. */
+/** An in-memory Docker engine with containers, volumes and files, on a loopback port. It has every image. */
 import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
 import type { ServerResponse } from 'node:http'
@@ -27,6 +27,8 @@ export class EngineDouble {
   readonly changes: string[] = []
   /** The response to the latest request for events. */
   events!: ServerResponse
+  readonly networks: object[] = []
+  readonly listQueries: string[] = []
   apiVersion = '1.51'
   isDown = false
   readonly #app = new Hono<{ Bindings: HttpBindings }>()
@@ -51,9 +53,13 @@ export class EngineDouble {
       this.events.flushHeaders()
       return RESPONSE_ALREADY_SENT
     })
-    app.get('/networks', (c) => c.json([]))
+    app.get('/networks', (c) => c.json(this.networks))
+    app.get('/networks/:name', (c) => c.json(this.networks[0]))
     app.get('/images/*', (c) => c.json({ Id: 'sha256:1', Architecture: 'amd64', RootFS: {} }))
-    app.get('/containers/json', (c) => c.json(this.containers.filter(({ Labels }) => matching(c.req.url, Labels))))
+    app.get('/containers/json', (c) => {
+      this.listQueries.push(new URL(c.req.url).search)
+      return c.json(this.containers.filter(({ Labels }) => matching(c.req.url, Labels)))
+    })
     app.post('/containers/create', async (c) => c.json(this.create(c.req.query('name') ?? '', await c.req.json()), 201))
     app.get('/containers/:id/json', (c) => {
       const found = find(c.req.param('id'))

@@ -173,6 +173,18 @@ describe("the plugin's proxy", () => {
     assert.deepEqual(bench.hostsOf('job'), ['host1'])
   })
 
+  it('filters containers by the cluster-wide ID of a network', async () => {
+    host(1).networks.push({ Id: 'a'.repeat(64), Name: 'front', Driver: 'bridge' })
+    await bench.command(async (client) => {
+      const { Id } = await client.call<{ Id: string }>('GET', '/networks/front')
+      await client.call(
+        'GET',
+        `/containers/json?filters=${encodeURIComponent(JSON.stringify({ network: { [Id]: true } }))}`,
+      )
+    })
+    assertMentions(decodeURIComponent(host(2).listQueries.join()), '"network":["front"]')
+  })
+
   it('warns when a replacement mounts another path', async () => {
     await bench.up('db', path)
     await bench.command((client) => client.up('db', { binds: ['/db:/data:rw'] }, 'replacement'))
@@ -261,6 +273,28 @@ describe("the plugin's proxy", () => {
       host(3).containers = []
       await bench.up('db', volume)
       assert.deepEqual(bench.hostsOf('db'), ['host3'])
+    })
+
+    it('does not choose between two containers of one name, also after both are removed', async () => {
+      for (const number of [2, 1] as const) startByHand(number, volume)
+      const removal = `/containers/${host(2).containers[0]?.Id}`
+      const byContext = bench.command((client) => client.call('DELETE', removal), { isAnnounced: false })
+      await assert.rejects(byContext, matchSnapshot)
+      await bench.down()
+      await assert.rejects(bench.up('db', volume), mentioning('host1', 'host2', 'rollcall.host'))
+    })
+
+    it('does not take an empty database that was started by hand for the recorded database', async () => {
+      await bench.up('db', { ...volume, host: 'host2' })
+      await bench.down()
+      startByHand(1, volume)
+      await assert.rejects(
+        bench.command((client) => client.up('db', volume, 'replacement')),
+        matchSnapshot,
+      )
+      await bench.down()
+      await bench.up('db', volume)
+      assert.deepEqual(bench.hostsOf('db'), ['host2'])
     })
 
     it('asks for a label if several hosts have data', async () => {

@@ -68,7 +68,9 @@ async function runCommand(
   const staysAttached = ['up', 'run', 'watch'].includes(parsed.command) && !isDetached
   const outcome = await deployments.change(local.project.name, async (deployment) => {
     const isWholeProject = parsed.command === 'down' && parsed.operands.length === 0
-    await deployment.requireHostsOf(isWholeProject || isSet(parsed, 'remove-orphans') ? undefined : local.services)
+    const removesOrphans =
+      isSet(parsed, 'remove-orphans') || /^(1|t|true)$/i.test(process.env.COMPOSE_REMOVE_ORPHANS ?? '')
+    await deployment.requireHostsOf(isWholeProject || removesOrphans ? undefined : local.services)
     if (['start', 'restart'].includes(parsed.command))
       await deployment.requireDataOf(({ Labels }) => {
         const identity = composeIdentity(Labels)

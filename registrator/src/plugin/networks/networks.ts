@@ -13,6 +13,7 @@ import type {
   NetworkDetails,
   NetworkRequest,
 } from '../engines/docker-shapes.ts'
+import { parseFilters } from '../engines/filters.ts'
 import type { Host } from '../engines/hosts.ts'
 import { messageOf, PluginError, Refusal } from '../errors.ts'
 import { fixedAddress, gatewayOf } from './addresses.ts'
@@ -278,17 +279,5 @@ export class Networks {
     if (IPv4Address === undefined) return endpoint
     this.#reservations.set(IPv4Address, { name, at })
     return { ...endpoint, IPAMConfig: { ...endpoint.IPAMConfig, IPv4Address } }
-  }
-}
-
-/** Docker accepts `{"label":["a"]}` and `{"label":{"a":true}}`. */
-function parseFilters(query: string): Partial<Record<string, string[]>> {
-  try {
-    const filters: Record<string, object> = JSON.parse(new URLSearchParams(query).get('filters') || '{}')
-    return Object.fromEntries(
-      Object.entries(filters).map(([key, values]) => [key, Array.isArray(values) ? values : Object.keys(values)]),
-    )
-  } catch (error) {
-    throw new PluginError(400, `invalid filter: ${messageOf(error)}`)
   }
 }

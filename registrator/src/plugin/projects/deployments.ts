@@ -4,7 +4,7 @@
  */
 import { statSync } from 'node:fs'
 import type { ComposeIdentity } from '../engines/labels.ts'
-import { messageOf } from '../errors.ts'
+import { messageOf, Refusal } from '../errors.ts'
 import { Deployment } from './deployment.ts'
 import { readProject } from './docker-cli.ts'
 import type { ProjectModel } from './project-planner.ts'
@@ -65,7 +65,11 @@ export class Deployments {
   changeByCompose<T>(project: string, work: (deployment: Deployment) => Promise<T>): Promise<T> {
     return this.change(project, async (deployment) => {
       const advice = 'To change only other services, use `docker rollcall compose` with their names.'
-      if (this.announcement?.project.name !== project) await deployment.requireHostsOf(undefined, advice)
+      if (this.announcement?.project.name !== project) {
+        await deployment.requireHostsOf(undefined, advice)
+        const [ambiguity] = deployment.planner.ambiguities()
+        if (ambiguity !== undefined) throw new Refusal(ambiguity.message)
+      }
       return work(deployment)
     })
   }

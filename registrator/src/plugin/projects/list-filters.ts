@@ -1,5 +1,6 @@
 /** Applies the filters of a list request to an entry that comes from a record instead of an engine. Pure. */
 import type { Labels } from '../engines/docker-shapes.ts'
+import { parseFilters } from '../engines/filters.ts'
 
 interface Entry {
   id: string
@@ -9,13 +10,9 @@ interface Entry {
 
 /** An entry never matches a filter that needs facts from its engine, such as `status`. */
 export function matchesFilters(query: string, { id, names, labels }: Entry): boolean {
-  const filters: Record<string, string[] | Record<string, boolean>> = JSON.parse(
-    new URLSearchParams(query).get('filters') || '{}',
-  )
   const hasLabel = (filter: string): boolean =>
     Object.entries(labels).some(([name, value]) => filter === name || filter === `${name}=${value}`)
-  return Object.entries(filters).every(([kind, given]) => {
-    const values = Array.isArray(given) ? given : Object.keys(given)
+  return Object.entries(parseFilters(query)).every(([kind, values = []]) => {
     if (kind === 'label') return values.every(hasLabel)
     if (kind === 'id') return values.some((value) => id.startsWith(value))
     return kind === 'name' && values.some((value) => names.some((name) => name.includes(value.replace(/^\^|\$$/g, ''))))

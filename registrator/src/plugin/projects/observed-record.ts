@@ -50,7 +50,9 @@ export function observedRecord(
       }
     }
     if (identity.isOneOff) continue
-    observed.set(identity.service, { ...observed.get(identity.service), [identity.number]: host })
+    if (ambiguityOf({ host, container }, containers, previous) === undefined) {
+      observed.set(identity.service, { ...observed.get(identity.service), [identity.number]: host })
+    }
     const { Id, Names, Image, Created } = container
     // Other labels can hold passwords.
     const labels = Object.entries(container.Labels).filter(([name]) => name.startsWith('com.docker.compose.'))
@@ -58,6 +60,26 @@ export function observedRecord(
   }
   for (const [service, replicas] of observed) Object.assign(serviceRecordIn(record, service).replicas, replicas)
   return record
+}
+
+/** Why the container does not tell where its service belongs, and what to do. Plain Compose on the wrong host leaves such containers. */
+export function ambiguityOf(
+  { host, container }: HostContainer,
+  all: readonly HostContainer[],
+  record: ProjectRecord,
+): string | undefined {
+  const { project, service = '', number = 0, isOneOff = true } = composeIdentity(container.Labels) ?? {}
+  if (isOneOff) return undefined
+  const [name = ''] = container.Names
+  const hosts = all.filter((other) => other.container.Names.includes(name)).map((other) => other.host)
+  if (hosts.length > 1) {
+    return `${hosts.sort().join(' and ')} each have a container ${name.slice(1)}, and Compose would keep only one. Run \`docker rm -f ${name.slice(1)}\` on all of these hosts but one. To run ${service} on several hosts, give it replicas.`
+  }
+  const { replicas = {}, volumes = [], paths = {} } = record.services[service] ?? {}
+  const recorded = replicas[number] ?? host
+  const hasData = volumes.length + Object.keys(paths).length > 0
+  if (recorded === host || !hasData || container.Labels[pathsLabel] !== undefined) return undefined
+  return `${service} has its data on ${recorded}, but ${name.slice(1)} was started directly on ${host}. Run \`docker rm -f ${name.slice(1)}\` on ${host}. If you have moved the data there, run \`docker rollcall forget ${project} ${service}\`.`
 }
 
 /** The recorded data paths that are relative to the project's directory on this host. */

@@ -13,7 +13,7 @@ import {
 } from '../placement/placement.ts'
 import { type DataItem, dataOf } from '../placement/project-data.ts'
 import { type DataLocation, searchData } from './data-search.ts'
-import { isAnonymousVolume } from './observed-record.ts'
+import { ambiguityOf, isAnonymousVolume } from './observed-record.ts'
 import type { ProjectState } from './project-state.ts'
 import { inRegistry } from './records.ts'
 import { replicaCount } from './requested-project.ts'
@@ -78,7 +78,18 @@ export class ProjectPlanner {
     })
     for (const [name, { replicas }] of Object.entries(placement.services)) this.#planned[name] = replicas
     const faults = located.flatMap(({ services, fault }) => (fault ? [{ services, message: fault }] : []))
-    return { ...placement, conflicts: [...faults, ...placement.conflicts] }
+    return { ...placement, conflicts: [...this.ambiguities(), ...faults, ...placement.conflicts] }
+  }
+
+  /** The services of which Compose could keep the wrong container. */
+  ambiguities(): Placement['conflicts'] {
+    const { containers, record } = this.#state
+    const services = new Map<string, string>()
+    for (const each of containers) {
+      const message = ambiguityOf(each, containers, record)
+      if (message !== undefined) services.set(message, composeIdentity(each.container.Labels)?.service ?? '')
+    }
+    return [...services].map(([message, service]) => ({ services: [service], message }))
   }
 
   /** Searches for each item once, unless the search ends in a fault. Calls must not overlap. */

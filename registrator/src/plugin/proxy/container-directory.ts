@@ -1,6 +1,7 @@
 /** Knows which host has which container. For an unreachable host, the records of the projects stand in, with an unknown state. */
 import { isIPv4 } from 'node:net'
 import type { ContainerDetails, ContainerSummary, Labels } from '../engines/docker-shapes.ts'
+import { parseFilters } from '../engines/filters.ts'
 import type { Host } from '../engines/hosts.ts'
 import type { Located } from '../engines/inventory.ts'
 import { messageOf, PluginError, Refusal } from '../errors.ts'
@@ -30,7 +31,7 @@ export class ContainerDirectory {
   }
 
   async list(query: string): Promise<object[]> {
-    const found = await this.#resources.inventory.containers(query)
+    const found = await this.#resources.inventory.containers(await this.#withNetworkNames(query))
     for (const { host, value } of found) this.remember(value.Id, host, value.Labels)
     await this.#resources.networks.present(found.map(({ value }) => value))
     const unknown = (await this.#recorded())
@@ -77,6 +78,20 @@ export class ContainerDirectory {
     throw new Refusal(
       `Conflict. The container name "/${plain}" is already in use on ${holder.host.name}. Remove or rename that container to reuse the name.`,
     )
+  }
+
+  /** The hosts do not know the cluster-wide IDs of networks. */
+  async #withNetworkNames(query: string): Promise<string> {
+    const { network: references, ...filters } = parseFilters(query)
+    if (references === undefined) return query
+    const nameOf = (reference: string): Promise<string> =>
+      this.#resources.networks.inspect(reference).then(
+        ({ Name }) => Name,
+        () => reference,
+      )
+    const parameters = new URLSearchParams(query)
+    parameters.set('filters', JSON.stringify({ ...filters, network: await Promise.all(references.map(nameOf)) }))
+    return `?${parameters}`
   }
 
   async #search(reference: string): Promise<{ owners: (Owner & { name: string })[]; hasOwn: boolean }> {
