@@ -46,7 +46,7 @@ async function build(folder: string): Promise<void> {
   mkdirSync(folder, { recursive: true })
   const commands = Object.keys(programs)
   const metafile = await bundleParts(programs, join(folder, 'parts'))
-  compressLargeParts(join(folder, 'parts'))
+  compressParts(join(folder, 'parts'))
   const parts = nameByContent(join(folder, 'parts'))
   for (const name of commands) await writeProgram(join(folder, 'programs', `${name}.js`), name, parts)
   // Readable, since people debug their programs with it. It contains no other package.
@@ -67,14 +67,16 @@ async function build(folder: string): Promise<void> {
   for (const [name, from] of Object.entries(copies)) cpSync(join(root, from), join(folder, name), { recursive: true })
 }
 
-/** Brotli makes a large part a seventh smaller than the archive's gzip does. A small part gains more from its neighbours in the archive. */
-function compressLargeParts(folder: string): void {
-  for (const name of readdirSync(folder)) {
+/** Brotli makes the parts a seventh smaller than the archive's gzip does. Small parts compress well only together. `part-loader.ts` reads both forms. */
+function compressParts(folder: string): void {
+  const small: Record<string, string> = {}
+  for (const name of readdirSync(folder).sort()) {
     const script = readFileSync(join(folder, name))
-    if (script.length < 20_000) continue
-    writeFileSync(join(folder, `${name}.br`), brotliCompressSync(script))
+    if (script.length < 40_000) small[name] = script.toString()
+    else writeFileSync(join(folder, `${name}.br`), brotliCompressSync(script))
     rmSync(join(folder, name))
   }
+  writeFileSync(join(folder, 'small.json.br'), brotliCompressSync(JSON.stringify(small)))
 }
 
 /** Renames the folder, so that an agent which runs on after `npm update` fails to load a part rather than load one of another build. */

@@ -36,11 +36,17 @@ export function runParts(first: string, { folder, read, has }: PartFiles): void 
 export function runFolder(first: string, folder: string): void {
   const { existsSync, readFileSync } = process.getBuiltinModule('node:fs')
   const has = (name: string) => existsSync(`${folder}/${name}`)
-  // The npm package has its large parts compressed.
-  const read = (name: string) =>
-    has(`${name}.br`)
-      ? process.getBuiltinModule('node:zlib').brotliDecompressSync(readFileSync(`${folder}/${name}.br`))
-      : readFileSync(`${folder}/${name}`)
+  const readFile = (name: string) => readFileSync(`${folder}/${name}`)
+  const unpack = (name: string) => process.getBuiltinModule('node:zlib').brotliDecompressSync(readFile(`${name}.br`))
+  // Only the npm package has compressed parts.
+  const small: Record<string, string> | undefined = has('small.json.br')
+    ? JSON.parse(`${unpack('small.json')}`)
+    : undefined
+  const read = (name: string) => {
+    if (small === undefined) return readFile(name)
+    // After an update has removed the folder, the first part of a feature fails to load, where the agent expects the failure.
+    return small[name] && existsSync(folder) ? Buffer.from(small[name]) : unpack(name)
+  }
   runParts(first, { folder, read, has })
 }
 
