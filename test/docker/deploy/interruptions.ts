@@ -6,7 +6,7 @@ import assert from 'node:assert/strict'
 import { readdirSync, readFileSync } from 'node:fs'
 import { Random } from '../../../registry/src/io/random.ts'
 import { names } from '../hosts.ts'
-import type { DeployCluster } from './cluster.ts'
+import type { DeployCluster, RunningCommand } from './cluster.ts'
 import { Ledger } from './ledger.ts'
 
 const seeds = process.env.ROLLCALL_TEST_SEEDS?.split(',').map(Number) ?? [1, 2, 3]
@@ -40,9 +40,10 @@ export function interruptionTests(cluster: DeployCluster): void {
     ledger: Ledger,
     version: number,
     line: number,
-    fault: (pid: number) => void,
+    fault: (command: RunningCommand) => Promise<void>,
   ): Promise<string> {
-    const { child, output, result } = cluster.start(ledger.command('up -d', `VERSION=${version}`))
+    const command = cluster.start(ledger.command('up -d', `VERSION=${version}`))
+    const { child, output, result } = command
     const point = new Promise<string>((resolve) => {
       const check = () => {
         const reached = progressOf(output())[line - 1]
@@ -54,9 +55,22 @@ export function interruptionTests(cluster: DeployCluster): void {
       point,
       result.then(({ output }) => assert.fail(`up ended before line ${line}:\n${output}`)),
     ])
-    fault(child.pid as number)
-    await result
+    await fault(command)
     return `version ${version}, line ${line}:${reached}`
+  }
+
+  async function killPlugin({ child, result }: RunningCommand): Promise<void> {
+    // nsenter has started docker, which has started the plugin.
+    process.kill(childrenOf(child.pid as number).flatMap(childrenOf)[0] as number, 'SIGKILL')
+    assert.notEqual((await result).code, 0)
+  }
+
+  /** `up` must end without the host. It succeeds if it no longer needed the host. */
+  async function cutOff(host: string, { result }: RunningCommand): Promise<void> {
+    hosts.must(['scripts/hosts.sh', 'cut', host])
+    await result
+    hosts.hosts('heal', host)
+    await cluster.untilRecovered()
   }
 
   async function assertConverges(ledger: Ledger, version: number): Promise<void> {
@@ -80,15 +94,7 @@ export function interruptionTests(cluster: DeployCluster): void {
           const host = random.pick(names) as string
           // After the last lines, `up` may end before the fault.
           const line = random.between(1, (lineCounts[Math.min(version, 1)] as number) - 3)
-          const point = await interrupt(ledger, version, line, (pid) => {
-            if (kind === 'cut') hosts.must(['scripts/hosts.sh', 'cut', host])
-            // nsenter has started docker, which has started the plugin.
-            else process.kill(childrenOf(pid).flatMap(childrenOf)[0] as number, 'SIGKILL')
-          })
-          if (kind === 'cut') {
-            hosts.hosts('heal', host)
-            await cluster.untilRecovered()
-          }
+          const point = await interrupt(ledger, version, line, kind === 'kill' ? killPlugin : (up) => cutOff(host, up))
           await assertConverges(ledger, version).catch((cause) => {
             throw new Error(`after the fault at ${point}${kind === 'cut' ? ` on ${host}` : ''}\n${cause.message}`, {
               cause,
