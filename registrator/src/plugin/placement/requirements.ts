@@ -39,7 +39,7 @@ export function requirementsOf(
     const hosts = hostsWhere((host) => labelled.includes(host.name))
     const remedy =
       hosts.length > 0 ? 'Change the label rollcall.host.' : `Use one of the hosts ${listOf(hostsWhere(() => true))}.`
-    add('choice', hosts, `the label rollcall.host of ${name} is ${labelled.join(',')}`, remedy)
+    add('choice', hosts, `${name} has the label rollcall.host=${labelled.join(',')}`, remedy)
   }
   for (const constraint of service.deploy?.placement?.constraints ?? []) {
     const test = parseConstraint(constraint)

@@ -4,8 +4,8 @@ placeProject warns about Docker's socket and the host's network only in a split 
 placeProject without requirements keeps a new project on the connected host, spreads replicas, and gives the reasons:
   - - "a: you connected to that host"
     - "a: its replicas are spread over the hosts"
-    - "b: the label rollcall.host of db is b, and db and backup share the volume shop_rows"
-    - "b: the label rollcall.host of db is b, and db and backup share the volume shop_rows"
+    - "b: db has the label rollcall.host=b, and db and backup share the volume shop_rows"
+    - "b: db has the label rollcall.host=b, and db and backup share the volume shop_rows"
     - "a: you connected to that host"
 placeProject without requirements moves a service without data away from a host that has left, with a warning:
   - services:
@@ -19,10 +19,10 @@ placeProject without requirements moves a service without data away from a host 
       - web leaves x and runs on a, because you connected to that host.
 placeProject labels, constraints and architectures explains an unknown host, a contradiction and too many replicas:
   - |-
-    Cannot place app: the label rollcall.host of app is x.
+    Cannot place app: app has the label rollcall.host=x.
       - Use one of the hosts a, b and c.
   - |-
-    Cannot place app: the label rollcall.host of app is a; the constraint "node.hostname == b" of app matches b.
+    Cannot place app: app has the label rollcall.host=a; the constraint "node.hostname == b" of app matches b.
       - Change the label rollcall.host.
       - Change deploy.placement.constraints.
   - |-
@@ -30,11 +30,11 @@ placeProject labels, constraints and architectures explains an unknown host, a c
       - Use fewer replicas.
 placeProject data refuses a label that contradicts the data, or that separates services with shared data:
   - |-
-    Cannot place db: the label rollcall.host of db is a; the volume shop_rows is on b.
+    Cannot place db: db has the label rollcall.host=a; the volume shop_rows is on b.
       - Change the label rollcall.host.
       - Data does not move with a service. To move db, move its data yourself and run "docker rollcall forget shop db".
   - |-
-    Cannot place x and y: the label rollcall.host of x is a; the label rollcall.host of y is b; x and y share the path ./conf.
+    Cannot place x and y: x has the label rollcall.host=a; y has the label rollcall.host=b; x and y share the path ./conf.
       - Change the label rollcall.host.
       - If no container writes to the path ./conf, mount it with :ro.
 placeProject data lets the previous host or a label choose between copies of the data, and otherwise asks for a label:
@@ -49,7 +49,7 @@ placeProject data keeps replicas with data together, and advises :ro:
   - - The replicas of app stay on one host, because the path ./app.conf is writable. If no container writes to the path ./app.conf, mount it with :ro.
 placeProject data keeps each container with an anonymous volume on its host:
   - |-
-    Cannot place cache: the label rollcall.host of cache is a,b; cache has an anonymous volume on c.
+    Cannot place cache: cache has the label rollcall.host=a,b; cache has an anonymous volume on c.
       - Change the label rollcall.host.
       - To discard the anonymous volume, run "docker rollcall compose rm --stop --volumes cache".
 placeProject published ports gives each replica with a fixed port its own host:
@@ -63,11 +63,11 @@ placeProject published ports does not move a service whose port another project 
       - Publish another port, or choose another host with the label rollcall.host.
 placeProject networks keeps the services of a network that cannot span hosts together:
   - |-
-    Cannot place app and db: the label rollcall.host of app is a; the label rollcall.host of db is b; the network shop_default has the key "enable_ipv6".
+    Cannot place app and db: app has the label rollcall.host=a; db has the label rollcall.host=b; the network shop_default has the key "enable_ipv6".
       - Change the label rollcall.host.
       - To let the network span hosts, remove "enable_ipv6".
 placeProject networks uses the hosts that have an existing local network:
   - |-
-    Cannot place db: the label rollcall.host of db is b; the network shop_default exists only on c and does not span hosts.
+    Cannot place db: db has the label rollcall.host=b; the network shop_default exists only on c and does not span hosts.
       - Change the label rollcall.host.
       - To recreate the network, run "docker rollcall compose down", which keeps volumes, and then "up" again.
