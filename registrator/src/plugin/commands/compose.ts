@@ -5,14 +5,18 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Cluster } from '../engines/cluster.ts'
 import { composeIdentity } from '../engines/labels.ts'
+import { Refusal } from '../errors.ts'
 import { projectMountsOf } from '../placement/project-data.ts'
 import type { Deployment } from '../projects/deployment.ts'
 import { runDocker } from '../projects/docker-cli.ts'
+import type { HostContainer } from '../projects/observed-record.ts'
+import type { ProjectState } from '../projects/project-state.ts'
 import type { ProxyContext } from '../proxy/call.ts'
+import { unknownSummary } from '../proxy/container-directory.ts'
 import { createProxy } from '../proxy/proxy.ts'
 import { type ComposeArguments, isSet, parseComposeArguments } from './compose-arguments.ts'
 import { type LocalProject, readInput, readLocalProject } from './local-project.ts'
-import { planProject } from './plan.ts'
+import { planProject, previewProject } from './plan.ts'
 import { runningTable } from './tables.ts'
 
 const creatingCommands = ['up', 'create', 'run', 'scale', 'watch']
@@ -53,6 +57,7 @@ async function runCommand(
   const parsed = parseComposeArguments(args)
   const creates = creatingCommands.includes(parsed.command)
   const changes = creates || changingCommands.includes(parsed.command)
+  if (creates && isSet(parsed, 'dry-run')) return dryRun(context, await readLocalProject(parsed, input), args, run)
   if (isSet(parsed, 'dry-run') || (!changes && parsed.command !== 'pull')) return run(args)
   // The other commands also work with only a project name.
   const local = await readLocalProject(parsed, input).catch((error) => (creates ? Promise.reject(error) : undefined))
@@ -81,12 +86,30 @@ async function runCommand(
     const status = await run(prepared)
     if (status === 0 && parsed.command === 'up') {
       await deployment.observe()
-      console.log(`\n${runningTable(deployment.state.containers, context.hosts.all)}`)
+      console.log(`\n${runningTable(allContainers(deployment.state), context.hosts.all)}`)
     }
     return status
   })
   return typeof outcome === 'number' ? outcome : run(outcome)
 }
+
+/** In a dry run, Compose sends no request that the proxy could refuse. */
+async function dryRun(context: ProxyContext, local: LocalProject, args: string[], run: RunCompose): Promise<number> {
+  const { table, warnings, errors } = await previewProject(context, local)
+  if (errors.length > 0) throw new Refusal(errors.join('\n'))
+  for (const warning of warnings) context.log(`Warning: ${warning}`)
+  const status = await run(args)
+  if (status === 0) console.log(`\n${table}`)
+  return status
+}
+
+/** Includes the recorded containers of unreachable hosts. */
+const allContainers = ({ containers, record, unobservedHosts }: ProjectState): HostContainer[] => [
+  ...containers,
+  ...record.containers
+    .filter(({ host }) => unobservedHosts.includes(host))
+    .map((recorded) => ({ host: recorded.host, container: unknownSummary(recorded) })),
+]
 
 const hostsOf = (
   placements: Record<string, { replicas: object; host: string }>,

@@ -21,7 +21,19 @@ export async function plan(cluster: Cluster, args: string[]): Promise<number> {
     )
     return 2
   }
-  const { services, conflicts, warnings } = await planProject(resourcesOf(cluster), local)
+  const { table, warnings, errors } = await previewProject(resourcesOf(cluster), local)
+  console.log(table)
+  for (const warning of warnings) cluster.log(`Warning: ${warning}`)
+  for (const error of errors) cluster.log(`Error: ${error}`)
+  return errors.length > 0 ? 1 : 0
+}
+
+/** The plan for the services that the command may change, and the reasons why the command would be refused. */
+export async function previewProject(
+  resources: Resources,
+  local: LocalProject,
+): Promise<{ table: string; warnings: string[]; errors: string[] }> {
+  const { services, conflicts, warnings } = await planProject(resources, local)
   const selected = <T>(all: Record<string, T>): Record<string, T> =>
     Object.fromEntries(Object.entries(all).filter(([name]) => local.services.includes(name)))
   const usedHosts = Object.values(selected(services)).flatMap(({ replicas }) => Object.values(replicas))
@@ -30,14 +42,11 @@ export async function plan(cluster: Cluster, args: string[]): Promise<number> {
     ...conflicts
       .filter((conflict) => conflict.services.some((name) => local.services.includes(name)))
       .map(({ message }) => message),
-    ...cluster.hosts.all.flatMap(
-      (host) => (usedHosts.includes(host.name) && cluster.hosts.failureOf(host)?.message) || [],
+    ...resources.hosts.all.flatMap(
+      (host) => (usedHosts.includes(host.name) && resources.hosts.failureOf(host)?.message) || [],
     ),
   ]
-  console.log(planTable(selected(services)))
-  for (const warning of warnings) cluster.log(`Warning: ${warning}`)
-  for (const error of errors) cluster.log(`Error: ${error}`)
-  return errors.length > 0 ? 1 : 0
+  return { table: planTable(selected(services)), warnings, errors }
 }
 
 export async function planProject(resources: Resources, local: LocalProject): Promise<Placement> {

@@ -36,7 +36,7 @@ export class ContainerDirectory {
     await this.#resources.networks.present(found.map(({ value }) => value))
     const unknown = (await this.#recorded())
       .filter(({ value: { Id, Names, Labels } }) => matchesFilters(query, { id: Id, names: Names, labels: Labels }))
-      .map(unknownSummary)
+      .map(({ value }) => unknownSummary(value))
     const limit = Number(new URLSearchParams(query).get('limit'))
     return [...found.map(withHost), ...unknown]
       .sort((a, b) => b.Created - a.Created)
@@ -144,7 +144,7 @@ function withHost({ host, value }: Located<ContainerSummary>): ContainerSummary 
   return { ...value, Ports, Status: `${value.Status} on ${host.name}` }
 }
 
-function unknownSummary({ value: { host, ...container } }: Located<RecordedContainer>): ContainerSummary {
+export function unknownSummary({ host, ...container }: RecordedContainer): ContainerSummary {
   const Status = `Unknown: ${host} is unreachable`
   return {
     ...container,

@@ -1,0 +1,64 @@
+import assert from 'node:assert/strict'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { Cluster } from '../../../registry/test/processes/cluster.ts'
+import { mentioning } from '../../../test/mentions.ts'
+import { compose } from '../../src/plugin/commands/compose.ts'
+import { ProxyBench, project } from './proxy-bench.ts'
+
+describe('docker rollcall compose', () => {
+  const agents = new Cluster(1)
+  let bench: ProxyBench
+  let folder: string
+
+  /** Runs the command with a stand-in for Docker that knows the project and does nothing else. @returns the standard output */
+  async function run(hostsByService: Record<string, string>, ...args: string[]): Promise<string> {
+    const services = Object.entries(hostsByService).map(([name, host]) => [
+      name,
+      { image: 'app', network_mode: 'none', labels: { 'rollcall.host': host } },
+    ])
+    const model = JSON.stringify({ name: project, services: Object.fromEntries(services) })
+    writeFileSync(join(folder, 'docker.json'), model)
+    const cluster = bench.cluster()
+    const { log } = console
+    const lines: string[] = []
+    console.log = (line) => lines.push(line)
+    try {
+      assert.equal(await compose(cluster, args), 0)
+      return lines.join('\n')
+    } finally {
+      console.log = log
+      cluster.close()
+    }
+  }
+
+  before(() => agents.begin())
+  after(() => agents.end())
+  beforeEach(async () => {
+    await agents.host(1).http('DELETE', '/v1/kv/rollcall/deploy/?recurse')
+    bench = new ProxyBench(`${agents.host(1).address}:8500`)
+    folder = mkdtempSync(join(tmpdir(), 'compose-test-'))
+    const docker = join(folder, 'docker')
+    writeFileSync(docker, '#!/bin/sh\ncase "$*" in *config*) cat "$0.json" ;; esac\n', { mode: 0o755 })
+    process.env.DOCKER_CLI_PLUGIN_ORIGINAL_CLI_COMMAND = docker
+  })
+  afterEach(() => {
+    delete process.env.DOCKER_CLI_PLUGIN_ORIGINAL_CLI_COMMAND
+    rmSync(folder, { recursive: true })
+    bench.close()
+  })
+
+  it('refuses a dry run of a project that cannot be placed', () =>
+    assert.rejects(run({ web: 'hots2' }, '--dry-run', 'up', '-d'), mentioning('web', 'hots2')))
+
+  it('ends a dry run of up with the plan', async () => {
+    assert.match(await run({ web: 'host2' }, 'up', '-d', '--dry-run'), /^web +host2 /m)
+  })
+
+  it('lists the services of an unreachable host as unknown after up', async () => {
+    await bench.up('db', { host: 'host2' })
+    bench.engines[1].isDown = true
+    assert.match(await run({ db: 'host2', web: 'host1' }, 'up', '-d', 'web'), /^db +host2 +unknown$/m)
+  })
+})
