@@ -442,13 +442,23 @@ describe("the plugin's proxy", () => {
         HostConfig: { Binds: ['discovery_data:/data'] },
       }
       await assert.rejects(client.call('POST', '/containers/create', mounting), mentioning('belongs to Rollcall'))
-      for (const kind of ['containers', 'images', 'volumes', 'networks', 'build']) {
-        await assert.rejects(client.call('POST', `/v1.47/${kind}/prune`), mentioning('every host', 'system prune'))
+      const commands = {
+        containers: 'container',
+        images: 'image',
+        volumes: 'volume',
+        networks: 'network',
+        build: 'builder',
+      }
+      for (const [kind, command] of Object.entries(commands)) {
+        await assert.rejects(client.call('POST', `/v1.47/${kind}/prune`), mentioning('every host', `${command} prune`))
       }
       await assert.rejects(client.call('POST', '/swarm/init'), matchSnapshot)
     })
     assert.deepEqual(changes(), [])
   })
+
+  it('finds no plugin, which is the last kind of object that `docker inspect` tries', () =>
+    bench.command((client) => assert.rejects(client.call('GET', '/plugins/typo/json'), { status: 404 })))
 
   it('offers the oldest API version of all hosts', async () => {
     host(3).apiVersion = '1.41'

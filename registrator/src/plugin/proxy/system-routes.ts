@@ -6,14 +6,22 @@ import type { Host } from '../engines/hosts.ts'
 import { PluginError } from '../errors.ts'
 import type { Call, ProxyContext, Route } from './call.ts'
 
+const pruneCommands: Record<string, string> = {
+  containers: 'container prune',
+  images: 'image prune',
+  volumes: 'volume prune',
+  networks: 'network prune',
+  build: 'builder prune',
+}
+
 /** Come before the other routes, which would take `prune` for a name. */
 export const refusedRoutes: Route[] = [
   [
     /^POST \/(containers|images|volumes|networks|build)\/prune$/,
-    async () => {
+    async (_context, _call, kind = '') => {
       throw new PluginError(
         403,
-        'prune would remove stopped containers or unused data on every host, so Rollcall does not allow it. Prune one host instead: docker -H ssh://HOST system prune',
+        `prune would remove stopped containers or unused data on every host, so Rollcall does not allow it. Prune one host instead, for example: docker -H ssh://HOST ${pruneCommands[kind]}`,
       )
     },
   ],
@@ -26,6 +34,11 @@ export const systemRoutes: Route[] = [
   [
     /^(?:GET \/(?:info|images\/search|distribution\/.+)|POST \/(?:auth|build|build\/cancel|images\/load))$/,
     async ({ hosts }, call) => call.forward(await hosts.primary()),
+  ],
+  // `docker inspect NAME` tries each kind of object, and reports any other error than "not found".
+  [
+    /^GET \/plugins\/(.+)\/json$/,
+    async (_context, call, name) => call.send(404, { message: `No such plugin: ${name}` }),
   ],
   [
     /^(.*)$/s,
