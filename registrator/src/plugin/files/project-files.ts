@@ -100,7 +100,7 @@ export class ProjectFiles {
     const others = skipped.length > names.length ? ` and ${skipped.length - names.length} more` : ''
     this.#cluster.log(
       `Warning: ${host.name} keeps its own version of ${names.join(', ')}${others}, which changed there. ` +
-        'To overwrite a file with your local version, use docker compose cp',
+        'To overwrite a file with your local version, use docker rollcall compose cp',
     )
   }
 
