@@ -86,7 +86,8 @@ export const testRows: readonly TestRow[] = [
 
   // The rest: with --all, with their suite, and in rotation in CI.
   ['test/docker/day-two', 'all', 'network', 800],
-  ['test/docker/deploy{,-data,-faults,-network}', 'all', 'deploy', 400],
+  ['test/docker/deploy-{data,faults}', 'all', 'deploy', 550],
+  ['test/docker/deploy{,-network}', 'all', 'deploy', 200],
   ['test/docker/deploy-transfers', 'all', 'deploy', 120],
   ['test/docker/network-upgrade', 'all', 'network', 400],
   ['test/docker/{network-life,chaos}', 'all', 'network', 200],
