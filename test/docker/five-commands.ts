@@ -2,32 +2,31 @@
  * From three hosts that have Docker and ssh to a web site with HTTPS, with a real Traefik and Debian's pebble as the ACME server.
  * Traefik is in neither Debian nor npm, so this is no part of scripts/test.sh: `scripts/soak.sh five-commands PROGRAM` runs it.
  *
- * No image can be pulled on these hosts, so host1 has ours and Traefik's beforehand, and the others get the one of the site with ours.
+ * No image can be pulled on these hosts, so host1 has ours and Traefik's beforehand, and the plugin copies the site's image to the others.
  */
 import assert from 'node:assert/strict'
-import { copyFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { copyFileSync, cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { addresses, Hosts, root, skipAfterFailure, until } from './hosts.ts'
+import { addresses, composeConfig, Hosts, root, skipAfterFailure, until } from './hosts.ts'
 import { startSshServers } from './ssh-servers.ts'
 
 const hosts = new Hosts('five', 'newest')
 
 const blog = `services:
   web:
-    image: rollcall/registrator
+    image: node:24-bookworm-slim
     entrypoint: [node, -e, "http.createServer((_, reply) => net.connect(5432, 'db').on('error', () => reply.end()).pipe(reply)).listen(8080)"]
-    environment: { SERVICE_IGNORE: "" }
-    healthcheck: { disable: true }
     ports: ["8080"]
+    deploy: { replicas: 3 }
     depends_on: [db]
     labels:
       - traefik.enable=true
       - traefik.http.routers.blog.rule=Host(\`blog.example.com\`)
   db:
-    image: rollcall/registrator
+    image: node:24-bookworm-slim
     entrypoint: [node, -e, "net.createServer((socket) => socket.end('from the database')).listen(5432)"]
-    healthcheck: { disable: true }
+    labels: { rollcall.host: host2 }
 `
 
 describe('three hosts with Docker and ssh', () => {
@@ -65,7 +64,8 @@ describe('three hosts with Docker and ssh', () => {
        PEBBLE_VA_NOSLEEP=1 PEBBLE_WFE_NONCEREJECT=0 setsid -f pebble -config pebble.json -dnsserver 127.0.0.1:8053 >pebble.log 2>&1`,
     )
     const ssh = startSshServers(hosts, `${folder}/ssh`)
-    environment = `PATH=${ssh}:$PATH ACME_SERVER=https://${pebble.listenAddress}/dir ACME_CA_FILE=${folder}/acme.pem`
+    cpSync(composeConfig(), `${folder}/docker`, { recursive: true })
+    environment = `DOCKER_CONFIG=${folder}/docker PATH=${ssh}:$PATH ACME_SERVER=https://${pebble.listenAddress}/dir ACME_CA_FILE=${folder}/acme.pem`
   })
   after(() => {
     if (process.env.KEEP) return console.log(hosts.set, folder)
@@ -80,13 +80,11 @@ describe('three hosts with Docker and ssh', () => {
       return page === 'from the database'
     })
 
-  it('serve a Compose file, split over two of them, with HTTPS after four commands', async () => {
+  it('serve a Compose file, spread over all of them, with HTTPS after four commands', async () => {
     type(`git clone -q ${root} rollcall`)
-    type(
-      'rollcall/scripts/join.sh --secure --network --docker-dns --projects blog --with traefik --https you@example.com root@host2 root@host3',
-    )
-    type('docker -H ssh://root@host2 compose -f blog/compose.yml up -d db')
-    type('docker -H ssh://root@host3 compose -f blog/compose.yml up -d --no-deps web')
+    type('rollcall/scripts/join.sh --secure --network --with traefik --https you@example.com root@host2 root@host3')
+    type('docker rollcall connect')
+    type('docker rollcall compose -f blog/compose.yml up -d')
     hosts.type('host3', `cd ${folder}; ${curl} --cacert acme.pem -o root.pem https://${addresses.host2}:15000/roots/0`)
     await shows('https')
   })
@@ -94,6 +92,7 @@ describe('three hosts with Docker and ssh', () => {
   it('serve it without HTTPS, too, and leave.sh removes Traefik', async () => {
     type('rollcall/scripts/join.sh --https ""')
     await shows('http')
+    type('docker rollcall compose -f blog/compose.yml down')
     type('rollcall/scripts/leave.sh --yes --purge')
     assert.equal(hosts.type('host1', 'docker ps -aq; docker volume ls -q'), '')
   })

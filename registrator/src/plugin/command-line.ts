@@ -58,7 +58,9 @@ export function parseCommandLine(words: readonly string[]): CommandLine {
   const command = (word === '--version' ? 'version' : word) as CommandLine['command']
   if (command === undefined) return { command, args, help: true, config }
   if (command !== 'docker-cli-plugin-metadata' && !Object.hasOwn(commands, command))
-    throw new UsageError(`unknown command "${command}"`)
+    throw new UsageError(
+      `unknown command "${command}"${/^(up|down|ps|logs|exec|run)$/.test(command) ? `; use "docker rollcall compose ${command}"` : ''}`,
+    )
   // Compose has its own help.
   help ||= command !== 'compose' && args.some((each) => each === '-h' || each === '--help')
   if (!help && /^(disconnect|serve|version)$/.test(command) && args.length > 0)

@@ -1,5 +1,6 @@
 #!/usr/bin/env node
 /** The Docker CLI plugin `docker-rollcall`. Docker calls it with its own options and the word `rollcall`; it also runs without both. */
+import { connect } from 'node:net'
 import { rollcallVersion } from 'registry/versions'
 import { parseCommandLine, summary, usageOf } from './command-line.ts'
 import { PluginError } from './errors.ts'
@@ -26,8 +27,19 @@ async function run(args: string[]): Promise<number> {
     case 'version':
       return print(rollcallVersion)
     default:
+      followDocker()
       return (await import('./run-command.ts')).runCommand(line.command, line.args)
   }
+}
+
+/** Without a terminal, Docker passes on a signal by closing this socket. On Linux, the socket is abstract. */
+function followDocker(): void {
+  const address = process.env.DOCKER_CLI_PLUGIN_SOCKET
+  if (!address) return
+  connect(address.replace(/^@/, '\0'))
+    .on('end', () => process.kill(process.pid, 'SIGTERM'))
+    .on('error', () => {})
+    .resume()
 }
 
 run(process.argv.slice(2))

@@ -40,7 +40,11 @@ describe('docker rollcall compose', () => {
     bench = new ProxyBench(`${agents.host(1).address}:8500`)
     folder = mkdtempSync(join(tmpdir(), 'compose-test-'))
     const docker = join(folder, 'docker')
-    writeFileSync(docker, '#!/bin/sh\ncase "$*" in *config*) cat "$0.json" ;; esac\n', { mode: 0o755 })
+    writeFileSync(
+      docker,
+      '#!/bin/sh\ncase "$*" in *config*) cat "$0.json" ;; *--dryrun*) echo unknown flag >&2; exit 1 ;; esac\n',
+      { mode: 0o755 },
+    )
     process.env.DOCKER_CLI_PLUGIN_ORIGINAL_CLI_COMMAND = docker
   })
   afterEach(() => {
@@ -51,6 +55,9 @@ describe('docker rollcall compose', () => {
 
   it('refuses a dry run of a project that cannot be placed', () =>
     assert.rejects(run({ web: 'hots2' }, '--dry-run', 'up', '-d'), mentioning('web', 'hots2')))
+
+  it('lets Compose reject a mistyped option before anything is prepared', () =>
+    assert.rejects(run({ web: 'host2' }, 'up', '-d', '--dryrun'), mentioning('unknown flag')))
 
   it('ends a dry run of up with the plan', async () => {
     assert.match(await run({ web: 'host2' }, 'up', '-d', '--dry-run'), /^web +host2 /m)

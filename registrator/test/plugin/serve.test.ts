@@ -39,6 +39,17 @@ describe('the context', () => {
     return child
   }
 
+  it('stops when Docker closes the socket by which it passes on a signal', async () => {
+    const docker = net.createServer().listen(join(directory, 'cli'))
+    cleanUps.push(() => docker.close())
+    const connection = once(docker, 'connection')
+    env.DOCKER_CLI_PLUGIN_SOCKET = join(directory, 'cli')
+    const child = start(process.execPath, [main, 'serve'])
+    const [[socket]] = await Promise.all([connection, once(child.stdout, 'data')])
+    socket.destroy()
+    assert.deepEqual(await once(child, 'exit'), [0, null])
+  })
+
   it('gives new connections a new proxy after a host has joined, and lets the former proxy finish', async () => {
     let [now, hosts] = [0, 1]
     const closed: number[] = []

@@ -6,6 +6,8 @@ export interface ComposeArguments {
   projectOptions: string[]
   /** '' if there is none. */
   command: string
+  /** The number of words up to and including the command. */
+  commandEnd: number
   /** The values of each option, by its long name. A switch has the value `true` unless it is given a value. */
   options: Map<string, string[]>
   /** The words after the command that are not options. For `run`, only the service. */
@@ -31,7 +33,7 @@ const optionsWithValue = new Set(
 )
 
 export function parseComposeArguments(args: readonly string[]): ComposeArguments {
-  const parsed: ComposeArguments = { projectOptions: [], command: '', options: new Map(), operands: [] }
+  const parsed: ComposeArguments = { projectOptions: [], command: '', commandEnd: 0, options: new Map(), operands: [] }
   const rest = [...args]
   const add = (name: string, attached: string | undefined): void => {
     const value = attached ?? (optionsWithValue.has(name) ? (rest.shift() ?? '') : 'true')
@@ -43,7 +45,7 @@ export function parseComposeArguments(args: readonly string[]): ComposeArguments
     if (long !== undefined) add(long, attached)
     else if (/^-[^-]/.test(word)) addShortOptions(word, shortNames(parsed.command), add)
     else if (word === '--') continue
-    else if (parsed.command === '') parsed.command = word
+    else if (parsed.command === '') Object.assign(parsed, { command: word, commandEnd: args.length - rest.length })
     else parsed.operands.push(word)
     // The remaining words are the container's command.
     if (['run', 'exec'].includes(parsed.command) && parsed.operands.length > 0) break

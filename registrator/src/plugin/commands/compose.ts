@@ -1,14 +1,14 @@
 /** `docker rollcall compose`: checks what the command needs, and then runs Compose against a proxy that lives as long as the command. */
 import { once } from 'node:events'
 import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { constants, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Cluster } from '../engines/cluster.ts'
 import { composeIdentity } from '../engines/labels.ts'
 import { Refusal } from '../errors.ts'
 import { projectMountsOf } from '../placement/project-data.ts'
 import type { Deployment } from '../projects/deployment.ts'
-import { runDocker } from '../projects/docker-cli.ts'
+import { composeOutput, runDocker } from '../projects/docker-cli.ts'
 import type { HostContainer } from '../projects/observed-record.ts'
 import type { ProjectState } from '../projects/project-state.ts'
 import type { ProxyContext } from '../proxy/call.ts'
@@ -37,10 +37,27 @@ export async function compose(cluster: Cluster, args: string[]): Promise<number>
   // Only the user can enter the directory.
   const directory = mkdtempSync(join(tmpdir(), 'rollcall-'))
   const socket = join(directory, 'docker.sock')
+  let isComposeRunning = false
+  const run: RunCompose = async (words) => {
+    isComposeRunning = true
+    try {
+      return await runDocker(socket, ['compose', ...words], input)
+    } finally {
+      isComposeRunning = false
+    }
+  }
+  const onSignal = (signal: NodeJS.Signals): void => {
+    if (isComposeRunning) return
+    rmSync(directory, { recursive: true, force: true })
+    cluster.log('\nInterrupted. Run the command again to continue.')
+    process.exit(128 + constants.signals[signal])
+  }
+  process.on('SIGINT', onSignal).on('SIGTERM', onSignal)
   try {
     await once(proxy.server.listen(socket), 'listening')
-    return await runCommand(proxy.context, args, input, (words) => runDocker(socket, ['compose', ...words], input))
+    return await runCommand(proxy.context, args, input, run)
   } finally {
+    process.off('SIGINT', onSignal).off('SIGTERM', onSignal)
     await proxy.close()
     proxy.server.close().closeAllConnections()
     rmSync(directory, { recursive: true, force: true })
@@ -59,8 +76,12 @@ async function runCommand(
   const changes = creates || changingCommands.includes(parsed.command)
   if (creates && isSet(parsed, 'dry-run')) return dryRun(context, await readLocalProject(parsed, input), args, run)
   if (isSet(parsed, 'dry-run') || (!changes && parsed.command !== 'pull')) return run(args)
-  // The other commands also work with only a project name.
-  const local = await readLocalProject(parsed, input).catch((error) => (creates ? Promise.reject(error) : undefined))
+  const [local] = await Promise.all([
+    // The other commands also work with only a project name.
+    readLocalProject(parsed, input).catch((error) => (creates ? Promise.reject(error) : undefined)),
+    // Compose must reject a mistyped option before files are copied.
+    creates && composeOutput(args.toSpliced(parsed.commandEnd, 0, '--help')),
+  ])
   if (local === undefined) return run(args)
   if (!changes) {
     const { services } = await planProject(context, local)

@@ -30,7 +30,7 @@ export async function forget(
     if (unknown !== undefined) {
       throw new PluginError(
         400,
-        `project ${project} has no record of a service ${JSON.stringify(unknown)}. Recorded services: ${known.join(', ')}`,
+        `project ${project} has no record of a service ${JSON.stringify(unknown)}. Recorded services: ${known.join(', ') || 'none'}`,
       )
     }
     await forgetVanishedDirectories(resources, record)

@@ -21,6 +21,7 @@ export interface ComposeService {
   scale?: number
   deploy?: {
     mode?: string
+    labels?: Record<string, string>
     replicas?: number
     placement?: { constraints?: string[]; max_replicas_per_node?: number }
     resources?: { reservations?: { devices?: unknown[] } }

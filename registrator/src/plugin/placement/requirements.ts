@@ -130,4 +130,7 @@ const foreignContainersOf = (input: PlacementInput, service: ComposeService): st
     .map(({ name }) => name)
 
 const moveAdvice = ({ project }: PlacementInput, name: string): string =>
-  `Data does not move with a service. To move ${name}, move its data yourself and run "docker rollcall forget ${project.name} ${name}".`
+  // A container of `docker run` has no project.
+  project.name === ''
+    ? 'Data does not move with a container.'
+    : `Data does not move with a service. To move ${name}, move its data yourself and run "docker rollcall forget ${project.name} ${name}".`

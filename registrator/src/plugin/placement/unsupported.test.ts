@@ -15,6 +15,21 @@ describe('unsupportedKeys', () => {
     matchSnapshot(unsupportedKeys({ name: 'shop', services: { app }, secrets }))
   })
 
+  it('rejects a mistyped or misplaced label, which would leave the data on the wrong host', () => {
+    const labels = {
+      'rollcall.hosts': 'a',
+      'Rollcall.Host': 'a',
+      'rollcal.host': 'a',
+      rollcall_host: 'a',
+      'rollcall.data': 'perhost',
+    }
+    const app = { labels, deploy: { labels: { 'rollcall.host': 'a' } } }
+    const other = {
+      labels: { 'rollcall.host': 'a', 'rollcall.data': 'per-host', 'rollcall.job': 'true', 'my.rollcall.host': 'a' },
+    }
+    matchSnapshot(unsupportedKeys({ name: 'shop', services: { app, other } }))
+  })
+
   it('accepts what Compose ignores on a single host', () => {
     const deploy = { update_config: {}, placement: { constraints: ['node.role == manager'], preferences: [{}] } }
     assert.deepEqual(unsupportedKeys({ name: 'shop', services: { app: { deploy } }, secrets }), [])

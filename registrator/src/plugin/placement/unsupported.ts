@@ -7,6 +7,15 @@ export function unsupportedKeys(project: ComposeProject): string[] {
   const messages = new Set<string>()
   const reject = (key: string, alternative: string) => messages.add(`${key} is not supported. ${alternative}`)
   for (const [name, service] of Object.entries(project.services)) {
+    for (const [label, value] of Object.entries(service.labels ?? {})) {
+      const key = `services.${name}.labels.${label}`
+      if (label !== 'rollcall.host' && /^rol+-?cal+[._-](host(s|name)?|node)$/i.test(label))
+        reject(key, 'Use rollcall.host.')
+      if (label === 'rollcall.data' && value !== 'per-host')
+        reject(`${key}: "${value}"`, 'Use per-host, or remove the label.')
+    }
+    if (service.deploy?.labels?.['rollcall.host'] !== undefined)
+      reject(`services.${name}.deploy.labels.rollcall.host`, `Move the label to services.${name}.labels.`)
     if (service.deploy?.mode === 'global')
       reject(
         `services.${name}.deploy.mode: global`,

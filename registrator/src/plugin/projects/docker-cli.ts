@@ -48,6 +48,19 @@ export async function runDocker(socket: string, args: readonly string[], input?:
   }
 }
 
+/** Runs Compose without an engine. @throws PluginError with Compose's message */
+export async function composeOutput(args: readonly string[], input = ''): Promise<string> {
+  const child = spawn(docker(), ['compose', ...args], { env: environmentFor('/dev/null') })
+  child.stdin.on('error', () => {}).end(input)
+  const [output, errors, [status]] = await Promise.all([
+    text(child.stdout),
+    text(child.stderr),
+    once(child, 'exit').catch(cannotRun),
+  ])
+  if (status !== 0) throw new PluginError(400, errors.trim())
+  return output
+}
+
 /**
  * Lets Compose resolve a project, with the services of all profiles where they are valid.
  * @param options Compose's options before the command, such as `-f`
@@ -55,15 +68,7 @@ export async function runDocker(socket: string, args: readonly string[], input?:
  */
 export async function readProject(options: readonly string[], directory: string, input = ''): Promise<ComposeProject> {
   const read = async (profiles: readonly string[], ...flags: string[]): Promise<ComposeProject> => {
-    const args = ['compose', ...options, ...profiles, 'config', '--format', 'json', ...flags]
-    const child = spawn(docker(), args, { env: environmentFor('/dev/null') })
-    child.stdin.on('error', () => {}).end(input)
-    const [output, errors, [status]] = await Promise.all([
-      text(child.stdout),
-      text(child.stderr),
-      once(child, 'exit').catch(cannotRun),
-    ])
-    if (status !== 0) throw new PluginError(400, errors.trim())
+    const output = await composeOutput([...options, ...profiles, 'config', '--format', 'json', ...flags], input)
     // The output is a Compose file again, so it escapes each dollar sign.
     return { services: {}, ...JSON.parse(output.replaceAll('$$', '$')) }
   }

@@ -58,8 +58,11 @@ export class ProjectPlanner {
     const previous: PlacementInput['previous'] = {}
     for (const [name, service] of Object.entries(project.services)) {
       const localHost = located.find(({ services, localHost }) => localHost && services.includes(name))?.localHost
+      const isPlaced =
+        service.labels?.['rollcall.host'] !== undefined || service.deploy?.placement?.constraints !== undefined
       const replicas = {
-        ...(localHost && replicaCount(service) === 1 && { 1: localHost }),
+        // Plain Compose may have run the service with this data.
+        ...(localHost && !isPlaced && replicaCount(service) === 1 && { 1: localHost }),
         ...this.#state.record.services[name]?.replicas,
         ...this.#planned[name],
       }

@@ -5,3 +5,10 @@ unsupportedKeys names each key and its alternative:
     - "services.app.volumes: type cluster is not supported. Use a named volume or a bind mount."
     - services.app.models is not supported. Run the model server as a service.
     - secrets.token.external is not supported. Use file or environment.
+unsupportedKeys rejects a mistyped or misplaced label, which would leave the data on the wrong host:
+  - - services.app.labels.rollcall.hosts is not supported. Use rollcall.host.
+    - services.app.labels.Rollcall.Host is not supported. Use rollcall.host.
+    - services.app.labels.rollcal.host is not supported. Use rollcall.host.
+    - services.app.labels.rollcall_host is not supported. Use rollcall.host.
+    - 'services.app.labels.rollcall.data: "perhost" is not supported. Use per-host, or remove the label.'
+    - services.app.deploy.labels.rollcall.host is not supported. Move the label to services.app.labels.
