@@ -53,7 +53,7 @@ lost_containers() {
 
 agrees_to_docker_dns() {
   local reply lost
-  say "containers in the private network cannot resolve names yet. To fix this, the agent ($dns_bind) must be set as the DNS server in $daemon_file, and Docker must be restarted"
+  say "containers in the private network cannot resolve names yet. To fix this, the agent ($dns_bind) must be set as the DNS server in $daemon_file, and Docker must be restarted. Projects that you deploy with \"docker rollcall\" do not need this"
   lost=$(lost_containers)
   say "warning: this restarts all containers on this host${lost:+, and removes the containers that were started with --rm: $lost}"
   if [[ -t 0 && -t 1 ]] && ((EUID == 0)); then
