@@ -87,6 +87,14 @@ describe('the Debian package', () => {
         ...words,
       )
     const name = (await run('registry', 'members')).split('\n')[1]?.split(' ')[0]
+    // The test machine starts with the files of this machine.
+    const traces = () =>
+      run(
+        'sh',
+        '-c',
+        'systemctl list-units --plain --no-legend "docker-rollcall*"; mkdir -p /root/.docker; ls /root/.docker',
+      )
+    const before = await traces()
     assert.doesNotMatch(await plugin('connect', `${name}=unix:///run/engine.sock`), /rollcall serve/)
     const socket = '/root/.docker/rollcall/docker.sock'
     assert.equal((await run('stat', '--format=%a', socket)).trim(), '600')
@@ -97,10 +105,7 @@ describe('the Debian package', () => {
       /Unexpected response code: (404|501)/,
     )
     await plugin('disconnect')
-    assert.equal(
-      await run('sh', '-c', 'systemctl list-units --plain --no-legend "docker-rollcall*"; ls /root/.docker'),
-      '',
-    )
+    assert.equal(await traces(), before)
   })
 
   it('an upgrade keeps the data, and the server stays in its cluster', async () => {
