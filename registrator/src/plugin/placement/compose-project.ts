@@ -47,6 +47,7 @@ export interface ComposeNetwork {
   name?: string
   external?: boolean
   driver?: string
+  driver_opts?: Record<string, string>
   enable_ipv6?: boolean
   ipam?: { driver?: string; config?: object[] }
 }

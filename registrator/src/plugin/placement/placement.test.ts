@@ -268,7 +268,12 @@ describe('placeProject', () => {
     const isolated = { hasPrivateNetwork: false }
 
     it('keeps the services of a network that cannot span hosts together', () => {
-      for (const network of [{ ipam: { config: [{}] } }, { driver: 'macvlan' }, { enable_ipv6: true }])
+      for (const network of [
+        { ipam: { config: [{}] } },
+        { driver: 'macvlan' },
+        { enable_ipv6: true },
+        { driver_opts: { 'com.docker.network.bridge.enable_icc': 'false' } },
+      ])
         assert.equal(layout(services, { network }), 'app=bb db=b')
       matchSnapshot(conflict({ app: on('a'), db: on('b') }, { network: { enable_ipv6: true } }))
     })

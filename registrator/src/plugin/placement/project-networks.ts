@@ -29,8 +29,9 @@ export function networksOf({ project, networks }: PlacementInput): ProjectNetwor
   })
 }
 
-function localKeyOf({ driver = 'bridge', ipam, enable_ipv6 }: ComposeNetwork): string | undefined {
+function localKeyOf({ driver = 'bridge', driver_opts, ipam, enable_ipv6 }: ComposeNetwork): string | undefined {
   if (driver !== 'bridge') return `driver: ${driver}`
   if (ipam?.config?.length || (ipam?.driver ?? 'default') !== 'default') return 'ipam'
+  if (driver_opts?.['com.docker.network.bridge.enable_icc'] === 'false') return 'enable_icc: false'
   return enable_ipv6 ? 'enable_ipv6' : undefined
 }
