@@ -2,7 +2,7 @@
 #
 #   docker rollcall compose -f compose/demo/cluster.yml up -d
 #
-# README.md beside this file lists the settings.
+# README.md in this directory lists the settings.
 name: demo
 
 x-common: &common

@@ -66,7 +66,7 @@ type Attached = InspectedAttachment & { network: ListedNetwork }
 
 const spansHosts = ({ Labels }: ListedNetwork): boolean => Labels?.[partLabels.id] !== undefined
 
-/** A network that spans hosts needs no translation, so it counts for no project here. */
+/** The project whose address translation covers this network. Undefined for a network that spans hosts, which needs no translation. */
 const projectOf = (network: ListedNetwork): string | undefined =>
   spansHosts(network) ? undefined : network.Labels?.['com.docker.compose.project']
 

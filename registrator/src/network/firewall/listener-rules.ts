@@ -75,7 +75,8 @@ export function listenerRules(
   const fromOtherHosts = `-s ${subnetText(pool)} -d ${addressIn(subnet, 1)}/32 -i ${tunnel} -p udp -m udp --dport ${defaultListenerPort}`
   const destination = [jump(queries), `${fromOtherHosts} ${jump(listener)}`]
   if (networks.length === 0) return { chains: [listener, askers, queries], destination }
-  // Without the lease, the agent answers. Docker would also try its next server, but the kernel limits the rate of ICMP errors.
+  // While this process is down, redirect queries to the agent. Docker's fallback to its next name server is unreliable, because the kernel
+  // rate-limits the ICMP errors that trigger the fallback.
   const agent = subchain('nat', 'AGENT', [
     ...containers
       .flatMap((each) => (each.resolver === 'host' ? [] : each.addresses))

@@ -1,6 +1,8 @@
 /** What a host's Docker engine knows about the agent that `scripts/join.sh` installed. Works while the agent is stopped. */
+
 import { text } from 'node:stream/consumers'
 import type { Engine } from '../engines/engine.ts'
+import { filterQuery } from '../engines/filters.ts'
 
 interface AgentContainer {
   id: string
@@ -9,8 +11,8 @@ interface AgentContainer {
 }
 
 export async function findAgent(engine: Engine): Promise<AgentContainer | undefined> {
-  const filters = encodeURIComponent('{"label":["com.docker.compose.service=registry"]}')
-  for (const { Id: id } of await engine.call<{ Id: string }[]>('GET', `/containers/json?all=1&filters=${filters}`)) {
+  const filters = filterQuery({ label: ['com.docker.compose.service=registry'] })
+  for (const { Id: id } of await engine.call<{ Id: string }[]>('GET', `/containers/json?all=1&${filters}`)) {
     const container = await engine.find<{ Config: { Env: string[] | null } }>(`/containers/${id}/json`)
     const variable = (key: string) => container?.Config.Env?.find((each) => each.startsWith(`${key}=`))?.split('=')[1]
     const [name, address] = [variable('NODE_NAME'), variable('PUBLIC_IP')]

@@ -58,7 +58,7 @@ export class SshLogin {
       socket.once('data', resolve)
       ended.then((message) => reject(new Error(message)))
     }).then(async () => {
-      // A request of its own, because ClearAllForwardings, which keeps the ports in the user's configuration closed, also clears -L.
+      // A separate request, because ClearAllForwardings, which keeps the ports in the user's configuration closed, also clears -L.
       const pairs = forwards.flatMap((remote, index) => ['-L', `${this.socketOf(index)}:${remote}`])
       await promisify(execFile)('ssh', ['-F', '/dev/null', ...control, '-O', 'forward', ...pairs, 'host']).catch(
         () => {},

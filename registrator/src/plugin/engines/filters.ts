@@ -11,3 +11,7 @@ export function parseFilters(query: string): Partial<Record<string, string[]>> {
     throw new PluginError(400, `invalid filter: ${messageOf(error)}`)
   }
 }
+
+/** A query parameter for a list request. */
+export const filterQuery = (filters: Partial<Record<string, string[]>>): string =>
+  `filters=${encodeURIComponent(JSON.stringify(filters))}`

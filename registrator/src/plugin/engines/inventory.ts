@@ -1,5 +1,7 @@
 /** The containers and volumes of all reachable hosts, without those that belong to Rollcall itself. */
+
 import type { ContainerSummary, Labels, Volume } from './docker-shapes.ts'
+import { filterQuery } from './filters.ts'
 import type { Host, Hosts } from './hosts.ts'
 import { projectLabel } from './labels.ts'
 
@@ -11,9 +13,6 @@ export interface Located<T> {
 const ownImage = /^rollcall\/(registry|registrator|network)(:|$)/
 /** Set by the installer on the DNS standby, the file server and Traefik, and by the plugin on its temporary containers. */
 const ownLabels = ['rollcall.former', 'rollcall.files', 'rollcall.settings', 'rollcall.helper']
-
-const filterQuery = (filters: Record<string, string[]>): string =>
-  `filters=${encodeURIComponent(JSON.stringify(filters))}`
 
 export class Inventory {
   readonly #hosts: Hosts

@@ -1,7 +1,9 @@
 /** Images as one cluster-wide resource. The engines hold all state; docs/reference/images-and-files.md has the rules. */
+
 import { PassThrough } from 'node:stream'
 import { json } from 'node:stream/consumers'
 import type { Cluster } from '../engines/cluster.ts'
+import { filterQuery } from '../engines/filters.ts'
 import type { Host } from '../engines/hosts.ts'
 import { HostUnreachable, messageOf, PluginError, Refusal } from '../errors.ts'
 import { CopyProgress, type Terminal } from './copy-progress.ts'
@@ -43,8 +45,8 @@ export class Images {
     if (new Set(images.map(({ value }) => value.Id)).size < 2) return images[0]
     // The version has several IDs. Compose has recorded in a label which of them it saw.
     for (const image of images) {
-      const filters = encodeURIComponent(JSON.stringify({ label: [`com.docker.compose.image=${image.value.Id}`] }))
-      const users = await hosts.collect<unknown[]>(`/containers/json?all=1&filters=${filters}`)
+      const filters = filterQuery({ label: [`com.docker.compose.image=${image.value.Id}`] })
+      const users = await hosts.collect<unknown[]>(`/containers/json?all=1&${filters}`)
       if (users.some(({ value }) => value.length > 0)) return image
     }
     return images[0]

@@ -2,14 +2,17 @@
  * Finds, creates, extends and removes the parts of networks. A network exists while a reachable host has a part of it. Each step can
  * be repeated, so the next call completes an operation that was interrupted.
  */
+
 import { randomBytes } from 'node:crypto'
 import { subnetBits } from 'registry/spanning-networks'
 import { networkName as privateNetworkName } from '../../docker/private-address.ts'
 import { overlaps, parseSubnet, type Subnet, widened } from '../../subnet.ts'
 import type { Cluster } from '../engines/cluster.ts'
 import type { ContainerSummary, NetworkDetails, NetworkRequest } from '../engines/docker-shapes.ts'
+import { filterQuery } from '../engines/filters.ts'
 import type { Host } from '../engines/hosts.ts'
 import { PluginError, Refusal } from '../errors.ts'
+import { SerialQueues } from '../serial-queues.ts'
 import type { Announcements, NetworkRegistry } from './network-registry.ts'
 import {
   canSpan,
@@ -28,7 +31,7 @@ import { type Allocation, allocate, rangeOf, type SubnetEntry } from './subnet-t
 export class ClusterNetworks {
   readonly #cluster: Cluster
   readonly #registry: NetworkRegistry
-  #queue: Promise<unknown> = Promise.resolve()
+  readonly #queues = new SerialQueues()
 
   constructor(cluster: Cluster, registry: NetworkRegistry) {
     this.#cluster = cluster
@@ -59,7 +62,7 @@ export class ClusterNetworks {
 
   /** @returns the network's ID */
   create(request: NetworkRequest, planned: readonly Host[] | undefined): Promise<string> {
-    return this.#enqueue(async () => {
+    return this.#queues.run('changes', async () => {
       const { hosts } = this.#cluster
       const [parts, announcements] = await Promise.all([this.parts(), this.#registry.announcements()])
       if (parts.some(({ details }) => details.Name === request.Name))
@@ -75,7 +78,7 @@ export class ClusterNetworks {
 
   /** Makes the network usable for a container of this project on this host. @returns the host's part */
   extend(name: string, host: Host, project: string | undefined): Promise<Part> {
-    return this.#enqueue(async () => {
+    return this.#queues.run('changes', async () => {
       const [parts, announcements] = await Promise.all([this.parts(), this.#registry.announcements()])
       const network = findNetwork(await this.all(parts), name)
       const present = network.parts.find((part) => part.host === host)
@@ -102,7 +105,7 @@ export class ClusterNetworks {
   }
 
   remove(reference: string): Promise<void> {
-    return this.#enqueue(async () => {
+    return this.#queues.run('changes', async () => {
       const all = await this.parts()
       const found = findNetwork(await this.all(all), reference)
       const { name, id, isSpanning } = found
@@ -171,12 +174,6 @@ export class ClusterNetworks {
     for (const result of await Promise.allSettled(creations)) if (result.status === 'rejected') throw result.reason
     return entry.id
   }
-
-  #enqueue<T>(work: () => Promise<T>): Promise<T> {
-    const done = this.#queue.then(work)
-    this.#queue = done.catch(() => {})
-    return done
-  }
 }
 
 /** @param reference a name, or the start of the ID for clients or of a part's ID. @throws PluginError 404 */
@@ -192,7 +189,7 @@ export function findNetwork(networks: readonly Network[], reference: string): Ne
 
 /** Includes stopped containers. */
 export function containersIn({ engine }: Host, name: string): Promise<ContainerSummary[]> {
-  return engine.call('GET', `/containers/json?all=1&filters=${encodeURIComponent(JSON.stringify({ network: [name] }))}`)
+  return engine.call('GET', `/containers/json?all=1&${filterQuery({ network: [name] })}`)
 }
 
 /** Engines before 25 allow duplicate names unless they are asked to check. */

@@ -13,8 +13,9 @@ import type {
   NetworkDetails,
   NetworkRequest,
 } from '../engines/docker-shapes.ts'
-import { parseFilters } from '../engines/filters.ts'
+import { filterQuery, parseFilters } from '../engines/filters.ts'
 import type { Host } from '../engines/hosts.ts'
+import { projectLabel } from '../engines/labels.ts'
 import { messageOf, PluginError, Refusal } from '../errors.ts'
 import { fixedAddress, gatewayOf } from './addresses.ts'
 import { ClusterNetworks, containersIn, findNetwork } from './cluster-networks.ts'
@@ -40,7 +41,6 @@ export interface NewContainer {
 
 /** Marks the containers whose aliases get `replicaSuffix`, also in networks that are connected later. */
 const replicaLabel = 'rollcall.replica'
-const projectLabel = 'com.docker.compose.project'
 /** An address is reserved for this many milliseconds, until Docker lists its container. */
 const reservationTime = 60_000
 
@@ -82,8 +82,7 @@ export class Networks {
   /** @param query the client's query string, with its `?` */
   async list(query: string): Promise<NetworkDetails[]> {
     const { id, dangling, ...filters } = parseFilters(query)
-    const matching = (filters: object) =>
-      this.#networks.parts(`?filters=${encodeURIComponent(JSON.stringify(filters))}`)
+    const matching = (filters: Partial<Record<string, string[]>>) => this.#networks.parts(`?${filterQuery(filters)}`)
     const [parts, unused] = await Promise.all([matching(filters), dangling && matching({ dangling })])
     const passes = (part: Part) => unused?.some(({ details }) => details.Id === part.details.Id)
     // A network is dangling only if all its parts are.
@@ -233,7 +232,7 @@ export class Networks {
     const label = ['project', 'service', 'config-hash', 'oneoff']
       .map((key) => `com.docker.compose.${key}`)
       .map((key) => `${key}=${labels[key]}`)
-    const path = `/containers/json?all=1&filters=${encodeURIComponent(JSON.stringify({ label }))}`
+    const path = `/containers/json?all=1&${filterQuery({ label })}`
     for (const { host, value } of await this.#cluster.hosts.collect<ContainerSummary[]>(path)) {
       const single = value.find(({ Labels }) => !(replicaLabel in Labels))
       if (single === undefined || this.#warned.has(single.Id)) continue

@@ -4,7 +4,13 @@ import type { HostFacts } from './placement.ts'
 const syntax =
   /^\s*(?:node\.(hostname|role|platform\.arch|platform\.os)|(node|engine)\.labels\.([^\s=!]+))\s*([=!])=\s*(\S.*?)\s*$/i
 
-const architectureAliases: Record<string, string> = { x86_64: 'amd64', aarch64: 'arm64', armv7l: 'arm' }
+const architectureAliases: Record<string, string> = {
+  x86_64: 'amd64',
+  aarch64: 'arm64',
+  armv7l: 'arm',
+  armv6l: 'arm',
+  i686: '386',
+}
 
 /** Whether a host satisfies the constraint. Undefined if the constraint is not supported. */
 export function parseConstraint(constraint: string): ((host: HostFacts) => boolean) | undefined {

@@ -26,6 +26,9 @@ export interface Mount extends Omit<DataItem, 'services'> {
   isWritable: boolean
 }
 
+/** The project directory of a container that has none. No path is below it, so all mounts are paths of the host. */
+export const noDirectory = '/\0'
+
 const systemPaths = [
   /^\/(etc|usr\/src|var\/lib\/docker(\/containers|\/volumes)?)?$/,
   /^\/(dev|proc|sys|(var\/)?run|(usr\/)?lib\/modules|usr\/share\/zoneinfo|tmp\/\.X11-unix)(\/|$)/,

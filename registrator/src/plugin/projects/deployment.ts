@@ -9,13 +9,13 @@ import { messageOf, Refusal } from '../errors.ts'
 import type { ServicePlacement } from '../placement/placement.ts'
 import type { DataItem, ProjectMount } from '../placement/project-data.ts'
 import { unsupportedKeys } from '../placement/unsupported.ts'
+import { SerialQueues } from '../serial-queues.ts'
 import { dataPathsOf, namedVolumesOf, union } from './observed-record.ts'
 import { lockProject, type ProjectLock } from './project-lock.ts'
 import { type ProjectModel, ProjectPlanner } from './project-planner.ts'
 import { observeProject, type ProjectState, refreshProject } from './project-state.ts'
 import { emptyProjectRecord, type ProjectRecord } from './records.ts'
 import type { Resources } from './resources.ts'
-import { Turns } from './turns.ts'
 
 const mountKey = ({ path, isData }: ProjectMount): string => `${isData} ${path}`
 
@@ -24,7 +24,7 @@ export class Deployment {
   readonly planner: ProjectPlanner
   readonly #resources: Resources
   readonly #lock: ProjectLock | undefined
-  readonly #turns = new Turns()
+  readonly #queues = new SerialQueues()
   /** What has been copied to each host, and from which directory. */
   readonly #copied = new Map<string, { directory: string; mounts: Map<string, ProjectMount> }>()
   readonly #shownWarnings = new Set<string>()
@@ -65,7 +65,7 @@ export class Deployment {
 
   /** Writes the record if it has changed. */
   save(): Promise<void> {
-    return this.#turns.take('record', async () => {
+    return this.#queues.run('record', async () => {
       const text = JSON.stringify(this.state.record)
       if (this.#lock === undefined || text === this.#savedRecord) return
       await this.#resources.records.saveProject(this.state.name, this.state.record, this.#lock.session)
@@ -112,7 +112,7 @@ export class Deployment {
 
   /** Places the whole project. @throws Refusal if one of `services` is unsupported, has a conflict or needs an unreachable host */
   place(model: ProjectModel, services: readonly string[]): Promise<Record<string, ServicePlacement>> {
-    return this.#turns.take('placement', async () => {
+    return this.#queues.run('placement', async () => {
       const selected = Object.entries(model.project.services).filter(([name]) => services.includes(name))
       const unsupported = unsupportedKeys({ ...model.project, services: Object.fromEntries(selected) })
       if (unsupported.length > 0) throw new Refusal(unsupported.join('\n'))
@@ -131,7 +131,7 @@ export class Deployment {
 
   /** Docker replaces a missing directory with an empty directory when a container starts. @throws Refusal if recorded data has vanished */
   requireDataOf(isWanted: (container: ContainerSummary) => boolean): Promise<void> {
-    return this.#turns.take('placement', async () => {
+    return this.#queues.run('placement', async () => {
       const { containers, record } = this.state
       const items = containers.flatMap(({ host, container }) => {
         const { service = '', directory = '' } = composeIdentity(container.Labels) ?? {}
@@ -155,7 +155,7 @@ export class Deployment {
 
   /** Makes sure that the host has current copies of these mounts, and of the mounts of its existing containers. */
   copyFiles(host: Host, directory: string, added: readonly ProjectMount[]): Promise<void> {
-    return this.#turns.take(host, async () => {
+    return this.#queues.run(host, async () => {
       const copied = this.#copied.get(host.name)
       const all = [...this.#mountsInUse(host), ...(copied?.mounts.values() ?? []), ...added]
       const mounts = new Map(all.map((mount) => [mountKey(mount), mount]))
@@ -171,7 +171,7 @@ export class Deployment {
 
   /** Reads the containers again and records them. */
   async observe(): Promise<void> {
-    await this.#turns.take('observation', () => refreshProject(this.#resources, this.state))
+    await this.#queues.run('observation', () => refreshProject(this.#resources, this.state))
     await this.save()
   }
 

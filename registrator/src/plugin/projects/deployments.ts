@@ -5,11 +5,11 @@
 import { statSync } from 'node:fs'
 import type { ComposeIdentity } from '../engines/labels.ts'
 import { messageOf, Refusal } from '../errors.ts'
+import { SerialQueues } from '../serial-queues.ts'
 import { Deployment } from './deployment.ts'
 import { readProject } from './docker-cli.ts'
 import type { ProjectModel } from './project-planner.ts'
 import type { Resources } from './resources.ts'
-import { Turns } from './turns.ts'
 
 const idleTimeout = 5000
 
@@ -31,7 +31,7 @@ export class Deployments {
   readonly #resources: Resources
   readonly #open = new Map<string, OpenDeployment>()
   /** A deployment begins only after its predecessor has ended. */
-  readonly #turns = new Turns()
+  readonly #queues = new SerialQueues()
   readonly #endings = new Set<Promise<void>>()
 
   constructor(resources: Resources) {
@@ -43,7 +43,7 @@ export class Deployments {
     const begin = (): Promise<Deployment> => Deployment.begin(this.#resources, project)
     if (project === '') return work(await begin())
     const open: OpenDeployment = this.#open.get(project) ?? {
-      deployment: this.#turns.take(project, begin),
+      deployment: this.#queues.run(project, begin),
       models: new Map(),
       pendingChanges: 0,
     }
@@ -127,7 +127,7 @@ export class Deployments {
     if (open === undefined) return
     clearTimeout(open.timer)
     this.#open.delete(project)
-    const ending = this.#turns.take(project, () =>
+    const ending = this.#queues.run(project, () =>
       open.deployment.then(
         (deployment) => deployment.end(),
         () => {},

@@ -1,7 +1,7 @@
 /** Brings a project's record up to date with its containers. This also adopts a project that was started without the plugin. Pure. */
 import type { ContainerSummary } from '../engines/docker-shapes.ts'
 import { composeIdentity, pathsLabel } from '../engines/labels.ts'
-import { dataOf } from '../placement/project-data.ts'
+import { dataOf, noDirectory } from '../placement/project-data.ts'
 import type { ProjectRecord, ServiceRecord } from './records.ts'
 
 export interface HostContainer {
@@ -97,6 +97,5 @@ export function dataPathsOf({ Labels, Mounts }: ContainerSummary, directory: str
   const volumes = (Mounts ?? [])
     .filter(({ Type, RW }) => Type === 'bind' && RW)
     .map(({ Source, Destination }) => ({ type: 'bind', source: Source, target: Destination }))
-  // No path is below the directory that stands in for an unknown directory.
-  return dataOf({ name: '', services: { container: { volumes } } }, directory || '/\0').map(({ key }) => key)
+  return dataOf({ name: '', services: { container: { volumes } } }, directory || noDirectory).map(({ key }) => key)
 }

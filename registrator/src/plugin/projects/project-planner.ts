@@ -1,9 +1,12 @@
 /** Gathers the facts that placement needs, once for each command, and calls the pure planner. Changes nothing in the cluster. */
+
 import type { ContainerSummary } from '../engines/docker-shapes.ts'
 import type { Located } from '../engines/inventory.ts'
 import { composeIdentity } from '../engines/labels.ts'
 import type { NetworkSurvey } from '../networks/networks.ts'
 import type { ComposeProject } from '../placement/compose-project.ts'
+import { architectureOf } from '../placement/constraints.ts'
+import { replicaCountOf } from '../placement/groups.ts'
 import {
   type HostFacts,
   type Placement,
@@ -16,22 +19,12 @@ import { type DataLocation, searchData } from './data-search.ts'
 import { ambiguityOf, isAnonymousVolume } from './observed-record.ts'
 import type { ProjectState } from './project-state.ts'
 import { inRegistry } from './records.ts'
-import { replicaCount } from './requested-project.ts'
 import type { Resources } from './resources.ts'
 
 /** A project and the directory that its relative paths refer to. */
 export interface ProjectModel {
   project: ComposeProject
   directory: string
-}
-
-/** Docker reports the kernel's names. */
-const architectureNames: Record<string, string> = {
-  x86_64: 'amd64',
-  aarch64: 'arm64',
-  armv7l: 'arm',
-  armv6l: 'arm',
-  i686: '386',
 }
 
 export class ProjectPlanner {
@@ -62,7 +55,7 @@ export class ProjectPlanner {
         service.labels?.['rollcall.host'] !== undefined || service.deploy?.placement?.constraints !== undefined
       const replicas = {
         // Plain Compose may have run the service with this data.
-        ...(localHost && !isPlaced && replicaCount(service) === 1 && { 1: localHost }),
+        ...(localHost && !isPlaced && replicaCountOf(service) === 1 && { 1: localHost }),
         ...this.#state.record.services[name]?.replicas,
         ...this.#planned[name],
       }
@@ -142,7 +135,7 @@ export class ProjectPlanner {
         name: host.name,
         isReachable: engine !== undefined,
         hasPrivateNetwork: survey.privateNetworkHosts.includes(host.name),
-        ...(engine && { architecture: architectureNames[engine.Architecture] ?? engine.Architecture }),
+        ...(engine && { architecture: architectureOf(engine.Architecture) }),
         engineLabels: Object.fromEntries((engine?.Labels ?? []).map((label) => label.split(/=(.*)/s))),
         nodeLabels: nodes.find(({ Node }) => Node === host.name)?.Meta ?? {},
         usedPorts: neighbours.flatMap(({ value: { Names, Ports } }) =>

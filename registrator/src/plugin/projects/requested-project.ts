@@ -2,8 +2,10 @@
  * Merges a request to create a container into the project's model. The request is the truth about this container: the model lacks the
  * options of `compose run`, may lack the user's shell variables, and does not exist for `docker run`. Pure.
  */
+
 import type { ContainerRequest, Volume } from '../engines/docker-shapes.ts'
 import type { ComposeProject, ComposeService } from '../placement/compose-project.ts'
+import { replicaCountOf } from '../placement/groups.ts'
 import { isAnonymousVolume } from './observed-record.ts'
 
 interface RequestedMount {
@@ -69,7 +71,7 @@ export function requestedProject(
   project.services[name] = service
   // A one-off container must not move its service.
   if (!isOneOff || model.services[name] === undefined) service.labels = request.Labels
-  if (number > replicaCount(service)) setReplicaCount(service, number)
+  if (number > replicaCountOf(service)) setReplicaCount(service, number)
   service.volumes = requestedMounts(request)
     .filter(({ type, source }) => type === 'bind' || !isAnonymousVolume(source))
     .map(({ type, source, target, read_only }) => {
@@ -81,8 +83,6 @@ export function requestedProject(
     })
   return project
 }
-
-export const replicaCount = ({ scale, deploy }: ComposeService): number => scale ?? deploy?.replicas ?? 1
 
 export function setReplicaCount(service: ComposeService, count: number): void {
   service.scale = count

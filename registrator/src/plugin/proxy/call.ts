@@ -6,13 +6,13 @@ import type { Host } from '../engines/hosts.ts'
 import { PluginError } from '../errors.ts'
 import type { Deployments } from '../projects/deployments.ts'
 import type { Resources } from '../projects/resources.ts'
-import type { Turns } from '../projects/turns.ts'
+import type { SerialQueues } from '../serial-queues.ts'
 import type { ContainerDirectory } from './container-directory.ts'
 
 export interface ProxyContext extends Resources {
   deployments: Deployments
   containers: ContainerDirectory
-  turns: Turns
+  queues: SerialQueues
 }
 
 /** The first route whose pattern matches "METHOD /path", without the API version, handles the call. */

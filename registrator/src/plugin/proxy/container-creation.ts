@@ -1,21 +1,17 @@
 /** `POST /containers/create`: chooses the host, and gives the host what the container needs. */
+
 import { posix } from 'node:path'
 import type { ContainerRequest, ContainerSummary } from '../engines/docker-shapes.ts'
 import type { Host } from '../engines/hosts.ts'
 import { type ComposeIdentity, composeIdentity, mountsLabel, pathsLabel } from '../engines/labels.ts'
 import { PluginError, Refusal } from '../errors.ts'
 import { pathOnHost } from '../files/project-files.ts'
-import { dataOf, projectMountsOf } from '../placement/project-data.ts'
+import { replicaCountOf } from '../placement/groups.ts'
+import { dataOf, noDirectory, projectMountsOf } from '../placement/project-data.ts'
 import type { Deployment } from '../projects/deployment.ts'
 import { isAnonymousVolume, serviceRecordIn, union } from '../projects/observed-record.ts'
 import type { ProjectModel } from '../projects/project-planner.ts'
-import {
-  replicaCount,
-  requestedMounts,
-  requestedProject,
-  requestedVolume,
-  sharedContainers,
-} from '../projects/requested-project.ts'
+import { requestedMounts, requestedProject, requestedVolume, sharedContainers } from '../projects/requested-project.ts'
 import type { ProxyContext } from './call.ts'
 
 interface Creation {
@@ -39,14 +35,12 @@ export async function createContainer(context: ProxyContext, creation: Creation)
       create(context, deployment, creation, identity, await deployments.modelOf(identity)),
     )
   }
-  // No path is below this directory, so the mounts of `docker run` are paths of the host.
-  const directory = '/\0'
   const single = {
     project: '',
     service: name || 'container',
     number: 1,
     isOneOff: false,
-    directory,
+    directory: noDirectory,
     files: [],
     environmentFiles: [],
   }
@@ -73,10 +67,10 @@ async function create(
     provideMounts(context, deployment, host, model, service, request),
   ])
   if (predecessor !== undefined) warnOfChangedPaths(deployment, service, predecessor, request)
-  const hasReplicas = !isOneOff && replicaCount(project.services[service] ?? {}) > 1
+  const hasReplicas = !isOneOff && replicaCountOf(project.services[service]) > 1
   const finalName = predecessor === undefined ? name : name.replace(/^[0-9a-f]{12}_/, '')
   // One at a time, so that no two containers get the same address.
-  return context.turns.take(host, async () => {
+  return context.queues.run(host, async () => {
     await context.networks.prepareContainer(host, { name: finalName, request, predecessor, hasReplicas })
     await deployment.confirmLock()
     const created = await host.engine.call<{ Id: string }>('POST', path, request)

@@ -6,7 +6,7 @@ import type { Host } from '../engines/hosts.ts'
 import { messageOf, PluginError } from '../errors.ts'
 import { Deployments } from '../projects/deployments.ts'
 import { resourcesOf } from '../projects/resources.ts'
-import { Turns } from '../projects/turns.ts'
+import { SerialQueues } from '../serial-queues.ts'
 import { Call, type ProxyContext, splitPath } from './call.ts'
 import { ContainerDirectory } from './container-directory.ts'
 import { containerRoutes } from './container-routes.ts'
@@ -29,7 +29,7 @@ export function createProxy(cluster: Cluster): DockerProxy {
     ...resources,
     deployments: new Deployments(resources),
     containers: new ContainerDirectory(resources),
-    turns: new Turns(),
+    queues: new SerialQueues(),
   }
   // Builds and copies take as long as they take.
   const server = http.createServer({ requestTimeout: 0, keepAliveTimeout: 0 }, (request, response) =>

@@ -1,8 +1,10 @@
 /** The routes of networks, volumes and images. */
+
 import type { EndpointSettings, Labels, NetworkRequest, Volume } from '../engines/docker-shapes.ts'
 import type { Host } from '../engines/hosts.ts'
 import { projectLabel } from '../engines/labels.ts'
 import { PluginError, Refusal } from '../errors.ts'
+import { parseImageName } from '../images/image-name.ts'
 import type { ComposeService } from '../placement/compose-project.ts'
 import type { Deployment } from '../projects/deployment.ts'
 import type { Call, ProxyContext, Route } from './call.ts'
@@ -21,7 +23,7 @@ export const resourceRoutes: Route[] = [
     async (context, call, reference = '', action) => {
       const body = await call.body<{ Container: string; EndpointConfig?: EndpointSettings | null }>()
       await change(context, call, body.Container, ({ host }) =>
-        context.turns.take(host, () =>
+        context.queues.run(host, () =>
           context.networks.changeConnection(host, reference, action as 'connect' | 'disconnect', body),
         ),
       )
@@ -137,15 +139,13 @@ async function findImage({ images }: ProxyContext, name: string): Promise<{ host
   return image
 }
 
-/** Without its default registry, its tag and its digest. */
-const repositoryOf = (image: string): string => image.replace(/^docker\.io\/(library\/)?|(:[^/@]*)?(@.*)?$/g, '')
-
 async function pull(context: ProxyContext, call: Call): Promise<void> {
   const image = call.parameter('fromImage')
   const primary = await context.hosts.primary()
   // `docker import` uses the same route.
   if (image === '') return call.forward(primary)
-  const hosts = announcedHosts(context, (service) => repositoryOf(service.image ?? '') === repositoryOf(image))
+  const { repository } = parseImageName(image)
+  const hosts = announcedHosts(context, (service) => parseImageName(service.image ?? '').repository === repository)
   const auth = call.request.headers['x-registry-auth']?.toString()
   call.response.setHeader('content-type', 'application/json')
   for await (const line of context.images.pull(hosts ?? [primary], call.query, auth))

@@ -1,8 +1,8 @@
 /** Runs the work for each key one at a time, in the order of the calls. */
-export class Turns {
+export class SerialQueues {
   readonly #last = new Map<unknown, Promise<unknown>>()
 
-  take<T>(key: unknown, work: () => Promise<T>): Promise<T> {
+  run<T>(key: unknown, work: () => Promise<T>): Promise<T> {
     const result = (this.#last.get(key) ?? Promise.resolve()).then(work)
     const finished = result.catch(() => {})
     this.#last.set(key, finished)
