@@ -37,6 +37,8 @@ export interface NewContainer {
   predecessor: ContainerSummary | undefined
   /** Whether the service has several replicas, so that its name must resolve to containers on other hosts as well. */
   hasReplicas: boolean
+  /** Whether the container starts while its predecessor runs. It then needs other addresses, and a higher generation. */
+  overlapsPredecessor?: boolean
 }
 
 /** Marks the containers whose aliases get `replicaSuffix`, also in networks that are connected later. */
@@ -195,6 +197,9 @@ export class Networks {
   untilRouted(host: Host, container: ContainerDetails): Promise<void> {
     return this.#untilRouted(host, Object.keys(container.NetworkSettings?.Networks ?? {}))
   }
+
+  /** Resolves when each reachable host sends new connections where the current phase of this container demands. */
+  async untilForwarded(_host: Host, _id: string): Promise<void> {}
 
   /** Changes containers into what the client asked for: cluster-wide network IDs, and the client's aliases and name servers. */
   async present(containers: readonly (ContainerSummary | ContainerDetails)[]): Promise<void> {

@@ -24,6 +24,7 @@ export interface ComposeService {
     labels?: Record<string, string>
     replicas?: number
     placement?: { constraints?: string[]; max_replicas_per_node?: number }
+    update_config?: { order?: string; parallelism?: number; delay?: string; monitor?: string; failure_action?: string }
     resources?: { reservations?: { devices?: unknown[] } }
   }
   ports?: { target: number; published?: string; protocol?: string; host_ip?: string }[]

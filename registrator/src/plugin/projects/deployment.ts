@@ -10,6 +10,7 @@ import type { ServicePlacement } from '../placement/placement.ts'
 import type { DataItem, ProjectMount } from '../placement/project-data.ts'
 import { unsupportedKeys } from '../placement/unsupported.ts'
 import { SerialQueues } from '../serial-queues.ts'
+import { History } from './history.ts'
 import { dataPathsOf, namedVolumesOf, union } from './observed-record.ts'
 import { lockProject, type ProjectLock } from './project-lock.ts'
 import { type ProjectModel, ProjectPlanner } from './project-planner.ts'
@@ -22,6 +23,7 @@ const mountKey = ({ path, isData }: ProjectMount): string => `${isData} ${path}`
 export class Deployment {
   readonly state: ProjectState
   readonly planner: ProjectPlanner
+  readonly history: History
   readonly #resources: Resources
   readonly #lock: ProjectLock | undefined
   readonly #queues = new SerialQueues()
@@ -35,6 +37,7 @@ export class Deployment {
     this.#lock = lock
     this.state = state
     this.planner = new ProjectPlanner(resources, state)
+    this.history = new History(resources, state)
     this.#savedRecord = JSON.stringify(saved)
   }
 
@@ -185,6 +188,7 @@ export class Deployment {
     } catch (error) {
       this.warn(`cannot update the record of project ${this.state.name}: ${messageOf(error)}`)
     }
+    await this.history.save()
     await this.#lock.release()
   }
 
