@@ -25,6 +25,7 @@ export const emptyKernel: KernelState & { tunnel: Tunnel } = {
     routes: [],
     unreachable: [],
     proxyArp: [],
+    bridgeMacs: {},
     rules: { filter: [], nat: [], raw: [] },
     unreadableTables: [],
     nftChains: [],

@@ -4,6 +4,7 @@
  */
 import type { Mount } from 'registry/container-reports'
 import type { Millis } from 'registry/model'
+import { type Phase, splitPhase } from 'registry/replacements'
 import { signalNumber } from './signals.ts'
 
 /** Docker's default, in seconds. */
@@ -47,8 +48,10 @@ interface EndState {
 
 export interface Container {
   id: string
-  /** The name without Docker's leading slash. */
+  /** The name without Docker's leading slash, and without the suffix of a phase. */
   name: string
+  /** Set while `docker rollcall` replaces the container, or replaces another container with it. */
+  phase?: Phase
   /** The host name inside the container; '' if it shares the host's. */
   hostname: string
   /** The image as given to `docker run`: name, tag, digest or id. */
@@ -140,9 +143,11 @@ export function containerFromInspect(inspected: InspectResponse): Container {
   const { State, Config, HostConfig, NetworkSettings } = inspected
   const restarting = State.Restarting === true || State.Status === 'restarting'
   const running = State.Running && !restarting
+  const { name, phase } = splitPhase(inspected.Name)
   return {
     id: inspected.Id,
-    name: inspected.Name.replace(/^\//, ''),
+    name,
+    ...(phase && { phase }),
     hostname: Config.Hostname ?? '',
     image: Config.Image,
     command: Config.Cmd ?? [],
@@ -172,7 +177,7 @@ export function containerFromInspect(inspected: InspectResponse): Container {
     networkMode: networkModeOf(HostConfig.NetworkMode),
     networks: networksOf(NetworkSettings),
     health: healthOf(State.Health),
-    inspected,
+    inspected: phase ? { ...inspected, Name: `/${name}` } : inspected,
   }
 }
 

@@ -3,6 +3,7 @@ import { readNetworks } from 'registry/spanning-networks'
 import { addressIn, parseSubnet, type Subnet } from '../subnet.ts'
 import { type ContainerInput, type ContainerPlan, planContainers } from './containers/container-plan.ts'
 import type { Slots } from './containers/tunnel-addresses.ts'
+import { forwardedFlowPlan, forwardsInRules } from './firewall/forward-rules.ts'
 import { guardedRanges, guardedSubnets } from './firewall/leak-guard.ts'
 import { vacatedAddresses } from './firewall/member-rules.ts'
 import { masqueradedConnectionPlan, staleConnectionPlan } from './firewall/stale-connections.ts'
@@ -45,7 +46,8 @@ export function plan({ own, kernel, containers: input, ...observed }: Observatio
   const everUsed = new Set([...vacatedAddresses(kernel.rules.filter), ...(before?.cacheKey.docker.occupied ?? [])])
   const vacated = [...everUsed].filter((address) => !input?.docker.occupied.includes(address)).sort()
   const spanningMtu = observed.maySpan ? observed.mtu : undefined
-  const surroundings = { own, others, routes: kernel.routes, hasDns: dns !== undefined, vacated, spanningMtu }
+  const forwards = forwardsInRules(before ? natRulesOf(before) : kernel.rules.nat)
+  const surroundings = { own, others, routes: kernel.routes, hasDns: dns !== undefined, vacated, forwards, spanningMtu }
   const containers = input && planContainers(input, surroundings, before)
   const guarded = rangesToGuard(kernel, [own, ...others], [...(containers?.blocks.values() ?? [])])
   const commands = networkPlan({ ...observed, subnet: own.subnet, moved, guarded, containers }, kernel)
@@ -58,6 +60,11 @@ export function plan({ own, kernel, containers: input, ...observed }: Observatio
   )
   deletions.push(
     ...masqueradedConnectionPlan(commands, connected?.map(({ subnet }) => subnet) ?? [], addressIn(own.subnet, 1)),
+    ...forwardedFlowPlan(
+      forwardsInRules(kernel.rules.nat),
+      before?.spanning?.networks ?? [],
+      containers.spanning?.networks ?? [],
+    ),
   )
   // Right after the rules, because a stale entry delivers to the wrong container.
   commands.splice(commands.findIndex(({ program }) => program === 'iptables-restore') + 1, 0, ...deletions)

@@ -15,6 +15,7 @@ import {
   type FirewallState,
   type KernelState,
   type Routing,
+  readBridgeMacs,
   readNftChains,
   readNftOutline,
   readRoutes,
@@ -63,14 +64,16 @@ export class HostTools {
       // Some kernels have no nftables.
       known === undefined ? '{ nft -j list chains 2>/dev/null || true; }' : 'true',
       '{ grep -lx 1 /proc/sys/net/ipv4/conf/*/proxy_arp 2>/dev/null || true; }',
+      'ip -brief link show type bridge',
       `if ip -j address show dev ${tunnel} 2>/dev/null; then printf '\\0'; wg show ${tunnel} dump; fi`,
     ].join(" && printf '\\0' && ")
     const output = await run('sh', ['-c', script], '', 'reading the routes, firewall rules and tunnel state')
-    const [routes = '', rules = '', chains = '', proxies = '', shown = '', dump] = output.split('\0')
+    const [routes = '', rules = '', chains = '', proxies = '', bridges = '', shown = '', dump] = output.split('\0')
     this.#firewall = known ?? (await this.#readFirewall(rules, chains))
     return {
       tunnel: dump === undefined ? undefined : readTunnel(shown, dump),
       proxyArp: proxies.match(/[^/]+(?=\/proxy_arp$)/gm) ?? [],
+      bridgeMacs: readBridgeMacs(bridges),
       routes: readRoutes(routes),
       unreachable: readUnreachable(routes),
       ...this.#firewall,

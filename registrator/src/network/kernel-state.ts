@@ -34,6 +34,8 @@ export interface KernelState extends FirewallState, Routing {
   tunnel: Tunnel | undefined
   /** The interfaces that have proxy ARP. */
   proxyArp: readonly string[]
+  /** The MAC address of each bridge, by its name. */
+  bridgeMacs: Readonly<Record<string, string>>
 }
 
 export interface Routing {
@@ -47,7 +49,7 @@ export interface FirewallState {
   rules: Readonly<Record<Table, readonly string[]>>
   /** The tables that `iptables-save` omits. Of their rules, `rules` has only ours in full. */
   unreadableTables: readonly Table[]
-  /** The chains of nftables that have a hook. */
+  /** The chains of nftables that have a hook, and our own chains. */
   nftChains: readonly NftChain[]
 }
 
@@ -132,11 +134,16 @@ export function readUnreachable(shown: string): Subnet[] {
   )
 }
 
+/** @param shown by `ip -brief link show type bridge` */
+export function readBridgeMacs(shown: string): Record<string, string> {
+  return Object.fromEntries([...shown.matchAll(/^(\S+) +\S+ +([\da-f:]{17}) /gm)].map(([, name, mac]) => [name, mac]))
+}
+
 /** @param shown by `nft -j list chains`; empty if that failed */
 export function readNftChains(shown: string): NftChain[] {
   const { nftables = [] } = JSON.parse(shown.trim() || '{}') as { nftables?: { chain?: Partial<NftChain> }[] }
-  return nftables.flatMap(({ chain: { family = '', table = '', name = '', type = '', hook } = {} }) =>
-    hook === undefined ? [] : { family, table, name, type, hook },
+  return nftables.flatMap(({ chain: { family = '', table = '', name = '', type = '', hook = '' } = {} }) =>
+    hook === '' && table !== 'rollcall' ? [] : { family, table, name, type, hook },
   )
 }
 

@@ -4,9 +4,10 @@
  */
 
 import { sliceBits } from 'registry/spanning-networks'
-import { addressIn, parseSubnet, type Subnet, subnetText } from '../subnet.ts'
+import { addressIn, contains, parseSubnet, type Subnet, subnetText } from '../subnet.ts'
 import type { ContainerPlan } from './containers/container-plan.ts'
 import { isInPools, rangesOf } from './containers/tunnel-addresses.ts'
+import { diversionPlan } from './firewall/forward-rules.ts'
 import { fragmentationPlan, fragmentationRemoval } from './firewall/fragmentation.ts'
 import { guardRouteLines } from './firewall/leak-guard.ts'
 import { desiredChains } from './firewall/main-chains.ts'
@@ -24,6 +25,8 @@ export interface Command {
   input?: string[]
   /** Replaces the program and its arguments in messages. */
   summary?: string
+  /** The consequence if the command fails, which the network then tolerates. */
+  fault?: string
 }
 
 export interface DesiredNetwork {
@@ -60,6 +63,8 @@ const keepaliveSeconds = 25
 export function networkPlan(desired: DesiredNetwork, state: KernelState & { tunnel: Tunnel }): Command[] {
   return [
     ...guardPlan(desired.guarded, state),
+    // The reply to a translated packet must not bypass the host.
+    ...diversionPlan(desired.containers?.spanning?.networks ?? [], state),
     // A connection that finds its route before its NAT rule stays untranslated.
     ...rulePlan(desiredChains(desired, state), state.rules),
     ...fragmentationPlan(desired.mtu, desired.containers?.ingresses ?? [], state.nftChains),
@@ -83,6 +88,7 @@ export function removalPlan(state: KernelState): Command[] {
   return [
     ...ipCommands(state.tunnel === undefined ? [] : [`link delete dev ${tunnel}`]),
     ...rulePlan([], state.rules),
+    ...diversionPlan([], state),
     fragmentationRemoval,
   ]
 }
@@ -142,11 +148,16 @@ function routeLines(desired: DesiredNetwork, { routes }: KernelState): string[] 
 /** With the gateway as their source, the host's ICMP errors are accepted by the other host, and reach a container in several networks. */
 function sliceLines({ containers }: DesiredNetwork, { routes }: KernelState): string[] {
   const route = (slice: Subnet, source: string) => `${subnetText(slice)} dev ${tunnel} src ${source}`
-  const wanted = (containers?.spanning?.networks ?? []).flatMap(({ slice, remotes }) =>
-    remotes.map((remote) => route(remote.slice, gatewayOf(slice))),
-  )
+  const wanted = (containers?.spanning?.networks ?? []).flatMap(({ slice, remotes, forwards, running }) => {
+    const slices = remotes.map((remote) => remote.slice)
+    // The bridge answers ARP only for an address whose route leads elsewhere. New connections are translated before they reach this route.
+    const unanswered = forwards
+      .filter(({ address }) => !running.includes(address) && !slices.some((each) => contains(each, address)))
+      .map(({ address }) => parseSubnet(address) as Subnet)
+    return [...slices, ...unanswered].map((range) => route(range, gatewayOf(slice)))
+  })
   const actual = routes.flatMap(({ subnet, device, source }) =>
-    device === tunnel && subnet.bits === sliceBits && source !== undefined ? route(subnet, source) : [],
+    device === tunnel && [sliceBits, 32].includes(subnet.bits) && source !== undefined ? route(subnet, source) : [],
   )
   return [
     // Unlike `delete`, `flush` succeeds if the route has just disappeared with its bridge.

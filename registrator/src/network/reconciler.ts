@@ -34,8 +34,8 @@ const faultsWithout: Partial<Record<Command['program'], string>> = {
 
 export class Reconciler {
   readonly #context: NetworkContext
-  /** The input with which each optional program has failed last. */
-  readonly #failures = new Map<Command['program'], string>()
+  /** The input with which each optional command has failed last, by its fault. */
+  readonly #failures = new Map<string | undefined, string>()
   #state = initialState
   /** Counts the changes that this process has made to the kernel. */
   #revision = 0
@@ -144,16 +144,22 @@ export class Reconciler {
   async execute(commands: readonly Command[]): Promise<void> {
     const { log, tools } = this.#context
     for (const command of commands) {
-      const { program, args, input = [], summary = `${program} ${args.join(' ')}` } = command
+      const {
+        program,
+        args,
+        input = [],
+        summary = `${program} ${args.join(' ')}`,
+        fault = faultsWithout[program],
+      } = command
       // The plan would have the same command for nft in every round.
-      if (program === 'nft' && this.#failures.get(program) === `${input}`) continue
+      if (program === 'nft' && this.#failures.get(fault) === `${input}`) continue
       this.#revision++
       const shown = input.length > loggedLinesMax ? [`${input.length} lines`] : input
       log('info', [summary, ...shown].join('\n  '))
       await tools.execute(command).catch((error: Error) => {
-        if (faultsWithout[program] === undefined) throw error
-        if (!this.#failures.has(program)) log('warn', `${faultsWithout[program]}: ${error.message}`)
-        this.#failures.set(program, `${input}`)
+        if (fault === undefined) throw error
+        if (!this.#failures.has(fault)) log('warn', `${fault}: ${error.message}`)
+        this.#failures.set(fault, `${input}`)
       })
     }
   }

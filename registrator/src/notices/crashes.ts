@@ -131,7 +131,9 @@ export class Crashes {
   }
 }
 
-function hasCrashed({ id, state }: Container, wasServing: (id: string) => boolean): boolean {
+function hasCrashed({ id, phase, state }: Container, wasServing: (id: string) => boolean): boolean {
+  // Another container serves, and `docker rollcall` reports a successor that fails.
+  if (phase === 'starting' || phase === 'stopping') return false
   if (orderlyCodes.includes(state.exitCode)) return false
   if (state.end !== undefined) return state.end === 'alone'
   return (

@@ -7,6 +7,7 @@
 
 import { type CheckRegistration, isUnsafeInPath, type ServiceRegistration } from 'registry/client'
 import { type Millis, privateNetworkTag } from 'registry/model'
+import { generationOf } from 'registry/replacements'
 import { typedTruth } from 'registry/typed-values'
 import { composeServiceOf } from '../docker/compose-labels.ts'
 import { type Container, portText } from '../docker/container.ts'
@@ -203,7 +204,7 @@ function addServices(examined: Examined, namesOf: PortNames, context: ServicesCo
     let firstId: string | undefined
     for (const [index, name] of found.entries()) {
       const id = idOf(container, port, index === 0 ? undefined : name.text, rules, ids)
-      const wanted = port.metadata.values.get('id')
+      const wanted = chosenId(container, port)
       if (wanted && wanted !== id && index === 0) {
         const instead = id === undefined ? 'this port is not registered' : `this port is registered as ${id}`
         desired.warnings.push(
@@ -334,17 +335,35 @@ function isFailure(exitCode: number): boolean {
  */
 function idOf(
   container: Container,
-  { containerPort, protocol, binding, reachablePort, metadata }: ServicePort,
+  port: ServicePort,
   furtherName: string | undefined,
   rules: ServiceRules,
   taken: ReadonlySet<string>,
 ): string | undefined {
-  const parts = [rules.hostname, container.name, containerPort, ...(protocol === 'tcp' ? [] : [protocol])]
+  const { containerPort, protocol, binding, reachablePort } = port
+  const parts = [
+    rules.hostname,
+    withGeneration(container.name, container),
+    containerPort,
+    ...(protocol === 'tcp' ? [] : [protocol]),
+  ]
   if (binding > 0) parts.push(reachablePort)
   if (furtherName !== undefined) parts.push(furtherName)
   const own = parts.join(':')
   // If several ports or containers have the same SERVICE_ID, the first gets it: an id names one instance.
-  return [metadata.values.get('id') || own, own].find((id) => !taken.has(id))
+  return [chosenId(container, port) ?? own, own].find((id) => !taken.has(id))
+}
+
+/** `SERVICE_ID` */
+function chosenId(container: Container, { metadata }: ServicePort): string | undefined {
+  const id = metadata.values.get('id')
+  return id ? withGeneration(id, container) : undefined
+}
+
+/** A successor runs beside its predecessor, which has the same name and settings. */
+function withGeneration(text: string, { labels }: Container): string {
+  const generation = generationOf(labels)
+  return generation > 0 ? `${text}~${generation}` : text
 }
 
 /** Among tags for Traefik with the same key, the setting's wins, then the label's, then that of the option `-tags`. */

@@ -35,10 +35,12 @@ export const unconfirmed: DockerCheckResult = { status: 'critical', output: unco
  * @param holder the container that owns its network
  */
 export function dockerCheckResult(
-  { name, state, health, startedAt }: Container,
+  { name, phase, state, health, startedAt }: Container,
   holder: Container | undefined,
   rules: DockerCheckRules,
 ): DockerCheckResult | 'absent' | undefined {
+  if (phase === 'starting') return { status: 'critical', output: startingOutput }
+  if (phase === 'stopping') return { status: 'critical', output: drainingOutput }
   if (state.stopping === true && rules.drain !== 'off') {
     return rules.drain === 'deregister' ? 'absent' : { status: 'critical', output: drainingOutput }
   }

@@ -6,6 +6,16 @@ const part = { id: 'a'.repeat(12), localId: 'b'.repeat(12), name: 'blog_default'
 const announced = {
   ...{ mtu: 1420, nameservers: ['172.17.0.1'], ranges: [], projects: ['blog', 'wiki'] },
   ...{ parts: [part], routed: [`${part.id}@10.216.0.128/25`] },
+  claims: [
+    {
+      network: part.id,
+      container: 'c'.repeat(12),
+      generation: 2,
+      target: '10.216.0.2',
+      addresses: ['10.216.0.2', '10.216.0.130'],
+    },
+  ],
+  forwarded: ['cccccccccccc.2@10.216.0.2/2'],
 }
 const endpoint = (name: string, address = '10.216.0.2') => ({
   ...{ network: part.id, address, id: 'c'.repeat(12), name, project: '', aliases: [] },

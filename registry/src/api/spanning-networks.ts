@@ -47,6 +47,20 @@ export interface NetworkEndpoint {
   aliases: readonly string[]
 }
 
+/** The addresses that lead to a container that has replaced another container, in one network. */
+export interface AddressClaim {
+  /** The `id` of the part. */
+  network: string
+  /** The first twelve digits of the container's id. */
+  container: string
+  /** Among the claims to an address, the highest generation wins. 0 for a container that must not displace any running container. */
+  generation: number
+  /** The container's own address, or its predecessor's address until the container is ready. */
+  target: string
+  /** The first is the container's own address. */
+  addresses: readonly string[]
+}
+
 export interface HostNetworks {
   /** The MTU of the tunnel. */
   mtu: number
@@ -59,22 +73,35 @@ export interface HostNetworks {
   parts: readonly NetworkPart[]
   /** The parts of other hosts to which the host has routes, as `routeKey` returns them. */
   routed: readonly string[]
+  claims: readonly AddressClaim[]
+  /** The claims of all hosts, including this host, that the host has applied, as `claimKey` returns them. */
+  forwarded: readonly string[]
 }
+
+/** Differs between the phases of a container. */
+export const claimKey = ({ container, generation, target, addresses }: AddressClaim): string =>
+  `${container}.${generation}@${target}/${addresses.length}`
 
 export const routeKey = ({ id, slice }: Pick<NetworkPart, 'id' | 'slice'>): string => `${id}@${slice}`
 
-export function networksMeta({ mtu, nameservers, ranges, projects, parts, routed }: HostNetworks): Meta {
+export function networksMeta(networks: HostNetworks): Meta {
+  const { mtu, nameservers, ranges, projects, parts, routed, forwarded } = networks
   const lines = [
     [mtu, nameservers, ranges, projects].join(' '),
     ...parts.map(({ id, localId, name, slice }) => [id, localId, name, slice].join(' ')),
   ]
-  const meta = textAsMeta('networks', fitting(lines, {}))
-  return { ...meta, ...textAsMeta('routed', fitting(routed, meta)) }
+  const claims = networks.claims.map(({ network, container, generation, target, addresses }) =>
+    [network, container, generation, target, ...addresses].join(' '),
+  )
+  const meta: Meta = {}
+  for (const [prefix, list] of Object.entries({ networks: lines, routed, claims, forwarded }))
+    Object.assign(meta, textAsMeta(prefix, fitting(list, meta)))
+  return meta
 }
 
-/** The Meta of a host that could not apply its routes. */
+/** The Meta of a host that could not apply its routes and forwards. */
 export const withoutRouted = (meta: Meta): Meta =>
-  Object.fromEntries(Object.entries(meta).filter(([key]) => !key.startsWith('routed-')))
+  Object.fromEntries(Object.entries(meta).filter(([key]) => !/^(routed|forwarded)-/.test(key)))
 
 /** Undefined if the host cannot join networks that span hosts. Invalid lines are skipped. */
 export function readNetworks(meta: Meta | null | undefined): HostNetworks | undefined {
@@ -86,8 +113,14 @@ export function readNetworks(meta: Meta | null | undefined): HostNetworks | unde
     const [, id, localId = '', name = '', slice = ''] = /^(\w{12}) (\w{12}) (\S+) ([\d.]+\/\d+)( |$)/.exec(line) ?? []
     return id === undefined ? [] : { id, localId, name, slice }
   })
-  const routed = textInMeta('routed', meta).split(';').filter(Boolean)
-  return { mtu: Number(mtu), nameservers, ranges, projects, parts, routed }
+  const linesOf = (prefix: string) => textInMeta(prefix, meta).split(';').filter(Boolean)
+  const claims = linesOf('claims').flatMap((line) => {
+    const [network = '', container = '', generation, target = '', ...addresses] = line.split(' ')
+    const isValid = Number(generation) >= 0 && [target, ...addresses].every((each) => parseIpv4(each) !== undefined)
+    return isValid ? { network, container, generation: Number(generation), target, addresses } : []
+  })
+  const [routed, forwarded] = [linesOf('routed'), linesOf('forwarded')]
+  return { mtu: Number(mtu), nameservers, ranges, projects, parts, routed, claims, forwarded }
 }
 
 /** Adds as many endpoints to the Meta as fit. */

@@ -4,6 +4,7 @@ import { type ProjectContainer, projectMeta, publishedName, readProjects } from 
 import { networksMeta, withEndpoints } from 'registry/spanning-networks'
 import { addressIn, type Subnet } from '../../subnet.ts'
 import { type ContainerRules, mergedRules } from '../firewall/chain.ts'
+import { forwardRules } from '../firewall/forward-rules.ts'
 import type { Ingress } from '../firewall/fragmentation.ts'
 import { type ListenerTarget, listenerRules } from '../firewall/listener-rules.ts'
 import { memberRules } from '../firewall/member-rules.ts'
@@ -12,6 +13,8 @@ import { spanningRules } from '../firewall/spanning-rules.ts'
 import type { HostEntry } from '../host-entries.ts'
 import { bridge, type Route } from '../kernel-state.ts'
 import { pairDigest } from '../names/listener-protocol.ts'
+import type { Forward } from '../spanning/forwards.ts'
+import { listedEndpoints } from '../spanning/local-parts.ts'
 import { planSpanning, type SpanningPlan } from '../spanning/spanning-plan.ts'
 import type { ContainerObservation } from './container-observer.ts'
 import { isNdots, type LocalContainer } from './local-containers.ts'
@@ -31,6 +34,8 @@ interface Surroundings {
   hasDns: boolean
   /** Addresses in the network `rollcall` that containers have given up. */
   vacated: readonly string[]
+  /** The forwards of inherited addresses that this host has applied. */
+  forwards: readonly Forward[]
   /** The MTU of the tunnel. Undefined if this host may not join networks that span hosts. */
   spanningMtu: number | undefined
 }
@@ -61,7 +66,7 @@ export interface ContainerPlan {
 
 export function planContainers(
   input: ContainerInput,
-  { own, others, routes, hasDns, vacated, spanningMtu: mtu }: Surroundings,
+  { own, others, routes, hasDns, vacated, forwards, spanningMtu: mtu }: Surroundings,
   previous: ContainerPlan | undefined,
 ): ContainerPlan {
   const { projects, docker, resolver, savedSlots, listener } = input
@@ -73,13 +78,13 @@ export function planContainers(
   const spanning =
     mtu === undefined || docker.usesNftables
       ? undefined
-      : planSpanning(docker.spanning, others, routes, previous?.spanning)
+      : planSpanning(docker.spanning, others, routes, previous?.spanning, forwards)
   const nameservers = [...resolver.servers, ...resolver.fallbacks.filter((each) => !each.startsWith('127.'))].slice(
     0,
     2,
   )
   const networks = spanning && mtu ? networksMeta({ ...spanning.announced, mtu, nameservers }) : {}
-  const endpoints = spanning?.containers.flatMap((each) => each.endpoints) ?? []
+  const endpoints = listedEndpoints(spanning?.containers ?? [])
   const { meta, leftOut } = projectMeta(projects, runningFirst, networks)
   // Read the Meta back as other hosts do, so that both sides compare the same names.
   const published = new Map(readProjects(own.host, meta).containers.map((each) => [each.name, each]))
@@ -101,6 +106,7 @@ export function planContainers(
   return {
     rules: mergedRules([
       spanningRules(spanning?.networks ?? []),
+      ...(spanning?.networks.map(forwardRules) ?? []),
       ...(projects.length > 0 ? [projectRules(local, remote)] : []),
       memberRules(members, own.subnet, vacated),
       ...(listener

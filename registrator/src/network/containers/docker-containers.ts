@@ -113,7 +113,8 @@ export class DockerContainers {
   async #inspect(id: string): Promise<InspectedContainer> {
     const inspected = await this.#docker.getContainer(id).inspect({ abortSignal: AbortSignal.timeout(requestTimeout) })
     const { Id, Name, Config, HostConfig, NetworkSettings = null } = inspected as InspectedContainer
-    const State = { Running: inspected.State.Running, startedAt: Date.parse(inspected.State.StartedAt) || 0 }
+    const { Running, Status, StartedAt } = inspected.State
+    const State = { Running, Status, startedAt: Date.parse(StartedAt) || 0 }
     const { Dns = null, DnsOptions = null, DnsSearch = null } = HostConfig
     // Keeps only these fields: the rest has the environment, with its secrets.
     const Labels = Config.Labels ?? null

@@ -1,5 +1,6 @@
 /** This host's containers that talk to other hosts, from Docker's answers: those of listed projects, and the members of `rollcall`. Pure. */
 import type { NameFault, ProjectContainer } from 'registry/projects'
+import { splitPhase } from 'registry/replacements'
 import { clientAlias, nameserversLabel, partLabels } from 'registry/spanning-networks'
 import { composeServiceOf } from '../../docker/compose-labels.ts'
 import { isPrivateNetwork, networkName } from '../../docker/private-address.ts'
@@ -19,6 +20,7 @@ export interface ListedNetwork {
 
 interface InspectedAttachment {
   IPAddress?: string
+  IPAMConfig?: { IPv4Address?: string } | null
   Gateway?: string
   Aliases?: string[] | null
   DNSNames?: string[] | null
@@ -30,7 +32,7 @@ export interface InspectedContainer {
   Id: string
   Name: string
   /** `startedAt` is in milliseconds since 1970. */
-  State: { Running: boolean; startedAt?: number }
+  State: { Running: boolean; Status?: string; startedAt?: number }
   Config: { Labels?: Record<string, string> | null }
   HostConfig: { Dns?: string[] | null; DnsOptions?: string[] | null; DnsSearch?: string[] | null }
   NetworkSettings?: { Networks?: Record<string, InspectedAttachment | null> | null } | null
@@ -133,8 +135,10 @@ export function localMembers(
     return [
       {
         ...identityOf(container),
+        // Addresses in this network are not forwarded, so the plain name must not lead to a container that takes no traffic.
+        ...(takesTraffic(container) && { name: splitPhase(container.Name).name }),
         address: inside.IPAddress as string,
-        aliases: aliasesOf(container, inside).filter((alias) => alias !== service),
+        aliases: takesTraffic(container) ? aliasesOf(container, inside).filter((alias) => alias !== service) : [],
         attachments: attachmentsOf(attached).filter(({ network }) => network !== inside.network.Name),
         needsTranslation: defaultRouteOf(attached) !== inside,
       },
@@ -176,6 +180,9 @@ export function identityOf({ Name, Id }: InspectedContainer): { name: string; id
   return { name: Name.replace(/^\//, ''), id: Id.slice(0, 12) }
 }
 
+/** False for a successor that is not ready, and for a predecessor that is finishing its requests. */
+export const takesTraffic = ({ Name }: InspectedContainer): boolean => (splitPhase(Name).phase ?? 'ready') === 'ready'
+
 /** The container's networks in Docker's order, which decides the default route and the answer for a name in several networks. */
 export function attachedNetworks(
   { NetworkSettings }: InspectedContainer,
@@ -213,10 +220,11 @@ function attachmentsOf(attached: readonly Attached[], project?: string): Network
 
 /** The container's names in one network besides its name and id, in lower case. Names under `.consul` stay the registry's. */
 export function aliasesOf(container: InspectedContainer, { Aliases, DNSNames }: InspectedAttachment): string[] {
-  const { name, id } = identityOf(container)
+  const { id } = identityOf(container)
+  const { name } = splitPhase(container.Name)
   const service = container.Config.Labels?.['com.docker.compose.service']
   const aliases = [...(Aliases ?? []), ...(DNSNames ?? [])]
-    .map(clientAlias)
+    .map((each) => splitPhase(clientAlias(each)).name)
     .filter(
       (each) =>
         (each !== name || each === service) && each !== id && /^[\w.-]+$/.test(each) && !/\.consul$/i.test(each),

@@ -1,5 +1,5 @@
 /**
- * The iptables rules for networks that span hosts. No address is translated. Rules name the bridge as well as the addresses, and
+ * The iptables rules for networks that span hosts. Only `forward-rules.ts` translates addresses. Rules name the bridge as well as the addresses, and
  * WireGuard accepts from a host only the slices that it shares with this host, so a forged address leads into no other network. Pure.
  */
 import { subnetText } from '../../subnet.ts'

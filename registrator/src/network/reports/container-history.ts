@@ -81,7 +81,7 @@ export class ContainerHistory {
   update(containers: readonly Container[], now: Millis): ReportedContainer[] {
     const found = containers.flatMap((container) => {
       const facts = containerFacts(container, this.#projects())
-      return facts === undefined ? [] : { facts, container }
+      return facts === undefined || !standsForReplica(container, containers) ? [] : { facts, container }
     })
     const groups = Map.groupBy(
       found.map(({ facts }) => facts).filter(({ isOneOff }) => !isOneOff),
@@ -160,6 +160,12 @@ export class ContainerHistory {
       series,
     }
   }
+}
+
+/** While `docker rollcall` replaces a container, the predecessor stands for the replica until it is stopping. */
+function standsForReplica({ name, phase }: Container, containers: readonly Container[]): boolean {
+  if (phase !== 'ready') return phase === undefined
+  return !containers.some((other) => other.name === name && other.phase === undefined)
 }
 
 function phaseOf(

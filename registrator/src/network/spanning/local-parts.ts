@@ -1,12 +1,15 @@
 /** This host's parts of the networks that span hosts, and their containers, from Docker's answers. Pure. */
 import { isProjectName, publishedName } from 'registry/projects'
+import { splitPhase } from 'registry/replacements'
 import {
+  type AddressClaim,
   type NetworkEndpoint,
   type NetworkPart,
   nameserversLabel,
   partLabels,
   sliceBits,
 } from 'registry/spanning-networks'
+import { claimOf } from '../../address-claims.ts'
 import { composeServiceOf } from '../../docker/compose-labels.ts'
 import { parseSubnet, type Subnet, subnetText } from '../../subnet.ts'
 import {
@@ -16,6 +19,7 @@ import {
   type InspectedContainer,
   identityOf,
   type ListedNetwork,
+  takesTraffic,
 } from '../containers/local-containers.ts'
 import type { ResolverSettings } from '../names/resolver-settings.ts'
 
@@ -30,6 +34,10 @@ export interface SpanningContainer {
   endpoints: NetworkEndpoint[]
   /** The container's addresses in all its networks. */
   addresses: string[]
+  /** The container's addresses in the networks that span hosts, including the fixed addresses of a stopped container. */
+  assigned: string[]
+  claims: AddressClaim[]
+  takesTraffic: boolean
   /** The names of linked containers, by alias. */
   links: Record<string, string>
   /** Who resolves the names outside the container's networks: nobody if all its networks are internal. */
@@ -44,6 +52,12 @@ export interface SpanningFacts {
   /** The Compose projects with deployed containers. */
   projects: string[]
 }
+
+/** The endpoints as clients see them: a container that takes no traffic has no aliases. */
+export const listedEndpoints = (containers: readonly SpanningContainer[]): NetworkEndpoint[] =>
+  containers.flatMap(({ endpoints, takesTraffic }) =>
+    takesTraffic ? endpoints : endpoints.map((each) => ({ ...each, aliases: [] })),
+  )
 
 export function parseSlice(text = ''): Subnet | undefined {
   const slice = parseSubnet(text)
@@ -75,19 +89,28 @@ export function spanningFacts(
     const requested = Config.Labels?.[nameserversLabel]
     if (project !== '' && requested !== undefined) projects.add(project)
     const attached = attachedNetworks(container, networks)
-    const endpoints = attached.flatMap((each) => {
+    const identity = { ...identityOf(container), name: splitPhase(container.Name).name }
+    const inParts = attached.flatMap((each) => {
       const part = partOf(each.network)
       if (part === undefined) return []
       const address = (State.Running && each.IPAddress) || ''
-      return { ...identityOf(container), network: part.id, address, project, aliases: aliasesOf(container, each) }
+      const assigned = address || each.IPAMConfig?.IPv4Address
+      return {
+        endpoint: { ...identity, network: part.id, address, project, aliases: aliasesOf(container, each) },
+        assigned,
+        claim: claimOf(container, { id: part.id, slice: parseSlice(part.slice) as Subnet }, assigned),
+      }
     })
-    if (endpoints.length === 0) return []
+    if (inParts.length === 0) return []
     const [ownServer = ''] = requested?.split(',') ?? HostConfig.Dns ?? []
     const hasOwnServer = ownServer !== '' && !resolver.servers.includes(ownServer)
     const links = attached.flatMap(({ Links }) => Links ?? []).map((link) => link.toLowerCase().split(':'))
     return [
       {
-        endpoints,
+        endpoints: inParts.map(({ endpoint }) => endpoint),
+        assigned: inParts.flatMap(({ assigned }) => assigned || []),
+        claims: inParts.flatMap(({ claim }) => claim ?? []),
+        takesTraffic: takesTraffic(container),
         addresses: State.Running ? attached.flatMap(({ IPAddress }) => IPAddress || []) : [],
         links: Object.fromEntries(links.map(([name, alias]) => [alias ?? name, name])),
         resolver: hasOwnServer ? 'own' : attached.every(({ network }) => network.Internal) ? 'none' : 'host',

@@ -8,7 +8,7 @@ import type { Millis } from 'registry/model'
 import { namesInNetwork } from 'registry/projects'
 import type { NetworkEndpoint } from 'registry/spanning-networks'
 import { contains } from '../../subnet.ts'
-import type { SpanningContainer } from './local-parts.ts'
+import { listedEndpoints, type SpanningContainer } from './local-parts.ts'
 import { endpointsIn, type RemotePart, type SpanningNetwork, type SpanningPlan } from './spanning-plan.ts'
 
 /** `host` is '' for this host. */
@@ -43,7 +43,7 @@ export class SpanningNames {
     const { networks = [], containers = [] } = plan ?? {}
     this.#networks = new Map(networks.map((each) => [each.id, each]))
     this.#clients = new Map(containers.flatMap((each) => each.addresses.map((address) => [address, each])))
-    const local = { host: '', endpoints: containers.flatMap(({ endpoints }) => endpoints) }
+    const local = { host: '', endpoints: listedEndpoints(containers) }
     const named = [local, ...networks.flatMap(({ remotes }) => remotes)].flatMap(({ host, endpoints }) =>
       endpoints.flatMap((each) => {
         const endpoint = { ...each, host, networkName: this.#networks.get(each.network)?.name ?? '' }

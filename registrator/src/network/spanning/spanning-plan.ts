@@ -1,5 +1,7 @@
 /** Joins this host's parts of networks with the parts that other hosts announce. Pure. */
 import {
+  type AddressClaim,
+  claimKey,
   type HostNetworks,
   type NetworkEndpoint,
   type NetworkPart,
@@ -11,6 +13,7 @@ import {
 import { addressIn, contains, type Subnet, subnetText, widened } from '../../subnet.ts'
 import type { HostEntry } from '../host-entries.ts'
 import { bridge, type Route, tunnel } from '../kernel-state.ts'
+import { claimsIn, type Forward, forwardsOf } from './forwards.ts'
 import { type LocalPart, parseSlice, type SpanningContainer, type SpanningFacts } from './local-parts.ts'
 
 /** Another host's part of a network. */
@@ -20,6 +23,7 @@ export interface RemotePart {
   hostAddress: string
   slice: Subnet
   endpoints: NetworkEndpoint[]
+  claims: AddressClaim[]
 }
 
 export interface SpanningNetwork extends Omit<LocalPart, 'slice'> {
@@ -28,12 +32,17 @@ export interface SpanningNetwork extends Omit<LocalPart, 'slice'> {
   remotes: RemotePart[]
   /** The local addresses that containers have given up. */
   vacated: string[]
+  /** The addresses of the running containers of all hosts. */
+  running: string[]
+  /** The claims of all hosts. */
+  claims: AddressClaim[]
+  forwards: Forward[]
 }
 
 export interface SpanningPlan {
   networks: SpanningNetwork[]
   containers: readonly SpanningContainer[]
-  announced: Pick<HostNetworks, 'ranges' | 'projects' | 'parts' | 'routed'>
+  announced: Omit<HostNetworks, 'mtu' | 'nameservers'>
 }
 
 /** A host with many routes announces only the first. */
@@ -57,12 +66,14 @@ export function planSpanning(
   others: readonly HostEntry[],
   routes: readonly Route[],
   previous: SpanningPlan | undefined,
+  formerForwards: readonly Forward[],
 ): SpanningPlan {
   const parts = all.filter((part) => isBridgeReady(part, routes))
-  const peers = others.map(({ host, subnet, meta }) => ({
-    ...{ host, hostAddress: addressIn(subnet, 1) },
-    ...{ parts: readNetworks(meta)?.parts ?? [], endpoints: readEndpoints(meta) },
-  }))
+  const peers = others.map(({ host, subnet, meta }) => {
+    const { parts = [], claims = [] } = readNetworks(meta) ?? {}
+    return { host, hostAddress: addressIn(subnet, 1), parts, claims, endpoints: readEndpoints(meta) }
+  })
+  const ownClaims = containers.flatMap(({ claims }) => claims)
   const used = new Set(containers.flatMap(({ addresses }) => addresses))
   const formerlyUsed = new Set([
     ...(previous?.containers.flatMap(({ addresses }) => addresses) ?? []),
@@ -72,14 +83,25 @@ export function planSpanning(
     const slice = parseSlice(part.slice) as Subnet
     const subnet = widened(slice, subnetBits)
     const taken = new Set([slice.first])
-    const remotes = peers.flatMap(({ parts, endpoints, ...peer }) => {
+    const remotes = peers.flatMap(({ parts, endpoints, claims, ...peer }) => {
       const slice = parseSlice(parts.find(({ id }) => id === part.id)?.slice)
       if (slice === undefined || taken.has(slice.first) || !contains(subnet, subnetText(slice))) return []
       taken.add(slice.first)
-      return { ...peer, slice, endpoints: endpointsIn(part.id, slice, endpoints) }
+      return {
+        ...peer,
+        slice,
+        endpoints: endpointsIn(part.id, slice, endpoints),
+        claims: claimsIn(part.id, slice, claims),
+      }
     })
     const vacated = [...formerlyUsed].filter((address) => !used.has(address) && contains(slice, address)).sort()
-    return { ...part, subnet, slice, remotes, vacated }
+    const running = [...containers, ...remotes]
+      .flatMap(({ endpoints }) => endpoints)
+      .flatMap(({ network, address }) => (network === part.id && address) || [])
+    const claims = [...claimsIn(part.id, slice, ownClaims), ...remotes.flatMap((each) => each.claims)]
+    const assigned = containers.flatMap((each) => each.assigned)
+    const forwards = forwardsOf({ slice, claims, running, assigned, former: formerForwards })
+    return { ...part, subnet, slice, remotes, vacated, running, claims, forwards }
   })
   const routed = networks.flatMap(({ id, remotes }) =>
     remotes.map(({ slice }) => routeKey({ id, slice: subnetText(slice) })),
@@ -89,7 +111,8 @@ export function planSpanning(
     !/^(br-[0-9a-f]{12}|docker0)$/.test(device) &&
     subnet.bits < 32
   const ranges = [...new Set(routes.filter(isForeign).map(({ subnet }) => subnetText(subnet)))].slice(0, rangesMax)
-  return { networks, containers, announced: { ranges, projects, parts, routed } }
+  const forwarded = networks.flatMap(({ claims }) => claims.map(claimKey))
+  return { networks, containers, announced: { ranges, projects, parts, routed, claims: ownClaims, forwarded } }
 }
 
 /** A host speaks only for the addresses of its own slice. */

@@ -1,8 +1,7 @@
 /** The addresses within a host's slice: the gateway, the fixed addresses, and a small range from which Docker chooses. Pure. */
 import { crc32 } from 'node:zlib'
+import { fixedRange as fixed } from '../../address-claims.ts'
 import { addressIn, contains, type Subnet, subnetText } from '../../subnet.ts'
-
-const fixed = { first: 2, count: 94 }
 
 export const gatewayOf = (slice: Subnet): string => addressIn(slice, 1)
 
@@ -11,16 +10,17 @@ export const dynamicRangeOf = ({ first }: Subnet): string =>
   subnetText({ first: first + fixed.first + fixed.count, bits: 27 })
 
 /**
- * The predecessor's address if it is in this slice, or else the first free address after a hash of the name, so that a container
+ * The first of the preferred addresses that is in this slice, or else the first free address after a hash of the name, so that a container
  * usually gets the same address after `down` and `up`. Undefined if all fixed addresses are taken.
  */
 export function fixedAddress(
   slice: Subnet,
   name: string,
-  former: string | undefined,
+  preferred: readonly string[],
   taken: ReadonlySet<string>,
 ): string | undefined {
-  if (former !== undefined && contains(slice, former)) return former
+  const former = preferred.find((address) => contains(slice, address))
+  if (former !== undefined) return former
   const start = crc32(name)
   return Array.from({ length: fixed.count }, (_, at) =>
     addressIn(slice, fixed.first + ((start + at) % fixed.count)),

@@ -3,6 +3,8 @@ import { type Client, nextIndex, textOf } from 'registry/client'
 import { type Millis, privateNetworkService } from 'registry/model'
 import { readProjects } from 'registry/projects'
 import {
+  type AddressClaim,
+  claimKey,
   type HostNetworks,
   type NetworkEndpoint,
   readEndpoints,
@@ -72,20 +74,44 @@ export class NetworkRegistry {
   }
 
   /** Waits until `host` and each other host of these networks have routes to each other. @throws PluginError after a timeout */
-  async untilRouted(host: string, networks: readonly Network[]): Promise<void> {
+  untilRouted(host: string, networks: readonly Network[]): Promise<void> {
+    return this.#untilApplied(networks, 'is not ready', (network, announcements) =>
+      hostsWithoutRoutes(host, network, announcements),
+    )
+  }
+
+  /** Waits until each reachable host of these networks has applied its network's claim. @throws PluginError after a timeout */
+  untilForwarded(name: string, claims: ReadonlyMap<Network, AddressClaim>): Promise<void> {
+    return this.#untilApplied(
+      [...claims.keys()],
+      `does not forward the addresses of ${name}`,
+      (network, announcements) => {
+        const key = claimKey(claims.get(network) as AddressClaim)
+        return network.parts
+          .map(({ host }) => host.name)
+          .filter((host) => announcements.get(host)?.networks?.forwarded.includes(key) === false)
+      },
+    )
+  }
+
+  async #untilApplied(
+    networks: readonly Network[],
+    problem: string,
+    lateHosts: (network: Network, announcements: Announcements) => string[],
+  ): Promise<void> {
     const deadline = performance.now() + routeTimeout
     for (let index = 0; ; ) {
       const wait = Math.ceil(deadline - performance.now())
       const result = await this.#readAnnouncements(index === 0 ? {} : { index, wait: Math.max(wait, 1) })
       const [pending] = networks.flatMap((network) => {
-        const late = hostsWithoutRoutes(host, network, result.value)
+        const late = lateHosts(network, result.value)
         return late.length === 0 ? [] : { name: network.name, late }
       })
       if (pending === undefined) return
       if (wait <= 0)
         throw new PluginError(
           504,
-          `the network ${pending.name} is not ready on ${pending.late.join(' and ')} after ${routeTimeout / 1000} s. Run "registry network" to see the state of the private network`,
+          `the network ${pending.name} ${problem} on ${pending.late.join(' and ')} after ${routeTimeout / 1000} s. Run "registry network" to see the state of the private network`,
         )
       index = nextIndex(index, result.index)
     }

@@ -50,7 +50,16 @@ function bench() {
   const state = { table: '[]', index: 1, hasQuorum: true, change: Promise.withResolvers<void>() }
   const entryOf = ({ name, parts, canSpan, hasRoutes }: FakeHost) => {
     const routed = hasRoutes ? all.flatMap((each) => each.parts.map(routeKey)) : []
-    const meta = networksMeta({ mtu: 1400, nameservers: ['172.17.0.1'], ranges: [], projects: [], parts, routed })
+    const meta = networksMeta({
+      mtu: 1400,
+      nameservers: ['172.17.0.1'],
+      ranges: [],
+      projects: [],
+      parts,
+      routed,
+      claims: [],
+      forwarded: [],
+    })
     return { Node: name, ServiceAddress: '10.0.0.1', ServiceMeta: canSpan ? meta : {} }
   }
   const registry = {

@@ -1,6 +1,8 @@
 /** Docker networks as one cluster-wide resource. A network that spans hosts has the same subnet and, for clients, the same ID on each host. */
 
+import { splitPhase } from 'registry/replacements'
 import { clientAlias, nameserversLabel, replicaSuffix } from 'registry/spanning-networks'
+import { claimOf, inheritanceIn } from '../../address-claims.ts'
 import { networkName as privateNetworkName } from '../../docker/private-address.ts'
 import { contains, subnetText } from '../../subnet.ts'
 import type { Cluster } from '../engines/cluster.ts'
@@ -19,6 +21,7 @@ import { projectLabel } from '../engines/labels.ts'
 import { messageOf, PluginError, Refusal } from '../errors.ts'
 import { fixedAddress, gatewayOf } from './addresses.ts'
 import { ClusterNetworks, containersIn, findNetwork } from './cluster-networks.ts'
+import { successorLabels, withoutSuccessorLabels } from './inheritance.ts'
 import { NetworkRegistry } from './network-registry.ts'
 import { clientDetails, type Network, type Part, predefinedNames } from './parts.ts'
 
@@ -47,7 +50,8 @@ const replicaLabel = 'rollcall.replica'
 const reservationTime = 60_000
 
 type Endpoint = EndpointSettings & { GwPriority?: number; DNSNames?: string[] | null }
-type Identity = Pick<NewContainer, 'name' | 'predecessor'> & { labels: Labels }
+type Identity = Pick<NewContainer, 'name'> & { labels: Labels; overlapsPredecessor: boolean }
+type Inspected = ContainerDetails & { State: { Running: boolean; Status: string } }
 
 export class Networks {
   readonly #cluster: Cluster
@@ -110,11 +114,13 @@ export class Networks {
   }
 
   /** Extends the container's networks to its host, and sets their names, the addresses and the name servers in `request`. */
-  async prepareContainer(host: Host, { name, request, predecessor, hasReplicas }: NewContainer): Promise<void> {
+  async prepareContainer(host: Host, container: NewContainer): Promise<void> {
+    const { name, request, predecessor, hasReplicas, overlapsPredecessor = false } = container
     const { HostConfig } = request
     const ownServers = HostConfig.Dns ?? []
-    const labels = {
-      ...request.Labels,
+    const labels: Labels = {
+      ...withoutSuccessorLabels(request.Labels),
+      ...successorLabels(host, [], predecessor, overlapsPredecessor),
       [nameserversLabel]: `${ownServers}`,
       ...(hasReplicas && { [replicaLabel]: 'true' }),
     }
@@ -126,17 +132,19 @@ export class Networks {
     const references = [...new Set([mode, ...Object.keys(requested)])].filter(isNetwork)
     if (references.length === 0) return
     const [networks, announcements] = await Promise.all([this.#networks.all(), this.#registry.announcements()])
+    Object.assign(labels, successorLabels(host, networks, predecessor, overlapsPredecessor))
     const endpoints: Record<string, Endpoint | null> = Object.fromEntries(
       Object.entries(requested).filter(([key]) => !isNetwork(key)),
     )
     const parts: Part[] = []
     for (const reference of references) {
-      const part = await this.#partOn(host, findNetwork(networks, reference), labels)
+      const network = findNetwork(networks, reference)
+      const part = await this.#partOn(host, network, labels)
       const { Name } = part.details
       if (reference === mode) HostConfig.NetworkMode = Name
-      endpoints[Name] = await this.#endpoint(part, requested[reference] ?? endpoints[Name], {
+      endpoints[Name] = await this.#endpoint(network, part, requested[reference] ?? endpoints[Name], {
         name,
-        predecessor,
+        overlapsPredecessor,
         labels,
       })
       parts.push(part)
@@ -178,17 +186,13 @@ export class Networks {
     const send = (body: unknown) =>
       host.engine.call<void>('POST', `/networks/${encodeURIComponent(network.name)}/${action}`, body)
     if (action === 'disconnect') return send(body)
-    const path = `/containers/${encodeURIComponent(body.Container)}/json`
-    const { Name, Config, State } = await host.engine.call<ContainerDetails & { State: { Running: boolean } }>(
-      'GET',
-      path,
-    )
+    const { Name, Config, State } = await inspect(host, body.Container)
     const labels = Config.Labels ?? {}
     const part = await this.#partOn(host, network, labels)
     // Compose prefixes the name of a replacement until it has removed the predecessor.
-    const name = Name.replace(/^\/([0-9a-f]{12}_)?/, '')
-    const predecessor = (await containersIn(host, network.name)).find(({ Names }) => Names.includes(`/${name}`))
-    const EndpointConfig = await this.#endpoint(part, body.EndpointConfig, { name, predecessor, labels })
+    const { name, phase } = splitPhase(Name.replace(/^\/[0-9a-f]{12}_/, ''))
+    const identity = { name, labels, overlapsPredecessor: phase !== undefined }
+    const EndpointConfig = await this.#endpoint(network, part, body.EndpointConfig, identity)
     if (State.Running) await this.#untilRouted(host, [network.name])
     await send({ ...body, EndpointConfig })
   }
@@ -199,7 +203,15 @@ export class Networks {
   }
 
   /** Resolves when each reachable host sends new connections where the current phase of this container demands. */
-  async untilForwarded(_host: Host, _id: string): Promise<void> {}
+  async untilForwarded(host: Host, id: string): Promise<void> {
+    const [container, networks] = await Promise.all([inspect(host, id), this.#networks.all()])
+    const claims = networks.flatMap((network) => {
+      const slice = network.parts.find((part) => part.host === host)?.slice
+      const claim = slice && claimOf(container, { id: network.id, slice }, addressOf(container, network.name))
+      return claim ? [[network, claim] as const] : []
+    })
+    if (claims.length > 0) await this.#registry.untilForwarded(splitPhase(container.Name).name, new Map(claims))
+  }
 
   /** Changes containers into what the client asked for: cluster-wide network IDs, and the client's aliases and name servers. */
   async present(containers: readonly (ContainerSummary | ContainerDetails)[]): Promise<void> {
@@ -253,35 +265,71 @@ export class Networks {
   }
 
   async #endpoint(
+    network: Network,
     part: Part,
     requested: Endpoint | null | undefined,
-    { name, predecessor, labels }: Identity,
+    { name, labels, overlapsPredecessor }: Identity,
   ): Promise<Endpoint> {
     const { host, details, slice } = part
     const { NetworkID: _, ...endpoint } = requested ?? {}
+    // The container has another name while it replaces its predecessor.
+    if (overlapsPredecessor) endpoint.Aliases = [...new Set([...(endpoint.Aliases ?? []), name])]
     if (slice === undefined) return endpoint
     if (replicaLabel in labels)
-      endpoint.Aliases &&= endpoint.Aliases.map((alias) => (alias === name ? alias : alias + replicaSuffix))
+      endpoint.Aliases &&= endpoint.Aliases.map((alias) =>
+        alias === name ? alias : clientAlias(alias) + replicaSuffix,
+      )
     const wanted = endpoint.IPAMConfig?.IPv4Address
     if (wanted && !contains(slice, wanted))
       throw new Refusal(
         `the address ${wanted} is outside ${subnetText(slice)}, the range of the network ${details.Name} on ${host.name}. Remove the address, or give the network its own subnet`,
       )
     if (wanted || name === '' || labels['com.docker.compose.oneoff'] === 'True') return endpoint
-    const addressOf = (container: ContainerSummary | undefined) => {
-      const { IPAMConfig, IPAddress } = container?.NetworkSettings?.Networks?.[details.Name] ?? {}
-      return IPAMConfig?.IPv4Address || IPAddress || ''
-    }
-    const taken = new Set((await containersIn(host, details.Name)).map(addressOf))
+    const [local, claimed] = await Promise.all([
+      containersIn(host, details.Name),
+      this.#claimedElsewhere(network, host),
+    ])
+    const used = local.map((each) => addressOf(each, details.Name))
+    const taken = new Set([
+      ...used,
+      ...claimed,
+      ...local.flatMap(({ Labels }) => inheritanceIn(Labels, slice).inherited),
+    ])
     const at = performance.now()
     for (const [address, reservation] of this.#reservations) {
       if (at - reservation.at > reservationTime) this.#reservations.delete(address)
       else if (reservation.name !== name) taken.add(address)
     }
-    const former = predecessor?.NetworkSettings?.Networks?.[details.Name]?.IPAMConfig?.IPv4Address
-    const IPv4Address = fixedAddress(slice, name, former, taken)
+    const { predecessor, inherited } = inheritanceIn(labels, slice)
+    // Reusing an inherited address limits a replica to two addresses on each host.
+    const preferred = inherited.filter((each) => (each === predecessor ? !overlapsPredecessor : !used.includes(each)))
+    const IPv4Address = fixedAddress(slice, name, preferred, new Set([...taken, ...inherited]))
     if (IPv4Address === undefined) return endpoint
     this.#reservations.set(IPv4Address, { name, at })
     return { ...endpoint, IPAMConfig: { ...endpoint.IPAMConfig, IPv4Address } }
   }
+
+  /** The addresses that the containers of other hosts have inherited. For a host that is down, the registry has its last claims. */
+  async #claimedElsewhere({ name, id, parts }: Network, own: Host): Promise<string[]> {
+    const listed = parts.map(async ({ host, slice }) =>
+      slice && host !== own
+        ? (await containersIn(host, name)).flatMap(({ Labels }) => inheritanceIn(Labels, slice).inherited)
+        : [],
+    )
+    const [announcements, ...lists] = await Promise.all([this.#registry.announcements(), ...listed])
+    const announced = [...announcements]
+      .flatMap(([host, { networks }]) =>
+        parts.some((part) => part.host.name === host) ? [] : (networks?.claims ?? []),
+      )
+      .flatMap(({ network, addresses }) => (id.startsWith(network) ? addresses : []))
+    return [...announced, ...lists.flat()]
+  }
+}
+
+const inspect = ({ engine }: Host, id: string): Promise<Inspected> =>
+  engine.call('GET', `/containers/${encodeURIComponent(id)}/json`)
+
+function addressOf({ NetworkSettings }: Pick<ContainerSummary, 'NetworkSettings'>, network: string): string {
+  const { IPAMConfig, IPAddress } = NetworkSettings?.Networks?.[network] ?? {}
+  return IPAMConfig?.IPv4Address || IPAddress || ''
 }

@@ -59,13 +59,13 @@ describe('the fixed address of a container', () => {
   const slice = rangeOf('10.216.0.128/25')
 
   it("is the predecessor's address only if that is in the host's slice", () => {
-    assert.equal(fixedAddress(slice, 'web', '10.216.0.131', new Set(['10.216.0.131'])), '10.216.0.131')
-    assert.equal(fixedAddress(slice, 'web', '10.216.0.3', new Set()), fixedAddress(slice, 'web', undefined, new Set()))
+    assert.equal(fixedAddress(slice, 'web', ['10.216.0.131'], new Set(['10.216.0.131'])), '10.216.0.131')
+    assert.equal(fixedAddress(slice, 'web', ['10.216.0.3'], new Set()), fixedAddress(slice, 'web', [], new Set()))
   })
 
   it('is never taken, the gateway or in the range of Docker', () => {
     const taken = new Set<string>()
-    const next = () => fixedAddress(slice, 'web', undefined, taken)
+    const next = () => fixedAddress(slice, 'web', [], taken)
     for (let address = next(); address !== undefined; address = next()) taken.add(address)
     const bytes = [...taken].map((address) => Number(address.split('.')[3]))
     assert.deepEqual([taken.size, Math.min(...bytes), Math.max(...bytes)], [94, 130, 223])
