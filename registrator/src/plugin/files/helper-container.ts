@@ -17,6 +17,10 @@ export interface HelperContainer {
   Binds?: string[]
   /** Docker rejects a missing source with status 400. */
   Mounts?: MountRequest[]
+  /** `container:ID`. Without it, the container has no network. */
+  NetworkMode?: string
+  /** Replaces `registrator files`. The program must also begin by printing a line of JSON. */
+  program?: string[]
 }
 
 const image = 'rollcall/registrator'
@@ -24,11 +28,11 @@ const image = 'rollcall/registrator'
 const startTimeout = 5000
 
 /** @throws PluginError 404 if the host lacks the image, 400 if it lacks the source of one of `Mounts` */
-export async function createHelper(host: Host, { name, ...mounts }: HelperContainer): Promise<string> {
+export async function createHelper(host: Host, { name, program, ...settings }: HelperContainer): Promise<string> {
   const request = {
     Image: image,
     // Older versions reject the flag and exit.
-    Cmd: ['files', `-protocol=${protocolVersion}`],
+    ...(program ? { Entrypoint: program } : { Cmd: ['files', `-protocol=${protocolVersion}`] }),
     User: '0:0',
     Env: ['SERVICE_IGNORE=1'],
     // An image that Compose has built passes the labels of its project on to its containers.
@@ -37,11 +41,11 @@ export async function createHelper(host: Host, { name, ...mounts }: HelperContai
     AttachStdin: true,
     OpenStdin: true,
     StdinOnce: true,
-    NetworkDisabled: true,
+    NetworkDisabled: settings.NetworkMode === undefined,
     HostConfig: {
-      ...mounts,
-      AutoRemove: true,
       NetworkMode: 'none',
+      ...settings,
+      AutoRemove: true,
       UsernsMode: 'host',
       ReadonlyRootfs: true,
       CapDrop: ['ALL'],
@@ -101,7 +105,7 @@ export async function runHelper<T>(host: Host, id: string, converse: (channel: C
     const message = await stderr
     if (message === '') throw new HostUnreachable(name, error)
     if (version === undefined && message.startsWith('registrator:')) throw tooOld(host)
-    throw new PluginError(500, `${name}: cannot access the project's files: ${message}`)
+    throw new PluginError(500, `${name}: the helper container failed: ${message}`)
   } finally {
     socket.destroy()
   }
