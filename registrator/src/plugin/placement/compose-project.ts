@@ -32,7 +32,10 @@ export interface ComposeService {
   volumes_from?: string[]
   configs?: { source: string }[]
   secrets?: { source: string }[]
-  networks?: Record<string, { ipv4_address?: string } | null>
+  networks?: Record<string, { ipv4_address?: string; ipv6_address?: string; mac_address?: string } | null>
+  mac_address?: string
+  post_start?: unknown[]
+  pre_stop?: unknown[]
   network_mode?: string
   pid?: string
   ipc?: string

@@ -10,6 +10,7 @@ import type { ServicePlacement } from '../placement/placement.ts'
 import type { DataItem, ProjectMount } from '../placement/project-data.ts'
 import { unsupportedKeys } from '../placement/unsupported.ts'
 import { SerialQueues } from '../serial-queues.ts'
+import { recoverReplacements } from '../updates/recovery.ts'
 import { History } from './history.ts'
 import { dataPathsOf, namedVolumesOf, union } from './observed-record.ts'
 import { lockProject, type ProjectLock } from './project-lock.ts'
@@ -53,7 +54,9 @@ export class Deployment {
     const lock = name === '' ? undefined : await lockProject(resources, name)
     try {
       const saved = lock ? await resources.records.project(name) : emptyProjectRecord()
-      const deployment = new Deployment(resources, lock, await observeProject(resources, name, saved), saved)
+      const state = await observeProject(resources, name, saved)
+      if (lock && (await recoverReplacements(resources, state))) await refreshProject(resources, state)
+      const deployment = new Deployment(resources, lock, state, saved)
       await Promise.all([deployment.save(), deployment.#adoptVolumes()])
       return deployment
     } catch (error) {

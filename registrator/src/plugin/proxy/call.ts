@@ -7,12 +7,15 @@ import { PluginError } from '../errors.ts'
 import type { Deployments } from '../projects/deployments.ts'
 import type { Resources } from '../projects/resources.ts'
 import type { SerialQueues } from '../serial-queues.ts'
+import type { Rollout } from '../updates/rollout.ts'
 import type { ContainerDirectory } from './container-directory.ts'
 
 export interface ProxyContext extends Resources {
   deployments: Deployments
   containers: ContainerDirectory
   queues: SerialQueues
+  /** Set while `docker rollcall compose up` runs Compose in detached mode. */
+  rollout?: Rollout | undefined
 }
 
 /** The first route whose pattern matches "METHOD /path", without the API version, handles the call. */

@@ -30,7 +30,7 @@ export class ContainerDirectory {
     this.#owners.set(id, { host, labels })
   }
 
-  async list(query: string): Promise<object[]> {
+  async list(query: string): Promise<ContainerSummary[]> {
     const found = await this.#resources.inventory.containers(await this.#withNetworkNames(query))
     for (const { host, value } of found) this.remember(value.Id, host, value.Labels)
     await this.#resources.networks.present(found.map(({ value }) => value))

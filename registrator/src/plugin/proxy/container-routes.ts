@@ -1,5 +1,6 @@
 /** The routes of containers and exec instances. */
 import { text } from 'node:stream/consumers'
+import { splitPhase } from 'registry/replacements'
 import type { ContainerDetails } from '../engines/docker-shapes.ts'
 import { composeIdentity, mountsInLabels, pathsLabel } from '../engines/labels.ts'
 import type { Deployment } from '../projects/deployment.ts'
@@ -8,7 +9,13 @@ import { createContainer } from './container-creation.ts'
 import { type Owner, unknownDetails } from './container-directory.ts'
 
 export const containerRoutes: Route[] = [
-  [/^GET \/containers\/json$/, async ({ containers }, call) => call.send(200, await containers.list(call.query))],
+  [
+    /^GET \/containers\/json$/,
+    async ({ containers, rollout }, call) => {
+      const list = await containers.list(call.query)
+      call.send(200, rollout?.present(list) ?? list)
+    },
+  ],
   [
     /^POST \/containers\/create$/,
     async (context, call) => {
@@ -21,17 +28,19 @@ export const containerRoutes: Route[] = [
   [
     /^POST \/containers\/([^/]+)\/rename$/,
     async (context, call, reference = '') => {
-      await context.containers.requireFreeName(call.parameter('name'))
-      await change(context, call, reference, ({ host }) => call.forward(host))
+      await changeUnlessIntercepted(context, call, reference, 'rename', async ({ host }) => {
+        await context.containers.requireFreeName(call.parameter('name'))
+        await call.forward(host)
+      })
     },
   ],
   [
-    /^POST \/containers\/([^/]+)\/(?:stop|kill|pause|unpause|update)$/,
-    (context, call, reference = '') => change(context, call, reference, ({ host }) => call.forward(host)),
+    /^POST \/containers\/([^/]+)\/(stop|kill|pause|unpause|update)$/,
+    (context, call, reference = '', action = '') => changeUnlessIntercepted(context, call, reference, action),
   ],
   [
     /^DELETE \/containers\/([^/]+)$/,
-    (context, call, reference = '') => change(context, call, reference, ({ host }) => call.forward(host)),
+    (context, call, reference = '') => changeUnlessIntercepted(context, call, reference, 'remove'),
   ],
   [
     /^POST \/containers\/([^/]+)\/exec$/,
@@ -58,24 +67,26 @@ export const containerRoutes: Route[] = [
   ],
 ]
 
-async function inspect({ containers, networks }: ProxyContext, call: Call, reference = ''): Promise<void> {
+async function inspect({ containers, networks, rollout }: ProxyContext, call: Call, reference = ''): Promise<void> {
   const { host, recorded } = await containers.find(reference)
   if (recorded !== undefined) return call.send(200, unknownDetails(recorded))
   const reply = await call.open(host)
   if (reply.statusCode !== 200) return call.relay(reply)
   const details: ContainerDetails = JSON.parse(await text(reply))
   await networks.present([details])
+  if (rollout !== undefined) details.Name = `/${splitPhase(details.Name).name}`
   call.send(200, details)
 }
 
 function start(context: ProxyContext, call: Call, reference = ''): Promise<void> {
-  return change(context, call, reference, async ({ host, labels }, deployment) => {
+  return changeUnlessIntercepted(context, call, reference, 'start', async ({ host, labels }, deployment) => {
     const identity = composeIdentity(labels)
     const directory = identity && call.isFromCompose ? context.deployments.localDirectoryOf(identity) : undefined
     const mounts = mountsInLabels(labels)
     const details = await host.engine.call<ContainerDetails>('GET', `/containers/${reference}/json`)
     await deployment?.requireDataOf(({ Id }) => Id === details.Id)
     if (directory !== undefined && mounts.length > 0) await deployment?.copyFiles(host, directory, mounts)
+    if (await context.rollout?.start({ host, id: details.Id })) return call.send(204)
     await context.networks.untilRouted(host, details)
     const reply = await call.open(host)
     // From now on, the container's data paths must exist on this host.
@@ -84,8 +95,22 @@ function start(context: ProxyContext, call: Call, reference = ''): Promise<void>
   })
 }
 
+/** Like `change`, for the requests that a rolling update postpones. Compose names containers by their full ID. */
+export function changeUnlessIntercepted(
+  context: ProxyContext,
+  call: Call,
+  id: string,
+  action: string,
+  work: (owner: Owner, deployment?: Deployment) => Promise<void> = ({ host }) => call.forward(host),
+): Promise<void> {
+  return change(context, call, id, async (owner, deployment) => {
+    if (await context.rollout?.intercepts({ host: owner.host, id }, action, call.query)) return call.send(204)
+    return work(owner, deployment)
+  })
+}
+
 /** Changes a container, under the lock of its project if it has a project. */
-export async function change(
+async function change(
   { containers, deployments, hosts }: ProxyContext,
   call: Call,
   reference: string,

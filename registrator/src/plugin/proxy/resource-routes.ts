@@ -8,7 +8,7 @@ import { parseImageName } from '../images/image-name.ts'
 import type { ComposeService } from '../placement/compose-project.ts'
 import type { Deployment } from '../projects/deployment.ts'
 import type { Call, ProxyContext, Route } from './call.ts'
-import { change } from './container-routes.ts'
+import { changeUnlessIntercepted } from './container-routes.ts'
 
 export const resourceRoutes: Route[] = [
   [/^GET \/networks\/?$/, async ({ networks }, call) => call.send(200, await networks.list(call.query))],
@@ -20,9 +20,9 @@ export const resourceRoutes: Route[] = [
   [/^DELETE \/networks\/([^/]+)$/, removeNetwork],
   [
     /^POST \/networks\/([^/]+)\/(connect|disconnect)$/,
-    async (context, call, reference = '', action) => {
+    async (context, call, reference = '', action = '') => {
       const body = await call.body<{ Container: string; EndpointConfig?: EndpointSettings | null }>()
-      await change(context, call, body.Container, ({ host }) =>
+      await changeUnlessIntercepted(context, call, body.Container, action, ({ host }) =>
         context.queues.run(host, () =>
           context.networks.changeConnection(host, reference, action as 'connect' | 'disconnect', body),
         ),

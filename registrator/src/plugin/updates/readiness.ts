@@ -1,10 +1,33 @@
 /** Decides when a container that has just started is ready for traffic. */
+import { setTimeout as pause } from 'node:timers/promises'
+import type { Millis } from 'registry/model'
+import { PluginError } from '../errors.ts'
 import type { Resources } from '../projects/resources.ts'
-import type { ContainerOnHost } from './replacement.ts'
+import { faultOf, faultReport, inspect, instancesOf } from './container-state.ts'
+import { type ContainerOnHost, portsOf, watchSockets } from './sockets.ts'
 
-/** The TCP ports on which a running container accepts connections from other containers. */
-export async function listeningPorts(_container: ContainerOnHost): Promise<number[]> {
-  return []
+export interface ReadinessOptions {
+  /** How long the container must stay ready. */
+  monitor?: Millis | undefined
+  /** Does not apply to Docker's health check, which has its own limits. */
+  timeout?: Millis | undefined
+  /** Whether the predecessor had services in the catalog, so that the checks of this container will appear there. */
+  isRegistered?: boolean
+  signal?: AbortSignal | undefined
+}
+
+export const pollInterval: Millis = 200
+const defaultTimeout: Millis = 120_000
+/** The less is known about a container, the longer it must keep running. */
+const defaultMonitor = { healthCheck: 0, port: 2000, nothing: 5000 }
+/** A new version may have no service at all. */
+export const registrationTimeout: Millis = 10_000
+
+/** The TCP ports on which a running container accepts connections from other containers. Empty in the host's network. */
+export async function listeningPorts(container: ContainerOnHost): Promise<number[]> {
+  const { HostConfig, State } = await inspect(container)
+  if (HostConfig.NetworkMode === 'host' || State.Status !== 'running') return []
+  return watchSockets(container, async (read) => portsOf(await read()))
 }
 
 /**
@@ -13,7 +36,65 @@ export async function listeningPorts(_container: ContainerOnHost): Promise<numbe
  * @throws PluginError with the container's last log lines
  */
 export async function untilReady(
-  _resources: Resources,
-  _container: ContainerOnHost,
-  _formerPorts: readonly number[],
-): Promise<void> {}
+  resources: Resources,
+  container: ContainerOnHost,
+  formerPorts: readonly number[],
+  { monitor, timeout = defaultTimeout, isRegistered = false, signal }: ReadinessOptions = {},
+): Promise<void> {
+  /** Polls until `obstacle` returns undefined. */
+  const until = async (obstacle: (waited: Millis) => Promise<string | undefined>, limit = Infinity): Promise<void> => {
+    for (const start = Date.now(); ; await pause(pollInterval)) {
+      if (signal?.aborted) throw new PluginError(499, 'the update was cancelled')
+      await requireRunning(container)
+      const reason = await obstacle(Date.now() - start)
+      if (reason === undefined) return
+      if (Date.now() - start > limit)
+        throw new PluginError(504, await faultReport(container, `${reason} after ${limit / 1000} s`))
+    }
+  }
+  const { State, Config } = await inspect(container)
+  const evidence = State.Health ? 'healthCheck' : formerPorts.length > 0 ? 'port' : 'nothing'
+  if (evidence === 'healthCheck')
+    await until(async () => ((await inspect(container)).State.Health?.Status === 'healthy' ? undefined : 'is starting'))
+  if (evidence === 'port') {
+    const declared = formerPorts.filter((port) => `${port}/tcp` in (Config.ExposedPorts ?? {}))
+    await watchSockets(container, (read) =>
+      until(async () => portObstacle(portsOf(await read()), formerPorts, declared), timeout),
+    ).catch(async (error) => {
+      // The helper cannot join a container that has exited.
+      await requireRunning(container)
+      throw error
+    })
+  }
+  await until(async (waited) => {
+    const instances = await instancesOf(resources, container)
+    if (isRegistered && instances.length === 0 && waited < Math.min(registrationTimeout, timeout))
+      return 'is not registered'
+    const check = instances.find(({ failedCheck }) => failedCheck)?.failedCheck
+    return check && `fails the check ${JSON.stringify(check.Name)} with ${JSON.stringify(check.Output.slice(0, 200))}`
+  }, timeout)
+  await until(async (waited) => (waited < (monitor ?? defaultMonitor[evidence]) ? 'is being monitored' : undefined))
+}
+
+/** The first port of the Linux range from which programs get a random port. */
+const randomPorts = 32_768
+
+/**
+ * A program may open its metrics port long before its main port, so wait for the predecessor's declared ports, or else for all of them.
+ * @param declared the former ports that the new container exposes or publishes
+ */
+export function portObstacle(
+  listening: readonly number[],
+  former: readonly number[],
+  declared: readonly number[],
+): string | undefined {
+  const wanted = declared.length > 0 ? declared : former.filter((port) => port < randomPorts)
+  const missing = wanted.find((port) => !listening.includes(port))
+  return missing === undefined ? undefined : `does not listen on port ${missing}`
+}
+
+/** @throws PluginError with the container's last log lines if it has exited or is unhealthy */
+export async function requireRunning(container: ContainerOnHost): Promise<void> {
+  const fault = faultOf(await inspect(container))
+  if (fault !== undefined) throw new PluginError(500, await faultReport(container, fault))
+}

@@ -1,0 +1,92 @@
+/**
+ * Watches the TCP sockets of a container, whose image may have no tools at all. A helper container joins the container's network
+ * namespace. Node cannot use netlink, so Perl, which every Debian image has, asks the kernel.
+ */
+import { randomBytes } from 'node:crypto'
+import type { Millis } from 'registry/model'
+import type { Host } from '../engines/hosts.ts'
+import { createHelper, runHelper, tooOld } from '../files/helper-container.ts'
+
+export interface ContainerOnHost {
+  host: Host
+  id: string
+}
+
+export interface TcpSocket {
+  isListening: boolean
+  /** The local port. */
+  port: number
+  /** Bytes that the peer has not acknowledged. */
+  unsent: number
+  sinceSent: Millis
+  sinceReceived: Millis
+}
+
+/**
+ * Answers each line with the listening and established sockets, except those on loopback: SOCK_DIAG_BY_FAMILY with INET_DIAG_INFO,
+ * which is the kernel's `tcp_info`. A kernel without IPv6 answers the second request with an error.
+ */
+export const socketProgram = String.raw`
+$| = 1;
+socket(my $netlink, 16, 3, 4) or die "netlink: $!\n";
+print "1\n";
+while (<STDIN>) {
+  my @sockets;
+  FAMILY: for my $family (2, 10) {
+    send($netlink, pack('LSSx8 CCCx L x48', 72, 20, 0x301, $family, 6, 2, 1 << 1 | 1 << 10), 0);
+    while (defined recv($netlink, my $reply, 65536, 0)) {
+      while (my ($length, $type) = unpack('LS', $reply)) {
+        my $message = substr($reply, 0, ($length + 3) & ~3, '');
+        die "the kernel lacks the module tcp_diag\n" if $type != 20 && $family == 2 && unpack('x16 l', $message);
+        next FAMILY if $type != 20;
+        my ($state, $port, $address, $unsent, $rest) = unpack('x17 C x2 n x2 a16 x36 L x8 a*', $message);
+        next if $family == 2 ? $address =~ /^\x7f/ : $address =~ /^\0{10}(\xff\xff\x7f|\0{5}\x01)/;
+        substr($rest, 0, (unpack('S', $rest) + 3) & ~3, '') while $rest ne '' && unpack('x2 S', $rest) != 2;
+        push @sockets, sprintf('[%d,%d,%d,%d,%d]', $state, $port, $unsent, $rest ne '' ? unpack('x48 L x4 L', $rest) : ());
+      }
+    }
+  }
+  print '[', join(',', @sockets), "]\n";
+}`
+
+export const parseSockets = (rows: readonly number[][]): TcpSocket[] =>
+  rows.map(([state, port = 0, unsent = 0, sinceSent = 0, sinceReceived = 0]) => ({
+    ...{ isListening: state === 10, port },
+    ...{ unsent, sinceSent, sinceReceived },
+  }))
+
+export const portsOf = (sockets: readonly TcpSocket[]): number[] => [
+  ...new Set(sockets.flatMap(({ isListening, port }) => (isListening ? port : []))),
+]
+
+/** A connection that has been silent for this long is idle, unless its client spoke last. */
+const idleAfter: Millis = 1000
+
+/** Whether a client is using the container. A proxy keeps idle connections open, so counting connections is not enough. */
+export function hasRequests(sockets: readonly TcpSocket[]): boolean {
+  const ports = portsOf(sockets)
+  return sockets.some(
+    ({ isListening, port, unsent, sinceSent, sinceReceived }) =>
+      !isListening && ports.includes(port) && (unsent > 0 || sinceSent < idleAfter || sinceReceived < sinceSent),
+  )
+}
+
+/** The container must be running. */
+export async function watchSockets<T>(
+  { host, id }: ContainerOnHost,
+  watch: (read: () => Promise<TcpSocket[]>) => Promise<T>,
+): Promise<T> {
+  const helper = await createHelper(host, {
+    name: `rollcall-sockets-${randomBytes(6).toString('hex')}`,
+    NetworkMode: `container:${id}`,
+    program: ['perl', '-e', socketProgram],
+  }).catch((error) => {
+    throw error.status === 404 ? tooOld(host) : error
+  })
+  return runHelper(host, helper, (channel) =>
+    watch(async () => {
+      await channel.write('\n')
+      return parseSockets(await channel.receive())
+    }),
+  )
+}
