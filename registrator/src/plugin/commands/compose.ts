@@ -17,6 +17,7 @@ import { createProxy } from '../proxy/proxy.ts'
 import { type ComposeArguments, isSet, parseComposeArguments } from './compose-arguments.ts'
 import { type LocalProject, readInput, readLocalProject } from './local-project.ts'
 import { planProject, previewProject } from './plan.ts'
+import { rolloutOf, runRollout } from './rolling-up.ts'
 import { runningTable } from './tables.ts'
 
 const creatingCommands = ['up', 'create', 'run', 'scale', 'watch']
@@ -102,9 +103,12 @@ async function runCommand(
         const identity = composeIdentity(Labels)
         return identity?.isOneOff === false && local.services.includes(identity.service)
       })
+    const rolls = parsed.command === 'up' && !staysAttached && !isSet(parsed, 'no-start')
+    const rollout = rolls ? rolloutOf(context, deployment, local, parsed) : undefined
+    if (parsed.command === 'up') deployment.history.describe('deployment')
     const prepared = creates ? await prepare(context, deployment, local, args, run) : args
     if (typeof prepared === 'number' || staysAttached) return prepared
-    const status = await run(prepared)
+    const status = await (rollout ? runRollout(context, deployment, rollout, () => run(prepared)) : run(prepared))
     if (status === 0 && parsed.command === 'up') {
       await deployment.observe()
       console.log(`\n${runningTable(allContainers(deployment.state), context.hosts.all)}`)

@@ -3,6 +3,8 @@ import { existsSync, readFileSync, realpathSync } from 'node:fs'
 import { delimiter, dirname, join, resolve } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { parseEnv } from 'node:util'
+import { typedTruth } from 'registry/typed-values'
+import { Refusal } from '../errors.ts'
 import { readProject } from '../projects/docker-cli.ts'
 import type { ProjectModel } from '../projects/project-planner.ts'
 import { setReplicaCount } from '../projects/requested-project.ts'
@@ -11,6 +13,8 @@ import { affectedServices, type ComposeArguments, requestedScales } from './comp
 export interface LocalProject extends ProjectModel {
   /** The services that the command may change. */
   services: string[]
+  /** ROLLCALL_ROLLING is set. */
+  isRolling: boolean
 }
 
 const fileNames = ['compose.yaml', 'compose.yml', 'docker-compose.yaml', 'docker-compose.yml']
@@ -39,7 +43,10 @@ export async function readLocalProject(parsed: ComposeArguments, input: string |
     if (service !== undefined) setReplicaCount(service, count)
   }
   const profiles = variable(directory, 'COMPOSE_PROFILES').split(',')
-  return { project, directory, services: affectedServices(parsed, project, profiles) }
+  const rolling = variable(directory, 'ROLLCALL_ROLLING')
+  const isRolling = rolling === '' ? false : typedTruth(rolling).value
+  if (isRolling === undefined) throw new Refusal(`ROLLCALL_ROLLING is ${JSON.stringify(rolling)}; expected 1 or 0`)
+  return { project, directory, services: affectedServices(parsed, project, profiles), isRolling }
 }
 
 function directoryWithFile(directory: string): string | undefined {

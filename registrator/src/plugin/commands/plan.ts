@@ -5,9 +5,10 @@ import { unsupportedKeys } from '../placement/unsupported.ts'
 import { ProjectPlanner } from '../projects/project-planner.ts'
 import { observeProject } from '../projects/project-state.ts'
 import { type Resources, resourcesOf } from '../projects/resources.ts'
+import { updatePolicies } from '../updates/policy.ts'
 import { parseComposeArguments } from './compose-arguments.ts'
 import { type LocalProject, readInput, readLocalProject } from './local-project.ts'
-import { planTable } from './tables.ts'
+import { planTable, updateTable } from './tables.ts'
 
 /** Exits with status 1 if `up` would be refused. */
 export async function plan(cluster: Cluster, args: string[]): Promise<number> {
@@ -33,7 +34,7 @@ export async function previewProject(
   resources: Resources,
   local: LocalProject,
 ): Promise<{ table: string; warnings: string[]; errors: string[] }> {
-  const { services, conflicts, warnings } = await planProject(resources, local)
+  const { services, conflicts, warnings, anonymousVolumes } = await planProject(resources, local)
   const selected = <T>(all: Record<string, T>): Record<string, T> =>
     Object.fromEntries(Object.entries(all).filter(([name]) => local.services.includes(name)))
   const usedHosts = Object.values(selected(services)).flatMap(({ replicas }) => Object.values(replicas))
@@ -46,11 +47,17 @@ export async function previewProject(
       (host) => (usedHosts.includes(host.name) && resources.hosts.failureOf(host)?.message) || [],
     ),
   ]
-  return { table: planTable(selected(services)), warnings, errors }
+  const policies = selected(updatePolicies({ ...local, anonymousVolumes }))
+  const tables = [planTable(selected(services)), ...(Object.keys(policies).length > 0 ? [updateTable(policies)] : [])]
+  return { table: tables.join('\n\n'), warnings, errors }
 }
 
-export async function planProject(resources: Resources, local: LocalProject): Promise<Placement> {
+export async function planProject(
+  resources: Resources,
+  local: LocalProject,
+): Promise<Placement & { anonymousVolumes: string[] }> {
   const { name } = local.project
   const state = await observeProject(resources, name, await resources.records.project(name))
-  return new ProjectPlanner(resources, state).place(local)
+  const planner = new ProjectPlanner(resources, state)
+  return { ...(await planner.place(local)), anonymousVolumes: planner.servicesWithAnonymousVolumes() }
 }

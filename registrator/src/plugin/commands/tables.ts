@@ -1,10 +1,12 @@
 /** The tables that `plan` and `up` print. Pure. */
 import { isIPv6 } from 'node:net'
+import { formatDuration } from 'registry/duration'
 import type { ContainerSummary } from '../engines/docker-shapes.ts'
 import type { Host } from '../engines/hosts.ts'
 import { composeIdentity } from '../engines/labels.ts'
 import type { ServicePlacement } from '../placement/placement.ts'
 import type { HostContainer } from '../projects/observed-record.ts'
+import type { UpdatePolicy } from '../updates/policy.ts'
 
 /** Well-known ports of other protocols than HTTP. */
 const nonHttpPorts = new Set([
@@ -36,6 +38,14 @@ export function planTable(services: Record<string, ServicePlacement>): string {
     reason,
   ])
   return table([['SERVICE', 'HOSTS', 'REASON'], ...rows.sort()])
+}
+
+export function updateTable(policies: Record<string, UpdatePolicy>): string {
+  const rows = Object.entries(policies).map(([name, { order, reason, parallelism, delay }]) => {
+    const pace = `${parallelism === Infinity ? 'all at once' : `${parallelism} at a time`}${delay > 0 ? `, ${formatDuration(delay)} apart` : ''}`
+    return [name, order, reason === undefined ? pace : `never runs twice on a host, because it ${reason}`]
+  })
+  return table([['SERVICE', 'UPDATE', 'DETAILS'], ...rows.sort()])
 }
 
 export function runningTable(containers: readonly HostContainer[], hosts: readonly Host[]): string {

@@ -68,7 +68,7 @@ export class ProjectPlanner {
       networks,
       previous,
       data: Object.fromEntries(located.filter(({ hosts }) => hosts.length > 0).map(({ key, hosts }) => [key, hosts])),
-      anonymousVolumes: this.#servicesWithAnonymousVolumes(),
+      anonymousVolumes: this.servicesWithAnonymousVolumes(),
       containers: containerHosts(project, all),
       architectures: await this.#imageArchitectures(project, hosts),
     })
@@ -148,7 +148,7 @@ export class ProjectPlanner {
     return { hosts: facts, networks: survey.networks }
   }
 
-  #servicesWithAnonymousVolumes(): string[] {
+  servicesWithAnonymousVolumes(): string[] {
     return this.#state.containers.flatMap(({ container: { Labels, Mounts } }) => {
       const identity = composeIdentity(Labels)
       const hasVolume = Mounts?.some(({ Name = '' }) => isAnonymousVolume(Name))

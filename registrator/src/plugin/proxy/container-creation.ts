@@ -1,18 +1,24 @@
 /** `POST /containers/create`: chooses the host, and gives the host what the container needs. */
 
 import { posix } from 'node:path'
+import { nameInPhase } from 'registry/replacements'
 import type { ContainerRequest, ContainerSummary } from '../engines/docker-shapes.ts'
 import type { Host } from '../engines/hosts.ts'
 import { type ComposeIdentity, composeIdentity, mountsLabel, pathsLabel } from '../engines/labels.ts'
 import { PluginError, Refusal } from '../errors.ts'
 import { pathOnHost } from '../files/project-files.ts'
+import type { NewContainer } from '../networks/networks.ts'
 import { replicaCountOf } from '../placement/groups.ts'
 import { dataOf, noDirectory, projectMountsOf } from '../placement/project-data.ts'
 import type { Deployment } from '../projects/deployment.ts'
 import { isAnonymousVolume, serviceRecordIn, union } from '../projects/observed-record.ts'
 import type { ProjectModel } from '../projects/project-planner.ts'
 import { requestedMounts, requestedProject, requestedVolume, sharedContainers } from '../projects/requested-project.ts'
+import { sharesDataLabel } from '../updates/recovery.ts'
 import type { ProxyContext } from './call.ts'
+
+/** Compose prints the warnings. */
+type Created = { Id: string; Warnings?: string[] | null }
 
 interface Creation {
   /** The client's path and query. */
@@ -21,7 +27,7 @@ interface Creation {
   request: ContainerRequest
 }
 
-export async function createContainer(context: ProxyContext, creation: Creation): Promise<{ Id: string }> {
+export async function createContainer(context: ProxyContext, creation: Creation): Promise<Created> {
   const { deployments, containers, images } = context
   const { name, request } = creation
   request.Labels ??= {}
@@ -53,7 +59,7 @@ async function create(
   { path, name, request }: Creation,
   identity: ComposeIdentity,
   read: ProjectModel | undefined,
-): Promise<{ Id: string }> {
+): Promise<Created> {
   const { service, number, isOneOff, directory } = identity
   const project = requestedProject(read?.project ?? { name: identity.project, services: {} }, identity, request)
   const model = { project, directory }
@@ -69,12 +75,44 @@ async function create(
   if (predecessor !== undefined) warnOfChangedPaths(deployment, service, predecessor, request)
   const hasReplicas = !isOneOff && replicaCountOf(project.services[service]) > 1
   const finalName = predecessor === undefined ? name : name.replace(/^[0-9a-f]{12}_/, '')
-  // One at a time, so that no two containers get the same address.
+  const container = { name: finalName, request, predecessor, hasReplicas }
+  const policy = context.rollout?.policyFor(service, predecessor)
+  if (policy === undefined || predecessor === undefined) {
+    const created = await createOn(context, deployment, host, path, container)
+    const wantsRolling =
+      project.services[service]?.deploy?.update_config?.order === 'start-first' ||
+      context.deployments.announcement?.isRolling
+    if (wantsRolling && context.rollout === undefined && predecessor?.State === 'running')
+      created.Warnings = [...(created.Warnings ?? []), 'Only "docker rollcall compose up -d" updates without downtime']
+    return created
+  }
+  const overlapsPredecessor = policy.order === 'start-first'
+  if (policy.hasData) request.Labels[sharesDataLabel] = 'true'
+  const startingPath = path.replace(/(?<=[?&]name=)[^&]*/, nameInPhase(finalName, 'starting'))
+  const created = await createOn(context, deployment, host, startingPath, { ...container, overlapsPredecessor })
+  const previous = { host: (await context.containers.find(predecessor.Id)).host, id: predecessor.Id }
+  context.rollout?.add({ service, name: finalName, predecessor: previous, successor: { host, id: created.Id } })
+  const endpoints = Object.values(request.NetworkingConfig?.EndpointsConfig ?? {})
+  if (overlapsPredecessor && endpoints.length > 0 && !endpoints.some((each) => each?.IPAMConfig?.IPv4Address))
+    deployment.warn(
+      `${service} gets a new address, because its network does not span hosts. Restart clients that resolve its name only once, such as nginx.`,
+    )
+  return created
+}
+
+/** One at a time, so that no two containers get the same address. */
+function createOn(
+  context: ProxyContext,
+  deployment: Deployment,
+  host: Host,
+  path: string,
+  container: NewContainer,
+): Promise<Created> {
   return context.queues.run(host, async () => {
-    await context.networks.prepareContainer(host, { name: finalName, request, predecessor, hasReplicas })
+    await context.networks.prepareContainer(host, container)
     await deployment.confirmLock()
-    const created = await host.engine.call<{ Id: string }>('POST', path, request)
-    context.containers.remember(created.Id, host, request.Labels)
+    const created = await host.engine.call<Created>('POST', path, container.request)
+    context.containers.remember(created.Id, host, container.request.Labels)
     return created
   })
 }

@@ -76,7 +76,9 @@ function exclusionOf(service: ComposeService): string | undefined {
   if (network_mode === 'host') return "uses the host's network"
   if (port !== undefined) return `publishes the fixed port ${port.published}`
   if (devices.length > 0 || gpus || deploy?.resources?.reservations?.devices?.length) return 'uses devices'
-  const hasAddress = Object.values(networks).some((each) => each?.ipv4_address || each?.ipv6_address || each?.mac_address)
+  const hasAddress = Object.values(networks).some(
+    (each) => each?.ipv4_address || each?.ipv6_address || each?.mac_address,
+  )
   return hasAddress || mac_address ? 'has a fixed address' : undefined
 }
 

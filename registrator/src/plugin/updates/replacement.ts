@@ -180,7 +180,11 @@ async function withRollback(resources: Resources, replacement: Replacement, erro
 
 /** Adds a sentence to the first line of the message. */
 const withOutcome = (error: unknown, outcome: string): PluginError =>
-  new PluginError(500, messageOf(error).replace(/\.?$/m, () => `. ${outcome}`), { cause: error })
+  new PluginError(
+    500,
+    messageOf(error).replace(/\.?$/m, () => `. ${outcome}`),
+    { cause: error },
+  )
 
 const stop = ({ host, id }: ContainerOnHost, query = ''): Promise<void> =>
   host.engine.call('POST', `/containers/${id}/stop${query}`)

@@ -52,8 +52,10 @@ export class Rollout {
 
   /** Undefined if Compose replaces this container in its own way. */
   policyFor(service: string, predecessor: ContainerSummary | undefined): UpdatePolicy | undefined {
-    const policy = this.#settings.policies[service]
-    return predecessor?.State === 'running' && policy?.order !== 'recreate' ? policy : undefined
+    const policy = predecessor?.State === 'running' ? this.#settings.policies[service] : undefined
+    if (policy?.reason && this.#settings.project.services[service]?.deploy?.update_config?.order === 'start-first')
+      this.#deployment.warn(`${service} stops before its replacement starts, because it ${policy.reason}.`)
+    return policy?.order === 'recreate' ? undefined : policy
   }
 
   add(update: Update): void {
@@ -162,7 +164,9 @@ export class Rollout {
     for (const [id, { host, query }] of this.#postponedStops) {
       const { container } = this.#deployment.state.containers.find((each) => each.container.Id === id) ?? {}
       const service = this.#settings.project.services[composeIdentity(container?.Labels ?? null)?.service ?? '']
-      const asksForRestart = Object.values(service?.depends_on ?? {}).some((each) => (each as { restart?: boolean }).restart)
+      const asksForRestart = Object.values(service?.depends_on ?? {}).some(
+        (each) => (each as { restart?: boolean }).restart,
+      )
       const isReplaced = this.#updates.some(({ predecessor }) => predecessor.id === id)
       const isServer = container?.State === 'running'
       if (asksForRestart && isServer && !isReplaced) await host.engine.call('POST', `/containers/${id}/restart${query}`)

@@ -1,0 +1,39 @@
+/** Runs `up` in detached mode, with rolling updates for the services that ask for them. */
+import type { Deployment } from '../projects/deployment.ts'
+import type { ProxyContext } from '../proxy/call.ts'
+import { updatePolicies } from '../updates/policy.ts'
+import { Rollout } from '../updates/rollout.ts'
+import type { ComposeArguments } from './compose-arguments.ts'
+import type { LocalProject } from './local-project.ts'
+
+/** @throws Refusal for an invalid `update_config` */
+export function rolloutOf(
+  context: ProxyContext,
+  deployment: Deployment,
+  local: LocalProject,
+  { options }: ComposeArguments,
+): Rollout {
+  const policies = updatePolicies({ ...local, anonymousVolumes: deployment.planner.servicesWithAnonymousVolumes() })
+  const timeout = Number(options.get('wait-timeout')?.at(-1)) * 1000 || undefined
+  return new Rollout(context, deployment, { project: local.project, policies, timeout })
+}
+
+/** @returns the exit status */
+export async function runRollout(
+  context: ProxyContext,
+  deployment: Deployment,
+  rollout: Rollout,
+  runCompose: () => Promise<number>,
+): Promise<number> {
+  context.rollout = rollout
+  const status = await runCompose()
+  const failures = await rollout.finish(status === 0)
+  context.rollout = undefined
+  if (status === 0 && failures.length === 0) return 0
+  deployment.history.fail(failures[0] ?? `Compose exited with status ${status}`)
+  for (const failure of failures) context.log(`\nError: ${failure}`)
+  await deployment.observe()
+  const { outdatedServices } = rollout
+  if (outdatedServices.length > 0) context.log(`\nStill on the previous version: ${outdatedServices.join(', ')}`)
+  return status || 1
+}
