@@ -135,7 +135,7 @@ export const pathRows: readonly PathRow[] = [
   ['registry/src/{cli,client,config,daemon}/**', 'agents', 'consul'],
   ['registry/{src/{formats,lib}/**,src/*,bin/*}', 'agents', 'consul'],
   ['registrator/src/plugin/**', 'deploy'],
-  ['registrator/src/network/**', 'network', 'deploy'],
+  ['registrator/src/{network/**,address-claims.ts}', 'network', 'deploy'],
   ['registrator/src/starter/**', 'install'],
   ['registrator/src/**', 'registrator'],
   ['distributed_*/src/**', 'examples'],

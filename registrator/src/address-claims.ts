@@ -10,8 +10,9 @@ type Labels = Record<string, string> | null | undefined
 
 /** Each label lists addresses of all the container's networks, separated by commas. */
 export const addressLabels = {
+  /** Only a container that starts while its predecessor runs has this label. */
   predecessor: 'rollcall.addresses.predecessor',
-  /** Includes the predecessor's addresses. */
+  /** Begins with the predecessor's addresses. */
   inherited: 'rollcall.addresses.inherited',
 } as const
 

@@ -121,7 +121,7 @@ describe('layers of the registrator', () => {
   it('keep the private network a separate program', () => {
     assertNoImport('registrator/src/', (from, to) =>
       moduleOf(from) === 'network'
-        ? moduleOf(to) === '' && !/\/(flags|log|subnet)\.ts$/.test(to)
+        ? moduleOf(to) === '' && !/\/(address-claims|flags|log|subnet)\.ts$/.test(to)
         : moduleOf(to) === 'network' && from !== 'registrator/src/main.ts',
     )
   })

@@ -28,7 +28,7 @@ export function successorLabels(
   const generation = generationOf(predecessor?.Labels) + Number(changesAddress)
   return {
     ...(generation > 0 && { [generationLabel]: `${generation}` }),
-    ...(own.length > 0 && { [addressLabels.predecessor]: `${own}` }),
+    ...(overlapsPredecessor && { [addressLabels.predecessor]: `${own}` }),
     // Even an empty value overrides a label of the image.
     [addressLabels.inherited]: `${[...new Set([...own, ...inherited])]}`,
   }

@@ -2,7 +2,7 @@
 
 import { splitPhase } from 'registry/replacements'
 import { clientAlias, nameserversLabel, replicaSuffix } from 'registry/spanning-networks'
-import { claimOf, inheritanceIn } from '../../address-claims.ts'
+import { addressLabels, claimOf, inheritanceIn } from '../../address-claims.ts'
 import { networkName as privateNetworkName } from '../../docker/private-address.ts'
 import { contains, subnetText } from '../../subnet.ts'
 import type { Cluster } from '../engines/cluster.ts'
@@ -50,7 +50,7 @@ const replicaLabel = 'rollcall.replica'
 const reservationTime = 60_000
 
 type Endpoint = EndpointSettings & { GwPriority?: number; DNSNames?: string[] | null }
-type Identity = Pick<NewContainer, 'name'> & { labels: Labels; overlapsPredecessor: boolean }
+type Identity = Pick<NewContainer, 'name'> & { labels: Labels }
 type Inspected = ContainerDetails & { State: { Running: boolean; Status: string } }
 
 export class Networks {
@@ -144,7 +144,6 @@ export class Networks {
       if (reference === mode) HostConfig.NetworkMode = Name
       endpoints[Name] = await this.#endpoint(network, part, requested[reference] ?? endpoints[Name], {
         name,
-        overlapsPredecessor,
         labels,
       })
       parts.push(part)
@@ -190,9 +189,8 @@ export class Networks {
     const labels = Config.Labels ?? {}
     const part = await this.#partOn(host, network, labels)
     // Compose prefixes the name of a replacement until it has removed the predecessor.
-    const { name, phase } = splitPhase(Name.replace(/^\/[0-9a-f]{12}_/, ''))
-    const identity = { name, labels, overlapsPredecessor: phase !== undefined }
-    const EndpointConfig = await this.#endpoint(network, part, body.EndpointConfig, identity)
+    const { name } = splitPhase(Name.replace(/^\/[0-9a-f]{12}_/, ''))
+    const EndpointConfig = await this.#endpoint(network, part, body.EndpointConfig, { name, labels })
     if (State.Running) await this.#untilRouted(host, [network.name])
     await send({ ...body, EndpointConfig })
   }
@@ -268,12 +266,14 @@ export class Networks {
     network: Network,
     part: Part,
     requested: Endpoint | null | undefined,
-    { name, labels, overlapsPredecessor }: Identity,
+    { name, labels }: Identity,
   ): Promise<Endpoint> {
     const { host, details, slice } = part
     const { NetworkID: _, ...endpoint } = requested ?? {}
+    const overlapsPredecessor = addressLabels.predecessor in labels
     // The container has another name while it replaces its predecessor.
-    if (overlapsPredecessor) endpoint.Aliases = [...new Set([...(endpoint.Aliases ?? []), name])]
+    if (name !== '' && (overlapsPredecessor || labels[addressLabels.inherited]))
+      endpoint.Aliases = [...new Set([...(endpoint.Aliases ?? []), name])]
     if (slice === undefined) return endpoint
     if (replicaLabel in labels)
       endpoint.Aliases &&= endpoint.Aliases.map((alias) =>
@@ -302,7 +302,7 @@ export class Networks {
     }
     const { predecessor, inherited } = inheritanceIn(labels, slice)
     // Reusing an inherited address limits a replica to two addresses on each host.
-    const preferred = inherited.filter((each) => (each === predecessor ? !overlapsPredecessor : !used.includes(each)))
+    const preferred = inherited.filter((each) => !overlapsPredecessor || ![predecessor, ...used].includes(each))
     const IPv4Address = fixedAddress(slice, name, preferred, new Set([...taken, ...inherited]))
     if (IPv4Address === undefined) return endpoint
     this.#reservations.set(IPv4Address, { name, at })
