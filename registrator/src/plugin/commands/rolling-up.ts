@@ -3,7 +3,7 @@ import type { Deployment } from '../projects/deployment.ts'
 import type { ProxyContext } from '../proxy/call.ts'
 import { updatePolicies } from '../updates/policy.ts'
 import { Rollout } from '../updates/rollout.ts'
-import type { ComposeArguments } from './compose-arguments.ts'
+import { type ComposeArguments, isSet } from './compose-arguments.ts'
 import type { LocalProject } from './local-project.ts'
 
 /** @throws Refusal for an invalid `update_config` */
@@ -11,11 +11,14 @@ export function rolloutOf(
   context: ProxyContext,
   deployment: Deployment,
   local: LocalProject,
-  { options }: ComposeArguments,
+  parsed: ComposeArguments,
 ): Rollout {
   const policies = updatePolicies({ ...local, anonymousVolumes: deployment.planner.servicesWithAnonymousVolumes() })
-  const timeout = Number(options.get('wait-timeout')?.at(-1)) * 1000 || undefined
-  return new Rollout(context, deployment, { project: local.project, policies, timeout })
+  const timeout = Number(parsed.options.get('wait-timeout')?.at(-1)) * 1000 || undefined
+  const forcesRecreation = ['force-recreate', 'always-recreate-deps', 'renew-anon-volumes', 'V'].some((name) =>
+    isSet(parsed, name),
+  )
+  return new Rollout(context, deployment, { project: local.project, policies, timeout, forcesRecreation })
 }
 
 /** @returns the exit status */

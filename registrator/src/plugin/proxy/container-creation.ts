@@ -66,6 +66,12 @@ async function create(
   const placement = (await deployment.place(model, [service]))[service]
   const host = deployment.reachableHost((!isOneOff && placement?.replicas[number]) || placement?.host || '', service)
   const predecessor = isOneOff ? undefined : predecessorOf(deployment, identity)
+  if (predecessor !== undefined) {
+    const staysOnHost = (await context.containers.find(predecessor.Id)).host === host
+    const isKept = staysOnHost && context.rollout?.keeps(service, predecessor, request.Labels)
+    context.rollout?.noteRecreation(service)
+    if (isKept) return { Id: predecessor.Id }
+  }
   await requireCompanions(context, host, service, request)
   if (!isOneOff) serviceRecordIn(deployment.state.record, service).replicas[number] = host.name
   await Promise.all([

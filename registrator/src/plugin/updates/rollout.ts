@@ -6,11 +6,12 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import type { Millis } from 'registry/model'
 import { splitPhase } from 'registry/replacements'
-import type { ContainerSummary } from '../engines/docker-shapes.ts'
+import type { ContainerSummary, Labels } from '../engines/docker-shapes.ts'
 import type { Host } from '../engines/hosts.ts'
 import { composeIdentity } from '../engines/labels.ts'
 import { messageOf, PluginError } from '../errors.ts'
 import type { ComposeProject } from '../placement/compose-project.ts'
+import { referencesOf } from '../placement/requirements.ts'
 import type { Deployment } from '../projects/deployment.ts'
 import type { Resources } from '../projects/resources.ts'
 import { faultOf, faultReport, inspect } from './container-state.ts'
@@ -22,6 +23,8 @@ export interface RolloutSettings {
   policies: Record<string, UpdatePolicy>
   /** Compose's `--wait-timeout`. */
   timeout: Millis | undefined
+  /** The user has asked to recreate unchanged containers. */
+  forcesRecreation: boolean
 }
 
 interface Update extends Pick<Replacement, 'name' | 'predecessor' | 'successor'> {
@@ -30,6 +33,8 @@ interface Update extends Pick<Replacement, 'name' | 'predecessor' | 'successor'>
   result?: Promise<void>
 }
 
+const versionLabels = ['com.docker.compose.config-hash', 'com.docker.compose.image']
+
 export class Rollout {
   readonly #resources: Resources
   readonly #deployment: Deployment
@@ -37,6 +42,12 @@ export class Rollout {
   readonly #updates: Update[] = []
   /** The containers that Compose takes for stopped, by ID. */
   readonly #postponedStops = new Map<string, { host: Host; query: string }>()
+  /** The IDs of the containers whose postponed stop has happened. */
+  readonly #stopped = new Set<string>()
+  /** The IDs of the unchanged containers that Compose takes for their own successors. */
+  readonly #kept = new Set<string>()
+  /** The services that Compose has recreated. */
+  readonly #recreated = new Set<string>()
   /** The latest batch of each service. */
   readonly #batches = new Map<string, Promise<void>[]>()
   /** The containers that Compose has started in the ordinary way. */
@@ -52,10 +63,31 @@ export class Rollout {
 
   /** Undefined if Compose replaces this container in its own way. */
   policyFor(service: string, predecessor: ContainerSummary | undefined): UpdatePolicy | undefined {
-    const policy = predecessor?.State === 'running' ? this.#settings.policies[service] : undefined
+    const isRunning = predecessor?.State === 'running' && !this.#stopped.has(predecessor.Id)
+    const policy = isRunning ? this.#settings.policies[service] : undefined
     if (policy?.reason && this.#settings.project.services[service]?.deploy?.update_config?.order === 'start-first')
       this.#deployment.warn(`${service} stops before its replacement starts, because it ${policy.reason}.`)
     return policy?.order === 'recreate' ? undefined : policy
+  }
+
+  /** Some releases of Compose recreate all dependents of a recreated service. That would interrupt the reverse proxy, so keep such containers. */
+  keeps(service: string, predecessor: ContainerSummary, labels: Labels): boolean {
+    const { project, forcesRecreation } = this.#settings
+    const definition = project.services[service] ?? {}
+    const isKept =
+      this.#hasRollingServices &&
+      !forcesRecreation &&
+      predecessor.State === 'running' &&
+      !this.#stopped.has(predecessor.Id) &&
+      versionLabels.every((label) => labels[label] === predecessor.Labels[label]) &&
+      Object.keys(definition.depends_on ?? {}).some((dependency) => this.#recreated.has(dependency)) &&
+      referencesOf(definition).length === 0
+    if (isKept) this.#kept.add(predecessor.Id)
+    return isKept
+  }
+
+  noteRecreation(service: string): void {
+    this.#recreated.add(service)
   }
 
   add(update: Update): void {
@@ -74,15 +106,18 @@ export class Rollout {
    * before they recreate those dependents, so every stop waits until the next request shows its purpose.
    */
   async intercepts({ host, id }: ContainerOnHost, action: string, query: string): Promise<boolean> {
-    const { policies } = this.#settings
-    if (action === 'stop' && Object.values(policies).some(({ order }) => order !== 'recreate')) {
+    if (action === 'stop' && this.#hasRollingServices) {
       this.#postponedStops.set(id, { host, query })
       return true
     }
+    if (this.#kept.has(id)) return true
     if (action === 'remove' && this.#updates.some(({ predecessor }) => predecessor.id === id)) return true
     if (action === 'rename' && this.#updates.some(({ successor }) => successor.id === id)) return true
     const stop = this.#postponedStops.get(id)
-    if (this.#postponedStops.delete(id)) await host.engine.call('POST', `/containers/${id}/stop${stop?.query}`)
+    if (stop === undefined) return false
+    this.#postponedStops.delete(id)
+    this.#stopped.add(id)
+    await host.engine.call('POST', `/containers/${id}/stop${stop.query}`)
     return false
   }
 
@@ -139,6 +174,10 @@ export class Rollout {
       this.#deployment.state.containers.some(({ container }) => container.Id === predecessor.id),
     )
     return [...new Set(remaining.map(({ service }) => service))].sort()
+  }
+
+  get #hasRollingServices(): boolean {
+    return Object.values(this.#settings.policies).some(({ order }) => order !== 'recreate')
   }
 
   async #replace(update: Update, policy: UpdatePolicy, onStarted: () => void): Promise<void> {

@@ -1,0 +1,126 @@
+/** Rolling updates of services that must not run twice, their pace, and interruptions. The tests depend on their order. */
+import assert from 'node:assert/strict'
+import { assertMentions } from '../../mentions.ts'
+import { addresses, until } from '../hosts.ts'
+import type { DeployCluster } from './cluster.ts'
+import { Project } from './project.ts'
+import { healthcheck, ProxiedSite, webService, withoutFailedRequests } from './proxied-site.ts'
+
+/** The starts and ends of the project's containers on host1 during `work`, such as "start die". */
+async function lifeEvents(project: Project, work: () => Promise<unknown>): Promise<string> {
+  const since = Date.now() / 1000
+  await work()
+  const filters = `--filter label=com.docker.compose.project=${project.name} --filter event=start --filter event=die`
+  const events = `docker events --since ${since} --until ${Date.now() / 1000} ${filters} --format '{{.Action}}'`
+  return project.cluster.hosts.type('host1', events).replaceAll('\n', ' ')
+}
+
+export function exclusiveServiceTests(cluster: DeployCluster): void {
+  const app = new Project(cluster, 'old-wiki')
+  const up = (version: string) => app.compose('up -d 2>&1', `VERSION=${version}`)
+  const serves = (version: string) =>
+    until(
+      `${version} responds`,
+      async () => (await cluster.type(`curl -fsS --noproxy '*' ${addresses.host1}:8090`)) === version,
+    )
+
+  before(async () => {
+    const deploy = { update_config: { order: 'start-first' } }
+    const web = { ...webService, container_name: 'wiki', ports: ['8090:8000'], volumes: ['pages:/pages'], deploy }
+    app.write('compose.yml', { services: { web }, volumes: { pages: {} } })
+    await up('v1')
+    await serves('v1')
+  })
+  after(() => app.compose('down -v -t 0'))
+
+  it('says in the plan that the service never runs twice', async () =>
+    assert.match(
+      await cluster.type(`cd ${app.directory}; docker rollcall plan`),
+      /^web +stop-first .*never runs twice.*_pages$/m,
+    ))
+
+  it('stops the previous container first', async () => {
+    assert.equal(
+      await lifeEvents(app, async () => assertMentions(await up('v2'), 'stops before', '_pages')),
+      'die start',
+    )
+    await serves('v2')
+  })
+
+  it('starts the previous container again if the new one exits', async () => {
+    const identities = () => app.containers().map(({ id, name, state }) => ({ id, name, state }))
+    const before = identities()
+    assertMentions(await app.refused('up -d', 'VERSION=crashing'), 'the configuration is invalid')
+    assert.deepEqual(identities(), before)
+    await serves('v2')
+  })
+
+  it('leaves a new container running that may be converting the data', async () => {
+    assertMentions(await app.refused('up -d --wait-timeout 3', 'VERSION=deaf'), 'port 8000', 'new container stays')
+    assert.deepEqual(
+      app.containers().map(({ name, state }) => `${name} ${state}`),
+      ['wiki running'],
+    )
+    assertMentions(await app.compose('logs'), 'starting deaf')
+  })
+}
+
+export function paceTests(cluster: DeployCluster): void {
+  const names = ['forum-web-1', 'forum-web-2', 'forum-web-3']
+  const containerNames = () => site.webContainers().map(({ name }) => name)
+  let site: ProxiedSite
+
+  before(async () => {
+    const update_config = { order: 'start-first', parallelism: '$PARALLELISM', delay: '$DELAY' }
+    const web = {
+      ...webService,
+      healthcheck,
+      labels: { 'rollcall.host': 'host1' },
+      deploy: { replicas: 3, update_config },
+    }
+    site = new ProxiedSite(cluster, 'forum', 8091, { web })
+    site.write('.env', 'PARALLELISM=0\nDELAY=0s\n')
+    await site.launch('v1')
+  })
+  after(() => site.compose('down -t 0'))
+
+  it('replaces as many containers at a time as parallelism allows', async () => {
+    const update = () => site.compose('up -d --wait', 'VERSION=v2 PARALLELISM=2')
+    assert.equal(await lifeEvents(site, update), 'start start die die start die')
+  })
+
+  it('lets a long request finish', async () => {
+    const update = cluster.start(site.command('up -d', 'VERSION=v3'))
+    await until('the successors start', () => containerNames().length > 3)
+    const responses = await Promise.all([1, 2, 3].map(() => site.get('slow')))
+    assert.equal((await update.result).code, 0)
+    assert.ok(responses.includes('v2'), `${responses}`)
+  })
+
+  it('waits for the delay, and keeps all containers serving after Ctrl-C', async () => {
+    await withoutFailedRequests(cluster, [site.url], async () => {
+      const [first, ...others] = site.webContainers()
+      const update = await cluster.background(`(${site.command('up -d', 'VERSION=v4 PARALLELISM=1 DELAY=1h')})`)
+      const kept = () => site.webContainers().filter(({ id }) => [first, ...others].some((each) => each?.id === id))
+      await until('one container is replaced', () => kept().length === 2 && /Started/.test(update.output()))
+      await update.stop()
+      assert.equal(kept().length, 2)
+      assert.deepEqual(containerNames(), names)
+    })
+  })
+
+  for (const phase of ['starting', 'stopping']) {
+    it(`continues after the plugin was killed in the phase ${phase}`, async () => {
+      const seen = await withoutFailedRequests(cluster, [site.url], async () => {
+        const running = `docker ps -q --filter name=rollcall-${phase}`
+        await cluster.type(
+          `set -m; (${site.command('up -d', `VERSION=${phase}`)}) &
+           until [[ -n $(${running}) ]]; do kill -0 $! || exit; done; kill -KILL -- -$!`,
+        )
+        assertMentions(await site.up(phase), 'interrupted update')
+        assert.deepEqual(containerNames(), names)
+      })
+      assert.equal(seen[0]?.at(-1), phase)
+    })
+  }
+}
