@@ -1,5 +1,6 @@
 /** Chooses a host for each container among the candidates of its group. Pure. */
 import { candidatesOf, causesOf, type Obstacle, previousHostsOf } from './candidates.ts'
+import { type Anchor, anchorOf, drainObstacleOf, isDrained, usesHardware } from './drained-hosts.ts'
 import { type Group, replicaCountOf } from './groups.ts'
 import type { Placement, PlacementInput, ReplicaHosts } from './placement.ts'
 import { clashOf, fixedPortsOf, type PublishedPort } from './ports.ts'
@@ -52,8 +53,11 @@ export function assignHosts(input: PlacementInput, groups: readonly Group[]): As
       const replicas = result.replicas[name] ?? {}
       const current = [...new Set(Object.values(replicas))]
       const host = current[0] ?? result.host
-      const reason = reasonOf(input, group, name, current.length > 0 ? current : [host])
-      assignment.services[name] = { replicas, host, reason }
+      const drained = current.filter((each) => isDrained(input, each))
+      const anchor = drained.length > 0 ? (anchorOf(input, group, name) ?? result.anchor) : undefined
+      const cause = anchor?.reason ?? reasonOf(input, group, name, current.length > 0 ? current : [host])
+      const reason = drained.length > 0 ? `${cause} (drained: ${listOf(drained)})` : cause
+      assignment.services[name] = { replicas, host, reason, ...(anchor && { anchor }) }
       const left = previousHostsOf(input, [name]).filter((previous) => !current.includes(previous))
       if (left.length > 0 && current.length > 0)
         assignment.moves.push(`${name} leaves ${listOf(left)} and runs on ${listOf(current)}, because ${reason}.`)
@@ -74,6 +78,7 @@ function rankingOf(input: PlacementInput, groups: readonly Group[]): string[] {
       requirements.every(({ hosts }) => hosts.includes(name)) &&
       services.every((service) => !clashOf(fixedPortsOf(input.project.services[service], service), usedPorts))
     const counts = [
+      isDrained(input, name) ? [] : [name],
       free.filter(ranOnlyHere),
       groups.filter(({ services }) => previousHostsOf(input, services).includes(name)),
       free.filter(fits),
@@ -89,7 +94,7 @@ function placeGroup(
   group: Group,
   candidates: readonly string[],
   occupancy: Occupancy,
-): { replicas: Record<string, ReplicaHosts>; host: string } | Obstacle[] {
+): { replicas: Record<string, ReplicaHosts>; host: string; anchor: Anchor | undefined } | Obstacle[] {
   const replicas: Record<string, ReplicaHosts> = {}
   const obstacleOn = (host: string, unit: Unit) => obstacleOf(input, host, occupancy.get(host) ?? [], unit)
   const put = (host: string, { containers }: Unit) => {
@@ -101,6 +106,10 @@ function placeGroup(
   const homeless: Unit[] = []
   for (const unit of unitsOf(input, group)) {
     const host = candidates.find((host) => unit.previous.includes(host))
+    if (host !== undefined && leavesDrainedHost(input, group, unit, host)) {
+      homeless.push(unit)
+      continue
+    }
     const obstacle = host === undefined ? undefined : obstacleOn(host, unit)
     // A service does not move because another service has taken its port: DNS records point to its host.
     if (obstacle && (!obstacle.isOwn || group.services.some((name) => input.anonymousVolumes.includes(name))))
@@ -119,25 +128,53 @@ function placeGroup(
   const hasData = (host: string) => Number(group.mounts.some(({ key }) => input.data[key]?.includes(host)))
   // Replicas on another host could not reach the rest of a network that does not span hosts.
   const direction = hasLocalNetwork && !isChosen ? -1 : 1
+  const followsData = group.requirements.some(({ kind }) => kind === 'data')
+  let anchor: Anchor | undefined
   for (const unit of homeless) {
-    const [host] = hosts
-      .filter((host) => !obstacleOn(host, unit))
+    const obstacleFor = (host: string) =>
+      obstacleOn(host, unit) ?? (followsData ? undefined : drainObstacleOf(input, host))
+    const obstacles = (tried: readonly string[]): Obstacle[] => [
+      ...tried.flatMap((host) => obstacleFor(host) ?? []),
+      ...candidates
+        .filter((host) => !isReachable(input, host) && !hosts.includes(host))
+        .map((host) => ({ reason: `${host} is unreachable`, remedy: '' })),
+      ...group.requirements.filter(({ hosts }) => hosts.length < input.hosts.length),
+      ...causesOf(input, group),
+    ]
+    const [best] = hosts
+      .filter((host) => !obstacleFor(host))
       .sort((a, b) => direction * (load(a) - load(b)) || hasData(b) - hasData(a))
-    if (host === undefined)
-      return [
-        ...hosts.flatMap((host) => obstacleOn(host, unit) ?? []),
-        ...candidates
-          .filter((host) => !isReachable(input, host) && !hosts.includes(host))
-          .map((host) => ({ reason: `${host} is unreachable`, remedy: '' })),
-        ...group.requirements.filter(({ hosts }) => hosts.length < input.hosts.length),
-        ...causesOf(input, group),
-      ]
+    const host = best ?? hosts.find((host) => unit.previous.includes(host) && !obstacleOn(host, unit))
+    if (host === undefined) return obstacles(hosts)
+    if (best === undefined) {
+      const causes = obstacles(hosts.filter((other) => other !== host))
+      const joined = (texts: string[], separator: string) => [...new Set(texts)].filter(Boolean).join(separator)
+      const reason =
+        joined(
+          causes.map(({ reason }) => reason),
+          '; ',
+        ) || 'the cluster has no other host'
+      anchor = {
+        kind: 'no-host',
+        reason,
+        remedy: joined(
+          causes.map(({ remedy }) => remedy),
+          ' ',
+        ),
+      }
+    }
     put(host, unit)
   }
   const [used] = Object.values(replicas).flatMap((hosts) => Object.values(hosts))
   const previous = previousHostsOf(input, group.services).find((host) => candidates.includes(host))
-  return { replicas, host: used ?? previous ?? (hosts[0] as string) }
+  return { replicas, host: used ?? previous ?? (hosts[0] as string), anchor }
 }
+
+/** Whether containers that are created anew look for another host than their previous host. */
+const leavesDrainedHost = (input: PlacementInput, group: Group, { containers }: Unit, host: string): boolean =>
+  isDrained(input, host) &&
+  !containers.some(({ service, number }) => input.existing?.[service]?.[number] === host) &&
+  anchorOf(input, group, group.services[0] as string) === undefined
 
 function unitsOf(input: PlacementInput, { services, ties }: Group): Unit[] {
   const containers = services.flatMap((service) =>
@@ -169,22 +206,16 @@ function hostsForNewContainers(input: PlacementInput, group: Group, candidates: 
 /** Whether the group uses devices or the host's network, and the user has not said of which host. */
 function isBoundToHardware({ project }: PlacementInput, { services, requirements }: Group): boolean {
   return (
-    requirements.every(({ kind }) => kind !== 'choice') &&
-    services.some((name) => {
-      const { devices, gpus, deploy, network_mode, volumes } = project.services[name] ?? {}
-      const mountsDevice = volumes?.some(({ source }) => /^\/dev\/(?!null|shm|u?random|log)/.test(source ?? ''))
-      const reserved = deploy?.resources?.reservations?.devices
-      return network_mode === 'host' || devices?.length || gpus || reserved?.length || mountsDevice
-    })
+    requirements.every(({ kind }) => kind !== 'choice') && services.some((name) => usesHardware(project.services[name]))
   )
 }
 
 /** What prevents a unit from joining the residents of a host. `isOwn` if it is another replica of the same service. */
-function obstacleOf(
+export function obstacleOf(
   { project, hosts }: PlacementInput,
   host: string,
   residents: readonly string[],
-  { containers }: Unit,
+  { containers }: { containers: readonly { service: string }[] },
 ): (Obstacle & { isOwn: boolean }) | undefined {
   const portsOf = (name: string): PublishedPort[] => fixedPortsOf(project.services[name], name)
   const foreign = hosts.find(({ name }) => name === host)?.usedPorts ?? []
@@ -222,6 +253,8 @@ function reasonOf(input: PlacementInput, group: Group, name: string, hosts: read
   const because = (reason: string) => (tie ? `${reason}, and ${tie.reason}` : reason)
   const previous = previousHostsOf(input, group.services)
   if (requirement && requirement.hosts.length <= hosts.length) return because(requirement.reason)
+  const vacated = previous.find((host) => isDrained(input, host) && !hosts.includes(host))
+  if (vacated !== undefined) return `${vacated} is drained`
   if (hosts.length > 1) return 'its replicas are spread over the hosts'
   if (previous.includes(hosts[0] as string))
     return because(
@@ -240,7 +273,7 @@ function reasonOf(input: PlacementInput, group: Group, name: string, hosts: read
   return because(
     others.includes(hosts[0] as string)
       ? 'the rest of the project runs there'
-      : `${connected?.name} is unreachable or does not suit the project`,
+      : `${connected?.name} is ${connected?.isDrained ? 'drained' : 'unreachable or does not suit the project'}`,
   )
 }
 

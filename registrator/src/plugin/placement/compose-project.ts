@@ -30,8 +30,8 @@ export interface ComposeService {
   ports?: { target: number; published?: string; protocol?: string; host_ip?: string }[]
   volumes?: { type: string; source?: string; target: string; read_only?: boolean }[]
   volumes_from?: string[]
-  configs?: { source: string }[]
-  secrets?: { source: string }[]
+  configs?: { source: string; target?: string }[]
+  secrets?: { source: string; target?: string }[]
   networks?: Record<string, { ipv4_address?: string; ipv6_address?: string; mac_address?: string } | null>
   mac_address?: string
   post_start?: unknown[]

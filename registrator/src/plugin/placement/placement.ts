@@ -1,6 +1,7 @@
 /** Decides on which host each container of a project runs. Pure. */
 import { assignHosts } from './assignment.ts'
 import type { ComposeProject } from './compose-project.ts'
+import type { Anchor } from './drained-hosts.ts'
 import { groupsOf } from './groups.ts'
 import { networksOf } from './project-networks.ts'
 import { warningsOf } from './warnings.ts'
@@ -9,6 +10,8 @@ export interface HostFacts {
   name: string
   /** False for a host that is down. Its other facts are then unknown. */
   isReachable: boolean
+  /** Whether the host gets only the containers that have to stay there. */
+  isDrained?: boolean
   /** Whether the host can join a network that spans hosts. */
   hasPrivateNetwork: boolean
   /** As in image manifests: `amd64`, `arm64`. */
@@ -32,6 +35,8 @@ export interface PlacementInput {
   hosts: HostFacts[]
   /** Where each service runs, or ran before `down`. May name hosts that have left the cluster. */
   previous: Record<string, ReplicaHosts>
+  /** The containers that exist. Such a container stays on a drained host, because only `drain` moves it. */
+  existing?: Record<string, ReplicaHosts>
   /** The hosts that hold each data item, by `DataItem.key`. New data has no entry. */
   data: Record<string, string[]>
   /** The services whose existing containers have anonymous volumes, which Compose passes on to their replacements. */
@@ -50,6 +55,8 @@ export interface ServicePlacement {
   host: string
   /** Completes "The service runs there because …". */
   reason: string
+  /** Why the service cannot leave a drained host, if that is known. */
+  anchor?: Anchor
 }
 
 export interface Placement {

@@ -84,7 +84,7 @@ export function sharesData(a: Mount, b: Mount): boolean {
 
 const isData = (mount: Mount, all: Mount[]): boolean => all.some((other) => sharesData(mount, other))
 
-const contains = (parent: string, path: string): boolean => !/^\.\.(\/|$)/.test(posix.relative(parent, path))
+export const contains = (parent: string, path: string): boolean => !/^\.\.(\/|$)/.test(posix.relative(parent, path))
 
 function mountsOf(project: ComposeProject, directory: string): Mount[] {
   const mounts: Mount[] = []

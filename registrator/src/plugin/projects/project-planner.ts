@@ -16,6 +16,7 @@ import {
 } from '../placement/placement.ts'
 import { type DataItem, dataOf } from '../placement/project-data.ts'
 import { type DataLocation, searchData } from './data-search.ts'
+import { drainedHosts } from './host-records.ts'
 import { ambiguityOf, isAnonymousVolume } from './observed-record.ts'
 import type { ProjectState } from './project-state.ts'
 import { inRegistry } from './records.ts'
@@ -42,7 +43,15 @@ export class ProjectPlanner {
   }
 
   /** Calls must not overlap. Data that is missing or cannot be looked for counts as a conflict. */
-  async place({ project, directory }: ProjectModel): Promise<Placement> {
+  async place(model: ProjectModel): Promise<Placement> {
+    const { faults, ...input } = await this.inputOf(model)
+    const placement = placeProject(input)
+    for (const [name, { replicas }] of Object.entries(placement.services)) this.#planned[name] = replicas
+    return { ...placement, conflicts: [...this.ambiguities(), ...faults, ...placement.conflicts] }
+  }
+
+  /** Calls must not overlap. */
+  async inputOf({ project, directory }: ProjectModel): Promise<PlacementInput & { faults: Placement['conflicts'] }> {
     const [{ hosts, networks }, located, all] = await Promise.all([
       this.survey(),
       this.locate(dataOf(project, directory), directory),
@@ -61,20 +70,24 @@ export class ProjectPlanner {
       }
       if (Object.keys(replicas).length > 0) previous[name] = replicas
     }
-    const placement = placeProject({
+    const existing: PlacementInput['previous'] = {}
+    for (const { host, Labels } of this.#state.record.containers) {
+      const { service = '', number = 0 } = composeIdentity(Labels) ?? {}
+      existing[service] = { ...existing[service], [number]: host }
+    }
+    return {
       project,
       directory,
       hosts,
       networks,
       previous,
+      existing,
       data: Object.fromEntries(located.filter(({ hosts }) => hosts.length > 0).map(({ key, hosts }) => [key, hosts])),
       anonymousVolumes: this.#servicesWithAnonymousVolumes(),
       containers: containerHosts(project, all),
       architectures: await this.#imageArchitectures(project, hosts),
-    })
-    for (const [name, { replicas }] of Object.entries(placement.services)) this.#planned[name] = replicas
-    const faults = located.flatMap(({ services, fault }) => (fault ? [{ services, message: fault }] : []))
-    return { ...placement, conflicts: [...this.ambiguities(), ...faults, ...placement.conflicts] }
+      faults: located.flatMap(({ services, fault }) => (fault ? [{ services, message: fault }] : [])),
+    }
   }
 
   /** The services of which Compose could keep the wrong container. */
@@ -123,10 +136,11 @@ export class ProjectPlanner {
 
   async #takeSurvey(): Promise<{ hosts: HostFacts[]; networks: NetworkSurvey['networks'] }> {
     const { hosts, networks, registry } = this.#resources
-    const [survey, engines, { value: nodes }] = await Promise.all([
+    const [survey, engines, { value: nodes }, drained] = await Promise.all([
       networks.survey(),
       hosts.collect<{ Architecture: string; Labels: string[] | null }>('/info'),
       inRegistry(() => registry.catalog.nodes({ stale: true })),
+      drainedHosts(registry),
     ])
     const facts = hosts.all.map((host): HostFacts => {
       const engine = engines.find((each) => each.host === host)?.value
@@ -134,6 +148,7 @@ export class ProjectPlanner {
       return {
         name: host.name,
         isReachable: engine !== undefined,
+        isDrained: drained.has(host.name),
         hasPrivateNetwork: survey.privateNetworkHosts.includes(host.name),
         ...(engine && { architecture: architectureOf(engine.Architecture) }),
         engineLabels: Object.fromEntries((engine?.Labels ?? []).map((label) => label.split(/=(.*)/s))),

@@ -1,0 +1,56 @@
+/** What a drained host still accepts, and what holds a service on its host. Pure. */
+import type { Obstacle } from './candidates.ts'
+import { causesOf } from './candidates.ts'
+import type { ComposeService } from './compose-project.ts'
+import type { Group } from './groups.ts'
+import type { PlacementInput } from './placement.ts'
+import { fixedPortsOf } from './ports.ts'
+import { networksOf } from './project-networks.ts'
+import { describeData } from './wording.ts'
+
+/** Why a service stays on a drained host. */
+export interface Anchor {
+  /** `move` can move the service, except for `no-host`: no other host suits the service. */
+  kind: 'movable' | 'no-host'
+  /** A clause that follows "because". */
+  reason: string
+  /** What to change, for `no-host`. */
+  remedy?: string
+}
+
+export const isDrained = ({ hosts }: PlacementInput, name: string): boolean =>
+  hosts.some((host) => host.name === name && host.isDrained)
+
+export const drainObstacleOf = (input: PlacementInput, host: string): Obstacle | undefined =>
+  isDrained(input, host)
+    ? { reason: `${host} is drained`, remedy: `To use ${host} again, run "docker rollcall undrain ${host}".` }
+    : undefined
+
+/** Why the group leaves its host only when the user moves it. */
+export function anchorOf(input: PlacementInput, group: Group, name: string): Anchor | undefined {
+  const reasonsOf = (name: string): unknown[] => {
+    const service = input.project.services[name]
+    const mount = group.mounts.find((each) => each.service === name)
+    const [port] = fixedPortsOf(service, name)
+    const network = networksOf(input).find(
+      (each) => each.existing?.spansHosts === false && each.services.includes(name),
+    )
+    return [
+      mount && `${name} has data in ${describeData(mount)}`,
+      input.anonymousVolumes.includes(name) && `${name} has data in an anonymous volume`,
+      port && `clients reach ${name} at port ${port.port} of this host`,
+      usesHardware(service) && `${name} uses devices or the network of this host`,
+      service?.volumes?.some(({ source }) => /\.sock(et)?$/.test(source ?? '')) && `${name} uses a socket of this host`,
+      network && `the network ${network.name} does not span hosts`,
+      causesOf(input, group).find(({ services }) => services.includes(name))?.reason,
+    ]
+  }
+  const reason = [name, ...group.services].flatMap(reasonsOf).find((each) => typeof each === 'string')
+  return reason === undefined ? undefined : { kind: 'movable', reason }
+}
+
+export function usesHardware({ devices, gpus, deploy, network_mode, volumes }: ComposeService = {}): boolean {
+  const mountsDevice = volumes?.some(({ source }) => /^\/dev\/(?!null|shm|u?random|log)/.test(source ?? ''))
+  const reserved = deploy?.resources?.reservations?.devices
+  return Boolean(network_mode === 'host' || devices?.length || gpus || reserved?.length || mountsDevice)
+}
