@@ -15,6 +15,7 @@ or none if the member has no Docker.`,
   disconnect: ['', 'Remove the saved settings and the context'],
   compose: ['ARGS...', 'Run Docker Compose on all hosts'],
   plan: ['[COMPOSE OPTIONS]', 'Show where each service would run, and why'],
+  move: ['[--yes] PROJECT SERVICE HOST', 'Move a service and its data to another host'],
   forget: ['PROJECT [SERVICE...]', 'Give up the recorded hosts and data of services'],
   serve: ['', 'Serve the context "rollcall" in the foreground'],
   version: ['', 'Show the version'],
@@ -67,6 +68,21 @@ export function parseCommandLine(words: readonly string[]): CommandLine {
     throw new UsageError(`${command} takes no arguments`)
   if (!help && command === 'forget' && args.length === 0) throw new UsageError('forget requires a project')
   return { command, args, help, config }
+}
+
+/** Separates a command's operands from its options, which have no values. `-y` is short for `--yes`. */
+export function parseOperands(
+  command: Command,
+  args: readonly string[],
+  flags: readonly string[] = ['yes'],
+): { operands: string[]; flags: Set<string> } {
+  const options = args.filter((word) => word.startsWith('-')).map((word) => (word === '-y' ? '--yes' : word))
+  const unknown = options.find((option) => !flags.some((flag) => option === `--${flag}`))
+  if (unknown !== undefined) throw new UsageError(`${command} has no option "${unknown}"`)
+  return {
+    operands: args.filter((word) => !word.startsWith('-')),
+    flags: new Set(options.map((each) => each.slice(2))),
+  }
 }
 
 export function usageOf(command: CommandLine['command']): string {

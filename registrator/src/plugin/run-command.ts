@@ -7,6 +7,7 @@ import { serve } from './access/serve.ts'
 import type { Command } from './command-line.ts'
 import { compose, needsCluster } from './commands/compose.ts'
 import { forget } from './commands/forget.ts'
+import { move } from './commands/move.ts'
 import { plan } from './commands/plan.ts'
 import { Hosts } from './engines/hosts.ts'
 
@@ -22,7 +23,7 @@ export async function runCommand(command: Exclude<Command, 'version'>, args: str
       ? { hosts: new Hosts([]), registry: registryThrough([], {}), log: console.error, close: () => {} }
       : await openCluster(env, logins)
   try {
-    return await { compose, plan, forget }[command](cluster, args)
+    return await { compose, plan, move, forget }[command](cluster, args)
   } finally {
     cluster.close()
   }

@@ -9,6 +9,7 @@ the plugin's command line shows its help:
       disconnect  Remove the saved settings and the context
       compose     Run Docker Compose on all hosts
       plan        Show where each service would run, and why
+      move        Move a service and its data to another host
       forget      Give up the recorded hosts and data of services
       serve       Serve the context "rollcall" in the foreground
       version     Show the version

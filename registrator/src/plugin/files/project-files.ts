@@ -104,6 +104,13 @@ export class ProjectFiles {
     )
   }
 
+  async copyMounts(
+    _from: Host,
+    _to: Host,
+    _project: string,
+    _mounts: (ProjectMount & { source: string })[],
+  ): Promise<void> {}
+
   /** Removes the copies of the project's files, including its secrets. Keeps data. */
   async cleanUp(host: Host, project: string): Promise<void> {
     // For a project without files, this request fails and remains the only one.

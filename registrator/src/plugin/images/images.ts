@@ -11,7 +11,7 @@ import { registryAuth } from './credentials.ts'
 import { currentVersion, type HostImage, imagesNamed } from './current-version.ts'
 import { isIdOf, parseImageName } from './image-name.ts'
 import { copy, failureIn, messagesOf, startPull, tag, untilComplete } from './transfers.ts'
-import { architecturesIn, digestsOf } from './versions.ts'
+import { architecturesIn, digestsOf, type ImageDetails, isSameVersion } from './versions.ts'
 
 /** An entry of `GET /images/json`. */
 interface ImageSummary {
@@ -132,6 +132,28 @@ export class Images {
       this.#pendingTransfers.get(key) ?? this.#transfer(host, name).finally(() => this.#pendingTransfers.delete(key))
     this.#pendingTransfers.set(key, transfer)
     return transfer
+  }
+
+  /**
+   * Makes the version that a container runs available on the host, even if the name has moved to another version since. Returns a name
+   * for that version. An older version gets a tag of its own, because the registrator names a service after its image's repository.
+   */
+  async provideVersion(host: Host, name: string, source: Host, id: string): Promise<string> {
+    const { hosts } = this.#cluster
+    const wanted = await source.engine.find<ImageDetails>(`/images/${id}/json`)
+    if (wanted === undefined) {
+      throw new Refusal(
+        `${source.name} no longer has the version of ${name} that the container runs. Run "docker rollcall compose up -d" first.`,
+      )
+    }
+    const current = await currentVersion(hosts, await imagesNamed(hosts, name))
+    const isCurrent = current.some(({ value }) => isSameVersion(value, wanted))
+    const version = isCurrent
+      ? name
+      : `${parseImageName(name).repository}:rollcall-${id.replace(/.*:/, '').slice(0, 12)}`
+    if (!isCurrent) await tag(source, id, version)
+    await this.provide(host, version)
+    return version
   }
 
   /** The architectures for which the image exists, or undefined if that is unknown. Only asked in clusters with several architectures. */

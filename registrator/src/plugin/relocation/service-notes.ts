@@ -1,0 +1,41 @@
+/** What a copy of a container needs, and only the Compose file knows. The plugin keeps the notes in a label. Field names are stored. Pure. */
+import { posix } from 'node:path'
+import type { Labels } from '../engines/docker-shapes.ts'
+import type { ComposeProject, ComposeService } from '../placement/compose-project.ts'
+
+export interface ServiceNotes {
+  platform?: string | undefined
+  placement?: NonNullable<ComposeService['deploy']>['placement']
+  /** The secrets and configs without a file, which Compose copies into the container. */
+  injectedPaths?: string[]
+  /** The addresses that the file sets. Docker reports generated addresses in the same fields. */
+  addresses?: string[]
+  /** Whether the service has `post_start` or `pre_stop`, which only Compose runs. */
+  hasHooks?: boolean
+}
+
+const notesLabel = 'rollcall.deploy.service'
+
+/** Undefined for a container that plain Compose has created. */
+export const notesIn = (labels: Labels): ServiceNotes | undefined =>
+  JSON.parse(labels[notesLabel] ?? 'null') ?? undefined
+
+export function notesLabelOf(project: ComposeProject, name: string): Labels {
+  const service = project.services[name] ?? {}
+  const injected = (kind: 'configs' | 'secrets', directory: string): string[] =>
+    (service[kind] ?? [])
+      .filter(({ source }) => project[kind]?.[source]?.file === undefined)
+      .map(({ source, target }) => posix.resolve(directory, target || source))
+  const endpoints = Object.values(service.networks ?? {})
+  const notes: ServiceNotes = {
+    platform: service.platform,
+    placement: service.deploy?.placement,
+    injectedPaths: [...injected('configs', '/'), ...injected('secrets', '/run/secrets')],
+    addresses: [
+      service.mac_address,
+      ...endpoints.flatMap((each) => [each?.ipv4_address, each?.ipv6_address, each?.mac_address]),
+    ].flatMap((address) => address?.toLowerCase() ?? []),
+    hasHooks: Boolean(service.post_start?.length || service.pre_stop?.length),
+  }
+  return { [notesLabel]: JSON.stringify(notes) }
+}
