@@ -12,6 +12,7 @@ import type { Deployment } from '../projects/deployment.ts'
 import { isAnonymousVolume, serviceRecordIn, union } from '../projects/observed-record.ts'
 import type { ProjectModel } from '../projects/project-planner.ts'
 import { requestedMounts, requestedProject, requestedVolume, sharedContainers } from '../projects/requested-project.ts'
+import { notesLabelOf } from '../relocation/service-notes.ts'
 import type { ProxyContext } from './call.ts'
 
 interface Creation {
@@ -140,6 +141,7 @@ async function provideMounts(
     if (file !== undefined) redirect(pathOnHost({ project: project.name, adoptedDirectory }, file))
   }
   if (project.name === '') return
+  Object.assign(request.Labels, notesLabelOf(project, service))
   request.Labels[mountsLabel] = JSON.stringify(files)
   request.Labels[pathsLabel] = JSON.stringify(data.filter(({ kind }) => kind !== 'volume').map(({ key }) => key))
 }
