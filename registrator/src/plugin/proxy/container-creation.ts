@@ -14,6 +14,7 @@ import type { Deployment } from '../projects/deployment.ts'
 import { isAnonymousVolume, serviceRecordIn, union } from '../projects/observed-record.ts'
 import type { ProjectModel } from '../projects/project-planner.ts'
 import { requestedMounts, requestedProject, requestedVolume, sharedContainers } from '../projects/requested-project.ts'
+import { notesLabelOf } from '../relocation/service-notes.ts'
 import { sharesDataLabel } from '../updates/recovery.ts'
 import type { ProxyContext } from './call.ts'
 
@@ -66,6 +67,12 @@ async function create(
   const placement = (await deployment.place(model, [service]))[service]
   const host = deployment.reachableHost((!isOneOff && placement?.replicas[number]) || placement?.host || '', service)
   const predecessor = isOneOff ? undefined : predecessorOf(deployment, identity)
+  if (predecessor !== undefined) {
+    const staysOnHost = (await context.containers.find(predecessor.Id)).host === host
+    const isKept = staysOnHost && context.rollout?.keeps(service, predecessor, request.Labels)
+    context.rollout?.noteRecreation(service)
+    if (isKept) return { Id: predecessor.Id }
+  }
   await requireCompanions(context, host, service, request)
   if (!isOneOff) serviceRecordIn(deployment.state.record, service).replicas[number] = host.name
   await Promise.all([
@@ -178,6 +185,7 @@ async function provideMounts(
     if (file !== undefined) redirect(pathOnHost({ project: project.name, adoptedDirectory }, file))
   }
   if (project.name === '') return
+  Object.assign(request.Labels, notesLabelOf(project, service))
   request.Labels[mountsLabel] = JSON.stringify(files)
   request.Labels[pathsLabel] = JSON.stringify(data.filter(({ kind }) => kind !== 'volume').map(({ key }) => key))
 }
