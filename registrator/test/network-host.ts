@@ -25,7 +25,7 @@ export const emptyKernel: KernelState & { tunnel: Tunnel } = {
     routes: [],
     unreachable: [],
     proxyArp: [],
-    bridgeMacs: {},
+    bridges: [],
     rules: { filter: [], nat: [], raw: [] },
     unreadableTables: [],
     nftChains: [],

@@ -1,6 +1,7 @@
 /** The networks of `docker rollcall` behave like the networks of one engine. */
 import { DeployCluster } from './deploy/cluster.ts'
 import { differentialTests } from './deploy/differential.ts'
+import { forwardingTests } from './deploy/forwarding.ts'
 import { sentinelTests } from './deploy/sentinel.ts'
 import { skipAfterFailure } from './hosts.ts'
 
@@ -11,5 +12,6 @@ describe('docker rollcall and networks', () => {
   after(() => cluster.stop())
 
   describe('a generated Compose project', () => differentialTests(cluster))
+  describe('an address that clients resolved once', () => forwardingTests(cluster))
   describe('Redis Sentinel', () => sentinelTests(cluster))
 })

@@ -15,7 +15,7 @@ import {
   type FirewallState,
   type KernelState,
   type Routing,
-  readBridgeMacs,
+  readBridges,
   readNftChains,
   readNftOutline,
   readRoutes,
@@ -64,7 +64,7 @@ export class HostTools {
       // Some kernels have no nftables.
       known === undefined ? '{ nft -j list chains 2>/dev/null || true; }' : 'true',
       '{ grep -lx 1 /proc/sys/net/ipv4/conf/*/proxy_arp 2>/dev/null || true; }',
-      'ip -brief link show type bridge',
+      'ip -brief link show type bridge && { grep -lsx 0 /sys/class/net/*/brif/*/hairpin_mode || true; }',
       `if ip -j address show dev ${tunnel} 2>/dev/null; then printf '\\0'; wg show ${tunnel} dump; fi`,
     ].join(" && printf '\\0' && ")
     const output = await run('sh', ['-c', script], '', 'reading the routes, firewall rules and tunnel state')
@@ -73,7 +73,7 @@ export class HostTools {
     return {
       tunnel: dump === undefined ? undefined : readTunnel(shown, dump),
       proxyArp: proxies.match(/[^/]+(?=\/proxy_arp$)/gm) ?? [],
-      bridgeMacs: readBridgeMacs(bridges),
+      bridges: readBridges(bridges),
       routes: readRoutes(routes),
       unreachable: readUnreachable(routes),
       ...this.#firewall,

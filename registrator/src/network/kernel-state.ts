@@ -34,8 +34,14 @@ export interface KernelState extends FirewallState, Routing {
   tunnel: Tunnel | undefined
   /** The interfaces that have proxy ARP. */
   proxyArp: readonly string[]
-  /** The MAC address of each bridge, by its name. */
-  bridgeMacs: Readonly<Record<string, string>>
+  bridges: readonly Bridge[]
+}
+
+interface Bridge {
+  name: string
+  mac: string
+  /** The ports to which the bridge does not send their own frames back. */
+  portsWithoutHairpin: string[]
 }
 
 export interface Routing {
@@ -134,9 +140,14 @@ export function readUnreachable(shown: string): Subnet[] {
   )
 }
 
-/** @param shown by `ip -brief link show type bridge` */
-export function readBridgeMacs(shown: string): Record<string, string> {
-  return Object.fromEntries([...shown.matchAll(/^(\S+) +\S+ +([\da-f:]{17}) /gm)].map(([, name, mac]) => [name, mac]))
+/** @param shown by `ip -brief link show type bridge`, followed by the paths in sysfs of the ports without hairpin mode */
+export function readBridges(shown: string): Bridge[] {
+  const ports = [...shown.matchAll(/([^/]+)\/brif\/([^/]+)\/hairpin_mode$/gm)]
+  return [...shown.matchAll(/^(\S+) +\S+ +([\da-f:]{17}) /gm)].map(([, name = '', mac = '']) => ({
+    name,
+    mac,
+    portsWithoutHairpin: ports.flatMap(([, bridge, port = '']) => (bridge === name ? port : [])),
+  }))
 }
 
 /** @param shown by `nft -j list chains`; empty if that failed */

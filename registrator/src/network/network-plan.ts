@@ -7,7 +7,7 @@ import { sliceBits } from 'registry/spanning-networks'
 import { addressIn, contains, parseSubnet, type Subnet, subnetText } from '../subnet.ts'
 import type { ContainerPlan } from './containers/container-plan.ts'
 import { isInPools, rangesOf } from './containers/tunnel-addresses.ts'
-import { diversionPlan } from './firewall/forward-rules.ts'
+import { diversionPlan, hairpinPlan } from './firewall/forward-rules.ts'
 import { fragmentationPlan, fragmentationRemoval } from './firewall/fragmentation.ts'
 import { guardRouteLines } from './firewall/leak-guard.ts'
 import { desiredChains } from './firewall/main-chains.ts'
@@ -61,10 +61,11 @@ const keepaliveSeconds = 25
 
 /** @param state with a tunnel: making one is not a matter of commands alone */
 export function networkPlan(desired: DesiredNetwork, state: KernelState & { tunnel: Tunnel }): Command[] {
+  const networks = desired.containers?.spanning?.networks ?? []
   return [
     ...guardPlan(desired.guarded, state),
     // The reply to a translated packet must not bypass the host.
-    ...diversionPlan(desired.containers?.spanning?.networks ?? [], state),
+    ...diversionPlan(networks, state),
     // A connection that finds its route before its NAT rule stays untranslated.
     ...rulePlan(desiredChains(desired, state), state.rules),
     ...fragmentationPlan(desired.mtu, desired.containers?.ingresses ?? [], state.nftChains),
@@ -74,7 +75,11 @@ export function networkPlan(desired: DesiredNetwork, state: KernelState & { tunn
       ...routeLines(desired, state),
       ...sliceLines(desired, state),
     ]),
-    ...proxyArpPlan(desired.containers?.spanning?.networks.map(({ bridge }) => bridge) ?? [], state.proxyArp),
+    ...proxyArpPlan(
+      networks.map(({ bridge }) => bridge),
+      state.proxyArp,
+    ),
+    ...hairpinPlan(networks, state),
   ]
 }
 

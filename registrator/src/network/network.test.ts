@@ -80,7 +80,7 @@ describe('the plan for the kernel of a host', () => {
     unreadableTables: [],
     nftChains: [],
     proxyArp: [],
-    bridgeMacs: {},
+    bridges: [],
     tunnel: readTunnel(
       '[{"mtu":1420,"flags":["POINTOPOINT","UP"],"addr_info":[{"local":"10.210.1.1"}]}]',
       `private\t${key('a')}\t51820\toff\n${key('b')}\t(none)\t10.0.77.16:51820\t10.210.2.0/24\t990\t12\t34\t25\n`,

@@ -49,14 +49,14 @@ export function forwardsInRules(rules: readonly string[]): Forward[] {
  */
 export function diversionPlan(
   networks: readonly SpanningNetwork[],
-  { nftChains, bridgeMacs }: Pick<KernelState, 'nftChains' | 'bridgeMacs'>,
+  { nftChains, bridges }: Pick<KernelState, 'nftChains' | 'bridges'>,
 ): Command[] {
   const rules = networks.flatMap(({ bridge, subnet, slice, forwards }) => {
     const addresses = localAddresses(
       slice,
       forwards.flatMap(({ address, target }) => [address, target]),
     )
-    const mac = bridgeMacs[bridge]
+    const mac = bridges.find(({ name }) => name === bridge)?.mac
     if (addresses.length === 0 || mac === undefined) return []
     const [listed, all] = [`{ ${addresses.join(', ')} }`, subnetText(subnet)]
     // Many kernels cannot match the name of the bridge here. On another bridge, the new MAC address leads nowhere.
@@ -80,6 +80,20 @@ export function diversionPlan(
   const input = rules.length === 0 ? [`delete table ${bridgeTable}`] : replacement
   const fault = "containers may not reach a replaced container on this host at its predecessor's address"
   return [{ program: 'nft', args: ['--file', '-'], input, fault }]
+}
+
+/** With `br_netfilter`, a container that connects to an address that it has inherited needs its frames back on its own port. */
+export function hairpinPlan(
+  networks: readonly SpanningNetwork[],
+  { bridges }: Pick<KernelState, 'bridges'>,
+): Command[] {
+  const input = networks
+    .filter(({ slice, forwards }) => forwards.some(({ target }) => contains(slice, target)))
+    .flatMap(({ bridge }) => bridges.find(({ name }) => name === bridge)?.portsWithoutHairpin ?? [])
+    .map((port) => `link set dev ${port} type bridge_slave hairpin on`)
+  // A port disappears when its container stops.
+  const fault = "a container may not reach itself at its predecessor's address"
+  return input.length === 0 ? [] : [{ program: 'ip', args: ['-force', '-batch', '-'], input, fault }]
 }
 
 /** Deletes the conntrack entries that would keep a steady UDP sender, or a TCP connection that cannot open, with the predecessor. */
