@@ -7,6 +7,8 @@ import { subnet } from './network-host.ts'
 /** The keys are the options of iptables that match the values. `--rcheck` is the lease of the running network program. */
 export type Packet = Record<'-s' | '-d' | '-i' | '-o' | '-p' | '--dport' | '--ctstate' | '--ctdir', string> & {
   '--rcheck': boolean
+  /** Whether the packet opens a TCP connection. */
+  '--tcp-flags': boolean
 }
 
 export function chainsOf(commands: readonly Command[]): Map<string, string[]> {
@@ -19,7 +21,7 @@ function matches(conditions: string, packet: Packet): boolean {
   return [...conditions.matchAll(/(! )?(-\S+)(?: ([^-!\s]\S*))?/g)].every(([, not, option = '', value = '']) => {
     if (['-A', '-m', '--seconds', '--name', '--mask', '--rsource'].includes(option)) return true
     const actual = packet[option as keyof Packet] ?? assert.fail(`unknown option ${option} in ${conditions}`)
-    if (typeof actual === 'boolean') return actual
+    if (typeof actual === 'boolean') return actual === !not
     if (value.endsWith('+')) return actual.startsWith(value.slice(0, -1)) === !not
     const isAddress = option === '-s' || option === '-d'
     return (isAddress ? overlaps(subnet(value), subnet(actual)) : value.split(',').includes(actual)) === !not
@@ -41,6 +43,13 @@ export function verdict(chains: Map<string, string[]>, chain: string, packet: Pa
 /** The first packet of a TCP connection. Source and destination are an interface and an address. */
 export function packet(from: string, to: string, more: Partial<Packet> = {}): Packet {
   const [[input = '', source = ''], [output = '', destination = '']] = [from.split(' '), to.split(' ')] as const
-  const usual = { '-p': 'tcp', '--dport': '80', '--ctstate': 'NEW', '--ctdir': 'ORIGINAL', '--rcheck': true }
+  const usual = {
+    '-p': 'tcp',
+    '--dport': '80',
+    '--ctstate': 'NEW',
+    '--ctdir': 'ORIGINAL',
+    '--rcheck': true,
+    '--tcp-flags': true,
+  }
   return { '-i': input, '-s': source, '-o': output, '-d': destination, ...usual, ...more }
 }

@@ -106,6 +106,16 @@ describe('a service whose last container crashed', () => {
     }
   })
 
+  it('is none for a container that is starting or stopping in a replacement', async () => {
+    for (const phase of ['starting', 'stopping'] as const) {
+      const host = new Host()
+      await host.start('c1', { phase })
+      host.engine.exit('c1', 1)
+      await host.pass(9)
+      assert.deepEqual(await host.kinds(), [], phase)
+    }
+  })
+
   it('is one where the container ended too soon for a registration', async () => {
     const host = new Host()
     await host.pass(1)

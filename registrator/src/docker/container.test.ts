@@ -10,6 +10,14 @@ describe('containerOf', () => {
     assert.deepEqual([null, 0, 60, -1].map(timeout), [10_000, 0, 60_000, Number.POSITIVE_INFINITY])
   })
 
+  it('has the same name in each phase of a replacement, also for templates', () => {
+    const { name, phase, inspected } = containerFromInspect({
+      ...recordedInspectResponse(),
+      Name: '/web.rollcall-ready',
+    })
+    assert.deepEqual([name, phase, (inspected as InspectResponse).Name], ['web', 'ready', '/web'])
+  })
+
   it('a port that is published at all addresses, of both families, is published once', () => {
     const wildcards = (HostPort: string) => ['0.0.0.0', '::'].map((HostIp) => ({ HostIp, HostPort }))
     const inspected: InspectResponse = {

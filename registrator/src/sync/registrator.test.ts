@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
-import { drainingOutput, startingOutput } from 'registry/container-marks'
+import { dockerCheckId, drainingOutput, startingOutput } from 'registry/container-marks'
+import { generationLabel, type Phase } from 'registry/replacements'
 import { AgentDouble } from '../../../test/double/agent.ts'
 import { mentions } from '../../../test/mentions.ts'
 import { matchSnapshot } from '../../../test/snapshot.ts'
@@ -24,6 +25,29 @@ describe('Registrator', () => {
       'registrator-application': 'redis port 6379',
     })
   })
+
+  for (const [env, first, second] of [
+    [[], 'host1:web:6379', 'host1:web~1:6379'],
+    [['SERVICE_ID=site'], 'site', 'site~1'],
+  ] as const)
+    it(`registers the successor of ${first} once, and changes only the Docker checks in a replacement`, async () => {
+      const bench = new Bench({ rules: { health: 'off', drain: 'deregister' } })
+      const settings = { name: 'web', env: [...env, 'SERVICE_CHECK_TCP=true'] }
+      async function outputsAfter(id: string, phase: Phase | undefined) {
+        bench.engine.change(id, (container) => Object.assign(container, { phase }))
+        await bench.pass(100)
+        return [first, second].map((each) => bench.agent.checks[dockerCheckId(each)]?.Output)
+      }
+      bench.engine.run('old', 10_000, settings)
+      bench.engine.run('new', 10_001, { ...settings, phase: 'starting', labels: { [generationLabel]: '1' } })
+      assert.deepEqual(await outputsAfter('new', 'starting'), [undefined, startingOutput])
+      assert.deepEqual(await outputsAfter('new', 'ready'), [undefined, undefined])
+      assert.deepEqual(await outputsAfter('old', 'stopping'), [drainingOutput, undefined])
+      bench.engine.remove('old')
+      await outputsAfter('new', undefined)
+      const writes = bench.lines.flatMap((line) => /^info: ((?:de)?register \S+)/.exec(line)?.[1] ?? [])
+      assert.deepEqual(writes.sort(), [`deregister ${first}`, `register ${first}`, `register ${second}`])
+    })
 
   it('removes a container that ends, and one that is removed', async () => {
     const bench = new Bench()

@@ -45,6 +45,8 @@ export interface NetworkEndpoint {
   project: string
   /** In lower case, beginning with the Compose service. */
   aliases: readonly string[]
+  /** The container is starting or stopping in a replacement, so its name and aliases do not resolve to it. */
+  isWithdrawn?: true
 }
 
 /** The addresses that lead to a container that has replaced another container, in one network. */
@@ -128,15 +130,18 @@ export function withEndpoints(meta: Meta, endpoints: readonly NetworkEndpoint[])
   return { ...meta, ...textAsMeta('endpoints', fitting(endpoints.map(endpointLine), meta)) }
 }
 
-export const endpointLine = ({ network, address, id, name, project, aliases }: NetworkEndpoint): string =>
-  [network, address, id, name, project, ...aliases].join(' ')
+export const endpointLine = ({ network, address, id, name, project, aliases, isWithdrawn }: NetworkEndpoint): string =>
+  [network, isWithdrawn ? `!${address}` : address, id, name, project, ...aliases].join(' ')
 
 /** @param text lines of `endpointLine`, separated by semicolons. Invalid lines are skipped. */
 export function parseEndpoints(text: string): NetworkEndpoint[] {
   return text.split(';').flatMap((line) => {
-    const [network = '', address = '', id = '', name = '', project = '', ...aliases] = line.split(' ')
+    const [network = '', marked = '', id = '', name = '', project = '', ...aliases] = line.split(' ')
+    const address = marked.replace(/^!/, '')
     const isValid = /^\w+ \S* \w+ [\w.-]+ [\w. -]*$/.test(line) && (address === '' || parseIpv4(address) !== undefined)
-    return isValid ? { network, address, id, name, project, aliases } : []
+    return isValid
+      ? { network, address, id, name, project, aliases, ...(marked !== address && { isWithdrawn: true }) }
+      : []
   })
 }
 
@@ -145,14 +150,20 @@ export const readEndpoints = (meta: Meta | null | undefined): NetworkEndpoint[] 
 
 export interface NetworkOverview {
   name: string
-  hosts: { host: NodeName; slice: string; endpoints: NetworkEndpoint[] }[]
+  hosts: { host: NodeName; slice: string; endpoints: NetworkEndpoint[]; claims: AddressClaim[] }[]
 }
 
 /** The networks of these hosts, sorted by name. */
 export function networkOverviews(hosts: readonly { host: NodeName; meta: Meta | null }[]): NetworkOverview[] {
   const parts = hosts.flatMap(({ host, meta }) => {
     const endpoints = Map.groupBy(readEndpoints(meta), ({ network }) => network)
-    return (readNetworks(meta)?.parts ?? []).map((part) => ({ ...part, host, endpoints: endpoints.get(part.id) ?? [] }))
+    const { parts = [], claims = [] } = readNetworks(meta) ?? {}
+    return parts.map((part) => ({
+      ...part,
+      host,
+      endpoints: endpoints.get(part.id) ?? [],
+      claims: claims.filter(({ network }) => network === part.id),
+    }))
   })
   return [...Map.groupBy(parts, ({ id }) => id).values()]
     .map((hosts) => ({ name: hosts[0]?.name ?? '', hosts }))

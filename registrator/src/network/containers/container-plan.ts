@@ -14,7 +14,6 @@ import type { HostEntry } from '../host-entries.ts'
 import { bridge, type Route } from '../kernel-state.ts'
 import { pairDigest } from '../names/listener-protocol.ts'
 import type { Forward } from '../spanning/forwards.ts'
-import { listedEndpoints } from '../spanning/local-parts.ts'
 import { planSpanning, type SpanningPlan } from '../spanning/spanning-plan.ts'
 import type { ContainerObservation } from './container-observer.ts'
 import { isNdots, type LocalContainer } from './local-containers.ts'
@@ -84,7 +83,7 @@ export function planContainers(
     2,
   )
   const networks = spanning && mtu ? networksMeta({ ...spanning.announced, mtu, nameservers }) : {}
-  const endpoints = listedEndpoints(spanning?.containers ?? [])
+  const endpoints = spanning?.containers.flatMap((each) => each.endpoints) ?? []
   const { meta, leftOut } = projectMeta(projects, runningFirst, networks)
   // Read the Meta back as other hosts do, so that both sides compare the same names.
   const published = new Map(readProjects(own.host, meta).containers.map((each) => [each.name, each]))

@@ -4,6 +4,7 @@
  */
 import { type Dependency, type ReportedContainer, reportLimits } from 'registry/container-reports'
 import type { Millis } from 'registry/model'
+import { addressLabels } from '../../address-claims.ts'
 import type { Container } from '../../docker/container.ts'
 import { type ContainerFacts, containerFacts, timeOf } from './container-facts.ts'
 
@@ -162,10 +163,14 @@ export class ContainerHistory {
   }
 }
 
-/** While `docker rollcall` replaces a container, the predecessor stands for the replica until it is stopping. */
-function standsForReplica({ name, phase }: Container, containers: readonly Container[]): boolean {
-  if (phase !== 'ready') return phase === undefined
-  return !containers.some((other) => other.name === name && other.phase === undefined)
+/** While `docker rollcall` replaces a container, only one of the two containers stands for the replica. */
+function standsForReplica({ name, phase, labels, state }: Container, containers: readonly Container[]): boolean {
+  if (phase === undefined) return true
+  const other = containers.find((each) => each.name === name && each.phase !== phase)
+  if (other !== undefined && other.phase === undefined) return false
+  if (phase === 'stopping') return state.running && other?.phase === 'starting'
+  // A successor that starts beside its predecessor may be on another host.
+  return phase === 'ready' || !(addressLabels.predecessor in labels || other?.state.running)
 }
 
 function phaseOf(

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import type { ReportedContainer } from 'registry/container-reports'
 import { container as composeContainer } from '../../../test/compose-containers.ts'
 import { recordedInspectResponse } from '../../../test/daemon-double.ts'
+import { addressLabels } from '../../address-claims.ts'
 import { type Container, containerFromInspect } from '../../docker/container.ts'
 import { containerFacts } from './container-facts.ts'
 import { ContainerHistory, gracePeriod } from './container-history.ts'
@@ -195,6 +196,31 @@ describe('the history of a project container', () => {
     restarted(gracePeriod, container('other'))
     restarted(1, container('web'))
     assert.deepEqual(dependencies(restarted), [])
+  })
+})
+
+describe('the report of a replica that is being replaced', () => {
+  const old = (more: Partial<Container> = {}) => container('web', { id: 'old', ...more })
+  const next = (more: Partial<Container>) => container('web', { id: 'new', ...more })
+  const overlapping = { labels: { [addressLabels.predecessor]: '' } }
+  const reported = (...containers: Container[]) =>
+    `${new ContainerHistory(() => projects).update(containers, 0).map(({ id }) => id)}`
+
+  it('has the predecessor until it stops, and never a successor that fails beside it', () => {
+    const failed = next({ ...overlapping, phase: 'starting', ...ended(1) })
+    const ready = next({ ...overlapping, phase: 'ready' })
+    const stopping = old({ phase: 'stopping' })
+    assert.deepEqual(
+      [reported(old(), failed), reported(old(), ready), reported(stopping, ready)],
+      ['old', 'old', 'new'],
+    )
+    assert.deepEqual([reported(failed), reported(ready), reported(stopping)], ['', 'new', ''], 'on separate hosts')
+  })
+
+  it('has a successor that is not ready if its predecessor has stopped first', () => {
+    const waiting = next({ phase: 'starting' })
+    assert.equal(reported(old({ phase: 'stopping' }), waiting), 'old')
+    assert.equal(reported(old({ phase: 'stopping', ...ended(0) }), waiting), 'new')
   })
 })
 

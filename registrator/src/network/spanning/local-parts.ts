@@ -37,7 +37,6 @@ export interface SpanningContainer {
   /** The container's addresses in the networks that span hosts, including the fixed addresses of a stopped container. */
   assigned: string[]
   claims: AddressClaim[]
-  takesTraffic: boolean
   /** The names of linked containers, by alias. */
   links: Record<string, string>
   /** Who resolves the names outside the container's networks: nobody if all its networks are internal. */
@@ -52,12 +51,6 @@ export interface SpanningFacts {
   /** The Compose projects with deployed containers. */
   projects: string[]
 }
-
-/** The endpoints as clients see them: a container that takes no traffic has no aliases. */
-export const listedEndpoints = (containers: readonly SpanningContainer[]): NetworkEndpoint[] =>
-  containers.flatMap(({ endpoints, takesTraffic }) =>
-    takesTraffic ? endpoints : endpoints.map((each) => ({ ...each, aliases: [] })),
-  )
 
 export function parseSlice(text = ''): Subnet | undefined {
   const slice = parseSubnet(text)
@@ -89,7 +82,11 @@ export function spanningFacts(
     const requested = Config.Labels?.[nameserversLabel]
     if (project !== '' && requested !== undefined) projects.add(project)
     const attached = attachedNetworks(container, networks)
-    const identity = { ...identityOf(container), name: splitPhase(container.Name).name }
+    const identity = {
+      ...identityOf(container),
+      name: splitPhase(container.Name).name,
+      ...(!takesTraffic(container) && { isWithdrawn: true as const }),
+    }
     const inParts = attached.flatMap((each) => {
       const part = partOf(each.network)
       if (part === undefined) return []
@@ -110,7 +107,6 @@ export function spanningFacts(
         endpoints: inParts.map(({ endpoint }) => endpoint),
         assigned: inParts.flatMap(({ assigned }) => assigned || []),
         claims: inParts.flatMap(({ claim }) => claim ?? []),
-        takesTraffic: takesTraffic(container),
         addresses: State.Running ? attached.flatMap(({ IPAddress }) => IPAddress || []) : [],
         links: Object.fromEntries(links.map(([name, alias]) => [alias ?? name, name])),
         resolver: hasOwnServer ? 'own' : attached.every(({ network }) => network.Internal) ? 'none' : 'host',

@@ -8,7 +8,7 @@ import type { Millis } from 'registry/model'
 import { namesInNetwork } from 'registry/projects'
 import type { NetworkEndpoint } from 'registry/spanning-networks'
 import { contains } from '../../subnet.ts'
-import { listedEndpoints, type SpanningContainer } from './local-parts.ts'
+import type { SpanningContainer } from './local-parts.ts'
 import { endpointsIn, type RemotePart, type SpanningNetwork, type SpanningPlan } from './spanning-plan.ts'
 
 /** `host` is '' for this host. */
@@ -43,11 +43,16 @@ export class SpanningNames {
     const { networks = [], containers = [] } = plan ?? {}
     this.#networks = new Map(networks.map((each) => [each.id, each]))
     this.#clients = new Map(containers.flatMap((each) => each.addresses.map((address) => [address, each])))
-    const local = { host: '', endpoints: listedEndpoints(containers) }
+    const local = { host: '', endpoints: containers.flatMap(({ endpoints }) => endpoints) }
     const named = [local, ...networks.flatMap(({ remotes }) => remotes)].flatMap(({ host, endpoints }) =>
       endpoints.flatMap((each) => {
         const endpoint = { ...each, host, networkName: this.#networks.get(each.network)?.name ?? '' }
-        return namesOf(endpoint).map((name) => ({ key: `${each.network} ${name}`, endpoint }))
+        // A withdrawn container counts as stopped, except for its ID, which is its host name, and its reverse name.
+        const isHidden = (name: string) => each.isWithdrawn && !name.startsWith(each.id) && !addressOfReverseName(name)
+        return namesOf(endpoint).map((name) => ({
+          key: `${each.network} ${name}`,
+          endpoint: isHidden(name) ? { ...endpoint, address: '' } : endpoint,
+        }))
       }),
     )
     this.#endpoints = Map.groupBy(named, ({ key }) => key)

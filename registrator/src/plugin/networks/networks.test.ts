@@ -2,10 +2,18 @@
 import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
 import { setImmediate as nextTurn } from 'node:timers/promises'
-import { networksMeta, partLabels, routeKey } from 'registry/spanning-networks'
+import { generationOf } from 'registry/replacements'
+import { type AddressClaim, claimKey, networksMeta, partLabels, routeKey } from 'registry/spanning-networks'
 import { matchSnapshot } from '../../../../test/snapshot.ts'
+import { addressLabels } from '../../address-claims.ts'
 import type { Cluster } from '../engines/cluster.ts'
-import type { ContainerDetails, ContainerRequest, ContainerSummary, NetworkDetails } from '../engines/docker-shapes.ts'
+import type {
+  ContainerDetails,
+  ContainerRequest,
+  ContainerSummary,
+  EndpointSettings,
+  NetworkDetails,
+} from '../engines/docker-shapes.ts'
 import type { Host } from '../engines/hosts.ts'
 import { PluginError } from '../errors.ts'
 import { Networks, type NewContainer } from './networks.ts'
@@ -15,9 +23,12 @@ class FakeHost {
   networks: NetworkDetails[] = []
   /** They all run. */
   containers: ContainerSummary[] = []
+  connections: { EndpointConfig: EndpointSettings }[] = []
   isDown = false
   canSpan = true
   hasRoutes = true
+  claims: AddressClaim[] = []
+  forwarded: string[] = []
   readonly engine = { call: this.#call.bind(this), find: (path: string) => this.#call('GET', path) }
 
   constructor(name: string) {
@@ -33,7 +44,9 @@ class FakeHost {
 
   async #call(method: string, path: string, body?: unknown): Promise<unknown> {
     const [, kind, reference] = path.replace(/\?.*/, '').split('/')
-    if (kind === 'containers') return this.containers
+    if (kind === 'containers')
+      return reference === 'json' ? this.containers : this.containers.find(({ Id }) => Id === reference)
+    if (path.endsWith('/connect')) return this.connections.push(body as never)
     if (reference === undefined) return this.networks
     if (reference === 'create') return this.networks.push({ ...body!, Id: randomBytes(32).toString('hex') } as never)
     const found = this.networks.find(({ Id, Name }) => [Id, Name].includes(reference))
@@ -48,7 +61,7 @@ function bench() {
   const all = [new FakeHost('host1'), new FakeHost('host2'), new FakeHost('host3')] as const
   const reachable = () => all.filter(({ isDown }) => !isDown)
   const state = { table: '[]', index: 1, hasQuorum: true, change: Promise.withResolvers<void>() }
-  const entryOf = ({ name, parts, canSpan, hasRoutes }: FakeHost) => {
+  const entryOf = ({ name, parts, canSpan, hasRoutes, claims, forwarded }: FakeHost) => {
     const routed = hasRoutes ? all.flatMap((each) => each.parts.map(routeKey)) : []
     const meta = networksMeta({
       mtu: 1400,
@@ -57,8 +70,8 @@ function bench() {
       projects: [],
       parts,
       routed,
-      claims: [],
-      forwarded: [],
+      claims,
+      forwarded,
     })
     return { Node: name, ServiceAddress: '10.0.0.1', ServiceMeta: canSpan ? meta : {} }
   }
@@ -93,9 +106,17 @@ function bench() {
     }
     const container = { name: 'web-1', request, predecessor: undefined, hasReplicas: false, ...more }
     await networks().prepareContainer(host as unknown as Host, container)
-    const { Labels, HostConfig, NetworkingConfig } = request
+    const { Labels, HostConfig, NetworkingConfig } = container.request
     const NetworkSettings = { Networks: NetworkingConfig?.EndpointsConfig }
-    const created = { Id: `${host.containers.length}`, Labels, Config: { Labels }, HostConfig, NetworkSettings }
+    const created = {
+      Id: `${host.containers.length}`,
+      Name: `/${container.name}`,
+      State: {},
+      Labels,
+      Config: { Labels },
+      HostConfig,
+      NetworkSettings,
+    }
     host.containers.push(created as never)
     return created as unknown as ContainerDetails & ContainerSummary
   }
@@ -209,5 +230,95 @@ describe('networks in the plugin', () => {
     await run(all[0], 'blog')
     assert.deepEqual((await networks().survey()).privateNetworkHosts, ['host1', 'host2'])
     await assert.rejects(run(all[2], 'blog'), matchSnapshot)
+  })
+})
+
+describe('the addresses of a successor', () => {
+  async function replica() {
+    const made = bench()
+    const { Id } = await made.create('blog')
+    let current = await made.run(made.all[0], 'blog')
+    const first = addressOf(current) as string
+    async function replace(host: FakeHost, more: Partial<NewContainer> = {}) {
+      const predecessor = current
+      current = await made.run(host, 'blog', { predecessor, ...more })
+      for (const each of made.all) each.containers = each.containers.filter((container) => container !== predecessor)
+      return current
+    }
+    return { ...made, network: Id.slice(0, 12), first, replace }
+  }
+  const overlap = { overlapsPredecessor: true }
+  const factsOf = (container: ContainerSummary) => [
+    addressOf(container),
+    generationOf(container.Labels),
+    container.Labels[addressLabels.inherited],
+  ]
+
+  it('alternate on one host, and include those of all former hosts', async () => {
+    const { all, first, replace } = await replica()
+    assert.deepEqual(factsOf(await replace(all[0])), [first, 0, first])
+    const second = addressOf(await replace(all[0], overlap))
+    assert.deepEqual(factsOf(await replace(all[0], overlap)), [first, 2, `${second},${first}`])
+    assert.deepEqual(factsOf(await replace(all[0])), [first, 2, `${first},${second}`])
+    const third = addressOf(await replace(all[1]))
+    assert.deepEqual(factsOf(await replace(all[0])), [first, 4, `${third},${first},${second}`])
+  })
+
+  it('go to no other container, even while their host is down', async () => {
+    const { all, first, network, replace, run } = await replica()
+    const target = addressOf(await replace(all[1])) as string
+    assert.notEqual(addressOf(await run(all[0], 'blog')), first)
+    all[1].isDown = true
+    all[1].claims = [{ network, container: '0', generation: 1, target, addresses: [target, first] }]
+    assert.notEqual(addressOf(await run(all[0], 'blog')), first)
+    all[1].claims = []
+    assert.equal(addressOf(await run(all[0], 'blog')), first)
+  })
+
+  it('exclude an address that Docker may give to another container', async () => {
+    const { all, run } = await replica()
+    const predecessor = await run(all[0], 'blog')
+    predecessor.NetworkSettings = { Networks: { blog: { IPAMConfig: { IPv4Address: '10.216.0.96' } } } }
+    assert.equal((await run(all[0], 'blog', { predecessor, ...overlap })).Labels[addressLabels.inherited], '')
+  })
+
+  it('are the same in a network that is connected after the creation', async () => {
+    const { all, first, run, networks } = await replica()
+    const predecessor = all[0].containers[0] as ContainerSummary
+    for (const overlapsPredecessor of [false, true]) {
+      const successor = await run(all[0], 'blog', { predecessor, overlapsPredecessor })
+      const { IPAMConfig } = successor.NetworkSettings!.Networks!.blog!
+      Object.assign(successor, { Name: '/web-1.rollcall-starting', NetworkSettings: null })
+      await networks().changeConnection(all[0] as never, 'blog', 'connect', { Container: successor.Id })
+      assert.deepEqual(all[0].connections.pop()?.EndpointConfig, { Aliases: ['web-1'], IPAMConfig })
+      assert.equal(IPAMConfig?.IPv4Address === first, !overlapsPredecessor)
+    }
+  })
+
+  it('follow from the predecessor, not from the labels and aliases of a copied request', async () => {
+    const { all, replace, run } = await replica()
+    const { Labels, NetworkSettings } = await replace(all[0], { ...overlap, hasReplicas: true })
+    const { Aliases = [] } = NetworkSettings!.Networks!.blog!
+    const NetworkingConfig = { EndpointsConfig: { blog: { Aliases } } }
+    const copy = await run(all[1], 'blog', { request: { Image: '', Labels, HostConfig: {}, NetworkingConfig } })
+    assert.deepEqual(copy.NetworkSettings?.Networks?.blog?.Aliases, ['web.rollcall-replica', 'web-1'])
+    assert.deepEqual(factsOf(copy).slice(1), [0, ''])
+  })
+
+  it('count as forwarded when each reachable host has applied the current phase', async () => {
+    const { all, first, network, replace, networks, state } = await replica()
+    const successor = await replace(all[0], overlap)
+    const own = addressOf(successor) as string
+    const keyOf = (target: string, ...addresses: string[]) =>
+      claimKey({ network, container: successor.Id, generation: 1, target, addresses })
+    successor.Name = '/web-1.rollcall-ready'
+    all[0].forwarded = [keyOf(own, own, first)]
+    all[1].forwarded = [keyOf(first, own)]
+    all[2].isDown = true
+    const waiting = networks().untilForwarded(all[0] as never, successor.Id)
+    assert.equal(await Promise.race([waiting, nextTurn('waiting')]), 'waiting')
+    all[1].forwarded = all[0].forwarded
+    state.change.resolve()
+    await waiting
   })
 })

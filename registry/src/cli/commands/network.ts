@@ -3,7 +3,7 @@
 import { placeText, projectOverviews } from '../../api/project-text.ts'
 import { readProjects } from '../../api/projects.ts'
 import type { ServiceEntryShape } from '../../api/shapes.ts'
-import { networkOverviews } from '../../api/spanning-networks.ts'
+import { type AddressClaim, type NetworkEndpoint, networkOverviews } from '../../api/spanning-networks.ts'
 import { privateNetworkService } from '../../model.ts'
 import { columns, defineCommand } from '../command.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'
@@ -52,10 +52,10 @@ Exits with status 2 if a tunnel is down.
     )) {
       out('')
       out(`Network ${name}:`)
-      const addresses = parts.flatMap(({ host, slice, endpoints }) =>
+      const addresses = parts.flatMap(({ host, slice, endpoints, claims }) =>
         endpoints.length === 0
           ? [[host, slice, '(no containers)']]
-          : endpoints.map(({ name, address }) => [host, slice, name, address || 'stopped']),
+          : endpoints.map((each) => [host, slice, each.name, addressText(each, claims)]),
       )
       for (const line of columns(addresses)) out(`  ${line}`)
     }
@@ -77,3 +77,11 @@ Exits with status 2 if a tunnel is down.
 })
 
 const isWell = ({ Checks }: ServiceEntryShape): boolean => Checks.every(({ Status }) => Status === 'passing')
+
+function addressText({ id, address }: NetworkEndpoint, claims: readonly AddressClaim[]): string {
+  const { target = '', addresses: [own = target, ...inherited] = [] } =
+    claims.find(({ container }) => container === id) ?? {}
+  const forwards =
+    target !== own ? ` (forwarded to ${target})` : inherited.length > 0 ? ` (also ${inherited.join(', ')})` : ''
+  return (address || 'stopped') + forwards
+}
