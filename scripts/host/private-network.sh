@@ -174,6 +174,7 @@ network_cleanup_commands() {
   ! has_tunnel || echo '  ip link delete dev rollcall'
   [[ $(iptables-save 2>/dev/null) != *:ROLLCALL[\ -]* ]] || echo '  iptables-save | grep -v ROLLCALL | iptables-restore'
   ! nft list table netdev rollcall >/dev/null 2>&1 || echo '  nft delete table netdev rollcall'
+  ! nft list table bridge rollcall >/dev/null 2>&1 || echo '  nft delete table bridge rollcall'
 }
 
 say_kept_routes() {

@@ -84,6 +84,7 @@ scripts/leave.sh after the containers of the private network were removed names 
       ip link delete dev rollcall
       iptables-save | grep -v ROLLCALL | iptables-restore
       nft delete table netdev rollcall
+      nft delete table bridge rollcall
 scripts/leave.sh after the containers of the private network were removed says that the unreachable routes are kept, and how to delete them:
   - - "leave: kept the routes that block 10.210.0.0/15 until the next reboot, because running containers might still send data to these addresses, which would leave this host unencrypted"
 scripts/leave.sh with a dead host asks once to remove the vote, and shows the reason of a refusal:
