@@ -8,6 +8,7 @@ import { Project } from './project.ts'
 export function forwardingTests(cluster: DeployCluster): void {
   const { hosts } = cluster
   const project = new Project(cluster, 'forwarding')
+  const expectedFailures: Partial<Record<HostName, string[]>> = {}
   let clients = names
   const peer = (host: HostName, ...args: string[]) => ({
     ...{ image: 'node:24-bookworm-slim', init: true, command: ['node', '/peer.mts', ...args] },
@@ -17,7 +18,7 @@ export function forwardingTests(cluster: DeployCluster): void {
   const addressOf = (host: HostName, service: string) =>
     hosts.type(
       host,
-      `docker inspect -f '{{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}' forwarding-${service}-1`,
+      `docker inspect -f '{{.NetworkSettings.Networks.forwarding_default.IPAddress}}' forwarding-${service}-1`,
     )
   const filterBridges = (host: HostName, isOn: boolean) =>
     hosts.type(host, `echo ${Number(isOn)} > /proc/sys/net/bridge/bridge-nf-call-iptables`)
@@ -25,21 +26,27 @@ export function forwardingTests(cluster: DeployCluster): void {
   function write(host: HostName, version: string, more = {}): void {
     const web = { ...peer(host, 'server', version), deploy: { update_config: { order: 'start-first' } }, ...more }
     const others = clients.map((each) => [each, peer(each, 'client', 'web')])
-    project.write('compose.yml', { services: { web, ...Object.fromEntries(others) } })
+    // With older engines, Compose connects the second network after it has created the container.
+    const services = { web: { ...web, networks: ['back', 'default'] }, ...Object.fromEntries(others) }
+    project.write('compose.yml', { services, networks: { back: {} } })
   }
 
   /** Waits for new answers of this version, which must have seen each client's own address. */
-  async function untilServedBy(version: string): Promise<void> {
+  async function untilAnswered(version: string): Promise<void> {
     for (const host of clients) {
       const expected = `${version} ${addressOf(host, host)}`
       const before = await until(`the client on ${host} reports`, () => reportOf(host))
-      const { failures } = await until(`${version} answers the client on ${host}`, () => {
+      await until(`${version} answers the client on ${host}`, () => {
         const report = reportOf(host)
         assert.deepEqual([report.tcp, report.udp], [expected, expected])
         return report.answers > before.answers ? report : undefined
       })
-      assert.deepEqual(failures, [], host)
     }
+  }
+
+  async function untilServedBy(version: string): Promise<void> {
+    await untilAnswered(version)
+    for (const host of clients) assert.deepEqual(reportOf(host).failures, expectedFailures[host] ?? [], host)
   }
 
   async function update(host: HostName, version: string): Promise<string> {
@@ -92,6 +99,9 @@ export function forwardingTests(cluster: DeployCluster): void {
   it('keeps working while the network processes restart', async () => {
     const network = '$(docker ps -q --filter label=com.docker.compose.service=network)'
     await Promise.all(names.map((host) => cluster.network.type(host, `docker restart -t 0 ${network}`)))
+    // Without WireGuard in the kernel, the tunnel ends with the process. Only the client beside the server does not need the tunnel.
+    await untilAnswered('v6')
+    for (const host of ['host1', 'host3'] as const) expectedFailures[host] = reportOf(host).failures
     await update('host2', 'v7')
   })
 
