@@ -89,6 +89,7 @@ export const testRows: readonly TestRow[] = [
   ['test/docker/deploy-{data,faults}', 'all', 'deploy', 550],
   ['test/docker/deploy{,-network}', 'all', 'deploy', 200],
   ['test/docker/deploy-transfers', 'all', 'deploy', 120],
+  ['test/docker/deploy-update', 'all', 'deploy', 400],
   ['test/docker/network-upgrade', 'all', 'network', 400],
   ['test/docker/{network-life,chaos}', 'all', 'network', 200],
   ['test/docker/manual{,-docker,-consul}', 'all', 'manual', 200],

@@ -69,9 +69,9 @@ async function create(
   const predecessor = isOneOff ? undefined : predecessorOf(deployment, identity)
   if (predecessor !== undefined) {
     const staysOnHost = (await context.containers.find(predecessor.Id)).host === host
-    const isKept = staysOnHost && context.rollout?.keeps(service, predecessor, request.Labels)
-    context.rollout?.noteRecreation(service)
-    if (isKept) return { Id: predecessor.Id }
+    const isKept = staysOnHost && context.rollout?.view?.keeps(service, predecessor, request.Labels)
+    context.rollout?.view?.noteRecreation(service)
+    if (isKept) return { Id: predecessor.Id, Warnings: ['is unchanged, and keeps running'] }
   }
   await requireCompanions(context, host, service, request)
   if (!isOneOff) serviceRecordIn(deployment.state.record, service).replicas[number] = host.name

@@ -13,7 +13,7 @@ export const containerRoutes: Route[] = [
     /^GET \/containers\/json$/,
     async ({ containers, rollout }, call) => {
       const list = await containers.list(call.query)
-      call.send(200, rollout?.present(list) ?? list)
+      call.send(200, rollout?.view?.present(list) ?? list)
     },
   ],
   [
@@ -104,7 +104,7 @@ export function changeUnlessIntercepted(
   work: (owner: Owner, deployment?: Deployment) => Promise<void> = ({ host }) => call.forward(host),
 ): Promise<void> {
   return change(context, call, id, async (owner, deployment) => {
-    if (await context.rollout?.intercepts({ host: owner.host, id }, action, call.query)) return call.send(204)
+    if (await context.rollout?.view?.intercepts({ host: owner.host, id }, action, call.query)) return call.send(204)
     return work(owner, deployment)
   })
 }

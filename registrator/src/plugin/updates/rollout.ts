@@ -1,19 +1,13 @@
-/**
- * The rolling updates of one `docker rollcall compose up`. Compose first recreates all changed containers, and then starts them in the
- * order of their dependencies. The rollout keeps the previous containers running through the first step, and replaces each container when
- * Compose starts its successor. Only this run of Compose sees the previous containers as removed.
- */
+/** The rolling updates of one `docker rollcall compose up`: replaces each container when Compose starts its successor. */
 import { setTimeout as pause } from 'node:timers/promises'
 import type { Millis } from 'registry/model'
-import { splitPhase } from 'registry/replacements'
-import type { ContainerSummary, Labels } from '../engines/docker-shapes.ts'
-import type { Host } from '../engines/hosts.ts'
+import type { ContainerSummary } from '../engines/docker-shapes.ts'
 import { composeIdentity } from '../engines/labels.ts'
 import { messageOf, PluginError } from '../errors.ts'
 import type { ComposeProject } from '../placement/compose-project.ts'
-import { referencesOf } from '../placement/requirements.ts'
 import type { Deployment } from '../projects/deployment.ts'
 import type { Resources } from '../projects/resources.ts'
+import { ComposeView } from './compose-view.ts'
 import { faultOf, faultReport, inspect } from './container-state.ts'
 import { mayRollBack, type UpdatePolicy } from './policy.ts'
 import { type ContainerOnHost, discard, type Replacement, startFirst, stopFirst } from './replacement.ts'
@@ -33,21 +27,13 @@ interface Update extends Pick<Replacement, 'name' | 'predecessor' | 'successor'>
   result?: Promise<void>
 }
 
-const versionLabels = ['com.docker.compose.config-hash', 'com.docker.compose.image']
-
 export class Rollout {
+  /** Undefined if Compose replaces all containers in its own way. */
+  readonly view: ComposeView | undefined
   readonly #resources: Resources
   readonly #deployment: Deployment
   readonly #settings: RolloutSettings
   readonly #updates: Update[] = []
-  /** The containers that Compose takes for stopped, by ID. */
-  readonly #postponedStops = new Map<string, { host: Host; query: string }>()
-  /** The IDs of the containers whose postponed stop has happened. */
-  readonly #stopped = new Set<string>()
-  /** The IDs of the unchanged containers that Compose takes for their own successors. */
-  readonly #kept = new Set<string>()
-  /** The services that Compose has recreated. */
-  readonly #recreated = new Set<string>()
   /** The latest batch of each service. */
   readonly #batches = new Map<string, Promise<void>[]>()
   /** The containers that Compose has started in the ordinary way. */
@@ -59,66 +45,22 @@ export class Rollout {
     this.#resources = resources
     this.#deployment = deployment
     this.#settings = settings
+    const hasRollingServices = Object.values(settings.policies).some(({ order }) => order !== 'recreate')
+    this.view = hasRollingServices ? new ComposeView(settings.project, settings.forcesRecreation) : undefined
   }
 
   /** Undefined if Compose replaces this container in its own way. */
   policyFor(service: string, predecessor: ContainerSummary | undefined): UpdatePolicy | undefined {
-    const isRunning = predecessor?.State === 'running' && !this.#stopped.has(predecessor.Id)
+    const isRunning = predecessor && (this.view?.isRunning(predecessor) ?? predecessor.State === 'running')
     const policy = isRunning ? this.#settings.policies[service] : undefined
     if (policy?.reason && this.#settings.project.services[service]?.deploy?.update_config?.order === 'start-first')
       this.#deployment.warn(`${service} stops before its replacement starts, because it ${policy.reason}.`)
     return policy?.order === 'recreate' ? undefined : policy
   }
 
-  /** Some releases of Compose recreate all dependents of a recreated service. That would interrupt the reverse proxy, so keep such containers. */
-  keeps(service: string, predecessor: ContainerSummary, labels: Labels): boolean {
-    const { project, forcesRecreation } = this.#settings
-    const definition = project.services[service] ?? {}
-    const isKept =
-      this.#hasRollingServices &&
-      !forcesRecreation &&
-      predecessor.State === 'running' &&
-      !this.#stopped.has(predecessor.Id) &&
-      versionLabels.every((label) => labels[label] === predecessor.Labels[label]) &&
-      Object.keys(definition.depends_on ?? {}).some((dependency) => this.#recreated.has(dependency)) &&
-      referencesOf(definition).length === 0
-    if (isKept) this.#kept.add(predecessor.Id)
-    return isKept
-  }
-
-  noteRecreation(service: string): void {
-    this.#recreated.add(service)
-  }
-
   add(update: Update): void {
     this.#updates.push(update)
-  }
-
-  /** Shows Compose what it expects: no predecessors, and successors under their final names. */
-  present<T extends { Id: string; Names: string[] }>(containers: readonly T[]): T[] {
-    return containers
-      .filter(({ Id }) => !this.#updates.some(({ predecessor }) => predecessor.id === Id))
-      .map((each) => ({ ...each, Names: each.Names.map((name) => `/${splitPhase(name).name}`) }))
-  }
-
-  /**
-   * Returns true if the request must not reach the host. Some releases of Compose stop all dependents of a recreated service, even
-   * before they recreate those dependents, so every stop waits until the next request shows its purpose.
-   */
-  async intercepts({ host, id }: ContainerOnHost, action: string, query: string): Promise<boolean> {
-    if (action === 'stop' && this.#hasRollingServices) {
-      this.#postponedStops.set(id, { host, query })
-      return true
-    }
-    if (this.#kept.has(id)) return true
-    if (action === 'remove' && this.#updates.some(({ predecessor }) => predecessor.id === id)) return true
-    if (action === 'rename' && this.#updates.some(({ successor }) => successor.id === id)) return true
-    const stop = this.#postponedStops.get(id)
-    if (stop === undefined) return false
-    this.#postponedStops.delete(id)
-    this.#stopped.add(id)
-    await host.engine.call('POST', `/containers/${id}/stop${stop.query}`)
-    return false
+    this.view?.noteReplacement(update.predecessor.id, update.successor.id)
   }
 
   /** Returns false if the container replaces nothing. Compose starts replicas one by one, so only the last of a batch waits for the batch. */
@@ -158,7 +100,8 @@ export class Rollout {
     await Promise.allSettled(this.#updates.map(({ result }) => result))
     // If this fails, the next command removes the container.
     await Promise.allSettled(this.#updates.map(({ result, successor }) => result ?? discard(successor)))
-    if (hasSucceeded) await this.#restartDependents()
+    for (const { container } of hasSucceeded ? this.#deployment.state.containers : [])
+      await this.view?.restartIfWanted(composeIdentity(container.Labels)?.service ?? '', container)
     for (const container of hasSucceeded ? [] : this.#started) {
       const details = await inspect(container).catch(() => undefined)
       const isCompleted = details?.State.Status === 'exited' && details.State.ExitCode === 0
@@ -176,15 +119,11 @@ export class Rollout {
     return [...new Set(remaining.map(({ service }) => service))].sort()
   }
 
-  get #hasRollingServices(): boolean {
-    return Object.values(this.#settings.policies).some(({ order }) => order !== 'recreate')
-  }
-
   async #replace(update: Update, policy: UpdatePolicy, onStarted: () => void): Promise<void> {
     const replacement: Replacement = {
       ...update,
       ...{ onStarted, monitor: policy.monitor, timeout: this.#settings.timeout, signal: this.#cancellation.signal },
-      stopQuery: this.#postponedStops.get(update.predecessor.id)?.query,
+      stopQuery: this.view?.stopQueryOf(update.predecessor.id),
     }
     const hasReplicas = this.#updates.some((each) => each !== update && each.service === update.service)
     try {
@@ -195,20 +134,6 @@ export class Rollout {
       const isCancelled = (error as { cause?: { status?: number } }).cause?.status === 499
       if (!isCancelled) this.#failures.push(report)
       throw new PluginError(500, `cannot update ${update.name}`)
-    }
-  }
-
-  /** Honours `restart: true` in `depends_on`. */
-  async #restartDependents(): Promise<void> {
-    for (const [id, { host, query }] of this.#postponedStops) {
-      const { container } = this.#deployment.state.containers.find((each) => each.container.Id === id) ?? {}
-      const service = this.#settings.project.services[composeIdentity(container?.Labels ?? null)?.service ?? '']
-      const asksForRestart = Object.values(service?.depends_on ?? {}).some(
-        (each) => (each as { restart?: boolean }).restart,
-      )
-      const isReplaced = this.#updates.some(({ predecessor }) => predecessor.id === id)
-      const isServer = container?.State === 'running'
-      if (asksForRestart && isServer && !isReplaced) await host.engine.call('POST', `/containers/${id}/restart${query}`)
     }
   }
 }
