@@ -1,7 +1,6 @@
 /** `POST /containers/create`: chooses the host, and gives the host what the container needs. */
 
 import { posix } from 'node:path'
-import { nameInPhase } from 'registry/replacements'
 import type { ContainerRequest, ContainerSummary } from '../engines/docker-shapes.ts'
 import type { Host } from '../engines/hosts.ts'
 import { type ComposeIdentity, composeIdentity, mountsLabel, pathsLabel } from '../engines/labels.ts'
@@ -15,7 +14,6 @@ import { isAnonymousVolume, serviceRecordIn, union } from '../projects/observed-
 import type { ProjectModel } from '../projects/project-planner.ts'
 import { requestedMounts, requestedProject, requestedVolume, sharedContainers } from '../projects/requested-project.ts'
 import { notesLabelOf } from '../relocation/service-notes.ts'
-import { sharesDataLabel } from '../updates/recovery.ts'
 import type { ProxyContext } from './call.ts'
 
 /** Compose prints the warnings. */
@@ -67,9 +65,9 @@ async function create(
   const placement = (await deployment.place(model, [service]))[service]
   const host = deployment.reachableHost((!isOneOff && placement?.replicas[number]) || placement?.host || '', service)
   const predecessor = isOneOff ? undefined : predecessorOf(deployment, identity)
+  const previous = predecessor && { host: (await context.containers.find(predecessor.Id)).host, id: predecessor.Id }
   if (predecessor !== undefined) {
-    const staysOnHost = (await context.containers.find(predecessor.Id)).host === host
-    const isKept = staysOnHost && context.rollout?.view?.keeps(service, predecessor, request.Labels)
+    const isKept = previous?.host === host && context.rollout?.view?.keeps(service, predecessor, request.Labels)
     context.rollout?.view?.noteRecreation(service)
     if (isKept) return { Id: predecessor.Id, Warnings: ['is unchanged, and keeps running'] }
   }
@@ -83,27 +81,22 @@ async function create(
   const hasReplicas = !isOneOff && replicaCountOf(project.services[service]) > 1
   const finalName = predecessor === undefined ? name : name.replace(/^[0-9a-f]{12}_/, '')
   const container = { name: finalName, request, predecessor, hasReplicas }
-  const policy = context.rollout?.policyFor(service, predecessor)
-  if (policy === undefined || predecessor === undefined) {
-    const created = await createOn(context, deployment, host, path, container)
-    const wantsRolling =
-      project.services[service]?.deploy?.update_config?.order === 'start-first' ||
-      context.deployments.announcement?.isRolling
-    if (wantsRolling && context.rollout === undefined && predecessor?.State === 'running')
-      created.Warnings = [...(created.Warnings ?? []), 'Only "docker rollcall compose up -d" updates without downtime']
-    return created
-  }
-  const overlapsPredecessor = policy.order === 'start-first'
-  if (policy.hasData) request.Labels[sharesDataLabel] = 'true'
-  const startingPath = path.replace(/(?<=[?&]name=)[^&]*/, nameInPhase(finalName, 'starting'))
-  const created = await createOn(context, deployment, host, startingPath, { ...container, overlapsPredecessor })
-  const previous = { host: (await context.containers.find(predecessor.Id)).host, id: predecessor.Id }
-  context.rollout?.add({ service, name: finalName, predecessor: previous, successor: { host, id: created.Id } })
-  const endpoints = Object.values(request.NetworkingConfig?.EndpointsConfig ?? {})
-  if (overlapsPredecessor && endpoints.length > 0 && !endpoints.some((each) => each?.IPAMConfig?.IPv4Address))
-    deployment.warn(
-      `${service} gets a new address, because its network does not span hosts. Restart clients that resolve its name only once, such as nginx.`,
+  const { rollout, deployments } = context
+  const policy = rollout?.policyFor(service, predecessor)
+  if (rollout && policy && previous) {
+    const update = { service, name: finalName, predecessor: previous }
+    return rollout.createSuccessor(update, host, request, (startingName, overlapsPredecessor) =>
+      createOn(context, deployment, host, path.replace(/(?<=[?&]name=)[^&]*/, startingName), {
+        ...container,
+        overlapsPredecessor,
+      }),
     )
+  }
+  const created = await createOn(context, deployment, host, path, container)
+  const wantsRolling =
+    project.services[service]?.deploy?.update_config?.order === 'start-first' || deployments.announcement?.isRolling
+  if (wantsRolling && rollout === undefined && predecessor?.State === 'running')
+    created.Warnings = [...(created.Warnings ?? []), 'Only "docker rollcall compose up -d" updates without downtime']
   return created
 }
 

@@ -10,7 +10,12 @@ import type { Resources } from '../projects/resources.ts'
 import type { ContainerOnHost } from './sockets.ts'
 
 export interface InspectedContainer extends ContainerDetails {
-  Config: ContainerDetails['Config'] & { Tty?: boolean; ExposedPorts?: object | null; StopTimeout?: number | null }
+  Config: ContainerDetails['Config'] & {
+    Tty?: boolean
+    Healthcheck?: { Test?: string[] | null } | null
+    ExposedPorts?: object | null
+    StopTimeout?: number | null
+  }
   RestartCount?: number
   State: {
     Status: string

@@ -27,7 +27,11 @@ export const registrationTimeout: Millis = 10_000
 export async function listeningPorts(container: ContainerOnHost): Promise<number[]> {
   const { HostConfig, State } = await inspect(container)
   if (HostConfig.NetworkMode === 'host' || State.Status !== 'running') return []
-  return watchSockets(container, async (read) => portsOf(await read()))
+  return watchSockets(container, async (read) => portsOf(await read())).catch(async (error) => {
+    // An update must be able to replace a container that keeps crashing.
+    if (faultOf(await inspect(container)) === undefined) throw error
+    return []
+  })
 }
 
 /**
@@ -57,7 +61,9 @@ export async function untilReady(
   if (evidence === 'healthCheck')
     await until(async () => ((await inspect(container)).State.Health?.Status === 'healthy' ? undefined : 'is starting'))
   if (evidence === 'port') {
-    const declared = formerPorts.filter((port) => `${port}/tcp` in (Config.ExposedPorts ?? {}))
+    const declared = Object.keys(Config.ExposedPorts ?? {}).flatMap(
+      (port) => Number(/^(\d+)\/tcp$/.exec(port)?.[1]) || [],
+    )
     await watchSockets(container, (read) =>
       until(async () => portObstacle(portsOf(await read()), formerPorts, declared), timeout),
     ).catch(async (error) => {
@@ -80,15 +86,18 @@ export async function untilReady(
 const randomPorts = 32_768
 
 /**
- * A program may open its metrics port long before its main port, so wait for the predecessor's declared ports, or else for all of them.
- * @param declared the former ports that the new container exposes or publishes
+ * A program may open its metrics port long before its main port, and an image may declare ports that it does not use. So the
+ * predecessor's ports tell what to wait for, unless the new version has moved to a declared port.
+ * @param declared the ports that the new container exposes or publishes
  */
 export function portObstacle(
   listening: readonly number[],
   former: readonly number[],
   declared: readonly number[],
 ): string | undefined {
-  const wanted = declared.length > 0 ? declared : former.filter((port) => port < randomPorts)
+  const kept = former.filter((port) => declared.includes(port))
+  if (kept.length === 0 && declared.some((port) => listening.includes(port))) return undefined
+  const wanted = kept.length > 0 ? kept : former.filter((port) => port < randomPorts)
   const missing = wanted.find((port) => !listening.includes(port))
   return missing === undefined ? undefined : `does not listen on port ${missing}`
 }

@@ -47,7 +47,7 @@ export async function startFirst(resources: Resources, replacement: Replacement)
     // Some faults show only under traffic.
     await requireRunning(successor)
   } catch (error) {
-    throw await withRollback(resources, replacement, error)
+    throw await withRollback(resources, replacement, error, 'keeps serving')
   }
   await complete(replacement)
 }
@@ -73,7 +73,7 @@ export async function stopFirst(
   } catch (error) {
     const { State, RestartCount } = await inspect(successor)
     if (State.Status === 'created' || mayRollBack(State.Status === 'running' && !RestartCount))
-      throw await withRollback(resources, replacement, error)
+      throw await withRollback(resources, replacement, error, 'was started again')
     await complete(replacement)
     throw withOutcome(error, 'The new container stays, because it may have changed the data.')
   }
@@ -86,7 +86,7 @@ interface Expectations {
 }
 
 async function expectationsOf(resources: Resources, { predecessor, successor }: Replacement): Promise<Expectations> {
-  const { Healthcheck } = (await inspect(successor)).Config as { Healthcheck?: { Test?: string[] } }
+  const { Healthcheck } = (await inspect(successor)).Config
   const hasHealthCheck = (Healthcheck?.Test?.[0] ?? 'NONE') !== 'NONE'
   const [ports, instances] = await Promise.all([
     hasHealthCheck ? [] : listeningPorts(predecessor),
@@ -170,9 +170,14 @@ export async function discard(container: ContainerOnHost): Promise<void> {
   await container.host.engine.call('DELETE', `/containers/${container.id}?force=1`)
 }
 
-async function withRollback(resources: Resources, replacement: Replacement, error: unknown): Promise<PluginError> {
+async function withRollback(
+  resources: Resources,
+  replacement: Replacement,
+  error: unknown,
+  fate: string,
+): Promise<PluginError> {
   const outcome = await rollBack(resources, replacement).then(
-    () => 'The previous container keeps serving.',
+    () => `The previous container ${fate}.`,
     (failure) => `Cannot roll back: ${messageOf(failure)}. The next command on this project continues.`,
   )
   return withOutcome(error, outcome)

@@ -1,7 +1,9 @@
 /** The rolling updates of one `docker rollcall compose up`: replaces each container when Compose starts its successor. */
 import { setTimeout as pause } from 'node:timers/promises'
 import type { Millis } from 'registry/model'
-import type { ContainerSummary } from '../engines/docker-shapes.ts'
+import { nameInPhase } from 'registry/replacements'
+import type { ContainerRequest, ContainerSummary } from '../engines/docker-shapes.ts'
+import type { Host } from '../engines/hosts.ts'
 import { composeIdentity } from '../engines/labels.ts'
 import { messageOf, PluginError } from '../errors.ts'
 import type { ComposeProject } from '../placement/compose-project.ts'
@@ -10,6 +12,7 @@ import type { Resources } from '../projects/resources.ts'
 import { ComposeView } from './compose-view.ts'
 import { faultOf, faultReport, inspect } from './container-state.ts'
 import { mayRollBack, type UpdatePolicy } from './policy.ts'
+import { sharesDataLabel } from './recovery.ts'
 import { type ContainerOnHost, discard, type Replacement, startFirst, stopFirst } from './replacement.ts'
 
 export interface RolloutSettings {
@@ -58,9 +61,24 @@ export class Rollout {
     return policy?.order === 'recreate' ? undefined : policy
   }
 
-  add(update: Update): void {
-    this.#updates.push(update)
-    this.view?.noteReplacement(update.predecessor.id, update.successor.id)
+  /** For a service with a policy. @param create sends the request to the host */
+  async createSuccessor<T extends { Id: string }>(
+    update: Omit<Update, 'successor'>,
+    host: Host,
+    request: ContainerRequest,
+    create: (name: string, overlapsPredecessor: boolean) => Promise<T>,
+  ): Promise<T> {
+    const { order, hasData } = this.#settings.policies[update.service] as UpdatePolicy
+    if (hasData) request.Labels[sharesDataLabel] = 'true'
+    const created = await create(nameInPhase(update.name, 'starting'), order === 'start-first')
+    this.#updates.push({ ...update, successor: { host, id: created.Id } })
+    this.view?.noteReplacement(update.predecessor.id, created.Id)
+    const endpoints = Object.values(request.NetworkingConfig?.EndpointsConfig ?? {})
+    if (order === 'start-first' && endpoints.length > 0 && !endpoints.some((each) => each?.IPAMConfig?.IPv4Address))
+      this.#deployment.warn(
+        `${update.service} gets a new address, because its network does not span hosts. Restart clients that resolve its name only once, such as nginx.`,
+      )
+    return created
   }
 
   /** Returns false if the container replaces nothing. Compose starts replicas one by one, so only the last of a batch waits for the batch. */

@@ -26,7 +26,7 @@ export interface TcpSocket {
  * Answers each line with the listening and established sockets, except those on loopback: SOCK_DIAG_BY_FAMILY with INET_DIAG_INFO,
  * which is the kernel's `tcp_info`. A kernel without IPv6 answers the second request with an error.
  */
-export const socketProgram = String.raw`
+const socketProgram = String.raw`
 $| = 1;
 socket(my $netlink, 16, 3, 4) or die "netlink: $!\n";
 print "1\n";
@@ -49,7 +49,7 @@ while (<STDIN>) {
   print '[', join(',', @sockets), "]\n";
 }`
 
-export const parseSockets = (rows: readonly number[][]): TcpSocket[] =>
+const parseSockets = (rows: readonly number[][]): TcpSocket[] =>
   rows.map(([state, port = 0, unsent = 0, sinceSent = 0, sinceReceived = 0]) => ({
     ...{ isListening: state === 10, port },
     ...{ unsent, sinceSent, sinceReceived },
