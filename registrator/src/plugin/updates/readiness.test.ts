@@ -18,7 +18,7 @@ describe('waiting for a port', () => {
 })
 
 describe('requests in progress', () => {
-  const idle = { isListening: false, port: 80, unsent: 0, sinceSent: 5000, sinceReceived: 5100 }
+  const idle = { isListening: false, port: 80, unsent: 0, sinceSent: 5000, sinceReceived: 5100, hasReceivedMore: false }
   const isBusy = (changes: object) =>
     hasRequests([
       { ...idle, isListening: true, sinceSent: 0 },
@@ -30,4 +30,10 @@ describe('requests in progress', () => {
 
   it('include an unanswered request, a recent response and a stalled download', () =>
     assert.deepEqual([{ sinceReceived: 4000 }, { sinceSent: 200 }, { unsent: 1 }].map(isBusy), [true, true, true]))
+
+  it('include a request that arrived with the handshake, unless it was answered as fast', () =>
+    assert.deepEqual(
+      [true, false].map((hasReceivedMore) => isBusy({ sinceReceived: 5000, hasReceivedMore })),
+      [true, false],
+    ))
 })

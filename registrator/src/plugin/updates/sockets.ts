@@ -20,6 +20,8 @@ export interface TcpSocket {
   unsent: number
   sinceSent: Millis
   sinceReceived: Millis
+  /** Whether more segments with data have arrived than left. */
+  hasReceivedMore: boolean
 }
 
 /**
@@ -42,7 +44,7 @@ while (<STDIN>) {
         my ($state, $port, $address, $unsent, $rest) = unpack('x17 C x2 n x2 a16 x36 L x8 a*', $message);
         next if $family == 2 ? $address =~ /^\x7f/ : $address =~ /^\0{10}(\xff\xff\x7f|\0{5}\x01)/;
         substr($rest, 0, (unpack('S', $rest) + 3) & ~3, '') while $rest ne '' && unpack('x2 S', $rest) != 2;
-        push @sockets, sprintf('[%d,%d,%d,%d,%d]', $state, $port, $unsent, $rest ne '' ? unpack('x48 L x4 L', $rest) : ());
+        push @sockets, '[' . join(',', $state, $port, $unsent, length($rest) >= 164 ? unpack('x48 L x4 L x96 LL', $rest) : ()) . ']';
       }
     }
   }
@@ -50,9 +52,9 @@ while (<STDIN>) {
 }`
 
 const parseSockets = (rows: readonly number[][]): TcpSocket[] =>
-  rows.map(([state, port = 0, unsent = 0, sinceSent = 0, sinceReceived = 0]) => ({
+  rows.map(([state, port = 0, unsent = 0, sinceSent = 0, sinceReceived = 0, segmentsIn = 0, segmentsOut = 0]) => ({
     ...{ isListening: state === 10, port },
-    ...{ unsent, sinceSent, sinceReceived },
+    ...{ unsent, sinceSent, sinceReceived, hasReceivedMore: segmentsIn > segmentsOut },
   }))
 
 export const portsOf = (sockets: readonly TcpSocket[]): number[] => [
@@ -65,10 +67,11 @@ const idleAfter: Millis = 1000
 /** Whether a client is using the container. A proxy keeps idle connections open, so counting connections is not enough. */
 export function hasRequests(sockets: readonly TcpSocket[]): boolean {
   const ports = portsOf(sockets)
-  return sockets.some(
-    ({ isListening, port, unsent, sinceSent, sinceReceived }) =>
-      !isListening && ports.includes(port) && (unsent > 0 || sinceSent < idleAfter || sinceReceived < sinceSent),
-  )
+  return sockets.some(({ isListening, port, unsent, sinceSent, sinceReceived, hasReceivedMore }) => {
+    // The kernel's clock is coarse, so the times are equal for a request that follows the handshake or a response at once.
+    const isUnanswered = sinceReceived === sinceSent ? hasReceivedMore : sinceReceived < sinceSent
+    return !isListening && ports.includes(port) && (unsent > 0 || sinceSent < idleAfter || isUnanswered)
+  })
 }
 
 /** The container must be running. */
