@@ -1,7 +1,140 @@
-/** `docker rollcall move PROJECT SERVICE HOST [--yes]`: moves a service with its data to another host. */
+/** `docker rollcall move PROJECT SERVICE HOST`: moves a service and its data. Repeating the command finishes or undoes an interrupted move. */
+import { parseOperands, UsageError } from '../command-line.ts'
 import type { Cluster } from '../engines/cluster.ts'
-import { Refusal } from '../errors.ts'
+import type { Host } from '../engines/hosts.ts'
+import { messageOf, PluginError, Refusal } from '../errors.ts'
+import { HostDisk } from '../moves/host-disk.ts'
+import { planMove } from '../moves/move-plan.ts'
+import { type MoveRecord, moveCommand, unfinishedMove } from '../moves/move-record.ts'
+import { type MoveContext, Mover } from '../moves/mover.ts'
+import { beginMove, type Outcome, resumeMove } from '../moves/steps.ts'
+import { listOf } from '../placement/wording.ts'
+import { Deployment } from '../projects/deployment.ts'
+import { union } from '../projects/observed-record.ts'
+import { resourcesOf } from '../projects/resources.ts'
+import { confirm } from '../relocation/confirmation.ts'
+import { modelOf } from '../relocation/container-model.ts'
+import { inspectProject, type Original } from '../relocation/original.ts'
+import { relocate } from '../relocation/relocate.ts'
+import { checkMove } from '../relocation/suitability.ts'
 
-export async function move(_cluster: Cluster, _args: string[]): Promise<number> {
-  throw new Refusal('move is not available yet')
+interface Order {
+  service: string
+  target: string
+  /** Shows the plan, and returns when the user has agreed. @throws Refusal if there are conflicts */
+  approve(lines: string[], conflicts: string[], originals: Original[]): Promise<void>
+}
+
+export async function move(cluster: Cluster, args: string[], resources = resourcesOf(cluster)): Promise<number> {
+  const { operands, flags } = parseOperands('move', args)
+  const [project = '', service = '', target = ''] = operands
+  if (operands.length !== 3 || operands.includes('')) throw new UsageError('move requires a project, a service and a host')
+  const deployment = await Deployment.begin(resources, project, { resumesMove: true })
+  const disks = new Map<Host, HostDisk>()
+  const diskOf = (host: Host): HostDisk =>
+    disks.get(host) ?? (disks.set(host, HostDisk.of(host, `rollcall-move-${project}`)).get(host) as HostDisk)
+  const cancellation = new AbortController()
+  const context: MoveContext = { resources, deployment, diskOf, signal: cancellation.signal }
+  const onSignal = (): void => {
+    if (cancellation.signal.aborted || deployment.state.record.move === undefined) process.exit(130)
+    cluster.log('\nInterrupted. Waiting until the service runs on one of the hosts.')
+    cancellation.abort(new Refusal('the move was interrupted'))
+  }
+  const approve: Order['approve'] = async (lines, conflicts, originals) => {
+    const services = listOf(originals.map(({ identity }) => identity.service))
+    if (conflicts.length > 0) throw new Refusal([`cannot move ${services} to ${target}:`, ...union(conflicts)].join('\n  - '))
+    const sentences = lines.map((line) => line.replace(/^(the)\b/, 'The'))
+    console.log([`Moving ${services} of project ${project} to ${target}:`, ...sentences].join('\n  - '))
+    await confirm('Continue?', flags.has('yes'))
+    deployment.history.describe('move')
+    for (const { identity, details } of originals)
+      await deployment.history.attempt(identity.service, details.Config.Image, details.Image, target)
+  }
+  process.on('SIGINT', onSignal).on('SIGTERM', onSignal)
+  try {
+    const unfinished = deployment.state.record.move
+    if (unfinished !== undefined) {
+      if (unfinished.service !== service || unfinished.target !== target) throw unfinishedMove(project, unfinished)
+      cluster.log(`Resuming the move of ${service} from ${unfinished.source} to ${target}`)
+      deployment.history.describe('move')
+      const mover = new Mover(context, unfinished)
+      if ((await settle(context, unfinished, mover, resumeMove(mover, unfinished.step))) === 'moved') return 0
+      await deployment.observe()
+      cancellation.signal.throwIfAborted()
+    }
+    await moveService(context, { service, target, approve })
+    return 0
+  } catch (error) {
+    deployment.history.fail(messageOf(error))
+    throw error
+  } finally {
+    await Promise.all([...disks.values()].map((disk) => disk.close()))
+    await deployment.end()
+    process.off('SIGINT', onSignal).off('SIGTERM', onSignal)
+  }
+}
+
+async function moveService(context: MoveContext, order: Order): Promise<void> {
+  const { resources, deployment, diskOf } = context
+  const { service } = order
+  const { state } = deployment
+  const target = deployment.reachableHost(order.target, service, `The hosts are ${listOf(resources.hosts.all.map(({ name }) => name))}.`)
+  await deployment.requireHostsOf([service], 'A move needs the host that runs the service.')
+  const [ambiguity] = deployment.planner.ambiguities()
+  if (ambiguity !== undefined) throw new Refusal(ambiguity.message)
+  const all = await inspectProject(resources, state)
+  const hosts = union(all.flatMap(({ identity, host }) => (identity.service === service ? host : [])))
+  if (hosts.length === 0) {
+    const services = listOf(all.map(({ identity }) => identity.service)) || 'none'
+    throw new PluginError(404, `project ${state.name} has no container of a service ${JSON.stringify(service)}. Services with containers: ${services}. After \`down\`, run \`docker rollcall compose up\` first.`)
+  }
+  const sources = hosts.filter((host) => host !== target)
+  const [source] = sources
+  if (source === undefined) return console.log(`${service} is on ${target.name} already.`)
+  const model = modelOf(state, all)
+  const checks = await Promise.all(sources.map(({ name }) => checkMove(deployment, model, service, name, target.name)))
+  const services = union(...checks.map((check) => check.services))
+  const conflicts = checks.flatMap((check) => check.conflicts)
+  const pins = union(...checks.map(({ warnings }) => warnings)).map((warning) => `Edit the Compose file before the next \`up\`: ${warning}`)
+  const data = checks.flatMap((check) => check.data)
+  const originals = all.filter(({ identity, host }) => services.includes(identity.service) && host !== target)
+  const hasVolumes = originals.some(({ summary }) => summary.Mounts?.some(({ Type }) => Type === 'volume'))
+
+  if (data.length === 0 && !hasVolumes && services.length === 1) {
+    const lines = originals.map(({ name, host }) => `Start ${name} on ${target.name}, and then remove it from ${host.name}.`)
+    await order.approve([...lines, ...pins], conflicts, originals)
+    for (const original of originals) await relocate(resources, deployment, original, target)
+    return console.log(`Moved ${service} to ${target.name}.`)
+  }
+  if (hosts.length > 1)
+    throw new Refusal(`cannot move ${service}: it has separate data on ${listOf(hosts.map(({ name }) => name))}, and a move cannot merge data.`)
+  await deployment.requireHostsOf(services, 'A move needs the host that runs the service.')
+  const plan = await planMove(resources, state, { service, source, target, originals, data }, diskOf)
+  await order.approve([...plan.lines, ...pins], [...conflicts, ...plan.conflicts], originals)
+  const mover = new Mover(context, plan.record, plan)
+  const moving = beginMove(mover, (error) => {
+    deployment.history.fail(messageOf(error))
+    resources.log(`Undoing the move: ${messageOf(error)}`)
+  })
+  if ((await settle(context, plan.record, mover, moving)) === 'undone') throw new PluginError(500, `${service} was not moved.`)
+}
+
+/** Tells the user where the service is, and what is left to do. */
+async function settle({ deployment }: MoveContext, move: MoveRecord, mover: Mover, moving: Promise<Outcome>): Promise<Outcome> {
+  const { source, target } = move
+  const command = moveCommand(deployment.state.name, move)
+  const outcome = await moving.catch((error) => {
+    throw new PluginError(500, `${messageOf(error)}\n${unfinishedMove(deployment.state.name, move).message.replace(/^t/, 'T')}`, { cause: error })
+  })
+  const services = listOf(move.containers.map(({ service }) => service))
+  if (outcome === 'undone') {
+    console.log(`The move is undone. ${source} still has ${services}.`)
+    return outcome
+  }
+  console.log(`Moved ${services} to ${target}.`)
+  if (mover.removals.size > 0)
+    console.log([`When you no longer need the old copy, run as root on ${source}:`, ...mover.removals].join('\n  '))
+  if (mover.faults.length === 0) return outcome
+  const back = command.replace(/\S+$/, source)
+  throw new PluginError(500, `${mover.faults.join('\n')}\nThe current data is on ${target}, where clients may have written. Repair the service there, or take it back with \`${back}\`.`)
 }

@@ -24,6 +24,15 @@ export class Channel {
     return this.write(`${JSON.stringify(message)}\n`)
   }
 
+  /** Sends the size as a message, and then the bytes. No other write gets between the two. */
+  sendFrame(bytes: Buffer): Promise<void> {
+    this.#output.cork()
+    this.#output.write(`${bytes.length}\n`)
+    const written = this.write(bytes)
+    this.#output.uncork()
+    return written
+  }
+
   /** Skips empty lines, which only show that the peer is alive. */
   async receive<T>(): Promise<T> {
     for (;;) {
@@ -40,6 +49,12 @@ export class Channel {
       parts.push(this.#take(end === -1 ? this.#buffered.length : end + 1))
       if (end !== -1) return Buffer.concat(parts).toString().trim()
     }
+  }
+
+  async read(count: number): Promise<Buffer> {
+    const chunks: Buffer[] = []
+    for await (const chunk of this.bytes(count)) chunks.push(chunk)
+    return chunks.length === 1 ? (chunks[0] as Buffer) : Buffer.concat(chunks)
   }
 
   async *bytes(count: number): AsyncIterable<Buffer> {

@@ -2,6 +2,7 @@
  * Runs `registrator files` in a short-lived container, because Docker's API has no other access to a host's files. The program exits when
  * its input closes, and Docker then removes the container, also if the plugin was killed.
  */
+import { once } from 'node:events'
 import { type Duplex, PassThrough } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
 import type { MountRequest } from '../engines/docker-shapes.ts'
@@ -21,14 +22,27 @@ export interface HelperContainer {
   NetworkMode?: string
   /** Replaces `registrator files`. The program must also begin by printing a line of JSON. */
   program?: string[]
+  /** In addition to those for changing files. */
+  capabilities?: string[]
+  /** Whether to end a running container of the same name instead of waiting for it. */
+  replacesPredecessor?: boolean
+}
+
+export interface Helper {
+  channel: Channel
+  /** Removes the container if `work` fails, and explains a closed channel. */
+  converse<T>(work: (channel: Channel) => Promise<T>): Promise<T>
+  /** Waits until the container is gone. */
+  close(): Promise<void>
 }
 
 const image = 'rollcall/registrator'
 /** A container that is not running after this many milliseconds was left by a plugin that was killed before it could start it. */
 const startTimeout = 5000
+const bufferedOutputMax = 1 << 20
 
 /** @throws PluginError 404 if the host lacks the image, 400 if it lacks the source of one of `Mounts` */
-export async function createHelper(host: Host, { name, program, ...settings }: HelperContainer): Promise<string> {
+export async function createHelper(host: Host, { name, program, capabilities = [], replacesPredecessor = false, ...settings }: HelperContainer): Promise<string> {
   const request = {
     Image: image,
     // Older versions reject the flag and exit.
@@ -49,7 +63,7 @@ export async function createHelper(host: Host, { name, program, ...settings }: H
       UsernsMode: 'host',
       ReadonlyRootfs: true,
       CapDrop: ['ALL'],
-      CapAdd: ['CHOWN', 'DAC_OVERRIDE', 'FOWNER', 'FSETID'],
+      CapAdd: ['CHOWN', 'DAC_OVERRIDE', 'FOWNER', 'FSETID', ...capabilities],
       SecurityOpt: ['no-new-privileges', 'label=disable'],
       LogConfig: { Type: 'none' },
     },
@@ -59,17 +73,18 @@ export async function createHelper(host: Host, { name, program, ...settings }: H
       return (await host.engine.call<{ Id: string }>('POST', `/containers/create?name=${name}`, request)).Id
     } catch (error) {
       if (!(error instanceof PluginError) || error.status !== 409) throw error
-      await awaitPredecessor(host, name)
+      await awaitPredecessor(host, name, replacesPredecessor)
     }
   }
 }
 
-async function awaitPredecessor({ engine }: Host, name: string): Promise<void> {
+async function awaitPredecessor({ engine }: Host, name: string, endsIt: boolean): Promise<void> {
   const other = await engine.find<{ Id: string; Config: { Labels: object | null } }>(`/containers/${name}/json`)
   if (other === undefined) return
   if (!('rollcall.helper' in (other.Config.Labels ?? {})))
     throw new Refusal(`${engine.host}: Rollcall needs the container name ${name}; rename the container that has it`)
   const path = `/containers/${other.Id}`
+  if (endsIt) await engine.call('DELETE', `${path}?force=1`).catch(() => {})
   const signal = AbortSignal.timeout(startTimeout)
   await engine
     .stream({ method: 'POST', path: `${path}/wait?condition=removed`, signal })
@@ -81,34 +96,53 @@ async function awaitPredecessor({ engine }: Host, name: string): Promise<void> {
 
 /** Starts the container, runs the conversation with its program, and waits until the container is gone. */
 export async function runHelper<T>(host: Host, id: string, converse: (channel: Channel) => Promise<T>): Promise<T> {
+  const helper = await startHelper(host, id)
+  const result = await helper.converse(converse)
+  await helper.close()
+  return result
+}
+
+/** Returns when the program has sent its greeting. */
+export async function startHelper(host: Host, id: string): Promise<Helper> {
   const { engine, name } = host
   const socket = (await engine.connect()).on('error', () => {})
-  const stdout = new PassThrough()
-  const stderr = attach(socket, id, stdout)
+  const stdout = new PassThrough({ highWaterMark: bufferedOutputMax })
+  const reading = new AbortController()
+  const stderr = attach(socket, id, stdout, reading.signal)
   const channel = new Channel(stdout, socket)
   let version: unknown
-  try {
+  let removal: Promise<unknown> | undefined
+  const hangUp = (): void => {
+    reading.abort()
+    socket.end()
+  }
+  const converse: Helper['converse'] = async (work) => {
+    try {
+      return await work(channel)
+    } catch (error) {
+      hangUp()
+      await engine.call('DELETE', `/containers/${id}?force=1`).catch(() => socket.destroy())
+      if (!(error instanceof ChannelClosed)) throw error
+      const message = await stderr
+      if (message === '') throw new HostUnreachable(name, error)
+      if (version === undefined && message.startsWith('registrator:')) throw tooOld(host)
+      throw new PluginError(500, `${name}: the helper container failed: ${message}`)
+    }
+  }
+  await converse(async () => {
     // Unlike the raw connection, this request fails when the host becomes unreachable.
     const waiting = await engine.stream({ method: 'POST', path: `/containers/${id}/wait?condition=removed` })
-    const removal = buffer(waiting).catch(() => socket.destroy())
+    removal = buffer(waiting).catch(() => socket.destroy())
     await channel.line()
     await engine.call('POST', `/containers/${id}/start`)
     version = await channel.receive()
-    const result = await converse(channel)
-    socket.end()
+  })
+  const close = async (): Promise<void> => {
+    hangUp()
     await removal
-    return result
-  } catch (error) {
-    socket.end()
-    await engine.call('DELETE', `/containers/${id}?force=1`).catch(() => {})
-    if (!(error instanceof ChannelClosed)) throw error
-    const message = await stderr
-    if (message === '') throw new HostUnreachable(name, error)
-    if (version === undefined && message.startsWith('registrator:')) throw tooOld(host)
-    throw new PluginError(500, `${name}: the helper container failed: ${message}`)
-  } finally {
     socket.destroy()
   }
+  return { channel, converse, close }
 }
 
 export const tooOld = ({ name }: Host): Refusal =>
@@ -116,8 +150,8 @@ export const tooOld = ({ name }: Host): Refusal =>
     `${name} needs a current image ${image} for the mounted files of a project; run scripts/upgrade.sh on ${name}`,
   )
 
-/** Writes an empty line to `stdout` once attached, and then the container's output. @returns the container's error output */
-async function attach(socket: Duplex, id: string, stdout: PassThrough): Promise<string> {
+/** Writes an empty line to `stdout` once attached, and then the container's output. `signal` tells that nobody reads `stdout` any more. @returns the error output */
+async function attach(socket: Duplex, id: string, stdout: PassThrough, signal: AbortSignal): Promise<string> {
   const raw = new Channel(socket, socket)
   let stderr = ''
   try {
@@ -128,10 +162,10 @@ async function attach(socket: Duplex, id: string, stdout: PassThrough): Promise<
     while ((await raw.line()) !== '');
     stdout.write('\n')
     for (;;) {
-      const header = await buffer(raw.bytes(8))
+      const header = await raw.read(8)
       for await (const chunk of raw.bytes(header.readUInt32BE(4))) {
-        if (header[0] === 1) stdout.write(chunk)
-        else stderr += chunk
+        if (header[0] !== 1) stderr += chunk
+        else if (!signal.aborted && !stdout.write(chunk)) await once(stdout, 'drain', { signal }).catch(() => {})
       }
     }
   } catch {

@@ -4,12 +4,14 @@ import { posix } from 'node:path'
 import type { Cluster } from '../engines/cluster.ts'
 import type { Host } from '../engines/hosts.ts'
 import { PluginError } from '../errors.ts'
+import { HostDisk } from '../moves/host-disk.ts'
+import type { ManifestEntry } from '../moves/move-record.ts'
 import type { ProjectMount } from '../placement/project-data.ts'
 import type { Channel } from './channel.ts'
 import { createHelper, type HelperContainer, runHelper, tooOld } from './helper-container.ts'
 import type { LocalMount, Owner } from './local-files.ts'
 import { type HostPath, identityOf, type Request, toBytes } from './protocol.ts'
-import { upload } from './upload.ts'
+import { type Origin, upload } from './upload.ts'
 
 export interface FileSet {
   project: string
@@ -40,6 +42,13 @@ export function pathOnHost(
   if (mount.isData && adoptedDirectory) return posix.resolve(adoptedDirectory, mount.path)
   const { levels, rest } = splitPath(mount.path)
   return posix.resolve(directoryOf(project), levels === 0 ? 'files' : `parent-${levels}`, ...rest)
+}
+
+/** Where a host's manifests describe a mount. Pure. */
+export function manifestEntryOf(place: Pick<FileSet, 'project' | 'adoptedDirectory'>, mount: ProjectMount): ManifestEntry {
+  const directory = directoryOf(place.project)
+  const [tree, base] = mount.isData && place.adoptedDirectory ? ['adopted', '/'] : ['project', directory]
+  return { file: `${directory}/${tree}-manifest.json`, path: toBytes(posix.relative(base, pathOnHost(place, mount))) }
 }
 
 /** Separates the leading `..` from the other parts. */
@@ -104,12 +113,29 @@ export class ProjectFiles {
     )
   }
 
-  async copyMounts(
-    _from: Host,
-    _to: Host,
-    _project: string,
-    _mounts: (ProjectMount & { source: string })[],
-  ): Promise<void> {}
+  /** Gives `to` the copies of files that `from` has at each `source`, and keeps its other copies. The caller holds the project's lock. */
+  async copyMounts(from: Host, to: Host, project: string, mounts: (ProjectMount & { source: string })[]): Promise<void> {
+    const disk = HostDisk.of(from, `rollcall-read-${project}`)
+    const origin: Origin = {
+      listFiles: async (listed, owner) => new Map(await disk.call('list', listed, owner)),
+      contentOf: (source, size) => disk.frames('read', source, size),
+      isPartial: true,
+    }
+    try {
+      const places = await disk.call('places', mounts.map(({ source }) => source))
+      const copies = mounts.map((mount, at) => ({
+        path: manifestEntryOf({ project, adoptedDirectory: undefined }, mount).path,
+        source: toBytes(places[at]?.path as string),
+        isData: false,
+        isProject: splitPath(mount.path).rest.length === 0,
+      }))
+      const root = await containerRootOf(to)
+      const container = { name: `rollcall-files-${project}`, Binds: [`${directoryOf(project)}:/project`] }
+      await run(to, container, (channel) => upload(channel, 'project', copies, root, origin))
+    } finally {
+      await disk.close()
+    }
+  }
 
   /** Removes the copies of the project's files, including its secrets. Keeps data. */
   async cleanUp(host: Host, project: string): Promise<void> {
@@ -155,7 +181,7 @@ async function examine(
 }
 
 /** With userns-remap, Docker names its directory after the user and the group to which it maps root. */
-async function containerRootOf({ engine }: Host): Promise<Owner> {
+export async function containerRootOf({ engine }: Host): Promise<Owner> {
   const info = await engine.call<{ DockerRootDir: string; SecurityOptions: string[] | null }>('GET', '/info')
   const isRemapped = info.SecurityOptions?.includes('name=userns')
   const [, uid = 0, gid = 0] = (isRemapped && /\/(\d+)\.(\d+)$/.exec(info.DockerRootDir)) || []

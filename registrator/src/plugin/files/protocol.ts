@@ -10,6 +10,8 @@ import type { BigIntStats } from 'node:fs'
 import { readFileSync } from 'node:fs'
 
 export const protocolVersion = 1
+/** Selects the protocol of `moves/host/serve-move.ts` instead, and names its version. */
+export const moveFlag = '-move=1'
 
 /** Rollcall's directory for the project, or the directories of an adopted project. */
 export type TreeName = 'project' | 'adopted'
@@ -60,6 +62,8 @@ export type Hashes = [stamp: string, hash: string][]
 export interface Listing {
   mounts: Mount[]
   entries: [path: string, entry: LocalEntry][]
+  /** Whether the host has further mounts, whose copies must stay. */
+  isPartial?: boolean
 }
 
 export type Progress =

@@ -14,13 +14,27 @@ import {
 
 const heartbeatInterval = 20_000
 
+/** Where the files come from. */
+export interface Origin {
+  listFiles: typeof listFiles
+  contentOf: typeof contentOf
+  /** As in `Listing`. */
+  isPartial: boolean
+}
+
 /** @returns the local paths whose changes were not applied */
-export async function upload(channel: Channel, tree: TreeName, mounts: LocalMount[], root: Owner): Promise<string[]> {
+export async function upload(
+  channel: Channel,
+  tree: TreeName,
+  mounts: LocalMount[],
+  root: Owner,
+  origin: Origin = { listFiles, contentOf, isPartial: false },
+): Promise<string[]> {
   await channel.send({ action: 'synchronize', tree, rootGroup: root.gid } satisfies Request)
   const hashes = new Map(await channel.receive<Hashes>())
   const heartbeat = setInterval(() => channel.write('\n').catch(() => {}), heartbeatInterval)
-  const entries = await listFiles(mounts, root, hashes).finally(() => clearInterval(heartbeat))
-  await channel.send({ mounts, entries: [...entries] } satisfies Listing)
+  const entries = await origin.listFiles(mounts, root, hashes).finally(() => clearInterval(heartbeat))
+  await channel.send({ mounts, entries: [...entries], isPartial: origin.isPartial } satisfies Listing)
 
   const sourceOf = (path: string): string => {
     const mount = mounts.find((each) => isWithin(path, each.path))
@@ -41,7 +55,7 @@ export async function upload(channel: Channel, tree: TreeName, mounts: LocalMoun
     for (const path of progress.wanted) {
       // The host gets no file that is not mounted, whatever it asks for.
       let left = entries.get(path)?.size ?? 0
-      for await (const chunk of contentOf(sourceOf(path), left)) {
+      for await (const chunk of origin.contentOf(sourceOf(path), left)) {
         left -= chunk.length
         await channel.write(chunk)
       }

@@ -110,7 +110,8 @@ class DataSearch {
     const location = { hosts: [] as string[], inPlaceOn: [] as string[] }
     let localHost: string | undefined
     const searches = this.#reachable.map(async (host) => {
-      const hasChosenDirectory = projectPathsOn(record, host.name).length > 0
+      const hasChosenDirectory =
+        projectPathsOn(record, host.name).length > 0 || record.outdatedDirectories?.includes(host.name)
       const inPlace =
         item.kind === 'project' && !hasChosenDirectory ? [posix.join(directory, item.name), directory] : []
       const paths = [this.#pathOn(host, item), ...inPlace]

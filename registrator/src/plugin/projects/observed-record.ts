@@ -32,6 +32,8 @@ export function observedRecord(
   containers: readonly HostContainer[],
   unreachable: readonly string[],
 ): ProjectRecord {
+  // Both hosts of an unfinished move have containers, and only the move knows which of them count.
+  if (previous.move !== undefined) return previous
   const record = structuredClone(previous)
   record.containers = record.containers.filter(({ host }) => unreachable.includes(host))
   const observed = new Map<string, Record<number, string>>()

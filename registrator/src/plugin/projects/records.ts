@@ -5,6 +5,7 @@
 import { type Client, type KvOperation, textOf, UnexpectedAnswer } from 'registry/client'
 import type { ContainerSummary, Volume } from '../engines/docker-shapes.ts'
 import { messageOf, PluginError, Refusal } from '../errors.ts'
+import type { MoveRecord } from '../moves/move-record.ts'
 import type { ReplicaHosts } from '../placement/placement.ts'
 
 export interface ServiceRecord {
@@ -26,6 +27,10 @@ export interface ProjectRecord {
   /** The hosts that may have copies of the project's files. */
   fileHosts: string[]
   containers: RecordedContainer[]
+  /** The hosts on which the project directory itself has data that is outdated, because a move could not set it aside. */
+  outdatedDirectories?: string[]
+  /** While this is set, only `move` may change the project. */
+  move?: MoveRecord
 }
 
 export interface VolumeRecord {

@@ -141,7 +141,7 @@ export class Volumes {
   }
 }
 
-function requestFor(volume: Volume & { Options?: Record<string, string> | null }): Volume {
+export function requestFor(volume: Volume & { Options?: Record<string, string> | null }): Volume {
   const { Name, Driver = 'local', Labels = null, Options = null } = volume
   return { Name, Driver, Labels, DriverOpts: Options }
 }

@@ -7,21 +7,23 @@ import { type HostPath, identityOf } from '../protocol.ts'
 const linksMax = 40
 
 export function examinePath(root: string, path: string): HostPath {
-  const file = resolveBelow(root, path)
-  if (file === undefined) return { exists: false, hasData: false }
-  const stats = lstatSync(file, { bigint: true })
-  return { exists: true, hasData: stats.isDirectory() ? hasEntries(file) : stats.isFile(), identity: identityOf(stats) }
+  const { existing, rest } = resolveBelow(root, path)
+  if (rest.length > 0) return { exists: false, hasData: false }
+  const stats = lstatSync(root + existing, { bigint: true })
+  // What a move has left in a mount point is not the service's data.
+  const hasData = stats.isDirectory() ? hasEntries(root + existing, /^\.rollcall-moved?-/) : stats.isFile()
+  return { exists: true, hasData, identity: identityOf(stats) }
 }
 
-/** The kernel would resolve an absolute link from the container's root. */
-function resolveBelow(root: string, path: string): string | undefined {
+/** The kernel would resolve an absolute link from the container's root. `rest` has the parts of the path that do not exist. */
+export function resolveBelow(root: string, path: string): { existing: string; rest: string[] } {
   const parts = path.split('/')
   let resolved = '/'
   let links = 0
   for (let part = parts.shift(); part !== undefined; part = parts.shift()) {
     const next = posix.join(resolved, part)
     const stats = statsOf(`${root}${next}`)
-    if (stats === undefined || links > linksMax) return undefined
+    if (stats === undefined || links > linksMax) return { existing: resolved, rest: [part, ...parts.filter(Boolean)] }
     if (stats.isSymbolicLink()) {
       const target = readlinkSync(`${root}${next}`)
       links++
@@ -29,7 +31,7 @@ function resolveBelow(root: string, path: string): string | undefined {
       if (target.startsWith('/')) resolved = '/'
     } else resolved = next
   }
-  return `${root}${resolved}`
+  return { existing: resolved, rest: [] }
 }
 
 /** Any other error must not pass for missing data. */
@@ -43,11 +45,12 @@ function statsOf(file: string): BigIntStats | undefined {
 }
 
 /** The root of an empty file system has `lost+found`. */
-function hasEntries(path: string): boolean {
+export function hasEntries(path: string, ignored?: RegExp): boolean {
   const directory = opendirSync(path)
   try {
-    const first = directory.readSync()
-    return (first?.name === 'lost+found' ? directory.readSync() : first) !== null
+    for (let entry = directory.readSync(); entry !== null; entry = directory.readSync())
+      if (entry.name !== 'lost+found' && !ignored?.test(entry.name)) return true
+    return false
   } finally {
     directory.closeSync()
   }

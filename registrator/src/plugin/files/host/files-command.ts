@@ -1,20 +1,25 @@
 /** `registrator files`: the process in the helper container. It has the host's directories mounted, and talks to the plugin on stdin and stdout. */
 import { execFileSync } from 'node:child_process'
 import { messageOf } from '../../errors.ts'
+import { serveMove } from '../../moves/host/serve-move.ts'
 import { Channel } from '../channel.ts'
-import { protocolVersion, type TreeName } from '../protocol.ts'
+import { moveFlag, protocolVersion, type TreeName } from '../protocol.ts'
 import { serve } from './serve.ts'
 
 /** Ends the container if the user's machine has lost its connection without closing it. */
 const idleTimeout = 120_000
 
 export async function runFilesCommand(args: readonly string[]): Promise<void> {
-  if (args.join(' ') !== `-protocol=${protocolVersion}`) {
+  const isMove = args.join(' ') === moveFlag
+  if (!isMove && args.join(' ') !== `-protocol=${protocolVersion}`) {
     console.error('registrator: the command files is internal, and needs the same version of docker-rollcall')
     process.exit(2)
   }
   try {
-    await serve(new Channel(input(), process.stdout), '', flush)
+    const channel = new Channel(input(), process.stdout)
+    await (isMove ? serveMove(channel, '/host') : serve(channel, '', flush))
+    // A child process may still wait for its reader.
+    process.exit(0)
   } catch (error) {
     console.error(messageOf(error))
     process.exit(1)

@@ -13,6 +13,7 @@ interface PlanInput {
   mounts: readonly Mount[]
   local: ReadonlyMap<string, LocalEntry>
   isAdopted: boolean
+  isPartial?: boolean
 }
 
 export type Step =
@@ -111,6 +112,7 @@ class Planner {
     if (local.get(path)?.type === copy.type || this.#unknown.some((unknown) => isWithin(path, unknown))) return
     const mount = this.#groups.mountOf(path)
     const isMounted = this.#isMounted(path)
+    if (this.#input.isPartial && !isMounted) return
     if (mount && (isMounted ? this.#isFrozen(path) : !this.#isDisposable(path, mount))) return
     if (tree.entry(path) === undefined) {
       // The entry of a file that a container has deleted keeps the file from returning with the next `up`.

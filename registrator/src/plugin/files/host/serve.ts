@@ -53,14 +53,14 @@ async function synchronize(channel: Channel, base: string, name: TreeName, flush
   rmSync(staging, { recursive: true, force: true })
   try {
     await channel.send(manifest.hashes satisfies Hashes)
-    const { mounts, entries } = await channel.receive<Listing>()
+    const { mounts, entries, isPartial = false } = await channel.receive<Listing>()
     const local = new Map(entries)
     manifest.hashes = entries.flatMap(([, { stamp, content }]) => (stamp ? [[stamp, content]] : []))
     const received = new Set<string>()
     // Containers keep writing during a transfer, so each transfer is followed by a new plan.
     for (;;) {
       const tree = new Tree(root)
-      const plan = planSteps({ tree, manifest, mounts, local, isAdopted: name === 'adopted' })
+      const plan = planSteps({ tree, manifest, mounts, local, isPartial, isAdopted: name === 'adopted' })
       if (plan.unreadable !== undefined) return { failure: 'unreadable', path: plan.unreadable }
       const wanted = plan.steps
         .filter((step) => step.action === 'write' && step.entry.type === 'file' && !received.has(step.path))

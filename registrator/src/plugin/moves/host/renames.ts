@@ -1,0 +1,119 @@
+/**
+ * Puts a copy in its place, and sets an original aside. Each function can be repeated after an interruption. Outside of a staging directory,
+ * these functions remove only empty directories and empty files, and never replace anything else.
+ */
+import { execFileSync } from 'node:child_process'
+import fs from 'node:fs'
+import { posix } from 'node:path'
+import { hasEntries } from '../../files/host/examine.ts'
+import { isWithin, toBuffer, toBytes } from '../../files/protocol.ts'
+import type { MovedItem } from '../move-record.ts'
+import { stagedPathOf, tarOptions } from './archive.ts'
+import { addManifestPart } from './manifest-part.ts'
+
+/** Docker creates no container whose mounts are missing. @param rootGroup the host's group that a container sees as root */
+export function reserve(root: string, item: MovedItem, rootGroup: number): void {
+  if (item.manifests) {
+    const project = posix.dirname(root + item.manifests.to.file)
+    fs.mkdirSync(project, { recursive: true })
+    fs.chownSync(project, -1, rootGroup || -1)
+    fs.chmodSync(project, rootGroup === 0 ? 0o700 : 0o710)
+  }
+  for (const { to, isFile } of [item, ...item.inner]) {
+    fs.mkdirSync(root + (isFile ? posix.dirname(to) : to), { recursive: true })
+    if (isFile) fs.appendFileSync(root + to, '')
+  }
+}
+
+/** @returns false, before any change, if a copy has vanished */
+export function publish(root: string, items: readonly MovedItem[]): boolean {
+  if (!items.every(({ staging }) => fs.existsSync(`${root}${staging}/verified`))) return false
+  for (const item of items) {
+    const [staged, to, staging] = [root + stagedPathOf(item), root + item.to, root + item.staging]
+    const manifest = JSON.parse(fs.readFileSync(`${staging}/verified`, 'utf8'))
+    if (item.manifests) addManifestPart(root, item.manifests.to, manifest)
+    if (!fs.existsSync(staged)) continue
+    const isMountPoint = isWithin(staging, to)
+    // Once entries of a mount point have been renamed, its empty files are data.
+    if (!fs.existsSync(`${staging}/attributes`) && !vacate(root, item)) {
+      throw new Error(`${item.to} is no longer empty. Move its content elsewhere, and run the command again`)
+    }
+    if (isMountPoint) {
+      const tar = (cwd: string, ...args: string[]) =>
+        execFileSync('tar', [...tarOptions, `--file=${staging}/attributes`, ...args], { cwd })
+      if (!fs.statSync(`${staging}/attributes`, { throwIfNoEntry: false })?.size)
+        tar(staged, '--create', '--format=posix', '--no-recursion', '.')
+      renameEntries(staged, to)
+      tar(to, '--extract', '--same-owner', '--same-permissions')
+    } else fs.renameSync(staged, to)
+    flush(isMountPoint ? to : posix.dirname(to))
+  }
+  return true
+}
+
+export function removeStaging(root: string, { staging }: MovedItem): void {
+  fs.rmSync(root + staging, { recursive: true, force: true })
+}
+
+/** Undoes `reserve` and the transfer. @returns whether the item's place holds nothing */
+export function discard(root: string, item: MovedItem): boolean {
+  removeStaging(root, item)
+  if (!vacate(root, item)) return false
+  let path = item.to
+  while (path.length > item.existing.length && removeIfEmpty(toBytes(root + path), false)) path = posix.dirname(path)
+  return true
+}
+
+/** `oldCopy` is a new name, an empty volume, or a directory within a mount point. @returns whether the item's place holds nothing now */
+export function setAside(root: string, item: MovedItem): boolean {
+  const [from, oldCopy] = [root + item.from, root + (item.oldCopy as string)]
+  const holdsData = (path: string) => fs.existsSync(path) && (item.isFile || hasEntries(path))
+  if (!holdsData(from)) return true
+  if (isWithin(oldCopy, from)) {
+    fs.mkdirSync(oldCopy, { recursive: true, mode: 0o700 })
+    renameEntries(from, oldCopy, ['lost+found', posix.basename(oldCopy)])
+  } else if (holdsData(oldCopy)) return false
+  else {
+    fs.renameSync(from, oldCopy)
+    // Docker expects the directory of a volume.
+    if (item.volume) fs.mkdirSync(from)
+  }
+  flush(posix.dirname(oldCopy))
+  return true
+}
+
+/** Removes the placeholders, and the mount points that Docker has created in them. Keeps a directory `to` itself. */
+function vacate(root: string, { to, isFile, staging }: MovedItem): boolean {
+  const path = toBytes(root + to)
+  if (isFile || !fs.existsSync(root + to)) return removeIfEmpty(path, true)
+  return fs
+    .readdirSync(root + to, 'latin1')
+    .filter((name) => name !== 'lost+found' && name !== posix.basename(staging))
+    .every((name) => removeIfEmpty(`${path}/${name}`, true))
+}
+
+function removeIfEmpty(path: string, isRecursive: boolean): boolean {
+  const file = toBuffer(path)
+  const stats = fs.lstatSync(file, { throwIfNoEntry: false })
+  if (stats === undefined) return true
+  const isEmpty = stats.isDirectory()
+    ? fs.readdirSync(file, 'latin1').every((name) => isRecursive && removeIfEmpty(`${path}/${name}`, true))
+    : stats.isFile() && stats.size === 0
+  if (isEmpty) (stats.isFile() ? fs.unlinkSync : fs.rmdirSync)(file)
+  return isEmpty
+}
+
+function renameEntries(from: string, to: string, except: string[] = []): void {
+  for (const name of fs.readdirSync(from, 'latin1').filter((name) => !except.includes(name))) {
+    const [before, after] = [from, to].map((each) => toBuffer(`${toBytes(each)}/${name}`)) as [Buffer, Buffer]
+    // Renaming replaces a file, but only an empty directory.
+    if (fs.lstatSync(after, { throwIfNoEntry: false })?.isDirectory() === false) throw new Error(`${after} exists`)
+    fs.renameSync(before, after)
+  }
+}
+
+function flush(directory: string): void {
+  const descriptor = fs.openSync(directory, 'r')
+  fs.fsyncSync(descriptor)
+  fs.closeSync(descriptor)
+}

@@ -1,0 +1,268 @@
+/** Carries out the steps of one move on its two hosts. A host that has left the cluster is skipped, so that every move can end. */
+import { setTimeout as pause } from 'node:timers/promises'
+import type { ContainerDetails, ContainerRequest, Volume } from '../engines/docker-shapes.ts'
+import type { Host } from '../engines/hosts.ts'
+import { HostUnreachable, messageOf, PluginError, Refusal } from '../errors.ts'
+import { containerRootOf } from '../files/project-files.ts'
+import { CopyProgress } from '../images/copy-progress.ts'
+import type { Deployment } from '../projects/deployment.ts'
+import { isAnonymousVolume } from '../projects/observed-record.ts'
+import type { Resources } from '../projects/resources.ts'
+import { requestFor } from '../projects/volumes.ts'
+import { createCopy, prepareCopy } from '../relocation/container-copy.ts'
+import { listeningPorts, untilReady } from '../updates/readiness.ts'
+import { concludeIn } from './concluded-record.ts'
+import { oldVolumeOf, quoted } from './data-plan.ts'
+import type { HostDisk } from './host-disk.ts'
+import type { MovePlan } from './move-plan.ts'
+import { type MovedContainer, type MovedItem, type MoveRecord, moveLabel } from './move-record.ts'
+import type { MoveActions, Outcome, Step } from './steps.ts'
+
+export interface MoveContext {
+  resources: Resources
+  deployment: Deployment
+  diskOf(host: Host): HostDisk
+  /** Cancels the steps before the commit point. */
+  signal: AbortSignal
+}
+
+type Inspection = ContainerDetails & { State: { Running: boolean; StartedAt: string } }
+
+/** Long enough for the election that follows the loss of a host. */
+const recordAttempts = 8
+
+export class Mover implements MoveActions {
+  /** Why containers are not ready on the target. */
+  readonly faults: string[] = []
+  /** The commands that remove the old copies. */
+  readonly removals = new Set<string>()
+  readonly #context: MoveContext
+  readonly #move: MoveRecord
+  /** Undefined for a move that an earlier command has begun. */
+  readonly #plan: MovePlan | undefined
+  #isRetired = false
+
+  constructor(context: MoveContext, move: MoveRecord, plan?: MovePlan) {
+    this.#context = context
+    this.#move = move
+    this.#plan = plan
+  }
+
+  async record(step: Step): Promise<void> {
+    const { deployment } = this.#context
+    deployment.state.record.move = Object.assign(this.#move, { step })
+    for (let attempt = 1; ; attempt++) {
+      try {
+        return await deployment.save()
+      } catch (error) {
+        if (error instanceof Refusal || attempt === recordAttempts) throw error
+        await pause(1000)
+      }
+    }
+  }
+
+  async prepare(): Promise<void> {
+    const { resources, deployment, diskOf, signal } = this.#context
+    const { id, items, volumes, containers } = this.#move
+    const { originals } = this.#plan as MovePlan
+    const [source, target] = [this.#host('source'), this.#host('target')] as [Host, Host]
+    resources.log(`Preparing ${target.name}`)
+    for (const original of originals) await prepareCopy(resources, deployment, original, target)
+    for (const name of volumes) {
+      if (await target.engine.find(`/volumes/${name}`)) continue
+      const request = requestFor(await source.engine.call<Volume>('GET', `/volumes/${name}`))
+      await target.engine.call('POST', '/volumes/create', { ...request, Labels: { ...request.Labels, [moveLabel]: id } })
+    }
+    const { gid } = await containerRootOf(target)
+    for (const item of items) await diskOf(target).call('reserve', item, gid)
+    const companions = new Map<string, string>()
+    for (const [at, original] of originals.entries()) {
+      const container = containers[at] as MovedContainer
+      container.ports = await listeningPorts({ host: source, id: container.id })
+      const edit = (request: ContainerRequest) => markRequest(request, id)
+      const copy = await createCopy(resources, deployment, original, target, { companions, edit })
+      companions.set(container.id, copy.id)
+      await resources.networks.untilRouted(target, (await this.#copyOf(target, container)) as Inspection)
+    }
+    signal.throwIfAborted()
+  }
+
+  async copy(): Promise<void> {
+    const { resources, diskOf, signal } = this.#context
+    const { items, containers } = this.#move
+    const [source, target] = [this.#host('source'), this.#host('target')] as [Host, Host]
+    for (const { id, name } of containers.toReversed()) {
+      resources.log(`Stopping ${name} on ${source.name}`)
+      await source.engine.call('POST', `/containers/${id}/update`, { RestartPolicy: { Name: 'no' } })
+      await source.engine.call('POST', `/containers/${id}/stop`)
+    }
+    const states = async () => {
+      const all = containers.map(({ id }) => source.engine.call<Inspection>('GET', `/containers/${id}/json`))
+      return (await Promise.all(all)).map(({ State }) => State.Running || State.StartedAt)
+    }
+    const stopped = await states()
+    const progress = new CopyProgress(process.stderr, resources.log)
+    for (const [at, item] of items.entries()) {
+      await progress.track(item.title, this.#plan?.contents[at]?.bytes ?? 0, (advance) =>
+        diskOf(source).copyTo(diskOf(target), item, (bytes) => {
+          signal.throwIfAborted()
+          advance(bytes)
+        }),
+      )
+    }
+    if ((await states()).some((state, at) => state === true || state !== stopped[at]))
+      throw new Refusal(`another program has started ${this.#move.service} on ${source.name} during the copy`)
+    signal.throwIfAborted()
+  }
+
+  async publish(): Promise<boolean> {
+    const { resources, diskOf } = this.#context
+    const target = this.#host('target')
+    resources.log(`Switching to ${this.#move.target}`)
+    return target !== undefined && diskOf(target).call('publish', this.#move.items)
+  }
+
+  async start(): Promise<void> {
+    const { resources, deployment, diskOf } = this.#context
+    const target = this.#host('target')
+    if (target === undefined) return
+    for (const item of this.#move.items) await diskOf(target).call('removeStaging', item)
+    for (const container of this.#move.containers.filter(({ wasRunning }) => wasRunning)) {
+      resources.log(`Starting ${container.name} on ${target.name}`)
+      await deployment.confirmLock()
+      const copy = await this.#copyOf(target, container)
+      try {
+        if (copy === undefined) throw new Refusal(`${container.name} has been removed from ${target.name}`)
+        await target.engine.call('POST', `/containers/${copy.Id}/start`)
+        await untilReady(resources, { host: target, id: copy.Id }, container.ports)
+        await resources.networks.untilForwarded(target, copy.Id)
+      } catch (error) {
+        if (error instanceof HostUnreachable) throw error
+        this.faults.push(messageOf(error))
+      }
+    }
+  }
+
+  async retire(): Promise<void> {
+    const source = this.#isRetired ? undefined : this.#host('source')
+    if (source === undefined) return
+    for (const { id, name } of this.#move.containers.toReversed()) {
+      const container = await source.engine.find<Inspection>(`/containers/${id}/json`)
+      if (container === undefined) continue
+      if (container.State.Running) {
+        this.#context.deployment.warn(`another program has started ${name} on ${source.name}. What it wrote since is only in the old copy.`)
+        await source.engine.call('POST', `/containers/${id}/stop`)
+      }
+      await source.engine.call('DELETE', `/containers/${id}?force=1`)
+    }
+    for (const item of this.#move.items) await this.#setAside(source, item)
+    this.#isRetired = true
+  }
+
+  async restore(): Promise<void> {
+    const { resources, deployment } = this.#context
+    const source = this.#host('source')
+    if (source === undefined) return
+    for (const { id, name, wasRunning, restartPolicy } of this.#move.containers) {
+      const path = `/containers/${id}`
+      if ((await source.engine.find(`${path}/json`)) === undefined) {
+        deployment.warn(`${name} has been removed from ${source.name}. Run \`docker rollcall compose up\` to create it again.`)
+        continue
+      }
+      // Docker may still be carrying out the request of a killed command. This request returns when the container has stopped.
+      await source.engine.call('POST', `${path}/stop`)
+      await source.engine.call('POST', `${path}/update`, { RestartPolicy: restartPolicy })
+      if (!wasRunning) continue
+      resources.log(`Starting ${name} on ${source.name} again`)
+      await deployment.confirmLock()
+      await source.engine.call('POST', `${path}/start`).catch((error) => {
+        if (error instanceof HostUnreachable) throw error
+        deployment.warn(`cannot start ${name}: ${messageOf(error)}`)
+      })
+    }
+  }
+
+  async discard(): Promise<void> {
+    const { resources, deployment, diskOf } = this.#context
+    const { id, items, volumes, containers, source } = this.#move
+    const target = this.#host('target')
+    if (target === undefined) return
+    for (const container of containers.toReversed()) {
+      const copy = await this.#copyOf(target, container)
+      if (copy !== undefined) await target.engine.call('DELETE', `/containers/${copy.Id}?force=1`)
+    }
+    if (!resources.hosts.all.some(({ name }) => name === source)) {
+      const places = items.map(({ staging }) => staging).join(', ')
+      return deployment.warn(`${source} has left the cluster. Whatever was copied stays on ${target.name} in ${places}.`)
+    }
+    const kept: (string | undefined)[] = []
+    for (const item of items) {
+      if (await diskOf(target).call('discard', item)) continue
+      deployment.warn(`another program has written to ${item.title} on ${target.name}, so it stays there.`)
+      kept.push(item.volume)
+    }
+    for (const name of volumes.filter((name) => !kept.includes(name))) {
+      const volume = await target.engine.find<Volume>(`/volumes/${name}`)
+      if (volume?.Labels?.[moveLabel] === id) await this.#removeVolume(target, name)
+    }
+  }
+
+  async conclude(outcome: Outcome): Promise<void> {
+    const { resources, deployment } = this.#context
+    const { source, target, volumes } = this.#move
+    for (const name of outcome === 'moved' ? volumes.filter((name) => !isAnonymousVolume(name)) : []) {
+      await resources.records.changeVolume(name, (record) => {
+        const { [source]: _, ...others } = record?.hosts ?? {}
+        return record && { ...record, hosts: { ...others, [target]: 'created' } }
+      })
+    }
+    concludeIn(deployment.state.record, this.#move, outcome)
+    await deployment.save()
+  }
+
+  async #setAside(source: Host, item: MovedItem): Promise<void> {
+    const disk = this.#context.diskOf(source)
+    const { volume, oldCopy } = item
+    if (oldCopy === undefined) return
+    const [place] = await disk.call('places', [item.from])
+    // Without Compose's labels, `down --volumes` leaves this volume alone.
+    if (volume && !place?.isEmpty) await source.engine.call('POST', '/volumes/create', { Name: oldVolumeOf(item) })
+    if (!(await disk.call('setAside', item)))
+      this.#context.deployment.warn(`another program has written to ${item.title} on ${source.name}, so it stays there.`)
+    else if (volume) await this.#removeVolume(source, volume)
+    const [old] = await disk.call('places', [oldCopy])
+    if (old?.type !== 'missing') this.removals.add(volume ? `docker volume rm ${oldVolumeOf(item)}` : `rm -r ${quoted(oldCopy)}`)
+  }
+
+  /** Only for an empty volume. */
+  async #removeVolume({ engine }: Host, name: string): Promise<void> {
+    await engine.call('DELETE', `/volumes/${name}`).catch((error) => {
+      if (!(error instanceof PluginError && [404, 409].includes(error.status))) throw error
+    })
+  }
+
+  async #copyOf({ engine }: Host, { name }: MovedContainer): Promise<Inspection | undefined> {
+    const found = await engine.find<Inspection>(`/containers/${name}/json`)
+    return found?.Config.Labels?.[moveLabel] === this.#move.id ? found : undefined
+  }
+
+  /** @returns undefined if the host has left the cluster. @throws HostUnreachable */
+  #host(role: 'source' | 'target'): Host | undefined {
+    const { hosts } = this.#context.resources
+    const host = hosts.all.find(({ name }) => name === this.#move[role])
+    const failure = host && hosts.failureOf(host)
+    if (failure) throw failure
+    return host
+  }
+}
+
+/** Docker would fill the volumes, which are still empty, with the files of the image. */
+function markRequest({ Labels, HostConfig }: ContainerRequest, id: string): void {
+  Labels[moveLabel] = id
+  for (const mount of HostConfig.Mounts ?? [])
+    if (mount.Type === 'volume') mount.VolumeOptions = Object.assign(mount.VolumeOptions ?? {}, { NoCopy: true })
+  HostConfig.Binds &&= HostConfig.Binds.map((bind) => {
+    const [source = '', target, options] = bind.split(':')
+    return source.startsWith('/') || options?.includes('nocopy') ? bind : `${source}:${target}:${options || 'rw'},nocopy`
+  })
+}
