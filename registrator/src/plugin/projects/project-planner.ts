@@ -83,7 +83,7 @@ export class ProjectPlanner {
       previous,
       existing,
       data: Object.fromEntries(located.filter(({ hosts }) => hosts.length > 0).map(({ key, hosts }) => [key, hosts])),
-      anonymousVolumes: this.#servicesWithAnonymousVolumes(),
+      anonymousVolumes: this.servicesWithAnonymousVolumes(),
       containers: containerHosts(project, all),
       architectures: await this.#imageArchitectures(project, hosts),
       faults: located.flatMap(({ services, fault }) => (fault ? [{ services, message: fault }] : [])),
@@ -163,7 +163,7 @@ export class ProjectPlanner {
     return { hosts: facts, networks: survey.networks }
   }
 
-  #servicesWithAnonymousVolumes(): string[] {
+  servicesWithAnonymousVolumes(): string[] {
     return this.#state.containers.flatMap(({ container: { Labels, Mounts } }) => {
       const identity = composeIdentity(Labels)
       const hasVolume = Mounts?.some(({ Name = '' }) => isAnonymousVolume(Name))
