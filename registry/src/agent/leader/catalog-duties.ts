@@ -22,6 +22,7 @@ import { withoutStaleNames } from '../members/stale-names.ts'
 import { cutOffCheck, cutOffCheckId, reachesLeader, syncProblemOf } from '../members/sync-problems.ts'
 import { serverOf } from '../servers/bootstrap.ts'
 import type { ServerSituation } from '../servers/server-changes.ts'
+import { abandonmentDuties } from './abandoned-hosts.ts'
 
 export interface CatalogSituation extends Pick<ServerSituation, 'configuration' | 'statuses'> {
   datacenter: string
@@ -52,6 +53,7 @@ export function catalogDuties(situation: CatalogSituation): Duty[] {
     const known = view.node(member.name).value
     if (isTaken(known, member, members)) continue
     const isSelf = member.tags.id === self
+    duties.push(...abandonmentDuties(view, member.name))
     if (member.status === 'left' && !isSelf) {
       if (known !== undefined) {
         duties.push({

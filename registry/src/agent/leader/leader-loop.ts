@@ -4,6 +4,7 @@
  * and expired tokens. Everything that it measures begins anew when the server is elected.
  */
 import { secretHash } from '../../acl/secret-hash.ts'
+import { abandonedPrefix } from '../../api/abandoned-hosts.ts'
 import { LeadershipLost, NotLeader, Refused } from '../../errors.ts'
 import type { FormatVersion } from '../../format-versions.ts'
 import type { GossipEvent } from '../../gossip/gossip.ts'
@@ -141,6 +142,7 @@ export class LeaderLoop {
   watchCatalog(): void {
     const { view, pools } = this.#options
     view.watch({ kind: 'replacement' }, () => this.wake())
+    view.watch({ kind: 'prefix', prefix: abandonedPrefix }, () => this.wake())
     // The last write of an agent may arrive after its node was deregistered.
     view.watch({ kind: 'nodes' }, () => {
       if (!this.#isLeader) return

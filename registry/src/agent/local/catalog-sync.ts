@@ -7,6 +7,7 @@
  * accepted (`accepted-registrations.ts`). It never stands in for a token that exists and is denied.
  */
 
+import { abandonedCheckId } from '../../api/abandoned-hosts.ts'
 import { containerPhase } from '../../api/container-meta.ts'
 import { AclNotFound, NoLeader, PermissionDenied, Refused, Stopped } from '../../errors.ts'
 import { type FormatVersion, newerApiFormat, newestFormat } from '../../format-versions.ts'
@@ -28,6 +29,7 @@ import { newerServiceFields } from '../../store/format-fields.ts'
 import type { CatalogReads, StoreView } from '../../store/view.ts'
 import type { AccessControl } from '../acl/access-control.ts'
 import type { LocalApi } from '../agent-api.ts'
+import { isAbandoned } from '../leader/abandoned-hosts.ts'
 import type { AcceptedRegistrations } from './accepted-registrations.ts'
 import type { LocalState } from './local-state.ts'
 import type { Registered } from './registration-notes.ts'
@@ -134,7 +136,8 @@ function checkDifferences(
 ): Difference[] {
   const { node } = local
   const steps: Difference[] = []
-  const belongsToLeader = ({ id, serviceId }: CheckResult) => id === serfHealthId || isLeaders(serviceId, local)
+  const belongsToLeader = ({ id, serviceId }: CheckResult) =>
+    id === serfHealthId || id === abandonedCheckId || isLeaders(serviceId, local)
   const rows = new Map(catalog?.checks.map((row) => [row.id, row]))
   for (const check of local.checks) {
     const row = rows.get(check.id)
@@ -331,7 +334,8 @@ export class CatalogSync {
         log('info', 'agent', `Synced service '${consulServiceId}'`)
       }
       this.#logWhatWaits(localNode)
-      const steps = differences(localNode, catalogNode)
+      const registered = isAbandoned(view, node.name) ? { ...localNode, services: [], checks: [] } : localNode
+      const steps = differences(registered, catalogNode)
       const digests = await this.#noteAccepted(localNode, catalogNode)
       const failures = new Set<ServiceId>()
       const refused = new Map<string, RefusedWrite>()
