@@ -16,6 +16,21 @@ or none if the member has no Docker.`,
   compose: ['ARGS...', 'Run Docker Compose on all hosts'],
   plan: ['[COMPOSE OPTIONS]', 'Show where each service would run, and why'],
   move: ['[--yes] PROJECT SERVICE HOST', 'Move a service and its data to another host'],
+  hosts: ['', 'List the hosts, and show which are drained or abandoned'],
+  drain: [
+    'HOST',
+    'Move stateless services off a host, and place nothing new there',
+    `Lists what has to stay, and how to move it. If the command is interrupted, run it again.
+Exits with status 0 if nothing is left on the host, 3 if something stays, and 1 after a failure.`,
+  ],
+  undrain: ['HOST', 'Place new containers on a drained host again'],
+  abandon: [
+    '[--yes] HOST',
+    'Give up a host that is gone for good, and its data',
+    `Names the data that will start empty, and asks for confirmation. Afterwards, "compose up"
+places the services on other hosts. If the host returns, it is kept out until you readmit it.`,
+  ],
+  readmit: ['[--yes] HOST', 'Remove the old containers of an abandoned host, and use the host again'],
   forget: ['PROJECT [SERVICE...]', 'Give up the recorded hosts and data of services'],
   serve: ['', 'Serve the context "rollcall" in the foreground'],
   version: ['', 'Show the version'],
@@ -64,7 +79,7 @@ export function parseCommandLine(words: readonly string[]): CommandLine {
     )
   // Compose has its own help.
   help ||= command !== 'compose' && args.some((each) => each === '-h' || each === '--help')
-  if (!help && /^(disconnect|serve|version)$/.test(command) && args.length > 0)
+  if (!help && /^(disconnect|hosts|serve|version)$/.test(command) && args.length > 0)
     throw new UsageError(`${command} takes no arguments`)
   if (!help && command === 'forget' && args.length === 0) throw new UsageError('forget requires a project')
   return { command, args, help, config }

@@ -5,10 +5,14 @@ import { openCluster } from './access/open-cluster.ts'
 import { registryThrough } from './access/registry-client.ts'
 import { serve } from './access/serve.ts'
 import type { Command } from './command-line.ts'
+import { abandon } from './commands/abandon.ts'
 import { compose, needsCluster } from './commands/compose.ts'
+import { drain, undrain } from './commands/drain.ts'
 import { forget } from './commands/forget.ts'
+import { hosts } from './commands/hosts.ts'
 import { move } from './commands/move.ts'
 import { plan } from './commands/plan.ts'
+import { readmit } from './commands/readmit.ts'
 import { Hosts } from './engines/hosts.ts'
 
 export async function runCommand(command: Exclude<Command, 'version'>, args: string[]): Promise<number> {
@@ -21,9 +25,9 @@ export async function runCommand(command: Exclude<Command, 'version'>, args: str
   const cluster =
     command === 'compose' && !needsCluster(args)
       ? { hosts: new Hosts([]), registry: registryThrough([], {}), log: console.error, close: () => {} }
-      : await openCluster(env, logins)
+      : await openCluster(env, logins, ['hosts', 'abandon', 'readmit'].includes(command))
   try {
-    return await { compose, plan, move, forget }[command](cluster, args)
+    return await { compose, plan, move, hosts, drain, undrain, abandon, readmit, forget }[command](cluster, args)
   } finally {
     cluster.close()
   }

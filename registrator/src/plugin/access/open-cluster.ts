@@ -3,6 +3,7 @@ import type { Cluster } from '../engines/cluster.ts'
 import { Engine } from '../engines/engine.ts'
 import { type Host, Hosts } from '../engines/hosts.ts'
 import { HostUnreachable, messageOf, PluginError } from '../errors.ts'
+import { markedHosts } from '../projects/host-records.ts'
 import { findAgent } from './agent-container.ts'
 import { confirmedHost, guessUrl, localUrl } from './discovery.ts'
 import { enroll } from './enrollment.ts'
@@ -12,19 +13,24 @@ import { type AgentHost, registryAt, registryThrough } from './registry-client.t
 import { type KnownHost, parseHosts, readSettings, type Settings, writeSettings } from './settings.ts'
 
 export interface OpenedCluster extends Cluster {
-  /** Whether hosts have joined or left since the cluster was opened. */
+  /** Whether hosts have joined, left or been abandoned since the cluster was opened. */
   isOutdated(): Promise<boolean>
 }
 
-export async function openCluster(environment: NodeJS.ProcessEnv, logins = new Logins(false)): Promise<OpenedCluster> {
+/** Abandoned hosts count as having left, unless `keepsAbandoned` is set. */
+export async function openCluster(
+  environment: NodeJS.ProcessEnv,
+  logins = new Logins(false),
+  keepsAbandoned = false,
+): Promise<OpenedCluster> {
   try {
     const { ROLLCALL_ENGINES: engines } = environment
     if (engines) {
       const hosts = parseHosts(engines.split(',').filter((pair) => pair.trim()))
-      return await assemble(environment, logins, hosts, undefined)
+      return await assemble(environment, logins, hosts, undefined, keepsAbandoned)
     }
     const settings = readSettings(environment) ?? (await enrollLocally(environment, logins))
-    return await assemble(environment, logins, settings.hosts, settings)
+    return await assemble(environment, logins, settings.hosts, settings, keepsAbandoned)
   } catch (error) {
     logins.close()
     throw error
@@ -47,6 +53,7 @@ async function assemble(
   logins: Logins,
   known: readonly KnownHost[],
   settings: Settings | undefined,
+  keepsAbandoned: boolean,
 ): Promise<OpenedCluster> {
   const agents: AgentHost[] = known.flatMap(({ name, url }) => (url === 'none' ? [] : { name, access: logins.to(url) }))
   await logins.prompt()
@@ -54,7 +61,12 @@ async function assemble(
     !settings && environment.CONSUL_HTTP_ADDR
       ? registryAt(environment)
       : registryThrough(agents, { ...environment, CONSUL_HTTP_TOKEN: environment.CONSUL_HTTP_TOKEN || settings?.token })
-  const members = await readMembers(registry)
+  const currentMembers = async (): Promise<Member[]> => {
+    const all = await readMembers(registry)
+    const abandoned = await markedHosts(registry, 'abandoned', 'stale')
+    return all.filter(({ name }) => keepsAbandoned || !abandoned.has(name))
+  }
+  const members = await currentMembers()
 
   const entryOf = ({ name, address }: Member) =>
     known.find((host) => host.name === name && (host.memberAddress ?? address) === address)
@@ -105,7 +117,7 @@ async function assemble(
     hosts,
     registry,
     log: console.error,
-    isOutdated: async () => JSON.stringify(await readMembers(registry)) !== JSON.stringify(members),
+    isOutdated: async () => JSON.stringify(await currentMembers()) !== JSON.stringify(members),
     close: () => {
       hosts.close()
       logins.close()

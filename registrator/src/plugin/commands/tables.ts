@@ -13,7 +13,7 @@ const nonHttpPorts = new Set([
   21, 22, 25, 53, 143, 389, 465, 587, 993, 1433, 1883, 3306, 4222, 5432, 5672, 6379, 9092, 11211, 26379, 27017,
 ])
 
-function table(rows: readonly string[][]): string {
+export function table(rows: readonly string[][]): string {
   const width = (column: number): number => Math.max(...rows.map((row) => row[column]?.length ?? 0))
   return rows
     .map((row) =>

@@ -155,7 +155,6 @@ function placeGroup(
           '; ',
         ) || 'the cluster has no other host'
       anchor = {
-        kind: 'no-host',
         reason,
         remedy: joined(
           causes.map(({ remedy }) => remedy),

@@ -37,7 +37,7 @@ export function candidatesOf(input: PlacementInput, group: Group): Candidates {
     ...(copies.length === 1 ? copies : data.flatMap(({ hosts }) => (hosts.length === 1 ? hosts : []))),
   ].filter((host) => !members.includes(host))
   if (lost.length > 0) {
-    const command = `docker rollcall forget ${input.project.name} ${[...new Set(owners)].join(' ')}`
+    const command = `docker rollcall abandon ${lost[0]}`
     const reason = `the data is on ${listOf(lost)}, which has left the cluster`
     return { obstacles: [{ reason, remedy: `Join the host again. To start without the data, run "${command}".` }] }
   }

@@ -10,13 +10,14 @@ import { describeData } from './wording.ts'
 
 /** Why a service stays on a drained host. */
 export interface Anchor {
-  /** `move` can move the service, except for `no-host`: no other host suits the service. */
-  kind: 'movable' | 'no-host'
   /** A clause that follows "because". */
   reason: string
-  /** What to change, for `no-host`. */
+  /** What to change if no other host suits the service. */
   remedy?: string
 }
+
+/** A service that mounts one of these paths works on this particular host. */
+const hostState = /\.sock(et)?$|^\/$|^\/(proc|sys|run|var\/(run|log|lib\/docker))(\/|$)/
 
 export const isDrained = ({ hosts }: PlacementInput, name: string): boolean =>
   hosts.some((host) => host.name === name && host.isDrained)
@@ -31,6 +32,7 @@ export function anchorOf(input: PlacementInput, group: Group, name: string): Anc
   const reasonsOf = (name: string): unknown[] => {
     const service = input.project.services[name]
     const mount = group.mounts.find((each) => each.service === name)
+    const system = service?.volumes?.find(({ source = '' }) => hostState.test(source))
     const [port] = fixedPortsOf(service, name)
     const network = networksOf(input).find(
       (each) => each.existing?.spansHosts === false && each.services.includes(name),
@@ -40,13 +42,13 @@ export function anchorOf(input: PlacementInput, group: Group, name: string): Anc
       input.anonymousVolumes.includes(name) && `${name} has data in an anonymous volume`,
       port && `clients reach ${name} at port ${port.port} of this host`,
       usesHardware(service) && `${name} uses devices or the network of this host`,
-      service?.volumes?.some(({ source }) => /\.sock(et)?$/.test(source ?? '')) && `${name} uses a socket of this host`,
+      system && `${name} mounts ${system.source} of this host`,
       network && `the network ${network.name} does not span hosts`,
       causesOf(input, group).find(({ services }) => services.includes(name))?.reason,
     ]
   }
   const reason = [name, ...group.services].flatMap(reasonsOf).find((each) => typeof each === 'string')
-  return reason === undefined ? undefined : { kind: 'movable', reason }
+  return reason === undefined ? undefined : { reason }
 }
 
 export function usesHardware({ devices, gpus, deploy, network_mode, volumes }: ComposeService = {}): boolean {

@@ -133,4 +133,4 @@ const moveAdvice = ({ project }: PlacementInput, name: string): string =>
   // A container of `docker run` has no project.
   project.name === ''
     ? 'Data does not move with a container.'
-    : `Data does not move with a service. To move ${name}, move its data yourself and run "docker rollcall forget ${project.name} ${name}".`
+    : `Data does not move with a service. To move ${name} with its data, run "docker rollcall move ${project.name} ${name} HOST".`

@@ -13,3 +13,6 @@ export function describeData({ kind, name }: Mount): string {
 
 export const readOnlyAdvice = (mount: Mount): string =>
   `If no container writes to ${describeData(mount)}, mount it with :ro.`
+
+export const abandonAdvice = (host: string): string =>
+  `If ${host} is gone for good, run "docker rollcall abandon ${host}".`

@@ -7,6 +7,7 @@ import type { Host } from '../engines/hosts.ts'
 import type { HostUnreachable } from '../errors.ts'
 import { type PathFacts, pathOnHost } from '../files/project-files.ts'
 import type { DataItem } from '../placement/project-data.ts'
+import { abandonAdvice } from '../placement/wording.ts'
 import { type HostContainer, projectPathsOn, union } from './observed-record.ts'
 import type { ProjectRecord, ServiceRecord, VolumeRecord } from './records.ts'
 import type { Resources } from './resources.ts'
@@ -134,7 +135,7 @@ class DataSearch {
   #unrecorded(subject: string, location: DataLocation): DataLocation {
     const failure = this.#failure
     if (failure === undefined) return location
-    const advice = `Try again when ${failure.host} is back, or remove ${failure.host} from the cluster.`
+    const advice = `Try again when ${failure.host} is back. ${abandonAdvice(failure.host)}`
     return {
       ...location,
       fault: `cannot tell whether ${failure.host} holds ${subject}, because ${failure.message}. ${advice}`,

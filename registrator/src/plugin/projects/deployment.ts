@@ -9,9 +9,11 @@ import { messageOf, Refusal } from '../errors.ts'
 import type { ServicePlacement } from '../placement/placement.ts'
 import type { DataItem, ProjectMount } from '../placement/project-data.ts'
 import { unsupportedKeys } from '../placement/unsupported.ts'
+import { abandonAdvice } from '../placement/wording.ts'
 import { SerialQueues } from '../serial-queues.ts'
 import { recoverReplacements } from '../updates/recovery.ts'
 import { History } from './history.ts'
+import { requireCurrentHosts } from './host-records.ts'
 import { dataPathsOf, namedVolumesOf, union } from './observed-record.ts'
 import { lockProject, type ProjectLock } from './project-lock.ts'
 import { type ProjectModel, ProjectPlanner } from './project-planner.ts'
@@ -53,6 +55,7 @@ export class Deployment {
     }
     const lock = name === '' ? undefined : await lockProject(resources, name)
     try {
+      if (lock) await requireCurrentHosts(resources)
       const saved = lock ? await resources.records.project(name) : emptyProjectRecord()
       const state = await observeProject(resources, name, saved)
       if (lock && (await recoverReplacements(resources, state))) await refreshProject(resources, state)
@@ -113,7 +116,9 @@ export class Deployment {
       )
     }
     const next = advice ?? `Try again when ${name} is back, or name only other services and add --no-deps.`
-    throw new Refusal(`cannot change service ${service} on ${name}: ${failure?.replace(/\.$/, '')}. ${next}`)
+    throw new Refusal(
+      `cannot change service ${service} on ${name}: ${failure?.replace(/\.$/, '')}. ${next} ${abandonAdvice(name)}`,
+    )
   }
 
   /** Places the whole project. @throws Refusal if one of `services` is unsupported, has a conflict or needs an unreachable host */

@@ -16,7 +16,7 @@ import {
 } from '../placement/placement.ts'
 import { type DataItem, dataOf } from '../placement/project-data.ts'
 import { type DataLocation, searchData } from './data-search.ts'
-import { drainedHosts } from './host-records.ts'
+import { markedHosts } from './host-records.ts'
 import { ambiguityOf, isAnonymousVolume } from './observed-record.ts'
 import type { ProjectState } from './project-state.ts'
 import { inRegistry } from './records.ts'
@@ -140,7 +140,7 @@ export class ProjectPlanner {
       networks.survey(),
       hosts.collect<{ Architecture: string; Labels: string[] | null }>('/info'),
       inRegistry(() => registry.catalog.nodes({ stale: true })),
-      drainedHosts(registry),
+      markedHosts(registry, 'drained'),
     ])
     const facts = hosts.all.map((host): HostFacts => {
       const engine = engines.find((each) => each.host === host)?.value

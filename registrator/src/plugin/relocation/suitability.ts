@@ -7,6 +7,7 @@ import type { PlacementInput } from '../placement/placement.ts'
 import { type DataItem, dataOf } from '../placement/project-data.ts'
 import type { Deployment } from '../projects/deployment.ts'
 import type { ProjectModel } from '../projects/project-planner.ts'
+import { notesIn } from './service-notes.ts'
 
 export interface MoveCheck {
   /** The services that must move together. */
@@ -15,7 +16,7 @@ export interface MoveCheck {
   data: DataItem[]
   /** Why the target does not suit the services. */
   conflicts: string[]
-  /** The labels and constraints that the user must change before the next `up`. */
+  /** What the user must do afterwards, such as change a label before the next `up`. */
   warnings: string[]
 }
 
@@ -35,6 +36,10 @@ export async function checkMove(
       Object.values(replicas).flatMap((each) => (each === host ? [name] : [])),
     )
   const containers = residentsOf(from).flatMap((name) => (services.includes(name) ? [{ service: name }] : []))
+  const hasHooks = (name: string): boolean =>
+    deployment.state.containers.some(
+      ({ container: { Labels } }) => composeIdentity(Labels)?.service === name && notesIn(Labels)?.hasHooks,
+    )
   const unmet = (kind: string) => requirements.filter((each) => each.kind === kind && !each.hosts.includes(to))
   const obstacles = [
     ...unmet('other'),
@@ -47,7 +52,14 @@ export async function checkMove(
       item.services.some((name) => services.includes(name)),
     ),
     conflicts: obstacles.flatMap((each) => (each ? `${each.reason}. ${each.remedy}`.trim() : [])),
-    warnings: unmet('choice').map(({ reason, remedy }) => `${reason}. ${remedy}`),
+    warnings: [
+      ...unmet('choice').map(({ reason, remedy }) => `${reason}. ${remedy}`),
+      ...services
+        .filter(hasHooks)
+        .map(
+          (name) => `only Compose runs the post_start and pre_stop hooks of ${name}. Recreate ${name} after the move.`,
+        ),
+    ],
   }
 }
 

@@ -1,0 +1,103 @@
+/**
+ * `docker rollcall abandon HOST`: gives up a host that is gone for good, in all projects. The mark comes first, so that the host is kept
+ * out (`registry/abandoned-hosts`) before any service can start with empty data. Repeating the command continues it.
+ */
+import { abandonedCheckId } from 'registry/abandoned-hosts'
+import { nextIndex } from 'registry/client'
+import type { Cluster } from '../engines/cluster.ts'
+import { Hosts } from '../engines/hosts.ts'
+import { Refusal } from '../errors.ts'
+import { Deployment } from '../projects/deployment.ts'
+import { markedHosts, markHost, unmarkHost } from '../projects/host-records.ts'
+import { dataOnHost, dropHost, mentionsHost } from '../projects/recorded-data.ts'
+import { inRegistry } from '../projects/records.ts'
+import { resourcesOf } from '../projects/resources.ts'
+import { confirm } from '../relocation/confirmation.ts'
+import { hostNamed, parseHostArguments } from './hosts.ts'
+import { table } from './tables.ts'
+
+const alive = 1
+const leaderTimeout = 10_000
+
+/** @param cluster includes the abandoned hosts */
+export async function abandon(cluster: Cluster, args: string[], open = resourcesOf): Promise<number> {
+  const { name, isConfirmed } = parseHostArguments('abandon', args, ['yes'])
+  const { registry, log } = cluster
+  const abandoned = await markedHosts(registry, 'abandoned')
+  const hosts = new Hosts(cluster.hosts.all.filter((each) => each.name !== name && !abandoned.has(each.name)))
+  const resources = open({ ...cluster, hosts })
+  const [records, volumes] = await Promise.all([resources.records.projects(), resources.records.volumes('consistent')])
+  const projects = [...records].filter(([, record]) => mentionsHost(record, name))
+  const lost = dataOnHost(records, volumes, name)
+  if (!abandoned.has(name)) {
+    if (projects.length + lost.length === 0) hostNamed(cluster, name)
+    await requireGone(cluster, name)
+  }
+  const services = projects.flatMap(([project, { services }]) =>
+    Object.entries(services).flatMap(([service, { replicas }]) =>
+      Object.values(replicas).includes(name) ? [`${project}/${service}`] : [],
+    ),
+  )
+  log(`Services on ${name}: ${services.join(', ') || 'none'}`)
+  const rows = lost.map(({ project, service = '-', data }) => [project || '-', service, data])
+  log(
+    rows.length === 0
+      ? `No named volume or data directory is recorded on ${name}.`
+      : `This data is on ${name}, and will start empty on another host:\n${table([['PROJECT', 'SERVICE', 'DATA'], ...rows])}`,
+  )
+  if (services.length > 0) log('Anonymous volumes of these services will start empty as well.')
+  await confirm(`Abandon ${name}?`, isConfirmed)
+
+  await markHost(registry, name, 'abandoned')
+  await unmarkHost(registry, name, 'drained')
+  await untilKeptOut(cluster, name)
+  try {
+    for (const [project] of projects) {
+      const deployment = await Deployment.begin(resources, project)
+      dropHost(deployment.state.record, name)
+      await deployment.save().finally(() => deployment.end())
+    }
+    for (const [volume, record] of volumes) {
+      if (record.hosts[name] === undefined) continue
+      await resources.records.changeVolume(volume, (stored) => {
+        delete stored?.hosts[name]
+        return stored
+      })
+    }
+  } finally {
+    hosts.close()
+  }
+  console.log(`${name} is abandoned. If it returns, its services stay out of DNS and the private network.`)
+  if (projects.length > 0)
+    console.log(`Run "docker rollcall compose up -d" for: ${projects.map(([project]) => project).join(', ')}`)
+  if (cluster.hosts.all.some((each) => each.name === name))
+    console.log(`To remove its vote from the cluster, run "scripts/leave.sh ${name}" on another host.`)
+  return 0
+}
+
+/** A host that only this machine cannot reach still serves its clients. */
+async function requireGone({ hosts, registry }: Cluster, name: string): Promise<void> {
+  const [reachable, { value: members }] = await Promise.all([
+    hosts.reachable(),
+    inRegistry(() => registry.agent.members()),
+  ])
+  if (reachable.some((each) => each.name === name))
+    throw new Refusal(
+      `${name} is reachable. To take its services away with their data, run "docker rollcall drain ${name}".`,
+    )
+  if (members.some(({ Name, Status }) => Name === name && Status === alive)) {
+    throw new Refusal(
+      `the other hosts still reach the agent of ${name}, so its containers may be running. Repair the access to its Docker, or shut ${name} down and try again.`,
+    )
+  }
+}
+
+async function untilKeptOut({ registry, log }: Cluster, name: string): Promise<void> {
+  const deadline = Date.now() + leaderTimeout
+  for (let index = 0; Date.now() < deadline; ) {
+    const { value: checks, ...result } = await inRegistry(() => registry.health.node(name, { index, wait: 1000 }))
+    if (checks.length === 0 || checks.some(({ CheckID }) => CheckID === abandonedCheckId)) return
+    index = nextIndex(index, result.index)
+  }
+  log(`Warning: the leader is too old to keep ${name} out. Upgrade the servers, and until then, do not start ${name}.`)
+}

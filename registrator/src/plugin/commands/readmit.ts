@@ -1,0 +1,49 @@
+/** `docker rollcall readmit HOST`: takes an abandoned host back. Removes its old containers first, and keeps their data. */
+import { nameserversLabel } from 'registry/spanning-networks'
+import type { Cluster } from '../engines/cluster.ts'
+import { composeIdentity } from '../engines/labels.ts'
+import { Refusal } from '../errors.ts'
+import { markedHosts, unmarkHost } from '../projects/host-records.ts'
+import { union } from '../projects/observed-record.ts'
+import { resourcesOf } from '../projects/resources.ts'
+import { confirm } from '../relocation/confirmation.ts'
+import { hostNamed, parseHostArguments } from './hosts.ts'
+
+/** @param cluster includes the abandoned hosts */
+export async function readmit(cluster: Cluster, args: string[], resources = resourcesOf(cluster)): Promise<number> {
+  const { name, isConfirmed } = parseHostArguments('readmit', args, ['yes'])
+  const { registry, log } = cluster
+  const host = hostNamed(cluster, name)
+  if (!(await markedHosts(registry, 'abandoned')).has(name)) throw new Refusal(`${name} is not abandoned.`)
+  const [all, records] = await Promise.all([resources.inventory.containers(), resources.records.projects()])
+  const failure = cluster.hosts.failureOf(host)
+  if (failure !== undefined) throw new Refusal(`cannot look for old containers: ${failure.message}`)
+  const old = all
+    .flatMap((each) => (each.host === host ? [each.value] : []))
+    .filter(({ Labels }) => nameserversLabel in Labels || records.has(composeIdentity(Labels)?.project ?? ''))
+  const data = old.flatMap(({ Mounts }) =>
+    (Mounts ?? []).flatMap(({ Type, Name, Source, RW }) =>
+      Type === 'volume' ? [`volume ${Name}`] : Type === 'bind' && RW ? [Source] : [],
+    ),
+  )
+  if (old.length > 0)
+    log(`These containers on ${name} will be removed: ${old.map(({ Names }) => Names[0]?.slice(1)).join(', ')}`)
+  if (data.length > 0) {
+    log(`Their data stays on ${name}: ${union(data).join(', ')}`)
+    log(
+      'A service that has new data on another host keeps the new data. For any other service, "up" finds the old data again.',
+    )
+  }
+  if (old.length > 0) await confirm(`Readmit ${name}?`, isConfirmed)
+  for (const project of union(old.flatMap(({ Labels }) => composeIdentity(Labels)?.project ?? [])))
+    await resources.files.cleanUp(host, project)
+  await Promise.all(
+    old.map(async ({ Id }) => {
+      await host.engine.call('POST', `/containers/${Id}/stop`)
+      await host.engine.call('DELETE', `/containers/${Id}?force=1`)
+    }),
+  )
+  await unmarkHost(registry, name, 'abandoned')
+  console.log(`${name} takes new containers.`)
+  return 0
+}

@@ -1,0 +1,72 @@
+/** Decides which of a project's containers leave a drained host, and why the others stay. Pure. */
+import { anchorOf } from '../placement/drained-hosts.ts'
+import { groupsOf } from '../placement/groups.ts'
+import { type PlacementInput, placeProject } from '../placement/placement.ts'
+import type { Original } from './original.ts'
+import { notesIn } from './service-notes.ts'
+
+/** Something that stays on the host. */
+export interface Leftover {
+  subject: string
+  reason: string
+  /** What the user can do. */
+  advice: string
+}
+
+export const moveCommand = (project: string, service: string): string =>
+  `docker rollcall move ${project} ${service} HOST`
+
+/** @param input from `currentInput` */
+export function planDrain(
+  input: PlacementInput,
+  originals: readonly Original[],
+  host: string,
+): { moves: { original: Original; target: string }[]; leftovers: Leftover[] } {
+  const plan: ReturnType<typeof planDrain> = { moves: [], leftovers: [] }
+  const project = input.project.name
+  const groups = groupsOf(input, 'ignore')
+  const elsewhere = Object.entries(input.previous).map(([service, replicas]) => [
+    service,
+    Object.fromEntries(Object.entries(replicas).filter(([, each]) => each !== host)),
+  ])
+  const { services, conflicts } = placeProject({ ...input, existing: Object.fromEntries(elsewhere) })
+  for (const [service, replicas] of Map.groupBy(originals, ({ identity }) => identity.service)) {
+    const group = groups.find((each) => each.services.includes(service))
+    const leftoverOf = (original: Original, target: string): Omit<Leftover, 'subject'> | undefined => {
+      const anchor = group && anchorOf(input, group, service)
+      if (anchor !== undefined) return { reason: anchor.reason, advice: moveCommand(project, service) }
+      if (target !== host) return obstacleToCopy(original, originals)
+      const conflict = conflicts.find((each) => each.services.includes(service))?.message
+      const { reason = conflict, remedy = '' } = services[service]?.anchor ?? {}
+      const advice = `${remedy || 'Add a suitable host, or change the service.'} Then run: docker rollcall compose up -d && docker rollcall drain ${host}`
+      return { reason: `no other host suits ${service}: ${reason}`, advice }
+    }
+    for (const [at, original] of replicas.entries()) {
+      if (original.host.name !== host) continue
+      const target = services[service]?.replicas[at + 1] ?? host
+      const leftover = leftoverOf(original, target)
+      if (leftover === undefined) plan.moves.push({ original, target })
+      else plan.leftovers.push({ subject: original.name, ...leftover })
+    }
+  }
+  return plan
+}
+
+function obstacleToCopy(
+  { host, name, identity: { service }, summary }: Original,
+  originals: readonly Original[],
+): Omit<Leftover, 'subject'> | undefined {
+  const again = `docker rollcall drain ${host.name}`
+  if (summary.State === 'paused')
+    return { reason: 'it is paused', advice: `docker --context rollcall unpause ${name} && ${again}` }
+  if (summary.State !== 'running') return undefined
+  const isJob = originals.some(({ summary: { Labels } }) =>
+    `,${Labels['com.docker.compose.depends_on']}`.includes(`,${service}:service_completed_successfully`),
+  )
+  if (isJob) return { reason: 'it is a job that is still running', advice: `When it has finished, run: ${again}` }
+  if (!notesIn(summary.Labels)?.hasHooks) return undefined
+  return {
+    reason: 'only Compose can run its post_start and pre_stop hooks',
+    advice: `docker rollcall compose rm --stop ${service} && docker rollcall compose up -d ${service}`,
+  }
+}
