@@ -9,7 +9,7 @@
 #
 # Options:
 #   --yes                Do not prompt for confirmation. Without a terminal, this option is required if data would
-#                        be lost or if the cluster would lose its quorum.
+#                        be lost, if the cluster would lose its quorum, or if the host has deployed containers.
 #   --purge              Also delete Rollcall's data, tokens and images on this host, and compose/.env.
 #
 # Environment:
@@ -111,9 +111,13 @@ confirm() { # QUESTION RISK
   fi
 }
 
-# Says what the cluster can do without the vote of that host. Sets `risk` if the remaining servers could not go on.
+# Says what the cluster can do without that host. Sets `risk` if the remaining servers could not go on, or if projects need the host.
 weigh() { # HOST
   risk=''
+  if cluster deployments "$1"; then
+    say "warning: $answer"
+    risk="$1 has containers that \"docker rollcall\" has deployed"
+  fi
   cluster removal-risk "$1" && say "$answer" && return
   risk=${answer:-the cluster has no leader, so the vote of $1 cannot be removed, and the other servers would still count it towards the quorum}
   say "warning: $risk"

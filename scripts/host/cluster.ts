@@ -191,6 +191,13 @@ const commands: Record<string, (...args: string[]) => Promise<Result>> = {
     return Hosts.length > 0 && !ResultsFilteredByACLs && lines.length > 0 ? [yes, lines.join('\n')] : [no]
   },
 
+  /** Prints the projects that `docker rollcall` has deployed on the host, and what to do about them. */
+  async deployments(host) {
+    const { Consequences } = await read<WhatIfShape>(`/v1/rollcall/what-if?host=${host}`)
+    const text = Consequences.find(({ Topic }) => Topic === 'deployments')?.Text
+    return text === undefined ? [no] : [yes, text]
+  },
+
   /** Prints `member`, `connected` or `alone`, and the number of live servers. A refused agent sees members too, but no leader. */
   'await-member': (host, joinAddress, expectedServers, wasConnected) =>
     poll(5, async () => {

@@ -248,6 +248,23 @@ describe('scripts/leave.sh', () => {
     })
   }
 
+  for (const [title, host, others] of [
+    ['this host', '', {}],
+    ['a dead host', 'host2', { 'GET /v1/agent/members': members(4) }],
+  ] as const) {
+    it(`needs --yes to remove ${title} while it has deployed containers`, async () => {
+      const deployments = { Hosts: ['host1'], Consequences: [{ Topic: 'deployments', Text: 'ADVICE' }] }
+      const responses = { ...others, 'GET /v1/rollcall/what-if': deployments }
+      const changes = /^(PUT|DELETE) /
+      const refused = await leave(host, '', responses)
+      assert.equal(refused.code, 1, refused.output)
+      assertMentions(refused.output, 'ADVICE', '--yes')
+      assert.doesNotMatch(refused.output, /TOLD/)
+      assert.ok(!refused.requests.some((each) => changes.test(each)))
+      assert.ok((await leave(`--yes ${host}`, '', responses)).requests.some((each) => changes.test(each)))
+    })
+  }
+
   it('removes data, images and settings with --purge alone', async () => {
     const { code, output } = await leave('--purge')
     assert.equal(code, 0, output)

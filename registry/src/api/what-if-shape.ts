@@ -12,7 +12,7 @@ export interface WhatIfShape {
   Locks: string[]
   /** The consequences in sentences. `critical`: a service or the ability to write would be lost. `hosts` names other hosts that are unreachable. */
   Consequences: {
-    Topic: 'hosts' | 'services' | 'writes' | 'locks'
+    Topic: 'hosts' | 'services' | 'writes' | 'locks' | 'deployments'
     Status: 'passing' | 'warning' | 'critical'
     Text: string
   }[]

@@ -3,6 +3,7 @@
  * without a leader. Hosts that have failed or do not respond count as down already.
  */
 import { catalogSpelling } from '../api/container-reports.ts'
+import { readNetworks } from '../api/spanning-networks.ts'
 import type { WhatIfShape } from '../api/what-if-shape.ts'
 import { count, listed, shortened } from '../lib/counts.ts'
 import { isLive, type Member, privateNetworkService } from '../model.ts'
@@ -58,6 +59,7 @@ export function* whatIfSteps(
     ...serviceText(Services),
     writeText(Servers, losesLeader),
     ...lockText(Locks),
+    ...gone.flatMap(deploymentText),
   ]
   yield {
     ...{ Hosts, Mistakes: errors(asked, state, hidesHosts(view)), Services, Servers, Locks },
@@ -154,6 +156,17 @@ function writeText({ Voters, Answering, Needed }: WhatIfShape['Servers'], losesL
     Status: 'passing',
     Text: `Writes would continue${losesLeader ? ' after a leader election' : ''}: ${numbers}.`,
   }
+}
+
+function deploymentText({ node: { name }, instances, isSilent }: HostState): Consequence[] {
+  const network = instances.find(({ service }) => service.name === privateNetworkService)
+  const projects = readNetworks(network?.service.meta)?.projects ?? []
+  if (projects.length === 0) return []
+  const advice = isSilent
+    ? `If ${name} is gone for good, run "docker rollcall abandon ${name}".`
+    : `To move them first, run "docker rollcall drain ${name}".`
+  const Text = `${name} has deployed containers of ${shortened(projects, namedMax)}. ${advice}`
+  return [{ Topic: 'deployments', Status: 'warning', Text }]
 }
 
 function lockText(keys: readonly string[]): Consequence[] {
