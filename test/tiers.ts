@@ -88,6 +88,7 @@ export const testRows: readonly TestRow[] = [
   ['test/docker/day-two', 'all', 'network', 800],
   ['test/docker/deploy-{data,faults}', 'all', 'deploy', 550],
   ['test/docker/deploy{,-network}', 'all', 'deploy', 200],
+  ['test/docker/deploy-drain', 'all', 'deploy', 300],
   ['test/docker/deploy-transfers', 'all', 'deploy', 120],
   ['test/docker/deploy-update', 'all', 'deploy', 400],
   ['test/docker/network-upgrade', 'all', 'network', 400],

@@ -67,7 +67,6 @@ import { type KeyRotation, openKeyRotation } from './encryption/key-rotation.ts'
 import { type Keyrings, openKeyrings } from './encryption/keyring-file.ts'
 import { Events } from './events/events.ts'
 import { FormatVersions } from './format-versions/format-versions.ts'
-import { refuseAbandoned } from './leader/abandoned-hosts.ts'
 import { LeaderChanges } from './leader/leader-changes.ts'
 import type { RenewReply } from './leader/sessions.ts'
 import { AntiEntropy } from './local/anti-entropy.ts'
@@ -217,10 +216,7 @@ export class Agent implements AgentApi {
     this.#replication = replication
     const refusal = () => this.#pools.refusalText()
     this.acl = openAccessControl(io, options, { store, tokens, replication, refusal })
-    const authorize = (command: Command, tokenKey: string) => {
-      checkCommand(command, tokenKey, this.acl, store)
-      refuseAbandoned(command, store)
-    }
+    const authorize = (command: Command, tokenKey: string) => checkCommand(command, tokenKey, this.acl, store)
     const waiting = { holdTimeout: options.rpcHold, refusal }
     const forward = new Forward({ io, deadlines, rpc, store, replication, replica, authorize, ...waiting })
     this.#forward = forward
