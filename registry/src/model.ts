@@ -364,6 +364,10 @@ export const clusterEventKinds = [
   'method-deleted',
   'login',
   'logout',
+  /** A command of `docker rollcall` ended. These events are read from the projects' history, and are not stored in the log. */
+  'project-deployment',
+  'project-move',
+  'project-drain',
   /** More happened at once than the log keeps; `count` says how much. */
   'events-skipped',
 ] as const

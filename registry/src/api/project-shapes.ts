@@ -1,5 +1,6 @@
 /** `GET /v1/rollcall/projects`: the multi-host Compose projects and their containers. Times are RFC 3339, or '' if unknown. */
 import type { Dependency, Mount, ReportedContainer } from './container-reports.ts'
+import type { DeploymentShape } from './deployments.ts'
 import type { ClusterProblemShape } from './shapes.ts'
 
 /** `unknown`: nothing is known to be wrong, but the state of a container is not known. */
@@ -19,6 +20,8 @@ export interface ProjectShape {
   URLs: string[]
   /** The project's problems, as in the status of the cluster. Only `GET /v1/rollcall/projects` has them. */
   Problems?: ClusterProblemShape[]
+  /** The project's deployments, moves and drains, newest first. Only `GET /v1/rollcall/projects` has them. */
+  Deployments?: DeploymentShape[]
   /** Advice about the set-up, in sentences. */
   Notes: string[]
 }

@@ -2,8 +2,10 @@
  * The JSON of requests and answers of the HTTP API, in Consul's spelling. The functions of the endpoints name these types, as the client
  * does, so the compiler sees when the two differ. An answer may have more fields than clients read.
  */
+
 import type { CheckStatus } from '../model.ts'
 import type { NamingScheme } from './container-meta.ts'
+import type { DeploymentShape } from './deployments.ts'
 import type { ProjectServiceShape, ProjectShape } from './project-shapes.ts'
 
 export interface KvPairShape {
@@ -369,8 +371,10 @@ export interface ClusterEventShape {
   /** The accessor of the changed token, or the id of the changed policy or role. */
   ACLID?: string
   ACLName?: string
-  /** Only in events of project containers, whose `ServiceID` is the container's name. */
+  /** Only in events of projects. In events of their containers, `ServiceID` is the container's name. */
   Project?: string
+  /** Only in events of deployments, moves and drains, whose `ID` is 0. */
+  Deployment?: DeploymentShape
 }
 
 /** A health status, as in checks. */

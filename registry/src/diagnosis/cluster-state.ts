@@ -36,7 +36,9 @@ import { type ProjectState, projectStates } from './projects/project-state.ts'
 
 /** The parts of an agent by which the cluster is judged. None of them asks another agent. */
 export interface ClusterApi extends SelfApi, Pick<MembersApi, 'members' | 'leader' | 'peers' | 'poolState'> {
-  readonly view: CatalogReads & EventReads & Pick<StoreView, 'containerReports' | 'naming' | 'notices' | 'security'>
+  readonly view: CatalogReads &
+    EventReads &
+    Pick<StoreView, 'containerReports' | 'deployments' | 'naming' | 'notices' | 'security'>
   readonly notices: Pick<NoticesApi, 'own'>
   readonly acl: Pick<AclApi, 'defaultPolicy'>
   readonly snapshots: { readonly term: Term }

@@ -18,6 +18,7 @@ import {
   hidesRows,
   type InstanceState,
 } from './cluster-state.ts'
+import { publicId } from './event-log.ts'
 import { eventSentence, eventTone } from './event-sentence.ts'
 import { headline, noClusterText, nothingVisibleText, summary } from './headline.ts'
 import type { Tone } from './health.ts'
@@ -44,9 +45,14 @@ export function* clusterStatusSteps(api: ClusterApi, facts: OwnFacts): Generator
 export function* projectShapeSteps(api: ClusterApi, now: Millis): Generator<ProjectShape[] | undefined> {
   const state = yield* clusterStateSteps(api, api.view.catalogSnapshot())
   const problems = state.projects.length === 0 ? [] : clusterProblems(state, new ChangeTimes(api.view), now)
+  const history = api.view.deployments().map(({ deployment }) => deployment)
   yield state.projects.map((project) => {
     const own = problemsOf(project, problems)
-    return { ...projectShape(project, own), Problems: own.map((each) => problemShape(each, state, now)) }
+    return {
+      ...projectShape(project, own),
+      Problems: own.map((each) => problemShape(each, state, now)),
+      Deployments: history.filter(({ Project }) => Project === project.name),
+    }
   })
 }
 
@@ -76,7 +82,7 @@ function describe(
       .map((each) => projectShape(each, problemsOf(each, problems)))
       .map(({ Services, Notes, ...overview }) => overview),
     Events: recentEvents(view, eventsMax).map((event) => ({
-      ID: event.id,
+      ID: publicId(event),
       Time: rfc3339Time(event.at),
       Status: statusOf(eventTone(event)),
       Text: plainText(eventSentence(event), now),

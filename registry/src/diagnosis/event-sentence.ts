@@ -3,12 +3,14 @@
 import { containerPhase, drainingOutput, startedCause, startingOutput } from '../api/container-meta.ts'
 import { describeCause, isCrash, outageStart } from '../api/event-causes.ts'
 import { shownCause } from '../api/secrets.ts'
-import { type ClusterEvent, privateNetworkService } from '../model.ts'
+import { privateNetworkService } from '../model.ts'
+import type { LoggedEvent } from './event-log.ts'
 import { maintenanceReason, quotedCheck, type Tone } from './health.ts'
 import { instanceName } from './instance-names.ts'
 import { hostLink, keyAddress, policyLink, projectAddress, roleLink, serviceLink, tokenAddress } from './links.ts'
 import { link, type Phrase, time } from './phrase.ts'
 import { containerStory } from './projects/container-stories.ts'
+import { deploymentDetails, deploymentText, deploymentTone } from './projects/deployment-text.ts'
 
 /** Names a token, given its accessor. */
 export type TokenLink = (accessor: string) => Phrase
@@ -17,12 +19,16 @@ export type TokenLink = (accessor: string) => Phrase
 export const shortToken: TokenLink = (accessor) => `token ${accessor.slice(0, 8)}`
 
 /** `web started draining on host2 — its container is being stopped` @param about is not named, since the reader knows it */
-export function eventSentence(event: ClusterEvent, tokenLink = shortToken, about?: 'service' | 'host'): Phrase {
+export function eventSentence(event: LoggedEvent, tokenLink = shortToken, about?: 'service' | 'host'): Phrase {
   const { words } = storyOf(event)
   const { service, node } = event
   const details = detailsOf(event, tokenLink)
   const aside: Phrase = details.length > 0 && [' ', { span: 'aside', text: ['— ', joined(details)] }]
   const host = node !== '' && about !== 'host' && hostLink(node)
+  if (event.deployment !== undefined) {
+    const { Project } = event.deployment
+    return [link(projectAddress(Project), Project), ': ', words, aside]
+  }
   if (event.project !== undefined) {
     const container = link(projectAddress(event.project), event.instance)
     return [container, host && [' on ', host], ' ', words, aside]
@@ -34,7 +40,7 @@ export function eventSentence(event: ClusterEvent, tokenLink = shortToken, about
 }
 
 /** Undefined for events that are neither good nor bad. */
-export const eventTone = (event: ClusterEvent): Tone | undefined => storyOf(event).tone
+export const eventTone = (event: LoggedEvent): Tone | undefined => storyOf(event).tone
 
 /** The part of the sentence after its subject. */
 interface Story {
@@ -44,8 +50,8 @@ interface Story {
 
 const story = (tone: Tone | undefined, ...words: Story['words']): Story => ({ tone, words })
 
-function storyOf(event: ClusterEvent): Story {
-  const { kind, key } = event
+function storyOf(event: LoggedEvent): Story {
+  const { kind, key, deployment } = event
   const isRepeated = event.count > 1
   switch (kind) {
     case 'service-registered':
@@ -68,6 +74,10 @@ function storyOf(event: ClusterEvent): Story {
     case 'container-healthy':
     case 'container-removed':
       return story(...containerStory(kind, event.status))
+    case 'project-deployment':
+    case 'project-move':
+    case 'project-drain':
+      return deployment ? story(deploymentTone(deployment), deploymentText(deployment)) : story(undefined, kind)
     case 'maintenance':
       return story('warn', 'entered maintenance mode')
     case 'maintenance-ended':
@@ -120,7 +130,7 @@ function storyOf(event: ClusterEvent): Story {
 }
 
 /** `policy ops-read`; a token without a description is named by its accessor. */
-function aclPhrase({ kind, acl, aclName }: ClusterEvent): Story['words'] {
+function aclPhrase({ kind, acl, aclName }: LoggedEvent): Story['words'] {
   const name = aclName === '' ? acl : aclName
   if (kind.startsWith('method-')) return [`auth method ${name}`]
   if (kind.startsWith('policy-')) return ['policy ', policyLink(name)]
@@ -131,10 +141,10 @@ function aclPhrase({ kind, acl, aclName }: ClusterEvent): Story['words'] {
 const unknownText = (kind: string) => `reported "${kind.replaceAll('-', ' ')}"`
 
 /** Whether a container with a HEALTHCHECK is starting. Such events are written only below level 7. */
-export const isStart = ({ cause }: ClusterEvent) =>
+export const isStart = ({ cause }: LoggedEvent) =>
   containerPhase({ output: cause }) === 'starting' || cause === startedCause
 
-function checkStory(event: ClusterEvent): Story {
+function checkStory(event: LoggedEvent): Story {
   const { status, check, checkName, count } = event
   if (isStart(event)) {
     if (status === 'passing') return story('good', 'passed its first health check')
@@ -158,8 +168,15 @@ function startingUpper([first, ...rest]: Story['words']): Phrase {
   return [first.charAt(0).toUpperCase() + first.slice(1), ...rest]
 }
 
-function detailsOf(event: ClusterEvent, tokenLink: TokenLink): Phrase[] {
+/** The project's page has all details of a deployment. */
+const detailsMax = 3
+
+function detailsOf(event: LoggedEvent, tokenLink: TokenLink): Phrase[] {
   const { kind, count, since, key, by } = event
+  if (event.deployment !== undefined) {
+    const all = deploymentDetails(event.deployment)
+    return all.length > detailsMax + 1 ? [...all.slice(0, detailsMax), `${all.length - detailsMax} more services`] : all
+  }
   const cause = causeOf(event)
   const why = by === '' ? cause : [cause, cause !== '' && ', ', 'by ', tokenLink(by)]
   // Here `count` is the number of skipped events, not of repetitions.
@@ -184,7 +201,7 @@ const ownWords: ReadonlyMap<string, string> = new Map([
 ])
 
 /** The cause, with the instance that it is about: a host may have several of a service. */
-function causeOf({ kind, cause, service, instance, project }: ClusterEvent): string {
+function causeOf({ kind, cause, service, instance, project }: LoggedEvent): string {
   if (project !== undefined) return cause
   const words = ownWords.get(cause) ?? maintenanceReason({ notes: describeCause(kind, shownCause(cause)) })
   const name = instanceName(instance)

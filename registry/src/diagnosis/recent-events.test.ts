@@ -11,6 +11,9 @@ describe('the recent events', () => {
       { kind: 'service-changed', service: 'web' },
       { kind: 'service-registered', service: 'web' },
     ]
-    assert.deepEqual(recentEvents({ clusterEvents: () => ({ value }) } as never, 2), value.slice(2, 4))
+    assert.deepEqual(
+      recentEvents({ clusterEvents: () => ({ value }), deployments: () => [] } as never, 2),
+      value.slice(2, 4),
+    )
   })
 })

@@ -1,11 +1,12 @@
 /** The newest events, for the summaries of the cluster. */
 import { type ClusterEvent, privateNetworkService } from '../model.ts'
-import type { EventReads } from '../store/view.ts'
+import type { StoreView } from '../store/view.ts'
+import { eventLog, type LoggedEvent } from './event-log.ts'
 
 /** Leaves out the private network's changes and warnings, which follow from events of containers and hosts. */
-export function recentEvents(view: EventReads, count: number): ClusterEvent[] {
-  const found: ClusterEvent[] = []
-  for (const event of view.clusterEvents().value) {
+export function recentEvents(view: Pick<StoreView, 'clusterEvents' | 'deployments'>, count: number): LoggedEvent[] {
+  const found: LoggedEvent[] = []
+  for (const event of eventLog(view)) {
     if (event.service === privateNetworkService && isRoutine(event)) continue
     if (found.push(event) === count) break
   }

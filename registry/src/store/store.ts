@@ -41,6 +41,7 @@ import {
   updatedReport,
 } from './container-reports.ts'
 import { Coordinates } from './coordinates.ts'
+import { type DeploymentRow, readDeployments } from './deployments.ts'
 import type { Intention, IntentionQuery } from './intentions.ts'
 import { Kv, pairsWithHolders } from './kv/kv.ts'
 import type { LockDelay } from './kv/locks.ts'
@@ -394,6 +395,10 @@ export class Store implements StoreView {
 
   containerReports(): Indexed<readonly HostReport[]> {
     return { index: Math.max(1, this.#containerReports.changed), value: this.#containerReports.hosts }
+  }
+
+  deployments(): DeploymentRow[] {
+    return readDeployments(this)
   }
 
   get hasDefaultChecks(): boolean {

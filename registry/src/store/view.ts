@@ -27,6 +27,7 @@ import type { AutopilotRow } from './autopilot.ts'
 import type { SecurityState } from './cluster-security.ts'
 import type { Applied } from './command.ts'
 import type { HostReport } from './container-reports.ts'
+import type { DeploymentRow } from './deployments.ts'
 import type { Intention, IntentionQuery } from './intentions.ts'
 import type { LockDelay } from './kv/locks.ts'
 import type { Naming } from './naming.ts'
@@ -245,6 +246,8 @@ export interface StoreView extends KeyReads, CatalogReads, SessionReads, Coordin
   readonly notices: readonly NoticeList[]
   /** The hosts' reports of their project containers. Watch topic `containerReports`. */
   containerReports(): Indexed<readonly HostReport[]>
+  /** The history of all projects, newest first. Watch `deploymentTopics`. */
+  deployments(): DeploymentRow[]
   /** Whether registrators check the TCP ports of containers that have no check. */
   readonly hasDefaultChecks: boolean
   /** Entries by kind, then name. Answers about entries have the index of the last change of any; watch topic `configEntries`. */

@@ -7,6 +7,7 @@ import { connect } from '../../src/client/node/connect.ts'
 import { Cluster, type Host, until } from '../processes/cluster.ts'
 import { typed } from '../processes/typed.ts'
 import { exited, mounted, needs, reported } from '../reported-containers.ts'
+import { changed, historyEntry, placed } from '../sample-deployments.ts'
 import { matchOutput } from './output.ts'
 
 const token = 'ffffffff-aaaa-bbbb-cccc-000000000001'
@@ -95,6 +96,27 @@ describe('multi-host projects in commands', () => {
     assertMentions(output, 'CONSUL_HTTP_TOKEN')
     assert.doesNotMatch(output, /my_shop/)
     assertMentions((await typed(['wait', '-timeout=500ms', 'my_shop-db'], address, '')).output, 'CONSUL_HTTP_TOKEN')
+  })
+
+  it('shows deployments, and only the changes that a token may read', async () => {
+    await report({}, 'healthy')
+    const Changes = [changed('db'), changed('web'), changed('worker', [placed('blog:1', 'a', 'host9')])]
+    const [key, value] = historyEntry('my_shop', 1, { Result: 'failed', Reason: 'db is unhealthy', Changes })
+    await client.kv.put(key, value)
+    const Rules = `service_prefix "my_shop-w" { policy = "read" }\n${['host1', 'host2'].map((name) => `node "${name}" { policy = "read" }`).join('\n')}`
+    const { ID } = await client.acl.policy.create({ Name: 'web', Rules })
+    const { SecretID = '' } = await client.acl.token.create({ Policies: [{ ID }] })
+    for (const [command, word] of [
+      ['projects', 'my_shop'],
+      ['events', '-kind=project-deployment'],
+    ] as const) {
+      assertMentions((await type(command, word)).output, 'ann@laptop', 'failed', 'db is unhealthy', 'host9')
+      const { output } = await typeAs(SecretID, command, word)
+      assertMentions(output, 'web: blog:1 (aaaaaaaaaaaa)', 'blog:2 (bbbbbbbbbbbb)')
+      assert.doesNotMatch(output, /\bdb\b|host9/)
+      assert.doesNotMatch((await typeAs('anonymous', command, word)).output, /ann@laptop/)
+    }
+    await client.kv.delete(key)
   })
 
   it('hides a service from a token that may not read it', async () => {

@@ -5,6 +5,7 @@
 import { fileURLToPath } from 'node:url'
 import { DaemonDouble } from '../../../registrator/test/daemon-double.ts'
 import { Cluster, freshAddresses, Host, Process, until } from '../processes/cluster.ts'
+import { blogHistory, changed, historyEntry, placed } from '../sample-deployments.ts'
 import { ProjectReporter } from './project-reporter.ts'
 import { blog, killed, needs, projectContainer } from './sample-projects.ts'
 
@@ -72,6 +73,13 @@ export class SampleCluster {
     await this.projects.report(two, host2)
     await this.projects.report(three, host3)
     await Promise.all([this.#startRegistrator(one), registerAll(one, two, three), putKeys(one)])
+    const hostile = [placed(hostileName, 'e', hostileName), placed(longName, 'f', longName)]
+    const Changes = [changed(hostileName, hostile, hostile, hostile), changed(longName, [], hostile)]
+    for (const entry of [
+      ...blogHistory,
+      historyEntry('shop', 5, { By: hostileName, Result: 'failed', Reason: hostileName + longName, Changes }),
+    ])
+      await one.put(...entry)
     this.session = await lock(one)
     await until('the catalog to know that it is gone', async () => {
       const checks = await one.json<{ Status: string }[]>('/v1/health/node/host4')

@@ -26,6 +26,7 @@ import type { AutopilotRow } from '../../store/autopilot.ts'
 import type { SecurityState } from '../../store/cluster-security.ts'
 import type { Applied } from '../../store/command.ts'
 import type { HostReport } from '../../store/container-reports.ts'
+import type { DeploymentRow } from '../../store/deployments.ts'
 import type { Intention, IntentionQuery } from '../../store/intentions.ts'
 import { foldedKeys } from '../../store/kv/kv.ts'
 import type { LockDelay } from '../../store/kv/locks.ts'
@@ -108,6 +109,13 @@ export class RestrictedView implements StoreView {
     )
     const size = (reports: readonly HostReport[]) => reports.flatMap(({ containers }) => containers).length
     return { index: found.index, value, ...(size(value) < size(found.value) && { leftOut: true as const }) }
+  }
+
+  deployments(): DeploymentRow[] {
+    return this.#view.deployments().flatMap((row) => {
+      const deployment = this.#rows.deployment(row.deployment)
+      return deployment === undefined ? [] : { ...row, deployment }
+    })
   }
 
   get hasDefaultChecks(): boolean {

@@ -2,6 +2,7 @@
 
 import type { Access, Authorizer, Resource } from '../../acl/access.ts'
 import { type ContainerReport, qualifiedName } from '../../api/container-reports.ts'
+import { type DeploymentShape, hostsOfChange } from '../../api/deployments.ts'
 import type { Notice } from '../../api/notices.ts'
 import type { Check, ClusterEvent, Node, Service } from '../../model.ts'
 import type { Indexed, Location } from '../../store/view.ts'
@@ -56,6 +57,17 @@ export class RowAccess {
       .filter(({ project, service }) => may(project, service))
       .map((each) => ({ ...each, dependencies: each.dependencies.filter(({ service }) => may(each.project, service)) }))
     return { projects: [...new Set(readable.map(({ project }) => project))], containers: readable }
+  }
+
+  /** The changes of readable services on readable hosts. A reason can name any service or host, and so requires the whole catalog. */
+  deployment(deployment: DeploymentShape): DeploymentShape | undefined {
+    if (this.readsCatalog) return deployment
+    const Changes = deployment.Changes.filter(
+      (change) =>
+        this.may('service', qualifiedName({ project: deployment.Project, service: change.Service })) &&
+        hostsOfChange(change).every((host) => this.may('node', host)),
+    )
+    return Changes.length === 0 ? undefined : { ...deployment, Reason: '', Changes }
   }
 
   location({ node, service }: Location): boolean {

@@ -12,11 +12,13 @@ import {
   containerStory,
   isContainerEvent,
 } from '../../diagnosis/projects/container-stories.ts'
+import { deploymentDetails, deploymentText } from '../../diagnosis/projects/deployment-text.ts'
 import { booleanFlag, stringFlag } from '../../formats/typed-flags.ts'
 import { oneLine } from '../../lib/one-line.ts'
 import { type ClusterEventKind, clusterEventKinds, type Index, type Millis } from '../../model.ts'
 import { defineCommand, type Invocation } from '../command.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'
+import { localTime, zone } from './shared/local-time.ts'
 
 const limitDefault = 50
 const pollWait: Millis = 60_000
@@ -26,7 +28,7 @@ export const events = defineCommand({
   usage: 'events [options]',
   takesNoArguments: true,
   help: `Lists cluster events and their causes, oldest first: host failures and recoveries, service registrations, health check changes,
-leader elections, maintenance and lost locks. A repeated event is shown as one line with a count.
+deployments, leader elections, maintenance and lost locks. A repeated event is shown as one line with a count.
 
     $ registry events -since=8h
     $ registry events -f -service=web`,
@@ -134,7 +136,8 @@ function happening(event: ClusterEventShape): string {
   const instance = ServiceID === ServiceName ? ServiceName : `${ServiceName} (${ServiceID})`
   const acl = `${event.Kind.replace(/-.*/, '')} ${ACLName || ACLID}`
   if (isContainerEvent(event.Kind)) return `${ServiceID} on ${event.Node} ${containerStory(event.Kind, Status)[1]}`
-  const words: Record<Exclude<ClusterEventKind, ContainerEventKind>, string> = {
+  if (event.Deployment !== undefined) return `${event.Project}: ${deploymentText(event.Deployment)}`
+  const words: Record<Exclude<ClusterEventKind, ContainerEventKind | `project-${string}`>, string> = {
     'service-registered': `${instance} registered`,
     'service-changed': `${instance} changed`,
     'service-deregistered': `${instance} deregistered`,
@@ -172,24 +175,10 @@ function happening(event: ClusterEventShape): string {
   return words[event.Kind as keyof typeof words] ?? event.Kind
 }
 
-function why({ Kind, Cause, Count, Since, By = '' }: ClusterEventShape): string {
+function why({ Kind, Cause, Count, Since, By = '', Deployment }: ClusterEventShape): string {
+  if (Deployment !== undefined) return deploymentDetails(Deployment).join('; ')
   const repeated = Count === 1 || Kind === 'events-skipped' ? '' : `(${Count} times since ${localTime(Since)})`
   return [describeCause(Kind, Cause), By && `(by token ${By})`, repeated].filter((part) => part !== '').join(' ')
-}
-
-function localTime(time: string): string {
-  const at = new Date(time)
-  const two = (number: number) => String(number).padStart(2, '0')
-  const day = [at.getFullYear(), at.getMonth() + 1, at.getDate()].map(two).join('-')
-  return `${day} ${[at.getHours(), at.getMinutes(), at.getSeconds()].map(two).join(':')}`
-}
-
-/** `UTC`, `UTC+2`, `UTC-3:30`. */
-function zone(): string {
-  const minutes = -new Date().getTimezoneOffset()
-  const [hours, rest] = [Math.trunc(Math.abs(minutes) / 60), Math.abs(minutes) % 60]
-  const offset = `${minutes < 0 ? '-' : '+'}${hours}${rest === 0 ? '' : `:${String(rest).padStart(2, '0')}`}`
-  return minutes === 0 ? 'UTC' : `UTC${offset}`
 }
 
 /** The message for an empty result. Suggests similar names if the agent is new enough to list them. */

@@ -3,23 +3,26 @@ import type { ProjectContainerShape, ProjectShape } from '../../api/project-shap
 import { datacenterFlag } from '../../client/node/connection-flags.ts'
 import { thereAre } from '../../diagnosis/missing-names.ts'
 import { nearNames } from '../../diagnosis/near-names.ts'
+import { deploymentDetails } from '../../diagnosis/projects/deployment-text.ts'
 import { wrap } from '../../formats/flags.ts'
 import { shortened } from '../../lib/counts.ts'
 import { oneLine } from '../../lib/one-line.ts'
 import type { TextStyle } from '../colour.ts'
 import { defineCommand, WrongUsage } from '../command.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'
+import { localTime, zone } from './shared/local-time.ts'
 import { problemLines } from './shared/problem-lines.ts'
 import { markedStatus, projectTable } from './shared/project-table.ts'
 import { namedColumns } from './shared/service-table.ts'
 import { upgradeAdvice } from './shared/upgrade-advice.ts'
 
 const width = 78
+const deploymentsMax = 5
 
 export const projects = defineCommand({
   usage: 'projects [options] [NAME]',
   help: `Lists the multi-host Compose projects. With NAME, lists the project's problems, its containers with their host, state, restarts and
-image, and the volumes, dependencies and sites of its services.
+image, the volumes, dependencies and sites of its services, and its last ${deploymentsMax} deployments.
 Exits with status 1 if there is no project with that name. To check for problems in a script, use "registry status".
 
     $ registry projects
@@ -52,7 +55,7 @@ Exits with status 1 if there is no project with that name. To check for problems
 })
 
 function projectLines(
-  { Name, Summary, Services, URLs, Problems = [], Notes }: ProjectShape,
+  { Name, Summary, Services, URLs, Problems = [], Deployments = [], Notes }: ProjectShape,
   style: TextStyle,
 ): string[] {
   const containers = Services.flatMap((service) =>
@@ -68,6 +71,11 @@ function projectLines(
   const dependencies = Services.filter(({ DependsOn }) => DependsOn.length > 0).map(({ Name, DependsOn }) =>
     [Name, DependsOn.join(', ')].map(oneLine),
   )
+  const history = Deployments.slice(0, deploymentsMax).flatMap((each) => {
+    const [first = '', ...rest] = deploymentDetails(each)
+    const head = [localTime(each.StartedAt), each.Action, each.By, each.Result]
+    return [[...head, first], ...rest.map((detail) => [...head.map(() => ''), detail])].map((row) => row.map(oneLine))
+  })
   const table = (titles: string[], body: string[][]) =>
     body.length === 0 ? [] : ['', ...namedColumns([titles, ...body])]
   return [
@@ -77,6 +85,7 @@ function projectLines(
     ...table(['Service', 'Container', 'Host', 'State', 'Restarts', 'Image'], rows),
     ...table(['Container', 'Host', 'Mount', 'Source'], mounts),
     ...table(['Service', 'Depends on'], dependencies),
+    ...table([`Started (${zone()})`, 'Action', 'By', 'Result', 'Details'], history),
     ...Notes.flatMap((note) => ['', ...wrap(oneLine(note), width, '').split('\n')]),
   ]
 }

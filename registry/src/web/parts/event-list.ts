@@ -1,9 +1,10 @@
 /** Rows that tell what happened in the cluster, each as a sentence with its cause. */
 
+import type { LoggedEvent } from '../../diagnosis/event-log.ts'
 import { eventSentence, eventTone, type TokenLink } from '../../diagnosis/event-sentence.ts'
+import type { Tone } from '../../diagnosis/health.ts'
 import { time } from '../../diagnosis/phrase.ts'
 import { rfc3339Time } from '../../formats/go-time.ts'
-import type { ClusterEvent } from '../../model.ts'
 import { type Html, html } from '../html.ts'
 import { mark } from './marks.ts'
 
@@ -18,7 +19,7 @@ interface EventListOptions {
 }
 
 /** @param events the newest first; not read beyond the limit */
-export function eventList(events: Iterable<ClusterEvent>, options: EventListOptions): Html {
+export function eventList(events: Iterable<LoggedEvent>, options: EventListOptions): Html {
   const rows: Html[] = []
   for (const event of events) {
     if (rows.length === options.limit) break
@@ -27,11 +28,11 @@ export function eventList(events: Iterable<ClusterEvent>, options: EventListOpti
   return html`<ul class="events">${rows}</ul>`
 }
 
-function row(event: ClusterEvent, { about, clock, tokenLink }: EventListOptions): Html {
+function row(event: LoggedEvent, { about, clock, tokenLink }: EventListOptions): Html {
   const { id, at } = event
-  const tone = eventTone(event)
-  return html`<li id="event-${id}">${clock === undefined ? time(at) : html`<time datetime="${rfc3339Time(at)}" data-style="time">${clock(at)}</time>`}${tone === undefined ? neutral : mark(tone)}<span>${eventSentence(event, tokenLink, about)}</span></li>`
+  return html`<li id="event-${id}">${clock === undefined ? time(at) : html`<time datetime="${rfc3339Time(at)}" data-style="time">${clock(at)}</time>`}${eventMark(eventTone(event))}<span>${eventSentence(event, tokenLink, about)}</span></li>`
 }
 
-/** The mark of events that are neither good nor bad. */
-const neutral = html`<span class="mark soft" aria-hidden="true">·</span>`
+/** @param tone undefined for an event that is neither good nor bad */
+export const eventMark = (tone: Tone | undefined): Html =>
+  tone !== undefined ? mark(tone) : html`<span class="mark soft" aria-hidden="true">·</span>`

@@ -5,10 +5,11 @@
 
 import { shownCause } from '../../../api/secrets.ts'
 import type { ClusterEventShape } from '../../../api/shapes.ts'
+import { concerns, eventLog, eventLogTopics, type LoggedEvent, publicId } from '../../../diagnosis/event-log.ts'
 import { BadRequest, Refused } from '../../../errors.ts'
 import { parseDuration } from '../../../formats/duration.ts'
 import { parseRfc3339, rfc3339Time } from '../../../formats/go-time.ts'
-import { type ClusterEvent, clusterEventKinds, type Index } from '../../../model.ts'
+import { clusterEventKinds, type Index } from '../../../model.ts'
 import { eventsFormat } from '../../../store/cluster-events.ts'
 import { caseFolded } from '../../../store/table.ts'
 import type { Indexed, StoreView } from '../../../store/view.ts'
@@ -32,30 +33,30 @@ async function list(call: EndpointCall): Promise<HttpResponse<ClusterEventShape[
   const limit = limitOf(call.query)
   const matches = matcherOf(call.query, call.services.clock.wall())
   const found = await readStore(call, {
-    topics: [{ kind: 'clusterEvents' }],
+    topics: [...eventLogTopics],
     filterSchema: eventSchema,
     // `?filter` applies to all events, so the limit must come after it.
     read: (view) =>
       changesSince(read.index, view, matches, call.query.has('filter') ? Number.POSITIVE_INFINITY : limit),
   })
-  const order = (newestFirst: ClusterEvent[]) => newestFirst.slice(0, limit).reverse()
+  const order = (newestFirst: LoggedEvent[]) => newestFirst.slice(0, limit).reverse()
   return listResponse(call, { rows: found.value, order, toJson: eventShape, filterSchema: eventSchema }, found.headers)
 }
 
-type Matcher = (event: ClusterEvent) => boolean
+type Matcher = (event: LoggedEvent) => boolean
 
 /** The events since `index`, newest first. Only a matching event raises the index and so ends a blocking query. */
-function changesSince(index: Index, view: StoreView, matches: Matcher, max: number): Indexed<Iterable<ClusterEvent>> {
+function changesSince(index: Index, view: StoreView, matches: Matcher, max: number): Indexed<Iterable<LoggedEvent>> {
   if (view.level < eventsFormat && view.index > 0) {
     const message = `the event log requires data format level ${eventsFormat}, but the cluster is at level ${view.level}`
     throw new Refused(`${message}; run "registry operator levels" to see what prevents raising the level`)
   }
-  const { value: all } = view.clusterEvents()
+  const all = eventLog(view)
   const [newest] = selected(all, index, matches, 1)
   return { index: newest?.index ?? Math.max(1, Math.min(index, view.index)), value: selected(all, index, matches, max) }
 }
 
-function* selected(newestFirst: Iterable<ClusterEvent>, after: Index, matches: Matcher, max: number) {
+function* selected(newestFirst: Iterable<LoggedEvent>, after: Index, matches: Matcher, max: number) {
   let count = 0
   for (const event of newestFirst) {
     if (event.index <= after || count === max) return
@@ -81,11 +82,7 @@ function matcherOf(query: URLSearchParams, now: number): Matcher {
     throw invalid('kind', kind, `one of ${clusterEventKinds.join(', ')}`)
   }
   const [service, node] = [caseFolded(query.get('service') ?? ''), caseFolded(query.get('node') ?? '')]
-  return (event) =>
-    event.at >= since &&
-    (kinds.size === 0 || kinds.has(event.kind)) &&
-    (service === '' || caseFolded(event.service) === service) &&
-    (node === '' || caseFolded(event.node) === node)
+  return (event) => event.at >= since && (kinds.size === 0 || kinds.has(event.kind)) && concerns(event, service, node)
 }
 
 function sinceOf(query: URLSearchParams, now: number): number {
@@ -104,9 +101,9 @@ function invalid(name: string, text: string, expected: string): BadRequest {
   return new BadRequest(`Invalid ${name} ${JSON.stringify(text)}: expected ${expected}`)
 }
 
-function eventShape(event: ClusterEvent): ClusterEventShape {
+function eventShape(event: LoggedEvent): ClusterEventShape {
   return {
-    ID: event.id,
+    ID: publicId(event),
     Index: event.index,
     Time: time(event.at),
     Kind: event.kind,
@@ -124,6 +121,7 @@ function eventShape(event: ClusterEvent): ClusterEventShape {
     ACLID: event.acl,
     ACLName: event.aclName,
     ...(event.project !== undefined && { Project: event.project }),
+    ...(event.deployment !== undefined && { Deployment: event.deployment }),
   }
 }
 

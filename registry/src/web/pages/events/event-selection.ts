@@ -2,13 +2,14 @@
 
 import { startedCause, startingOutput } from '../../../api/container-meta.ts'
 import { isCrash } from '../../../api/event-causes.ts'
+import { concerns, type LoggedEvent } from '../../../diagnosis/event-log.ts'
 import { isStart } from '../../../diagnosis/event-sentence.ts'
 import { address } from '../../../diagnosis/links.ts'
 import { isContainerEvent } from '../../../diagnosis/projects/container-stories.ts'
 import { parseDuration } from '../../../formats/duration.ts'
 import { parseRfc3339, rfc3339Time } from '../../../formats/go-time.ts'
 import { shellWord } from '../../../lib/shell-word.ts'
-import { type ClusterEvent, type ClusterEventKind, clusterEventKinds } from '../../../model.ts'
+import { type ClusterEventKind, clusterEventKinds } from '../../../model.ts'
 import { caseFolded } from '../../../store/table.ts'
 import type { TimeZone } from '../../time-zone.ts'
 
@@ -26,6 +27,7 @@ export const eventGroups = {
     title: 'Failures',
     filter: [
       'Kind == "member-failed" or Kind == "lock-lost" or Kind == "container-failed" or Kind == "container-unhealthy"',
+      'Kind matches "^project-" and Status matches "failed|interrupted"',
       'Kind == "member-returned" and Count != 1',
       `Kind == "check-changed" and (Status == "critical" or Count != 1) and Cause != "${startingOutput}" and Cause != "${startedCause}"`,
       'Cause matches "exited with code [1-9]" and Cause not matches "code (130|143) "',
@@ -43,6 +45,7 @@ export const eventGroups = {
     ],
   },
   containers: { title: 'Containers', kinds: clusterEventKinds.filter(isContainerEvent) },
+  deployments: { title: 'Deployments', kinds: ['project-deployment', 'project-move', 'project-drain'] },
   checks: { title: 'Checks', kinds: ['check-changed'] },
   hosts: { title: 'Hosts', kinds: ['member-joined', 'member-failed', 'member-returned', 'member-left'] },
   servers: { title: 'Servers', kinds: ['leader-elected', 'server-added', 'server-removed', 'server-outage'] },
@@ -61,8 +64,9 @@ export const eventGroups = {
 export type EventGroupName = keyof typeof eventGroups
 
 /** Whether the event tells of a failure, even one that is over. */
-export function isFailure(event: ClusterEvent): boolean {
+export function isFailure(event: LoggedEvent): boolean {
   const { kind, status, count } = event
+  if (event.deployment !== undefined && (status === 'failed' || status === 'interrupted')) return true
   if (isCrash(event) || kind === 'container-failed' || kind === 'container-unhealthy') return true
   if (kind === 'check-changed') return (status === 'critical' || count > 1) && !isStart(event)
   return kind === 'member-failed' || kind === 'lock-lost' || (kind === 'member-returned' && count > 1)
@@ -112,15 +116,14 @@ export function addressOf({ service, host, what, since, at, before }: EventSelec
 }
 
 /** Matches events by the whole selection, except for the position in the list. */
-export function matcherOf(selection: EventSelection, now: number): (event: ClusterEvent) => boolean {
+export function matcherOf(selection: EventSelection, now: number): (event: LoggedEvent) => boolean {
   const { what } = selection
   const [service, host] = [caseFolded(selection.service), caseFolded(selection.host)]
   const { kinds }: EventGroup = eventGroups[what]
   const since = sinceTime(selection.since, now) ?? Number.NEGATIVE_INFINITY
   return (event) =>
     event.at >= since &&
-    (service === '' || caseFolded(event.service) === service) &&
-    (host === '' || caseFolded(event.node) === host) &&
+    concerns(event, service, host) &&
     (what === 'failures' ? isFailure(event) : kinds === undefined || kinds.includes(event.kind))
 }
 

@@ -132,7 +132,7 @@ describe('the page Events', () => {
 
   it('says below the level of events what the cluster waits for', async () => {
     const reader = new PageReader()
-    const view = { level: 2, clusterEvents: () => ({ index: 1, value: [] }) }
+    const view = { level: 2, clusterEvents: () => ({ index: 1, value: [] }), deployments: () => [] }
     Object.defineProperty(reader.api, 'view', { value: view })
     matchSnapshot((await reader.open('events')).heading)
   })

@@ -1,9 +1,9 @@
 /** The page Events, the newest first: for "when did it last fail?", and for "what was at three in the night?". */
 
+import { eventLog, eventLogTopics, type LoggedEvent } from '../../../diagnosis/event-log.ts'
 import { eventSentence, type TokenLink } from '../../../diagnosis/event-sentence.ts'
 import { time } from '../../../diagnosis/phrase.ts'
 import { count } from '../../../lib/counts.ts'
-import type { ClusterEvent } from '../../../model.ts'
 import { eventsFormat } from '../../../store/cluster-events.ts'
 import { type Content, type Html, html } from '../../html.ts'
 import type { Page, PageContext, PageDefinition } from '../../page.ts'
@@ -31,25 +31,25 @@ const laterMax = 10
 function events({ view, api, access, query, timeZone, services: { clock } }: PageContext): Page {
   const zone = new TimeZone(timeZone)
   const selection = selectionOf(query, zone)
-  const log = [...view.clusterEvents().value]
+  const log = [...eventLog(view)]
   const found = log.filter(matcherOf(selection, clock.wall()))
   const about = log.filter(matcherOf({ ...selection, what: '', since: '' }, 0))
   return {
     title: 'Events',
     content: html`${selection.at === undefined ? latestHeadline(about, selection) : momentHeadline(about, selection.at)}
 ${log.length === 0 ? nothingYet(view.level) : [eventFilters(selection, log, zone), list(found, selection, { zone, tokenLink: tokenLinks({ access, view }) }), footer(log, selection, api.acl.enabled)]}`,
-    topics: [{ kind: 'clusterEvents' }],
+    topics: eventLogTopics,
   }
 }
 
-function latestHeadline(about: readonly ClusterEvent[], { service, host }: EventSelection): Html {
+function latestHeadline(about: readonly LoggedEvent[], { service, host }: EventSelection): Html {
   const oldest = about.at(-1)
   const subject = service === '' ? host : host === '' ? service : `${service} on ${host}`
   if (oldest === undefined) return html`<h1>No events${subject !== '' && ` for ${subject}`} yet</h1>`
   const failure = about.find(isFailure)
   if (failure === undefined) {
     const text = subject === '' ? 'No failures' : `${subject} has had no failures`
-    return html`<h1>${text} ${time(oldest.since, 'since')}</h1><p class="sub">Latest event: ${eventSentence(about[0] as ClusterEvent)}</p>`
+    return html`<h1>${text} ${time(oldest.since, 'since')}</h1><p class="sub">Latest event: ${eventSentence(about[0] as LoggedEvent)}</p>`
   }
   const text = subject === '' ? 'The last failure was' : `${subject} last failed`
   return html`<h1>${text} ${time(failure.at, 'ago')}</h1><p class="sub">${eventSentence(failure)}</p>`
@@ -58,8 +58,8 @@ function latestHeadline(about: readonly ClusterEvent[], { service, host }: Event
 const nearby = 60 * 60_000
 
 /** The headline for the moment of an alarm: the nearest failure. */
-function momentHeadline(about: readonly ClusterEvent[], at: number): Html {
-  const distance = (event: ClusterEvent) => Math.abs(event.at - at)
+function momentHeadline(about: readonly LoggedEvent[], at: number): Html {
+  const distance = (event: LoggedEvent) => Math.abs(event.at - at)
   const failures = about.filter((event) => isFailure(event) && distance(event) <= nearby)
   const [nearest] = failures.sort((one, other) => distance(one) - distance(other))
   const answer: Content =
@@ -76,14 +76,13 @@ function nothingYet(level: number): Html {
 }
 
 function list(
-  found: readonly ClusterEvent[],
+  found: readonly LoggedEvent[],
   selection: EventSelection,
   { zone, tokenLink }: { zone: TimeZone; tokenLink: TokenLink },
 ): Html {
   const { at, before } = selection
   if (found.length === 0) return html`<p>No matching events. <a href="events">Show all events</a></p>`
-  const isPast = (event: ClusterEvent) =>
-    before !== undefined ? event.id < before : at === undefined || event.at <= at
+  const isPast = (event: LoggedEvent) => (before !== undefined ? event.id < before : at === undefined || event.at <= at)
   const first = found.findIndex(isPast)
   const past = first < 0 ? found.length : first
   const start = at === undefined || before !== undefined ? past : Math.max(0, past - laterMax)
@@ -98,8 +97,8 @@ ${isMore && html`<p class="pages"><a href="${addressOf({ ...selection, at: undef
 }
 
 /** @param isGuarded the API needs a token, which a link does not have */
-function footer(log: readonly ClusterEvent[], selection: EventSelection, isGuarded: boolean): Html {
-  const oldest = log.at(-1) as ClusterEvent
+function footer(log: readonly LoggedEvent[], selection: EventSelection, isGuarded: boolean): Html {
+  const oldest = log.at(-1) as LoggedEvent
   return html`<h2>Event log</h2><p>${count(log.length, 'event')} since ${time(oldest.since)}. The latest 10,000 are kept. ${!isGuarded && html`<a href="${apiAddress(selection)}" download="events.json">Download the matching events as JSON</a>`}</p>
 <p>To list the matching events, run this on any host: ${copyButton(commandOf(selection))}</p>`
 }

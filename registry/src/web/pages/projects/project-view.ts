@@ -3,6 +3,7 @@ import type { ProjectShape } from '../../../api/project-shapes.ts'
 import type { ClusterState } from '../../../diagnosis/cluster-state.ts'
 import type { Problem } from '../../../diagnosis/problems/problem.ts'
 import { problemsOf, projectShape } from '../../../diagnosis/projects/project-shapes.ts'
+import { deploymentTopics } from '../../../store/deployments.ts'
 import type { Topic } from '../../../store/view.ts'
 import { type ContainerRow, containerRows } from './container-rows.ts'
 
@@ -19,6 +20,7 @@ export const projectTopics: readonly Topic[] = [
   { kind: 'services' },
   { kind: 'checks' },
   { kind: 'notices' },
+  ...deploymentTopics,
 ]
 
 /** @param problems all problems of the cluster, the worst first */

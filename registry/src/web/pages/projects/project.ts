@@ -11,6 +11,7 @@ import type { Page, PageContext, PageDefinition } from '../../page.ts'
 import { eventList } from '../../parts/event-list.ts'
 import { problemList } from '../../parts/problem-list.ts'
 import { dependencyDiagram } from './dependency-diagram.ts'
+import { projectHistory } from './deployment-list.ts'
 import { siteLink } from './project-table.ts'
 import { type ProjectView, projectTopics, projectViews } from './project-view.ts'
 import { servicesByHost } from './services-by-host.ts'
@@ -29,7 +30,10 @@ function project({ api, view, name, query, services }: PageContext): Page {
     clusterProblems(state, new ChangeTimes(view), services.clock.wall()),
   )
   const names = state.projects.map((each) => each.name)
-  if (found === undefined) return missingProject(name, names)
+  const history = projectHistory(
+    view.deployments().filter(({ deployment }) => deployment.Project === name.toLowerCase()),
+  )
+  if (found === undefined) return history ? formerProject(name.toLowerCase(), history) : missingProject(name, names)
   const { shape, containers, problems } = found
   const { Name, Summary, Services, Hosts, URLs, Notes } = shape
   const diagram = dependencyDiagram(Services)
@@ -45,6 +49,7 @@ ${others.length > 0 && html`<details class="more"><summary>${count(others.length
 <div class="project"><section><h2>Services by host</h2>${servicesByHost(found, query.get('q') ?? '')}</section>
 ${diagram && html`<section><h2>Dependencies</h2>${diagram}</section>`}</div>
 ${Notes.length > 0 && html`<h2>Notes</h2><ul class="why text">${Notes.map((note) => html`<li>${note}</li>`)}</ul>`}
+${history}
 <h2>Recent events</h2>${events.length === 0 ? html`<p class="soft">No recent events.</p>` : eventList(events, { limit: eventsMax })}
 <p><a href="events?what=containers">All events of containers</a></p>`,
     topics: [...projectTopics, { kind: 'clusterEvents' }],
@@ -64,6 +69,13 @@ function eventsOf({ shape: { Name, Hosts } }: ProjectView, events: Iterable<Clus
     (kind === 'member-failed' || kind === 'member-returned') && Hosts.some((host) => host.Name === node)
   return [...events].filter((event) => event.project === Name || isOfHost(event))
 }
+
+/** A project after `down`, or after its first deployment has failed. */
+const formerProject = (name: string, history: Html): Page => ({
+  title: name,
+  content: html`${crumb(name)}<h1>${name} has no containers</h1>${history}`,
+  topics: projectTopics,
+})
 
 function missingProject(name: string, names: readonly string[]): Page {
   const near = nearNames(name, names).map((each, at) => [at > 0 && ' or ', link(projectAddress(each), each)])

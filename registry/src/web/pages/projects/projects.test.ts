@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { assertMentions } from '../../../../../test/mentions.ts'
 import { matchSnapshot } from '../../../../../test/snapshot.ts'
+import { blogHistory, historyEntry } from '../../../../test/sample-deployments.ts'
 import { guardedPage } from '../../../../test/web/guarded-page.ts'
 import { PageReader } from '../../../../test/web/page-reader.ts'
 import { blog, killed, needs, projectContainer, reportCommand, stopped } from '../../../../test/web/sample-projects.ts'
@@ -29,6 +30,36 @@ describe('page Projects', () => {
     matchSnapshot((await reader.open('projects')).lines)
     reader.report(blog({ db: killed }))
     matchSnapshot((await reader.open('projects')).heading)
+  })
+})
+
+describe('deployments on the pages', () => {
+  const withHistory = async (reader: PageReader, entries = blogHistory) => {
+    for (const [key, value] of entries) await reader.node.request('PUT', `/v1/kv/${key}`, value)
+    return reader
+  }
+
+  it('are listed with their images, also for a project without containers', async () => {
+    matchSnapshot((await (await withHistory(new PageReader())).open('projects/blog')).lines)
+    const reader = await withHistory(withBlog())
+    for (const page of ['projects/blog', 'projects', 'events?what=deployments', ''])
+      assertMentions(await reader.read(page), 'ann@laptop', 'blog:3', 'cccccccccccc', 'is unhealthy', 'interrupted')
+  })
+
+  it('count as failures on the page Events if they failed or were interrupted', async () => {
+    const reader = await withHistory(new PageReader())
+    const { text } = await reader.open('events?what=failures')
+    assertMentions(text, 'blog:3', 'interrupted')
+    assert.doesNotMatch(text, /succeeded/)
+    const address = /href="([^"]*)" download/.exec(await htmlOf(reader, 'events?what=failures'))?.[1] ?? ''
+    assert.equal((await reader.node.request('GET', address.replaceAll('&amp;', '&'))).json().length, 2)
+  })
+
+  it('are each on one page of the events', async () => {
+    const entries = numbers(205).map((minute) => historyEntry('blog', minute))
+    const reader = await withHistory(new PageReader(), entries)
+    const earlier = /href="([^"]*before[^"]*)"/.exec(await htmlOf(reader, 'events?what=deployments'))?.[1] ?? ''
+    assert.equal((await htmlOf(reader, earlier.replaceAll('&amp;', '&'))).match(/id="event-[\d.]+"/g)?.length, 5)
   })
 })
 

@@ -5,6 +5,7 @@ import { allOf, capitalized, count, shortened } from '../../../lib/counts.ts'
 import { html } from '../../html.ts'
 import type { Page, PageContext, PageDefinition } from '../../page.ts'
 import { copyButton } from '../../parts/copy.ts'
+import { recentDeployments } from './deployment-list.ts'
 import { projectTable } from './project-table.ts'
 import { type ProjectView, projectTopics, projectViews } from './project-view.ts'
 
@@ -13,15 +14,16 @@ export const projectsPage: PageDefinition = { path: 'projects', section: 'Projec
 function projects({ api, view, access, services }: PageContext): Page {
   const state = clusterState(api)
   const page = { title: 'Projects', topics: projectTopics, polled: true }
+  const history = recentDeployments(view.deployments())
   if (state.projects.length === 0)
-    return { ...page, content: access.extent === 'everything' ? firstProject : noneVisible }
+    return { ...page, content: html`${access.extent === 'everything' ? firstProject : noneVisible}${history}` }
   const all = projectViews(state, clusterProblems(state, new ChangeTimes(view), services.clock.wall()))
   const containers = all.flatMap((each) => each.containers)
   const hosts = new Set(all.flatMap(({ shape }) => shape.Hosts.map(({ Name }) => Name)))
   return {
     ...page,
     content: html`<h1>${headline(all)}</h1><p class="sub">${count(all.length, 'multi-host Compose project')} with ${count(containers.length, 'container')} on ${count(hosts.size, 'host')}.</p>
-${projectTable(all)}`,
+${projectTable(all)}${history}`,
   }
 }
 

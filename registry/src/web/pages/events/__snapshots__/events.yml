@@ -6,6 +6,7 @@ the page Events begins with the last failure, of what it is asked about:
     - Failures
     - Services
     - Containers
+    - Deployments
     - Checks
     - Hosts
     - Servers
@@ -23,6 +24,7 @@ the page Events shows what was around a moment, the nearest failure first:
     - Failures
     - Services
     - Containers
+    - Deployments
     - Checks
     - Hosts
     - Servers
@@ -45,6 +47,7 @@ the page Events shows what was around a moment, the nearest failure first:
     - Failures
     - Services
     - Containers
+    - Deployments
     - Checks
     - Hosts
     - Servers
@@ -58,6 +61,7 @@ the page Events groups events by the day of the reader, whose times it understan
     - Failures
     - Services
     - Containers
+    - Deployments
     - Checks
     - Hosts
     - Servers
@@ -79,6 +83,7 @@ the page Events groups events by the day of the reader, whose times it understan
     - Failures
     - Services
     - Containers
+    - Deployments
     - Checks
     - Hosts
     - Servers
@@ -100,6 +105,7 @@ the page Events shows failures, a service or host, a kind and a period, and the 
     - Failures
     - Services
     - Containers
+    - Deployments
     - Checks
     - Hosts
     - Servers

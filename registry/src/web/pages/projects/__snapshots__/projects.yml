@@ -12,6 +12,41 @@ page Projects lists the projects with their state, hosts and sites:
     - blog.example.com
     - wiki – No service is running 1 container on host4
   - blog needs attention
+deployments on the pages are listed with their images, also for a project without containers:
+  - - Projects / blog
+    - blog has no containers
+    - Deployments
+    - 2026-01-31 03:04:00 UTC✕
+    - Deployment by ann@laptop was interrupted
+    - web
+    - Before
+    - blog:1 aaaaaaaaaaaa on host1, host2
+    - Attempted
+    - blog:2 bbbbbbbbbbbb on host1, host2
+    - 2026-01-31 03:03:30 UTC✓
+    - Move by ann@laptop succeeded
+    - db
+    - Before
+    - postgres:17 dddddddddddd on host2
+    - After
+    - postgres:17 dddddddddddd on host3
+    - 2026-01-31 03:02:30 UTC✕
+    - Deployment by ann@laptop failed
+    - blog-web-1 on host1 is unhealthy.
+    - web
+    - Before
+    - blog:2 bbbbbbbbbbbb on host1, host2
+    - Attempted
+    - blog:3 cccccccccccc on host1
+    - After
+    - blog:2 bbbbbbbbbbbb on host1, host2
+    - 2026-01-31 03:01:30 UTC✓
+    - Deployment by ann@laptop succeeded
+    - web
+    - Before
+    - blog:1 aaaaaaaaaaaa on host1, host2
+    - After
+    - blog:2 bbbbbbbbbbbb on host1, host2
 page of a project shows the sites, the containers of each host and the dependencies:
   - - Projects / blog
     - "blog: All 4 services are healthy"

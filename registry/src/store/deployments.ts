@@ -1,0 +1,51 @@
+/** Reads the history of projects from the keys that `docker rollcall` writes. The history is not replicated state of its own. */
+import { type DeploymentShape, historyPrefix, lockPrefix, parseDeployment } from '../api/deployments.ts'
+import { parseRfc3339 } from '../formats/go-time.ts'
+import type { ClusterEvent, Index, KvPair } from '../model.ts'
+import type { EventReads, KeyReads, Topic } from './view.ts'
+
+export interface DeploymentRow {
+  /** The index and wall-clock time of the command's end, or of its start while it runs. */
+  index: Index
+  at: number
+  deployment: DeploymentShape
+}
+
+export const deploymentTopics: readonly Topic[] = [
+  { kind: 'prefix', prefix: historyPrefix },
+  { kind: 'prefix', prefix: lockPrefix },
+]
+
+const parsed = new WeakMap<KvPair, DeploymentShape | undefined>()
+const decoder = new TextDecoder()
+
+/** Newest first. */
+export function readDeployments(view: KeyReads & EventReads): DeploymentRow[] {
+  const rows = view.kvWithPrefix(historyPrefix).value.flatMap((pair): DeploymentRow[] => {
+    if (!parsed.has(pair)) {
+      const [project = ''] = pair.key.slice(historyPrefix.length).split('/', 1)
+      parsed.set(pair, parseDeployment(project, decoder.decode(pair.value)))
+    }
+    const deployment = parsed.get(pair)
+    if (deployment === undefined) return []
+    const { Project, Result, StartedAt, EndedAt } = deployment
+    const row = { index: pair.modifyIndex, at: parseRfc3339(EndedAt || StartedAt) ?? 0, deployment }
+    if (Result !== 'running') return [row]
+    // The lock's key is deleted with its session, so a newer key belongs to a later command.
+    const lock = view.kv(lockPrefix + Project).value
+    if (lock?.session !== undefined && lock.createIndex < pair.createIndex) return [row]
+    const { index, at } = lockLoss(view, lockPrefix + Project, row.index) ?? row
+    return [{ index, at, deployment: { ...deployment, Result: 'interrupted' } }]
+  })
+  return rows.sort((one, other) => other.index - one.index)
+}
+
+/** The first loss of the lock after the index. */
+function lockLoss(view: EventReads, key: string, after: Index): ClusterEvent | undefined {
+  let found: ClusterEvent | undefined
+  for (const event of view.clusterEvents().value) {
+    if (event.index <= after) break
+    if (event.kind === 'lock-lost' && event.key === key) found = event
+  }
+  return found
+}

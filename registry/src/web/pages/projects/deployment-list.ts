@@ -1,0 +1,49 @@
+/** The deployments, moves and drains of projects, with the images before and after. */
+import type { DeploymentShape, ImagePlacementShape } from '../../../api/deployments.ts'
+import { projectAddress } from '../../../diagnosis/links.ts'
+import { link, time } from '../../../diagnosis/phrase.ts'
+import { deploymentText, deploymentTone, hostsText } from '../../../diagnosis/projects/deployment-text.ts'
+import { capitalized, count } from '../../../lib/counts.ts'
+import type { DeploymentRow } from '../../../store/deployments.ts'
+import { type Html, html } from '../../html.ts'
+import { eventMark } from '../../parts/event-list.ts'
+
+const shownMax = 5
+
+/** The whole history of one project. @param rows newest first */
+export function projectHistory(rows: readonly DeploymentRow[]): Html | false {
+  const earlier = rows.slice(shownMax)
+  return (
+    rows.length > 0 &&
+    html`<h2>Deployments</h2>${list(rows.slice(0, shownMax), false)}
+${earlier.length > 0 && html`<details class="more"><summary>${count(earlier.length, 'earlier deployment')}</summary>${list(earlier, false)}</details>`}`
+  )
+}
+
+/** The latest entries of all projects. */
+export const recentDeployments = (rows: readonly DeploymentRow[]): Html | false =>
+  rows.length > 0 &&
+  html`<h2>Recent deployments</h2>${list(rows.slice(0, shownMax), true)}<p><a href="events?what=deployments">All deployments</a></p>`
+
+const list = (rows: readonly DeploymentRow[], namesProject: boolean): Html =>
+  html`<ul class="events deployments">${rows.map((row) => entry(row, namesProject))}</ul>`
+
+function entry({ at, deployment }: DeploymentRow, namesProject: boolean): Html {
+  const { Project, Reason } = deployment
+  const text = deploymentText(deployment)
+  return html`<li>${time(at)}${eventMark(deploymentTone(deployment))}<div>${namesProject ? [link(projectAddress(Project), Project), ': ', text] : capitalized(text)}
+${Reason !== '' && html`<p>${Reason}</p>`}${changes(deployment)}</div></li>`
+}
+
+function changes({ Changes, EndedAt }: DeploymentShape): Html[] {
+  return Changes.map(
+    ({ Service, Before, After, Attempted }) =>
+      html`<div class="change"><b>${Service}</b><dl>${images('Before', Before)}${Attempted.length > 0 && images('Attempted', Attempted)}${EndedAt !== '' && images('After', After)}</dl></div>`,
+  )
+}
+
+const images = (title: string, all: readonly ImagePlacementShape[]): Html =>
+  html`<dt>${title}</dt><dd>${all.length === 0 ? 'no container' : all.map(image)}</dd>`
+
+const image = (each: ImagePlacementShape): Html =>
+  html`<div>${[each.Image, each.ImageID].map((text) => text !== '' && html`<code>${text}</code> `)}on ${hostsText(each)}</div>`
