@@ -1,0 +1,139 @@
+/** The rolling updates of one `docker rollcall compose up`: replaces each container when Compose starts its successor. */
+import { setTimeout as pause } from 'node:timers/promises'
+import type { Millis } from 'registry/model'
+import type { ContainerSummary } from '../engines/docker-shapes.ts'
+import { composeIdentity } from '../engines/labels.ts'
+import { messageOf, PluginError } from '../errors.ts'
+import type { ComposeProject } from '../placement/compose-project.ts'
+import type { Deployment } from '../projects/deployment.ts'
+import type { Resources } from '../projects/resources.ts'
+import { ComposeView } from './compose-view.ts'
+import { faultOf, faultReport, inspect } from './container-state.ts'
+import { mayRollBack, type UpdatePolicy } from './policy.ts'
+import { type ContainerOnHost, discard, type Replacement, startFirst, stopFirst } from './replacement.ts'
+
+export interface RolloutSettings {
+  project: ComposeProject
+  policies: Record<string, UpdatePolicy>
+  /** Compose's `--wait-timeout`. */
+  timeout: Millis | undefined
+  /** The user has asked to recreate unchanged containers. */
+  forcesRecreation: boolean
+}
+
+interface Update extends Pick<Replacement, 'name' | 'predecessor' | 'successor'> {
+  service: string
+  /** Set when Compose starts the successor. */
+  result?: Promise<void>
+}
+
+export class Rollout {
+  /** Undefined if Compose replaces all containers in its own way. */
+  readonly view: ComposeView | undefined
+  readonly #resources: Resources
+  readonly #deployment: Deployment
+  readonly #settings: RolloutSettings
+  readonly #updates: Update[] = []
+  /** The latest batch of each service. */
+  readonly #batches = new Map<string, Promise<void>[]>()
+  /** The containers that Compose has started in the ordinary way. */
+  readonly #started: ContainerOnHost[] = []
+  readonly #failures: string[] = []
+  readonly #cancellation = new AbortController()
+
+  constructor(resources: Resources, deployment: Deployment, settings: RolloutSettings) {
+    this.#resources = resources
+    this.#deployment = deployment
+    this.#settings = settings
+    const hasRollingServices = Object.values(settings.policies).some(({ order }) => order !== 'recreate')
+    this.view = hasRollingServices ? new ComposeView(settings.project, settings.forcesRecreation) : undefined
+  }
+
+  /** Undefined if Compose replaces this container in its own way. */
+  policyFor(service: string, predecessor: ContainerSummary | undefined): UpdatePolicy | undefined {
+    const isRunning = predecessor && (this.view?.isRunning(predecessor) ?? predecessor.State === 'running')
+    const policy = isRunning ? this.#settings.policies[service] : undefined
+    if (policy?.reason && this.#settings.project.services[service]?.deploy?.update_config?.order === 'start-first')
+      this.#deployment.warn(`${service} stops before its replacement starts, because it ${policy.reason}.`)
+    return policy?.order === 'recreate' ? undefined : policy
+  }
+
+  add(update: Update): void {
+    this.#updates.push(update)
+    this.view?.noteReplacement(update.predecessor.id, update.successor.id)
+  }
+
+  /** Returns false if the container replaces nothing. Compose starts replicas one by one, so only the last of a batch waits for the batch. */
+  async start(container: ContainerOnHost): Promise<boolean> {
+    const update = this.#updates.find(({ successor }) => successor.id === container.id)
+    if (update === undefined) {
+      this.#started.push(container)
+      return false
+    }
+    const { service } = update
+    const policy = this.#settings.policies[service] as UpdatePolicy
+    let batch = this.#batches.get(service) ?? []
+    if (batch.length >= policy.parallelism) {
+      await Promise.all(batch)
+      await pause(policy.delay, undefined, { signal: this.#cancellation.signal })
+      batch = []
+    }
+    await this.#deployment.confirmLock()
+    const started = Promise.withResolvers<void>()
+    update.result = this.#replace(update, policy, started.resolve)
+    this.#batches.set(service, batch)
+    batch.push(update.result)
+    const isLast =
+      batch.length >= policy.parallelism || this.#updates.every((each) => each.service !== service || each.result)
+    // Compose runs this hook when the request returns, and the container may need the hook to become ready.
+    const hasHook = this.#settings.project.services[service]?.post_start?.length
+    await Promise.race([Promise.all(batch), ...(isLast && !hasHook ? [] : [started.promise])])
+    return true
+  }
+
+  /**
+   * Call when Compose has exited. Removes the successors that have not started.
+   * @returns the reports of the containers that have failed
+   */
+  async finish(hasSucceeded: boolean): Promise<string[]> {
+    if (!hasSucceeded) this.#cancellation.abort()
+    await Promise.allSettled(this.#updates.map(({ result }) => result))
+    // If this fails, the next command removes the container.
+    await Promise.allSettled(this.#updates.map(({ result, successor }) => result ?? discard(successor)))
+    for (const { container } of hasSucceeded ? this.#deployment.state.containers : [])
+      await this.view?.restartIfWanted(composeIdentity(container.Labels)?.service ?? '', container)
+    for (const container of hasSucceeded ? [] : this.#started) {
+      const details = await inspect(container).catch(() => undefined)
+      const isCompleted = details?.State.Status === 'exited' && details.State.ExitCode === 0
+      const fault = details && !isCompleted && faultOf(details)
+      if (fault) this.#failures.push(await faultReport(container, fault))
+    }
+    return this.#failures
+  }
+
+  /** The services that still have containers of their previous version. Call after `finish`. */
+  get outdatedServices(): string[] {
+    const remaining = this.#updates.filter(({ predecessor }) =>
+      this.#deployment.state.containers.some(({ container }) => container.Id === predecessor.id),
+    )
+    return [...new Set(remaining.map(({ service }) => service))].sort()
+  }
+
+  async #replace(update: Update, policy: UpdatePolicy, onStarted: () => void): Promise<void> {
+    const replacement: Replacement = {
+      ...update,
+      ...{ onStarted, monitor: policy.monitor, timeout: this.#settings.timeout, signal: this.#cancellation.signal },
+      stopQuery: this.view?.stopQueryOf(update.predecessor.id),
+    }
+    const hasReplicas = this.#updates.some((each) => each !== update && each.service === update.service)
+    try {
+      if (policy.order === 'start-first') await startFirst(this.#resources, replacement)
+      else await stopFirst(this.#resources, replacement, hasReplicas, (isRunning) => mayRollBack(policy, isRunning))
+    } catch (error) {
+      const report = messageOf(error)
+      const isCancelled = (error as { cause?: { status?: number } }).cause?.status === 499
+      if (!isCancelled) this.#failures.push(report)
+      throw new PluginError(500, `cannot update ${update.name}`)
+    }
+  }
+}
