@@ -34,12 +34,13 @@ export async function createContainer(context: ProxyContext, creation: Creation)
   request.Labels ??= {}
   request.HostConfig ??= {}
   // Docker's command line pulls the image when it gets this error.
-  if ((await images.inspect(request.Image)) === undefined) throw new PluginError(404, `No such image: ${request.Image}`)
+  const imageId = (await images.inspect(request.Image))?.value.Id
+  if (imageId === undefined) throw new PluginError(404, `No such image: ${request.Image}`)
   await containers.requireFreeName(name)
   const identity = composeIdentity(request.Labels)
   if (identity !== undefined) {
     return deployments.changeByCompose(identity.project, async (deployment) =>
-      create(context, deployment, creation, identity, await deployments.modelOf(identity)),
+      create(context, deployment, { ...creation, imageId }, identity, await deployments.modelOf(identity)),
     )
   }
   const single = {
@@ -51,13 +52,15 @@ export async function createContainer(context: ProxyContext, creation: Creation)
     files: [],
     environmentFiles: [],
   }
-  return deployments.change('', (deployment) => create(context, deployment, creation, single, undefined))
+  return deployments.change('', (deployment) =>
+    create(context, deployment, { ...creation, imageId }, single, undefined),
+  )
 }
 
 async function create(
   context: ProxyContext,
   deployment: Deployment,
-  { path, name, request }: Creation,
+  { path, name, request, imageId }: Creation & { imageId: string },
   identity: ComposeIdentity,
   read: ProjectModel | undefined,
 ): Promise<Created> {
@@ -75,6 +78,7 @@ async function create(
   }
   await requireCompanions(context, host, service, request)
   if (!isOneOff) serviceRecordIn(deployment.state.record, service).replicas[number] = host.name
+  if (!isOneOff) await deployment.history.attempt(service, request.Image, imageId, host.name)
   await Promise.all([
     context.images.provide(host, request.Image),
     provideMounts(context, deployment, host, model, service, request),
