@@ -72,7 +72,7 @@ export const testRows: readonly TestRow[] = [
   ['test/scripts/{plan,test-runner,release-stamp}', 'default', 'packages'],
 
   // Every CI run.
-  ['test/docker/protected-cluster', 'ci', 'network', 400],
+  ['test/docker/protected-cluster', 'ci', 'network', 550],
   ['test/docker/demo', 'ci', 'install', 300],
   ['test/docker/upgrade', 'ci', 'install', 200],
   ['test/docker/registrator', 'ci', 'registrator', 150],
@@ -88,7 +88,9 @@ export const testRows: readonly TestRow[] = [
   ['test/docker/day-two', 'all', 'network', 800],
   ['test/docker/deploy-{data,faults}', 'all', 'deploy', 550],
   ['test/docker/deploy{,-network}', 'all', 'deploy', 200],
+  ['test/docker/deploy-drain', 'all', 'deploy', 300],
   ['test/docker/deploy-transfers', 'all', 'deploy', 120],
+  ['test/docker/deploy-update', 'all', 'deploy', 400],
   ['test/docker/network-upgrade', 'all', 'network', 400],
   ['test/docker/{network-life,chaos}', 'all', 'network', 200],
   ['test/docker/manual{,-docker,-consul}', 'all', 'manual', 200],
