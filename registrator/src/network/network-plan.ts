@@ -16,7 +16,7 @@ import type { HostEntry } from './host-entries.ts'
 import { type KernelState, type Tunnel, tunnel } from './kernel-state.ts'
 import { handshakeLifetime } from './peer-reachability.ts'
 import { proxyArpPlan } from './spanning/proxy-arp.ts'
-import { gatewayOf } from './spanning/spanning-plan.ts'
+import { gatewayOf, type SpanningNetwork, unusedAddresses } from './spanning/spanning-plan.ts'
 
 export interface Command {
   program: 'ip' | 'wg' | 'iptables-restore' | 'nft' | 'conntrack' | 'perl'
@@ -62,19 +62,18 @@ const keepaliveSeconds = 25
 /** @param state with a tunnel: making one is not a matter of commands alone */
 export function networkPlan(desired: DesiredNetwork, state: KernelState & { tunnel: Tunnel }): Command[] {
   const networks = desired.containers?.spanning?.networks ?? []
+  const slices = sliceLines(networks, state)
   return [
     ...guardPlan(desired.guarded, state),
+    // A container that has just started may still have a route into the tunnel.
+    ...ipCommands(slices.stale),
     // The reply to a translated packet must not bypass the host.
     ...diversionPlan(networks, state),
     // A connection that finds its route before its NAT rule stays untranslated.
     ...rulePlan(desiredChains(desired, state), state.rules),
     ...fragmentationPlan(desired.mtu, desired.containers?.ingresses ?? [], state.nftChains),
     ...peerCommands(desired, state.tunnel),
-    ...ipCommands([
-      ...tunnelLines(desired, state.tunnel),
-      ...routeLines(desired, state),
-      ...sliceLines(desired, state),
-    ]),
+    ...ipCommands([...tunnelLines(desired, state.tunnel), ...routeLines(desired, state), ...slices.missing]),
     ...proxyArpPlan(
       networks.map(({ bridge }) => bridge),
       state.proxyArp,
@@ -151,22 +150,25 @@ function routeLines(desired: DesiredNetwork, { routes }: KernelState): string[] 
 }
 
 /** With the gateway as their source, the host's ICMP errors are accepted by the other host, and reach a container in several networks. */
-function sliceLines({ containers }: DesiredNetwork, { routes }: KernelState): string[] {
+function sliceLines(
+  networks: readonly SpanningNetwork[],
+  { routes }: KernelState,
+): Record<'stale' | 'missing', string[]> {
   const route = (slice: Subnet, source: string) => `${subnetText(slice)} dev ${tunnel} src ${source}`
-  const wanted = (containers?.spanning?.networks ?? []).flatMap(({ slice, remotes, forwards, running }) => {
-    const slices = remotes.map((remote) => remote.slice)
+  const wanted = networks.flatMap((network) => {
+    const slices = network.remotes.map((remote) => remote.slice)
     // The bridge answers ARP only for an address whose route leads elsewhere. New connections are translated before they reach this route.
-    const unanswered = forwards
-      .filter(({ address }) => !running.includes(address) && !slices.some((each) => contains(each, address)))
-      .map(({ address }) => parseSubnet(address) as Subnet)
-    return [...slices, ...unanswered].map((range) => route(range, gatewayOf(slice)))
+    const unanswered = unusedAddresses(network)
+      .filter((address) => !slices.some((each) => contains(each, address)))
+      .map((address) => parseSubnet(address) as Subnet)
+    return [...slices, ...unanswered].map((range) => route(range, gatewayOf(network.slice)))
   })
   const actual = routes.flatMap(({ subnet, device, source }) =>
     device === tunnel && [sliceBits, 32].includes(subnet.bits) && source !== undefined ? route(subnet, source) : [],
   )
-  return [
+  return {
     // Unlike `delete`, `flush` succeeds if the route has just disappeared with its bridge.
-    ...actual.filter((each) => !wanted.includes(each)).map((each) => `route flush exact ${each}`),
-    ...wanted.filter((each) => !actual.includes(each)).map((each) => `route replace ${each}`),
-  ]
+    stale: actual.filter((each) => !wanted.includes(each)).map((each) => `route flush exact ${each}`),
+    missing: wanted.filter((each) => !actual.includes(each)).map((each) => `route replace ${each}`),
+  }
 }

@@ -13,8 +13,10 @@ export interface Report {
   /** The latest answer to each kind of request. */
   tcp: string
   udp: string
-  /** The number of new connections that were answered. */
-  answers: number
+  /** The number of new connections. */
+  requests: number
+  /** The serial numbers of the connections that have neither been answered nor failed. */
+  pending: number[]
   /** The versions whose open connection still worked after new connections had reached another version. */
   outlived: string[]
   failures: string[]
@@ -36,7 +38,7 @@ function serve(version: string): void {
 }
 
 function send(host: string): void {
-  const report: Report = { address: host, tcp: '', udp: '', answers: 0, outlived: [], failures: [] }
+  const report: Report = { address: host, tcp: '', udp: '', requests: 0, pending: [], outlived: [], failures: [] }
   const versions = new Set<string>()
   const versionOf = (answer: string) => answer.split(' ')[0] as string
 
@@ -57,12 +59,18 @@ function send(host: string): void {
 
   function request(): void {
     const socket = connect({ host, port, noDelay: true }).on('error', ignore)
-    const fail = () => report.failures.push(`new connection: ${socket.errored}`)
+    const number = ++report.requests
+    const settle = () => report.pending.splice(report.pending.indexOf(number), 1)
+    const fail = () => {
+      settle()
+      report.failures.push(`new connection: ${socket.errored}`)
+    }
+    report.pending.push(number)
     socket.on('close', fail).write('\n')
     socket.once('data', (answer) => {
       socket.off('close', fail)
       report.tcp = `${answer}`.trim()
-      report.answers++
+      settle()
       if (versions.has(versionOf(report.tcp))) socket.end()
       else keepOpen(socket, versionOf(report.tcp))
     })

@@ -31,7 +31,7 @@ export function forwardingTests(cluster: DeployCluster): void {
     project.write('compose.yml', { services, networks: { back: {} } })
   }
 
-  /** Waits for new answers of this version, which must have seen each client's own address. */
+  /** Waits until all requests so far have ended, and this version answers with each client's own address. */
   async function untilAnswered(version: string): Promise<void> {
     for (const host of clients) {
       const expected = `${version} ${addressOf(host, host)}`
@@ -39,7 +39,7 @@ export function forwardingTests(cluster: DeployCluster): void {
       await until(`${version} answers the client on ${host}`, () => {
         const report = reportOf(host)
         assert.deepEqual([report.tcp, report.udp], [expected, expected])
-        return report.answers > before.answers ? report : undefined
+        return (report.pending[0] ?? report.requests) > before.requests + 1
       })
     }
   }

@@ -2,9 +2,9 @@
  * The iptables rules for networks that span hosts. Only `forward-rules.ts` translates addresses. Rules name the bridge as well as the addresses, and
  * WireGuard accepts from a host only the slices that it shares with this host, so a forged address leads into no other network. Pure.
  */
-import { subnetText } from '../../subnet.ts'
+import { contains, subnetText } from '../../subnet.ts'
 import { tunnel } from '../kernel-state.ts'
-import { gatewayOf, type SpanningNetwork } from '../spanning/spanning-plan.ts'
+import { gatewayOf, type SpanningNetwork, unusedAddresses } from '../spanning/spanning-plan.ts'
 import { type Chain, type ContainerRules, jump, rejection, subchain, whileLeased } from './chain.ts'
 
 export function spanningRules(networks: readonly SpanningNetwork[]): Partial<ContainerRules> {
@@ -23,8 +23,13 @@ export function spanningRules(networks: readonly SpanningNetwork[]): Partial<Con
 }
 
 /** For all forwarded packets whose destination is in the network. */
-function networkChain({ localId, bridge, subnet, slice, remotes, vacated }: SpanningNetwork): Chain {
+function networkChain(network: SpanningNetwork): Chain {
+  const { localId, bridge, subnet, slice, remotes, vacated } = network
   return subchain('filter', `N-${localId}`, [
+    // Only a connection that has outlived a replaced container still has this destination. Its client would wait for a timeout.
+    ...unusedAddresses(network)
+      .filter((address) => contains(slice, address))
+      .map((address) => `-d ${address}/32 -m conntrack --ctdir ORIGINAL ${whileLeased} ${jump(rejection)}`),
     `-i ${bridge} -o ${bridge} -j RETURN`,
     `-i ${tunnel} -o ${bridge} -m conntrack --ctstate RELATED -j ACCEPT`,
     // A gateway is another host itself. Its programs and this host's containers must not reach each other.

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import { generationLabel } from 'registry/replacements'
 import { readNetworks } from 'registry/spanning-networks'
 import { chainsOf, type Packet, packet, verdict } from '../../../test/chain-verdicts.ts'
-import { digestOf, host, inspected, routesOf } from '../../../test/network-host.ts'
+import { digestOf, host, inspected, routesOf, subnet } from '../../../test/network-host.ts'
 import { addressLabels } from '../../address-claims.ts'
 import type { InspectedContainer } from '../containers/local-containers.ts'
 import type { KernelState } from '../kernel-state.ts'
@@ -152,6 +152,25 @@ describe('the rules for inherited addresses', () => {
       inputOf(await commands, 'ip').flatMap((line) => /^route replace (\S+)\/32 /.exec(line)?.[1] ?? [])
     assert.deepEqual(await routed(applied()), [first, '10.216.0.4', orphaned])
     assert.deepEqual(await routed(pair().run([web(0, 'stopping', first), web(1, 'ready', second, [first])])), [])
+  })
+
+  it('reset an open connection to a predecessor that has ended, and no connection of a successor that is starting', async () => {
+    const verdictFor = async (local: InspectedContainer[], to: string, more = {}) => {
+      const open = packet(far, to, { '--ctstate': 'ESTABLISHED', ...more })
+      return verdict(chainsOf(await pair().run(local)), 'ROLLCALL', open)
+    }
+    const [old, next] = [web(0, 'stopping', first), web(1, 'ready', second, [first])]
+    assert.equal(await verdictFor([old, next], `${bridge} ${first}`), 'ACCEPT')
+    assert.equal(await verdictFor([next], `rollcall ${first}`), 'REJECT tcp-reset')
+    const created = web(1, 'starting', second, [first], 'created')
+    assert.equal(await verdictFor([old, created], `${bridge} ${second}`, { '--ctdir': 'REPLY' }), 'ACCEPT')
+  })
+
+  it('lead no connection to a successor before its route into the tunnel is gone', async () => {
+    const routes = [...kernel.routes, { subnet: subnet(second), device: 'rollcall', source: '10.216.0.1' }]
+    const commands = await pair().run([web(1, 'ready', second, [first])], [], { routes })
+    const steps = commands.flatMap(({ input }) => /route flush|-j DNAT/.exec(`${input}`)?.[0] ?? [])
+    assert.deepEqual(steps, ['route flush', '-j DNAT'])
   })
 
   it('divert local frames before they translate, once, and until the last forward ends', async () => {

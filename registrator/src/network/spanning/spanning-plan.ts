@@ -61,6 +61,10 @@ export const isBridgeReady = (part: LocalPart, routes: readonly Route[]): boolea
     ({ device, subnet }) => device === part.bridge && subnet.bits === subnetBits && contains(subnet, part.slice),
   )
 
+/** The forwarded addresses that no running container has. */
+export const unusedAddresses = ({ forwards, running }: SpanningNetwork): string[] =>
+  forwards.map(({ address }) => address).filter((address) => !running.includes(address))
+
 export function planSpanning(
   { parts: all, containers, projects }: SpanningFacts,
   others: readonly HostEntry[],
