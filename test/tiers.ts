@@ -72,7 +72,7 @@ export const testRows: readonly TestRow[] = [
   ['test/scripts/{plan,test-runner,release-stamp}', 'default', 'packages'],
 
   // Every CI run.
-  ['test/docker/protected-cluster', 'ci', 'network', 400],
+  ['test/docker/protected-cluster', 'ci', 'network', 550],
   ['test/docker/demo', 'ci', 'install', 300],
   ['test/docker/upgrade', 'ci', 'install', 200],
   ['test/docker/registrator', 'ci', 'registrator', 150],

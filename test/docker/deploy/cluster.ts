@@ -25,6 +25,8 @@ export class DeployCluster {
   readonly network: PrivateHosts
   readonly hosts: Hosts
   readonly sshFolder: string
+  /** More variables for the user's commands, as `NAME=VALUE` words. */
+  variables = ''
   #resolver: ChildProcess | undefined
 
   constructor(network: PrivateHosts | string) {
@@ -80,7 +82,7 @@ export class DeployCluster {
 
   /** Starts a shell command of the user. */
   start(words: string): RunningCommand {
-    const setup = `unset DOCKER_HOST; export DOCKER_CONFIG=${dockerConfig} PATH=${this.sshFolder}/bin:$PATH; cd /var/local`
+    const setup = `unset DOCKER_HOST; export DOCKER_CONFIG=${dockerConfig} PATH=${this.sshFolder}/bin:$PATH ${this.variables}; cd /var/local`
     const child = spawn('scripts/hosts.sh', ['run', 'host1', '--', 'bash', '-c', `${setup}\n${words}`], {
       cwd: root,
       env: this.hosts.environment,

@@ -1,23 +1,31 @@
-/** A short deployment with `docker rollcall`, as in a pipeline: with variables instead of `connect`. The files deploy*.test.ts have the rest. */
+/** A deployment and rolling updates with `docker rollcall`, as in a pipeline: with variables instead of `connect`. The files deploy*.test.ts have the rest. */
 import assert from 'node:assert/strict'
 import { DeployCluster } from '../deploy/cluster.ts'
 import { Ledger } from '../deploy/ledger.ts'
+import { ProxiedSite } from '../deploy/proxied-site.ts'
+import { uninterruptedTests } from '../deploy/uninterrupted.ts'
 import { names } from '../hosts.ts'
 import { hosts, network } from './cluster.ts'
 
 export function pluginTests(): void {
-  it('deploys a project on three hosts, and removes it', async () => {
-    const cluster = new DeployCluster(network)
+  const cluster = new DeployCluster(network)
+  before(() => {
     cluster.installCompose()
+    ProxiedSite.importNginx(cluster)
     const engines = names.map((host) => `${host}=unix://${hosts.disk(host)}/run/docker.sock`)
-    const variables = `ROLLCALL_ENGINES=${engines} CONSUL_HTTP_ADDR=127.0.0.1:8500 CONSUL_HTTP_TOKEN=${network.managementToken}`
+    cluster.variables = `ROLLCALL_ENGINES=${engines} CONSUL_HTTP_ADDR=127.0.0.1:8500 CONSUL_HTTP_TOKEN=${network.managementToken}`
+  })
+
+  it('deploys a project on three hosts, and removes it', async () => {
     const ledger = new Ledger(cluster, 'pipeline').define({ replicas: 3 })
     ledger.place({ db: 'host2' })
-    await ledger.compose('up -d --wait', variables)
+    await ledger.compose('up -d --wait')
     assert.deepEqual(ledger.layout(), { db: 'host2', web: 'host1 host2 host3' })
     ledger.addRow()
     ledger.assertRows()
-    await ledger.compose('down --volumes', variables)
+    await ledger.compose('down --volumes')
     assert.deepEqual([ledger.containers(), ledger.resources('volume'), ledger.resources('network')], [[], [], []])
   })
+
+  describe('one replica behind nginx', () => uninterruptedTests(cluster, { replicas: 1, updates: 10 }))
 }

@@ -105,7 +105,6 @@ async function runCommand(
       })
     const rolls = parsed.command === 'up' && !staysAttached && !isSet(parsed, 'no-start')
     const rollout = rolls ? rolloutOf(context, deployment, local, parsed) : undefined
-    if (parsed.command === 'up') deployment.history.describe('deployment')
     const prepared = creates ? await prepare(context, deployment, local, args, run) : args
     if (typeof prepared === 'number' || staysAttached) return prepared
     const status = await (rollout ? runRollout(context, deployment, rollout, () => run(prepared)) : run(prepared))

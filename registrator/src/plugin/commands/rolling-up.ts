@@ -1,4 +1,5 @@
 /** Runs `up` in detached mode, with rolling updates for the services that ask for them. */
+import { messageOf } from '../errors.ts'
 import type { Deployment } from '../projects/deployment.ts'
 import type { ProxyContext } from '../proxy/call.ts'
 import { updatePolicies } from '../updates/policy.ts'
@@ -28,9 +29,10 @@ export async function runRollout(
   rollout: Rollout,
   runCompose: () => Promise<number>,
 ): Promise<number> {
+  deployment.history.describe('deployment')
   context.rollout = rollout
   const status = await runCompose()
-  const failures = await rollout.finish(status === 0)
+  const failures = await rollout.finish(status === 0).catch((error) => [messageOf(error)])
   context.rollout = undefined
   if (status === 0 && failures.length === 0) return 0
   deployment.history.fail(failures[0] ?? `Compose exited with status ${status}`)
