@@ -53,7 +53,7 @@ export async function untilReady(
       const reason = await obstacle(Date.now() - start)
       if (reason === undefined) return
       if (Date.now() - start > limit)
-        throw new PluginError(504, await faultReport(container, `${reason} after ${limit / 1000} s`))
+        throw new PluginError(504, await faultReport(container, reason.replace(/$/m, ` after ${limit / 1000} s`)))
     }
   }
   const { State, Config } = await inspect(container)
@@ -77,7 +77,10 @@ export async function untilReady(
     if (isRegistered && instances.length === 0 && waited < Math.min(registrationTimeout, timeout))
       return 'is not registered'
     const check = instances.find(({ failedCheck }) => failedCheck)?.failedCheck
-    return check && `fails the check ${JSON.stringify(check.Name)} with ${JSON.stringify(check.Output.slice(0, 200))}`
+    return (
+      check &&
+      `fails the check ${JSON.stringify(check.Name)}\nOutput of the check: ${JSON.stringify(check.Output.slice(0, 200))}`
+    )
   }, timeout)
   await until(async (waited) => (waited < (monitor ?? defaultMonitor[evidence]) ? 'is being monitored' : undefined))
 }
