@@ -28,7 +28,8 @@ interface Order {
 export async function move(cluster: Cluster, args: string[], resources = resourcesOf(cluster)): Promise<number> {
   const { operands, flags } = parseOperands('move', args)
   const [project = '', service = '', target = ''] = operands
-  if (operands.length !== 3 || operands.includes('')) throw new UsageError('move requires a project, a service and a host')
+  if (operands.length !== 3 || operands.includes(''))
+    throw new UsageError('move requires a project, a service and a host')
   const deployment = await Deployment.begin(resources, project, { resumesMove: true })
   const disks = new Map<Host, HostDisk>()
   const diskOf = (host: Host): HostDisk =>
@@ -42,7 +43,8 @@ export async function move(cluster: Cluster, args: string[], resources = resourc
   }
   const approve: Order['approve'] = async (lines, conflicts, originals) => {
     const services = listOf(originals.map(({ identity }) => identity.service))
-    if (conflicts.length > 0) throw new Refusal([`cannot move ${services} to ${target}:`, ...union(conflicts)].join('\n  - '))
+    if (conflicts.length > 0)
+      throw new Refusal([`cannot move ${services} to ${target}:`, ...union(conflicts)].join('\n  - '))
     const sentences = lines.map((line) => line.replace(/^(the)\b/, 'The'))
     console.log([`Moving ${services} of project ${project} to ${target}:`, ...sentences].join('\n  - '))
     await confirm('Continue?', flags.has('yes'))
@@ -78,7 +80,11 @@ async function moveService(context: MoveContext, order: Order): Promise<void> {
   const { resources, deployment, diskOf } = context
   const { service } = order
   const { state } = deployment
-  const target = deployment.reachableHost(order.target, service, `The hosts are ${listOf(resources.hosts.all.map(({ name }) => name))}.`)
+  const target = deployment.reachableHost(
+    order.target,
+    service,
+    `The hosts are ${listOf(resources.hosts.all.map(({ name }) => name))}.`,
+  )
   await deployment.requireHostsOf([service], 'A move needs the host that runs the service.')
   const [ambiguity] = deployment.planner.ambiguities()
   if (ambiguity !== undefined) throw new Refusal(ambiguity.message)
@@ -86,7 +92,10 @@ async function moveService(context: MoveContext, order: Order): Promise<void> {
   const hosts = union(all.flatMap(({ identity, host }) => (identity.service === service ? host : [])))
   if (hosts.length === 0) {
     const services = listOf(all.map(({ identity }) => identity.service)) || 'none'
-    throw new PluginError(404, `project ${state.name} has no container of a service ${JSON.stringify(service)}. Services with containers: ${services}. After \`down\`, run \`docker rollcall compose up\` first.`)
+    throw new PluginError(
+      404,
+      `project ${state.name} has no container of a service ${JSON.stringify(service)}. Services with containers: ${services}. After \`down\`, run \`docker rollcall compose up\` first.`,
+    )
   }
   const sources = hosts.filter((host) => host !== target)
   const [source] = sources
@@ -95,19 +104,25 @@ async function moveService(context: MoveContext, order: Order): Promise<void> {
   const checks = await Promise.all(sources.map(({ name }) => checkMove(deployment, model, service, name, target.name)))
   const services = union(...checks.map((check) => check.services))
   const conflicts = checks.flatMap((check) => check.conflicts)
-  const pins = union(...checks.map(({ warnings }) => warnings)).map((warning) => `Edit the Compose file before the next \`up\`: ${warning}`)
+  const pins = union(...checks.map(({ warnings }) => warnings)).map(
+    (warning) => `Edit the Compose file before the next \`up\`: ${warning}`,
+  )
   const data = checks.flatMap((check) => check.data)
   const originals = all.filter(({ identity, host }) => services.includes(identity.service) && host !== target)
   const hasVolumes = originals.some(({ summary }) => summary.Mounts?.some(({ Type }) => Type === 'volume'))
 
   if (data.length === 0 && !hasVolumes && services.length === 1) {
-    const lines = originals.map(({ name, host }) => `Start ${name} on ${target.name}, and then remove it from ${host.name}.`)
+    const lines = originals.map(
+      ({ name, host }) => `Start ${name} on ${target.name}, and then remove it from ${host.name}.`,
+    )
     await order.approve([...lines, ...pins], conflicts, originals)
     for (const original of originals) await relocate(resources, deployment, original, target)
     return console.log(`Moved ${service} to ${target.name}.`)
   }
   if (hosts.length > 1)
-    throw new Refusal(`cannot move ${service}: it has separate data on ${listOf(hosts.map(({ name }) => name))}, and a move cannot merge data.`)
+    throw new Refusal(
+      `cannot move ${service}: it has separate data on ${listOf(hosts.map(({ name }) => name))}, and a move cannot merge data.`,
+    )
   await deployment.requireHostsOf(services, 'A move needs the host that runs the service.')
   const plan = await planMove(resources, state, { service, source, target, originals, data }, diskOf)
   await order.approve([...plan.lines, ...pins], [...conflicts, ...plan.conflicts], originals)
@@ -116,15 +131,25 @@ async function moveService(context: MoveContext, order: Order): Promise<void> {
     deployment.history.fail(messageOf(error))
     resources.log(`Undoing the move: ${messageOf(error)}`)
   })
-  if ((await settle(context, plan.record, mover, moving)) === 'undone') throw new PluginError(500, `${service} was not moved.`)
+  if ((await settle(context, plan.record, mover, moving)) === 'undone')
+    throw new PluginError(500, `${service} was not moved.`)
 }
 
 /** Tells the user where the service is, and what is left to do. */
-async function settle({ deployment }: MoveContext, move: MoveRecord, mover: Mover, moving: Promise<Outcome>): Promise<Outcome> {
+async function settle(
+  { deployment }: MoveContext,
+  move: MoveRecord,
+  mover: Mover,
+  moving: Promise<Outcome>,
+): Promise<Outcome> {
   const { source, target } = move
   const command = moveCommand(deployment.state.name, move)
   const outcome = await moving.catch((error) => {
-    throw new PluginError(500, `${messageOf(error)}\n${unfinishedMove(deployment.state.name, move).message.replace(/^t/, 'T')}`, { cause: error })
+    throw new PluginError(
+      500,
+      `${messageOf(error)}\n${unfinishedMove(deployment.state.name, move).message.replace(/^t/, 'T')}`,
+      { cause: error },
+    )
   })
   const services = listOf(move.containers.map(({ service }) => service))
   if (outcome === 'undone') {
@@ -136,5 +161,8 @@ async function settle({ deployment }: MoveContext, move: MoveRecord, mover: Move
     console.log([`When you no longer need the old copy, run as root on ${source}:`, ...mover.removals].join('\n  '))
   if (mover.faults.length === 0) return outcome
   const back = command.replace(/\S+$/, source)
-  throw new PluginError(500, `${mover.faults.join('\n')}\nThe current data is on ${target}, where clients may have written. Repair the service there, or take it back with \`${back}\`.`)
+  throw new PluginError(
+    500,
+    `${mover.faults.join('\n')}\nThe current data is on ${target}, where clients may have written. Repair the service there, or take it back with \`${back}\`.`,
+  )
 }

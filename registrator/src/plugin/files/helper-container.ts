@@ -42,7 +42,10 @@ const startTimeout = 5000
 const bufferedOutputMax = 1 << 20
 
 /** @throws PluginError 404 if the host lacks the image, 400 if it lacks the source of one of `Mounts` */
-export async function createHelper(host: Host, { name, program, capabilities = [], replacesPredecessor = false, ...settings }: HelperContainer): Promise<string> {
+export async function createHelper(
+  host: Host,
+  { name, program, capabilities = [], replacesPredecessor = false, ...settings }: HelperContainer,
+): Promise<string> {
   const request = {
     Image: image,
     // Older versions reject the flag and exit.

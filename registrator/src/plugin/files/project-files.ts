@@ -45,7 +45,10 @@ export function pathOnHost(
 }
 
 /** Where a host's manifests describe a mount. Pure. */
-export function manifestEntryOf(place: Pick<FileSet, 'project' | 'adoptedDirectory'>, mount: ProjectMount): ManifestEntry {
+export function manifestEntryOf(
+  place: Pick<FileSet, 'project' | 'adoptedDirectory'>,
+  mount: ProjectMount,
+): ManifestEntry {
   const directory = directoryOf(place.project)
   const [tree, base] = mount.isData && place.adoptedDirectory ? ['adopted', '/'] : ['project', directory]
   return { file: `${directory}/${tree}-manifest.json`, path: toBytes(posix.relative(base, pathOnHost(place, mount))) }
@@ -114,7 +117,12 @@ export class ProjectFiles {
   }
 
   /** Gives `to` the copies of files that `from` has at each `source`, and keeps its other copies. The caller holds the project's lock. */
-  async copyMounts(from: Host, to: Host, project: string, mounts: (ProjectMount & { source: string })[]): Promise<void> {
+  async copyMounts(
+    from: Host,
+    to: Host,
+    project: string,
+    mounts: (ProjectMount & { source: string })[],
+  ): Promise<void> {
     const disk = HostDisk.of(from, `rollcall-read-${project}`)
     const origin: Origin = {
       listFiles: async (listed, owner) => new Map(await disk.call('list', listed, owner)),
@@ -122,7 +130,10 @@ export class ProjectFiles {
       isPartial: true,
     }
     try {
-      const places = await disk.call('places', mounts.map(({ source }) => source))
+      const places = await disk.call(
+        'places',
+        mounts.map(({ source }) => source),
+      )
       const copies = mounts.map((mount, at) => ({
         path: manifestEntryOf({ project, adoptedDirectory: undefined }, mount).path,
         source: toBytes(places[at]?.path as string),

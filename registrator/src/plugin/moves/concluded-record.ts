@@ -16,7 +16,11 @@ export function concludeIn(record: ProjectRecord, move: MoveRecord, outcome: Out
   // A service without containers may share the data.
   for (const { paths, volumes, replicas } of Object.values(record.services)) {
     const keys = Object.keys(paths).filter((key) => isMoved(key) && paths[key]?.includes(source))
-    for (const key of keys) paths[key] = union(paths[key]?.filter((host) => host !== source), [target])
+    for (const key of keys)
+      paths[key] = union(
+        paths[key]?.filter((host) => host !== source),
+        [target],
+      )
     if (keys.length === 0 && !volumes.some((name) => move.volumes.includes(name))) continue
     for (const [number, host] of Object.entries(replicas)) if (host === source) replicas[Number(number)] = target
   }

@@ -85,7 +85,9 @@ function exceptionOf(
   })
   if (volume !== undefined) {
     const { Driver, Options } = volume.from
-    const definitions = [volume.from, volume.to ?? volume.from].map((each) => JSON.stringify([each.Driver, each.Options ?? {}]))
+    const definitions = [volume.from, volume.to ?? volume.from].map((each) =>
+      JSON.stringify([each.Driver, each.Options ?? {}]),
+    )
     if (definitions[0] !== definitions[1])
       return { note: '', conflict: `${title} exists on ${target} with another driver or other options.` }
     if (Driver !== 'local') {
@@ -101,10 +103,18 @@ function exceptionOf(
   if (networkFileSystem.test(from.fileSystem)) {
     const lack = !(networkFileSystem.test(to.fileSystem) && to.type === from.type && to.isEmpty === from.isEmpty)
     const result = `${target} must have the same share at ${to.path}.`
-    return exception(`is on a network mount (${from.fileSystem})`, result, lack && `Mount the share at ${to.path} on ${target}.`)
+    return exception(
+      `is on a network mount (${from.fileSystem})`,
+      result,
+      lack && `Mount the share at ${to.path} on ${target}.`,
+    )
   }
   if (volume !== undefined && deviceOf(volume.from) === undefined) return undefined
-  const isSystem = from.type === 'other' || [path, from.path].some(isSystemPath) || contains(dockerRoot, from.path) || contains(from.path, dockerRoot)
+  const isSystem =
+    from.type === 'other' ||
+    [path, from.path].some(isSystemPath) ||
+    contains(dockerRoot, from.path) ||
+    contains(from.path, dockerRoot)
   if (isData && !isSystem) return undefined
   const lack = from.type !== 'missing' && to.type === 'missing' && `Create it on ${target}.`
   return exception(isSystem ? 'is a system path' : 'is read-only', `The service uses the path of ${target}.`, lack)
@@ -114,14 +124,25 @@ function copyConflictOf({ source, target }: DataPlanInput, mount: SurveyedMount)
   const { title, from, to } = mount
   const volume = plainVolumeOf(mount)
   if (from.type === 'missing') return `${title} does not exist on ${source}.`
-  for (const [host, place] of [[source, from], [target, to]] as const) {
-    const isUnusual = volume ? !place.path.endsWith(`/${volume}/_data`) || place.mountPoint.includes(`/${volume}`) : from.type === 'file' && place.mountPoint === place.path
+  for (const [host, place] of [
+    [source, from],
+    [target, to],
+  ] as const) {
+    const isUnusual = volume
+      ? !place.path.endsWith(`/${volume}/_data`) || place.mountPoint.includes(`/${volume}`)
+      : from.type === 'file' && place.mountPoint === place.path
     const [nested = isUnusual ? place.path : undefined] = place.mountsBelow
-    if (nested !== undefined) return `${title} includes another mount at ${nested} on ${host}, which is never copied or changed. Unmount it first.`
+    if (nested !== undefined)
+      return `${title} includes another mount at ${nested} on ${host}, which is never copied or changed. Unmount it first.`
   }
-  if (networkFileSystem.test(to.fileSystem)) return `${title} would be written to a network mount (${to.fileSystem}) on ${target}.`
+  if (networkFileSystem.test(to.fileSystem))
+    return `${title} would be written to a network mount (${to.fileSystem}) on ${target}.`
   if (to.isEmpty && (to.type === 'missing' || from.type === 'directory')) return undefined
-  const removal = volume ? `docker volume rm ${volume}` : to.mountPoint === to.path ? `find ${quoted(to.path)} -mindepth 1 -delete` : `rm -r ${quoted(to.path)}`
+  const removal = volume
+    ? `docker volume rm ${volume}`
+    : to.mountPoint === to.path
+      ? `find ${quoted(to.path)} -mindepth 1 -delete`
+      : `rm -r ${quoted(to.path)}`
   return `${title} exists on ${target} already, and a move never overwrites data. If you no longer need that data, run \`${removal}\` on ${target}.`
 }
 
@@ -132,7 +153,9 @@ function itemOf({ id }: DataPlanInput, mount: SurveyedMount, number: number): Mo
   const { title, from, to, manifests, adopted } = mount
   const volume = plainVolumeOf(mount)
   const aside = `.rollcall-moved-${id}`
-  const oldCopy = volume ? `${posix.dirname(from.path)}${aside}/_data` : `${from.path}${from.mountPoint === from.path ? '/' : ''}${aside}`
+  const oldCopy = volume
+    ? `${posix.dirname(from.path)}${aside}/_data`
+    : `${from.path}${from.mountPoint === from.path ? '/' : ''}${aside}`
   return {
     title,
     from: from.path,
@@ -157,9 +180,12 @@ export const sizeText = (bytes: number): string =>
 /** Leaves room for another block size, and for the service to start. */
 export function spaceConflicts(target: string, copies: readonly { to: Place; content: Content }[]): string[] {
   return [...Map.groupBy(copies, ({ to }) => to.device).values()].flatMap((group) => {
-    const { mountPoint, freeBytes, freeInodes } = group[0]?.to as Place
-    const needed = (key: 'bytes' | 'inodes') => Math.ceil(1.05 * group.reduce((sum, each) => sum + each.content[key], 0))
-    const lack = (need: unknown, free: unknown) => [`the data needs ${need} in ${mountPoint} on ${target}, which has ${free} free.`]
+    const { mountPoint, freeBytes, freeInodes } = (group[0] as { to: Place }).to
+    const needed = (key: 'bytes' | 'inodes') =>
+      Math.ceil(1.05 * group.reduce((sum, each) => sum + each.content[key], 0))
+    const lack = (need: unknown, free: unknown) => [
+      `the data needs ${need} in ${mountPoint} on ${target}, which has ${free} free.`,
+    ]
     if (needed('bytes') > freeBytes) return lack(sizeText(needed('bytes')), sizeText(freeBytes))
     return needed('inodes') > (freeInodes ?? Infinity) ? lack(`${needed('inodes')} inodes`, freeInodes) : []
   })

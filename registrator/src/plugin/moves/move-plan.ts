@@ -7,11 +7,19 @@ import { contains, type DataItem } from '../placement/project-data.ts'
 import { listOf } from '../placement/wording.ts'
 import { dataPathsOf, isAnonymousVolume, union } from '../projects/observed-record.ts'
 import type { ProjectState } from '../projects/project-state.ts'
+import { sharedContainers } from '../projects/requested-project.ts'
 import type { Resources } from '../projects/resources.ts'
 import { copyRequest } from '../relocation/copy-request.ts'
 import type { Original } from '../relocation/original.ts'
-import { sharedContainers } from '../projects/requested-project.ts'
-import { deviceOf, type InspectedVolume, isSystemPath, planData, type SurveyedMount, sizeText, spaceConflicts } from './data-plan.ts'
+import {
+  deviceOf,
+  type InspectedVolume,
+  isSystemPath,
+  planData,
+  type SurveyedMount,
+  sizeText,
+  spaceConflicts,
+} from './data-plan.ts'
 import type { Content, Place } from './host/survey.ts'
 import type { HostDisk } from './host-disk.ts'
 import type { MovedItem, MoveRecord } from './move-record.ts'
@@ -46,13 +54,23 @@ export async function planMove(
   const { service, source, target } = request
   const originals = inStartOrder(request.originals)
   const [[dockerRoot = '', targetRoot = ''], owners] = await Promise.all([
-    Promise.all([source, target].map(async ({ engine }) => (await engine.call<{ DockerRootDir: string }>('GET', '/info')).DockerRootDir)),
+    Promise.all(
+      [source, target].map(
+        async ({ engine }) => (await engine.call<{ DockerRootDir: string }>('GET', '/info')).DockerRootDir,
+      ),
+    ),
     Promise.all([source, target].map(containerRootOf)),
   ])
   const found = await mountsOf(state, request, targetRoot)
   const [from, to] = await Promise.all([
-    diskOf(source).call('places', found.map((mount) => mount.source)),
-    diskOf(target).call('places', found.map((mount) => mount.destination)),
+    diskOf(source).call(
+      'places',
+      found.map((mount) => mount.source),
+    ),
+    diskOf(target).call(
+      'places',
+      found.map((mount) => mount.destination),
+    ),
   ])
   const mounts = found.map((mount, at) => ({ ...mount, from: from[at] as Place, to: to[at] as Place }))
   const id = `${state.name}-${new Date().toISOString().slice(0, 19).replace(/[-:]/g, '')}`
@@ -68,7 +86,9 @@ export async function planMove(
   }
   conflicts.push(...spaceConflicts(target.name, copies))
   if (items.length > 0 && JSON.stringify(owners[0]) !== JSON.stringify(owners[1]))
-    conflicts.push(`${source.name} and ${target.name} map users differently (userns-remap), so the service would not own its files.`)
+    conflicts.push(
+      `${source.name} and ${target.name} map users differently (userns-remap), so the service would not own its files.`,
+    )
 
   const copied = mounts.filter((mount) => items.some((item) => contains(item.from, mount.from.path)))
   const volumes = mounts.flatMap(({ volume }) => volume?.from.Name ?? [])
@@ -85,11 +105,24 @@ export async function planMove(
   }))
   const lines = [
     `Stop ${listOf(containers.map(({ name }) => name))} on ${source.name}.`,
-    ...copies.map(({ item, content }) => `Copy ${item.title} (${sizeText(content.bytes)}). ${item.oldCopy ? 'The old copy stays under another name.' : 'The old copy stays in place.'}`),
+    ...copies.map(
+      ({ item, content }) =>
+        `Copy ${item.title} (${sizeText(content.bytes)}). ${item.oldCopy ? 'The old copy stays under another name.' : 'The old copy stays in place.'}`,
+    ),
     ...notes,
     `Start ${listOf(containers.flatMap(({ name, wasRunning }) => (wasRunning ? name : []))) || 'no container'} on ${target.name}.`,
   ]
-  const record: MoveRecord = { id, service, source: source.name, target: target.name, step: 'preparing', containers, items, volumes, paths }
+  const record: MoveRecord = {
+    id,
+    service,
+    source: source.name,
+    target: target.name,
+    step: 'preparing',
+    containers,
+    items,
+    volumes,
+    paths,
+  }
   return { record, originals, contents: copies.map(({ content }) => content), lines, conflicts }
 }
 
@@ -106,7 +139,9 @@ async function mountsOf(
     const from = await source.engine.call<InspectedVolume>('GET', `/volumes/${name}`)
     const to = await target.engine.find<InspectedVolume>(`/volumes/${name}`)
     const device = deviceOf(from)
-    const title = isAnonymousVolume(name) ? `the anonymous volume at ${all.find(({ Name }) => Name === name)?.Destination}` : `the volume ${name}`
+    const title = isAnonymousVolume(name)
+      ? `the anonymous volume at ${all.find(({ Name }) => Name === name)?.Destination}`
+      : `the volume ${name}`
     const isLocal = from.Driver === 'local' && (device !== undefined || !from.Options?.type)
     return {
       title,
@@ -120,7 +155,8 @@ async function mountsOf(
     (path): UnsurveyedMount[] => {
       const mount = projectMounts.find((each) => each.source === path)
       const common = { title: `the path ${path}`, source: path }
-      if (mount === undefined) return [{ ...common, destination: path, isData: data.some(({ key }) => key === `path:${path}`) }]
+      if (mount === undefined)
+        return [{ ...common, destination: path, isData: data.some(({ key }) => key === `path:${path}`) }]
       if (!mount.isData) return []
       const directory = record.adoptedDirectories[source.name]
       const adopted = directory === undefined ? undefined : contains(path, directory) ? 'directory' : 'below'
@@ -138,29 +174,53 @@ async function otherUsers(
   { source, target, originals }: MoveRequest,
   copied: readonly (SurveyedMount & UnsurveyedMount)[],
 ): Promise<string[]> {
-  const others = [...state.containers, ...state.otherContainers.map(({ host, value }) => ({ host: host.name, container: value }))].filter(
-    ({ container }) => !originals.some(({ summary }) => summary.Id === container.Id) && !container.Labels['rollcall.helper'],
+  const others = [
+    ...state.containers,
+    ...state.otherContainers.map(({ host, value }) => ({ host: host.name, container: value })),
+  ].filter(
+    ({ container }) =>
+      !originals.some(({ summary }) => summary.Id === container.Id) && !container.Labels['rollcall.helper'],
   )
   const overlaps = (path: string, paths: string[]) =>
-    path.startsWith('/') && paths.some((each) => contains(each, path) || (contains(path, each) && !isSystemPath(path) && !/\/docker(\/volumes)?$/.test(path)))
+    path.startsWith('/') &&
+    paths.some(
+      (each) =>
+        contains(each, path) || (contains(path, each) && !isSystemPath(path) && !/\/docker(\/volumes)?$/.test(path)),
+    )
   const projects = [...(await records.projects())].filter(([name]) => name !== state.name)
   const conflicts = copied.flatMap(({ title, volume, source: path, destination, from, to }) => {
     const paths = { [source.name]: [path, from.path], [target.name]: [destination, to.path] }
-    const containers = others.filter(({ host, container }) =>
-      host in paths && container.Mounts?.some(({ Name, Source }) => (volume && Name === volume.from.Name) || overlaps(Source, paths[host] ?? [])),
+    const containers = others.filter(
+      ({ host, container }) =>
+        host in paths &&
+        container.Mounts?.some(
+          ({ Name, Source }) => (volume && Name === volume.from.Name) || overlaps(Source, paths[host] ?? []),
+        ),
     )
     const sharing = projects.filter(([, { services }]) =>
-      Object.values(services).some((each) => each.volumes.includes(volume?.from.Name ?? '') || each.paths[`path:${path}`]?.includes(source.name)),
+      Object.values(services).some(
+        (each) => each.volumes.includes(volume?.from.Name ?? '') || each.paths[`path:${path}`]?.includes(source.name),
+      ),
     )
     return [
-      ...containers.map(({ host, container }) => `container ${container.Names[0]?.slice(1)} on ${host} also uses ${title}, and is not part of this move. Remove the container first.`),
-      ...sharing.map(([name]) => `project ${name} also uses ${title}. If it no longer does, run \`docker rollcall forget ${name}\`.`),
+      ...containers.map(
+        ({ host, container }) =>
+          `container ${container.Names[0]?.slice(1)} on ${host} also uses ${title}, and is not part of this move. Remove the container first.`,
+      ),
+      ...sharing.map(
+        ([name]) => `project ${name} also uses ${title}. If it no longer does, run \`docker rollcall forget ${name}\`.`,
+      ),
     ]
   })
   for (const { container } of others) {
     const mode = (container as ContainerSummary & { HostConfig?: { NetworkMode?: string } }).HostConfig?.NetworkMode
-    const owner = originals.find(({ summary, name }) => [`container:${summary.Id}`, `container:${name}`].includes(`${mode}`))
-    if (owner) conflicts.push(`container ${container.Names[0]?.slice(1)} uses the network of ${owner.name}, and is not part of this move. Remove the container first.`)
+    const owner = originals.find(({ summary, name }) =>
+      [`container:${summary.Id}`, `container:${name}`].includes(`${mode}`),
+    )
+    if (owner)
+      conflicts.push(
+        `container ${container.Names[0]?.slice(1)} uses the network of ${owner.name}, and is not part of this move. Remove the container first.`,
+      )
   }
   return conflicts
 }
@@ -171,9 +231,11 @@ export function inStartOrder(originals: readonly Original[]): Original[] {
   const visit = (original: Original): void => {
     if (seen.has(original)) return
     seen.add(original)
-    const dependencies = original.summary.Labels['com.docker.compose.depends_on']?.split(',').map((each) => each.split(':')[0]) ?? []
+    const dependencies =
+      original.summary.Labels['com.docker.compose.depends_on']?.split(',').map((each) => each.split(':')[0]) ?? []
     const needed = [...sharedContainers(copyRequest(original)), ...dependencies]
-    for (const other of originals) if ([other.summary.Id, other.name, other.identity.service].some((each) => needed.includes(each))) visit(other)
+    for (const other of originals)
+      if ([other.summary.Id, other.name, other.identity.service].some((each) => needed.includes(each))) visit(other)
     ordered.push(original)
   }
   originals.forEach(visit)

@@ -71,7 +71,10 @@ export class Mover implements MoveActions {
     for (const name of volumes) {
       if (await target.engine.find(`/volumes/${name}`)) continue
       const request = requestFor(await source.engine.call<Volume>('GET', `/volumes/${name}`))
-      await target.engine.call('POST', '/volumes/create', { ...request, Labels: { ...request.Labels, [moveLabel]: id } })
+      await target.engine.call('POST', '/volumes/create', {
+        ...request,
+        Labels: { ...request.Labels, [moveLabel]: id },
+      })
     }
     const { gid } = await containerRootOf(target)
     for (const item of items) await diskOf(target).call('reserve', item, gid)
@@ -146,11 +149,14 @@ export class Mover implements MoveActions {
   async retire(): Promise<void> {
     const source = this.#isRetired ? undefined : this.#host('source')
     if (source === undefined) return
+    this.#context.resources.log(`Setting the old copy on ${source.name} aside`)
     for (const { id, name } of this.#move.containers.toReversed()) {
       const container = await source.engine.find<Inspection>(`/containers/${id}/json`)
       if (container === undefined) continue
       if (container.State.Running) {
-        this.#context.deployment.warn(`another program has started ${name} on ${source.name}. What it wrote since is only in the old copy.`)
+        this.#context.deployment.warn(
+          `another program has started ${name} on ${source.name}. What it wrote since is only in the old copy.`,
+        )
         await source.engine.call('POST', `/containers/${id}/stop`)
       }
       await source.engine.call('DELETE', `/containers/${id}?force=1`)
@@ -166,7 +172,9 @@ export class Mover implements MoveActions {
     for (const { id, name, wasRunning, restartPolicy } of this.#move.containers) {
       const path = `/containers/${id}`
       if ((await source.engine.find(`${path}/json`)) === undefined) {
-        deployment.warn(`${name} has been removed from ${source.name}. Run \`docker rollcall compose up\` to create it again.`)
+        deployment.warn(
+          `${name} has been removed from ${source.name}. Run \`docker rollcall compose up\` to create it again.`,
+        )
         continue
       }
       // Docker may still be carrying out the request of a killed command. This request returns when the container has stopped.
@@ -193,7 +201,9 @@ export class Mover implements MoveActions {
     }
     if (!resources.hosts.all.some(({ name }) => name === source)) {
       const places = items.map(({ staging }) => staging).join(', ')
-      return deployment.warn(`${source} has left the cluster. Whatever was copied stays on ${target.name} in ${places}.`)
+      return deployment.warn(
+        `${source} has left the cluster. Whatever was copied stays on ${target.name} in ${places}.`,
+      )
     }
     const kept: (string | undefined)[] = []
     for (const item of items) {
@@ -228,10 +238,13 @@ export class Mover implements MoveActions {
     // Without Compose's labels, `down --volumes` leaves this volume alone.
     if (volume && !place?.isEmpty) await source.engine.call('POST', '/volumes/create', { Name: oldVolumeOf(item) })
     if (!(await disk.call('setAside', item)))
-      this.#context.deployment.warn(`another program has written to ${item.title} on ${source.name}, so it stays there.`)
+      this.#context.deployment.warn(
+        `another program has written to ${item.title} on ${source.name}, so it stays there.`,
+      )
     else if (volume) await this.#removeVolume(source, volume)
     const [old] = await disk.call('places', [oldCopy])
-    if (old?.type !== 'missing') this.removals.add(volume ? `docker volume rm ${oldVolumeOf(item)}` : `rm -r ${quoted(oldCopy)}`)
+    if (old?.type !== 'missing')
+      this.removals.add(volume ? `docker volume rm ${oldVolumeOf(item)}` : `rm -r ${quoted(oldCopy)}`)
   }
 
   /** Only for an empty volume. */
@@ -263,6 +276,8 @@ function markRequest({ Labels, HostConfig }: ContainerRequest, id: string): void
     if (mount.Type === 'volume') mount.VolumeOptions = Object.assign(mount.VolumeOptions ?? {}, { NoCopy: true })
   HostConfig.Binds &&= HostConfig.Binds.map((bind) => {
     const [source = '', target, options] = bind.split(':')
-    return source.startsWith('/') || options?.includes('nocopy') ? bind : `${source}:${target}:${options || 'rw'},nocopy`
+    return source.startsWith('/') || options?.includes('nocopy')
+      ? bind
+      : `${source}:${target}:${options || 'rw'},nocopy`
   })
 }

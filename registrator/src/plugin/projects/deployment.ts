@@ -6,6 +6,7 @@ import type { ContainerSummary, Volume } from '../engines/docker-shapes.ts'
 import type { Host } from '../engines/hosts.ts'
 import { composeIdentity, mountsInLabels, projectLabel } from '../engines/labels.ts'
 import { messageOf, Refusal } from '../errors.ts'
+import { unfinishedMove } from '../moves/move-record.ts'
 import type { ServicePlacement } from '../placement/placement.ts'
 import type { DataItem, ProjectMount } from '../placement/project-data.ts'
 import { unsupportedKeys } from '../placement/unsupported.ts'
@@ -43,7 +44,7 @@ export class Deployment {
   }
 
   /** Takes the lock, and records the containers and data that the project has already. */
-  static async begin(resources: Resources, name: string): Promise<Deployment> {
+  static async begin(resources: Resources, name: string, { resumesMove = false } = {}): Promise<Deployment> {
     for (const host of await resources.hosts.reachable()) {
       if (await resources.inventory.isOwn(host, { Labels: { [projectLabel]: name } })) {
         throw new Refusal(
@@ -54,7 +55,9 @@ export class Deployment {
     const lock = name === '' ? undefined : await lockProject(resources, name)
     try {
       const saved = lock ? await resources.records.project(name) : emptyProjectRecord()
-      const state = await observeProject(resources, name, saved)
+      if (saved.move && !resumesMove) throw unfinishedMove(name, saved.move)
+      const state = await observeProject(resources, name, structuredClone(saved))
+      if (saved.move) return new Deployment(resources, lock, state, saved)
       if (lock && (await recoverReplacements(resources, state))) await refreshProject(resources, state)
       const deployment = new Deployment(resources, lock, state, saved)
       await Promise.all([deployment.save(), deployment.#adoptVolumes()])
@@ -197,7 +200,7 @@ export class Deployment {
 
   async #removeUnusedFiles(host: Host): Promise<void> {
     const { record, name } = this.state
-    if (!record.fileHosts.includes(host.name) || this.state.unobservedHosts.includes(host.name)) return
+    if (record.move || !record.fileHosts.includes(host.name) || this.state.unobservedHosts.includes(host.name)) return
     const mounts = this.#mountsInUse(host)
     const copied = this.#copied.get(host.name)
     if (mounts.length === 0) {

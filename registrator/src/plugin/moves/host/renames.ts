@@ -10,9 +10,12 @@ import { isWithin, toBuffer, toBytes } from '../../files/protocol.ts'
 import type { MovedItem } from '../move-record.ts'
 import { stagedPathOf, tarOptions } from './archive.ts'
 import { addManifestPart } from './manifest-part.ts'
+import { placeOf } from './survey.ts'
 
 /** Docker creates no container whose mounts are missing. @param rootGroup the host's group that a container sees as root */
 export function reserve(root: string, item: MovedItem, rootGroup: number): void {
+  // The user may have taken a long time to confirm the plan.
+  if (!placeOf(root, item.to).isEmpty) throw new Error(`${item.to} is no longer empty`)
   if (item.manifests) {
     const project = posix.dirname(root + item.manifests.to.file)
     fs.mkdirSync(project, { recursive: true })
@@ -59,8 +62,11 @@ export function removeStaging(root: string, { staging }: MovedItem): void {
 export function discard(root: string, item: MovedItem): boolean {
   removeStaging(root, item)
   if (!vacate(root, item)) return false
-  let path = item.to
-  while (path.length > item.existing.length && removeIfEmpty(toBytes(root + path), false)) path = posix.dirname(path)
+  for (let path = item.to; path.length > item.existing.length; path = posix.dirname(path)) {
+    if (!fs.existsSync(root + path)) continue
+    if (fs.readdirSync(root + path).length > 0) break
+    fs.rmdirSync(root + path)
+  }
   return true
 }
 
@@ -82,25 +88,24 @@ export function setAside(root: string, item: MovedItem): boolean {
   return true
 }
 
-/** Removes the placeholders, and the mount points that Docker has created in them. Keeps a directory `to` itself. */
+/** Removes the placeholders, and the mount points that Docker has created in them, or else nothing. Keeps a directory `to` itself. */
 function vacate(root: string, { to, isFile, staging }: MovedItem): boolean {
-  const path = toBytes(root + to)
-  if (isFile || !fs.existsSync(root + to)) return removeIfEmpty(path, true)
-  return fs
-    .readdirSync(root + to, 'latin1')
-    .filter((name) => name !== 'lost+found' && name !== posix.basename(staging))
-    .every((name) => removeIfEmpty(`${path}/${name}`, true))
+  const top = toBytes(root + to)
+  if (!fs.existsSync(root + to)) return true
+  const paths = isFile
+    ? [top]
+    : entriesOf(top).filter((path) => ![`${top}/lost+found`, toBytes(root + staging)].includes(path))
+  if (!paths.every(holdsNothing)) return false
+  for (const path of paths) fs.rmSync(toBuffer(path), { recursive: true })
+  return true
 }
 
-function removeIfEmpty(path: string, isRecursive: boolean): boolean {
-  const file = toBuffer(path)
-  const stats = fs.lstatSync(file, { throwIfNoEntry: false })
-  if (stats === undefined) return true
-  const isEmpty = stats.isDirectory()
-    ? fs.readdirSync(file, 'latin1').every((name) => isRecursive && removeIfEmpty(`${path}/${name}`, true))
-    : stats.isFile() && stats.size === 0
-  if (isEmpty) (stats.isFile() ? fs.unlinkSync : fs.rmdirSync)(file)
-  return isEmpty
+const entriesOf = (directory: string): string[] =>
+  fs.readdirSync(toBuffer(directory), 'latin1').map((name) => `${directory}/${name}`)
+
+function holdsNothing(path: string): boolean {
+  const stats = fs.lstatSync(toBuffer(path))
+  return stats.isDirectory() ? entriesOf(path).every(holdsNothing) : stats.isFile() && stats.size === 0
 }
 
 function renameEntries(from: string, to: string, except: string[] = []): void {
