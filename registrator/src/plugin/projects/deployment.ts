@@ -10,9 +10,11 @@ import { unfinishedMove } from '../moves/move-record.ts'
 import type { ServicePlacement } from '../placement/placement.ts'
 import type { DataItem, ProjectMount } from '../placement/project-data.ts'
 import { unsupportedKeys } from '../placement/unsupported.ts'
+import { abandonAdvice } from '../placement/wording.ts'
 import { SerialQueues } from '../serial-queues.ts'
 import { recoverReplacements } from '../updates/recovery.ts'
 import { History } from './history.ts'
+import { requireCurrentHosts } from './host-records.ts'
 import { dataPathsOf, namedVolumesOf, union } from './observed-record.ts'
 import { lockProject, type ProjectLock } from './project-lock.ts'
 import { type ProjectModel, ProjectPlanner } from './project-planner.ts'
@@ -54,6 +56,7 @@ export class Deployment {
     }
     const lock = name === '' ? undefined : await lockProject(resources, name)
     try {
+      if (lock) await requireCurrentHosts(resources)
       const saved = lock ? await resources.records.project(name) : emptyProjectRecord()
       if (saved.move && !resumesMove) throw unfinishedMove(name, saved.move)
       const state = await observeProject(resources, name, structuredClone(saved))
@@ -116,7 +119,9 @@ export class Deployment {
       )
     }
     const next = advice ?? `Try again when ${name} is back, or name only other services and add --no-deps.`
-    throw new Refusal(`cannot change service ${service} on ${name}: ${failure?.replace(/\.$/, '')}. ${next}`)
+    throw new Refusal(
+      `cannot change service ${service} on ${name}: ${failure?.replace(/\.$/, '')}. ${next} ${abandonAdvice(name)}`,
+    )
   }
 
   /** Places the whole project. @throws Refusal if one of `services` is unsupported, has a conflict or needs an unreachable host */
