@@ -16,6 +16,8 @@ export function copyRequest({ details }: Original, companions = new Map<string, 
   const isChosen = (address = ''): boolean => notesIn(Labels)?.addresses?.includes(address) === true
   if (Config.Hostname === shortId || HostConfig.UTSMode || /^(host$|container:)/.test(HostConfig.NetworkMode ?? ''))
     delete Config.Hostname
+  // Docker adds the image's ports again, but rejects them in a request.
+  if (HostConfig.NetworkMode?.startsWith('container:')) Object.assign(Config, { ExposedPorts: null })
   if (!isChosen(Config.MacAddress)) delete Config.MacAddress
 
   const withCompanion = (text: string): string => text.replace(/[0-9a-f]{64}/, (id) => companions.get(id) ?? id)
