@@ -90,6 +90,7 @@ export const testRows: readonly TestRow[] = [
   ['test/docker/deploy{,-network}', 'all', 'deploy', 200],
   ['test/docker/deploy-drain', 'all', 'deploy', 300],
   ['test/docker/deploy-transfers', 'all', 'deploy', 120],
+  ['test/docker/deploy-move', 'all', 'deploy', 480],
   ['test/docker/deploy-update', 'all', 'deploy', 400],
   ['test/docker/network-upgrade', 'all', 'network', 400],
   ['test/docker/{network-life,chaos}', 'all', 'network', 200],

@@ -125,7 +125,7 @@ async function moveService(context: MoveContext, order: Order): Promise<void> {
     )
   await deployment.requireHostsOf(services, 'A move needs the host that runs the service.')
   const plan = await planMove(resources, state, { service, source, target, originals, data }, diskOf)
-  await order.approve([...plan.lines, ...pins], [...conflicts, ...plan.conflicts], originals)
+  await order.approve([...plan.lines, ...pins], [...conflicts, ...plan.conflicts], plan.originals)
   const mover = new Mover(context, plan.record, plan)
   const moving = beginMove(mover, (error) => {
     deployment.history.fail(messageOf(error))

@@ -154,14 +154,16 @@ async function mountsOf(
   const binds = union(all.flatMap(({ Type, Source }) => (Type === 'bind' ? posix.resolve(Source) : []))).flatMap(
     (path): UnsurveyedMount[] => {
       const mount = projectMounts.find((each) => each.source === path)
-      const common = { title: `the path ${path}`, source: path }
-      if (mount === undefined)
-        return [{ ...common, destination: path, isData: data.some(({ key }) => key === `path:${path}`) }]
+      const isData = data.some(({ key }) => key === `path:${path}`)
+      if (mount === undefined) return [{ title: `the path ${path}`, source: path, destination: path, isData }]
       if (!mount.isData) return []
       const directory = record.adoptedDirectories[source.name]
       const adopted = directory === undefined ? undefined : contains(path, directory) ? 'directory' : 'below'
       const manifests = { from: manifestEntryOf(placeOn(source), mount), to: manifestEntryOf(placeOn(target), mount) }
-      return [{ ...common, destination: pathOnHost(placeOn(target), mount), isData: true, manifests, adopted }]
+      const title = mount.path === '.' ? 'the project directory' : `the path ./${mount.path}`
+      return [
+        { title, source: path, destination: pathOnHost(placeOn(target), mount), isData: true, manifests, adopted },
+      ]
     },
   )
   return [...(await Promise.all(volumes)), ...binds]

@@ -1,0 +1,102 @@
+/** `docker rollcall move` with each kind of mount, and what remains of the old copy. */
+import assert from 'node:assert/strict'
+import { assertMentions } from '../../mentions.ts'
+import type { HostName } from '../hosts.ts'
+import type { DeployCluster } from './cluster.ts'
+import { Project } from './project.ts'
+
+export function moveDataTests(cluster: DeployCluster, name = 'wiki'): void {
+  const { hosts } = cluster
+  const wiki = new Project(cluster, name)
+  const common = { image: 'rollcall/redis', user: 'root', init: true, command: 'sleep 1d' }
+  const healthcheck = { test: 'test ! -e /shared/broken', interval: '1s', retries: 1 }
+  const move = (host: HostName, project = name) => `docker rollcall move --yes ${project} app ${host}`
+  const inApp = (host: HostName, words: string, project = name) =>
+    hosts.type(host, `docker exec ${project}-app-1 sh -ec '${words}'`)
+  const listing = (host: HostName) =>
+    inApp(
+      host,
+      'find /shared /anonymous /code /state /motd -printf "%p %y %m %U %G %n %l\\n" -type f -exec cksum {} + | sort',
+    )
+
+  before(async () => {
+    const volumes = [
+      'shared:/shared',
+      '/anonymous',
+      './code:/code',
+      './state:/state',
+      './motd:/motd:ro',
+      '/etc/passwd:/users',
+    ]
+    const app = { ...common, healthcheck, volumes }
+    const sidecar = { ...common, healthcheck, network_mode: 'service:app', volumes: ['shared:/shared:ro'] }
+    wiki.write('compose.yml', { services: { app, sidecar }, volumes: { shared: {} } })
+    for (const file of ['code/app.js', 'state', 'motd']) wiki.write(file, 'one')
+    wiki.place({ app: 'host2' })
+    await wiki.compose('up -d')
+    inApp(
+      'host2',
+      'for each in /shared/a /anonymous/a /code/cache /state; do echo $each >$each; chown 70:71 $each; done',
+    )
+    inApp('host2', 'cd /shared; ln a b; ln -s /nowhere c; mknod null c 1 3; chmod 4750 a; chown 72 .')
+  })
+
+  it('refuses while the target has data, or another container uses the volume', async () => {
+    hosts.type('host3', `docker run --rm -u 0 -v ${name}_shared:/data rollcall/redis touch /data/precious`)
+    hosts.type('host2', `docker create --name backup -v ${name}_shared:/data rollcall/redis`)
+    const before = wiki.containers()
+    assertMentions(await cluster.refused(move('host3')), `docker volume rm ${name}_shared`)
+    hosts.type('host3', `docker volume rm ${name}_shared`)
+    assertMentions(await cluster.refused(move('host3')), 'container backup')
+    assert.deepEqual(wiki.containers(), before)
+    hosts.type('host2', 'docker rm backup')
+  })
+
+  it('moves volumes, directories and files together with the service that shares them', async () => {
+    const before = listing('host2')
+    assertMentions(await cluster.type(move('host3')), 'sidecar', '/etc/passwd', 'rollcall.host')
+    assert.deepEqual(wiki.layout(), { app: 'host3', sidecar: 'host3' })
+    assert.equal(listing('host3'), before)
+  })
+
+  it('keeps refreshing the code, and nothing that the service has written', async () => {
+    wiki.place({ app: 'host3' })
+    for (const file of ['code/app.js', 'state', 'motd']) wiki.write(file, 'two')
+    await wiki.compose('up -d')
+    assert.equal(inApp('host3', 'cat /code/app.js /motd /state /anonymous/a'), 'twotwo/state\n/anonymous/a')
+  })
+
+  it('never starts the old copy, even after down and forget', async () => {
+    await wiki.compose('down')
+    wiki.place({ app: 'host2' })
+    assertMentions(await wiki.refused('up -d'), `${name}_shared`, 'host3')
+    await cluster.type(`docker rollcall forget ${name}`)
+    assertMentions(await wiki.refused('up -d'), `${name}_shared`, 'host3')
+    wiki.place({})
+    await wiki.compose('up -d')
+    assert.equal(inApp('host3', 'cat /shared/a'), '/shared/a')
+  })
+
+  it('leaves a service that is unhealthy after the move on the target, with its data', async () => {
+    inApp('host3', 'touch /shared/broken')
+    assertMentions(await cluster.refused(move('host2')), 'unhealthy', `docker rollcall move ${name} app host3`)
+    assert.equal(inApp('host2', 'cat /shared/a'), '/shared/a')
+    await wiki.compose('down --volumes')
+  })
+
+  it('sets the data of an adopted directory aside, and leaves its settings in place', async () => {
+    const old = new Project(cluster, `old-${name}`)
+    const app = { ...common, network_mode: 'none', volumes: ['./data:/data', './app.yml:/app.yml'] }
+    for (const host of ['host1', 'host2'] as const) {
+      old.write('compose.yml', { services: { app: { ...app, healthcheck } } }, host)
+      old.write('app.yml', 'settings', host)
+    }
+    await cluster.network.type('host2', `cd ${old.directory} && docker compose up -d`)
+    inApp('host2', 'echo row >/data/rows', old.name)
+    await cluster.type(move('host3', old.name))
+    assert.match(hosts.type('host2', `echo $(ls ${old.directory})`), /^app.yml compose.yml data.rollcall-moved-\S+$/)
+    await old.compose('up -d')
+    assert.equal(inApp('host3', 'cat /data/rows /app.yml', old.name), 'row\nsettings')
+    await old.compose('down')
+  })
+}
