@@ -149,6 +149,7 @@ export class Mover implements MoveActions {
   async retire(): Promise<void> {
     const source = this.#isRetired ? undefined : this.#host('source')
     if (source === undefined) return
+    this.#context.resources.log(`Setting the old copy on ${source.name} aside`)
     for (const { id, name } of this.#move.containers.toReversed()) {
       const container = await source.engine.find<Inspection>(`/containers/${id}/json`)
       if (container === undefined) continue
