@@ -31,6 +31,10 @@ export class EngineDouble {
   readonly listQueries: string[] = []
   apiVersion = '1.51'
   isDown = false
+  /** Whether containers exit as soon as they start. */
+  crashes = false
+  /** By container ID. */
+  readonly requests = new Map<string, ContainerRequest>()
   readonly #app = new Hono<{ Bindings: HttpBindings }>()
   readonly server = serve({ fetch: this.#app.fetch, hostname: '127.0.0.1', port: 0 })
 
@@ -63,7 +67,14 @@ export class EngineDouble {
     app.post('/containers/create', async (c) => c.json(this.create(c.req.query('name') ?? '', await c.req.json()), 201))
     app.get('/containers/:id/json', (c) => {
       const found = find(c.req.param('id'))
-      return found ? c.json({ ...found, Name: found.Names[0], Config: found, HostConfig: {} }) : c.notFound()
+      if (found === undefined) return c.notFound()
+      const { HostConfig = {}, NetworkingConfig: _, ...Config } = this.requests.get(found.Id) ?? (found as never)
+      const State = { Status: found.State, ExitCode: 1, Health: 'Healthcheck' in Config ? { Status: 'healthy' } : null }
+      return c.json({ ...found, Name: found.Names[0], Image: found.ImageID, Config, HostConfig, State })
+    })
+    app.post('/containers/:id/rename', (c) => {
+      find(c.req.param('id'))!.Names = [`/${c.req.query('name')}`]
+      return c.body(null, 204)
     })
     app.post('/containers/:id/start', (c) => {
       this.start(find(c.req.param('id'))!)
@@ -117,11 +128,15 @@ export class EngineDouble {
       ...{ Ports: [], NetworkSettings: { Networks: {} } },
     }
     this.containers.push(container)
+    this.requests.set(container.Id, request)
     return container
   }
 
   start(container: ContainerSummary) {
-    Object.assign(container, { State: 'running', Status: 'Up' })
+    Object.assign(
+      container,
+      this.crashes ? { State: 'exited', Status: 'Exited (1)' } : { State: 'running', Status: 'Up' },
+    )
     for (const { Source, RW } of container.Mounts ?? []) if (RW) this.paths.add(Source)
   }
 }

@@ -18,18 +18,22 @@ export interface Service {
   binds?: string[]
   directory?: string
   labels?: Record<string, string>
+  /** Further fields of the request. */
+  config?: object
+  hostConfig?: object
 }
 
 export function composeRequest(
   service: string,
-  { host, binds = [], directory = '/home/shop', labels }: Service,
+  { host, binds = [], directory = '/home/shop', labels, config, hostConfig }: Service,
 ): ContainerRequest {
   const own = { project, service, oneoff: 'False', 'container-number': '1', 'project.working_dir': directory }
   const Labels = Object.fromEntries(Object.entries(own).map(([name, value]) => [`com.docker.compose.${name}`, value]))
   return {
     Image: 'app',
+    ...config,
     Labels: { ...Labels, ...labels, ...(host && { 'rollcall.host': host }) },
-    HostConfig: { Binds: [...binds], NetworkMode: 'none' },
+    HostConfig: { Binds: [...binds], NetworkMode: 'none', ...hostConfig },
   }
 }
 
@@ -39,6 +43,8 @@ export class ProxyBench {
   /** The calls that would copy or remove files. */
   readonly fileCalls: string[] = []
   agent: string
+  /** The hosts that have left the cluster. */
+  formerHosts: string[] = []
   /** Runs while a host examines paths. */
   duringExamination = async () => {}
 
@@ -55,7 +61,9 @@ export class ProxyBench {
 
   cluster() {
     const hosts = new Hosts(
-      this.engines.map((each, at) => ({ name: each.name, address: `10.0.0.${at + 1}`, engine: each.engine() })),
+      this.engines
+        .map((each, at) => ({ name: each.name, address: `10.0.0.${at + 1}`, engine: each.engine() }))
+        .filter(({ name }) => !this.formerHosts.includes(name)),
     )
     const log = (line: string) => void this.log.push(line)
     return { hosts, registry: connect({ address: this.agent }, {}), log, close: () => hosts.close() }
@@ -71,6 +79,8 @@ export class ProxyBench {
       },
       synchronize: async ({ name }: Host, { mounts }: FileSet) =>
         this.fileCalls.push(`copy to ${name}: ${mounts.map(({ path }) => path)}`),
+      copyMounts: async (from: Host, to: Host, _project: string, mounts: { source: string }[]) =>
+        this.fileCalls.push(`copy from ${from.name} to ${to.name}: ${mounts.map(({ source }) => source)}`),
       cleanUp: async ({ name }: Host) => this.fileCalls.push(`clean ${name}`),
     })
     return resources

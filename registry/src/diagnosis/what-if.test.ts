@@ -2,7 +2,9 @@ import assert from 'node:assert/strict'
 import { assertMentions } from '../../../test/mentions.ts'
 import { matchSnapshot } from '../../../test/snapshot.ts'
 import { PageReader } from '../../test/web/page-reader.ts'
+import { networksMeta } from '../api/spanning-networks.ts'
 import type { WhatIfShape } from '../api/what-if-shape.ts'
+import { privateNetworkService } from '../model.ts'
 import { whatIfSteps } from './what-if.ts'
 
 describe('the cluster without some hosts', () => {
@@ -56,6 +58,17 @@ describe('the cluster without some hosts', () => {
     for (const name of ['host1', 'host3']) reader.register({ name, services })
     matchSnapshot(words('host3')[0])
     assertMentions(words('host1', 'host3')[0], 20, ...services.map(({ name }) => name))
+  })
+
+  it('suggests draining a host with deployed containers, or abandoning it when it is down', () => {
+    const lists = { nameservers: [], ranges: [], parts: [], routed: [], claims: [], forwarded: [] }
+    const meta = networksMeta({ ...lists, mtu: 1420, projects: ['shop'] })
+    reader.register({ name: 'host3', services: [{ name: privateNetworkService, meta }] })
+    const advice = (host: string) => without(host).Consequences.filter(({ Topic }) => Topic === 'deployments')
+    assert.deepEqual(advice('host2'), [])
+    matchSnapshot(advice('host3'))
+    reader.setServers({ host1: 'alive', host2: 'alive', host3: 'failed' })
+    matchSnapshot(advice('host3'))
   })
 
   it('suggests a host for a name that none has', () => {

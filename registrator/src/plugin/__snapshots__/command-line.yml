@@ -10,6 +10,11 @@ the plugin's command line shows its help:
       compose     Run Docker Compose on all hosts
       plan        Show where each service would run, and why
       move        Move a service and its data to another host
+      hosts       List the hosts, and show which are drained or abandoned
+      drain       Move stateless services off a host, and place nothing new there
+      undrain     Place new containers on a drained host again
+      abandon     Give up a host that is gone for good, and its data
+      readmit     Remove the old containers of an abandoned host, and use the host again
       forget      Give up the recorded hosts and data of services
       serve       Serve the context "rollcall" in the foreground
       version     Show the version

@@ -6,7 +6,7 @@ import { abandonedCheckId } from 'registry/abandoned-hosts'
 import { nextIndex } from 'registry/client'
 import type { Cluster } from '../engines/cluster.ts'
 import { Hosts } from '../engines/hosts.ts'
-import { Refusal } from '../errors.ts'
+import { messageOf, Refusal } from '../errors.ts'
 import { Deployment } from '../projects/deployment.ts'
 import { markedHosts, markHost, unmarkHost } from '../projects/host-records.ts'
 import { dataOnHost, dropHost, mentionsHost } from '../projects/recorded-data.ts'
@@ -64,6 +64,10 @@ export async function abandon(cluster: Cluster, args: string[], open = resources
         return stored
       })
     }
+  } catch (error) {
+    throw new Refusal(
+      `${messageOf(error)}\nThe records still name ${name}. To finish, run "docker rollcall abandon ${name}" again.`,
+    )
   } finally {
     hosts.close()
   }

@@ -81,13 +81,15 @@ async function drainProject(resources: Resources, project: string, host: Host, o
     outcome.leftovers.push(...leftovers)
     if (moves.length > 0) history.describe('drain')
     for (const { original, target } of moves) {
-      resources.log(`Moving ${original.name} to ${target}`)
+      const { name, identity, details } = original
+      resources.log(`Moving ${name} to ${target}`)
+      await history.attempt(identity.service, details.Config.Image, details.Image, target)
       try {
-        await relocate(resources, deployment, original, deployment.reachableHost(target, original.identity.service))
+        await relocate(resources, deployment, original, deployment.reachableHost(target, identity.service))
       } catch (error) {
         outcome.hasFailed = true
         history.fail(messageOf(error))
-        resources.log(`Error: cannot move ${original.name}: ${messageOf(error)}`)
+        resources.log(`Error: cannot move ${name}: ${messageOf(error)}`)
       }
     }
   } finally {

@@ -67,6 +67,49 @@ const down = { isReachable: false, hasPrivateNetwork: false }
 const port80 = { usedPorts: [{ port: 80, protocol: 'tcp', address: '0.0.0.0', container: 'other-proxy-1' }] }
 
 describe('placeProject', () => {
+  describe('with a drained host', () => {
+    const facts = { a: { isDrained: true } }
+    const previous = { web: ran('a') }
+
+    it('places nothing new there', () => {
+      assert.equal(layout({ web: { scale: 3 }, db }, { facts }), 'web=bcb db=b')
+      assert.equal(layout({ web: { scale: 4 } }, { facts, previous, existing: previous }), 'web=abcb')
+      matchSnapshot(place({ db }, { facts }).services.db?.reason)
+    })
+
+    it('leaves an existing container there, and creates a removed container elsewhere', () => {
+      assert.equal(layout({ web: {} }, { facts, previous, existing: previous }), 'web=a')
+      assert.equal(layout({ web: {} }, { facts, previous }), 'web=b')
+      matchSnapshot(place({ web: {} }, { facts, previous }).warnings)
+    })
+
+    for (const [cause, web] of Object.entries({
+      data: db,
+      'a fixed port': publishes('80'),
+      "the host's network": { network_mode: 'host' },
+      "Docker's socket": mounts('/var/run/docker.sock', true),
+      'a label': on('a'),
+      'a constraint': where('node.hostname==a'),
+    })) {
+      it(`keeps a service with ${cause} there, also after down`, () => {
+        assert.equal(layout({ web }, { facts, previous }), 'web=a')
+        matchSnapshot(place({ web }, { facts, previous }).services.web?.reason)
+      })
+    }
+
+    it('keeps a replica for which no other host has room', () => {
+      const web = { scale: 3, deploy: { placement: { max_replicas_per_node: 1 } } }
+      assert.equal(layout({ web }, { facts, previous: { web: ran('abc') } }), 'web=abc')
+    })
+
+    it('lets a new service follow its data', () => assert.equal(layout({ db }, { facts, ...rowsOn('a') }), 'db=a'))
+
+    it('refuses a new service that only this host suits', () => {
+      matchSnapshot(conflict({ web: on('a') }, { facts }))
+      assertMentions(conflict({ web: { network_mode: 'host' } }, { facts }), 'docker rollcall undrain a')
+    })
+  })
+
   describe('without requirements', () => {
     it('keeps a new project on the connected host, spreads replicas, and gives the reasons', () => {
       const services = { web: {}, app: { scale: 4 }, db: { ...db, ...on('b') }, backup: db, idle: { scale: 0 } }
@@ -186,14 +229,14 @@ describe('placeProject', () => {
 
     it('refuses to replace data on a host that has left', () => {
       matchSnapshot(conflict({ db }, rowsOn('x')))
-      assertMentions(conflict({ db: { ...db, ...on('a') } }, { previous: { db: ran('x') } }), 'forget shop db')
-      assertMentions(conflict({ db: {} }, { previous: { db: ran('x') }, anonymousVolumes: ['db'] }), 'forget shop db')
+      assertMentions(conflict({ db: { ...db, ...on('a') } }, { previous: { db: ran('x') } }), 'abandon x')
+      assertMentions(conflict({ db: {} }, { previous: { db: ran('x') }, anonymousVolumes: ['db'] }), 'abandon x')
     })
 
     it('assumes that an unreachable previous host has the data', () => {
       const previous = { db: ran('b') }
       assert.equal(layout({ db: { ...db, ...on('a') } }, { previous }), 'db=a')
-      assertMentions(conflict({ db: { ...db, ...on('a') } }, { previous, facts: { b: down } }), 'forget shop db')
+      assertMentions(conflict({ db: { ...db, ...on('a') } }, { previous, facts: { b: down } }), 'move shop db')
     })
 
     it('keeps replicas with data together, and advises :ro', () => {

@@ -1,6 +1,27 @@
 placeProject warns about Docker's socket and the host's network only in a split project:
   - - proxy mounts Docker's socket, which shows only the containers of its own host.
     - home runs on another host than its dependency db. home uses the host's network, so they cannot connect through localhost or the service name.
+placeProject with a drained host places nothing new there:
+  - a is drained
+placeProject with a drained host leaves an existing container there, and creates a removed container elsewhere:
+  - - web leaves a and runs on b, because a is drained.
+placeProject with a drained host keeps a service with data there, also after down:
+  - "web has data in the volume shop_rows (drained: a)"
+placeProject with a drained host keeps a service with a fixed port there, also after down:
+  - "clients reach web at port 80 of this host (drained: a)"
+placeProject with a drained host keeps a service with the host's network there, also after down:
+  - "web uses devices or the network of this host (drained: a)"
+placeProject with a drained host keeps a service with Docker's socket there, also after down:
+  - "web mounts /var/run/docker.sock of this host (drained: a)"
+placeProject with a drained host keeps a service with a label there, also after down:
+  - "web has the label rollcall.host=a (drained: a)"
+placeProject with a drained host keeps a service with a constraint there, also after down:
+  - 'the constraint "node.hostname==a" of web matches a (drained: a)'
+placeProject with a drained host refuses a new service that only this host suits:
+  - |-
+    Cannot place web: a is drained; web has the label rollcall.host=a.
+      - To use a again, run "docker rollcall undrain a".
+      - Change the label rollcall.host.
 placeProject without requirements keeps a new project on the connected host, spreads replicas, and gives the reasons:
   - - "a: you connected to that host"
     - "a: its replicas are spread over the hosts"
@@ -32,7 +53,7 @@ placeProject data refuses a label that contradicts the data, or that separates s
   - |-
     Cannot place db: db has the label rollcall.host=a; the volume shop_rows is on b.
       - Change the label rollcall.host.
-      - Data does not move with a service. To move db, move its data yourself and run "docker rollcall forget shop db".
+      - Data does not move with a service. To move db with its data, run "docker rollcall move shop db HOST".
   - |-
     Cannot place x and y: x has the label rollcall.host=a; y has the label rollcall.host=b; x and y share the path ./conf.
       - Change the label rollcall.host.
