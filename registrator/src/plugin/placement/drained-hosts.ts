@@ -1,6 +1,5 @@
 /** What a drained host still accepts, and what holds a service on its host. Pure. */
 import type { Obstacle } from './candidates.ts'
-import { causesOf } from './candidates.ts'
 import type { ComposeService } from './compose-project.ts'
 import type { Group } from './groups.ts'
 import type { PlacementInput } from './placement.ts'
@@ -12,7 +11,7 @@ import { describeData } from './wording.ts'
 export interface Anchor {
   /** A clause that follows "because". */
   reason: string
-  /** What to change if no other host suits the service. */
+  /** What to do if `move` cannot move the service. */
   remedy?: string
 }
 
@@ -34,18 +33,23 @@ export function anchorOf(input: PlacementInput, group: Group, name: string): Anc
     const mount = group.mounts.find((each) => each.service === name)
     const system = service?.volumes?.find(({ source = '' }) => hostState.test(source))
     const [port] = fixedPortsOf(service, name)
-    const network = networksOf(input).find(
-      (each) => each.existing?.spansHosts === false && each.services.includes(name),
-    )
     return [
       mount && `${name} has data in ${describeData(mount)}`,
       input.anonymousVolumes.includes(name) && `${name} has data in an anonymous volume`,
       port && `clients reach ${name} at port ${port.port} of this host`,
       usesHardware(service) && `${name} uses devices or the network of this host`,
       system && `${name} mounts ${system.source} of this host`,
-      network && `the network ${network.name} does not span hosts`,
-      causesOf(input, group).find(({ services }) => services.includes(name))?.reason,
     ]
+  }
+  const network = networksOf(input).find(
+    ({ existing, services }) =>
+      existing?.spansHosts === false && group.services.some((each) => services.includes(each)),
+  )
+  if (network !== undefined) {
+    const remedy = network.isExternal
+      ? 'Remove the network, and create it again in the context rollcall.'
+      : 'docker rollcall compose down && docker rollcall compose up -d'
+    return { reason: `the network ${network.name} does not span hosts`, remedy }
   }
   const reason = [name, ...group.services].flatMap(reasonsOf).find((each) => typeof each === 'string')
   return reason === undefined ? undefined : { reason }

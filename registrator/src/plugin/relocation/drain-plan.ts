@@ -1,4 +1,5 @@
 /** Decides which of a project's containers leave a drained host, and why the others stay. Pure. */
+import { jobLabel } from 'registry/container-reports'
 import { anchorOf } from '../placement/drained-hosts.ts'
 import { groupsOf } from '../placement/groups.ts'
 import { type PlacementInput, placeProject } from '../placement/placement.ts'
@@ -34,11 +35,13 @@ export function planDrain(
     const group = groups.find((each) => each.services.includes(service))
     const leftoverOf = (original: Original, target: string): Omit<Leftover, 'subject'> | undefined => {
       const anchor = group && anchorOf(input, group, service)
-      if (anchor !== undefined) return { reason: anchor.reason, advice: moveCommand(project, service) }
+      if (anchor !== undefined) return { reason: anchor.reason, advice: anchor.remedy ?? moveCommand(project, service) }
+      const tie = group?.ties.find((each) => each.services.includes(service))
+      if (tie !== undefined) return { reason: tie.reason, advice: moveCommand(project, service) }
       if (target !== host) return obstacleToCopy(original, originals)
       const conflict = conflicts.find((each) => each.services.includes(service))?.message
       const { reason = conflict, remedy = '' } = services[service]?.anchor ?? {}
-      const advice = `${remedy || 'Add a suitable host, or change the service.'} Then run: docker rollcall compose up -d && docker rollcall drain ${host}`
+      const advice = `${remedy || 'Add a suitable host, or change the service.'} Then run: docker rollcall compose up -d --force-recreate ${service} && docker rollcall drain ${host}`
       return { reason: `no other host suits ${service}: ${reason}`, advice }
     }
     for (const [at, original] of replicas.entries()) {
@@ -60,9 +63,11 @@ function obstacleToCopy(
   if (summary.State === 'paused')
     return { reason: 'it is paused', advice: `docker --context rollcall unpause ${name} && ${again}` }
   if (summary.State !== 'running') return undefined
-  const isJob = originals.some(({ summary: { Labels } }) =>
-    `,${Labels['com.docker.compose.depends_on']}`.includes(`,${service}:service_completed_successfully`),
-  )
+  const isJob =
+    /^\s*true\s*$/i.test(summary.Labels[jobLabel] ?? '') ||
+    originals.some(({ summary: { Labels } }) =>
+      `,${Labels['com.docker.compose.depends_on']}`.includes(`,${service}:service_completed_successfully`),
+    )
   if (isJob) return { reason: 'it is a job that is still running', advice: `When it has finished, run: ${again}` }
   if (!notesIn(summary.Labels)?.hasHooks) return undefined
   return {
