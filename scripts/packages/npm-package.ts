@@ -67,16 +67,24 @@ async function build(folder: string): Promise<void> {
   for (const [name, from] of Object.entries(copies)) cpSync(join(root, from), join(folder, name), { recursive: true })
 }
 
-/** Brotli makes the parts a seventh smaller than the archive's gzip does. Small parts compress well only together. `part-loader.ts` reads both forms. */
+/**
+ * Replaces the parts with one file, which `part-loader.ts` reads: a line of JSON with the offsets of each part, and then the parts.
+ * Brotli makes the parts a fifth smaller than the archive's gzip does, if it can use the text that they have in common.
+ */
 function compressParts(folder: string): void {
-  const small: Record<string, string> = {}
-  for (const name of readdirSync(folder).sort()) {
-    const script = readFileSync(join(folder, name))
-    if (script.length < 40_000) small[name] = script.toString()
-    else writeFileSync(join(folder, `${name}.br`), brotliCompressSync(script))
-    rmSync(join(folder, name))
-  }
-  writeFileSync(join(folder, 'small.json.br'), brotliCompressSync(JSON.stringify(small)))
+  const offsets: Record<string, [start: number, end: number]> = {}
+  let length = 0
+  const scripts = readdirSync(folder)
+    .sort((one, other) => one.localeCompare(other, 'en', { numeric: true }))
+    .map((name) => {
+      const script = readFileSync(join(folder, name))
+      rmSync(join(folder, name))
+      offsets[name] = [length, length + script.length]
+      length += script.length
+      return script
+    })
+  const all = Buffer.concat([Buffer.from(`${JSON.stringify(offsets)}\n`), ...scripts])
+  writeFileSync(join(folder, 'parts.br'), brotliCompressSync(all))
 }
 
 /** Renames the folder, so that an agent which runs on after `npm update` fails to load a part rather than load one of another build. */

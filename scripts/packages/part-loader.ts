@@ -37,17 +37,20 @@ export function runFolder(first: string, folder: string): void {
   const { existsSync, readFileSync } = process.getBuiltinModule('node:fs')
   const has = (name: string) => existsSync(`${folder}/${name}`)
   const readFile = (name: string) => readFileSync(`${folder}/${name}`)
-  const unpack = (name: string) => process.getBuiltinModule('node:zlib').brotliDecompressSync(readFile(`${name}.br`))
   // Only the npm package has compressed parts.
-  const small: Record<string, string> | undefined = has('small.json.br')
-    ? JSON.parse(`${unpack('small.json')}`)
-    : undefined
-  const read = (name: string) => {
-    if (small === undefined) return readFile(name)
-    // After an update has removed the folder, the first part of a feature fails to load, where the agent expects the failure.
-    return small[name] && existsSync(folder) ? Buffer.from(small[name]) : unpack(name)
-  }
+  const unpacked = has('parts.br') ? unpack(readFile('parts.br')) : undefined
+  // After an update has removed the folder, the first part of a feature fails to load, where the agent expects the failure.
+  const read = (name: string) => (unpacked !== undefined && existsSync(folder) ? unpacked(name) : readFile(name))
   runParts(first, { folder, read, has })
+}
+
+/** Reads the file that `compressParts` in `npm-package.ts` writes. */
+function unpack(compressed: Buffer): (name: string) => Buffer {
+  // One chunk for all parts avoids a copy.
+  const all = process.getBuiltinModule('node:zlib').brotliDecompressSync(compressed, { chunkSize: 4 << 20 })
+  const start = all.indexOf('\n') + 1
+  const offsets: Record<string, [number, number]> = JSON.parse(all.toString('utf8', 0, start))
+  return (name) => all.subarray(start).subarray(...(offsets[name] as [number, number]))
 }
 
 /** Packages try optional modules, and catch the error. */
