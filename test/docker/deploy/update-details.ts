@@ -1,18 +1,18 @@
 /** Rolling updates of services that must not run twice, their pace, and interruptions. The tests depend on their order. */
 import assert from 'node:assert/strict'
 import { assertMentions } from '../../mentions.ts'
-import { addresses, until } from '../hosts.ts'
+import { addresses, type HostName, until } from '../hosts.ts'
 import type { DeployCluster } from './cluster.ts'
 import { Project } from './project.ts'
 import { healthcheck, ProxiedSite, webService, withoutFailedRequests } from './proxied-site.ts'
 
-/** The starts and ends of the project's containers on host1 during `work`, such as "start die". */
-async function lifeEvents(project: Project, work: () => Promise<unknown>): Promise<string> {
+/** The starts and ends of the project's containers on a host during `work`, such as "start die". */
+async function lifeEvents(project: Project, host: HostName, work: () => Promise<unknown>): Promise<string> {
   const since = Date.now() / 1000
   await work()
   const filters = `--filter label=com.docker.compose.project=${project.name} --filter event=start --filter event=die`
   const events = `docker events --since ${since} --until ${Date.now() / 1000} ${filters} --format '{{.Action}}'`
-  return project.cluster.hosts.type('host1', events).replaceAll('\n', ' ')
+  return project.cluster.hosts.type(host, events).replaceAll('\n', ' ')
 }
 
 export function exclusiveServiceTests(cluster: DeployCluster): void {
@@ -21,13 +21,21 @@ export function exclusiveServiceTests(cluster: DeployCluster): void {
   const serves = (version: string) =>
     until(
       `${version} responds`,
-      async () => (await cluster.type(`curl -fsS --noproxy '*' ${addresses.host1}:8090`)) === version,
+      async () => (await cluster.type(`curl -fsS --noproxy '*' ${addresses.host2}:8090`)) === version,
     )
 
   before(async () => {
     const deploy = { update_config: { order: 'start-first' } }
-    const web = { ...webService, container_name: 'wiki', ports: ['8090:8000'], volumes: ['pages:/pages'], deploy }
+    const web = {
+      ...webService,
+      container_name: 'wiki',
+      restart: 'always',
+      ports: ['8090:8000'],
+      volumes: ['pages:/pages'],
+      deploy,
+    }
     app.write('compose.yml', { services: { web }, volumes: { pages: {} } })
+    app.place({ web: 'host2' })
     await up('v1')
     await serves('v1')
   })
@@ -41,7 +49,7 @@ export function exclusiveServiceTests(cluster: DeployCluster): void {
 
   it('stops the previous container first', async () => {
     assert.equal(
-      await lifeEvents(app, async () => assertMentions(await up('v2'), 'stops before', '_pages')),
+      await lifeEvents(app, 'host2', async () => assertMentions(await up('v2'), 'stops before', '_pages')),
       'die start',
     )
     await serves('v2')
@@ -53,6 +61,20 @@ export function exclusiveServiceTests(cluster: DeployCluster): void {
     assertMentions(await app.refused('up -d', 'VERSION=crashing'), 'the configuration is invalid')
     assert.deepEqual(identities(), before)
     await serves('v2')
+  })
+
+  it('runs only the new container after a power cut during the update', async () => {
+    const update = cluster.start(app.command('up -d', 'VERSION=deaf'))
+    const states = () => app.containers(['host2']).map(({ name, state }) => `${name} ${state}`)
+    const expected = ['wiki.rollcall-starting running', 'wiki.rollcall-stopping exited']
+    await until('the new container runs', () => `${states()}` === `${expected}`)
+    cluster.hosts.hosts('kill', 'host2')
+    assert.notEqual((await update.result).code, 0)
+    cluster.boot('host2')
+    await cluster.untilRecovered()
+    assert.deepEqual(states(), expected)
+    await up('v3')
+    await serves('v3')
   })
 
   it('leaves a new container running that may be converting the data', async () => {
@@ -86,7 +108,7 @@ export function paceTests(cluster: DeployCluster): void {
 
   it('replaces as many containers at a time as parallelism allows', async () => {
     const update = () => site.compose('up -d --wait', 'VERSION=v2 PARALLELISM=2')
-    assert.equal(await lifeEvents(site, update), 'start start die die start die')
+    assert.equal(await lifeEvents(site, 'host1', update), 'start start die die start die')
   })
 
   it('lets a long request finish', async () => {

@@ -16,6 +16,7 @@ export interface InspectedContainer extends ContainerDetails {
     ExposedPorts?: object | null
     StopTimeout?: number | null
   }
+  HostConfig: ContainerDetails['HostConfig'] & { RestartPolicy?: { Name: string } }
   RestartCount?: number
   State: {
     Status: string

@@ -67,6 +67,8 @@ export async function stopFirst(
   try {
     const expected = await expectationsOf(resources, replacement)
     await (hasReplicas ? withdraw(resources, predecessor) : enterPhase(predecessor, 'stopping'))
+    // With `always`, a reboot would start both containers.
+    if (await restartsAlways(predecessor)) await setRestartPolicy(predecessor, 'unless-stopped')
     await stop(predecessor, stopQuery)
     await startSuccessor(resources, replacement, expected)
     await promote(resources, replacement, expected.isRegistered)
@@ -161,7 +163,9 @@ export async function rollBack(resources: Resources, { predecessor, successor }:
     await enterPhase(successor, 'starting')
     await resources.networks.untilForwarded(successor.host, successor.id).catch(() => {})
   }
+  const wantsAlways = await restartsAlways(successor)
   await discard(successor)
+  if (wantsAlways && splitPhase(Name).phase === 'stopping') await setRestartPolicy(predecessor, 'always')
   if (isStopped) await predecessor.host.engine.call('POST', `/containers/${predecessor.id}/start`)
 }
 
@@ -194,7 +198,13 @@ const withOutcome = (error: unknown, outcome: string): PluginError =>
 const stop = ({ host, id }: ContainerOnHost, query = ''): Promise<void> =>
   host.engine.call('POST', `/containers/${id}/stop${query}`)
 
-export const rename = ({ host, id }: ContainerOnHost, name: string): Promise<void> =>
+const restartsAlways = async (container: ContainerOnHost): Promise<boolean> =>
+  (await inspect(container)).HostConfig.RestartPolicy?.Name === 'always'
+
+const setRestartPolicy = ({ host, id }: ContainerOnHost, Name: string): Promise<void> =>
+  host.engine.call('POST', `/containers/${id}/update`, { RestartPolicy: { Name } })
+
+const rename = ({ host, id }: ContainerOnHost, name: string): Promise<void> =>
   host.engine.call('POST', `/containers/${id}/rename?name=${encodeURIComponent(name)}`)
 
 export async function enterPhase(container: ContainerOnHost, wanted: Phase | undefined): Promise<void> {

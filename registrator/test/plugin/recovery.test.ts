@@ -1,0 +1,66 @@
+import assert from 'node:assert/strict'
+import { Cluster } from '../../../registry/test/processes/cluster.ts'
+import { sharesDataLabel } from '../../src/plugin/updates/recovery.ts'
+import { composeRequest, ProxyBench, project } from './proxy-bench.ts'
+
+describe('the next command after an interrupted update', () => {
+  const agents = new Cluster(1)
+  let bench: ProxyBench
+
+  before(() => agents.begin())
+  after(() => agents.end())
+  beforeEach(async () => {
+    await agents.host(1).http('DELETE', '/v1/kv/rollcall/deploy/?recurse')
+    bench = new ProxyBench(`${agents.host(1).address}:8500`)
+  })
+  afterEach(() => bench.close())
+
+  /** @param containers each as "VERSION NAME STATE" */
+  async function recover(containers: string[], labels = {}) {
+    const [engine] = bench.engines
+    for (const [version = '', name = '', State] of containers.map((each) => each.split(' ')))
+      Object.assign(engine.create(name, composeRequest('web', { labels: { ...labels, version } })), { State })
+    await bench.command((_client, { deployments }) => deployments.change(project, async () => {}))
+    return engine.containers.map(({ Labels, Names, State }) => `${Labels.version} ${Names[0]?.slice(1)} ${State}`)
+  }
+
+  const data = { [sharesDataLabel]: 'true' }
+  const cases: [title: string, before: string[], after: string, labels?: object][] = [
+    [
+      'discards a successor that is not ready',
+      ['old web running', 'new web.rollcall-starting running'],
+      'old web running',
+    ],
+    [
+      'completes a replacement whose successor serves',
+      ['old web running', 'new web.rollcall-ready running'],
+      'new web running',
+    ],
+    [
+      'returns to the predecessor if the successor has died',
+      ['old web.rollcall-stopping exited', 'new web.rollcall-ready exited'],
+      'old web running',
+    ],
+    ['names a successor whose predecessor is gone', ['new web.rollcall-ready running'], 'new web running'],
+    ['restores a predecessor whose successor is gone', ['old web.rollcall-stopping running'], 'old web running'],
+    [
+      'keeps a successor that has run with the data',
+      ['old web.rollcall-stopping exited', 'new web.rollcall-starting running'],
+      'new web running',
+      data,
+    ],
+    [
+      'starts the predecessor if the successor has not seen the data',
+      ['old web.rollcall-stopping exited', 'new web.rollcall-starting created'],
+      'old web running',
+      data,
+    ],
+    [
+      'does not start a predecessor that the user has stopped',
+      ['old web exited', 'new web.rollcall-starting created'],
+      'old web exited',
+    ],
+  ]
+  for (const [title, before, after, labels] of cases)
+    it(title, async () => assert.deepEqual(await recover(before, labels), [after]))
+})
