@@ -19,7 +19,8 @@ else setTimeout(() => http.createServer(respond).listen(8000), 1000)`
 
 /** nginx resolves the name only when it starts, and must not hide a failure by trying another replica. */
 const nginxConfiguration = (name: string) => `daemon off; pid /nginx.pid; error_log stderr; events {}
-http { access_log off; server { listen 80; location / { proxy_pass http://${name}:8000; proxy_next_upstream off; } } }`
+http { access_log off; proxy_connect_timeout 20s; proxy_read_timeout 20s;
+  server { listen 80; location / { proxy_pass http://${name}:8000; proxy_next_upstream off; } } }`
 
 export const healthcheck = {
   test: [
@@ -111,7 +112,9 @@ export async function withoutFailedRequests(
   return loads.map((load, at) => {
     const failures = load.output().match(/^\S+Z (?!200 ).*/gm) ?? []
     console.log(`      ${urls[at]}: ${failures.length} of ${responses(load).length} requests failed`)
-    assert.deepEqual(failures, [])
+    const nginxLog = () =>
+      cluster.hosts.type('host1', 'docker ps -q --filter ancestor=nginx | xargs -rn1 docker logs --tail 10 2>&1')
+    if (failures.length > 0) assert.fail([...failures, nginxLog()].join('\n'))
     return [...new Set(responses(load).map((line) => line.slice('200 '.length)))]
   })
 }
