@@ -122,8 +122,9 @@ describe('docker rollcall and the life of a host', () => {
     cluster.boot('host2')
     await cluster.untilRecovered()
     await until('the old database runs', () => inContainer('host2', 'db', 'redis-cli get owner') === 'old')
+    const request = `curl -fsS --noproxy '*' -H 'X-Consul-Token: ${cluster.network.managementToken}' 127.0.0.1:8400/v1/agent/services`
     await until('the agent of host2 has its entry for the private network', () =>
-      hosts.type('host2', 'curl -s 127.0.0.1:8400/v1/agent/services').includes('rollcall-network'),
+      hosts.type('host2', request).includes('rollcall-network'),
     )
     assert.deepEqual(registeredOn('host2'), ['consul'])
     assert.equal(inContainer('host1', 'client', 'getent hosts db').split('\n').length, 1)
