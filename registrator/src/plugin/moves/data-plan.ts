@@ -180,7 +180,7 @@ export const sizeText = (bytes: number): string =>
 /** Leaves room for another block size, and for the service to start. */
 export function spaceConflicts(target: string, copies: readonly { to: Place; content: Content }[]): string[] {
   return [...Map.groupBy(copies, ({ to }) => to.device).values()].flatMap((group) => {
-    const { mountPoint, freeBytes, freeInodes } = group[0]?.to as Place
+    const { mountPoint, freeBytes, freeInodes } = (group[0] as { to: Place }).to
     const needed = (key: 'bytes' | 'inodes') =>
       Math.ceil(1.05 * group.reduce((sum, each) => sum + each.content[key], 0))
     const lack = (need: unknown, free: unknown) => [
