@@ -57,7 +57,7 @@ export const testRows: readonly TestRow[] = [
     'default',
     'agents',
   ],
-  ['registry/test/processes/{backups,recorded-commands,stop}', 'default', 'agents', 15],
+  ['registry/test/processes/{abandoned-host,backups,recorded-commands,stop}', 'default', 'agents', 15],
   ['registrator/test/{container-problems,imports,many-containers,process}', 'default', 'registrator'],
   ['registrator/test/plugin/*', 'default', 'registrator', 10],
   ['test/architecture/*', 'default', 'manual'],

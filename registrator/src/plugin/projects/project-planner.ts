@@ -140,7 +140,7 @@ export class ProjectPlanner {
       networks.survey(),
       hosts.collect<{ Architecture: string; Labels: string[] | null }>('/info'),
       inRegistry(() => registry.catalog.nodes({ stale: true })),
-      markedHosts(registry, 'drained'),
+      markedHosts(registry, 'drained', 'stale'),
     ])
     const facts = hosts.all.map((host): HostFacts => {
       const engine = engines.find((each) => each.host === host)?.value

@@ -3,7 +3,7 @@ import { posix } from 'node:path'
 import { pathOnHost } from '../files/project-files.ts'
 import type { ProjectRecord, VolumeRecord } from './records.ts'
 
-export interface RecordedData {
+interface RecordedData {
   /** Such as "volume shop_data", or an absolute path on the host. */
   data: string
   /** '' for a volume that no service mounts. */

@@ -15,7 +15,7 @@ import { copyRequest } from './copy-request.ts'
 import { copyInjectedFiles } from './injected-files.ts'
 import type { Original } from './original.ts'
 
-export interface CopyOptions {
+interface CopyOptions {
   /** The name at creation, if it differs from the original's name. */
   name?: string
   /** Whether the copy starts while the original runs. The record then keeps the original's host. */

@@ -10,7 +10,7 @@ import type { ProjectState } from '../projects/project-state.ts'
 import type { Resources } from '../projects/resources.ts'
 
 /** The response to `GET /containers/ID/json`, with the fields that a copy needs. */
-export interface Inspection extends ContainerDetails {
+interface Inspection extends ContainerDetails {
   /** The image's ID. */
   Image: string
   Config: ContainerDetails['Config'] & { Image: string; Hostname?: string; MacAddress?: string }

@@ -3,7 +3,7 @@ import { posix } from 'node:path'
 import type { Labels } from '../engines/docker-shapes.ts'
 import type { ComposeProject, ComposeService } from '../placement/compose-project.ts'
 
-export interface ServiceNotes {
+interface ServiceNotes {
   platform?: string | undefined
   placement?: NonNullable<ComposeService['deploy']>['placement']
   /** The secrets and configs without a file, which Compose copies into the container. */

@@ -9,7 +9,7 @@ import type { Deployment } from '../projects/deployment.ts'
 import type { ProjectModel } from '../projects/project-planner.ts'
 import { notesIn } from './service-notes.ts'
 
-export interface MoveCheck {
+interface MoveCheck {
   /** The services that must move together. */
   services: string[]
   /** Without anonymous volumes. */

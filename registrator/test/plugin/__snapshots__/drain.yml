@@ -14,7 +14,7 @@ the plugin's commands for hosts drain lists what stays, with the command to run:
       web-shop_2-camera-1: camera uses devices or the network of this host
         docker rollcall move web-shop_2 camera HOST
       web-shop_2-pinned-1: no other host suits pinned: pinned has the label rollcall.host=host2
-        Change the label rollcall.host. Then run: docker rollcall compose up -d && docker rollcall drain host2
+        Change the label rollcall.host. Then run: docker rollcall compose up -d --force-recreate pinned && docker rollcall drain host2
       web-shop_2-migrate-1: it is a job that is still running
         When it has finished, run: docker rollcall drain host2
       /srv/archive: it is the data of archive in project web-shop_2
@@ -27,6 +27,19 @@ the plugin's commands for hosts drain keeps new containers away until undrain:
     host3   unreachable   active         -
 the plugin's commands for hosts abandon refuses a host whose engine or agent is reachable:
   - "Refusal: the other hosts still reach the agent of host1, so its containers may be running. Repair the access to its Docker, or shut host1 down and try again."
+the plugin's commands for hosts abandon names the data, and changes nothing without confirmation:
+  - |-
+    Services on host2: web-shop_2/db
+    This data is on host2, and will start empty on another host:
+    PROJECT      SERVICE   DATA
+    web-shop_2   db        volume shop_data
+    web-shop_2   db        /srv/uploads
+    web-shop_2   db        /var/lib/rollcall-projects/web-shop_2/files/logs
+    Anonymous volumes of these services will start empty as well.
+the plugin's commands for hosts abandon lets the service start elsewhere before the host has left the cluster:
+  - - host2 is abandoned. If it returns, its services stay out of DNS and the private network.
+    - 'Run "docker rollcall compose up -d" for: web-shop_2'
+    - To remove its vote from the cluster, run "scripts/leave.sh host2" on another host.
 the plugin's commands for hosts abandon lets the service start elsewhere after the host has left the cluster:
   - - host2 is abandoned. If it returns, its services stay out of DNS and the private network.
     - 'Run "docker rollcall compose up -d" for: web-shop_2'

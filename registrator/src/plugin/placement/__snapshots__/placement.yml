@@ -65,7 +65,7 @@ placeProject data lets the previous host or a label choose between copies of the
 placeProject data refuses to replace data on a host that has left:
   - |-
     Cannot place db: the data is on x, which has left the cluster.
-      - Join the host again. To start without the data, run "docker rollcall forget shop db".
+      - Join the host again. To start without the data, run "docker rollcall abandon x".
 placeProject data keeps replicas with data together, and advises :ro:
   - - The replicas of app stay on one host, because the path ./app.conf is writable. If no container writes to the path ./app.conf, mount it with :ro.
 placeProject data keeps each container with an anonymous volume on its host:
