@@ -24,7 +24,10 @@ export async function readMembers(registry: Client): Promise<Member[]> {
     return [...members.values()].sort((a, b) => a.name.localeCompare(b.name))
   } catch (error) {
     if (error instanceof UnexpectedAnswer && error.status === 403)
-      throw new PluginError(403, `cannot read the list of hosts: ${error.text.trim()}. ${tokenAdvice}`)
+      throw new PluginError(
+        403,
+        `cannot read the list of hosts: ${error.text.trim()}. ${tokenAdvice}. With ROLLCALL_ENGINES, set CONSUL_HTTP_TOKEN to a token with the policy rollcall-deploy`,
+      )
     if (!(error instanceof Unreachable || error instanceof UnexpectedAnswer)) throw error
     throw new PluginError(
       503,

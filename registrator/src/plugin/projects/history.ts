@@ -3,7 +3,7 @@
  * change. If this process dies, agents show the entry as interrupted once the project's lock has expired. A failure to write the
  * history never fails the command.
  */
-import { hostname, userInfo } from 'node:os'
+import { hostname } from 'node:os'
 import { textOf } from 'registry/client'
 import {
   type DeploymentShape,
@@ -18,8 +18,9 @@ import { messageOf } from '../errors.ts'
 import { type PlacedImage, placedImages, serviceChanges } from './history-changes.ts'
 import type { ProjectState } from './project-state.ts'
 import type { Resources } from './resources.ts'
+import { userName } from './user-name.ts'
 
-export type Action = DeploymentShape['Action']
+type Action = DeploymentShape['Action']
 
 const writeTimeout = 10_000
 
@@ -119,16 +120,5 @@ export class History {
     if (missing !== undefined) return `the new container of ${missing.Service} was not created, or was removed again`
     const broken = after.find(({ id, hasFailed }) => hasFailed && !this.#before.some((each) => each.id === id))
     return broken && `the new container of ${broken.service} has exited or is unhealthy`
-  }
-}
-
-/** In a CI job, the person who started the job. */
-function userName(): string {
-  const { GITHUB_ACTOR, GITLAB_USER_LOGIN, USER } = process.env
-  try {
-    return GITHUB_ACTOR || GITLAB_USER_LOGIN || USER || userInfo().username
-  } catch {
-    // A container can run with a user ID that has no name.
-    return 'unknown'
   }
 }

@@ -5,6 +5,7 @@ import { textOf } from 'registry/client'
 import type { Cluster } from '../engines/cluster.ts'
 import { Refusal } from '../errors.ts'
 import { inRegistry, lockKey } from './records.ts'
+import { userName } from './user-name.ts'
 
 /** The registry ends a session between one and two TTLs after its last renewal. */
 const sessionTtl = 15_000
@@ -92,7 +93,7 @@ function thisProcess(): Holder {
   const machine = hostname()
   const bootMinute = Math.round((Date.now() / 1000 - uptime()) / 60)
   return {
-    user: process.env.USER ?? 'a user',
+    user: userName(),
     machine,
     processSpace: `${machine} ${bootMinute} ${namespace}`,
     pid: process.pid,
