@@ -16,11 +16,12 @@ export const deploymentTopics: readonly Topic[] = [
   { kind: 'prefix', prefix: lockPrefix },
 ]
 
-const parsed = new WeakMap<KvPair, DeploymentShape | undefined>()
+export type ParsedDeployments = WeakMap<KvPair, DeploymentShape | undefined>
+
 const decoder = new TextDecoder()
 
-/** Newest first. */
-export function readDeployments(view: KeyReads & EventReads): DeploymentRow[] {
+/** Newest first. @param parsed a cache that the caller keeps */
+export function readDeployments(view: KeyReads & EventReads, parsed: ParsedDeployments): DeploymentRow[] {
   const rows = view.kvWithPrefix(historyPrefix).value.flatMap((pair): DeploymentRow[] => {
     if (!parsed.has(pair)) {
       const [project = ''] = pair.key.slice(historyPrefix.length).split('/', 1)

@@ -41,7 +41,7 @@ import {
   updatedReport,
 } from './container-reports.ts'
 import { Coordinates } from './coordinates.ts'
-import { type DeploymentRow, readDeployments } from './deployments.ts'
+import { type DeploymentRow, type ParsedDeployments, readDeployments } from './deployments.ts'
 import type { Intention, IntentionQuery } from './intentions.ts'
 import { Kv, pairsWithHolders } from './kv/kv.ts'
 import type { LockDelay } from './kv/locks.ts'
@@ -92,6 +92,7 @@ export class Store implements StoreView {
   #notices: readonly NoticeList[] = []
   #containerReports = noContainerReports
   #hasDefaultChecks = false
+  readonly #parsedDeployments: ParsedDeployments = new WeakMap()
   #clusterEvents = new ClusterEvents(this.#watchers)
   /** The changes of the command being applied, if it can make events. */
   #changes: StateChange[] | undefined
@@ -398,7 +399,7 @@ export class Store implements StoreView {
   }
 
   deployments(): DeploymentRow[] {
-    return readDeployments(this)
+    return readDeployments(this, this.#parsedDeployments)
   }
 
   get hasDefaultChecks(): boolean {

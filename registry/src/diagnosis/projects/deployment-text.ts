@@ -23,7 +23,7 @@ export const deploymentDetails = (deployment: DeploymentShape): string[] => [
 ]
 
 /** `shop:1 (5d0da3dc9764) on host1 → shop:2 (0b5c1e9a77f2) on host1` */
-export function changeText(change: ServiceChangeShape, { EndedAt }: DeploymentShape): string {
+function changeText(change: ServiceChangeShape, { EndedAt }: DeploymentShape): string {
   const [before, after, attempted] = [change.Before, change.After, change.Attempted].map((all) =>
     all.map((each) => `${imageText(each)} on ${hostsText(each)}`).join(' and '),
   )
@@ -33,7 +33,7 @@ export function changeText(change: ServiceChangeShape, { EndedAt }: DeploymentSh
   return attempted ? `${text}, attempted ${attempted}` : text
 }
 
-const imageText = ({ Image, ImageID }: ImagePlacementShape): string =>
+export const imageText = ({ Image, ImageID }: ImagePlacementShape): string =>
   Image && ImageID ? `${Image} (${ImageID})` : Image || ImageID || 'an unknown image'
 
 /** `host1 ×2, host2` */

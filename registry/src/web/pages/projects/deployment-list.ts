@@ -2,7 +2,7 @@
 import type { DeploymentShape, ImagePlacementShape } from '../../../api/deployments.ts'
 import { projectAddress } from '../../../diagnosis/links.ts'
 import { link, time } from '../../../diagnosis/phrase.ts'
-import { deploymentText, deploymentTone, hostsText } from '../../../diagnosis/projects/deployment-text.ts'
+import { deploymentText, deploymentTone, hostsText, imageText } from '../../../diagnosis/projects/deployment-text.ts'
 import { capitalized, count } from '../../../lib/counts.ts'
 import type { DeploymentRow } from '../../../store/deployments.ts'
 import { type Html, html } from '../../html.ts'
@@ -46,4 +46,4 @@ const images = (title: string, all: readonly ImagePlacementShape[]): Html =>
   html`<dt>${title}</dt><dd>${all.length === 0 ? 'no container' : all.map(image)}</dd>`
 
 const image = (each: ImagePlacementShape): Html =>
-  html`<div>${[each.Image, each.ImageID].map((text) => text !== '' && html`<code>${text}</code> `)}on ${hostsText(each)}</div>`
+  html`<div><code>${imageText(each)}</code> on ${hostsText(each)}</div>`

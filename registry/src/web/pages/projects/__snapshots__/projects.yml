@@ -20,33 +20,33 @@ deployments on the pages are listed with their images, also for a project withou
     - Deployment by ann@laptop was interrupted
     - web
     - Before
-    - blog:1 aaaaaaaaaaaa on host1, host2
+    - blog:1 (aaaaaaaaaaaa) on host1, host2
     - Attempted
-    - blog:2 bbbbbbbbbbbb on host1, host2
+    - blog:2 (bbbbbbbbbbbb) on host1, host2
     - 2026-01-31 03:03:30 UTC✓
     - Move by ann@laptop succeeded
     - db
     - Before
-    - postgres:17 dddddddddddd on host2
+    - postgres:17 (dddddddddddd) on host2
     - After
-    - postgres:17 dddddddddddd on host3
+    - postgres:17 (dddddddddddd) on host3
     - 2026-01-31 03:02:30 UTC✕
     - Deployment by ann@laptop failed
     - blog-web-1 on host1 is unhealthy.
     - web
     - Before
-    - blog:2 bbbbbbbbbbbb on host1, host2
+    - blog:2 (bbbbbbbbbbbb) on host1, host2
     - Attempted
-    - blog:3 cccccccccccc on host1
+    - blog:3 (cccccccccccc) on host1
     - After
-    - blog:2 bbbbbbbbbbbb on host1, host2
+    - blog:2 (bbbbbbbbbbbb) on host1, host2
     - 2026-01-31 03:01:30 UTC✓
     - Deployment by ann@laptop succeeded
     - web
     - Before
-    - blog:1 aaaaaaaaaaaa on host1, host2
+    - blog:1 (aaaaaaaaaaaa) on host1, host2
     - After
-    - blog:2 bbbbbbbbbbbb on host1, host2
+    - blog:2 (bbbbbbbbbbbb) on host1, host2
 page of a project shows the sites, the containers of each host and the dependencies:
   - - Projects / blog
     - "blog: All 4 services are healthy"
