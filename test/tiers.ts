@@ -87,7 +87,8 @@ export const testRows: readonly TestRow[] = [
   // The rest: with --all, with their suite, and in rotation in CI.
   ['test/docker/day-two', 'all', 'network', 800],
   ['test/docker/deploy-{data,faults}', 'all', 'deploy', 550],
-  ['test/docker/deploy{,-network}', 'all', 'deploy', 200],
+  ['test/docker/deploy', 'all', 'deploy', 200],
+  ['test/docker/deploy-network', 'all', 'deploy', 350],
   ['test/docker/deploy-drain', 'all', 'deploy', 300],
   ['test/docker/deploy-transfers', 'all', 'deploy', 120],
   ['test/docker/deploy-move', 'all', 'deploy', 480],
