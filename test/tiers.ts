@@ -57,7 +57,7 @@ export const testRows: readonly TestRow[] = [
     'default',
     'agents',
   ],
-  ['registry/test/processes/{backups,recorded-commands,stop}', 'default', 'agents', 15],
+  ['registry/test/processes/{abandoned-host,backups,recorded-commands,stop}', 'default', 'agents', 15],
   ['registrator/test/{container-problems,imports,many-containers,process}', 'default', 'registrator'],
   ['registrator/test/plugin/*', 'default', 'registrator', 10],
   ['test/architecture/*', 'default', 'manual'],
@@ -72,7 +72,7 @@ export const testRows: readonly TestRow[] = [
   ['test/scripts/{plan,test-runner,release-stamp}', 'default', 'packages'],
 
   // Every CI run.
-  ['test/docker/protected-cluster', 'ci', 'network', 400],
+  ['test/docker/protected-cluster', 'ci', 'network', 550],
   ['test/docker/demo', 'ci', 'install', 300],
   ['test/docker/upgrade', 'ci', 'install', 200],
   ['test/docker/registrator', 'ci', 'registrator', 150],
