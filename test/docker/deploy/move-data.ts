@@ -84,19 +84,44 @@ export function moveDataTests(cluster: DeployCluster, name = 'wiki'): void {
     await wiki.compose('down --volumes')
   })
 
-  it('sets the data of an adopted directory aside, and leaves its settings in place', async () => {
+  it('moves an adopted project with a disk of its own, and leaves its settings in place', async () => {
     const old = new Project(cluster, `old-${name}`)
-    const app = { ...common, network_mode: 'none', volumes: ['./data:/data', './app.yml:/app.yml'] }
+    const disk = `/var/local/${name}-disk`
+    const volumes = [
+      './data:/data',
+      './app.yml:/app.yml',
+      { type: 'bind', source: disk, target: '/disk' },
+      'bound:/bound',
+    ]
+    const bound = { driver_opts: { type: 'none', o: 'bind', device: `${disk}-bound` } }
     for (const host of ['host1', 'host2'] as const) {
-      old.write('compose.yml', { services: { app: { ...app, healthcheck } } }, host)
+      const app = { ...common, network_mode: 'none', healthcheck, volumes }
+      old.write('compose.yml', { services: { app }, volumes: { bound } }, host)
       old.write('app.yml', 'settings', host)
     }
-    await cluster.network.type('host2', `cd ${old.directory} && docker compose up -d`)
-    inApp('host2', 'echo row >/data/rows', old.name)
+    for (const host of ['host2', 'host3'] as const) hosts.type(host, `mkdir ${disk}; mount -t tmpfs none ${disk}`)
+    await cluster.network.type('host2', `mkdir ${disk}-bound; cd ${old.directory} && docker compose up -d`)
+    inApp('host2', 'echo row | tee /data/rows /disk/rows /bound/rows', old.name)
     await cluster.type(move('host3', old.name))
     assert.match(hosts.type('host2', `echo $(ls ${old.directory})`), /^app.yml compose.yml data.rollcall-moved-\S+$/)
+    assert.match(hosts.type('host2', `ls -A ${disk}`), /^.rollcall-moved-\S+$/)
     await old.compose('up -d')
-    assert.equal(inApp('host3', 'cat /data/rows /app.yml', old.name), 'row\nsettings')
+    assert.equal(inApp('host3', 'cat /data/rows /disk/* /bound/rows /app.yml', old.name), 'row\nrow\nrow\nsettings')
+    assertMentions(await cluster.refused(move('host2', old.name)), `find ${disk} `)
     await old.compose('down')
+  })
+
+  it('moves a service without data, and keeps the files of the other services on the target', async () => {
+    const site = new Project(cluster, `site-${name}`)
+    const service = (file: string) => ({ ...common, healthcheck, volumes: [`./${file}:/file:ro`] })
+    site.write('compose.yml', { services: { app: service('a'), other: service('b') } })
+    for (const file of ['a', 'b']) site.write(file, file)
+    site.place({ app: 'host2', other: 'host3' })
+    await site.compose('up -d')
+    await cluster.type(move('host3', site.name))
+    assert.deepEqual(site.layout(), { app: 'host3', other: 'host3' })
+    assert.equal(hosts.type('host3', `cat /var/lib/rollcall-projects/${site.name}/files/*`), 'ab')
+    await site.compose('down')
+    assert.equal(hosts.type('host3', `find /var/lib/rollcall-projects -name ${site.name}`), '')
   })
 }

@@ -17,6 +17,7 @@ import { modelOf } from '../relocation/container-model.ts'
 import { inspectProject, type Original } from '../relocation/original.ts'
 import { relocate } from '../relocation/relocate.ts'
 import { checkMove } from '../relocation/suitability.ts'
+import { hostNamed } from './hosts.ts'
 
 interface Order {
   service: string
@@ -36,8 +37,12 @@ export async function move(cluster: Cluster, args: string[], resources = resourc
     disks.get(host) ?? (disks.set(host, HostDisk.of(host, `rollcall-move-${project}`)).get(host) as HostDisk)
   const cancellation = new AbortController()
   const context: MoveContext = { resources, deployment, diskOf, signal: cancellation.signal }
-  const onSignal = (): void => {
-    if (cancellation.signal.aborted || deployment.state.record.move === undefined) process.exit(130)
+  const signals = new Set<string>()
+  const onSignal = (signal: string): void => {
+    // Docker may pass Ctrl-C on as SIGTERM, so only a repeated signal means impatience.
+    if (signals.has(signal) || deployment.state.record.move === undefined) process.exit(130)
+    signals.add(signal)
+    if (cancellation.signal.aborted) return
     cluster.log('\nInterrupted. Waiting until the service runs on one of the hosts.')
     cancellation.abort(new Refusal('the move was interrupted'))
   }
@@ -81,9 +86,9 @@ async function moveService(context: MoveContext, order: Order): Promise<void> {
   const { service } = order
   const { state } = deployment
   const target = deployment.reachableHost(
-    order.target,
+    hostNamed(resources, order.target).name,
     service,
-    `The hosts are ${listOf(resources.hosts.all.map(({ name }) => name))}.`,
+    'Try again when it is back.',
   )
   await deployment.requireHostsOf([service], 'A move needs the host that runs the service.')
   const [ambiguity] = deployment.planner.ambiguities()

@@ -43,16 +43,30 @@ describe('the plan for the data of a move', () => {
 
   it('copies a mount within another mount once', () => {
     const { items } = plan(bind('/srv/app/log', { type: 'file' }), bind('/srv/app'))
-    assert.deepEqual(items.map(({ from, inner }) => [from, inner]), [['/srv/app', [{ to: '/srv/app/log', isFile: true }]]])
+    assert.deepEqual(
+      items.map(({ from, inner }) => [from, inner]),
+      [['/srv/app', [{ to: '/srv/app/log', isFile: true }]]],
+    )
   })
 
   it('never renames an adopted project directory', () => {
     const { items } = plan({ ...bind('/home/ann/shop'), adopted: 'directory' })
-    assert.deepEqual(items.map(({ oldCopy }) => oldCopy), [undefined])
+    assert.deepEqual(
+      items.map(({ oldCopy }) => oldCopy),
+      [undefined],
+    )
   })
 
   it('copies no system path, also behind a link', () => {
-    const paths = ['/', '/etc/ssl', '/var/log', '/home/ann', '/usr/bin/docker', '/var/lib/docker/containers', '/root/.ssh']
+    const paths = [
+      '/',
+      '/etc/ssl',
+      '/var/log',
+      '/home/ann',
+      '/usr/bin/docker',
+      '/var/lib/docker/containers',
+      '/root/.ssh',
+    ]
     const mounts = [...paths.map((path) => bind(path, {}, present)), bind('/srv/link', { path: '/var/lib' }, present)]
     const { items, notes } = plan(...mounts)
     assert.deepEqual([items, notes.length], [[], mounts.length])

@@ -43,7 +43,6 @@ class Machine {
     return this.sh(`find ${path} -printf '%p %y %m %U %G %n %T@ %l\\n' -type f -exec cksum {} + | sort`)
   }
 }
-
 // The host's side needs GNU tar and /proc.
 ;(process.platform === 'linux' ? describe : describe.skip)('the data of a move on its hosts', () => {
   let source: Machine
@@ -102,7 +101,10 @@ class Machine {
     const python = (machine: Machine, code: string) => machine.sh(`cd data/db; python3 -c 'import os; ${code}'`)
     const read = 'print([{n: os.getxattr(f, n) for n in os.listxattr(f)} for f in (".", "rows", "empty")])'
     try {
-      python(source, `os.setxattr("rows", "user.a", b"1"); os.setxattr(".", "system.posix_acl_default", bytes.fromhex("${acl}"))`)
+      python(
+        source,
+        `os.setxattr("rows", "user.a", b"1"); os.setxattr(".", "system.posix_acl_default", bytes.fromhex("${acl}"))`,
+      )
     } catch {
       return this.skip()
     }

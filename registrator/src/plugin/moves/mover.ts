@@ -146,10 +146,9 @@ export class Mover implements MoveActions {
     }
   }
 
-  async retire(): Promise<void> {
+  async removeOldContainers(): Promise<void> {
     const source = this.#isRetired ? undefined : this.#host('source')
     if (source === undefined) return
-    this.#context.resources.log(`Setting the old copy on ${source.name} aside`)
     for (const { id, name } of this.#move.containers.toReversed()) {
       const container = await source.engine.find<Inspection>(`/containers/${id}/json`)
       if (container === undefined) continue
@@ -161,7 +160,18 @@ export class Mover implements MoveActions {
       }
       await source.engine.call('DELETE', `/containers/${id}?force=1`)
     }
-    for (const item of this.#move.items) await this.#setAside(source, item)
+  }
+
+  async setAside(): Promise<void> {
+    const { resources, deployment } = this.#context
+    if (this.#isRetired) return
+    const source = this.#host('source')
+    if (source === undefined)
+      return deployment.warn(
+        `${this.#move.source} has left the cluster with its old copy. If the host returns, delete that copy.`,
+      )
+    resources.log(`Setting the old copy on ${source.name} aside`)
+    for (const item of this.#move.items) await this.#setItemAside(source, item)
     this.#isRetired = true
   }
 
@@ -230,7 +240,7 @@ export class Mover implements MoveActions {
     await deployment.save()
   }
 
-  async #setAside(source: Host, item: MovedItem): Promise<void> {
+  async #setItemAside(source: Host, item: MovedItem): Promise<void> {
     const disk = this.#context.diskOf(source)
     const { volume, oldCopy } = item
     if (oldCopy === undefined) return

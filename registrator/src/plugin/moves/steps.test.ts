@@ -9,7 +9,7 @@ type Fault = { at: number; kind: 'kill' | 'error' | 'unreachable'; when: 'before
 class World {
   step: Step | undefined
   outcome: Outcome | undefined
-  source: 'running' | 'stopped' | 'retired' = 'running'
+  source: 'running' | 'stopped' | 'removed' | 'retired' = 'running'
   target: 'absent' | 'created' | 'running' = 'absent'
   readonly rows: { source: number; staged?: number | undefined; target?: number } = { source: 0 }
   acknowledged = 0
@@ -67,9 +67,13 @@ class World {
       }),
       publish: during(['publishing'], () => rows.staged !== undefined && Object.assign(rows, { target: rows.staged })),
       start: during(['starting'], () => Object.assign(this, { target: 'running' })),
-      retire: during(['starting', 'retiring'], () => Object.assign(this, { source: 'retired' })),
+      removeOldContainers: during(['starting', 'retiring'], () => Object.assign(this, { source: 'removed' })),
+      setAside: during(['starting', 'retiring'], () => {
+        assert.notEqual(this.source, 'stopped')
+        this.source = 'retired'
+      }),
       restore: during(['restoring'], () => {
-        assert.notEqual(this.source, 'retired')
+        assert.match(this.source, /stopped|running/)
         this.source = 'running'
       }),
       discard: during(['discarding'], () => {
@@ -80,7 +84,7 @@ class World {
   }
 }
 
-const faults = Array.from({ length: 11 }, (_, at) =>
+const faults = Array.from({ length: 14 }, (_, at) =>
   (['kill', 'error', 'unreachable'] as const).flatMap((kind) =>
     (['before', 'after'] as const).map((when): Fault => ({ at, kind, when })),
   ),
@@ -110,6 +114,12 @@ describe('the steps of a move', () => {
     const world = new World()
     await world.run(...[7, 10].map((at): Fault => ({ at, kind: 'unreachable', when: 'before' })))
     assert.deepEqual([world.step, world.source, world.target], ['retiring', 'stopped', 'running'])
+  })
+
+  it('start the target although the old copy cannot be set aside', async () => {
+    const world = new World()
+    await world.run(...[8, 12].map((at): Fault => ({ at, kind: 'error', when: 'before' })))
+    assert.deepEqual([world.step, world.source, world.target], ['retiring', 'removed', 'running'])
   })
 
   it('return to the source if the copy is lost before the target has started', async () => {

@@ -23,8 +23,9 @@ export interface MoveActions {
   /** Renames the copies to their final paths. @returns false if they are lost */
   publish(): Promise<boolean>
   start(): Promise<void>
-  /** Removes the old containers, and sets their data aside. */
-  retire(): Promise<void>
+  removeOldContainers(): Promise<void>
+  /** Renames the data on the source, so that no container finds it. */
+  setAside(): Promise<void>
   /** Starts the old containers again. */
   restore(): Promise<void>
   /** Removes what the move has created on the target. */
@@ -80,13 +81,16 @@ async function take(actions: MoveActions, step: Step): Promise<Step | Outcome> {
       return (await actions.publish()) ? 'starting' : 'restoring'
     case 'starting':
       // The old containers are stopped and have no restart policy, so the service need not wait for an unreachable source.
-      await actions.retire().catch((error) => {
-        if (!(error instanceof HostUnreachable)) throw error
-      })
+      await actions.removeOldContainers().then(
+        // The next step tries again, and reports the error.
+        () => actions.setAside().catch(() => {}),
+        (error) => (error instanceof HostUnreachable ? undefined : Promise.reject(error)),
+      )
       await actions.start()
       return 'retiring'
     case 'retiring':
-      await actions.retire()
+      await actions.removeOldContainers()
+      await actions.setAside()
       return 'moved'
   }
 }
