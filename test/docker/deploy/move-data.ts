@@ -52,9 +52,13 @@ export function moveDataTests(cluster: DeployCluster, name = 'wiki'): void {
     hosts.type('host2', 'docker rm backup')
   })
 
-  it('moves volumes, directories and files together with the service that shares them', async () => {
+  it('moves volumes, directories and files together with the service that shares them, also past a firewall', async () => {
     const before = listing('host2')
-    assertMentions(await cluster.type(move('host3')), 'sidecar', '/etc/passwd', 'rollcall.host')
+    const firewall = 'INPUT -p tcp --syn --dport 32768:60999 -j DROP'
+    hosts.type('host3', `iptables -I ${firewall}`)
+    const output = await cluster.type(`${move('host3')} 2>&1`)
+    hosts.type('host3', `iptables -D ${firewall}`)
+    assertMentions(output, 'sidecar', '/etc/passwd', 'rollcall.host', 'this machine')
     assert.deepEqual(wiki.layout(), { app: 'host3', sidecar: 'host3' })
     assert.equal(listing('host3'), before)
   })

@@ -34,7 +34,7 @@ export async function move(cluster: Cluster, args: string[], resources = resourc
   const deployment = await Deployment.begin(resources, project, { resumesMove: true })
   const disks = new Map<Host, HostDisk>()
   const diskOf = (host: Host): HostDisk =>
-    disks.get(host) ?? (disks.set(host, HostDisk.of(host, `rollcall-move-${project}`)).get(host) as HostDisk)
+    disks.get(host) ?? (disks.set(host, HostDisk.of(host, `rollcall-move-${project}`, 'host')).get(host) as HostDisk)
   const cancellation = new AbortController()
   const context: MoveContext = { resources, deployment, diskOf, signal: cancellation.signal }
   const signals = new Set<string>()

@@ -126,7 +126,7 @@ export class ProjectFiles {
     const disk = HostDisk.of(from, `rollcall-read-${project}`)
     const origin: Origin = {
       listFiles: async (listed, owner) => new Map(await disk.call('list', listed, owner)),
-      contentOf: (source, size) => disk.frames('read', source, size),
+      contentOf: (source, size) => disk.read(source, size),
       isPartial: true,
     }
     try {

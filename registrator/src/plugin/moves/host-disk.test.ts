@@ -30,7 +30,11 @@ class Machine {
     await channel.receive()
     return {
       channel,
-      converse: (work) => Promise.race([work(channel), serving as Promise<never>]),
+      converse: (work) =>
+        Promise.race([work(channel), serving as Promise<never>]).catch((error) => {
+          toHost.end()
+          throw error
+        }),
       close: async () => void toHost.end(),
     }
   })
@@ -72,7 +76,8 @@ class Machine {
     return items[0]!
   }
 
-  const copy = (item: MovedItem) => source.disk.copyTo(target.disk, item, () => {})
+  const copy = (item: MovedItem, advance = () => {}) =>
+    source.disk.copyTo(target.disk, item, advance, new AbortController().signal)
 
   /** Takes each step after the copy twice, as after an interruption. */
   async function move(path?: string, isMountPoint?: boolean): Promise<void> {
@@ -128,6 +133,19 @@ class Machine {
     assert.equal(source.sh('ls -A data/db; cat data/db/.rollcall-moved-ID/rows'), '.rollcall-moved-ID\nrow')
   })
 
+  it('sends the data directly if the hosts can connect, and only with the right key', async () => {
+    const port = await target.disk.call('listen', '127.0.0.1', '01'.repeat(32))
+    assert.equal(await source.disk.call('connect', '127.0.0.1', port, '02'.repeat(32)), false)
+    assert.equal(await source.disk.linkTo(target.disk, '192.0.2.1'), false)
+    assert.equal(await source.disk.linkTo(target.disk, '127.0.0.1'), true)
+    const before = source.listing('data/db')
+    let relayed = ''
+    target.onChunk = (chunk) => (relayed += chunk)
+    await move()
+    assert.equal(target.listing('data/db'), before)
+    assert.doesNotMatch(relayed, /ustar/)
+  })
+
   it('rejects a copy that was damaged on its way', async () => {
     const item = await reserve()
     target.onChunk = (chunk) => chunk.includes('row\n') && chunk.write('R', chunk.indexOf('row\n'))
@@ -139,7 +157,7 @@ class Machine {
     source.sh('head -c 8M /dev/urandom >data/db/large')
     const item = await reserve()
     const change = () => fs.appendFileSync(`${source.root}/data/db/large`, 'more')
-    await assert.rejects(source.disk.copyTo(target.disk, item, change), /changed/)
+    await assert.rejects(copy(item, change), /changed/)
     await target.ended
     assert.equal(await target.disk.call('publish', [item]), false)
   })

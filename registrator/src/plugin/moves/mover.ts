@@ -7,6 +7,7 @@ import { containerRootOf } from '../files/project-files.ts'
 import { CopyProgress } from '../images/copy-progress.ts'
 import type { Deployment } from '../projects/deployment.ts'
 import { isAnonymousVolume } from '../projects/observed-record.ts'
+import { inRegistry } from '../projects/records.ts'
 import type { Resources } from '../projects/resources.ts'
 import { requestFor } from '../projects/volumes.ts'
 import { createCopy, prepareCopy } from '../relocation/container-copy.ts'
@@ -87,6 +88,13 @@ export class Mover implements MoveActions {
       companions.set(container.id, copy.id)
       await resources.networks.untilRouted(target, (await this.#copyOf(target, container)) as Inspection)
     }
+    if (items.length > 0) {
+      const { value: node } = await inRegistry(() => resources.registry.catalog.node(target.name))
+      if (!(node && (await diskOf(source).linkTo(diskOf(target), node.Node.Address))))
+        resources.log(
+          `${source.name} cannot connect to a temporary port of ${target.name}, so the data passes through this machine`,
+        )
+    }
     signal.throwIfAborted()
   }
 
@@ -107,10 +115,7 @@ export class Mover implements MoveActions {
     const progress = new CopyProgress(process.stderr, resources.log)
     for (const [at, item] of items.entries()) {
       await progress.track(item.title, this.#plan?.contents[at]?.bytes ?? 0, (advance) =>
-        diskOf(source).copyTo(diskOf(target), item, (bytes) => {
-          signal.throwIfAborted()
-          advance(bytes)
-        }),
+        diskOf(source).copyTo(diskOf(target), item, advance, signal),
       )
     }
     if ((await states()).some((state, at) => state === true || state !== stopped[at]))

@@ -31,17 +31,23 @@ export const tarOptions = [
 /** The disk writes during the transfer, so that little is left for the end. */
 const flushInterval = 128e6
 
-export async function sendArchive(channel: Channel, root: string, { from, isFile, manifests }: MovedItem) {
+export async function sendArchive(
+  channel: Channel,
+  root: string,
+  { from, isFile, manifests }: MovedItem,
+  advance?: (bytes: number) => void,
+): Promise<Trailer> {
   const [directory, name] = isFile ? [posix.dirname(from), `./${posix.basename(from)}`] : [from, '.']
   const tar = startTar(root + directory, ['--create', '--format=posix', '--sparse', '--no-unquote', name])
   const hash = createHash('sha256')
   for await (const chunk of tar.stdout) {
     hash.update(chunk)
     await channel.sendFrame(chunk)
+    advance?.(chunk.length)
   }
   await tar.success
   const manifest = manifests && manifestPartOf(root, manifests.from)
-  return { checksum: hash.digest('base64'), digest: contentAt(root + from).digest, manifest } satisfies Trailer
+  return { checksum: hash.digest('base64'), digest: contentAt(root + from).digest, manifest }
 }
 
 /** Returns when the verified copy is on the disk. Removes an incomplete copy, because a full disk could keep Docker from starting a helper. */

@@ -4,14 +4,19 @@ import { contentOf, type LocalMount, listFiles, type Owner } from '../../files/l
 import { toBytes } from '../../files/protocol.ts'
 import type { MovedItem } from '../move-record.ts'
 import { receiveArchive, sendArchive } from './archive.ts'
+import { PeerLink } from './peer-link.ts'
 import { discard, publish, removeStaging, reserve, setAside } from './renames.ts'
 import { contentAt, placeOf } from './survey.ts'
 
 export type Operations = ReturnType<typeof operationsOf>
 
+const stallTimeout = 120_000
+const reportInterval = 4e6
+
 /** Answers requests until the channel closes. @param root where the host's root directory is mounted */
 export async function serveMove(channel: Channel, root: string): Promise<void> {
-  const operations = operationsOf(channel, root)
+  const peer = new PeerLink()
+  const operations = operationsOf(channel, root, peer)
   try {
     await channel.send('ready')
     for (;;) {
@@ -20,15 +25,32 @@ export async function serveMove(channel: Channel, root: string): Promise<void> {
     }
   } catch (error) {
     if (!(error instanceof ChannelClosed)) throw error
+  } finally {
+    peer.close()
   }
 }
 
-const operationsOf = (channel: Channel, root: string) => ({
+const operationsOf = (channel: Channel, root: string, peer: PeerLink) => ({
   places: (paths: readonly string[]) => paths.map((path) => placeOf(root, path)),
   measure: (path: string) => contentAt(root + path),
   reserve: (item: MovedItem, rootGroup: number) => reserve(root, item, rootGroup),
   send: (item: MovedItem) => sendArchive(channel, root, item),
   receive: (item: MovedItem) => receiveArchive(channel, root, item),
+  listen: (address: string, key: string) => peer.listen(address, key),
+  connect: (address: string, port: number, key: string) => peer.connect(address, port, key),
+  /** Sends the plugin only numbers of bytes. */
+  sendToPeer: (item: MovedItem) =>
+    peer.use(stallTimeout, async (link) => {
+      let unreported = 0
+      const result = await sendArchive(link, root, item, (bytes) => {
+        unreported += bytes
+        if (unreported < reportInterval) return
+        channel.send(unreported).catch(() => {})
+        unreported = 0
+      })
+      await link.send({ result })
+    }),
+  receiveFromPeer: (item: MovedItem) => peer.use(0, (link) => receiveArchive(link, root, item)),
   publish: (items: readonly MovedItem[]) => publish(root, items),
   removeStaging: (item: MovedItem) => removeStaging(root, item),
   discard: (item: MovedItem) => discard(root, item),
