@@ -129,7 +129,7 @@ async function moveService(context: MoveContext, order: Order): Promise<void> {
       `cannot move ${service}: it has separate data on ${listOf(hosts.map(({ name }) => name))}, and a move cannot merge data.`,
     )
   await deployment.requireHostsOf(services, 'A move needs the host that runs the service.')
-  const plan = await planMove(resources, state, { service, source, target, originals, data }, diskOf)
+  const plan = await planMove(resources, state, { service, source, target, originals }, diskOf)
   await order.approve([...plan.lines, ...pins], [...conflicts, ...plan.conflicts], plan.originals)
   const mover = new Mover(context, plan.record, plan)
   const moving = beginMove(mover, (error) => {

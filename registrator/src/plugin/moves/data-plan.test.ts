@@ -72,6 +72,10 @@ describe('the plan for the data of a move', () => {
     assert.deepEqual([items, notes.length], [[], mounts.length])
   })
 
+  it('copies a path that only resembles a system path', () => {
+    assert.equal(plan(bind('/library'), bind('/var/lib/mysql'), bind('/home/ann/db')).items.length, 3)
+  })
+
   it('says what happens to the mounts that it does not copy', () => {
     const share = { fileSystem: 'nfs4', ...present }
     const { items, ...texts } = plan(
@@ -95,11 +99,12 @@ describe('the plan for the data of a move', () => {
       bind('/srv/remote', {}, { fileSystem: 'fuse.sshfs' }),
       bind('/mnt/photos', { fileSystem: 'nfs4' }, { type: 'directory' }),
       { ...bind('/srv/fonts'), isData: false },
+      bind('/srv', {}, { type: 'directory' }),
       volume('disk', { Options: { type: 'ext4', device: '/dev/sdb' } }),
       volume('cloud', { Driver: 'rclone' }),
       { ...volume('linked'), from: place('/mnt/big/linked') },
     )
-    assert.deepEqual([items, conflicts.length], [[], 11])
+    assert.deepEqual([items, conflicts.length], [[], 12])
     matchSnapshot(conflicts)
   })
 

@@ -22,7 +22,7 @@ export interface SurveyedMount {
   adopted?: 'directory' | 'below' | undefined
 }
 
-export interface DataPlanInput {
+interface DataPlanInput {
   /** Unique for the project and the time. */
   id: string
   source: string
@@ -32,7 +32,7 @@ export interface DataPlanInput {
   dockerRoot: string
 }
 
-export interface DataPlan {
+interface DataPlan {
   items: MovedItem[]
   /** What happens to the mounts that are not copied. */
   notes: string[]
@@ -41,7 +41,7 @@ export interface DataPlan {
 
 const systemPaths = [
   /^\/(home(\/[^/]+)?|media|mnt|opt|root|srv|tmp|usr(\/local|\/share|\/src)?|var(\/(cache|lib|local|log|spool|tmp))?)?$/,
-  /^\/(boot|dev|etc|proc|sys|(var\/)?run|(usr\/(local\/)?)?(s?bin|lib\w*)|usr\/share\/zoneinfo|var\/log\/journal)(\/|$)/,
+  /^\/(boot|dev|etc|proc|sys|(var\/)?run|(usr\/(local\/)?)?(s?bin|lib(32|64|exec)?)|usr\/share\/zoneinfo|var\/log\/journal)(\/|$)/,
   /^\/var\/log\/(syslog|messages|(auth|kern)\.log)$|\/\.(ssh|docker)(\/|$)/,
 ]
 const networkFileSystem = /^(nfs|cifs|smb|fuse|9p|ceph|gluster|lustre|afs|gfs|ocfs|virtiofs|vboxsf|autofs)/
@@ -116,7 +116,8 @@ function exceptionOf(
     contains(dockerRoot, from.path) ||
     contains(from.path, dockerRoot)
   if (isData && !isSystem) return undefined
-  const lack = from.type !== 'missing' && to.type === 'missing' && `Create it on ${target}.`
+  const isLacking = from.type !== 'missing' && (to.type === 'missing' || (to.isEmpty && !from.isEmpty))
+  const lack = isLacking && `Provide it on ${target} first.`
   return exception(isSystem ? 'is a system path' : 'is read-only', `The service uses the path of ${target}.`, lack)
 }
 

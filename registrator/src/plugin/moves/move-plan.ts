@@ -3,7 +3,7 @@ import { posix } from 'node:path'
 import type { ContainerSummary } from '../engines/docker-shapes.ts'
 import type { Host } from '../engines/hosts.ts'
 import { containerRootOf, manifestEntryOf, pathOnHost } from '../files/project-files.ts'
-import { contains, type DataItem } from '../placement/project-data.ts'
+import { contains } from '../placement/project-data.ts'
 import { listOf } from '../placement/wording.ts'
 import { dataPathsOf, isAnonymousVolume, union } from '../projects/observed-record.ts'
 import type { ProjectState } from '../projects/project-state.ts'
@@ -24,13 +24,12 @@ import type { Content, Place } from './host/survey.ts'
 import type { HostDisk } from './host-disk.ts'
 import type { MovedItem, MoveRecord } from './move-record.ts'
 
-export interface MoveRequest {
+interface MoveRequest {
   service: string
   source: Host
   target: Host
   /** All containers that move together. */
   originals: Original[]
-  data: readonly DataItem[]
 }
 
 export interface MovePlan {
@@ -129,10 +128,11 @@ export async function planMove(
 /** Leaves out the read-only files of the project, which `prepareCopy` copies. */
 async function mountsOf(
   { name: project, record }: ProjectState,
-  { source, target, originals, data }: MoveRequest,
+  { source, target, originals }: MoveRequest,
   targetRoot: string,
 ): Promise<UnsurveyedMount[]> {
   const all = originals.flatMap(({ summary }) => summary.Mounts ?? [])
+  const written = all.flatMap(({ Type, RW, Source }) => (Type === 'bind' && RW && !isSystemPath(Source) ? Source : []))
   const projectMounts = originals.flatMap((each) => each.projectMounts)
   const placeOn = ({ name }: Host) => ({ project, adoptedDirectory: record.adoptedDirectories[name] })
   const volumes = union(all.flatMap(({ Type, Name = '' }) => (Type === 'volume' ? Name : []))).map(async (name) => {
@@ -154,7 +154,7 @@ async function mountsOf(
   const binds = union(all.flatMap(({ Type, Source }) => (Type === 'bind' ? posix.resolve(Source) : []))).flatMap(
     (path): UnsurveyedMount[] => {
       const mount = projectMounts.find((each) => each.source === path)
-      const isData = data.some(({ key }) => key === `path:${path}`)
+      const isData = written.some((each) => contains(each, path) || contains(path, each))
       if (mount === undefined) return [{ title: `the path ${path}`, source: path, destination: path, isData }]
       if (!mount.isData) return []
       const directory = record.adoptedDirectories[source.name]
@@ -228,7 +228,7 @@ async function otherUsers(
 }
 
 /** A container follows those whose namespaces it shares, and the services on which it depends. */
-export function inStartOrder(originals: readonly Original[]): Original[] {
+function inStartOrder(originals: readonly Original[]): Original[] {
   const [seen, ordered] = [new Set<Original>(), [] as Original[]]
   const visit = (original: Original): void => {
     if (seen.has(original)) return

@@ -104,6 +104,7 @@ export class Mover implements MoveActions {
     const [source, target] = [this.#host('source'), this.#host('target')] as [Host, Host]
     for (const { id, name } of containers.toReversed()) {
       resources.log(`Stopping ${name} on ${source.name}`)
+      await this.#context.deployment.confirmLock()
       await source.engine.call('POST', `/containers/${id}/update`, { RestartPolicy: { Name: 'no' } })
       await source.engine.call('POST', `/containers/${id}/stop`)
     }

@@ -2,15 +2,16 @@ the plan for the data of a move says what happens to the mounts that it does not
   - notes:
       - the path /srv/fonts is read-only, and is not copied. The service uses the path of new.
       - the path /mnt/photos is on a network mount (nfs4), and is not copied. new must have the same share at /mnt/photos.
-      - the path /srv/docker.sock is a system path, and is not copied. The service uses the path of new.
       - the volume share has the type cifs, and is not copied. new gets a volume with the same options.
       - the volume cloud has the driver rclone, and is not copied. The driver provides it on new.
-    conflicts: []
+    conflicts:
+      - the path /srv/docker.sock is a system path, and is never copied. Provide it on new first.
 the plan for the data of a move refuses to overwrite data, and to start a service without its data:
-  - - the path /srv/file exists on new already, and a move never overwrites data. If you no longer need that data, run `rm -r /srv/file` on new.
+  - - the path /srv is a system path, and is never copied. Provide it on new first.
+    - the path /srv/file exists on new already, and a move never overwrites data. If you no longer need that data, run `rm -r /srv/file` on new.
     - the path /srv/gone does not exist on old.
     - the path /srv/media includes another mount at /srv/media/nas on old, which is never copied or changed. Unmount it first.
-    - the path /srv/fonts is read-only, and is never copied. Create it on new.
+    - the path /srv/fonts is read-only, and is never copied. Provide it on new first.
     - the path /srv/remote would be written to a network mount (fuse.sshfs) on new.
     - the path /mnt/photos is on a network mount (nfs4), and is never copied. Mount the share at /mnt/photos on new.
     - the path /srv/ann's db exists on new already, and a move never overwrites data. If you no longer need that data, run `rm -r '/srv/ann'\''s db'` on new.

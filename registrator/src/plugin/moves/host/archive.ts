@@ -10,7 +10,7 @@ import type { MovedItem } from '../move-record.ts'
 import { type ManifestPart, manifestPartOf } from './manifest-part.ts'
 import { contentAt } from './survey.ts'
 
-export interface Trailer {
+interface Trailer {
   /** The SHA-256 of the archive. */
   checksum: string
   /** Of the source, after the archive was read. */

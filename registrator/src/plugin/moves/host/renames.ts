@@ -92,9 +92,8 @@ export function setAside(root: string, item: MovedItem): boolean {
 function vacate(root: string, { to, isFile, staging }: MovedItem): boolean {
   const top = toBytes(root + to)
   if (!fs.existsSync(root + to)) return true
-  const paths = isFile
-    ? [top]
-    : entriesOf(top).filter((path) => ![`${top}/lost+found`, toBytes(root + staging)].includes(path))
+  const kept = isWithin(staging, to) ? [`${top}/lost+found`, toBytes(root + staging)] : []
+  const paths = isFile ? [top] : entriesOf(top).filter((path) => !kept.includes(path))
   if (!paths.every(holdsNothing)) return false
   for (const path of paths) fs.rmSync(toBuffer(path), { recursive: true })
   return true
