@@ -17,6 +17,7 @@ import { modelOf } from '../relocation/container-model.ts'
 import { inspectProject, type Original } from '../relocation/original.ts'
 import { relocate } from '../relocation/relocate.ts'
 import { checkMove } from '../relocation/suitability.ts'
+import { hostNamed } from './hosts.ts'
 
 interface Order {
   service: string
@@ -33,11 +34,15 @@ export async function move(cluster: Cluster, args: string[], resources = resourc
   const deployment = await Deployment.begin(resources, project, { resumesMove: true })
   const disks = new Map<Host, HostDisk>()
   const diskOf = (host: Host): HostDisk =>
-    disks.get(host) ?? (disks.set(host, HostDisk.of(host, `rollcall-move-${project}`)).get(host) as HostDisk)
+    disks.get(host) ?? (disks.set(host, HostDisk.of(host, `rollcall-move-${project}`, 'host')).get(host) as HostDisk)
   const cancellation = new AbortController()
   const context: MoveContext = { resources, deployment, diskOf, signal: cancellation.signal }
-  const onSignal = (): void => {
-    if (cancellation.signal.aborted || deployment.state.record.move === undefined) process.exit(130)
+  const signals = new Set<string>()
+  const onSignal = (signal: string): void => {
+    // Docker may pass Ctrl-C on as SIGTERM, so only a repeated signal means impatience.
+    if (signals.has(signal) || deployment.state.record.move === undefined) process.exit(130)
+    signals.add(signal)
+    if (cancellation.signal.aborted) return
     cluster.log('\nInterrupted. Waiting until the service runs on one of the hosts.')
     cancellation.abort(new Refusal('the move was interrupted'))
   }
@@ -81,9 +86,9 @@ async function moveService(context: MoveContext, order: Order): Promise<void> {
   const { service } = order
   const { state } = deployment
   const target = deployment.reachableHost(
-    order.target,
+    hostNamed(resources, order.target).name,
     service,
-    `The hosts are ${listOf(resources.hosts.all.map(({ name }) => name))}.`,
+    'Try again when it is back.',
   )
   await deployment.requireHostsOf([service], 'A move needs the host that runs the service.')
   const [ambiguity] = deployment.planner.ambiguities()
@@ -124,7 +129,7 @@ async function moveService(context: MoveContext, order: Order): Promise<void> {
       `cannot move ${service}: it has separate data on ${listOf(hosts.map(({ name }) => name))}, and a move cannot merge data.`,
     )
   await deployment.requireHostsOf(services, 'A move needs the host that runs the service.')
-  const plan = await planMove(resources, state, { service, source, target, originals, data }, diskOf)
+  const plan = await planMove(resources, state, { service, source, target, originals }, diskOf)
   await order.approve([...plan.lines, ...pins], [...conflicts, ...plan.conflicts], plan.originals)
   const mover = new Mover(context, plan.record, plan)
   const moving = beginMove(mover, (error) => {

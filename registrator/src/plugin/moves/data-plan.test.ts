@@ -43,19 +43,37 @@ describe('the plan for the data of a move', () => {
 
   it('copies a mount within another mount once', () => {
     const { items } = plan(bind('/srv/app/log', { type: 'file' }), bind('/srv/app'))
-    assert.deepEqual(items.map(({ from, inner }) => [from, inner]), [['/srv/app', [{ to: '/srv/app/log', isFile: true }]]])
+    assert.deepEqual(
+      items.map(({ from, inner }) => [from, inner]),
+      [['/srv/app', [{ to: '/srv/app/log', isFile: true }]]],
+    )
   })
 
   it('never renames an adopted project directory', () => {
     const { items } = plan({ ...bind('/home/ann/shop'), adopted: 'directory' })
-    assert.deepEqual(items.map(({ oldCopy }) => oldCopy), [undefined])
+    assert.deepEqual(
+      items.map(({ oldCopy }) => oldCopy),
+      [undefined],
+    )
   })
 
   it('copies no system path, also behind a link', () => {
-    const paths = ['/', '/etc/ssl', '/var/log', '/home/ann', '/usr/bin/docker', '/var/lib/docker/containers', '/root/.ssh']
+    const paths = [
+      '/',
+      '/etc/ssl',
+      '/var/log',
+      '/home/ann',
+      '/usr/bin/docker',
+      '/var/lib/docker/containers',
+      '/root/.ssh',
+    ]
     const mounts = [...paths.map((path) => bind(path, {}, present)), bind('/srv/link', { path: '/var/lib' }, present)]
     const { items, notes } = plan(...mounts)
     assert.deepEqual([items, notes.length], [[], mounts.length])
+  })
+
+  it('copies a path that only resembles a system path', () => {
+    assert.equal(plan(bind('/library'), bind('/var/lib/mysql'), bind('/home/ann/db')).items.length, 3)
   })
 
   it('says what happens to the mounts that it does not copy', () => {
@@ -81,11 +99,12 @@ describe('the plan for the data of a move', () => {
       bind('/srv/remote', {}, { fileSystem: 'fuse.sshfs' }),
       bind('/mnt/photos', { fileSystem: 'nfs4' }, { type: 'directory' }),
       { ...bind('/srv/fonts'), isData: false },
+      bind('/srv', {}, { type: 'directory' }),
       volume('disk', { Options: { type: 'ext4', device: '/dev/sdb' } }),
       volume('cloud', { Driver: 'rclone' }),
       { ...volume('linked'), from: place('/mnt/big/linked') },
     )
-    assert.deepEqual([items, conflicts.length], [[], 11])
+    assert.deepEqual([items, conflicts.length], [[], 12])
     matchSnapshot(conflicts)
   })
 

@@ -7,6 +7,7 @@ import { containerRootOf } from '../files/project-files.ts'
 import { CopyProgress } from '../images/copy-progress.ts'
 import type { Deployment } from '../projects/deployment.ts'
 import { isAnonymousVolume } from '../projects/observed-record.ts'
+import { inRegistry } from '../projects/records.ts'
 import type { Resources } from '../projects/resources.ts'
 import { requestFor } from '../projects/volumes.ts'
 import { createCopy, prepareCopy } from '../relocation/container-copy.ts'
@@ -87,6 +88,13 @@ export class Mover implements MoveActions {
       companions.set(container.id, copy.id)
       await resources.networks.untilRouted(target, (await this.#copyOf(target, container)) as Inspection)
     }
+    if (items.length > 0) {
+      const { value: node } = await inRegistry(() => resources.registry.catalog.node(target.name))
+      if (!(node && (await diskOf(source).linkTo(diskOf(target), node.Node.Address))))
+        resources.log(
+          `${source.name} cannot connect to a temporary port of ${target.name}, so the data passes through this machine`,
+        )
+    }
     signal.throwIfAborted()
   }
 
@@ -96,6 +104,7 @@ export class Mover implements MoveActions {
     const [source, target] = [this.#host('source'), this.#host('target')] as [Host, Host]
     for (const { id, name } of containers.toReversed()) {
       resources.log(`Stopping ${name} on ${source.name}`)
+      await this.#context.deployment.confirmLock()
       await source.engine.call('POST', `/containers/${id}/update`, { RestartPolicy: { Name: 'no' } })
       await source.engine.call('POST', `/containers/${id}/stop`)
     }
@@ -107,10 +116,7 @@ export class Mover implements MoveActions {
     const progress = new CopyProgress(process.stderr, resources.log)
     for (const [at, item] of items.entries()) {
       await progress.track(item.title, this.#plan?.contents[at]?.bytes ?? 0, (advance) =>
-        diskOf(source).copyTo(diskOf(target), item, (bytes) => {
-          signal.throwIfAborted()
-          advance(bytes)
-        }),
+        diskOf(source).copyTo(diskOf(target), item, advance, signal),
       )
     }
     if ((await states()).some((state, at) => state === true || state !== stopped[at]))
@@ -146,10 +152,9 @@ export class Mover implements MoveActions {
     }
   }
 
-  async retire(): Promise<void> {
+  async removeOldContainers(): Promise<void> {
     const source = this.#isRetired ? undefined : this.#host('source')
     if (source === undefined) return
-    this.#context.resources.log(`Setting the old copy on ${source.name} aside`)
     for (const { id, name } of this.#move.containers.toReversed()) {
       const container = await source.engine.find<Inspection>(`/containers/${id}/json`)
       if (container === undefined) continue
@@ -161,7 +166,18 @@ export class Mover implements MoveActions {
       }
       await source.engine.call('DELETE', `/containers/${id}?force=1`)
     }
-    for (const item of this.#move.items) await this.#setAside(source, item)
+  }
+
+  async setAside(): Promise<void> {
+    const { resources, deployment } = this.#context
+    if (this.#isRetired) return
+    const source = this.#host('source')
+    if (source === undefined)
+      return deployment.warn(
+        `${this.#move.source} has left the cluster with its old copy. If the host returns, delete that copy.`,
+      )
+    resources.log(`Setting the old copy on ${source.name} aside`)
+    for (const item of this.#move.items) await this.#setItemAside(source, item)
     this.#isRetired = true
   }
 
@@ -230,7 +246,7 @@ export class Mover implements MoveActions {
     await deployment.save()
   }
 
-  async #setAside(source: Host, item: MovedItem): Promise<void> {
+  async #setItemAside(source: Host, item: MovedItem): Promise<void> {
     const disk = this.#context.diskOf(source)
     const { volume, oldCopy } = item
     if (oldCopy === undefined) return
