@@ -16,7 +16,7 @@ describe('docker rollcall and the life of a host', () => {
     hosts.type(host, `docker exec shop-${service}-1 sh -c '${words}'`)
   const servers = () => shop.containers().filter(({ service }) => service !== 'migrate')
   const registeredOn = (host: HostName) =>
-    cluster.network.registry('host1', `catalog services -node=${host}`).stdout.split('\n')
+    cluster.network.registry('host1', `catalog services -node=${host}`).stdout.trim().split('\n')
 
   skipAfterFailure()
   before(async () => {
