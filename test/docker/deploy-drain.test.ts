@@ -47,7 +47,13 @@ describe('docker rollcall and the life of a host', () => {
     const [secrets, configs] = [{ password: { environment: 'PASSWORD' } }, { site: { content: 'example' } }]
     shop.write('compose.yml', { services, secrets, configs, volumes: { rows: {} }, networks: { back: {} } })
     shop.write('motd', 'welcome')
+    shop.write('spread.yml', { services: { probe: { image: 'rollcall/redis', deploy: { replicas: 3 } } } })
+    await until('all hosts can join networks', async () =>
+      /host1, host2, host3/.test(await cluster.type('cd shop && docker rollcall plan -f spread.yml')),
+    )
+    await cluster.type('docker rollcall drain host3')
     await up('--wait client web')
+    await cluster.type('docker rollcall undrain host3')
     assert.deepEqual(shop.layout(), { client: 'host1', db: 'host2', web: 'host2' })
   })
   after(() => cluster.stop())
@@ -142,8 +148,8 @@ describe('docker rollcall and the life of a host', () => {
     assertMentions(await cluster.type('docker rollcall readmit --yes host2 2>&1'), 'shop-db-1', 'shop_rows')
     assert.deepEqual(shop.containers(['host2']), [])
     await until('host2 is in the private network', () => registeredOn('host2').includes('rollcall-network'))
-    await up('--wait --force-recreate --scale client=3 db client')
-    assert.deepEqual(shop.layout(), { client: 'host1 host2 host3', db: 'host3', web: 'host3' })
+    await up('--wait --force-recreate --scale client=4 db client')
+    assert.deepEqual(shop.layout(), { client: 'host1 host1 host2 host3', db: 'host3', web: 'host3' })
     const [{ id } = assert.fail()] = shop.containers(['host2'])
     assert.equal(hosts.type('host2', `docker exec ${id} redis-cli -h db get owner`), 'new')
   })
