@@ -4,7 +4,8 @@
  * Neither does a container that waits for its first health check, unless that takes very long.
  */
 
-import { isStarting, isUnconfirmed, markOf } from '../../api/container-meta.ts'
+import { dockerCheckId, isStarting, isUnconfirmed, markOf } from '../../api/container-meta.ts'
+import { catalogSpelling } from '../../api/container-reports.ts'
 import { count, shortened } from '../../lib/counts.ts'
 import { shellWord } from '../../lib/shell-word.ts'
 import { type Check, type Millis, privateNetworkService } from '../../model.ts'
@@ -57,6 +58,7 @@ export function instanceProblems(state: ClusterState, times: ChangeTimes, now: M
   const kinds: Record<'failing' | 'planned' | 'warnings', Unwell[]> = { failing: [], planned: [], warnings: [] }
   const registrators = new Map<HostState, InstanceState[]>()
   const isExplained = explainedInstances(state)
+  const projectNames = projectServiceNames(state)
   for (const host of state.hosts) {
     if (host.isSilent || host.health.cause?.status === 'critical') continue
     for (const instance of host.instances) {
@@ -68,6 +70,11 @@ export function instanceProblems(state: ClusterState, times: ChangeTimes, now: M
         registrators.set(host, [...(registrators.get(host) ?? []), instance])
         continue
       }
+      // Reports omit the containers that a rolling update starts and stops. A new check gets its output in a second request.
+      const docker = critical.find(({ id }) => id === dockerCheckId(instance.service.id))
+      const isUpdating =
+        projectNames.has(instance.service.name) && (docker?.output === '' || health.word === 'stopping')
+      if (isUpdating && docker !== undefined && now - times.startBegan(docker) < startMax) continue
       const isStart = health.cause !== undefined && isStarting(health.cause)
       if (isStart && now - times.startBegan(health.cause as Check) < startMax) continue
       const kind = critical.length === 0 ? 'warnings' : health.tone === 'bad' || isStart ? 'failing' : 'planned'
@@ -111,6 +118,18 @@ function explainedInstances(state: ClusterState): (unwell: Unwell) => boolean {
     const container = containers.find((each) => each.id === id && each.host === host.node.name && !each.isBasic)
     return container !== undefined && (health.word === 'stopping' || container.condition === 'unhealthy')
   }
+}
+
+/** The names under which the services of multi-host projects are in the catalog. */
+function projectServiceNames({ projects, hosts }: ClusterState): Set<string> {
+  const services = projectServices(projects)
+  const ids = new Set<string | undefined>(services.flatMap(({ containers }) => containers.map(({ id }) => id)))
+  const names = new Set(services.map(({ qualifiedName }) => catalogSpelling(qualifiedName)))
+  for (const { instances } of ids.size === 0 ? [] : hosts) {
+    for (const { service } of instances)
+      if (ids.has(markOf(service, 'container')?.slice(0, 12))) names.add(service.name)
+  }
+  return names
 }
 
 function groupsOf(unwell: readonly Unwell[], { services }: ClusterState): Group[] {

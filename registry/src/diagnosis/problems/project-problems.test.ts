@@ -3,7 +3,7 @@ import { assertMentions } from '../../../../test/mentions.ts'
 import { matchSnapshot } from '../../../../test/snapshot.ts'
 import { type Changes, exited, mounted, needs, reported } from '../../../test/reported-containers.ts'
 import { PageReader } from '../../../test/web/page-reader.ts'
-import { drainingOutput } from '../../api/container-meta.ts'
+import { containerMarks, dockerCheckId, drainingOutput } from '../../api/container-meta.ts'
 import { projectMeta } from '../../api/projects.ts'
 import { clusterState } from '../cluster-state.ts'
 import { clusterStatusSteps, projectShapeSteps } from '../cluster-status.ts'
@@ -49,6 +49,40 @@ const created: Changes = { state: 'created', health: '' }
 const unhealthy: Changes = { health: 'unhealthy' }
 const allStopped = Object.fromEntries(Object.keys(usual).map((key) => [key, stopped]))
 const dbIsDown = 'critical: my_shop-db is down'
+
+describe('a rolling update', () => {
+  /** Registers web on host2, and next to it an instance whose container the host leaves out of its report. */
+  const updating = (name: string, output: string, project = shop()) => {
+    const checks = [{ id: dockerCheckId('other'), status: 'critical', output }]
+    const services = [
+      { name, id: 'web', meta: { [containerMarks.container]: reported('web').id } },
+      { name, id: 'other', meta: { [containerMarks.container]: 'f'.repeat(64) }, checks },
+    ]
+    project.reader.register({ name: 'host2', services })
+    return project
+  }
+
+  for (const [phase, output] of Object.entries({ 'has just been registered': '', 'is stopping': drainingOutput })) {
+    it(`is no problem while an instance ${phase}`, () => {
+      for (const name of ['my-shop-web', 'own-name']) assert.deepEqual(updating(name, output).titles(), [])
+    })
+
+    it(`is a problem if the instance ${phase} for more than ten minutes`, () => {
+      const project = updating('my_shop-web', output)
+      const { api, node } = project.reader
+      const clock = { ...node.options.clock, wall: () => node.options.clock.wall() + 11 * 60_000 }
+      const { Problems } = [...clusterStatusSteps(api, { ...node.options, clock })].at(-1)!
+      assertMentions(Problems[0]?.Title ?? '', 'my_shop-web on host2')
+    })
+
+    it(`does not excuse an instance outside of projects that ${phase}`, () => {
+      assertMentions(
+        updating('own-name', output, shop({ 'host2/web': null, 'host3/web': null })).titles(),
+        'own-name on host2',
+      )
+    })
+  }
+})
 
 describe('a multi-host project', () => {
   const harmless: Record<string, Record<string, Changes | null>> = {
