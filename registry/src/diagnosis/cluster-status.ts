@@ -8,6 +8,7 @@ import type { ClusterProblemShape, ClusterStatusShape, ServiceStatusShape, Statu
 import { rfc3339Time } from '../formats/go-time.ts'
 import { worstStatus } from '../health/worst-status.ts'
 import type { Millis } from '../model.ts'
+import { publicId } from '../store/event-log.ts'
 import type { ClusterApi } from './cluster-state.ts'
 import {
   byName,
@@ -18,7 +19,6 @@ import {
   hidesRows,
   type InstanceState,
 } from './cluster-state.ts'
-import { publicId } from './event-log.ts'
 import { eventSentence, eventTone } from './event-sentence.ts'
 import { headline, noClusterText, nothingVisibleText, summary } from './headline.ts'
 import type { Tone } from './health.ts'

@@ -1,16 +1,16 @@
 /** An event of the cluster as a sentence with its cause. */
 
 import { containerPhase, drainingOutput, startedCause, startingOutput } from '../api/container-meta.ts'
+import { deploymentDetails, deploymentText, deploymentTone } from '../api/deployment-text.ts'
 import { describeCause, isCrash, outageStart } from '../api/event-causes.ts'
 import { shownCause } from '../api/secrets.ts'
 import { privateNetworkService } from '../model.ts'
-import type { LoggedEvent } from './event-log.ts'
+import type { LoggedEvent } from '../store/event-log.ts'
 import { maintenanceReason, quotedCheck, type Tone } from './health.ts'
 import { instanceName } from './instance-names.ts'
 import { hostLink, keyAddress, policyLink, projectAddress, roleLink, serviceLink, tokenAddress } from './links.ts'
 import { link, type Phrase, time } from './phrase.ts'
 import { containerStory } from './projects/container-stories.ts'
-import { deploymentDetails, deploymentText, deploymentTone } from './projects/deployment-text.ts'
 
 /** Names a token, given its accessor. */
 export type TokenLink = (accessor: string) => Phrase

@@ -1,7 +1,7 @@
 /** The newest events, for the summaries of the cluster. */
 import { type ClusterEvent, privateNetworkService } from '../model.ts'
+import { eventLog, type LoggedEvent } from '../store/event-log.ts'
 import type { StoreView } from '../store/view.ts'
-import { eventLog, type LoggedEvent } from './event-log.ts'
 
 /** Leaves out the private network's changes and warnings, which follow from events of containers and hosts. */
 export function recentEvents(view: Pick<StoreView, 'clusterEvents' | 'deployments'>, count: number): LoggedEvent[] {

@@ -1,5 +1,6 @@
 /** `events`: what happened in the cluster. With -f it goes on, even if the agent restarts. */
 import { containerPhase } from '../../api/container-meta.ts'
+import { deploymentDetails, deploymentText } from '../../api/deployment-text.ts'
 import { describeCause } from '../../api/event-causes.ts'
 import type { ClusterEventShape } from '../../api/shapes.ts'
 import { nextIndex, type QueryOptions, type ReadResult, UnexpectedAnswer } from '../../client/client.ts'
@@ -12,7 +13,6 @@ import {
   containerStory,
   isContainerEvent,
 } from '../../diagnosis/projects/container-stories.ts'
-import { deploymentDetails, deploymentText } from '../../diagnosis/projects/deployment-text.ts'
 import { booleanFlag, stringFlag } from '../../formats/typed-flags.ts'
 import { oneLine } from '../../lib/one-line.ts'
 import { type ClusterEventKind, clusterEventKinds, type Index, type Millis } from '../../model.ts'

@@ -1,9 +1,10 @@
 /** `projects`: the multi-host Compose projects, or the containers of one project. */
+
+import { deploymentDetails } from '../../api/deployment-text.ts'
 import type { ProjectContainerShape, ProjectShape } from '../../api/project-shapes.ts'
 import { datacenterFlag } from '../../client/node/connection-flags.ts'
 import { thereAre } from '../../diagnosis/missing-names.ts'
 import { nearNames } from '../../diagnosis/near-names.ts'
-import { deploymentDetails } from '../../diagnosis/projects/deployment-text.ts'
 import { wrap } from '../../formats/flags.ts'
 import { shortened } from '../../lib/counts.ts'
 import { oneLine } from '../../lib/one-line.ts'

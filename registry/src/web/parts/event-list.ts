@@ -1,10 +1,10 @@
 /** Rows that tell what happened in the cluster, each as a sentence with its cause. */
 
-import type { LoggedEvent } from '../../diagnosis/event-log.ts'
 import { eventSentence, eventTone, type TokenLink } from '../../diagnosis/event-sentence.ts'
 import type { Tone } from '../../diagnosis/health.ts'
 import { time } from '../../diagnosis/phrase.ts'
 import { rfc3339Time } from '../../formats/go-time.ts'
+import type { LoggedEvent } from '../../store/event-log.ts'
 import { type Html, html } from '../html.ts'
 import { mark } from './marks.ts'
 

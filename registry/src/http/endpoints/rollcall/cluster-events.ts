@@ -5,12 +5,12 @@
 
 import { shownCause } from '../../../api/secrets.ts'
 import type { ClusterEventShape } from '../../../api/shapes.ts'
-import { concerns, eventLog, eventLogTopics, type LoggedEvent, publicId } from '../../../diagnosis/event-log.ts'
 import { BadRequest, Refused } from '../../../errors.ts'
 import { parseDuration } from '../../../formats/duration.ts'
 import { parseRfc3339, rfc3339Time } from '../../../formats/go-time.ts'
 import { clusterEventKinds, type Index } from '../../../model.ts'
 import { eventsFormat } from '../../../store/cluster-events.ts'
+import { concerns, eventLog, eventLogTopics, type LoggedEvent, publicId } from '../../../store/event-log.ts'
 import { caseFolded } from '../../../store/table.ts'
 import type { Indexed, StoreView } from '../../../store/view.ts'
 import type { EndpointCall, Endpoints } from '../../endpoint.ts'

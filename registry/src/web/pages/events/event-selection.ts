@@ -2,7 +2,6 @@
 
 import { startedCause, startingOutput } from '../../../api/container-meta.ts'
 import { isCrash } from '../../../api/event-causes.ts'
-import { concerns, type LoggedEvent } from '../../../diagnosis/event-log.ts'
 import { isStart } from '../../../diagnosis/event-sentence.ts'
 import { address } from '../../../diagnosis/links.ts'
 import { isContainerEvent } from '../../../diagnosis/projects/container-stories.ts'
@@ -10,6 +9,7 @@ import { parseDuration } from '../../../formats/duration.ts'
 import { parseRfc3339, rfc3339Time } from '../../../formats/go-time.ts'
 import { shellWord } from '../../../lib/shell-word.ts'
 import { type ClusterEventKind, clusterEventKinds } from '../../../model.ts'
+import { concerns, type LoggedEvent } from '../../../store/event-log.ts'
 import { caseFolded } from '../../../store/table.ts'
 import type { TimeZone } from '../../time-zone.ts'
 

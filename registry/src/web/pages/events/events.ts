@@ -1,10 +1,10 @@
 /** The page Events, the newest first: for "when did it last fail?", and for "what was at three in the night?". */
 
-import { eventLog, eventLogTopics, type LoggedEvent } from '../../../diagnosis/event-log.ts'
 import { eventSentence, type TokenLink } from '../../../diagnosis/event-sentence.ts'
 import { time } from '../../../diagnosis/phrase.ts'
 import { count } from '../../../lib/counts.ts'
 import { eventsFormat } from '../../../store/cluster-events.ts'
+import { eventLog, eventLogTopics, type LoggedEvent } from '../../../store/event-log.ts'
 import { type Content, type Html, html } from '../../html.ts'
 import type { Page, PageContext, PageDefinition } from '../../page.ts'
 import { copyButton } from '../../parts/copy.ts'

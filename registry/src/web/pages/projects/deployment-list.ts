@@ -1,8 +1,9 @@
 /** The deployments, moves and drains of projects, with the images before and after. */
+
+import { deploymentText, deploymentTone, hostsText, imageText } from '../../../api/deployment-text.ts'
 import type { DeploymentShape, ImagePlacementShape } from '../../../api/deployments.ts'
 import { projectAddress } from '../../../diagnosis/links.ts'
 import { link, time } from '../../../diagnosis/phrase.ts'
-import { deploymentText, deploymentTone, hostsText, imageText } from '../../../diagnosis/projects/deployment-text.ts'
 import { capitalized, count } from '../../../lib/counts.ts'
 import type { DeploymentRow } from '../../../store/deployments.ts'
 import { type Html, html } from '../../html.ts'

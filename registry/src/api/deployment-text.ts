@@ -1,6 +1,7 @@
 /** The words for deployments, moves and drains, which events, commands and pages share. */
-import type { DeploymentShape, ImagePlacementShape, ServiceChangeShape } from '../../api/deployments.ts'
-import type { Tone } from '../health.ts'
+import type { DeploymentShape, ImagePlacementShape, ServiceChangeShape } from './deployments.ts'
+
+type Tone = 'good' | 'bad'
 
 const results: Readonly<Record<DeploymentShape['Result'], readonly [Tone | undefined, string]>> = {
   running: [undefined, 'is running'],

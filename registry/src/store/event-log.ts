@@ -1,11 +1,11 @@
 /** The event log as people and the API read it: the store's events, and the deployments, moves and drains that have ended. */
 import { qualifiedName } from '../api/container-reports.ts'
+import { deploymentDetails } from '../api/deployment-text.ts'
 import { type DeploymentShape, hostsOfChange } from '../api/deployments.ts'
 import type { ClusterEvent, Index } from '../model.ts'
-import { type DeploymentRow, deploymentTopics } from '../store/deployments.ts'
-import { caseFolded } from '../store/table.ts'
-import type { StoreView, Topic } from '../store/view.ts'
-import { deploymentDetails } from './projects/deployment-text.ts'
+import { type DeploymentRow, deploymentTopics } from './deployments.ts'
+import { caseFolded } from './table.ts'
+import type { StoreView, Topic } from './view.ts'
 
 export interface LoggedEvent extends ClusterEvent {
   /** Such an event has a fractional `id`, between the ids of its neighbours. */
