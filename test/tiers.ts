@@ -161,7 +161,7 @@ export const pathRows: readonly PathRow[] = [
   ['test/released/**', 'released'],
   ['test/docker/*', 'install', 'network'],
   ['test/docker/{day-two,differential}/*', 'network', 'deploy'],
-  ['test/docker/deploy/site/*', 'deploy'],
+  ['test/docker/deploy/{site/*,load.ts}', 'deploy'],
   ['test/{*.ts,scripts/*/*}'],
   ['registry/test/data/**', 'consul'],
   ['registrator/test/data/**', 'registrator'],
