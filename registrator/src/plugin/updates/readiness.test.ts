@@ -18,7 +18,15 @@ describe('waiting for a port', () => {
 })
 
 describe('requests in progress', () => {
-  const idle = { isListening: false, port: 80, unsent: 0, sinceSent: 5000, sinceReceived: 5100, hasReceivedMore: false }
+  const idle = {
+    isListening: false,
+    isOpening: false,
+    port: 80,
+    unsent: 0,
+    sinceSent: 5000,
+    sinceReceived: 5100,
+    hasReceivedMore: false,
+  }
   const isBusy = (changes: object) =>
     hasRequests([
       { ...idle, isListening: true, sinceSent: 0 },
@@ -28,8 +36,13 @@ describe('requests in progress', () => {
   it('exclude idle connections, and connections that the container has opened', () =>
     assert.deepEqual([{}, { port: 40_000, sinceSent: 0 }].map(isBusy), [false, false]))
 
-  it('include an unanswered request, a recent response and a stalled download', () =>
-    assert.deepEqual([{ sinceReceived: 4000 }, { sinceSent: 200 }, { unsent: 1 }].map(isBusy), [true, true, true]))
+  it('include an unanswered request, a recent response, a stalled download and a handshake', () =>
+    assert.deepEqual([{ sinceReceived: 4000 }, { sinceSent: 200 }, { unsent: 1 }, { isOpening: true }].map(isBusy), [
+      true,
+      true,
+      true,
+      true,
+    ]))
 
   it('include a request that arrived with the handshake, unless it was answered as fast', () =>
     assert.deepEqual(

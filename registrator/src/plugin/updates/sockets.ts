@@ -1,11 +1,7 @@
-/**
- * Watches the TCP sockets of a container, whose image may have no tools at all. A helper container joins the container's network
- * namespace. Node cannot use netlink, so Perl, which every Debian image has, asks the kernel.
- */
-import { randomBytes } from 'node:crypto'
+/** Watches the TCP sockets of a container, whose image may have no tools at all, from a helper container in its network namespace. */
 import type { Millis } from 'registry/model'
 import type { Host } from '../engines/hosts.ts'
-import { createHelper, runHelper, tooOld } from '../files/helper-container.ts'
+import { runPerl } from './perl-helper.ts'
 
 export interface ContainerOnHost {
   host: Host
@@ -14,9 +10,10 @@ export interface ContainerOnHost {
 
 export interface TcpSocket {
   isListening: boolean
+  isOpening: boolean
   /** The local port. */
   port: number
-  /** Bytes that the peer has not acknowledged. */
+  /** Bytes that the peer has not acknowledged, including the end of the connection. */
   unsent: number
   sinceSent: Millis
   sinceReceived: Millis
@@ -25,17 +22,15 @@ export interface TcpSocket {
 }
 
 /**
- * Answers each line with the listening and established sockets, except those on loopback: SOCK_DIAG_BY_FAMILY with INET_DIAG_INFO,
+ * Answers each line with the sockets, except those on loopback and those that have delivered all data and closed: SOCK_DIAG_BY_FAMILY with INET_DIAG_INFO,
  * which is the kernel's `tcp_info`. A kernel without IPv6 answers the second request with an error.
  */
 const socketProgram = String.raw`
-$| = 1;
 socket(my $netlink, 16, 3, 4) or die "netlink: $!\n";
-print "1\n";
 while (<STDIN>) {
   my @sockets;
   FAMILY: for my $family (2, 10) {
-    send($netlink, pack('LSSx8 CCCx L x48', 72, 20, 0x301, $family, 6, 2, 1 << 1 | 1 << 10), 0);
+    send($netlink, pack('LSSx8 CCCx L x48', 72, 20, 0x301, $family, 6, 2, 0xfff & ~(1 << 5 | 1 << 6 | 1 << 7)), 0);
     while (defined recv($netlink, my $reply, 65536, 0)) {
       while (my ($length, $type) = unpack('LS', $reply)) {
         my $message = substr($reply, 0, ($length + 3) & ~3, '');
@@ -53,7 +48,7 @@ while (<STDIN>) {
 
 const parseSockets = (rows: readonly number[][]): TcpSocket[] =>
   rows.map(([state, port = 0, unsent = 0, sinceSent = 0, sinceReceived = 0, segmentsIn = 0, segmentsOut = 0]) => ({
-    ...{ isListening: state === 10, port },
+    ...{ isListening: state === 10, isOpening: state === 3, port },
     ...{ unsent, sinceSent, sinceReceived, hasReceivedMore: segmentsIn > segmentsOut },
   }))
 
@@ -67,26 +62,19 @@ const idleAfter: Millis = 1000
 /** Whether a client is using the container. A proxy keeps idle connections open, so counting connections is not enough. */
 export function hasRequests(sockets: readonly TcpSocket[]): boolean {
   const ports = portsOf(sockets)
-  return sockets.some(({ isListening, port, unsent, sinceSent, sinceReceived, hasReceivedMore }) => {
+  return sockets.some(({ isListening, isOpening, port, unsent, sinceSent, sinceReceived, hasReceivedMore }) => {
     // The kernel's clock is coarse, so the times are equal for a request that follows the handshake or a response at once.
     const isUnanswered = sinceReceived === sinceSent ? hasReceivedMore : sinceReceived < sinceSent
-    return !isListening && ports.includes(port) && (unsent > 0 || sinceSent < idleAfter || isUnanswered)
+    return !isListening && ports.includes(port) && (isOpening || unsent > 0 || sinceSent < idleAfter || isUnanswered)
   })
 }
 
 /** The container must be running. */
-export async function watchSockets<T>(
+export function watchSockets<T>(
   { host, id }: ContainerOnHost,
   watch: (read: () => Promise<TcpSocket[]>) => Promise<T>,
 ): Promise<T> {
-  const helper = await createHelper(host, {
-    name: `rollcall-sockets-${randomBytes(6).toString('hex')}`,
-    NetworkMode: `container:${id}`,
-    program: ['perl', '-e', socketProgram],
-  }).catch((error) => {
-    throw error.status === 404 ? tooOld(host) : error
-  })
-  return runHelper(host, helper, (channel) =>
+  return runPerl(host, socketProgram, { NetworkMode: `container:${id}` }, (channel) =>
     watch(async () => {
       await channel.write('\n')
       return parseSockets(await channel.receive())
