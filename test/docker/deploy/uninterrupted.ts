@@ -86,8 +86,11 @@ export function uninterruptedTests(cluster: DeployCluster, { replicas, updates, 
   it('fails no request in a drain', async () => {
     const host = isUnedited ? 'host1' : 'host2'
     try {
-      // nginx stays on host1, which the exit status reports.
-      const seen = await underLoad(() => cluster.start(`docker rollcall drain ${host} --yes`).result)
+      const seen = await underLoad(async () => {
+        const { code, output } = await cluster.start(`docker rollcall drain ${host}`).result
+        // nginx stays on host1, because it has a fixed port.
+        assert.equal(code, host === 'host1' ? 3 : 0, output)
+      })
       assert.deepEqual(seen, forEachProxy([latest]))
       assert.deepEqual(
         site.webContainers().map((each) => each.state === 'running' && each.host !== host),
