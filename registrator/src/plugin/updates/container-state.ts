@@ -9,7 +9,7 @@ import { inRegistry } from '../projects/records.ts'
 import type { Resources } from '../projects/resources.ts'
 import type { ContainerOnHost } from './sockets.ts'
 
-export interface InspectedContainer extends ContainerDetails {
+interface InspectedContainer extends ContainerDetails {
   Config: ContainerDetails['Config'] & {
     Tty?: boolean
     Healthcheck?: { Test?: string[] | null } | null
@@ -26,7 +26,7 @@ export interface InspectedContainer extends ContainerDetails {
   }
 }
 
-export interface Instance {
+interface Instance {
   /** The check through which the registrator tells the container's phase and Docker's health status. */
   isPassingInDocker: boolean
   /** A critical check that the container's `SERVICE_CHECK_…` settings define. */

@@ -19,7 +19,7 @@ export interface UpdatePolicy {
   failureAction: string | undefined
 }
 
-export interface PolicyInput {
+interface PolicyInput {
   project: ComposeProject
   directory: string
   /** ROLLCALL_ROLLING is set. */

@@ -15,7 +15,7 @@ import { mayRollBack, type UpdatePolicy } from './policy.ts'
 import { sharesDataLabel } from './recovery.ts'
 import { type ContainerOnHost, discard, type Replacement, startFirst, stopFirst } from './replacement.ts'
 
-export interface RolloutSettings {
+interface RolloutSettings {
   project: ComposeProject
   policies: Record<string, UpdatePolicy>
   /** Compose's `--wait-timeout`. */

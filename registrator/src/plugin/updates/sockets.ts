@@ -8,7 +8,7 @@ export interface ContainerOnHost {
   id: string
 }
 
-export interface TcpSocket {
+interface TcpSocket {
   isListening: boolean
   isOpening: boolean
   /** The local port. */
