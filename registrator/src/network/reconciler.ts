@@ -158,6 +158,8 @@ export class Reconciler {
       log('info', [summary, ...shown].join('\n  '))
       await tools.execute(command).catch((error: Error) => {
         if (fault === undefined) throw error
+        // A bridge's port disappears when its container stops.
+        if (error.message.includes('Cannot find device')) return
         if (!this.#failures.has(fault)) log('warn', `${fault}: ${error.message}`)
         this.#failures.set(fault, `${input}`)
       })

@@ -91,7 +91,6 @@ export function hairpinPlan(
     .filter(({ slice, forwards }) => forwards.some(({ target }) => contains(slice, target)))
     .flatMap(({ bridge }) => bridges.find(({ name }) => name === bridge)?.portsWithoutHairpin ?? [])
     .map((port) => `link set dev ${port} type bridge_slave hairpin on`)
-  // A port disappears when its container stops.
   const fault = "a container may not reach itself at its predecessor's address"
   return input.length === 0 ? [] : [{ program: 'ip', args: ['-force', '-batch', '-'], input, fault }]
 }

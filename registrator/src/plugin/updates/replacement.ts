@@ -145,10 +145,10 @@ export async function withdraw(resources: Resources, container: ContainerOnHost)
       while (Date.now() < earliest || (Date.now() < deadline && hasRequests(await read()))) await pause(pollInterval)
     }).catch((error) => resources.log(`Warning: cannot wait for requests in progress: ${messageOf(error)}`))
   await pause(Math.max(0, earliest - Date.now()))
-  
-    await forgetClosedConnections(container).catch((error) =>
-      resources.log(`Warning: a connection may fail when the previous container stops: ${messageOf(error)}`),
-    )
+
+  await forgetClosedConnections(container).catch((error) =>
+    resources.log(`Warning: a connection may fail when the previous container stops: ${messageOf(error)}`),
+  )
 }
 
 /** Removes the predecessor, and gives the successor its name. */
