@@ -27,10 +27,13 @@ export async function observeProject(resources: Resources, name: string, record:
 export async function refreshProject({ hosts }: Resources, state: ProjectState): Promise<void> {
   const lists = await hosts.collect<ContainerSummary[]>('/containers/json?all=1')
   const all = lists.flatMap(({ host, value: list }) => list.map((value) => ({ host, value })))
+  const { outdatedContainers = {} } = state.record
   const isMember = ({ value }: Located<ContainerSummary>): boolean =>
-    composeIdentity(value.Labels)?.project === state.name
+    composeIdentity(value.Labels)?.project === state.name && !(value.Id in outdatedContainers)
   const containers = all.filter(isMember).map(({ host, value }) => ({ host: host.name, container: value }))
   const unreachable = hosts.all.filter((host) => !lists.some((list) => list.host === host)).map((host) => host.name)
+  for (const [id, host] of Object.entries(outdatedContainers))
+    if (!unreachable.includes(host) && !all.some(({ value }) => value.Id === id)) delete outdatedContainers[id]
   state.record = observedRecord(state.record, containers, unreachable)
   state.containers = containers
   state.unobservedHosts = unreachable

@@ -29,6 +29,8 @@ export interface ProjectRecord {
   containers: RecordedContainer[]
   /** The hosts on which the project directory itself has data that is outdated, because a move could not set it aside. */
   outdatedDirectories?: string[]
+  /** The hosts of the old containers that a move could not remove, by container ID. These containers are not part of the project. */
+  outdatedContainers?: Record<string, string>
   /** While this is set, only `move` may change the project. */
   move?: MoveRecord
 }

@@ -31,7 +31,9 @@ export class ContainerDirectory {
   }
 
   async list(query: string): Promise<ContainerSummary[]> {
-    const found = await this.#resources.inventory.containers(await this.#withNetworkNames(query))
+    const found = await this.#withoutOutdated(
+      await this.#resources.inventory.containers(await this.#withNetworkNames(query)),
+    )
     for (const { host, value } of found) this.remember(value.Id, host, value.Labels)
     await this.#resources.networks.present(found.map(({ value }) => value))
     const unknown = (await this.#recorded())
@@ -96,7 +98,9 @@ export class ContainerDirectory {
 
   async #search(reference: string): Promise<{ owners: (Owner & { name: string })[]; hasOwn: boolean }> {
     const { hosts, inventory } = this.#resources
-    const found = await hosts.collect<ContainerDetails & { Config: { Image: string } }>(`/containers/${reference}/json`)
+    const found = await this.#withoutOutdated(
+      await hosts.collect<ContainerDetails & { Config: { Image: string } }>(`/containers/${reference}/json`),
+    )
     const owners: (Owner & { name: string })[] = []
     for (const { host, value } of found) {
       if (!(await inventory.isOwn(host, value.Config)))
@@ -111,6 +115,13 @@ export class ContainerDirectory {
     // As in Docker, a name wins over the start of an ID.
     const named = owners.filter(({ name }) => name === `/${reference}`)
     return { owners: named.length > 0 ? named : owners, hasOwn }
+  }
+
+  /** Compose must not find an old container that a move could not remove. Without the registry, no project can change. */
+  async #withoutOutdated<T extends { Id: string }>(found: Located<T>[]): Promise<Located<T>[]> {
+    if (found.length === 0) return found
+    const projects = [...(await this.#resources.records.projects().catch(() => [])).values()]
+    return found.filter(({ value }) => !projects.some(({ outdatedContainers }) => outdatedContainers?.[value.Id]))
   }
 
   /** The recorded containers of the unreachable hosts. */
