@@ -1,54 +1,31 @@
 import assert from 'node:assert/strict'
-import { Cluster } from '../../../registry/test/processes/cluster.ts'
 import { assertMentions, mentioning } from '../../../test/mentions.ts'
 import { matchSnapshot } from '../../../test/snapshot.ts'
 import { abandon } from '../../src/plugin/commands/abandon.ts'
 import { drain, undrain } from '../../src/plugin/commands/drain.ts'
 import { hosts } from '../../src/plugin/commands/hosts.ts'
 import { readmit } from '../../src/plugin/commands/readmit.ts'
-import type { Cluster as OpenCluster } from '../../src/plugin/engines/cluster.ts'
-import { resourcesOf } from '../../src/plugin/projects/resources.ts'
-import { composeRequest, ProxyBench, project, type Service } from './proxy-bench.ts'
+import { composeRequest, type ProxyBench, project, type Service, useBench } from './proxy-bench.ts'
 
 describe("the plugin's commands for hosts", () => {
-  const agents = new Cluster(1)
   const volume = { binds: ['shop_data:/data:rw'] }
   let bench: ProxyBench
   const host = (number: 1 | 2 | 3) => bench.engines[number - 1]!
   const changes = () => bench.engines.flatMap(({ changes }) => changes.splice(0))
-  const open = (cluster: OpenCluster) => bench.withFiles(resourcesOf(cluster))
-  const commands = {
-    drain: (cluster: OpenCluster, args: string[]) => drain(cluster, args, open(cluster)),
-    abandon: (cluster: OpenCluster, args: string[]) => abandon(cluster, args, open),
-    readmit: (cluster: OpenCluster, args: string[]) => readmit(cluster, args, open(cluster)),
-    ...{ undrain, hosts },
-  }
-  /** Standard output goes to the bench's log as well. */
-  async function run(command: keyof typeof commands, ...args: string[]): Promise<number> {
-    const cluster = bench.cluster()
-    const [{ log }, { isTTY }] = [console, process.stdin]
-    bench.log.length = 0
-    console.log = cluster.log
-    process.stdin.isTTY = false
-    return commands[command](cluster, args).finally(() => {
-      console.log = log
-      process.stdin.isTTY = isTTY
-      cluster.close()
-    })
-  }
+  const run = (command: 'drain' | 'undrain' | 'abandon' | 'readmit' | 'hosts', ...args: string[]) =>
+    bench.run((cluster, open) =>
+      command === 'abandon'
+        ? abandon(cluster, args, open)
+        : { drain, undrain, readmit, hosts }[command](cluster, args, open(cluster)),
+    )
   /** Runs on host2, and may run on host3. */
   const start = (name: string, service: Service = {}) =>
     bench.up(name, { host: 'host2,host3', config: { Healthcheck: { Test: ['CMD', 'true'] } }, ...service })
-  const listing = () =>
-    bench.engines.flatMap(({ name, containers }) => containers.map(({ Names, State }) => `${name} ${Names} ${State}`))
+  const listing = () => bench.listing()
 
-  before(() => agents.begin())
-  after(() => agents.end())
-  beforeEach(async () => {
-    await agents.host(1).http('DELETE', '/v1/kv/rollcall/deploy/?recurse')
-    bench = new ProxyBench(`${agents.host(1).address}:8500`)
+  useBench((each) => {
+    bench = each
   })
-  afterEach(() => bench.close())
 
   describe('drain', () => {
     it('moves a stateless container with its labels and files, and changes nothing the second time', async () => {
@@ -88,6 +65,19 @@ describe("the plugin's commands for hosts", () => {
       changes()
       assert.equal(await run('drain', 'host2'), 3)
       assert.deepEqual(changes(), [])
+      matchSnapshot(bench.log.join('\n'))
+    })
+
+    it('lists a stopped container with data that is no service', async () => {
+      for (const [name, Binds] of Object.entries({ pg: ['rows:/data'], files: ['/srv/files:/data'], hello: [] }))
+        host(2).create(name, { Image: 'app', Labels: {}, HostConfig: { Binds } }).State = 'exited'
+      assert.equal(await run('drain', 'host2'), 3)
+      matchSnapshot(bench.log.join('\n'))
+    })
+
+    it('lists a recorded volume that no service mounts', async () => {
+      await bench.command((_client, { volumes }) => volumes.adopt('host2', host(2).createVolume({ Name: 'rows' })))
+      assert.equal(await run('drain', 'host2'), 3)
       matchSnapshot(bench.log.join('\n'))
     })
 

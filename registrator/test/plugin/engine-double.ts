@@ -33,6 +33,8 @@ export class EngineDouble {
   isDown = false
   /** Whether containers exit as soon as they start. */
   crashes = false
+  /** The requests that fail as they do on a read-only disk, matched against `METHOD /path`. */
+  failing: RegExp | undefined
   /** By container ID. */
   readonly requests = new Map<string, ContainerRequest>()
   readonly #app = new Hono<{ Bindings: HttpBindings }>()
@@ -45,7 +47,9 @@ export class EngineDouble {
       this.containers.find(({ Id, Names }) => Id === reference || Names.includes(`/${reference}`))
     const matching = (url: string, Labels: Volume['Labels']) =>
       matchesFilters(new URL(url).search, { id: '', names: [], labels: Labels ?? {} })
-    app.use(async ({ req }, next) => {
+    app.use(async (c, next) => {
+      const { req } = c
+      if (this.failing?.test(`${req.method} ${req.path}`)) return c.json({ message: 'read-only file system' }, 500)
       if (req.method !== 'GET') this.changes.push(`${req.method} ${req.path}`)
       await next()
     })
@@ -69,7 +73,12 @@ export class EngineDouble {
       const found = find(c.req.param('id'))
       if (found === undefined) return c.notFound()
       const { HostConfig = {}, NetworkingConfig: _, ...Config } = this.requests.get(found.Id) ?? (found as never)
-      const State = { Status: found.State, ExitCode: 1, Health: 'Healthcheck' in Config ? { Status: 'healthy' } : null }
+      const State = {
+        Status: found.State,
+        Running: found.State === 'running',
+        ExitCode: 1,
+        Health: 'Healthcheck' in Config ? { Status: 'healthy' } : null,
+      }
       return c.json({ ...found, Name: found.Names[0], Image: found.ImageID, Config, HostConfig, State })
     })
     app.post('/containers/:id/rename', (c) => {
@@ -80,6 +89,7 @@ export class EngineDouble {
       this.start(find(c.req.param('id'))!)
       return c.body(null, 204)
     })
+    app.post('/containers/:id/update', (c) => c.json({}))
     app.post('/containers/:id/stop', (c) => c.body(null, 204))
     app.delete('/containers/:id', (c) => {
       this.containers = this.containers.filter((each) => each !== find(c.req.param('id')))

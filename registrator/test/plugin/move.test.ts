@@ -1,57 +1,96 @@
 import assert from 'node:assert/strict'
-import { Cluster } from '../../../registry/test/processes/cluster.ts'
-import { mentioning } from '../../../test/mentions.ts'
+import { assertMentions, mentioning } from '../../../test/mentions.ts'
 import { matchSnapshot } from '../../../test/snapshot.ts'
+import { abandon } from '../../src/plugin/commands/abandon.ts'
+import { drain } from '../../src/plugin/commands/drain.ts'
 import { forget } from '../../src/plugin/commands/forget.ts'
 import { move } from '../../src/plugin/commands/move.ts'
-import { moveLabel } from '../../src/plugin/moves/move-record.ts'
+import { HostDisk } from '../../src/plugin/moves/host-disk.ts'
+import { type MovedItem, moveLabel } from '../../src/plugin/moves/move-record.ts'
 import type { Step } from '../../src/plugin/moves/steps.ts'
-import { resourcesOf } from '../../src/plugin/projects/resources.ts'
-import { composeRequest, ProxyBench, project } from './proxy-bench.ts'
+import { composeRequest, type ProxyBench, project, useBench } from './proxy-bench.ts'
 
-describe('an unfinished move', () => {
-  const agents = new Cluster(1)
+describe('move', () => {
   const name = `${project}-db-1`
-  const binds = ['rows:/data:rw']
+  const binds = ['rows:/data:rw', '/srv/files:/files:rw']
+  const config = { Healthcheck: { Test: ['CMD', 'true'] } }
+  const items = [
+    { title: 'the volume rows', volume: 'rows', from: '/volumes/rows', oldCopy: '/volumes/rows.old/_data' },
+    { title: 'the path /srv/files', from: '/srv/files', oldCopy: '/srv/files.old' },
+  ] as MovedItem[]
+  const { of } = HostDisk
   let bench: ProxyBench
+  const host = (number: 1 | 2 | 3) => bench.engines[number - 1]!
+  const run = (command: typeof move, ...args: string[]) =>
+    bench.run((cluster, open) => command(cluster, [project, ...args], open(cluster)))
 
-  before(() => agents.begin())
-  after(() => agents.end())
-  beforeEach(async () => {
-    await agents.host(1).http('DELETE', '/v1/kv/rollcall/deploy/?recurse')
-    bench = new ProxyBench(`${agents.host(1).address}:8500`)
-    await bench.up('db', { host: 'host2', binds })
+  useBench((each) => {
+    bench = each
   })
-  afterEach(() => bench.close())
+  beforeEach(() => {
+    HostDisk.of = ({ name }) => diskOf(bench.engines.find((each) => each.name === name)!.paths)
+    return bench.up('db', { host: 'host2', binds })
+  })
+  afterEach(() => {
+    HostDisk.of = of
+  })
 
-  async function run(command: typeof move, ...args: string[]): Promise<number> {
-    const cluster = bench.cluster()
-    const [{ log }, { isTTY }] = [console, process.stdin]
-    console.log = cluster.log
-    process.stdin.isTTY = false
-    return command(cluster, [project, ...args], bench.withFiles(resourcesOf(cluster))).finally(() => {
-      console.log = log
-      process.stdin.isTTY = isTTY
-      cluster.close()
-    })
+  function diskOf(paths: Set<string>): HostDisk {
+    const operations: Record<string, (argument: never) => unknown> = {
+      places: (all: string[]) =>
+        all.map((path) => ({
+          path,
+          type: paths.has(path) ? 'directory' : 'missing',
+          isEmpty: !paths.has(path),
+          fileSystem: 'ext4',
+          mountPoint: '/',
+          mountsBelow: [],
+        })),
+      measure: () => ({ bytes: 0, inodes: 0 }),
+      setAside: ({ from, oldCopy }: MovedItem) => !paths.delete(from) || paths.add(oldCopy!),
+    }
+    return { call: async (name: string, argument: never) => operations[name]?.(argument) ?? true, close() {} } as never
   }
 
   /** Leaves what a killed move from host2 leaves. */
   function interruptAt(step: Step, target = 'host3'): Promise<void> {
-    const [, source, host3] = bench.engines
-    if (target === 'host3') host3.create(name, composeRequest('db', { binds, labels: { [moveLabel]: 'ID' } }))
-    const container = { id: source.containers[0]!.Id, name, service: 'db', number: 1, wasRunning: true }
+    if (step !== 'preparing') host(2).containers[0]!.State = 'exited'
+    const container = { id: host(2).containers[0]!.Id, name, service: 'db', number: 1, wasRunning: true }
     const containers = [{ ...container, restartPolicy: {}, ports: [] }]
     const record = { id: 'ID', service: 'db', source: 'host2', target, step, containers }
     return bench.command((_client, { deployments }) =>
       deployments.change(project, async ({ state }) => {
         state.record.services.db!.replicas[1] = target
-        state.record.move = { ...record, items: [], volumes: ['rows'], paths: [] }
+        state.record.move = { ...record, items, volumes: ['rows'], paths: ['path:/srv/files'] }
+        if (target === 'host3')
+          host(3).create(name, composeRequest('db', { binds, config, labels: { [moveLabel]: 'ID' } }))
+        if (step === 'retiring') host(3).start(host(3).containers[0]!)
       }),
     )
   }
 
-  it('keeps every other command from changing the project', async () => {
+  async function giveUp(number: 2 | 3): Promise<void> {
+    host(number).isDown = true
+    assert.equal(await bench.run((cluster, open) => abandon(cluster, ['--yes', `host${number}`], open)), 0)
+    bench.formerHosts.push(`host${number}`)
+  }
+
+  for (const [kind, binds] of Object.entries({ without: [], with: ['cache:/cache:rw'] })) {
+    it(`refuses a running job ${kind} data`, async () => {
+      await bench.up('job', { host: 'host2', binds, config, labels: { 'rollcall.job': 'true' } })
+      await assert.rejects(run(move, 'job', 'host3', '--yes'), mentioning(`${project}-job-1`, 'still running'))
+      assert.deepEqual(bench.hostsOf('job'), ['host2'])
+    })
+
+    it(`refuses a paused container ${kind} data`, async () => {
+      await bench.up('web', { host: 'host2', binds, config })
+      host(2).containers[1]!.State = 'paused'
+      await assert.rejects(run(move, 'web', 'host3', '--yes'), mentioning(`unpause ${project}-web-1`))
+      assert.deepEqual(bench.hostsOf('web'), ['host2'])
+    })
+  }
+
+  it('keeps every other command from changing the project while it is unfinished', async () => {
     await interruptAt('copying')
     const command = mentioning(`docker rollcall move ${project} db host3`)
     const { Id } = bench.engines[1].containers[0]!
@@ -77,9 +116,96 @@ describe('an unfinished move', () => {
 
   it('is undone if its target has left the cluster', async () => {
     await interruptAt('preparing', 'host4')
-    await assert.rejects(run(move, 'db', 'host4'), mentioning('host4', 'host1, host2, host3'))
+    await assert.rejects(run(move, 'db', 'host4'), mentioning('host4', 'left the cluster'))
     await bench.down()
     await bench.up('db', { binds })
     assert.deepEqual(bench.hostsOf('db'), ['host2'])
+  })
+
+  for (const step of ['starting', 'retiring'] as const) {
+    it(`leaves the data on the source if the target is lost at ${step}`, async () => {
+      await interruptAt(step)
+      host(3).isDown = true
+      await assert.rejects(run(move, 'db', 'host3'), mentioning('host3', 'unreachable'))
+      await giveUp(3)
+      assertMentions(bench.log, 'No named volume', 'old copy on host2', `docker rollcall move ${project} db host3`)
+      await assert.rejects(run(move, 'db', 'host3'), mentioning('only', 'host2', 'in place'))
+      assert.doesNotMatch(bench.log.join(), /Moved|\brm\b/)
+      assert.deepEqual([...host(2).paths], ['/volumes/rows', '/srv/files'])
+      await bench.down()
+      await bench.up('db', { binds })
+      assert.deepEqual([host(1).containers.length, host(2).containers.length], [0, 1])
+    })
+
+    it(`starts the target and ignores what a broken source keeps at ${step}`, async () => {
+      await interruptAt(step)
+      host(2).failing = /^(POST|DELETE)/
+      assert.equal(await run(move, 'db', 'host3'), 0)
+      assertMentions(bench.log, 'read-only', `docker rm ${name}`, 'the volume rows', '/srv/files')
+      assert.deepEqual(bench.listing(), [`host2 /${name} exited`, `host3 /${name} running`])
+      await bench.down()
+      await bench.up('db', { binds })
+      assert.deepEqual(bench.listing(), [`host2 /${name} exited`, `host3 /${name} running`])
+      assert.equal(await bench.run((cluster, open) => drain(cluster, ['host2'], open(cluster))), 3)
+      assertMentions(bench.log, `docker rm ${name}`)
+    })
+  }
+
+  it('ends although the old copy cannot be set aside', async () => {
+    await interruptAt('retiring')
+    host(2).failing = /^POST \/volumes/
+    assert.equal(await run(move, 'db', 'host3'), 0)
+    assertMentions(bench.log, 'read-only', 'the volume rows', 'rm -r /srv/files.old')
+    await bench.down()
+    await assert.rejects(bench.up('db', { host: 'host2', binds }), mentioning('rows', 'host3'))
+  })
+
+  it('does not start the target while the old container cannot be stopped', async () => {
+    await interruptAt('starting')
+    host(2).containers[0]!.State = 'running'
+    host(2).failing = /^(POST|DELETE)/
+    await assert.rejects(run(move, 'db', 'host3'), mentioning('read-only', 'unfinished'))
+    assert.equal(host(3).containers[0]?.State, 'created')
+  })
+
+  it('tells how to restore the old copy if the target is lost, and starts no empty service', async () => {
+    await interruptAt('starting')
+    host(2).containers = []
+    host(2).volumes.clear()
+    for (const item of items) await diskOf(host(2).paths).call('setAside', item)
+    await giveUp(3)
+    await assert.rejects(run(move, 'db', 'host3'), matchSnapshot)
+    await assert.rejects(bench.up('db', { binds }), mentioning('host2', 'Restore'))
+  })
+
+  it('ends on the target after the source is abandoned, whose other services start elsewhere', async () => {
+    const cache = { binds: ['cache:/cache:rw', '/srv/cache:/files:rw'] }
+    await bench.up('cache', { host: 'host2', ...cache })
+    await interruptAt('starting')
+    await giveUp(2)
+    matchSnapshot(bench.log.join('\n'))
+    assert.equal(await run(move, 'db', 'host3'), 0)
+    await bench.up('cache', cache)
+    await bench.down()
+    await assert.rejects(bench.up('db', { host: 'host1', binds }), mentioning('host3'))
+  })
+
+  it('begins no other move if the source is abandoned during the copy', async () => {
+    await interruptAt('copying')
+    await giveUp(2)
+    assertMentions(bench.log, 'will start empty on', 'volume rows')
+    await assert.rejects(run(move, 'db', 'host3', '--yes'), mentioning('host2', 'left the cluster', 'backup'))
+    assert.doesNotMatch(bench.log.join(), /still has/)
+    host(3).volumes.clear()
+    await bench.up('db', { host: 'host1', binds })
+    assert.equal(host(1).containers.length, 1)
+  })
+
+  it('reports a service that has failed on the target, also in the command that ends the move', async () => {
+    await interruptAt('starting')
+    host(2).isDown = host(3).crashes = true
+    await assert.rejects(run(move, 'db', 'host3'), mentioning('exited with status 1', 'unfinished'))
+    host(2).isDown = false
+    await assert.rejects(run(move, 'db', 'host3'), mentioning('exited with status 1', 'Repair'))
   })
 })

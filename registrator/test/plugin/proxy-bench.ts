@@ -2,11 +2,13 @@
 import { once } from 'node:events'
 import type { AddressInfo } from 'node:net'
 import { connect } from 'registry/connect'
+import { Cluster } from '../../../registry/test/processes/cluster.ts'
+import type { Cluster as OpenCluster } from '../../src/plugin/engines/cluster.ts'
 import type { ContainerRequest, ContainerSummary } from '../../src/plugin/engines/docker-shapes.ts'
 import { Engine } from '../../src/plugin/engines/engine.ts'
 import { type Host, Hosts } from '../../src/plugin/engines/hosts.ts'
 import type { FileSet } from '../../src/plugin/files/project-files.ts'
-import type { Resources } from '../../src/plugin/projects/resources.ts'
+import { type Resources, resourcesOf } from '../../src/plugin/projects/resources.ts'
 import type { ProxyContext } from '../../src/plugin/proxy/call.ts'
 import { createProxy } from '../../src/plugin/proxy/proxy.ts'
 import { dial, EngineDouble } from './engine-double.ts'
@@ -37,6 +39,21 @@ export function composeRequest(
   }
 }
 
+/** Gives a suite one agent, and each of its tests a new bench without records. */
+export function useBench(receive: (bench: ProxyBench) => void): Cluster {
+  const agents = new Cluster(1)
+  let bench: ProxyBench
+  before(() => agents.begin())
+  after(() => agents.end())
+  beforeEach(async () => {
+    await agents.host(1).http('DELETE', '/v1/kv/rollcall/deploy/?recurse')
+    bench = new ProxyBench(`${agents.host(1).address}:8500`)
+    receive(bench)
+  })
+  afterEach(() => bench.close())
+  return agents
+}
+
 export class ProxyBench {
   readonly engines = [new EngineDouble('host1'), new EngineDouble('host2'), new EngineDouble('host3')] as const
   readonly log: string[] = []
@@ -57,6 +74,26 @@ export class ProxyBench {
     return this.engines.flatMap(({ name, containers }) =>
       containers.filter(({ Labels }) => Labels['com.docker.compose.service'] === service).map(() => name),
     )
+  }
+
+  listing() {
+    return this.engines.flatMap(({ name, containers }) =>
+      containers.map(({ Names, State }) => `${name} ${Names} ${State}`),
+    )
+  }
+
+  /** Runs a command of the plugin without a terminal. The log then has only this command's messages and standard output. */
+  run(command: (cluster: OpenCluster, open: typeof resourcesOf) => Promise<number>): Promise<number> {
+    const cluster = this.cluster()
+    const [{ log }, { isTTY }] = [console, process.stdin]
+    this.log.length = 0
+    console.log = cluster.log
+    process.stdin.isTTY = false
+    return command(cluster, (each) => this.withFiles(resourcesOf(each))).finally(() => {
+      console.log = log
+      process.stdin.isTTY = isTTY
+      cluster.close()
+    })
   }
 
   cluster() {

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
-import { Cluster } from '../../../registry/test/processes/cluster.ts'
 import { assertMentions, mentioning } from '../../../test/mentions.ts'
 import { matchSnapshot } from '../../../test/snapshot.ts'
 import { until } from '../../../test/until.ts'
@@ -10,10 +9,9 @@ import { Engine } from '../../src/plugin/engines/engine.ts'
 import { HostUnreachable } from '../../src/plugin/errors.ts'
 import { resourcesOf } from '../../src/plugin/projects/resources.ts'
 import type { ProxyContext } from '../../src/plugin/proxy/call.ts'
-import { composeRequest, ProxyBench, project } from './proxy-bench.ts'
+import { composeRequest, type ProxyBench, project, useBench } from './proxy-bench.ts'
 
 describe("the plugin's proxy", () => {
-  const agents = new Cluster(1)
   const volume = { binds: ['shop_data:/data:rw'] }
   const path = { binds: ['/srv/db:/data:rw'] }
   const relativePath = { binds: ['/home/shop/data:/data:rw'] }
@@ -29,13 +27,9 @@ describe("the plugin's proxy", () => {
     await until('the host responds to a ping', async () => (await hosts.reachable()).length === 3)
   }
 
-  before(() => agents.begin())
-  after(() => agents.end())
-  beforeEach(async () => {
-    await agents.host(1).http('DELETE', '/v1/kv/rollcall/deploy/?recurse')
-    bench = new ProxyBench(`${agents.host(1).address}:8500`)
+  const agents = useBench((each) => {
+    bench = each
   })
-  afterEach(() => bench.close())
 
   for (const [kind, data] of Object.entries({
     'a volume': volume,

@@ -7,10 +7,12 @@ import { nextIndex } from 'registry/client'
 import type { Cluster } from '../engines/cluster.ts'
 import { Hosts } from '../engines/hosts.ts'
 import { messageOf, Refusal } from '../errors.ts'
+import { concludeIn, movedVolume } from '../moves/concluded-record.ts'
+import { type MoveRecord, mayHaveStarted, moveCommand } from '../moves/move-record.ts'
 import { Deployment } from '../projects/deployment.ts'
 import { markedHosts, markHost, unmarkHost } from '../projects/host-records.ts'
 import { dataOnHost, dropHost, mentionsHost } from '../projects/recorded-data.ts'
-import { inRegistry } from '../projects/records.ts'
+import { inRegistry, type ProjectRecord } from '../projects/records.ts'
 import { resourcesOf } from '../projects/resources.ts'
 import { confirm } from '../relocation/confirmation.ts'
 import { hostNamed, parseHostArguments } from './hosts.ts'
@@ -27,7 +29,22 @@ export async function abandon(cluster: Cluster, args: string[], open = resources
   const hosts = new Hosts(cluster.hosts.all.filter((each) => each.name !== name && !abandoned.has(each.name)))
   const resources = open({ ...cluster, hosts })
   const [records, volumes] = await Promise.all([resources.records.projects(), resources.records.volumes('consistent')])
-  const projects = [...records].filter(([, record]) => mentionsHost(record, name))
+  const isInMove = ({ move }: ProjectRecord): boolean => move?.source === name || move?.target === name
+  const projects = [...records].filter(([, record]) => mentionsHost(record, name) || isInMove(record))
+  const recordedVolumes = [...volumes].flatMap(([volume, { hosts }]) => (hosts[name] ? volume : []))
+  const moves = projects.flatMap(([project, { move }]): [string, MoveRecord][] => (move ? [[project, move]] : []))
+  // The lists show the services and their data where the unfinished moves will leave them.
+  for (const [project, move] of moves) {
+    const isCommitted = move.step === 'publishing' || mayHaveStarted(move)
+    const isMoved = isCommitted && (move.target !== name || (mayHaveStarted(move) && abandoned.has(move.source)))
+    concludeIn(records.get(project) as ProjectRecord, move, isMoved ? 'moved' : 'undone')
+    for (const [volume, record] of volumes)
+      if (isMoved && move.volumes.includes(volume)) volumes.set(volume, movedVolume(record, move))
+    if (!isMoved && mayHaveStarted(move))
+      log(
+        `Warning: ${project}/${move.service} was moving to ${name}. Only its old copy on ${move.source} will remain, without later writes.`,
+      )
+  }
   const lost = dataOnHost(records, volumes, name)
   if (!abandoned.has(name)) {
     if (projects.length + lost.length === 0) hostNamed(cluster, name)
@@ -53,12 +70,12 @@ export async function abandon(cluster: Cluster, args: string[], open = resources
   await untilKeptOut(cluster, name)
   try {
     for (const [project] of projects) {
-      const deployment = await Deployment.begin(resources, project)
-      dropHost(deployment.state.record, name)
+      const deployment = await Deployment.begin(resources, project, { resumesMove: true })
+      // A move needs the records of its hosts, and drops an abandoned host when it ends.
+      if (!isInMove(deployment.state.record)) dropHost(deployment.state.record, name)
       await deployment.save().finally(() => deployment.end())
     }
-    for (const [volume, record] of volumes) {
-      if (record.hosts[name] === undefined) continue
+    for (const volume of recordedVolumes) {
       await resources.records.changeVolume(volume, (stored) => {
         delete stored?.hosts[name]
         return stored
@@ -72,6 +89,7 @@ export async function abandon(cluster: Cluster, args: string[], open = resources
     hosts.close()
   }
   console.log(`${name} is abandoned. If it returns, its services stay out of DNS and the private network.`)
+  for (const [project, move] of moves) console.log(`To end the unfinished move, run "${moveCommand(project, move)}".`)
   if (projects.length > 0)
     console.log(`Run "docker rollcall compose up -d" for: ${projects.map(([project]) => project).join(', ')}`)
   if (cluster.hosts.all.some((each) => each.name === name))

@@ -6,6 +6,7 @@ import { messageOf, Refusal } from '../errors.ts'
 import { abandonAdvice } from '../placement/wording.ts'
 import { Deployment } from '../projects/deployment.ts'
 import { markedHosts, markHost, unmarkHost } from '../projects/host-records.ts'
+import { dataPathsOf } from '../projects/observed-record.ts'
 import { dataOnHost } from '../projects/recorded-data.ts'
 import { type Resources, resourcesOf } from '../projects/resources.ts'
 import { modelOf } from '../relocation/container-model.ts'
@@ -36,13 +37,24 @@ export async function drain(cluster: Cluster, args: string[], resources = resour
   const records = await resources.records.projects()
   const outcome: Outcome = { leftovers: [], hasFailed: false }
   const deployed = new Set<string>()
-  for (const { Labels, Names, State } of containers.map(({ value }) => value)) {
+  for (const { value: container } of containers) {
+    const { Id, Labels, Names, State, Mounts } = container
     const { project = '', isOneOff = true } = composeIdentity(Labels) ?? {}
     const subject = Names[0]?.slice(1) ?? ''
-    if (!isOneOff && (records.has(project) || mountsLabel in Labels)) deployed.add(project)
+    const hasData = Mounts?.some(({ Type }) => Type === 'volume') || dataPathsOf(container, '').length > 0
+    if (records.get(project)?.outdatedContainers?.[Id])
+      outcome.leftovers.push({
+        subject,
+        reason: 'a move could not remove it',
+        advice: `On ${name}, run: docker rm ${subject}`,
+      })
+    else if (!isOneOff && (records.has(project) || mountsLabel in Labels)) deployed.add(project)
     else if (State === 'running') {
       const reason = 'it is not a service of a project that docker rollcall has deployed'
       outcome.leftovers.push({ subject, reason, advice: `docker --context rollcall stop ${subject}` })
+    } else if (hasData) {
+      const advice = `Copy the data that you need, and then run: docker --context rollcall rm ${subject}`
+      outcome.leftovers.push({ subject, reason: 'it is stopped, but mounts data of this host', advice })
     }
   }
   for (const project of [...deployed].sort()) {
@@ -52,9 +64,13 @@ export async function drain(cluster: Cluster, args: string[], resources = resour
     })
   }
   for (const { project, service, data } of dataOnHost(records, await resources.records.volumes('stale'), name)) {
-    const identities = containers.map(({ value }) => composeIdentity(value.Labels))
-    if (service === undefined || identities.some((each) => each?.project === project && each.service === service))
+    if (service === undefined) {
+      const advice = `Copy the data that you need, and then run: docker --context rollcall ${data.replace(' ', ' rm ')}`
+      outcome.leftovers.push({ subject: data, reason: 'no service mounts it', advice })
       continue
+    }
+    const identities = containers.map(({ value }) => composeIdentity(value.Labels))
+    if (identities.some((each) => each?.project === project && each.service === service)) continue
     const advice = `docker rollcall compose up --no-start ${service} && ${moveCommand(project, service)}`
     outcome.leftovers.push({ subject: data, reason: `it is the data of ${service} in project ${project}`, advice })
   }

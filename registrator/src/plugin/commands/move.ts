@@ -7,13 +7,14 @@ import { HostDisk } from '../moves/host-disk.ts'
 import { planMove } from '../moves/move-plan.ts'
 import { type MoveRecord, moveCommand, unfinishedMove } from '../moves/move-record.ts'
 import { type MoveContext, Mover } from '../moves/mover.ts'
-import { beginMove, type Outcome, resumeMove } from '../moves/steps.ts'
+import { beginMove, type Outcome } from '../moves/steps.ts'
 import { listOf } from '../placement/wording.ts'
 import { Deployment } from '../projects/deployment.ts'
 import { union } from '../projects/observed-record.ts'
 import { resourcesOf } from '../projects/resources.ts'
 import { confirm } from '../relocation/confirmation.ts'
 import { modelOf } from '../relocation/container-model.ts'
+import { obstacleInState } from '../relocation/drain-plan.ts'
 import { inspectProject, type Original } from '../relocation/original.ts'
 import { relocate } from '../relocation/relocate.ts'
 import { checkMove } from '../relocation/suitability.ts'
@@ -65,7 +66,7 @@ export async function move(cluster: Cluster, args: string[], resources = resourc
       cluster.log(`Resuming the move of ${service} from ${unfinished.source} to ${target}`)
       deployment.history.describe('move')
       const mover = new Mover(context, unfinished)
-      if ((await settle(context, unfinished, mover, resumeMove(mover, unfinished.step))) === 'moved') return 0
+      if ((await settle(context, unfinished, mover, mover.resume())) === 'moved') return 0
       await deployment.observe()
       cancellation.signal.throwIfAborted()
     }
@@ -114,6 +115,11 @@ async function moveService(context: MoveContext, order: Order): Promise<void> {
   )
   const data = checks.flatMap((check) => check.data)
   const originals = all.filter(({ identity, host }) => services.includes(identity.service) && host !== target)
+  for (const original of originals) {
+    const obstacle = obstacleInState(original, all, `docker rollcall move ${state.name} ${service} ${target.name}`)
+    if (obstacle)
+      conflicts.push(`${original.name}: ${obstacle.reason}. ${obstacle.advice.replace(/^docker/, 'Run: $&')}`)
+  }
   const hasVolumes = originals.some(({ summary }) => summary.Mounts?.some(({ Type }) => Type === 'volume'))
 
   if (data.length === 0 && !hasVolumes && services.length === 1) {
@@ -142,23 +148,29 @@ async function moveService(context: MoveContext, order: Order): Promise<void> {
 
 /** Tells the user where the service is, and what is left to do. */
 async function settle(
-  { deployment }: MoveContext,
+  { deployment, resources }: MoveContext,
   move: MoveRecord,
   mover: Mover,
-  moving: Promise<Outcome>,
+  moving: Promise<Outcome | 'lost'>,
 ): Promise<Outcome> {
   const { source, target } = move
   const command = moveCommand(deployment.state.name, move)
-  const outcome = await moving.catch((error) => {
-    throw new PluginError(
-      500,
-      `${messageOf(error)}\n${unfinishedMove(deployment.state.name, move).message.replace(/^t/, 'T')}`,
-      { cause: error },
-    )
-  })
+  const fail = (error: unknown): never => {
+    const advice = unfinishedMove(deployment.state.name, move).message.replace(/^t/, 'T')
+    throw new PluginError(500, [...mover.faults, messageOf(error), advice].join('\n'), { cause: error })
+  }
+  const outcome = await moving.catch(fail)
+  if (outcome === 'lost') throw new PluginError(500, await mover.fallBack().catch(fail))
   const services = listOf(move.containers.map(({ service }) => service))
+  const hasLeft = (host: string): boolean => !resources.hosts.all.some(({ name }) => name === host)
   if (outcome === 'undone') {
+    if (hasLeft(source))
+      throw new PluginError(
+        500,
+        `${services} was not moved: ${source} has left the cluster with the data. Restore the data from a backup, and run \`docker rollcall compose up -d\`.`,
+      )
     console.log(`The move is undone. ${source} still has ${services}.`)
+    if (hasLeft(target)) throw new PluginError(500, `${services} was not moved: ${target} has left the cluster.`)
     return outcome
   }
   console.log(`Moved ${services} to ${target}.`)

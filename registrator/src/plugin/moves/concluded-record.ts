@@ -1,7 +1,7 @@
 /** Writes the outcome of a move into the project's record. */
 import { contains } from '../placement/project-data.ts'
 import { projectPathsOn, serviceRecordIn, union } from '../projects/observed-record.ts'
-import type { ProjectRecord } from '../projects/records.ts'
+import type { ProjectRecord, VolumeRecord } from '../projects/records.ts'
 import type { MoveRecord } from './move-record.ts'
 import type { Outcome } from './steps.ts'
 
@@ -28,6 +28,11 @@ export function concludeIn(record: ProjectRecord, move: MoveRecord, outcome: Out
     record.outdatedDirectories = union(record.outdatedDirectories, [source])
   if (items.some(({ manifests }) => manifests) && projectPathsOn(record, source).length === 0)
     delete record.adoptedDirectories[source]
+}
+
+export function movedVolume(record: VolumeRecord, { source, target }: MoveRecord): VolumeRecord {
+  const { [source]: _, ...others } = record.hosts
+  return { ...record, hosts: { ...others, [target]: 'created' } }
 }
 
 const asPath = (key: string): string => `/${key.replace(':', '/')}`

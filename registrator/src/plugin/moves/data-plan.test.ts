@@ -57,19 +57,26 @@ describe('the plan for the data of a move', () => {
     )
   })
 
-  it('copies no system path, also behind a link', () => {
-    const paths = [
-      '/',
-      '/etc/ssl',
-      '/var/log',
-      '/home/ann',
-      '/usr/bin/docker',
-      '/var/lib/docker/containers',
-      '/root/.ssh',
-    ]
+  it("uses the target's system paths and logs", () => {
+    const paths = ['/', '/etc/passwd', '/var/log', '/var/log/journal', '/var/lib/docker/containers']
+    const { items, notes } = plan(...paths.map((path) => bind(path, {}, present)))
+    assert.deepEqual([items, notes.length], [[], paths.length])
+  })
+
+  it('refuses data in a system path, also behind a link', () => {
+    const paths = ['/mnt', '/home', '/usr/bin/docker', '/root/.ssh']
     const mounts = [...paths.map((path) => bind(path, {}, present)), bind('/srv/link', { path: '/var/lib' }, present)]
-    const { items, notes } = plan(...mounts)
-    assert.deepEqual([items, notes.length], [[], mounts.length])
+    const { items, conflicts } = plan(...mounts)
+    assert.deepEqual([items, conflicts.length], [[], mounts.length])
+  })
+
+  it('copies data in /etc and home directories, but neither renames them nor suggests their removal', () => {
+    const paths = ['/home/postgres', '/etc/letsencrypt']
+    assert.deepEqual(
+      plan(...paths.map((path) => bind(path))).items.map(({ from, oldCopy }) => [from, oldCopy]),
+      paths.map((path) => [path, undefined]),
+    )
+    matchSnapshot(plan(bind('/etc/ssl', {}, present)).conflicts)
   })
 
   it('copies a path that only resembles a system path', () => {

@@ -1,7 +1,8 @@
 /** Decides what a move does with each mount of its containers, and whether that is safe. Pure. */
 import { posix } from 'node:path'
 import type { Volume } from '../engines/docker-shapes.ts'
-import { contains } from '../placement/project-data.ts'
+import { contains, isNeverData } from '../placement/project-data.ts'
+import { isAnonymousVolume } from '../projects/observed-record.ts'
 import type { Content, Place } from './host/survey.ts'
 import type { MovedItem } from './move-record.ts'
 
@@ -39,14 +40,18 @@ interface DataPlan {
   conflicts: string[]
 }
 
-const systemPaths = [
-  /^\/(home(\/[^/]+)?|media|mnt|opt|root|srv|tmp|usr(\/local|\/share|\/src)?|var(\/(cache|lib|local|log|spool|tmp))?)?$/,
-  /^\/(boot|dev|etc|proc|sys|(var\/)?run|(usr\/(local\/)?)?(s?bin|lib(32|64|exec)?)|usr\/share\/zoneinfo|var\/log\/journal)(\/|$)/,
-  /^\/var\/log\/(syslog|messages|(auth|kern)\.log)$|\/\.(ssh|docker)(\/|$)/,
+/** Placement counts these paths as data, but they belong to the host. */
+const hostPaths = [
+  /^\/(home|media|mnt|opt|root|srv|tmp|usr(\/local|\/share)?|var(\/(cache|lib|local|spool|tmp))?)$/,
+  /^\/(boot|(usr\/(local\/)?)?(s?bin|lib(32|64|exec)?))(\/|$)|\/\.(ssh|docker)(\/|$)/,
 ]
+export const hostLogs = /^\/var\/log(\/(syslog|messages|(auth|kern)\.log|journal(\/.*)?))?$/
+/** The host's own programs may need these paths, so a move copies them without renaming them. */
+const sharedWithHost = /^\/(etc\/.+|home\/[^/]+)$/
 const networkFileSystem = /^(nfs|cifs|smb|fuse|9p|ceph|gluster|lustre|afs|gfs|ocfs|virtiofs|vboxsf|autofs)/
 
-export const isSystemPath = (path: string): boolean => systemPaths.some((pattern) => pattern.test(path))
+export const isSystemPath = (path: string): boolean =>
+  isNeverData(path) || [hostLogs, ...hostPaths].some((pattern) => pattern.test(path))
 
 export const quoted = (path: string): string => (/^[\w./-]+$/.test(path) ? path : `'${path.replaceAll("'", "'\\''")}'`)
 
@@ -77,7 +82,7 @@ export function planData(input: DataPlanInput): DataPlan {
 /** Undefined if the mount is copied. */
 function exceptionOf(
   { source, target, dockerRoot }: DataPlanInput,
-  { title, isData, source: path, from, to, volume }: SurveyedMount,
+  { title, isData, source: path, from, to, volume, manifests }: SurveyedMount,
 ): { note: string; conflict: string | false } | undefined {
   const exception = (kind: string, result: string, lack: string | false) => ({
     note: `${title} ${kind}, and is not copied. ${result}`,
@@ -116,6 +121,11 @@ function exceptionOf(
     contains(dockerRoot, from.path) ||
     contains(from.path, dockerRoot)
   if (isData && !isSystem) return undefined
+  if (isData && (manifests || !(isNeverData(path) || hostLogs.test(path)))) {
+    const advice =
+      'Keep the data in a directory of its own, or mount the path read-only if it holds no data of the service.'
+    return exception('is a system path', '', advice)
+  }
   const isLacking = from.type !== 'missing' && (to.type === 'missing' || (to.isEmpty && !from.isEmpty))
   const lack = isLacking && `Provide it on ${target} first.`
   return exception(isSystem ? 'is a system path' : 'is read-only', `The service uses the path of ${target}.`, lack)
@@ -139,12 +149,15 @@ function copyConflictOf({ source, target }: DataPlanInput, mount: SurveyedMount)
   if (networkFileSystem.test(to.fileSystem))
     return `${title} would be written to a network mount (${to.fileSystem}) on ${target}.`
   if (to.isEmpty && (to.type === 'missing' || from.type === 'directory')) return undefined
+  const refusal = `${title} exists on ${target} already, and a move never overwrites data.`
+  if (sharedWithHost.test(to.path))
+    return `${refusal} If the service only reads the path, mount it read-only. Otherwise rename it on ${target}, unless that host needs it.`
   const removal = volume
     ? `docker volume rm ${volume}`
     : to.mountPoint === to.path
       ? `find ${quoted(to.path)} -mindepth 1 -delete`
       : `rm -r ${quoted(to.path)}`
-  return `${title} exists on ${target} already, and a move never overwrites data. If you no longer need that data, run \`${removal}\` on ${target}.`
+  return `${refusal} If you no longer need that data, run \`${removal}\` on ${target}.`
 }
 
 const plainVolumeOf = ({ volume }: SurveyedMount): string | undefined =>
@@ -166,7 +179,7 @@ function itemOf({ id }: DataPlanInput, mount: SurveyedMount, number: number): Mo
     staging: posix.join(to.path, to.mountPoint === to.path ? '' : '..', `.rollcall-move-${id}-${number}`),
     existing: volume ? to.path : to.existing,
     inner: [],
-    ...(adopted !== 'directory' && { oldCopy }),
+    ...(adopted !== 'directory' && !sharedWithHost.test(from.path) && { oldCopy }),
     ...(volume && { volume }),
     ...(manifests && { manifests }),
   }
@@ -174,6 +187,21 @@ function itemOf({ id }: DataPlanInput, mount: SurveyedMount, number: number): Mo
 
 /** The name of the volume that keeps the old copy of a volume. */
 export const oldVolumeOf = ({ oldCopy = '' }: MovedItem): string => posix.basename(posix.dirname(oldCopy))
+
+/** Where the old copy of an item is, and the command that puts it back. */
+export function restoreAdvice(item: MovedItem, isSetAside: boolean): string {
+  const { title, volume, from, oldCopy = '' } = item
+  const [place, old] = [quoted(from), quoted(oldCopy)]
+  if (volume && isAnonymousVolume(volume))
+    return `${title} is in ${isSetAside ? old : place}. If its container is created again, copy the content into the new volume.`
+  if (!isSetAside) return `${title} is in place.`
+  const command = volume
+    ? `docker volume create ${volume} && cp -a ${old}/. ${place}`
+    : contains(from, oldCopy)
+      ? `find ${old} -mindepth 1 -maxdepth 1 -exec mv -n -t ${place} {} +`
+      : `mv -T ${old} ${place}`
+  return `${title} is in ${old}. To restore it, run as root: ${command}`
+}
 
 export const sizeText = (bytes: number): string =>
   bytes < 1e9 ? `${Math.ceil(bytes / 1e6)} MB` : `${(bytes / 1e9).toFixed(1)} GB`

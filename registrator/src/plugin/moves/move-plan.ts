@@ -3,7 +3,7 @@ import { posix } from 'node:path'
 import type { ContainerSummary } from '../engines/docker-shapes.ts'
 import type { Host } from '../engines/hosts.ts'
 import { containerRootOf, manifestEntryOf, pathOnHost } from '../files/project-files.ts'
-import { contains } from '../placement/project-data.ts'
+import { contains, isNeverData } from '../placement/project-data.ts'
 import { listOf } from '../placement/wording.ts'
 import { dataPathsOf, isAnonymousVolume, union } from '../projects/observed-record.ts'
 import type { ProjectState } from '../projects/project-state.ts'
@@ -13,6 +13,7 @@ import { copyRequest } from '../relocation/copy-request.ts'
 import type { Original } from '../relocation/original.ts'
 import {
   deviceOf,
+  hostLogs,
   type InspectedVolume,
   isSystemPath,
   planData,
@@ -132,7 +133,9 @@ async function mountsOf(
   targetRoot: string,
 ): Promise<UnsurveyedMount[]> {
   const all = originals.flatMap(({ summary }) => summary.Mounts ?? [])
-  const written = all.flatMap(({ Type, RW, Source }) => (Type === 'bind' && RW && !isSystemPath(Source) ? Source : []))
+  const written = all.flatMap(({ Type, RW, Source }) =>
+    Type === 'bind' && RW && !isNeverData(Source) && !hostLogs.test(Source) ? Source : [],
+  )
   const projectMounts = originals.flatMap((each) => each.projectMounts)
   const placeOn = ({ name }: Host) => ({ project, adoptedDirectory: record.adoptedDirectories[name] })
   const volumes = union(all.flatMap(({ Type, Name = '' }) => (Type === 'volume' ? Name : []))).map(async (name) => {

@@ -62,6 +62,9 @@ export const moveLabel = 'rollcall.move'
 export const moveCommand = (project: string, { service, target }: MoveRecord): string =>
   `docker rollcall move ${project} ${service} ${target}`
 
+/** Whether clients may have written to the target. */
+export const mayHaveStarted = ({ step }: MoveRecord): boolean => step === 'starting' || step === 'retiring'
+
 const situations: Record<Step, (move: MoveRecord) => string> = {
   preparing: ({ source }) => `The service is still on ${source}`,
   discarding: ({ source }) => `The service is still on ${source}`,

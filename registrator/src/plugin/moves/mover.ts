@@ -6,18 +6,20 @@ import { HostUnreachable, messageOf, PluginError, Refusal } from '../errors.ts'
 import { containerRootOf } from '../files/project-files.ts'
 import { CopyProgress } from '../images/copy-progress.ts'
 import type { Deployment } from '../projects/deployment.ts'
-import { isAnonymousVolume } from '../projects/observed-record.ts'
+import { markedHosts } from '../projects/host-records.ts'
+import { isAnonymousVolume, union } from '../projects/observed-record.ts'
+import { dropHost } from '../projects/recorded-data.ts'
 import { inRegistry } from '../projects/records.ts'
 import type { Resources } from '../projects/resources.ts'
 import { requestFor } from '../projects/volumes.ts'
 import { createCopy, prepareCopy } from '../relocation/container-copy.ts'
 import { listeningPorts, untilReady } from '../updates/readiness.ts'
-import { concludeIn } from './concluded-record.ts'
-import { oldVolumeOf, quoted } from './data-plan.ts'
+import { concludeIn, movedVolume } from './concluded-record.ts'
+import { oldVolumeOf, quoted, restoreAdvice } from './data-plan.ts'
 import type { HostDisk } from './host-disk.ts'
 import type { MovePlan } from './move-plan.ts'
-import { type MovedContainer, type MovedItem, type MoveRecord, moveLabel } from './move-record.ts'
-import type { MoveActions, Outcome, Step } from './steps.ts'
+import { type MovedContainer, type MovedItem, type MoveRecord, mayHaveStarted, moveLabel } from './move-record.ts'
+import { type MoveActions, type Outcome, resumeMove, type Step } from './steps.ts'
 
 export interface MoveContext {
   resources: Resources
@@ -41,12 +43,46 @@ export class Mover implements MoveActions {
   readonly #move: MoveRecord
   /** Undefined for a move that an earlier command has begun. */
   readonly #plan: MovePlan | undefined
+  /** Why old containers, by ID, and old copies could not be taken out of use. */
+  readonly #leftContainers = new Map<string, string>()
+  readonly #leftItems = new Map<MovedItem, string>()
   #isRetired = false
 
   constructor(context: MoveContext, move: MoveRecord, plan?: MovePlan) {
     this.#context = context
     this.#move = move
     this.#plan = plan
+  }
+
+  /** Continues the move of an earlier command. @returns `lost` if the target has left the cluster after it may have started */
+  async resume(): Promise<Outcome | 'lost'> {
+    // The source stays as it is while the target is unreachable, because it may have the only copy.
+    if (mayHaveStarted(this.#move) && this.#host('target') === undefined) return 'lost'
+    if (this.#move.step === 'retiring') await this.#untilReady(this.#host('target') as Host, false)
+    return resumeMove(this, this.#move.step)
+  }
+
+  /** Ends a `lost` move with the data recorded on the source. Starts nothing, because the data is outdated. @returns what the user must know */
+  async fallBack(): Promise<string> {
+    const { service, target, items, containers } = this.#move
+    const source = this.#host('source')
+    const lines = [
+      `${service} was not moved: ${target} has left the cluster with the current data.`,
+      source
+        ? `The old copy on ${source.name} is the only copy, and lacks whatever was written on ${target}. On ${source.name}:`
+        : `${this.#move.source} has left with the old copy. Restore the data from a backup.`,
+    ]
+    if (source !== undefined) {
+      for (const item of items) {
+        const [old] = item.oldCopy ? await this.#context.diskOf(source).call('places', [item.oldCopy]) : []
+        lines.push(`  - ${restoreAdvice(item, old?.isEmpty === false)}`)
+      }
+      for (const { id, restartPolicy } of containers)
+        if (await source.engine.find(`/containers/${id}/json`))
+          await source.engine.call('POST', `/containers/${id}/update`, { RestartPolicy: restartPolicy })
+    }
+    await this.conclude('undone')
+    return [...lines, 'When all data is in place, run `docker rollcall compose up -d`.'].join('\n')
   }
 
   async record(step: Step): Promise<void> {
@@ -132,17 +168,20 @@ export class Mover implements MoveActions {
   }
 
   async start(): Promise<void> {
-    const { resources, deployment, diskOf } = this.#context
-    const target = this.#host('target')
-    if (target === undefined) return
-    for (const item of this.#move.items) await diskOf(target).call('removeStaging', item)
+    const target = this.#host('target') as Host
+    for (const item of this.#move.items) await this.#context.diskOf(target).call('removeStaging', item)
+    await this.#untilReady(target, true)
+  }
+
+  async #untilReady(target: Host, starts: boolean): Promise<void> {
+    const { resources, deployment } = this.#context
     for (const container of this.#move.containers.filter(({ wasRunning }) => wasRunning)) {
-      resources.log(`Starting ${container.name} on ${target.name}`)
+      resources.log(`${starts ? 'Starting' : 'Checking'} ${container.name} on ${target.name}`)
       await deployment.confirmLock()
       const copy = await this.#copyOf(target, container)
       try {
         if (copy === undefined) throw new Refusal(`${container.name} has been removed from ${target.name}`)
-        await target.engine.call('POST', `/containers/${copy.Id}/start`)
+        if (starts) await target.engine.call('POST', `/containers/${copy.Id}/start`)
         await untilReady(resources, { host: target, id: copy.Id }, container.ports)
         await resources.networks.untilForwarded(target, copy.Id)
       } catch (error) {
@@ -155,6 +194,7 @@ export class Mover implements MoveActions {
   async removeOldContainers(): Promise<void> {
     const source = this.#isRetired ? undefined : this.#host('source')
     if (source === undefined) return
+    this.#leftContainers.clear()
     for (const { id, name } of this.#move.containers.toReversed()) {
       const container = await source.engine.find<Inspection>(`/containers/${id}/json`)
       if (container === undefined) continue
@@ -164,7 +204,13 @@ export class Mover implements MoveActions {
         )
         await source.engine.call('POST', `/containers/${id}/stop`)
       }
-      await source.engine.call('DELETE', `/containers/${id}?force=1`)
+      await source.engine.call('DELETE', `/containers/${id}?force=1`).catch((error) => {
+        if (error instanceof HostUnreachable) throw error
+        this.#leftContainers.set(
+          id,
+          `cannot remove the old ${name}: ${messageOf(error)}. Do not start it. Run \`docker rm ${name}\` on ${source.name}.`,
+        )
+      })
     }
   }
 
@@ -177,8 +223,17 @@ export class Mover implements MoveActions {
         `${this.#move.source} has left the cluster with its old copy. If the host returns, delete that copy.`,
       )
     resources.log(`Setting the old copy on ${source.name} aside`)
-    for (const item of this.#move.items) await this.#setItemAside(source, item)
-    this.#isRetired = true
+    this.#leftItems.clear()
+    for (const item of this.#move.items) {
+      await this.#setItemAside(source, item).catch((error) => {
+        if (error instanceof HostUnreachable) throw error
+        this.#leftItems.set(
+          item,
+          `cannot set ${item.title} aside: ${messageOf(error)}. The copy on ${source.name} is outdated. Delete it there when you no longer need it.`,
+        )
+      })
+    }
+    this.#isRetired = this.#leftContainers.size + this.#leftItems.size === 0
   }
 
   async restore(): Promise<void> {
@@ -236,13 +291,19 @@ export class Mover implements MoveActions {
   async conclude(outcome: Outcome): Promise<void> {
     const { resources, deployment } = this.#context
     const { source, target, volumes } = this.#move
+    const abandoned = await markedHosts(resources.registry, 'abandoned')
     for (const name of outcome === 'moved' ? volumes.filter((name) => !isAnonymousVolume(name)) : []) {
-      await resources.records.changeVolume(name, (record) => {
-        const { [source]: _, ...others } = record?.hosts ?? {}
-        return record && { ...record, hosts: { ...others, [target]: 'created' } }
-      })
+      await resources.records.changeVolume(name, (record) => record && movedVolume(record, this.#move))
     }
-    concludeIn(deployment.state.record, this.#move, outcome)
+    const { record } = deployment.state
+    concludeIn(record, this.#move, outcome)
+    for (const id of this.#leftContainers.keys())
+      record.outdatedContainers = { ...record.outdatedContainers, [id]: source }
+    if ([...this.#leftItems.keys()].some(({ manifests }) => manifests))
+      record.outdatedDirectories = union(record.outdatedDirectories, [source])
+    for (const warning of [...this.#leftContainers.values(), ...this.#leftItems.values()]) deployment.warn(warning)
+    // `abandon` leaves the record of a move to the move.
+    for (const host of [source, target]) if (abandoned.has(host)) dropHost(record, host)
     await deployment.save()
   }
 
@@ -250,6 +311,7 @@ export class Mover implements MoveActions {
     const disk = this.#context.diskOf(source)
     const { volume, oldCopy } = item
     if (oldCopy === undefined) return
+    if (this.#leftContainers.size > 0) throw new Refusal('an old container still mounts it')
     const [place] = await disk.call('places', [item.from])
     // Without Compose's labels, `down --volumes` leaves this volume alone.
     if (volume && !place?.isEmpty) await source.engine.call('POST', '/volumes/create', { Name: oldVolumeOf(item) })

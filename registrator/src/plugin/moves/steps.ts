@@ -23,8 +23,9 @@ export interface MoveActions {
   /** Renames the copies to their final paths. @returns false if they are lost */
   publish(): Promise<boolean>
   start(): Promise<void>
+  /** Fails only if an old container may still run. */
   removeOldContainers(): Promise<void>
-  /** Renames the data on the source, so that no container finds it. */
+  /** Renames the data on the source, so that no container finds it. Fails only if the source is unreachable. */
   setAside(): Promise<void>
   /** Starts the old containers again. */
   restore(): Promise<void>

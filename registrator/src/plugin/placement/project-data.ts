@@ -36,6 +36,9 @@ const systemPaths = [
   /\.sock(et)?$/,
 ]
 
+/** Whether a mount of this path of the host is never data, even if it is writable. */
+export const isNeverData = (path: string): boolean => systemPaths.some((pattern) => pattern.test(path))
+
 /**
  * Named volumes, writable mounts, and the read-only mounts that overlap with a writable mount. System paths such as Docker's socket are not data.
  * @param directory the project directory on the user's machine
@@ -95,7 +98,7 @@ function mountsOf(project: ComposeProject, directory: string): Mount[] {
       const source = posix.resolve(directory, path)
       if (mayBeInProject && contains(directory, source))
         add('project', posix.relative(directory, source) || '.', source, isWritable)
-      else if (!systemPaths.some((pattern) => pattern.test(source))) add('path', source, source, isWritable)
+      else if (!isNeverData(source)) add('path', source, source, isWritable)
     }
     for (const { type, source, read_only } of volumes ?? []) {
       if (!source) continue

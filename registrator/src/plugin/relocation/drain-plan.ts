@@ -55,11 +55,12 @@ export function planDrain(
   return plan
 }
 
-function obstacleToCopy(
-  { host, name, identity: { service }, summary }: Original,
+/** Why no command can move the container in its present state. @param again the command to repeat */
+export function obstacleInState(
+  { name, identity: { service }, summary }: Original,
   originals: readonly Original[],
+  again: string,
 ): Omit<Leftover, 'subject'> | undefined {
-  const again = `docker rollcall drain ${host.name}`
   if (summary.State === 'paused')
     return { reason: 'it is paused', advice: `docker --context rollcall unpause ${name} && ${again}` }
   if (summary.State !== 'running') return undefined
@@ -68,8 +69,19 @@ function obstacleToCopy(
     originals.some(({ summary: { Labels } }) =>
       `,${Labels['com.docker.compose.depends_on']}`.includes(`,${service}:service_completed_successfully`),
     )
-  if (isJob) return { reason: 'it is a job that is still running', advice: `When it has finished, run: ${again}` }
-  if (!notesIn(summary.Labels)?.hasHooks) return undefined
+  return isJob
+    ? { reason: 'it is a job that is still running', advice: `When it has finished, run: ${again}` }
+    : undefined
+}
+
+function obstacleToCopy(original: Original, originals: readonly Original[]): Omit<Leftover, 'subject'> | undefined {
+  const {
+    host,
+    identity: { service },
+    summary,
+  } = original
+  const obstacle = obstacleInState(original, originals, `docker rollcall drain ${host.name}`)
+  if (obstacle || summary.State !== 'running' || !notesIn(summary.Labels)?.hasHooks) return obstacle
   return {
     reason: 'only Compose can run its post_start and pre_stop hooks',
     advice: `docker rollcall compose rm --stop ${service} && docker rollcall compose up -d ${service}`,

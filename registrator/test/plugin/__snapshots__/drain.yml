@@ -19,6 +19,20 @@ the plugin's commands for hosts drain lists what stays, with the command to run:
         When it has finished, run: docker rollcall drain host2
       /srv/archive: it is the data of archive in project web-shop_2
         docker rollcall compose up --no-start archive && docker rollcall move web-shop_2 archive HOST
+the plugin's commands for hosts drain lists a stopped container with data that is no service:
+  - |-
+    host2 is drained, and gets no new containers.
+    Staying on host2:
+      pg: it is stopped, but mounts data of this host
+        Copy the data that you need, and then run: docker --context rollcall rm pg
+      files: it is stopped, but mounts data of this host
+        Copy the data that you need, and then run: docker --context rollcall rm files
+the plugin's commands for hosts drain lists a recorded volume that no service mounts:
+  - |-
+    host2 is drained, and gets no new containers.
+    Staying on host2:
+      volume rows: no service mounts it
+        Copy the data that you need, and then run: docker --context rollcall volume rm rows
 the plugin's commands for hosts drain keeps new containers away until undrain:
   - |-
     HOST    STATUS        AVAILABILITY   CONTAINERS   SINCE

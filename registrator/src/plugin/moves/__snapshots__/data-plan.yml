@@ -1,3 +1,5 @@
+the plan for the data of a move copies data in /etc and home directories, but neither renames them nor suggests their removal:
+  - - the path /etc/ssl exists on new already, and a move never overwrites data. If the service only reads the path, mount it read-only. Otherwise rename it on new, unless that host needs it.
 the plan for the data of a move says what happens to the mounts that it does not copy:
   - notes:
       - the path /srv/fonts is read-only, and is not copied. The service uses the path of new.
@@ -7,7 +9,7 @@ the plan for the data of a move says what happens to the mounts that it does not
     conflicts:
       - the path /srv/docker.sock is a system path, and is never copied. Provide it on new first.
 the plan for the data of a move refuses to overwrite data, and to start a service without its data:
-  - - the path /srv is a system path, and is never copied. Provide it on new first.
+  - - the path /srv is a system path, and is never copied. Keep the data in a directory of its own, or mount the path read-only if it holds no data of the service.
     - the path /srv/file exists on new already, and a move never overwrites data. If you no longer need that data, run `rm -r /srv/file` on new.
     - the path /srv/gone does not exist on old.
     - the path /srv/media includes another mount at /srv/media/nas on old, which is never copied or changed. Unmount it first.
