@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { Cluster } from '../../../registry/test/processes/cluster.ts'
+import type { ProxyContext } from '../../src/plugin/proxy/call.ts'
 import { sharesDataLabel } from '../../src/plugin/updates/recovery.ts'
 import { composeRequest, ProxyBench, project } from './proxy-bench.ts'
 
@@ -16,11 +17,14 @@ describe('the next command after an interrupted update', () => {
   afterEach(() => bench.close())
 
   /** @param containers each as "VERSION NAME STATE" */
-  async function recover(containers: string[], labels = {}) {
+  async function recover(containers: string[], labels = {}, prepare = (_context: ProxyContext) => {}) {
     const [engine] = bench.engines
     for (const [version = '', name = '', State] of containers.map((each) => each.split(' ')))
       Object.assign(engine.create(name, composeRequest('web', { labels: { ...labels, version } })), { State })
-    await bench.command((_client, { deployments }) => deployments.change(project, async () => {}))
+    await bench.command((_client, context) => {
+      prepare(context)
+      return context.deployments.change(project, async () => {})
+    })
     return engine.containers.map(({ Labels, Names, State }) => `${Labels.version} ${Names[0]?.slice(1)} ${State}`)
   }
 
@@ -42,6 +46,7 @@ describe('the next command after an interrupted update', () => {
       'old web running',
     ],
     ['names a successor whose predecessor is gone', ['new web.rollcall-ready running'], 'new web running'],
+    ['starts a predecessor whose rollback was interrupted', ['old web.rollcall-stopping exited'], 'old web running'],
     ['restores a predecessor whose successor is gone', ['old web.rollcall-stopping running'], 'old web running'],
     [
       'keeps a successor that has run with the data',
@@ -63,4 +68,12 @@ describe('the next command after an interrupted update', () => {
   ]
   for (const [title, before, after, labels] of cases)
     it(title, async () => assert.deepEqual(await recover(before, labels), [after]))
+
+  it('rolls back if the hosts do not switch to the successor', async () => {
+    const failing = ({ networks }: ProxyContext) =>
+      Object.assign(networks, { untilForwarded: () => Promise.reject(new Error('timeout')) })
+    assert.deepEqual(await recover(['old web running', 'new web.rollcall-ready running'], {}, failing), [
+      'old web running',
+    ])
+  })
 })

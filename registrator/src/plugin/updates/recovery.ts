@@ -6,7 +6,16 @@ import { messageOf, Refusal } from '../errors.ts'
 import type { HostContainer } from '../projects/observed-record.ts'
 import type { ProjectState } from '../projects/project-state.ts'
 import type { Resources } from '../projects/resources.ts'
-import { type ContainerOnHost, complete, discard, enterPhase, promote, rollBack, withdraw } from './replacement.ts'
+import {
+  type ContainerOnHost,
+  complete,
+  discard,
+  enterPhase,
+  promote,
+  reinstate,
+  rollBack,
+  withdraw,
+} from './replacement.ts'
 
 /** Marks a successor that shares data with its predecessor. */
 export const sharesDataLabel = 'rollcall.deploy.shares-data'
@@ -44,7 +53,7 @@ async function recover(resources: Resources, containers: HostContainer[]): Promi
     // The successor may be on an unreachable host. Otherwise it is gone, and its predecessor serves again.
     const withdrawn = containers.find((each) => phaseOf(each).phase) as HostContainer
     const isReplaced = containers.length > 1
-    return isReplaced ? discard(locate(withdrawn)) : enterPhase(locate(withdrawn), undefined)
+    return isReplaced ? discard(locate(withdrawn)) : reinstate(locate(withdrawn))
   }
   const { name, phase } = phaseOf(next)
   const { State, Labels, Status } = next.container
@@ -56,8 +65,13 @@ async function recover(resources: Resources, containers: HostContainer[]): Promi
   const replacement = { name, predecessor: locate(previous), successor: locate(next) }
   if (hasTouchedData) return complete(replacement)
   const isServing = phase === 'ready' && State === 'running' && !Status.includes('unhealthy')
-  if (!isServing) return rollBack(resources, replacement)
-  await promote(resources, replacement, false)
+  const isPromoted =
+    isServing &&
+    (await promote(resources, replacement, false).then(
+      () => true,
+      () => false,
+    ))
+  if (!isPromoted) return rollBack(resources, replacement)
   await withdraw(resources, replacement.predecessor)
   await complete(replacement)
 }

@@ -163,7 +163,7 @@ export async function complete({ predecessor, successor, name, stopQuery }: Repl
 export async function rollBack(resources: Resources, { predecessor, successor }: Replacement): Promise<void> {
   const [{ Name, State }, { Name: successorName }] = await Promise.all([inspect(predecessor), inspect(successor)])
   const isStopped = splitPhase(Name).phase === 'stopping' && State.Status !== 'running'
-  await enterPhase(predecessor, undefined)
+  if (!isStopped) await enterPhase(predecessor, undefined)
   if (splitPhase(successorName).phase === 'ready') {
     await enterPhase(successor, 'starting')
     await resources.networks.untilForwarded(successor.host, successor.id).catch(() => {})
@@ -171,7 +171,16 @@ export async function rollBack(resources: Resources, { predecessor, successor }:
   const wantsAlways = await restartsAlways(successor)
   await discard(successor)
   if (wantsAlways && splitPhase(Name).phase === 'stopping') await setRestartPolicy(predecessor, 'always')
-  if (isStopped) await predecessor.host.engine.call('POST', `/containers/${predecessor.id}/start`)
+  if (isStopped) await reinstate(predecessor)
+}
+
+/** Starts a container in the phase `stopping`, unless it still runs. The phase ends last, so that the next command can continue. */
+export async function reinstate(container: ContainerOnHost): Promise<void> {
+  try {
+    await container.host.engine.call('POST', `/containers/${container.id}/start`)
+  } finally {
+    await enterPhase(container, undefined)
+  }
 }
 
 export async function discard(container: ContainerOnHost): Promise<void> {
