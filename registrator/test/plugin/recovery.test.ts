@@ -1,20 +1,13 @@
 import assert from 'node:assert/strict'
-import { Cluster } from '../../../registry/test/processes/cluster.ts'
 import type { ProxyContext } from '../../src/plugin/proxy/call.ts'
 import { sharesDataLabel } from '../../src/plugin/updates/recovery.ts'
-import { composeRequest, ProxyBench, project } from './proxy-bench.ts'
+import { composeRequest, type ProxyBench, project, useBench } from './proxy-bench.ts'
 
 describe('the next command after an interrupted update', () => {
-  const agents = new Cluster(1)
   let bench: ProxyBench
-
-  before(() => agents.begin())
-  after(() => agents.end())
-  beforeEach(async () => {
-    await agents.host(1).http('DELETE', '/v1/kv/rollcall/deploy/?recurse')
-    bench = new ProxyBench(`${agents.host(1).address}:8500`)
+  useBench((each) => {
+    bench = each
   })
-  afterEach(() => bench.close())
 
   /** @param containers each as "VERSION NAME STATE" */
   async function recover(containers: string[], labels = {}, prepare = (_context: ProxyContext) => {}) {
