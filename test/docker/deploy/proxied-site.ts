@@ -12,6 +12,7 @@ if (VERSION === 'crashing') throw new Error('the configuration is invalid')
 const respond = ({ url }, response) => {
   if (VERSION === 'unhealthy') response.statusCode = 500
   if (url === '/slow') console.log('slow request')
+  if (url === '/streamed') return response.write(VERSION, () => setTimeout(() => response.end('.'), 60))
   setTimeout(() => response.end(VERSION), url === '/slow' ? 8000 : Math.random() * 300)
 }
 if (VERSION === 'deaf') setInterval(() => {}, 1000)
@@ -20,7 +21,9 @@ else setTimeout(() => http.createServer(respond).listen(8000), 1000)`
 /** nginx resolves the name only when it starts, and must not hide a failure by trying another replica. */
 const nginxConfiguration = (name: string) => `daemon off; pid /nginx.pid; error_log stderr; events {}
 http { access_log off; proxy_connect_timeout 20s; proxy_read_timeout 20s;
-  server { listen 80; location / { proxy_pass http://${name}:8000; proxy_next_upstream off; } } }`
+  server { listen 80; location / { proxy_pass http://${name}:8000; proxy_next_upstream off; }
+    location /pooled/ { proxy_pass http://pool/; proxy_http_version 1.1; proxy_set_header Connection ''; } }
+  upstream pool { server ${name}:8000; keepalive 32; } }`
 
 export const healthcheck = {
   test: [

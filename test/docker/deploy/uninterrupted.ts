@@ -71,7 +71,11 @@ export function uninterruptedTests(cluster: DeployCluster, { replicas, updates, 
     const seen = await underLoad(async () => {
       for (const [version, facts] of Object.entries(faults)) {
         const options = version === 'deaf' ? '--wait-timeout 5' : ''
-        assertMentions(await site.refused(`up -d ${options}`, `VERSION=${version}`), 'previous version: web', ...facts)
+        assertMentions(
+          await site.refused(`up -d ${options}`, `VERSION=${version}`),
+          `previous version: ${before.map(({ name }) => name).join(', ')}`,
+          ...facts,
+        )
         assert.deepEqual(site.webContainers(), before)
       }
     })

@@ -119,6 +119,15 @@ export function paceTests(cluster: DeployCluster): void {
     assert.ok(responses.includes('v2'), `${responses}`)
   })
 
+  it('moves a pool of keep-alive connections without cutting a response', async () => {
+    const update = async () => assert.doesNotMatch(await site.up('pooled'), /Warning/)
+    const seen = await withoutFailedRequests(cluster, [`${site.url}pooled/`, `${site.url}pooled/streamed`], update)
+    assert.deepEqual(seen, [
+      ['v3', 'pooled'],
+      ['v3.', 'pooled.'],
+    ])
+  })
+
   it('waits for the delay, and keeps all containers serving after Ctrl-C', async () => {
     await withoutFailedRequests(cluster, [site.url], async () => {
       const [first, ...others] = site.webContainers()

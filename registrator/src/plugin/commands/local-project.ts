@@ -1,13 +1,13 @@
 /** Reads the project that a Compose command line refers to. */
-import { existsSync, readFileSync, realpathSync } from 'node:fs'
+import { existsSync, realpathSync } from 'node:fs'
 import { delimiter, dirname, join, resolve } from 'node:path'
 import { text } from 'node:stream/consumers'
-import { parseEnv } from 'node:util'
 import { typedTruth } from 'registry/typed-values'
 import { Refusal } from '../errors.ts'
 import { readProject } from '../projects/docker-cli.ts'
 import type { ProjectModel } from '../projects/project-planner.ts'
 import { setReplicaCount } from '../projects/requested-project.ts'
+import { composeVariable } from '../projects/variables.ts'
 import { affectedServices, type ComposeArguments, requestedScales } from './compose-arguments.ts'
 
 export interface LocalProject extends ProjectModel {
@@ -27,11 +27,8 @@ export async function readLocalProject(parsed: ComposeArguments, input: string |
   // Like Compose, keep the symbolic links in the shell's name of the directory.
   const { PWD = '' } = process.env
   const current = existsSync(PWD) && realpathSync(PWD) === process.cwd() ? PWD : process.cwd()
-  const variable = (directory: string, name: string): string => {
-    const files = parsed.options.get('env-file')?.map((file) => resolve(current, file)) ?? [join(directory, '.env')]
-    const values = files.filter(existsSync).map((file) => parseEnv(readFileSync(file, 'utf8'))[name])
-    return process.env[name] ?? values.findLast(Boolean) ?? ''
-  }
+  const environmentFiles = parsed.options.get('env-file')?.map((file) => resolve(current, file)) ?? []
+  const variable = (directory: string, name: string): string => composeVariable(name, directory, environmentFiles)
   // `docker compose config` does not print the directory.
   const files = parsed.options.get('file') ?? variable(current, 'COMPOSE_FILE').split(delimiter).filter(Boolean)
   const file = files.find((each) => each !== '-')

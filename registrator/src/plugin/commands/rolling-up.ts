@@ -35,10 +35,12 @@ export async function runRollout(
   const failures = await rollout.finish(status === 0).catch((error) => [messageOf(error)])
   context.rollout = undefined
   if (status === 0 && failures.length === 0) return 0
-  deployment.history.fail(failures[0] ?? `Compose exited with status ${status}`)
+  deployment.history.fail(
+    failures[0] ?? (status === 130 ? 'the command was cancelled' : `Compose exited with status ${status}`),
+  )
   for (const failure of failures) context.log(`\nError: ${failure}`)
   await deployment.observe()
-  const { outdatedServices } = rollout
-  if (outdatedServices.length > 0) context.log(`\nStill on the previous version: ${outdatedServices.join(', ')}`)
+  const { remainingContainers } = rollout
+  if (remainingContainers.length > 0) context.log(`\nStill on the previous version: ${remainingContainers.join(', ')}`)
   return status || 1
 }

@@ -17,7 +17,6 @@ const idleTimeout = 5000
 interface Announcement extends ProjectModel {
   /** The hosts of each service's containers, if the command creates containers or pulls images. */
   hosts: Record<string, string[]>
-  isRolling?: boolean
 }
 
 interface OpenDeployment {

@@ -1,6 +1,7 @@
 /** `POST /containers/create`: chooses the host, and gives the host what the container needs. */
 
 import { posix } from 'node:path'
+import { typedTruth } from 'registry/typed-values'
 import type { ContainerRequest, ContainerSummary } from '../engines/docker-shapes.ts'
 import type { Host } from '../engines/hosts.ts'
 import { type ComposeIdentity, composeIdentity, mountsLabel, pathsLabel } from '../engines/labels.ts'
@@ -13,6 +14,7 @@ import type { Deployment } from '../projects/deployment.ts'
 import { isAnonymousVolume, serviceRecordIn, union } from '../projects/observed-record.ts'
 import type { ProjectModel } from '../projects/project-planner.ts'
 import { requestedMounts, requestedProject, requestedVolume, sharedContainers } from '../projects/requested-project.ts'
+import { composeVariable } from '../projects/variables.ts'
 import { notesLabelOf } from '../relocation/service-notes.ts'
 import type { ProxyContext } from './call.ts'
 
@@ -85,7 +87,7 @@ async function create(
   const hasReplicas = !isOneOff && replicaCountOf(project.services[service]) > 1
   const finalName = predecessor === undefined ? name : name.replace(/^[0-9a-f]{12}_/, '')
   const container = { name: finalName, request, predecessor, hasReplicas }
-  const { rollout, deployments } = context
+  const { rollout } = context
   const policy = rollout?.policyFor(service, predecessor)
   if (rollout && policy && previous) {
     const update = { service, name: finalName, predecessor: previous }
@@ -97,9 +99,10 @@ async function create(
     )
   }
   const created = await createOn(context, deployment, host, path, container)
-  const wantsRolling =
-    project.services[service]?.deploy?.update_config?.order === 'start-first' || deployments.announcement?.isRolling
-  if (wantsRolling && rollout === undefined && predecessor?.State === 'running')
+  const wantsRolling = () =>
+    project.services[service]?.deploy?.update_config?.order === 'start-first' ||
+    typedTruth(composeVariable('ROLLCALL_ROLLING', directory, identity.environmentFiles)).value
+  if (rollout === undefined && predecessor?.State === 'running' && wantsRolling())
     created.Warnings = [...(created.Warnings ?? []), 'Only "docker rollcall compose up -d" updates without downtime']
   return created
 }

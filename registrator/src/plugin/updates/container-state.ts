@@ -12,6 +12,7 @@ import type { ContainerOnHost } from './sockets.ts'
 interface InspectedContainer extends ContainerDetails {
   Config: ContainerDetails['Config'] & {
     Tty?: boolean
+    Env?: string[] | null
     Healthcheck?: { Test?: string[] | null } | null
     ExposedPorts?: object | null
     StopTimeout?: number | null

@@ -79,7 +79,7 @@ export async function untilReady(
     const check = instances.find(({ failedCheck }) => failedCheck)?.failedCheck
     return (
       check &&
-      `fails the check ${JSON.stringify(check.Name)}\nOutput of the check: ${JSON.stringify(check.Output.slice(0, 200))}`
+      `fails the check ${JSON.stringify(check.Name)}\nOutput when the check began to fail: ${JSON.stringify(check.Output.slice(0, 200))}`
     )
   }, timeout)
   await until(async (waited) => (waited < (monitor ?? defaultMonitor[evidence]) ? 'is being monitored' : undefined))

@@ -4,8 +4,8 @@ import type { Millis } from 'registry/model'
 import { nameInPhase, type Phase, splitPhase } from 'registry/replacements'
 import { messageOf, PluginError } from '../errors.ts'
 import type { Resources } from '../projects/resources.ts'
-import { forgetClosedConnections } from './closed-connections.ts'
 import { inspect, instancesOf } from './container-state.ts'
+import { untilUnused } from './last-requests.ts'
 import {
   listeningPorts,
   pollInterval,
@@ -14,7 +14,7 @@ import {
   requireRunning,
   untilReady,
 } from './readiness.ts'
-import { type ContainerOnHost, hasRequests, watchSockets } from './sockets.ts'
+import type { ContainerOnHost } from './sockets.ts'
 
 export type { ContainerOnHost }
 
@@ -29,9 +29,6 @@ export interface Replacement extends Omit<ReadinessOptions, 'isRegistered'> {
   onStarted?: () => void
 }
 
-/** Traefik applies a change of the catalog within two seconds. */
-const proxyDelay: Millis = 3000
-const requestsTimeout: Millis = 30_000
 const catalogTimeout: Millis = 30_000
 
 /** @throws PluginError with the successor's last log lines if it does not become ready. The predecessor then keeps serving. */
@@ -88,13 +85,21 @@ interface Expectations {
   isRegistered: boolean
 }
 
-async function expectationsOf(resources: Resources, { predecessor, successor }: Replacement): Promise<Expectations> {
-  const { Healthcheck } = (await inspect(successor)).Config
+async function expectationsOf(
+  resources: Resources,
+  { predecessor, successor, name }: Replacement,
+): Promise<Expectations> {
+  const { Healthcheck, Env, Labels } = (await inspect(successor)).Config
   const hasHealthCheck = (Healthcheck?.Test?.[0] ?? 'NONE') !== 'NONE'
   const [ports, instances] = await Promise.all([
     hasHealthCheck ? [] : listeningPorts(predecessor),
     instancesOf(resources, predecessor),
   ])
+  const check = [...(Env ?? []), ...Object.keys(Labels ?? {})].join('\n').match(/^SERVICE_(\d+_)?CHECK_[A-Z]+/m)?.[0]
+  if (check && !hasHealthCheck && instances.length === 0)
+    resources.log(
+      `Warning: ${check} does not protect the update of ${name}, which is not a registered service. Add a healthcheck.`,
+    )
   return { ports, isRegistered: instances.length > 0 }
 }
 
@@ -132,23 +137,7 @@ export async function promote(resources: Resources, replacement: Replacement, is
 /** Takes the container out of DNS and Traefik, and lets its requests finish. */
 export async function withdraw(resources: Resources, container: ContainerOnHost): Promise<void> {
   await enterPhase(container, 'stopping')
-  const { Config, HostConfig, State } = await inspect(container)
-  const deadline = Date.now() + Math.max(requestsTimeout, (Config.StopTimeout ?? 0) * 1000)
-  let instances = await instancesOf(resources, container)
-  while (instances.some(({ isPassingInDocker }) => isPassingInDocker) && Date.now() < deadline) {
-    await pause(pollInterval)
-    instances = await instancesOf(resources, container)
-  }
-  const earliest = Date.now() + (instances.length > 0 ? proxyDelay : 0)
-  if (State.Status === 'running' && HostConfig.NetworkMode !== 'host')
-    await watchSockets(container, async (read) => {
-      while (Date.now() < earliest || (Date.now() < deadline && hasRequests(await read()))) await pause(pollInterval)
-    }).catch((error) => resources.log(`Warning: cannot wait for requests in progress: ${messageOf(error)}`))
-  await pause(Math.max(0, earliest - Date.now()))
-
-  await forgetClosedConnections(container).catch((error) =>
-    resources.log(`Warning: a connection may fail when the previous container stops: ${messageOf(error)}`),
-  )
+  await untilUnused(resources, container)
 }
 
 /** Removes the predecessor, and gives the successor its name. */

@@ -129,12 +129,12 @@ export class Rollout {
     return this.#failures
   }
 
-  /** The services that still have containers of their previous version. Call after `finish`. */
-  get outdatedServices(): string[] {
+  /** The containers that have not been replaced. Call after `finish`. */
+  get remainingContainers(): string[] {
     const remaining = this.#updates.filter(({ predecessor }) =>
       this.#deployment.state.containers.some(({ container }) => container.Id === predecessor.id),
     )
-    return [...new Set(remaining.map(({ service }) => service))].sort()
+    return remaining.map(({ name }) => name).sort()
   }
 
   async #replace(update: Update, policy: UpdatePolicy, onStarted: () => void): Promise<void> {
