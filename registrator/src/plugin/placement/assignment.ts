@@ -59,8 +59,13 @@ export function assignHosts(input: PlacementInput, groups: readonly Group[]): As
       const reason = drained.length > 0 ? `${cause} (drained: ${listOf(drained)})` : cause
       assignment.services[name] = { replicas, host, reason, ...(anchor && { anchor }) }
       const left = previousHostsOf(input, [name]).filter((previous) => !current.includes(previous))
+      // Compose leaves an unchanged container where it is.
+      const remains = Object.values(input.existing?.[name] ?? {}).some(
+        (each) => left.includes(each) && isReachable(input, each),
+      )
+      const when = remains ? `When Compose recreates ${name}, it` : name
       if (left.length > 0 && current.length > 0)
-        assignment.moves.push(`${name} leaves ${listOf(left)} and runs on ${listOf(current)}, because ${reason}.`)
+        assignment.moves.push(`${when} leaves ${listOf(left)} and runs on ${listOf(current)}, because ${reason}.`)
     }
   }
   const order = Object.keys(input.project.services)
@@ -255,6 +260,7 @@ function reasonOf(input: PlacementInput, group: Group, name: string, hosts: read
   const vacated = previous.find((host) => isDrained(input, host) && !hosts.includes(host))
   if (vacated !== undefined) return `${vacated} is drained`
   if (hosts.length > 1) return 'its replicas are spread over the hosts'
+  if (input.localData?.[name] === hosts[0]) return because('its data is in the project directory there')
   if (previous.includes(hosts[0] as string))
     return because(
       previousHostsOf(input, [name]).includes(hosts[0] as string)

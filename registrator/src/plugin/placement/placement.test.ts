@@ -171,6 +171,11 @@ describe('placeProject', () => {
       assert.equal(layout({ app: { scale: 3 } }, { facts, architectures: { app: ['amd64'] } }), 'app=aca')
     })
 
+    it('warns that an existing container follows its label only when it is recreated', () => {
+      const previous = { app: ran('b') }
+      matchSnapshot(place({ app: on('a') }, { previous, existing: previous }).warnings)
+    })
+
     it('moves only the replicas that a new label excludes', () => {
       assert.equal(layout({ app: { scale: 3, ...on('a,c') } }, { previous: { app: ran('cba') } }), 'app=caa')
     })

@@ -58,6 +58,7 @@ export class ProjectPlanner {
       namesOtherContainers(project) ? this.#resources.inventory.containers() : [],
     ])
     const previous: PlacementInput['previous'] = {}
+    const localData: Record<string, string> = {}
     for (const [name, service] of Object.entries(project.services)) {
       const localHost = located.find(({ services, localHost }) => localHost && services.includes(name))?.localHost
       const isPlaced =
@@ -69,6 +70,7 @@ export class ProjectPlanner {
         ...this.#planned[name],
       }
       if (Object.keys(replicas).length > 0) previous[name] = replicas
+      if (localHost && replicas[1] === localHost && !this.#state.record.services[name]) localData[name] = localHost
     }
     const existing: PlacementInput['previous'] = {}
     for (const { host, Labels } of this.#state.record.containers) {
@@ -81,6 +83,7 @@ export class ProjectPlanner {
       hosts,
       networks,
       previous,
+      localData,
       existing,
       data: Object.fromEntries(located.filter(({ hosts }) => hosts.length > 0).map(({ key, hosts }) => [key, hosts])),
       anonymousVolumes: this.servicesWithAnonymousVolumes(),

@@ -38,6 +38,8 @@ placeProject without requirements moves a service without data away from a host 
     conflicts: []
     warnings:
       - web leaves x and runs on a, because you connected to that host.
+placeProject labels, constraints and architectures warns that an existing container follows its label only when it is recreated:
+  - - When Compose recreates app, it leaves b and runs on a, because app has the label rollcall.host=a.
 placeProject labels, constraints and architectures explains an unknown host, a contradiction and too many replicas:
   - |-
     Cannot place app: app has the label rollcall.host=x.
