@@ -154,6 +154,7 @@ describe("the plugin's commands for hosts", () => {
     beforeEach(() => start('db', data))
 
     it('refuses a host whose engine or agent is reachable', async () => {
+      await assert.rejects(run('abandon', '--yes', 'host2'), mentioning('rollcall drain host2', 'rollcall move'))
       await assert.rejects(run('abandon', '--yes', 'host2'), mentioning('docker rollcall drain host2'))
       host(1).isDown = true
       await assert.rejects(run('abandon', '--yes', 'host1'), matchSnapshot)

@@ -105,7 +105,7 @@ async function requireGone({ hosts, registry }: Cluster, name: string): Promise<
   ])
   if (reachable.some((each) => each.name === name))
     throw new Refusal(
-      `${name} is reachable. To take its services away with their data, run "docker rollcall drain ${name}".`,
+      `${name} is reachable. Run "docker rollcall drain ${name}", and then "docker rollcall move" for each service with data.`,
     )
   if (members.some(({ Name, Status }) => Name === name && Status === alive)) {
     throw new Refusal(
