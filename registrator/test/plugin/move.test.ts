@@ -90,6 +90,41 @@ describe('move', () => {
     })
   }
 
+  describe('its plan', () => {
+    const addHooks = () =>
+      Object.assign(host(2).containers[1]!.Labels, { 'rollcall.deploy.service': '{"hasHooks":true}' })
+    const hostConfig = { PortBindings: { '80/tcp': [{ HostPort: '8080' }] } }
+    async function planOf(service: string): Promise<string> {
+      await assert.rejects(run(move, service, 'host3'), mentioning('--yes'))
+      return bench.log.join('\n')
+    }
+
+    it('says that a pinned service without data moves back, and where clients reach its port', async () => {
+      await bench.up('web', { host: 'host2', hostConfig })
+      matchSnapshot(await planOf('web'))
+    })
+
+    it('names both places of a path, the port, and the command that runs the hooks of a service with data', async () => {
+      await bench.up('web', { host: 'host2', binds: ['/home/shop/uploads:/uploads:rw'], hostConfig })
+      addHooks()
+      host(2).paths.add(host(2).containers[1]!.Mounts![0]!.Source)
+      matchSnapshot(await planOf('web'))
+    })
+
+    it('refuses a running service with hooks and without data', async () => {
+      await bench.up('web', { host: 'host2,host3', config })
+      addHooks()
+      await assert.rejects(run(move, 'web', 'host3', '--yes'), matchSnapshot)
+      assert.deepEqual(bench.hostsOf('web'), ['host2'])
+    })
+  })
+
+  it('lists the projects if the project does not exist, and records no such project', async () => {
+    const mistype = (name: string) => bench.run((cluster, open) => move(cluster, [name, 'db', 'host3'], open(cluster)))
+    await assert.rejects(mistype('shp'), mentioning('no project "shp"', project))
+    await assert.rejects(mistype('shoop'), matchSnapshot)
+  })
+
   it('keeps every other command from changing the project while it is unfinished', async () => {
     await interruptAt('copying')
     const command = mentioning(`docker rollcall move ${project} db host3`)

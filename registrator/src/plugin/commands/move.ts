@@ -8,6 +8,7 @@ import { planMove } from '../moves/move-plan.ts'
 import { type MoveRecord, moveCommand, unfinishedMove } from '../moves/move-record.ts'
 import { type MoveContext, Mover } from '../moves/mover.ts'
 import { beginMove, type Outcome } from '../moves/steps.ts'
+import { fixedPortsOf } from '../placement/ports.ts'
 import { listOf } from '../placement/wording.ts'
 import { Deployment } from '../projects/deployment.ts'
 import { union } from '../projects/observed-record.ts'
@@ -17,6 +18,7 @@ import { modelOf } from '../relocation/container-model.ts'
 import { obstacleInState } from '../relocation/drain-plan.ts'
 import { inspectProject, type Original } from '../relocation/original.ts'
 import { relocate } from '../relocation/relocate.ts'
+import { notesIn } from '../relocation/service-notes.ts'
 import { checkMove } from '../relocation/suitability.ts'
 import { hostNamed } from './hosts.ts'
 
@@ -96,6 +98,13 @@ async function moveService(context: MoveContext, order: Order): Promise<void> {
   if (ambiguity !== undefined) throw new Refusal(ambiguity.message)
   const all = await inspectProject(resources, state)
   const hosts = union(all.flatMap(({ identity, host }) => (identity.service === service ? host : [])))
+  if (all.length === 0 && Object.keys(state.record.services).length === 0) {
+    const projects = [...(await resources.records.projects()).keys()].filter((name) => name !== state.name)
+    throw new PluginError(
+      404,
+      `there is no project ${JSON.stringify(state.name)}. Recorded projects: ${projects.join(', ') || 'none'}`,
+    )
+  }
   if (hosts.length === 0) {
     const services = listOf(all.map(({ identity }) => identity.service)) || 'none'
     throw new PluginError(
@@ -110,9 +119,6 @@ async function moveService(context: MoveContext, order: Order): Promise<void> {
   const checks = await Promise.all(sources.map(({ name }) => checkMove(deployment, model, service, name, target.name)))
   const services = union(...checks.map((check) => check.services))
   const conflicts = checks.flatMap((check) => check.conflicts)
-  const pins = union(...checks.map(({ warnings }) => warnings)).map(
-    (warning) => `Edit the Compose file before the next \`up\`: ${warning}`,
-  )
   const data = checks.flatMap((check) => check.data)
   const originals = all.filter(({ identity, host }) => services.includes(identity.service) && host !== target)
   for (const original of originals) {
@@ -121,12 +127,34 @@ async function moveService(context: MoveContext, order: Order): Promise<void> {
       conflicts.push(`${original.name}: ${obstacle.reason}. ${obstacle.advice.replace(/^docker/, 'Run: $&')}`)
   }
   const hasVolumes = originals.some(({ summary }) => summary.Mounts?.some(({ Type }) => Type === 'volume'))
+  const hasData = data.length > 0 || hasVolumes
+  const hooked = listOf(
+    originals.flatMap(({ identity, summary }) =>
+      summary.State === 'running' && notesIn(summary.Labels)?.hasHooks ? identity.service : [],
+    ),
+  )
+  const notes = [
+    ...services.flatMap((name) =>
+      union(fixedPortsOf(model.project.services[name], name).map(({ port, protocol }) => `${port}/${protocol}`)).map(
+        (port) => `From now on, clients reach port ${port} of ${name} at the address of ${target.name}.`,
+      ),
+    ),
+    ...union(...checks.map(({ pins }) => pins)).map((pin) =>
+      hasData
+        ? `Edit the Compose file before the next \`up\`: ${pin}`
+        : `Edit the Compose file, or ${service} leaves ${target.name} when it is next recreated: ${pin}`,
+    ),
+  ]
 
-  if (data.length === 0 && !hasVolumes && services.length === 1) {
+  if (!hasData && services.length === 1) {
+    if (hooked)
+      conflicts.push(
+        `only Compose can run the post_start and pre_stop hooks of ${service}. Set its label rollcall.host to ${target.name}, and run: docker rollcall compose up -d --force-recreate ${service}`,
+      )
     const lines = originals.map(
       ({ name, host }) => `Start ${name} on ${target.name}, and then remove it from ${host.name}.`,
     )
-    await order.approve([...lines, ...pins], conflicts, originals)
+    await order.approve([...lines, ...notes], conflicts, originals)
     for (const original of originals) await relocate(resources, deployment, original, target)
     return console.log(`Moved ${service} to ${target.name}.`)
   }
@@ -136,7 +164,11 @@ async function moveService(context: MoveContext, order: Order): Promise<void> {
     )
   await deployment.requireHostsOf(services, 'A move needs the host that runs the service.')
   const plan = await planMove(resources, state, { service, source, target, originals }, diskOf)
-  await order.approve([...plan.lines, ...pins], [...conflicts, ...plan.conflicts], plan.originals)
+  if (hooked)
+    notes.push(
+      `The move does not run the post_start and pre_stop hooks of ${hooked}. To run post_start afterwards: docker rollcall compose up -d --force-recreate --no-deps ${services.join(' ')}`,
+    )
+  await order.approve([...plan.lines, ...notes], [...conflicts, ...plan.conflicts], plan.originals)
   const mover = new Mover(context, plan.record, plan)
   const moving = beginMove(mover, (error) => {
     deployment.history.fail(messageOf(error))

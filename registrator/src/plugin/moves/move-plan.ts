@@ -105,10 +105,10 @@ export async function planMove(
   }))
   const lines = [
     `Stop ${listOf(containers.map(({ name }) => name))} on ${source.name}.`,
-    ...copies.map(
-      ({ item, content }) =>
-        `Copy ${item.title} (${sizeText(content.bytes)}). ${item.oldCopy ? 'The old copy stays under another name.' : 'The old copy stays in place.'}`,
-    ),
+    ...copies.map(({ item, content }) => {
+      const places = item.volume ? '' : ` from ${item.from} on ${source.name} to ${item.to} on ${target.name}`
+      return `Copy ${item.title} (${sizeText(content.bytes)})${places}. The old copy stays ${item.oldCopy ? 'under another name' : 'in place'}.`
+    }),
     ...notes,
     `Start ${listOf(containers.flatMap(({ name, wasRunning }) => (wasRunning ? name : []))) || 'no container'} on ${target.name}.`,
   ]

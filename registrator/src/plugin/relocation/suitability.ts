@@ -7,7 +7,6 @@ import type { PlacementInput } from '../placement/placement.ts'
 import { type DataItem, dataOf } from '../placement/project-data.ts'
 import type { Deployment } from '../projects/deployment.ts'
 import type { ProjectModel } from '../projects/project-planner.ts'
-import { notesIn } from './service-notes.ts'
 
 interface MoveCheck {
   /** The services that must move together. */
@@ -16,8 +15,8 @@ interface MoveCheck {
   data: DataItem[]
   /** Why the target does not suit the services. */
   conflicts: string[]
-  /** What the user must do afterwards, such as change a label before the next `up`. */
-  warnings: string[]
+  /** The labels and constraints that exclude the target, each with its remedy. */
+  pins: string[]
 }
 
 /** Checks a move of the service's containers on one host. */
@@ -36,10 +35,6 @@ export async function checkMove(
       Object.values(replicas).flatMap((each) => (each === host ? [name] : [])),
     )
   const containers = residentsOf(from).flatMap((name) => (services.includes(name) ? [{ service: name }] : []))
-  const hasHooks = (name: string): boolean =>
-    deployment.state.containers.some(
-      ({ container: { Labels } }) => composeIdentity(Labels)?.service === name && notesIn(Labels)?.hasHooks,
-    )
   const unmet = (kind: string) => requirements.filter((each) => each.kind === kind && !each.hosts.includes(to))
   const obstacles = [
     ...unmet('other'),
@@ -52,14 +47,7 @@ export async function checkMove(
       item.services.some((name) => services.includes(name)),
     ),
     conflicts: obstacles.flatMap((each) => (each ? `${each.reason}. ${each.remedy}`.trim() : [])),
-    warnings: [
-      ...unmet('choice').map(({ reason, remedy }) => `${reason}. ${remedy}`),
-      ...services
-        .filter(hasHooks)
-        .map(
-          (name) => `only Compose runs the post_start and pre_stop hooks of ${name}. Recreate ${name} after the move.`,
-        ),
-    ],
+    pins: unmet('choice').map(({ reason, remedy }) => `${reason}. ${remedy}`),
   }
 }
 
