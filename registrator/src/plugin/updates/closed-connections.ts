@@ -41,7 +41,8 @@ export async function forgetClosedConnections(container: ContainerOnHost): Promi
   const endpoints = Object.values((await inspect(container)).NetworkSettings?.Networks ?? {})
   const addresses = endpoints.flatMap(({ IPAMConfig }) => IPAMConfig?.IPv4Address || [])
   if (addresses.length === 0) return
-  await runPerl(container.host, program, { NetworkMode: 'host', capabilities: ['NET_ADMIN'] }, async (channel) => {
+  const settings = { purpose: 'conntrack', source: program, NetworkMode: 'host', capabilities: ['NET_ADMIN'] }
+  await runPerl(container, settings, async (channel) => {
     await channel.write(`${addresses.join(' ')}\n`)
     await channel.receive()
   })

@@ -49,6 +49,6 @@ until (select(my $input = "\1", undef, undef, 0.01)) {
 }`
 
 /** The container must be running. */
-export function closingKeepAlives<T>({ host, id }: ContainerOnHost, work: () => Promise<T>): Promise<T> {
-  return runPerl(host, program, { NetworkMode: `container:${id}`, capabilities: ['NET_ADMIN', 'NET_RAW'] }, work)
+export function closingKeepAlives<T>(container: ContainerOnHost, work: () => Promise<T>): Promise<T> {
+  return runPerl(container, { purpose: 'keep-alive', source: program, capabilities: ['NET_ADMIN', 'NET_RAW'] }, work)
 }

@@ -80,10 +80,10 @@ export function hasRequests(sockets: readonly TcpSocket[]): boolean {
 
 /** The container must be running. */
 export function watchSockets<T>(
-  { host, id }: ContainerOnHost,
+  container: ContainerOnHost,
   watch: (read: () => Promise<TcpSocket[]>) => Promise<T>,
 ): Promise<T> {
-  return runPerl(host, socketProgram, { NetworkMode: `container:${id}` }, (channel) =>
+  return runPerl(container, { purpose: 'sockets', source: socketProgram }, (channel) =>
     watch(async () => {
       await channel.write('\n')
       return parseSockets(await channel.receive())
