@@ -104,7 +104,8 @@ export function paceTests(cluster: DeployCluster): void {
     site.write('.env', 'PARALLELISM=0\nDELAY=0s\n')
     await site.launch('v1')
   })
-  after(() => site.compose('down -t 0'))
+  // Docker 20.10 can lose count of a network's endpoints under parallel changes, and then refuses to remove the network.
+  after(() => site.compose('rm --stop --force'))
 
   it('replaces as many containers at a time as parallelism allows', async () => {
     const update = () => site.compose('up -d --wait', 'VERSION=v2 PARALLELISM=2')
