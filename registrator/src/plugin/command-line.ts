@@ -26,7 +26,7 @@ Exits with status 0 if nothing is left on the host, 3 if something stays, and 1 
   undrain: ['HOST', 'Place new containers on a drained host again'],
   abandon: [
     '[--yes] HOST',
-    'Give up a host that is gone for good, and its data',
+    'Give up a host that has failed permanently, and its data',
     `Names the data that will start empty, and asks for confirmation. Afterwards, "compose up"
 places the services on other hosts. If the host returns, it is kept out until you readmit it.`,
   ],

@@ -79,7 +79,10 @@ export interface Dependency {
 export const dataPerHostLabel = { key: 'rollcall.data', value: 'per-host' } as const
 
 /** With the value `true`, says that a service is meant to exit. */
-export const jobLabel = 'rollcall.job'
+const jobLabel = 'rollcall.job'
+
+export const hasJobLabel = (labels: Record<string, string> | undefined): boolean =>
+  labels?.[jobLabel]?.trim().toLowerCase() === 'true'
 
 export const reportLimits = { containers: 1_000, listItems: 64, text: 400 }
 /** A report counts for this time, unless the host repeats it. */

@@ -163,7 +163,7 @@ function deploymentText({ node: { name }, instances, isSilent }: HostState): Con
   const projects = readNetworks(network?.service.meta)?.projects ?? []
   if (projects.length === 0) return []
   const advice = isSilent
-    ? `If ${name} is gone for good, run "docker rollcall abandon ${name}".`
+    ? `If ${name} has failed permanently, run "docker rollcall abandon ${name}".`
     : `To move them first, run "docker rollcall drain ${name}".`
   const Text = `${name} has deployed containers of ${shortened(projects, namedMax)}. ${advice}`
   return [{ Topic: 'deployments', Status: 'warning', Text }]

@@ -2,8 +2,8 @@
 import {
   type Dependency,
   dataPerHostLabel,
+  hasJobLabel,
   isSiteUrl,
-  jobLabel,
   type ReportedContainer,
   reportLimits,
 } from 'registry/container-reports'
@@ -41,7 +41,7 @@ export function containerFacts(container: Container, projects: readonly string[]
     health: phase === 'running' ? (health?.status ?? '') : '',
     ...{ exitCode: state.exitCode, restarts, isOneOff: compose.isOneOff },
     since: timeOf(state.running ? startedAt : hasStarted ? state.finishedAt : createdAt),
-    isJob: labels[jobLabel]?.trim().toLowerCase() === 'true',
+    isJob: hasJobLabel(labels),
     hasDataPerHost: labels[dataPerHostLabel.key]?.trim().toLowerCase() === dataPerHostLabel.value,
     mounts: few(mounts).map((each) => ({ ...each, source: cut(each.source), target: cut(each.target) })),
     ports: few(portsOf(container)),

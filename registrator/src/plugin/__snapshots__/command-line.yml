@@ -13,7 +13,7 @@ the plugin's command line shows its help:
       hosts       List the hosts, and show which are drained or abandoned
       drain       Move stateless services off a host, and place nothing new there
       undrain     Place new containers on a drained host again
-      abandon     Give up a host that is gone for good, and its data
+      abandon     Give up a host that has failed permanently, and its data
       readmit     Remove the old containers of an abandoned host, and use the host again
       forget      Give up the recorded hosts and data of services
       serve       Serve the context "rollcall" in the foreground

@@ -1,5 +1,5 @@
 /**
- * `docker rollcall abandon HOST`: gives up a host that is gone for good, in all projects. The mark comes first, so that the host is kept
+ * `docker rollcall abandon HOST`: gives up a host that has failed permanently, in all projects. The mark comes first, so that the host is kept
  * out (`registry/abandoned-hosts`) before any service can start with empty data. Repeating the command continues it.
  */
 import { abandonedCheckId } from 'registry/abandoned-hosts'

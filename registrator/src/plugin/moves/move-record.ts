@@ -78,5 +78,5 @@ const situations: Record<Step, (move: MoveRecord) => string> = {
 export const unfinishedMove = (project: string, move: MoveRecord): Refusal =>
   new Refusal(
     `the move of ${move.service} from ${move.source} to ${move.target} is unfinished. ${situations[move.step](move)}. ` +
-      `When both hosts are reachable, run \`${moveCommand(project, move)}\`. If one of them is gone for good, run \`docker rollcall abandon HOST\` first.`,
+      `When both hosts are reachable, run \`${moveCommand(project, move)}\`. If one of them has failed permanently, run \`docker rollcall abandon HOST\` first.`,
   )

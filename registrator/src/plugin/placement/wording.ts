@@ -15,4 +15,4 @@ export const readOnlyAdvice = (mount: Mount): string =>
   `If no container writes to ${describeData(mount)}, mount it with :ro.`
 
 export const abandonAdvice = (host: string): string =>
-  `If ${host} is gone for good, run "docker rollcall abandon ${host}".`
+  `If ${host} has failed permanently, run "docker rollcall abandon ${host}".`

@@ -1,5 +1,5 @@
 /** Decides which of a project's containers leave a drained host, and why the others stay. Pure. */
-import { jobLabel } from 'registry/container-reports'
+import { hasJobLabel } from 'registry/container-reports'
 import { anchorOf } from '../placement/drained-hosts.ts'
 import { groupsOf } from '../placement/groups.ts'
 import { type PlacementInput, placeProject } from '../placement/placement.ts'
@@ -65,7 +65,7 @@ export function obstacleInState(
     return { reason: 'it is paused', advice: `docker --context rollcall unpause ${name} && ${again}` }
   if (summary.State !== 'running') return undefined
   const isJob =
-    /^\s*true\s*$/i.test(summary.Labels[jobLabel] ?? '') ||
+    hasJobLabel(summary.Labels) ||
     originals.some(({ summary: { Labels } }) =>
       `,${Labels['com.docker.compose.depends_on']}`.includes(`,${service}:service_completed_successfully`),
     )

@@ -3,6 +3,7 @@ import { nameInPhase } from 'registry/replacements'
 import type { Host } from '../engines/hosts.ts'
 import type { Deployment } from '../projects/deployment.ts'
 import type { Resources } from '../projects/resources.ts'
+import { inspect } from '../updates/container-state.ts'
 import { startFirst } from '../updates/replacement.ts'
 import { createCopy, prepareCopy } from './container-copy.ts'
 import type { Original } from './original.ts'
@@ -17,7 +18,7 @@ export async function relocate(
   const { host, name, summary } = original
   await prepareCopy(resources, deployment, original, target)
   // The container may have ended since the command began.
-  const { State } = await host.engine.call<{ State: { Status: string } }>('GET', `/containers/${summary.Id}/json`)
+  const { State } = await inspect({ host, id: summary.Id })
   const overlapsPredecessor = State.Status === 'running'
   const options = { name: nameInPhase(name, 'starting'), overlapsPredecessor }
   const successor = await createCopy(resources, deployment, original, target, options)

@@ -15,6 +15,7 @@ describe('the update policy', () => {
       worker: {},
       migrate: {},
       backup: { labels: { 'rollcall.job': 'true' } },
+      report: { labels: { 'rollcall.job': ' True' } },
     }
     assert.deepEqual(Object.keys(policiesOf(services, false)), ['web'])
     assert.deepEqual(Object.keys(policiesOf(services)), ['web', 'worker'])

@@ -1,4 +1,5 @@
 /** Decides how the containers of each service are replaced. Pure. */
+import { hasJobLabel } from 'registry/container-reports'
 import { parseDuration } from 'registry/duration'
 import type { Millis } from 'registry/model'
 import { Refusal } from '../errors.ts'
@@ -64,7 +65,7 @@ export function mayRollBack({ hasData, failureAction }: UpdatePolicy, isSuccesso
 }
 
 const isJob = ({ services }: ComposeProject, name: string): boolean =>
-  services[name]?.labels?.['rollcall.job'] === 'true' ||
+  hasJobLabel(services[name]?.labels) ||
   Object.values(services).some(
     ({ depends_on }) => (depends_on?.[name] as { condition?: string })?.condition === 'service_completed_successfully',
   )

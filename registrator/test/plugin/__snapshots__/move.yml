@@ -1,7 +1,7 @@
 move lists the projects if the project does not exist, and records no such project:
   - 'PluginError: there is no project "shoop". Recorded projects: web-shop_2'
 move keeps every other command from changing the project while it is unfinished:
-  - "Refusal: the move of db from host2 to host3 is unfinished. The data is on host2, where the service may be stopped. When both hosts are reachable, run `docker rollcall move web-shop_2 db host3`. If one of them is gone for good, run `docker rollcall abandon HOST` first."
+  - "Refusal: the move of db from host2 to host3 is unfinished. The data is on host2, where the service may be stopped. When both hosts are reachable, run `docker rollcall move web-shop_2 db host3`. If one of them has failed permanently, run `docker rollcall abandon HOST` first."
 move tells how to restore the old copy if the target is lost, and starts no empty service:
   - |-
     PluginError: db was not moved: host3 has left the cluster with the current data.

@@ -17,7 +17,7 @@ the cluster without some hosts suggests draining a host with deployed containers
       Text: host3 has deployed containers of shop. To move them first, run "docker rollcall drain host3".
   - - Topic: deployments
       Status: warning
-      Text: host3 has deployed containers of shop. If host3 is gone for good, run "docker rollcall abandon host3".
+      Text: host3 has deployed containers of shop. If host3 has failed permanently, run "docker rollcall abandon host3".
 the cluster without some hosts suggests a host for a name that none has:
   - - There is no host named "hots2". Did you mean host2?
     - 'There is no host named "printer". Known hosts: golden, host1, host2 and host3.'
