@@ -8,6 +8,7 @@ import { move } from '../../src/plugin/commands/move.ts'
 import { HostDisk } from '../../src/plugin/moves/host-disk.ts'
 import { type MovedItem, moveLabel } from '../../src/plugin/moves/move-record.ts'
 import type { Step } from '../../src/plugin/moves/steps.ts'
+import { notesLabelOf } from '../../src/plugin/relocation/service-notes.ts'
 import { composeRequest, type ProxyBench, project, useBench } from './proxy-bench.ts'
 
 describe('move', () => {
@@ -109,6 +110,15 @@ describe('move', () => {
       addHooks()
       host(2).paths.add(host(2).containers[1]!.Mounts![0]!.Source)
       matchSnapshot(await planOf('web'))
+    })
+
+    it('never runs a service with order: stop-first twice, in a move or in a drain', async () => {
+      await bench.up('cron', { host: 'host2,host3', config })
+      const cron = { deploy: { update_config: { order: 'stop-first' } } }
+      Object.assign(host(2).containers[1]!.Labels, notesLabelOf({ name: project, services: { cron } }, 'cron'))
+      await assert.rejects(run(move, 'cron', 'host3', '--yes'), mentioning('stop-first', '--force-recreate cron'))
+      assert.equal(await bench.run((cluster, open) => drain(cluster, ['host2'], open(cluster))), 3)
+      assert.deepEqual(bench.hostsOf('cron'), ['host2'])
     })
 
     it('refuses a running service with hooks and without data', async () => {

@@ -18,7 +18,7 @@ import { modelOf } from '../relocation/container-model.ts'
 import { obstacleInState } from '../relocation/drain-plan.ts'
 import { inspectProject, type Original } from '../relocation/original.ts'
 import { relocate } from '../relocation/relocate.ts'
-import { notesIn } from '../relocation/service-notes.ts'
+import { notesIn, obstacleToOverlap } from '../relocation/service-notes.ts'
 import { checkMove } from '../relocation/suitability.ts'
 import { hostNamed } from './hosts.ts'
 
@@ -147,9 +147,12 @@ async function moveService(context: MoveContext, order: Order): Promise<void> {
   ]
 
   if (!hasData && services.length === 1) {
-    if (hooked)
+    const [obstacle] = originals.flatMap(
+      ({ summary }) => (summary.State === 'running' && obstacleToOverlap(summary.Labels, service)) || [],
+    )
+    if (obstacle)
       conflicts.push(
-        `only Compose can run the post_start and pre_stop hooks of ${service}. Set its label rollcall.host to ${target.name}, and run: docker rollcall compose up -d --force-recreate ${service}`,
+        `${obstacle}. Set its label rollcall.host to ${target.name}, and run: docker rollcall compose up -d --force-recreate ${service}`,
       )
     const lines = originals.map(
       ({ name, host }) => `Start ${name} on ${target.name}, and then remove it from ${host.name}.`,

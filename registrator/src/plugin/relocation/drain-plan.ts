@@ -4,7 +4,7 @@ import { anchorOf } from '../placement/drained-hosts.ts'
 import { groupsOf } from '../placement/groups.ts'
 import { type PlacementInput, placeProject } from '../placement/placement.ts'
 import type { Original } from './original.ts'
-import { notesIn } from './service-notes.ts'
+import { obstacleToOverlap } from './service-notes.ts'
 
 /** Something that stays on the host. */
 export interface Leftover {
@@ -81,9 +81,10 @@ function obstacleToCopy(original: Original, originals: readonly Original[]): Omi
     summary,
   } = original
   const obstacle = obstacleInState(original, originals, `docker rollcall drain ${host.name}`)
-  if (obstacle || summary.State !== 'running' || !notesIn(summary.Labels)?.hasHooks) return obstacle
+  const reason = obstacleToOverlap(summary.Labels, service)
+  if (obstacle || summary.State !== 'running' || reason === undefined) return obstacle
   return {
-    reason: 'only Compose can run its post_start and pre_stop hooks',
+    reason,
     advice: `docker rollcall compose rm --stop ${service} && docker rollcall compose up -d ${service}`,
   }
 }

@@ -12,6 +12,8 @@ interface ServiceNotes {
   addresses?: string[]
   /** Whether the service has `post_start` or `pre_stop`, which only Compose runs. */
   hasHooks?: boolean
+  /** Whether the service has `order: stop-first`, and so must never run twice. */
+  stopsFirst?: boolean
 }
 
 const notesLabel = 'rollcall.deploy.service'
@@ -19,6 +21,13 @@ const notesLabel = 'rollcall.deploy.service'
 /** Undefined for a container that plain Compose has created. */
 export const notesIn = (labels: Labels): ServiceNotes | undefined =>
   JSON.parse(labels[notesLabel] ?? 'null') ?? undefined
+
+/** Why a running container cannot be replaced by a copy that starts first. */
+export function obstacleToOverlap(labels: Labels, service: string): string | undefined {
+  const { hasHooks, stopsFirst } = notesIn(labels) ?? {}
+  if (hasHooks) return `only Compose can run the post_start and pre_stop hooks of ${service}`
+  return stopsFirst ? `${service} has order: stop-first, and must not run twice` : undefined
+}
 
 export function notesLabelOf(project: ComposeProject, name: string): Labels {
   const service = project.services[name] ?? {}
@@ -36,6 +45,7 @@ export function notesLabelOf(project: ComposeProject, name: string): Labels {
       ...endpoints.flatMap((each) => [each?.ipv4_address, each?.ipv6_address, each?.mac_address]),
     ].flatMap((address) => address?.toLowerCase() ?? []),
     hasHooks: Boolean(service.post_start?.length || service.pre_stop?.length),
+    stopsFirst: service.deploy?.update_config?.order === 'stop-first',
   }
   return { [notesLabel]: JSON.stringify(notes) }
 }
