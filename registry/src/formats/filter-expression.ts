@@ -21,9 +21,22 @@ const depthMax = 64
 /** The rest of a quoted string, with its closing quotation mark. */
 const inQuotes = /(?:[^"\\]|\\[\s\S])*"/y
 
-/** @throws Refused */
-export function parseFilter(expression: string, shape: FilterSchema): RowFilter {
-  const parser = new Parser(expression, shape)
+export interface Comparison {
+  path: readonly string[]
+  operator: FilterOperator
+  /** '' for `is empty`. */
+  value: string
+  isQuoted: boolean
+}
+
+type IsUnknown = (comparison: Comparison) => boolean
+
+/**
+ * @param isUnknown called once for each comparison. An unknown comparison gets the result that works against a match.
+ * @throws Refused
+ */
+export function parseFilter(expression: string, shape: FilterSchema, isUnknown: IsUnknown = () => false): RowFilter {
+  const parser = new Parser(expression, shape, isUnknown)
   return parser.parse()
 }
 
@@ -35,8 +48,14 @@ class Parser {
   #furthest = 0
   #expected = new Set<string>()
   #complaint: string | undefined
+  readonly #isUnknown: IsUnknown
+  /** Whether the last value was in quotes. */
+  #isQuoted = false
+  /** Whether an odd number of `not` applies to the test that is being compiled. */
+  #isNegated = false
 
-  constructor(text: string, shape: FilterSchema) {
+  constructor(text: string, shape: FilterSchema, isUnknown: IsUnknown) {
+    this.#isUnknown = isUnknown
     this.#text = text
     this.#shape = shape
   }
@@ -86,9 +105,16 @@ class Parser {
   #not(): (() => RowFilter) | undefined {
     if (++this.#depth > depthMax) throw filterError(`expected at most ${depthMax} levels of nesting`)
     const inner = this.#attempt(() => (this.#literal('not') && this.#blank() ? this.#not() : undefined))
-    const parsed = inner === undefined ? this.#parenthesized() : () => negated(inner())
+    const parsed = inner === undefined ? this.#parenthesized() : () => this.#negated(inner)
     this.#depth--
     return parsed
+  }
+
+  #negated(compile: () => RowFilter): RowFilter {
+    this.#isNegated = !this.#isNegated
+    const inner = compile()
+    this.#isNegated = !this.#isNegated
+    return (row) => !inner(row)
   }
 
   #parenthesized(): (() => RowFilter) | undefined {
@@ -128,7 +154,12 @@ class Parser {
   }
 
   #test(selector: string[], operator: FilterOperator, value = ''): () => RowFilter {
-    return () => compileSelector(this.#shape, selector, operator, value)
+    const comparison = { path: selector, operator, value, isQuoted: this.#isQuoted }
+    return () => {
+      const test = compileSelector(this.#shape, selector, operator, value)
+      const isNegated = this.#isNegated
+      return this.#isUnknown(comparison) ? () => isNegated : test
+    }
   }
 
   #comparison(): FilterOperator | undefined {
@@ -206,6 +237,7 @@ class Parser {
   }
 
   #value(): string | undefined {
+    this.#isQuoted = /["`]/.test(this.#text.charAt(this.#at))
     return this.#selector()?.join('.') ?? this.#number() ?? this.#string()
   }
 
@@ -334,8 +366,4 @@ function any(filters: readonly RowFilter[]): RowFilter {
 
 function every(filters: readonly RowFilter[]): RowFilter {
   return (row) => filters.every((filter) => filter(row))
-}
-
-function negated(inner: RowFilter): RowFilter {
-  return (row) => !inner(row)
 }
