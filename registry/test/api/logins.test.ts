@@ -8,45 +8,7 @@ import { checkCommand } from '../../src/agent/acl/command-check.ts'
 import { newerApiFormat } from '../../src/format-versions.ts'
 import { nodeIssuers } from '../../src/io/node-issuers.ts'
 import { certificateFile, encoded, JwtIssuer, SigningKey } from './jwt-issuer.ts'
-import { SingleNode, type SingleNodeOptions } from './single-node.ts'
-
-const management = 'ffffffff-aaaa-bbbb-cccc-000000000001'
-/** The current time in seconds. */
-const now = 1_800_000_000
-const key = new SigningKey('key')
-const mappings = { ClaimMappings: { sub: 'sub', '/nest/team': 'team' }, ListClaimMappings: { groups: 'groups' } }
-const withKey = { JWTValidationPubKeys: [key.pem] }
-
-async function guardedNode(options: SingleNodeOptions = {}) {
-  const node = new SingleNode({ acl: { enabled: true, defaultPolicy: 'deny' }, ...options })
-  node.options.clock.wall = () => now * 1000
-  await node.request('PUT', '/v1/acl/bootstrap', JSON.stringify({ BootstrapSecret: management }))
-  const ask = async (request: string, body?: unknown, secret = management) => {
-    const [verb = '', path = ''] = request.split(' ')
-    const { status, text, json } = await node.request(verb, path, JSON.stringify(body), { 'X-Consul-Token': secret })
-    return { status, json, said: `${status} ${text}` }
-  }
-  const method = (Config: object, more = {}) =>
-    ask('PUT /v1/acl/auth-method', { Name: 'ci', Type: 'jwt', Config: { ...mappings, ...Config }, ...more })
-  const rule = (BindType: string, BindName: string, more = {}) =>
-    ask('PUT /v1/acl/binding-rule', { AuthMethod: 'ci', BindType, BindName, ...more })
-  const send = (BearerToken: string, more = {}) =>
-    ask('POST /v1/acl/login', { AuthMethod: 'ci', BearerToken, ...more }, '')
-  const login = (claims: object = {}, by = key) => send(by.jwt({ iat: now, exp: now + 86_400, sub: 'web', ...claims }))
-  return { node, ask, method, rule, send, login }
-}
-
-/** With a method, and a rule that makes `sub` a service. */
-async function nodeWithLogins(config: object = withKey, more = {}) {
-  const guarded = await guardedNode()
-  assert.match((await guarded.method(config, more)).said, /^200/)
-  assert.match((await guarded.rule('service', '${value.sub}')).said, /^200/)
-  return guarded
-}
-
-function assertBegins({ said }: { said: string }, expected: string): void {
-  assert.equal(said.slice(0, expected.length), expected, said)
-}
+import { assertBegins, guardedNode, key, management, mappings, nodeWithLogins, now, withKey } from './login-node.ts'
 
 describe('auth methods and binding rules', () => {
   it('are given back as they were written, and methods in lists without their configuration', async () => {
@@ -344,7 +306,7 @@ describe('keys from a URL', () => {
     await node.advance(601_000)
     assertBegins(await login(), '200')
     assertMentions((await login({}, new SigningKey('new'))).said, /^500 /, 503)
-    assert.equal(node.logged.filter(({ level }) => level === 'warn').length, 1)
+    assert.equal(node.logged.filter(({ message }) => message.startsWith('auth method:')).length, 1)
     assertBegins(await method({ JWKSURL: `${issuer.url}/keys` }), '500 Invalid Auth Method: error checking JWKSURL')
   })
 
