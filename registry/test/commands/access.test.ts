@@ -36,6 +36,19 @@ describe('commands under access control', () => {
     assertMentions(advice, '-token-file', 'CONSUL_HTTP_TOKEN', 'key "a" { policy = "read" }')
   })
 
+  it("name the line of a mistake in an auth method's configuration", async () => {
+    for (const [config, fact] of [
+      ['{\n"JWKSURL": "a",\n}', 'line 3'],
+      ['{\n// keys\n}', 'line 2'],
+      ['{"BoundAudiences": ["a"],\n"BoundAudiences": []}', 'line 2'],
+      ['["a"]', 'object'],
+    ] as const) {
+      const { code, output } = await type(['acl', 'auth-method', 'create', '-type=jwt', '-name=a', `-config=${config}`])
+      assert.equal(code, 1)
+      assertMentions(output, /^Error parsing JSON.*\n$/, fact)
+    }
+  })
+
   it('say when a list is empty because rows were left out', async () => {
     const hidden = await type(['catalog', 'nodes', '-format=json'], '')
     assert.match(hidden.output, /^\[\]\n.*acl why "GET \/v1\/catalog\/nodes".*\n.*CONSUL_HTTP_TOKEN.*\n.+\n$/)

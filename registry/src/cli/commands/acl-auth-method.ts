@@ -2,7 +2,10 @@
 import type { AuthMethodRequest, AuthMethodShape } from '../../api/login-shapes.ts'
 import { jsonText } from '../../client/client.ts'
 import { datacenterFlag, idleStaleFlag } from '../../client/node/connection-flags.ts'
+import { BadRequest } from '../../errors.ts'
+import { duplicateNames, parseJsonText } from '../../formats/json-text.ts'
 import { booleanFlag, stringFlag } from '../../formats/typed-flags.ts'
+import { isRecord } from '../../lib/values.ts'
 import { defineCommand, during, type Invocation, type InvocationWith, RemediableError } from '../command.ts'
 import { printedAsJson } from '../format-flag.ts'
 import { requiredFlag } from '../required-flag.ts'
@@ -121,7 +124,16 @@ async function withFlags(
   if (flags['token-locality'] !== undefined) changed.TokenLocality = flags['token-locality']
   if (!flags.config) return changed
   const text = await during('Error loading configuration file', textOrFile(call, flags.config))
-  return { ...changed, Config: await during('Error parsing JSON configuration file', () => JSON.parse(text)) }
+  return { ...changed, Config: await during('Error parsing JSON configuration file', () => parsedConfig(text)) }
+}
+
+/** A duplicate key is an error, because the value that is dropped can be a restriction such as `BoundAudiences`. */
+function parsedConfig(text: string): Record<string, unknown> {
+  const config = parseJsonText(text)
+  if (!isRecord(config)) throw new BadRequest('expected a JSON object, such as {"JWKSURL": "https://…"}')
+  const [duplicate] = duplicateNames(text)
+  if (duplicate !== undefined) throw new BadRequest(`${duplicate} is a duplicate key; keep only one of the values`)
+  return config
 }
 
 function print(call: AclInvocation, method: AuthMethodShape): number {
