@@ -3,12 +3,12 @@
  * has to be one valid name: a claim cannot add a grant, change the kind of one, or choose a template.
  */
 import { Refused } from '../errors.ts'
-import type { FilterSchema, RowFilter } from '../formats/filter-comparison.ts'
-import { parseFilter } from '../formats/filter-expression.ts'
+import { shortened } from '../lib/counts.ts'
 import type { MappedClaims } from './jwt-claims.ts'
-import type { JwtConfig } from './jwt-config.ts'
+import { invalidMethod, type JwtConfig } from './jwt-config.ts'
 import type { AclTokenDefinition, AclView, BindingRuleDefinition, Grants } from './model.ts'
 import { isIdentityName, templateError } from './policy-templates.ts'
+import { selectorFault, selectorMatches } from './selectors.ts'
 
 type BoundGrants = Required<Grants> & Pick<AclTokenDefinition, 'roles'>
 
@@ -23,22 +23,13 @@ const validNames: Readonly<Record<string, (name: string, rule: BindingRuleDefini
   [templateType]: (name, { bindName }) => templateError({ template: bindName, name }) === undefined,
 }
 
-const claimsSchema: FilterSchema = { fields: { value: { map: 'text' }, list: { map: 'texts' } } }
-
-const selectorOf = ({ selector }: BindingRuleDefinition): RowFilter =>
-  selector === '' ? () => true : parseFilter(selector, claimsSchema)
-
 const invalid = (reason: string) => new Refused(`Invalid Binding Rule: ${reason}`)
 
 /** @param config the configuration of the rule's auth method @throws Refused in Consul's words */
 export function expectValidRule(rule: BindingRuleDefinition, config: JwtConfig): void {
   const { bindType, bindName, bindVariable } = rule
-  try {
-    selectorOf(rule)
-  } catch (cause) {
-    const reason = (cause as Error).message.replace('Failed to create boolean expression evaluator: ', '')
-    throw new Refused(`invalid Binding Rule: Selector is invalid: ${reason}`, { cause })
-  }
+  const fault = selectorFault(rule.selector, config)
+  if (fault !== undefined) throw new Refused(`invalid Binding Rule: Selector is invalid: ${fault}`)
   if (bindType === '') throw invalid('no BindType is set')
   if (bindName === '') throw invalid('no BindName is set')
   if (!Object.hasOwn(validNames, bindType)) {
@@ -51,13 +42,50 @@ export function expectValidRule(rule: BindingRuleDefinition, config: JwtConfig):
   throw invalid(bindType === templateType ? templateError({ template: bindName, name })! : 'invalid BindName')
 }
 
+export interface BindingFault {
+  field: 'Selector' | 'BindName' | 'BindVars'
+  reason: string
+}
+
+/** Why a stored rule cannot read its claims with this configuration of its auth method; undefined if it can. */
+export function bindingFault(rule: BindingRuleDefinition, config: JwtConfig): BindingFault | undefined {
+  const reason = selectorFault(rule.selector, config)
+  if (reason !== undefined) return { field: 'Selector', reason }
+  try {
+    filledName(rule, config, () => '')
+    return undefined
+  } catch (error) {
+    if (!(error instanceof Refused)) throw error
+    return { field: nameField(rule).field, reason: error.message }
+  }
+}
+
+/** Rules that are already faulty do not block the change. @throws Refused if a rule uses a mapping that `next` removes */
+export function expectMappingsKept(rules: readonly BindingRuleDefinition[], former: JwtConfig, next: JwtConfig): void {
+  const removed = [...former.variables].filter((variable) => !next.variables.has(variable))
+  if (removed.length === 0) return
+  const broken = rules.filter((rule) => bindingFault(rule, next) && !bindingFault(rule, former)).map(({ id }) => id)
+  if (broken.length === 0) return
+  throw invalidMethod(
+    `the new Config no longer maps ${shortened(removed)}; first update or delete the binding rules that would lose a claim: ${shortened(broken)}`,
+  )
+}
+
+/** The field of the rule that can contain claims. */
+function nameField({ bindType, bindName, bindVariable }: BindingRuleDefinition) {
+  return bindType === templateType
+    ? ({ field: 'BindVars', text: bindVariable } as const)
+    : ({ field: 'BindName', text: bindName } as const)
+}
+
 /** @throws Refused for a variable that the method does not map */
-function filledName(rule: BindingRuleDefinition, { values }: JwtConfig, textOf: (name: string) => string): string {
-  const [field, text] = rule.bindType === templateType ? ['BindVars', rule.bindVariable] : ['BindName', rule.bindName]
+function filledName(rule: BindingRuleDefinition, { variables }: JwtConfig, textOf: (name: string) => string): string {
+  const { field, text } = nameField(rule)
   return text.replace(/\$\{([^}]*)(\}?)/g, (_, variable: string, end: string) => {
     if (end === '') throw invalid(`invalid ${field}: expected "}" but found end of string`)
-    const [, name] = values.find(([, each]) => `value.${each}` === variable.trim()) ?? []
-    if (name === undefined) throw invalid(`invalid ${field}: unknown variable accessed: ${variable}`)
+    const [, name] = /^value\.(.*)$/s.exec(variable.trim()) ?? []
+    if (name === undefined || !variables.has(`value.${name}`))
+      throw invalid(`invalid ${field}: unknown variable accessed: ${variable}`)
     return textOf(name)
   })
 }
@@ -74,7 +102,7 @@ export function boundGrants(
   { config, view, datacenter }: { config: JwtConfig; view: AclView; datacenter: string },
 ): BoundGrants | undefined {
   const bound = rules
-    .filter((rule) => selectorOf(rule)(claims))
+    .filter((rule) => selectorMatches(rule.selector, claims, config))
     .map((rule) => ({ ...rule, name: boundName(rule, claims, config) }))
   const unique = (names: (string | undefined)[]) => [...new Set(names)].filter((each) => each !== undefined).sort()
   const ofType = (type: string) => bound.filter(({ bindType }) => bindType === type)
@@ -92,11 +120,15 @@ export function boundGrants(
   return Object.values(grants).some(({ length }) => length > 0) ? grants : undefined
 }
 
-function boundName(rule: BindingRuleDefinition, { value }: MappedClaims, config: JwtConfig): string {
+function boundName(rule: BindingRuleDefinition, { value, misaddressed }: MappedClaims, config: JwtConfig): string {
   const { bindType } = rule
   // Lowers ASCII only: the Kelvin sign would become the `k` of another user's name.
   const lowered = (text: string) => text.replace(/[A-Z]/g, (letter) => letter.toLowerCase())
-  const filled = filledName(rule, config, (name) => (Object.hasOwn(value, name) ? value[name]! : ''))
+  const filled = filledName(rule, config, (name) => {
+    const advice = misaddressed.get(`value.${name}`)
+    if (advice !== undefined) throw new Refused(`cannot compute the bind name: ${advice}`)
+    return Object.hasOwn(value, name) ? value[name]! : ''
+  })
   const name = bindType === 'role' || bindType === 'policy' ? filled : lowered(filled)
   if (Object.hasOwn(validNames, bindType) && validNames[bindType]!(name, rule)) return name
   throw new Refused(`computed "${bindType}" bind name for bind target is invalid: ${JSON.stringify(name)}`)

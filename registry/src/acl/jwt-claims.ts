@@ -13,6 +13,8 @@ type Claims = Record<string, unknown>
 export interface MappedClaims {
   value: Record<string, string>
   list: Record<string, string[]>
+  /** Advice by variable (`value.team`), for nested claims that the token has but that a mapping names without a JSON pointer. */
+  misaddressed: Map<string, string>
 }
 
 /** @throws Refused */
@@ -72,17 +74,46 @@ function expectCurrent(claims: Claims, { expiration, notBefore, clockSkew }: Jwt
 
 /** @throws Refused for a claim that cannot be text */
 export function mappedClaims(claims: Claims, { values, lists }: JwtConfig): MappedClaims {
-  const mapped = <T>(mappings: JwtConfig['values'], convert: (found: unknown, claim: string) => T) =>
+  const misaddressed = new Map<string, string>()
+  const mapped = <T>(kind: string, mappings: JwtConfig['values'], convert: (found: unknown, claim: string) => T) =>
     Object.fromEntries(
       mappings.flatMap(([claim, name]) => {
         const found = claimAt(claims, claim)
+        const pointer = found === undefined && intendedPointer(claims, claim.replace(/^\$?[./]/, ''))
+        if (pointer) {
+          const advice = `the JWT has no claim ${JSON.stringify(claim)}; to map the nested claim, write ${JSON.stringify(pointer)} in the auth method`
+          misaddressed.set(`${kind}.${name}`, advice)
+        }
         return found === undefined || found === null ? [] : [[name, convert(found, claim)]]
       }),
     )
   return {
-    value: mapped(values, claimText),
-    list: mapped(lists, (found, claim) => [found].flat().map((each) => claimText(each, claim))),
+    value: mapped('value', values, claimText),
+    list: mapped('list', lists, (found, claim) => [found].flat().map((each) => claimText(each, claim))),
+    misaddressed,
   }
+}
+
+/** The mapped variables whose claims the token lacks. */
+export function missingVariables({ value, list }: MappedClaims, { values, lists }: JwtConfig): string[] {
+  const missing = (kind: string, mappings: JwtConfig['values'], found: object) =>
+    mappings.flatMap(([, name]) => (Object.hasOwn(found, name) ? [] : `${kind}.${name}`))
+  return [...missing('value', values, value), ...missing('list', lists, list)]
+}
+
+/**
+ * The JSON pointer to the claim that `path` names if dots and slashes can separate its steps. Names of claims contain both
+ * (`kubernetes.io`, URLs), so only a token shows what a mapping means.
+ */
+function intendedPointer(parent: unknown, path: string): string | undefined {
+  if (typeof parent !== 'object' || parent === null) return undefined
+  for (const { index } of path.matchAll(/[./]|$/g)) {
+    const step = path.slice(0, index)
+    if (!Object.hasOwn(parent, step)) continue
+    const rest = index === path.length ? '' : intendedPointer((parent as Claims)[step], path.slice(index + 1))
+    if (rest !== undefined) return `/${step.replaceAll('~', '~0').replaceAll('/', '~1')}${rest}`
+  }
+  return undefined
 }
 
 /** @param claim a name, or a JSON pointer (RFC 6901) */

@@ -15,6 +15,8 @@ export interface JwtConfig {
   /** Maps claims to the names `value.NAME`; `lists` does the same for `list.NAME`. */
   values: Mapping[]
   lists: Mapping[]
+  /** The mapped names as rules write them: `value.team`, `list.groups`. */
+  variables: ReadonlySet<string>
   /** Tolerances for the times of claims, in seconds. */
   leeways: { expiration: number; notBefore: number; clockSkew: number }
 }
@@ -31,6 +33,7 @@ export function jwtConfig(json: string): JwtConfig {
   const fields = new ConfigFields(JSON.parse(json))
   const [keysAuthority, discoveryAuthority] = [fields.text('JWKSCACert'), fields.text('OIDCDiscoveryCACert')]
   const given = fields.texts('JWTSupportedAlgs')
+  const [values, lists] = [fields.mappings('ClaimMappings'), fields.mappings('ListClaimMappings')]
   const config: JwtConfig = {
     keys: fields.texts('JWTValidationPubKeys'),
     keysUrl: fields.url('JWKSURL'),
@@ -39,8 +42,9 @@ export function jwtConfig(json: string): JwtConfig {
     issuer: fields.text('BoundIssuer'),
     audiences: fields.texts('BoundAudiences'),
     algorithms: given.length > 0 ? given : algorithms,
-    values: fields.mappings('ClaimMappings'),
-    lists: fields.mappings('ListClaimMappings'),
+    values,
+    lists,
+    variables: new Set([...values.map(([, name]) => `value.${name}`), ...lists.map(([, name]) => `list.${name}`)]),
     leeways: {
       expiration: fields.seconds('ExpirationLeeway', 150),
       notBefore: fields.seconds('NotBeforeLeeway', 150),
@@ -60,6 +64,23 @@ export function jwtConfig(json: string): JwtConfig {
   const unknown = given.find((each) => !algorithms.includes(each))
   if (unknown !== undefined) throw invalidMethod(`Invalid supported algorithm: ${unknown}`)
   return config
+}
+
+/** The configuration, or why it is invalid: the methods in a snapshot are not validated. */
+export function storedJwtConfig(json: string): JwtConfig | string {
+  try {
+    return jwtConfig(json)
+  } catch (error) {
+    if (!(error instanceof Refused)) throw error
+    return error.message.replaceAll('\n\n', ' ')
+  }
+}
+
+/** Not a part of `jwtConfig`, because stored methods must stay readable. @throws Refused */
+export function expectOneIssuer({ issuer, discoveryUrl }: JwtConfig): void {
+  if (issuer === '' || discoveryUrl === '' || issuer === discoveryUrl) return
+  const both = `BoundIssuer ${JSON.stringify(issuer)} and OIDCDiscoveryURL ${JSON.stringify(discoveryUrl)}`
+  throw invalidMethod(`the iss claim of a JWT cannot equal both ${both}; remove BoundIssuer, or use JWKSURL`)
 }
 
 const isText = (value: unknown): value is string => typeof value === 'string'
@@ -98,7 +119,8 @@ class ConfigFields {
     const value = this.#take(name) ?? {}
     if (!isRecord(value) || !Object.values(value).every(isText))
       throw undecodable(`'${name}' expected a map of strings`)
-    const twice = Object.values(value).find((each, at, all) => all.indexOf(each) < at)
+    const seen = new Set<unknown>()
+    const twice = Object.values(value).find((each) => seen.size === seen.add(each).size)
     if (twice !== undefined) throw invalidMethod(`${name} contains multiple mappings for key ${JSON.stringify(twice)}`)
     return Object.entries(value) as Mapping[]
   }

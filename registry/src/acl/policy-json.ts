@@ -10,6 +10,8 @@ interface PolicyJson {
   value: HclObject
   /** Where the text stops being JSON: `line 3: expected "," or "}", received the end`. Undefined: it is sound. */
   fault: string | undefined
+  /** The text that was not read because of the fault. */
+  ignoredText: string
 }
 
 /** @throws Error for what that parser refuses */
@@ -34,7 +36,7 @@ class Reader {
     this.#advance()
     const value = this.#object()
     if (!this.#is('')) this.#report('the end of the input')
-    return { value, fault: this.#problem }
+    return { value, fault: this.#problem, ignoredText: this.#text.slice(this.#token.at) }
   }
 
   /** Reads an object, from `{` to after `}`. */

@@ -13,10 +13,12 @@ interface PolicyText {
   rules: Rule[]
   /** Warnings about rules with no effect, or probably not the intended one: `line 3: …`. */
   warnings: string[]
+  /** The first warning about a `deny` that is ignored. */
+  ignoredDenial: string | undefined
 }
 
 /** `legacy`: the syntax before Consul 1.4, where `key "a"` covers all keys that begin with `a`. */
-type PolicyLanguage = 'current' | 'legacy'
+export type PolicyLanguage = 'current' | 'legacy'
 
 /** @throws BadRequest in Consul's words */
 export function policyRules(text: string, source: string, language?: PolicyLanguage): Rule[] {
@@ -25,26 +27,30 @@ export function policyRules(text: string, source: string, language?: PolicyLangu
 
 /** @param source the origin of the rules, for messages @throws BadRequest in Consul's words */
 export function readPolicy(text: string, source: string, language: PolicyLanguage = 'current'): PolicyText {
-  const { members, warnings } = parsePolicy(text)
+  const { members, warnings, ignoredText } = parsePolicy(text)
   const reader = new PolicyReader(text, source, language)
   for (const [kind, value] of Object.entries(members)) reader.add(kind, value)
-  return { rules: reader.rules, warnings: [...warnings, ...reader.warnings] }
+  const ignoredDenial = /"deny"/i.test(ignoredText) ? warnings[0] : reader.ignoredDenial
+  return { rules: reader.rules, warnings: [...warnings, ...reader.warnings], ignoredDenial }
 }
 
 interface ParsedPolicy {
   members: HclObject
   isJson: boolean
   warnings: string[]
+  /** The text after a mistake in JSON. */
+  ignoredText: string
 }
 
 /** @param failure the beginning of messages @throws BadRequest */
 export function parsePolicy(text: string, failure = 'Failed to parse ACL rules'): ParsedPolicy {
   try {
     // Blanks, and so a byte-order mark, may precede the bracket.
-    if (!/^\s*\{/.test(text)) return { members: parseHcl(text.replace(/^\ufeff+/, '')), isJson: false, warnings: [] }
-    const { value, fault: problem } = parsePolicyJson(text)
+    if (!/^\s*\{/.test(text))
+      return { members: parseHcl(text.replace(/^\ufeff+/, '')), isJson: false, warnings: [], ignoredText: '' }
+    const { value, fault: problem, ignoredText } = parsePolicyJson(text)
     const warning = `${problem}. The JSON is invalid, so everything after this point is ignored`
-    return { members: value, isJson: true, warnings: problem === undefined ? [] : [warning] }
+    return { members: value, isJson: true, warnings: problem === undefined ? [] : [warning], ignoredText }
   } catch (error) {
     const { message } = error as Error
     throw new BadRequest(`${failure}: ${asConsulMessage(message)}`, { cause: error })
@@ -82,6 +88,7 @@ interface Kind {
 
 class PolicyReader {
   readonly rules: Rule[] = []
+  ignoredDenial: string | undefined
   readonly #warnings: { line: number; warning: string }[] = []
   readonly #text: string
   readonly #source: string
@@ -105,10 +112,10 @@ class PolicyReader {
     if (given.toLowerCase() === 'peering') {
       this.#warn(given, `"${given}" is stored but has no effect, because Rollcall has no service mesh`)
     } else if (kind === undefined) {
-      this.#warn(given, `"${given}" has no effect: expected ${kindsText(this.#language)}`)
+      this.#ignore(given, value, `"${given}" has no effect: expected ${kindsText(this.#language)}`)
     } else if (kind.resource === 'mesh' && !(typeof value === 'string' && /^(read|write|deny|)$/i.test(value))) {
       // Released builds stored any rule for this resource. Their tokens keep their other rights.
-      this.#warn(given, `"${given}" has no effect: expected "read", "write" or "deny"`)
+      this.#ignore(given, value, `"${given}" has no effect: expected "read", "write" or "deny"`)
     } else if (isNameless(kind.resource)) {
       const level = textOf(value, kind.word)
       // An empty text is as good as no rule.
@@ -147,8 +154,9 @@ class PolicyReader {
       else this.#add(about, name, level === 'deny' ? 'deny' : 'read', { isImplied: true })
     }
     const known = resource === 'service' ? ['policy', 'intentions'] : ['policy']
-    for (const unknown of fields.keys()) {
-      if (!known.includes(unknown)) this.#warn(unknown, `"${unknown}" has no effect in a rule for ${resource}s`)
+    for (const [unknown, value] of fields) {
+      if (!known.includes(unknown))
+        this.#ignore(unknown, value, `"${unknown}" has no effect in a rule for ${resource}s`)
     }
     const warning = warningAbout(kind, name)
     if (warning !== undefined) this.#warn(word, `${word} ${JSON.stringify(name)} ${warning}`, name)
@@ -158,14 +166,26 @@ class PolicyReader {
     this.rules.push({ resource, name, isPrefix, level, source: this.#source, ...more })
   }
 
+  #ignore(word: string, value: HclValue, warning: string): void {
+    this.#warn(word, warning)
+    if (this.ignoredDenial === undefined && denies(value)) this.ignoredDenial = `line ${this.#lineOf(word)}: ${warning}`
+  }
+
   /** @param name the name in the rule, if the warning is about more than the keyword */
   #warn(word: string, warning: string, name?: string): void {
-    if (this.#warnings.length === warningsMax) return
+    if (this.#warnings.length < warningsMax) this.#warnings.push({ line: this.#lineOf(word, name), warning })
+  }
+
+  #lineOf(word: string, name?: string): number {
     const alone = `(?<![\\w-])${escaped(word)}(?![\\w-])`
     const patterns = name === undefined ? [alone] : [`${alone}\\W*"${escaped(name)}"`, alone]
     const found = patterns.map((pattern) => this.#text.search(new RegExp(pattern, 'i'))).find((at) => at >= 0)
-    this.#warnings.push({ line: lineAt(this.#text, found ?? 0), warning })
+    return lineAt(this.#text, found ?? 0)
   }
+}
+
+function denies(value: HclValue): boolean {
+  return typeof value === 'object' ? Object.values(value).some(denies) : /^deny$/i.test(String(value))
 }
 
 /** Kinds of rules with names. */

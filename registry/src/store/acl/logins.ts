@@ -1,5 +1,5 @@
 /** Auth methods and their binding rules: a part of `Acls`, which has the tokens that they make. From `newerApiFormat` on. */
-import type { AuthMethod, AuthMethodDefinition, BindingRule, BindingRuleDefinition } from '../../acl/model.ts'
+import type { AclView, AuthMethod, AuthMethodDefinition, BindingRule, BindingRuleDefinition } from '../../acl/model.ts'
 import type { ClusterEvent, Index } from '../../model.ts'
 import { expectBoolean, expectIndex, expectRecord, expectText, expectUuid, type Fields } from '../command-validation.ts'
 import { caseFolded, sortKey, type Table } from '../table.ts'
@@ -40,6 +40,12 @@ export interface LoginState {
 
 export function methodKey(name: string): string {
   return sortKey(caseFolded(name))
+}
+
+/** The binding rules of one auth method. */
+export function rulesOfMethod(view: Pick<AclView, 'bindingRules'>, name: string): BindingRule[] {
+  const key = methodKey(name)
+  return view.bindingRules().filter(({ method }) => methodKey(method) === key)
 }
 
 /**

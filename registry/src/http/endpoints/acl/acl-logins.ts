@@ -3,15 +3,16 @@
  * (`agent/acl/logins.ts`).
  */
 
-import { expectValidRule } from '../../../acl/bindings.ts'
-import { invalidMethod, jwtConfig } from '../../../acl/jwt-config.ts'
+import { expectMappingsKept, expectValidRule } from '../../../acl/bindings.ts'
+import { expectOneIssuer, invalidMethod, jwtConfig, storedJwtConfig } from '../../../acl/jwt-config.ts'
+import { expectMethodWithinLimits, expectRuleWithinLimits } from '../../../acl/login-limits.ts'
 import { type AuthMethodDefinition, anonymousAccessor } from '../../../acl/model.ts'
 import type { AclTokenShape } from '../../../api/acl-shapes.ts'
 import type { AuthMethodShape, BindingRuleShape, LoginRequestShape } from '../../../api/login-shapes.ts'
 import { AclNotFound, BadRequest, PermissionDenied, Refused } from '../../../errors.ts'
 import { formatDuration } from '../../../formats/duration.ts'
 import type { RaftIndexes } from '../../../model.ts'
-import { methodKey, missingMethod } from '../../../store/acl/logins.ts'
+import { missingMethod, rulesOfMethod } from '../../../store/acl/logins.ts'
 import type { EndpointCall, Endpoints } from '../../endpoint.ts'
 import { whileAclEnabled } from '../../permissions.ts'
 import { requestSecret } from '../../request-token.ts'
@@ -78,7 +79,7 @@ export const aclLoginEndpoints: Endpoints = {
   'POST /v1/acl/oidc/:path': {
     summary: 'Returns an error, because browser logins are not supported.',
     ...open,
-    answer: () => Promise.reject(new AclNotFound(`ACL not found: ${noBrowsers}`)),
+    answer: () => Promise.reject(new PermissionDenied(`ACL not found: ${noBrowsers}`)),
   },
 }
 
@@ -126,12 +127,20 @@ async function writeMethod(call: EndpointCall): Promise<HttpResponse<AuthMethodS
   }
   const name = given.name || call.name
   expectAclName('Auth Method', name)
-  const former = (await currentView(call)).authMethod(name)
+  const view = await currentView(call)
+  const former = view.authMethod(name)
   const method = { ...given, name, type: given.type || (former?.type ?? '') }
   if (former !== undefined && former.type !== method.type)
     throw new Refused('the Type field of an Auth Method is immutable')
   expectValidMethod(method, api.acl.primary?.datacenter)
-  if (method.type === 'jwt') await api.logins.expectUsable(method)
+  expectMethodWithinLimits(method)
+  if (method.type === 'jwt') {
+    const config = jwtConfig(method.config)
+    expectOneIssuer(config)
+    const formerConfig = former && storedJwtConfig(former.config)
+    if (typeof formerConfig === 'object') expectMappingsKept(rulesOfMethod(view, name), formerConfig, config)
+    await api.logins.expectUsable(method)
+  }
   await writeAcl(call, { type: 'acl.method.set', method })
   if (method.type !== 'jwt') {
     const outcome = 'An auth method of type kubernetes is stored without its ServiceAccountJWT, and rejects all logins'
@@ -166,7 +175,7 @@ function listRules(call: EndpointCall): Promise<HttpResponse<BindingRuleShape[]>
   refuseFilter(call)
   const method = call.query.get('authmethod') ?? ''
   return readAcl(call, (view) => {
-    const rules = view.bindingRules().filter((rule) => method === '' || methodKey(rule.method) === methodKey(method))
+    const rules = method === '' ? view.bindingRules() : rulesOfMethod(view, method)
     return { body: rules.map((rule) => ({ ...consulRule(rule), ...stamps(rule) })) }
   })
 }
@@ -197,6 +206,7 @@ async function writeRule(call: EndpointCall): Promise<HttpResponse<BindingRuleSh
   if (method.type !== 'jwt')
     throw new Refused(`auth method "${method.name}" has type ${method.type}, which rejects all logins; ${jwtInstead}`)
   expectValidRule(rule, jwtConfig(method.config))
+  expectRuleWithinLimits(rule, rulesOfMethod(view, rule.method))
   await writeAcl(call, { type: 'acl.rule.set', rule, create })
   return json(call, { ...consulRule(rule), ...stamps(call.api.view.acl.bindingRule(id)) })
 }
