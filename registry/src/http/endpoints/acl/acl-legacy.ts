@@ -3,6 +3,7 @@
  * themselves, are named by their secrets, and may have any text for one. Tools that nobody has touched for years still make them.
  */
 
+import { expectNoIgnoredDenial } from '../../../acl/ignored-denials.ts'
 import { type AclToken, type AclTokenDefinition, type AclView, managementPolicyId } from '../../../acl/model.ts'
 import { policyRules } from '../../../acl/policy-rules.ts'
 import { BadRequest, PermissionDenied, Refused } from '../../../errors.ts'
@@ -69,6 +70,7 @@ async function set(call: EndpointCall, isUpdate: boolean): Promise<HttpResponse>
   if (type !== 'client' && type !== 'management') throw new Refused('Invalid ACL Type')
   const rules = fields.text('Rules')
   expectLegacyRules(rules)
+  expectNoIgnoredDenial({ rules }, 'legacy')
   const { acl: view } = (await call.api.read('default')).view
   const secret = given || call.api.acl.newSecret()
   const known = tokenOf(call, view, secret)

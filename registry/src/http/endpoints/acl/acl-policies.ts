@@ -1,5 +1,6 @@
 /** `/v1/acl/policy` and `/v1/acl/policies`. */
 
+import { expectNoIgnoredDenial } from '../../../acl/ignored-denials.ts'
 import { managementPolicyId, readOnlyPolicyId } from '../../../acl/model.ts'
 import { readPolicy } from '../../../acl/policy-rules.ts'
 import type { AclPolicyShape } from '../../../api/acl-shapes.ts'
@@ -71,6 +72,7 @@ async function write(call: EndpointCall): Promise<HttpResponse<AclPolicyShape>> 
     throw new Refused('Changing the Datacenters of the builtin/global-read-only policy is not permitted')
   }
   const warnings = warningsAbout(rules)
+  expectNoIgnoredDenial({ rules, datacenters })
   const policy = { id, name, description: fields.text('Description'), rules, datacenters }
   await writeAcl(call, { type: 'acl.policy.set', policy, create })
   const written = call.api.view.acl.policy(id) ?? { ...policy, createIndex: 0, modifyIndex: 0 }
