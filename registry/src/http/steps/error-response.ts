@@ -21,6 +21,7 @@ import {
   TooLarge,
   TooManyRequests,
 } from '../../errors.ts'
+import { LogThrottle } from '../../io/log-throttle.ts'
 import type { EndpointCall } from '../endpoint.ts'
 import { ClientDisconnected } from '../request.ts'
 import { accessOf, loggedPath } from '../request-token.ts'
@@ -33,7 +34,7 @@ const failedRead = { 'X-Consul-Index': '1', 'X-Consul-Knownleader': 'false', 'X-
 
 /** The header has the missing permission, for our command line. The log names it even if the token may not see it. */
 function denial({ message, need }: PermissionDenied, call: EndpointCall): HttpResponse {
-  if (need === undefined) return text(403, message)
+  if (need === undefined) return refusedCredential(message, call)
   let token: TokenAccess
   try {
     // The copy has the authorizer as a value, which does not throw any more.
@@ -53,6 +54,16 @@ function denial({ message, need }: PermissionDenied, call: EndpointCall): HttpRe
   const missing = `${need.resource}:${need.access}:${encodeURIComponent(need.name.toWellFormed())}`
   const headers = isNameSecret(need, token.authorizer) ? {} : { 'X-Rollcall-Missing': missing }
   return text(403, refusalMessage(need, token), headers)
+}
+
+const refusalThrottle = ({ log }: EndpointCall['services']) => new LogThrottle(log)
+
+/** A refusal that is not about one permission, such as of a login, a join token or a second bootstrap. Anybody can cause it. */
+function refusedCredential(message: string, call: EndpointCall): HttpResponse {
+  const { client, forwardedBy } = call.request
+  const fields = { request: requestLine(call), client: client.address ?? forwardedBy }
+  call.once(refusalThrottle).warn(message, call.services.clock.now(), 'acl', `Request refused: ${message}`, fields)
+  return text(403, message)
 }
 
 const requestLine = (call: EndpointCall) => `${call.request.method} ${loggedPath(call)}`
