@@ -1,6 +1,6 @@
 /**
- * The notices of an agent about itself: tokens of its own that do not exist, writes that the catalog refuses, and a
- * slow disk. Their words are in `diagnosis/problems/registration-problems.ts` and `disk-problems.ts`.
+ * The notices of an agent about itself: tokens of its own that do not exist, writes that the catalog refuses, auth methods
+ * without keys, and a slow disk. Their words are in `diagnosis/problems/registration-problems.ts`, `login-problems.ts` and `disk-problems.ts`.
  */
 
 import { type Condition, NoticeDebouncer } from '../api/notice-debouncer.ts'
@@ -10,6 +10,7 @@ import type { Summary } from '../lib/counters.ts'
 import type { Millis } from '../model.ts'
 import type { AccessControl } from './acl/access-control.ts'
 import type { AgentTokenKind } from './acl/agent-tokens.ts'
+import type { Logins } from './acl/logins.ts'
 import type { NoticesApi } from './agent-api.ts'
 import type { RefusedWrite } from './local/registration-tokens.ts'
 import { SlowDisk } from './metrics/slow-disk.ts'
@@ -18,6 +19,7 @@ interface OwnNoticesOptions {
   clock: Clock
   notices: Pick<NoticesApi, 'report'>
   acl: Pick<AccessControl, 'enabled' | 'tokens' | 'agentAccess'>
+  logins: Pick<Logins, 'tick' | 'conditions'>
   refusedWrites: () => readonly RefusedWrite[]
   /** The times of disk writes; none on a non-server agent. */
   diskWrites: readonly Summary[]
@@ -44,7 +46,8 @@ export class OwnNotices {
     if (now < this.#nextPoll) return
     this.#nextPoll = now + pollInterval
     this.#disk.tick(now)
-    const { clock, notices } = this.#options
+    const { clock, notices, logins } = this.#options
+    void logins.tick(now)
     notices.report('agent', this.#debouncer.update(this.#conditions(), now, clock.wall()))
   }
 
@@ -59,6 +62,7 @@ export class OwnNotices {
     return [
       ...(writeTime === undefined ? [] : [{ kind: 'slow-disk', facts: { millis: String(Math.round(writeTime)) } }]),
       ...(missing.length === 0 ? [] : [{ kind: 'missing-token', facts: { kinds: missing.join() } }]),
+      ...this.#options.logins.conditions(),
       ...refused.map(({ subject, service, ...facts }) => ({ kind: 'refused-write', subject, service, facts })),
     ]
   }

@@ -19,6 +19,9 @@ export interface Notice {
   facts: Readonly<Record<string, string>>
 }
 
+/** The kind of notice with which the leader reports an auth method without keys. Only `acl:read` reveals its subject and reason. */
+export const missingKeysKind = 'missing-login-keys'
+
 export const noticesMax = 50
 export const noticeFactsMax = 10
 export const noticeTextMax = 400

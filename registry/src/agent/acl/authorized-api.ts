@@ -94,7 +94,7 @@ export function authorizedApi(agent: AgentApi, access: TokenAccess): AgentApi {
       },
       waitForEvent: (wait, signal) => agent.events.waitForEvent(wait, signal),
     },
-    logins: restrictedLogins(agent.logins, expect),
+    logins: restrictedLogins(agent.logins, rows, expect),
     bootstrapAcl: (token) => agent.bootstrapAcl(token),
     aclReplication: () => agent.aclReplication(),
     async renewSession(id) {
@@ -199,13 +199,18 @@ function restrictedReports(
   }
 }
 
-function restrictedLogins(logins: LoginsApi, expect: (resource: Resource, access: Access) => void): LoginsApi {
+function restrictedLogins(
+  logins: LoginsApi,
+  rows: RowAccess,
+  expect: (resource: Resource, access: Access) => void,
+): LoginsApi {
   return {
     async expectUsable(method) {
       expect('acl', 'write')
       return logins.expectUsable(method)
     },
     login: (request) => logins.login(request),
+    ruleFaults: () => (rows.may('acl', '') ? logins.ruleFaults() : []),
   }
 }
 

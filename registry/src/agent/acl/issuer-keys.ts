@@ -1,9 +1,10 @@
 /**
- * The keys with which one auth method verifies tokens. Those of a URL are fetched at the first login, when no known key
- * fits, and when they are old. Logins need no token, so they share one fetch, and fetches have the rate limit of wrong
- * secrets. While the URL does not answer, known keys go on working.
+ * The keys with which one auth method verifies JWTs. Keys from a URL are fetched while there are none, when no known key fits, and
+ * when they are old. Logins need no token, so they share one fetch, and fetches have the rate limit of wrong secrets. While the URL is
+ * unreachable, the known keys keep working.
  */
 import { invalidMethod, type JwtConfig } from '../../acl/jwt-config.ts'
+import { keysMax } from '../../acl/login-limits.ts'
 import { SecretAttempts } from '../../acl/secret-attempts.ts'
 import { Refused } from '../../errors.ts'
 import type { Io, Issuers, PublicJwk } from '../../io/io.ts'
@@ -12,9 +13,12 @@ import type { Millis } from '../../model.ts'
 
 /** A key that its issuer has withdrawn works for at most this long. */
 const keysLifetime: Millis = 10 * 60_000
+/** The pause between fetches while there are no keys. It leaves a part of the rate limit to logins. */
+const retryInterval: Millis = 15_000
 
 export class IssuerKeys {
   readonly config: JwtConfig
+  readonly #method: string
   readonly #io: Pick<Io, 'clock' | 'log'>
   readonly #issuers: Issuers
   readonly #attempts: SecretAttempts
@@ -25,7 +29,8 @@ export class IssuerKeys {
   #failure: string | undefined
 
   /** @throws Refused for keys or certificates that cannot be read */
-  constructor(config: JwtConfig, issuers: Issuers, io: Pick<Io, 'clock' | 'log'>) {
+  constructor(method: string, config: JwtConfig, issuers: Issuers, io: Pick<Io, 'clock' | 'log'>) {
+    this.#method = method
     this.config = config
     this.#io = io
     this.#issuers = issuers
@@ -40,6 +45,23 @@ export class IssuerKeys {
       const field = config.keysUrl ? 'JWKSCACert' : 'OIDCDiscoveryCACert'
       throw invalidMethod(`error checking ${field}: could not parse CA PEM value successfully`)
     }
+  }
+
+  /** Why no JWT can be verified. Undefined if there are keys, and before the first fetch has ended. */
+  get missingReason(): string | undefined {
+    if (this.#keys.length > 0 || this.#fetchedAt === Number.NEGATIVE_INFINITY) return undefined
+    return this.#failure ?? 'the issuer publishes no keys'
+  }
+
+  /** Keeps the keys of a changed method if their source is the same. They count as old, so the next login tries to replace them. */
+  inherit(former: IssuerKeys): void {
+    const source = ({ keysUrl, discoveryUrl, authorities }: JwtConfig) =>
+      [keysUrl, discoveryUrl, authorities].join('\n')
+    if (this.config.keys.length === 0 && source(former.config) === source(this.config)) this.#keys = former.#keys
+  }
+
+  async fetchIfMissing(): Promise<void> {
+    if (this.#keys.length === 0 && this.#io.clock.now() - this.#fetchedAt >= retryInterval) await this.#refresh()
   }
 
   /** @throws Refused with the words that `nomad setup consul` looks for */
@@ -60,8 +82,8 @@ export class IssuerKeys {
   }
 
   async #isSigned(jwt: string, keyId: unknown): Promise<boolean> {
-    for (const key of this.#keys) {
-      if (keyId !== undefined && key.kid !== undefined && key.kid !== keyId) continue
+    const candidates = this.#keys.filter(({ kid }) => keyId === undefined || kid === undefined || kid === keyId)
+    for (const key of candidates.slice(0, Math.max(keysMax, this.config.keys.length))) {
       if (await this.#issuers.isSigned(jwt, key, this.config.algorithms)) return true
     }
     return false
@@ -85,7 +107,7 @@ export class IssuerKeys {
       this.#failure = undefined
     } catch (error) {
       const failure = `fetching keys failed: ${(error as Error).message}`
-      if (failure !== this.#failure) this.#io.log('warn', 'acl', `auth method: ${failure}`)
+      if (failure !== this.#failure) this.#io.log('warn', 'acl', `auth method: ${failure}`, { method: this.#method })
       this.#failure = failure
     }
     this.#fetchedAt = this.#io.clock.now()

@@ -4,12 +4,23 @@
  * then repeat the request after a change of leader, and one token is made.
  */
 import { boundGrants } from '../../acl/bindings.ts'
-import { decodeJwt, expectValidClaims, mappedClaims } from '../../acl/jwt-claims.ts'
+import {
+  decodeJwt,
+  expectValidClaims,
+  type MappedClaims,
+  mappedClaims,
+  missingVariables,
+} from '../../acl/jwt-claims.ts'
 import { jwtConfig } from '../../acl/jwt-config.ts'
+import { expectLoginWithinLimits } from '../../acl/login-limits.ts'
 import type { AclTokenDefinition, AuthMethod, AuthMethodDefinition } from '../../acl/model.ts'
-import { AclNotFound, BadRequest, NotLeader, PermissionDenied, Refused } from '../../errors.ts'
+import { type RuleFault, RuleFaults } from '../../acl/rule-faults.ts'
+import type { Condition } from '../../api/notice-debouncer.ts'
+import { missingKeysKind } from '../../api/notices.ts'
+import { BadRequest, NotLeader, PermissionDenied, Refused } from '../../errors.ts'
 import type { Io } from '../../io/io.ts'
-import { methodKey } from '../../store/acl/logins.ts'
+import type { Millis } from '../../model.ts'
+import { methodKey, rulesOfMethod } from '../../store/acl/logins.ts'
 import { parseUuid } from '../../store/uuid.ts'
 import type { StoreView } from '../../store/view.ts'
 import type { AclApi } from '../agent-api.ts'
@@ -18,12 +29,15 @@ import { parseFields } from '../rpc/parse-fields.ts'
 import type { Replication } from '../rpc/replication.ts'
 import type { RpcChannel } from '../rpc/rpc-channel.ts'
 import { IssuerKeys } from './issuer-keys.ts'
+import { LoginLog } from './login-log.ts'
 
 export interface LoginsApi {
   /** Reads the configuration of the method, and fetches its keys. @throws Refused */
   expectUsable(method: AuthMethodDefinition): Promise<void>
-  /** Resolves when this node's store has the token. @throws AclNotFound, PermissionDenied, Refused, BadRequest, NoLeader */
+  /** Resolves when this node's store has the token. @throws PermissionDenied, Refused, BadRequest, NoLeader */
   login(request: LoginRequest): Promise<void>
+  /** The stored auth methods, binding rules and policies that cannot work as they are written. */
+  ruleFaults(): RuleFault[]
 }
 
 /** Sent to the leader: field names must stay. */
@@ -46,16 +60,16 @@ interface LoginsOptions {
   rpc: Pick<RpcChannel, 'register'>
 }
 
-/** The size limit of a login's meta: every agent keeps it for as long as the token lives. */
-const metaLengthMax = 4096
-
 export class Logins implements LoginsApi {
   readonly #options: LoginsOptions
-  /** The keys of each method, by row: writing a method again drops its keys. */
-  readonly #keys = new WeakMap<AuthMethodDefinition, IssuerKeys>()
+  readonly #log: LoginLog
+  readonly #faults = new RuleFaults()
+  /** The keys of each method by `methodKey`, with the row that they were made for. */
+  readonly #keys = new Map<string, { method: AuthMethod; keys: IssuerKeys }>()
 
   constructor(options: LoginsOptions) {
     this.#options = options
+    this.#log = new LoginLog(options.io)
     options.rpc.register('acl.login', async (body) => {
       const texts = { method: 'string', jwt: 'string', meta: 'string', accessor: 'string', secret: 'string' } as const
       const request = parseFields<LoginRequest & { cluster: string }>(body, { ...texts, cluster: 'string' })
@@ -67,7 +81,7 @@ export class Logins implements LoginsApi {
   }
 
   async expectUsable(method: AuthMethodDefinition): Promise<void> {
-    await this.#keysOf(method).expectReachable()
+    await this.#newKeys(method).expectReachable()
   }
 
   async login(request: LoginRequest): Promise<void> {
@@ -79,38 +93,72 @@ export class Logins implements LoginsApi {
     await forward.waitUntilFresh(false)
   }
 
-  async #loginAsLeader(request: LoginRequest): Promise<void> {
-    const { io, store, acl, forward } = this.#options
-    const { jwt, meta, accessor, secret } = request
-    if ('error' in parseUuid(secret)) throw new BadRequest('the secret must be a UUID')
-    if (meta.length > metaLengthMax) {
-      throw new BadRequest(`Meta must be at most ${metaLengthMax} characters long, got ${meta.length}`)
-    }
-    const method = await this.#currentMethod(request.method)
-    const keys = this.#keysOf(method)
-    const { header, claims } = decodeJwt(jwt)
-    await keys.expectSigned(jwt, header.kid)
-    if (store.acl.authMethod(method.name) !== method) return this.#loginAsLeader(request)
-    const token = this.#token(request, method, claims)
-    const { result } = await forward.proposeOwn({ type: 'acl.token.set', token, create: true })
-    if (!('error' in result))
-      io.log('info', 'acl', 'Login', { method: method.name, accessorID: accessor, sub: claims.sub })
-    // An earlier copy of this request may have made it.
-    else if (store.acl.token(accessor)?.hash !== acl.digest(secret)) throw new Refused(result.error)
+  ruleFaults(): RuleFault[] {
+    return this.#faults.of(this.#options.store.acl)
   }
 
-  /** @param claims the claims of a JWT whose signature was verified */
+  /** The leader fetches missing keys without waiting for a login, so that an unreachable issuer is reported, and so is its return. */
+  async tick(now: Millis): Promise<void> {
+    const { store, replication } = this.#options
+    this.#log.tick(now)
+    for (const { method } of this.#keys.values()) {
+      if (store.acl.authMethod(method.name) === undefined) this.#keys.delete(methodKey(method.name))
+    }
+    if (!replication.isLeader) return
+    const fetch = async (method: AuthMethod) => this.#keysOf(method).fetchIfMissing()
+    // A method that is invalid fails here, and is reported by `ruleFaults` and at each login.
+    await Promise.allSettled(store.acl.authMethods().map(fetch))
+  }
+
+  /** The methods for which this agent, as the leader, has no keys. */
+  conditions(): Condition[] {
+    if (!this.#options.replication.isLeader) return []
+    return [...this.#keys.values()].flatMap(({ method, keys: { missingReason: reason } }) =>
+      reason === undefined ? [] : [{ kind: missingKeysKind, subject: method.name, reason }],
+    )
+  }
+
+  async #loginAsLeader(request: LoginRequest): Promise<void> {
+    const { store, acl, forward } = this.#options
+    const { jwt, accessor, secret } = request
+    if ('error' in parseUuid(secret)) throw new BadRequest('the secret must be a UUID')
+    const method = await this.#currentMethod(request.method)
+    /** Known only after the signature is verified: anybody can send other claims. */
+    let subject: unknown
+    try {
+      expectLoginWithinLimits(request)
+      const keys = this.#keysOf(method)
+      const { header, claims } = decodeJwt(jwt)
+      await keys.expectSigned(jwt, header.kid)
+      // Not awaited, so that a failure is logged once.
+      if (store.acl.authMethod(method.name) !== method) return this.#loginAsLeader(request)
+      subject = claims.sub
+      const created = Math.round(this.#options.io.clock.wall())
+      expectValidClaims(claims, keys.config, created)
+      const mapped = mappedClaims(claims, keys.config)
+      for (const advice of mapped.misaddressed.values()) this.#log.misaddressedClaim(method.name, advice)
+      const token = this.#token(request, method, mapped, created)
+      const { result } = await forward.proposeOwn({ type: 'acl.token.set', token, create: true })
+      if (!('error' in result)) this.#log.success(method.name, accessor, subject, missingVariables(mapped, keys.config))
+      // An earlier copy of this request may have made it.
+      else if (store.acl.token(accessor)?.hash !== acl.digest(secret)) throw new Refused(result.error)
+    } catch (error) {
+      if (error instanceof Refused || error instanceof PermissionDenied || error instanceof BadRequest)
+        this.#log.failure(method.name, error.message, subject)
+      throw error
+    }
+  }
+
+  /** @param claims the claims of a valid JWT @param created wall clock */
   #token(
     { meta, accessor, secret }: LoginRequest,
     method: AuthMethod,
-    claims: Record<string, unknown>,
+    claims: MappedClaims,
+    created: Millis,
   ): AclTokenDefinition {
-    const { io, store, acl, datacenter } = this.#options
+    const { store, acl, datacenter } = this.#options
     const { config } = this.#keysOf(method)
-    const created = Math.round(io.clock.wall())
-    expectValidClaims(claims, config, created)
-    const rules = store.acl.bindingRules().filter((rule) => methodKey(rule.method) === methodKey(method.name))
-    const grants = boundGrants(rules, mappedClaims(claims, config), { config, view: store.acl, datacenter })
+    const grants = boundGrants(rulesOfMethod(store.acl, method.name), claims, { config, view: store.acl, datacenter })
     if (grants === undefined) {
       const reason = `no binding rule of auth method "${method.name}" matches, or the bound role or policy does not exist`
       throw new PermissionDenied(`Permission denied: ${reason}`)
@@ -126,17 +174,26 @@ export class Logins implements LoginsApi {
   async #currentMethod(name: string): Promise<AuthMethod> {
     await this.#options.forward.waitUntilFresh(false)
     const method = this.#options.store.acl.authMethod(name)
-    if (method === undefined) throw new AclNotFound(`ACL not found: auth method ${JSON.stringify(name)} not found`)
-    return method
+    if (method !== undefined) return method
+    // The message is logged, and a client may have sent a JWT or an ACL token in place of the name.
+    const isName = /^[^.]{0,128}$/.test(name) && 'error' in parseUuid(name)
+    throw new PermissionDenied(`ACL not found: auth method ${JSON.stringify(isName ? name : '<hidden>')} not found`)
   }
 
-  #keysOf(method: AuthMethodDefinition): IssuerKeys {
+  #keysOf(method: AuthMethod): IssuerKeys {
+    const known = this.#keys.get(methodKey(method.name))
+    if (known?.method === method) return known.keys
+    const keys = this.#newKeys(method)
+    if (known !== undefined) keys.inherit(known.keys)
+    this.#keys.set(methodKey(method.name), { method, keys })
+    return keys
+  }
+
+  #newKeys(method: AuthMethodDefinition): IssuerKeys {
     const { io } = this.#options
     if (method.type !== 'jwt' || io.issuers === undefined) {
       throw new Refused(`auth method "${method.name}" has type ${method.type}, but only type jwt supports logins`)
     }
-    const keys = this.#keys.get(method) ?? new IssuerKeys(jwtConfig(method.config), io.issuers, io)
-    this.#keys.set(method, keys)
-    return keys
+    return new IssuerKeys(method.name, jwtConfig(method.config), io.issuers, io)
   }
 }

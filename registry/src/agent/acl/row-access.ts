@@ -3,7 +3,7 @@
 import type { Access, Authorizer, Resource } from '../../acl/access.ts'
 import { type ContainerReport, qualifiedName } from '../../api/container-reports.ts'
 import { type DeploymentShape, hostsOfChange } from '../../api/deployments.ts'
-import type { Notice } from '../../api/notices.ts'
+import { missingKeysKind, type Notice } from '../../api/notices.ts'
 import type { Check, ClusterEvent, Node, Service } from '../../model.ts'
 import type { Indexed, Location } from '../../store/view.ts'
 import type { TokenAccess } from '../agent-api.ts'
@@ -47,7 +47,12 @@ export class RowAccess {
   }
 
   notices(node: string, all: readonly Notice[]): Notice[] {
-    return this.may('node', node) ? all.filter(({ service }) => service === '' || this.may('service', service)) : []
+    if (!this.may('node', node)) return []
+    return all
+      .filter(({ service }) => service === '' || this.may('service', service))
+      .map((each) =>
+        each.kind !== missingKeysKind || this.may('acl', '') ? each : { ...each, subject: '', reason: '' },
+      )
   }
 
   /** The readable containers, without their dependencies on other services. A project shows only through its containers. */
