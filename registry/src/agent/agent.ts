@@ -271,7 +271,7 @@ export class Agent implements AgentApi {
       report: (tag) => pools.lan.setTag('sync', tag),
     })
     this.#ownNotices = new OwnNotices({
-      ...{ clock: io.clock, notices: this.notices, acl },
+      ...{ clock: io.clock, notices: this.notices, acl, logins: this.logins },
       refusedWrites: () => this.#antiEntropy.refusedWrites,
       diskWrites: Object.values(replica?.metrics.save ?? {}),
     })
