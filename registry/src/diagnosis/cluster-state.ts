@@ -3,6 +3,8 @@
  * answer. Made from this agent's copy of the catalog and from gossip, without asking anybody.
  */
 
+import type { RuleFault } from '../acl/rule-faults.ts'
+import type { LoginsApi } from '../agent/acl/logins.ts'
 import type { AclApi, MembersApi, NoticesApi, SelfApi } from '../agent/agent-api.ts'
 import { agentFormats } from '../agent/format-versions/agent-formats.ts'
 import { syncProblemOf } from '../agent/members/sync-problems.ts'
@@ -41,6 +43,7 @@ export interface ClusterApi extends SelfApi, Pick<MembersApi, 'members' | 'leade
     Pick<StoreView, 'containerReports' | 'deployments' | 'naming' | 'notices' | 'security'>
   readonly notices: Pick<NoticesApi, 'own'>
   readonly acl: Pick<AclApi, 'defaultPolicy'>
+  readonly logins: Pick<LoginsApi, 'ruleFaults'>
   readonly snapshots: { readonly term: Term }
 }
 
@@ -105,6 +108,8 @@ export interface ClusterState {
   naming: Naming
   /** The cluster is protected, but for requests without a token. */
   isStillOpen: boolean
+  /** Empty for a reader without `acl:read`. */
+  ruleFaults: readonly RuleFault[]
 }
 
 /** @param hidesOutput leaves out what checks say */
@@ -176,6 +181,7 @@ export function* clusterStateSteps(
     ownAddress: api.identity.address,
     naming: api.view.naming,
     isStillOpen: isStillOpen(api),
+    ruleFaults: api.logins.ruleFaults(),
   }
 }
 

@@ -11,12 +11,14 @@ import { diskProblems, slowDisks } from './disk-problems.ts'
 import { dockerHostProblems } from './docker-host-problems.ts'
 import { silentHosts, unsyncedHosts, unwellHosts } from './host-problems.ts'
 import { instanceProblems } from './instance-problems.ts'
+import { loginProblems } from './login-problems.ts'
 import { messageProblems } from './message-problems.ts'
 import { missingNameProblems } from './missing-name-problems.ts'
 import { nameProblems } from './name-problems.ts'
 import type { Problem } from './problem.ts'
 import { projectProblems } from './project-problems.ts'
 import { registrationProblems } from './registration-problems.ts'
+import { ruleProblems } from './rule-problems.ts'
 
 /** The problems of the cluster, and those of this agent alone. */
 export function allProblems(agent: string, state: ClusterState, times: ChangeTimes, facts: OwnFacts): Problem[] {
@@ -43,6 +45,7 @@ export function clusterProblems(state: ClusterState, times: ChangeTimes, now: nu
     ...silentHosts(state, times),
     ...unsyncedHosts(state),
     ...registrationProblems(state),
+    ...loginProblems(state),
     ...projectProblems(state),
     ...services,
     ...registrators,
@@ -56,6 +59,7 @@ export function clusterProblems(state: ClusterState, times: ChangeTimes, now: nu
     ...nameProblems(state),
     ...buildProblems(state),
     ...openCluster(state),
+    ...ruleProblems(state),
   ]
   problems.push(...missingNameProblems(state, problems))
   return [...problems.filter(({ tone }) => tone === 'bad'), ...problems.filter(({ tone }) => tone === 'warn')]
