@@ -28,7 +28,7 @@ node_requirements() {
 
 program_requirements() {
   local install=$1 files=${*:2} code=0
-  local needed=(curl:curl dig:bind9-dnsutils kdig:knot-dnsutils redis-server:redis-server git:git python3:python3 zsh:zsh fish:fish shellcheck:shellcheck)
+  local needed=(curl:curl jq:jq dig:bind9-dnsutils kdig:knot-dnsutils redis-server:redis-server git:git python3:python3 zsh:zsh fish:fish shellcheck:shellcheck)
   if ((EUID == 0)); then needed+=(iptables:iptables wget:wget); fi
   if [[ $files == *test/web/* ]]; then needed+=("${CHROMIUM:-chromium-headless-shell}:chromium-headless-shell"); fi
   if [[ $files == *test/examples/* ]]; then

@@ -40,8 +40,8 @@ describe('logins in a protected cluster', () => {
   before(async function () {
     await issuer.open()
     // All tests use the method that the manual's commands make.
-    if (spawnSync('curl', ['--version']).error !== undefined) {
-      console.log('      skipped: the commands of docs/guides/logins.md need curl')
+    if (['curl', 'jq'].some((name) => spawnSync(name, ['--version']).error !== undefined)) {
+      console.log('      skipped: the commands of docs/guides/logins.md need curl and jq')
       return this.skip()
     }
     const { output } = await run(['secure', 'init', `-data-dir=${first.dataDir}`, `-node=${first.name}`])
