@@ -312,6 +312,10 @@ export interface AclApi {
   readonly keyListPolicy: boolean
   /** Another datacenter that has our policies and roles, and with `hasTokens` all tokens but local ones: they are changed there. */
   readonly primary: { datacenter: string; hasTokens: boolean } | undefined
+  /** An opaque value that changes with every token, policy and role. */
+  readonly revision: object
+  /** Waits briefly until this agent has every change that was confirmed before the call. Resolves to false if no leader is reachable. */
+  catchUp(): Promise<boolean>
   /**
    * The access of the token with this secret; '' for requests without one, which have that of the agent's default token, else of
    * the anonymous token. @throws AclNotFound

@@ -42,10 +42,12 @@ import type { CatalogView, StoreView, Topic } from '../store/view.ts'
 import { AccessControl, type AccessControlOptions, type AclSettings } from './acl/access-control.ts'
 import type { AclBootstrapRequest } from './acl/acl-bootstrap.ts'
 import { type AgentTokenSecrets, AgentTokens } from './acl/agent-tokens.ts'
+import { catchUpWithLeader } from './acl/catch-up.ts'
 import { checkCommand } from './acl/command-check.ts'
 import { DnsAccess } from './acl/dns-access.ts'
 import { Logins } from './acl/logins.ts'
 import type {
+  AclApi,
   AclReplicationStatus,
   AgentApi,
   Freshness,
@@ -215,7 +217,7 @@ export class Agent implements AgentApi {
     this.#observer = replication instanceof Observer ? replication : undefined
     this.#replication = replication
     const refusal = () => this.#pools.refusalText()
-    this.acl = openAccessControl(io, options, { store, tokens, replication, refusal })
+    this.acl = openAccessControl(io, options, { store, tokens, replication, refusal, catchUp: this.#catchUp() })
     const authorize = (command: Command, tokenKey: string) => checkCommand(command, tokenKey, this.acl, store)
     const waiting = { holdTimeout: options.rpcHold, refusal }
     const forward = new Forward({ io, deadlines, rpc, store, replication, replica, authorize, ...waiting })
@@ -421,6 +423,22 @@ export class Agent implements AgentApi {
     const request = { cluster: this.#replication.cluster }
     const lead = async () => this.#server?.aclReplication.status()
     return (await this.#forward.requestLeader('acl.replication', request, lead)) as AclReplicationStatus
+  }
+
+  #catchUp(): AclApi['catchUp'] {
+    return catchUpWithLeader({
+      clock: this.#io.clock,
+      deadlines: this.#deadlines,
+      waitUntilFresh: () => this.#forward.waitUntilFresh(false),
+      lastContact: () => this.lastContact,
+      copyFromPrimary: () => this.#copyFromPrimary(),
+    })
+  }
+
+  #copyFromPrimary(): Promise<unknown> | undefined {
+    if (this.acl.primary === undefined) return undefined
+    const lead = async () => this.#server?.aclReplication.catchUp()
+    return this.#forward.requestLeader('acl.catchUp', { cluster: this.#replication.cluster }, lead)
   }
 
   async renewSession(id: SessionId): Promise<Session | undefined> {
@@ -658,7 +676,7 @@ function openAccessControl(
     replication,
     store,
     ...parts
-  }: Pick<AccessControlOptions, 'tokens' | 'refusal'> & { replication: Replication; store: Store },
+  }: Pick<AccessControlOptions, 'tokens' | 'refusal' | 'catchUp'> & { replication: Replication; store: Store },
 ): AccessControl {
   const own: AclSettings = { enabled: false, defaultPolicy: 'allow', ...acl, datacenter }
   const observer = replication instanceof Observer ? replication : undefined

@@ -269,9 +269,10 @@ export class ServerRole {
   }
 }
 
-function openAclReplication({ io, agent, store, replica, forward, acl, datacenters }: ServerRoleOptions) {
+function openAclReplication({ io, deadlines, agent, store, replica, forward, acl, datacenters }: ServerRoleOptions) {
   return new AclReplication({
     io,
+    deadlines,
     datacenter: agent.datacenter,
     node: agent.name,
     primary: agent.acl?.primaryDatacenter ?? '',

@@ -29,11 +29,11 @@ export function transactionLimit({ bodies }: HttpSettings): BodyLimit {
 }
 
 /**
- * The whole body, up to the endpoint's limit. Called at most once for a request.
+ * The whole body, up to the endpoint's limit.
  * @throws TooLarge with Consul's text when more bytes are announced or, for a chunked body, arrive (Consul 1.8 forgot the
  * latter). ClientDisconnected
  */
-export async function readBody({ request, endpoint, settings }: EndpointCall): Promise<Uint8Array> {
+export async function readBody({ request, endpoint, settings, once }: EndpointCall): Promise<Uint8Array> {
   const { headers, body } = request
   const limit = endpoint.bodyLimit?.(settings) ?? anyBody
   const announced = headers['content-length']
@@ -43,8 +43,15 @@ export async function readBody({ request, endpoint, settings }: EndpointCall): P
     return body
   }
   if (announced === '0' || (announced === undefined && headers['transfer-encoding'] === undefined)) return emptyBody
-  return received(body, announced === undefined ? Number.POSITIVE_INFINITY : Number(announced), limit)
+  const length = announced === undefined ? Number.POSITIVE_INFINITY : Number(announced)
+  const bodies = once(receivedBodies)
+  const whole = bodies.get(body) ?? received(body, length, limit)
+  bodies.set(body, whole)
+  return whole
 }
+
+/** An endpoint reads its body again when it is retried after a refusal (`agent/acl/catch-up.ts`). */
+const receivedBodies = (): WeakMap<Readable, Promise<Uint8Array>> => new WeakMap()
 
 /** The body as it arrives, of any length. @throws ClientDisconnected */
 export async function* bodyChunks({ body }: HttpRequest): AsyncGenerator<Uint8Array> {

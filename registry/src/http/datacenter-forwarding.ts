@@ -49,7 +49,9 @@ export const forwardToServer: Step = (call, next) => {
   const { endpoint, request, api } = call
   if (endpoint.needsServer === undefined || request.forwardedBy !== undefined) return next(call)
   const { server, datacenter } = api.identity
-  return server || !endpoint.needsServer(call) ? next(call) : forwarded(call, { datacenter })
+  const respond = (isNeeded: boolean) => (isNeeded ? forwarded(call, { datacenter }) : next(call))
+  const isNeeded = !server && endpoint.needsServer(call)
+  return isNeeded instanceof Promise ? isNeeded.then(respond) : respond(isNeeded)
 }
 
 /** Marks a request that a secondary datacenter forwards to the primary one, which must not forward it again. */

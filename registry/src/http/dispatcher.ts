@@ -9,7 +9,8 @@
  *     authorize                 the token; from here on the agent is restricted to it
  *     shareResponse             from the cache, or from a poll that others wait for
  *     finishResponse            errors become responses; common headers, gzip
- *     refuseNamespace           requests of other datacenters begin here, after their token was checked
+ *     retryRefusedEndpoint      requests of other datacenters begin here, after their token was checked
+ *     refuseNamespace
  *     forwardToDatacenter       `?dc=`
  *     forwardToServer           where only servers have the secrets
  *     refuseWithoutAcl
@@ -49,6 +50,7 @@ const chain = (list: readonly Step[], last: EndpointHandler): EndpointHandler =>
 
 const answer = chain(
   [
+    steps.retryRefusedEndpoint,
     steps.refuseNamespace,
     forwardToDatacenter,
     forwardToServer,
@@ -141,7 +143,7 @@ export class Dispatcher {
     const request = bufferedRequest({ method, target: path, headers, body, signal, forwardedBy: node })
     const call = { ...endpointCall(this.context, route, request, path, query), pretty }
     try {
-      return await bufferedResponse(await answer(this.#access.restricted(call)), request.client)
+      return await bufferedResponse(await this.#access.authorize(call, answer), request.client)
     } catch (error) {
       // Also when this agent stops: the other one may then try another server.
       if (error instanceof ClientDisconnected) throw signal.reason

@@ -43,7 +43,7 @@ export interface Endpoint {
   /** Replaces the forwarding to another datacenter, for a request that cannot be sent there whole. */
   forward?: (call: EndpointCall, datacenter: string) => Answer
   /** Whether only servers can answer, which have the secrets that the request shows or stores: another agent then asks one. */
-  needsServer?: (call: EndpointCall) => boolean
+  needsServer?: (call: EndpointCall) => boolean | Promise<boolean>
   /** Whether the request changes what all datacenters share: the primary one then answers. The call has the whole body. */
   changesShared?: (call: EndpointCall) => boolean
   /** Whether the answer of another datacenter has addresses that `translate_wan_addrs` replaces. */

@@ -47,7 +47,10 @@ export class PageRenderer {
 
   /** @param address below the root, with its query. @throws Stopped */
   async render(address: string, client: PageClient): Promise<RenderedPage | PageFile | Redirect> {
-    const { definition, context } = this.#find(address, client)
+    let found = this.#find(address, client)
+    // Behind a load balancer, the user may have signed in at another agent with a new token.
+    if (found.context.access.signIn === 'lost' && (await this.#api.acl.catchUp())) found = this.#find(address, client)
+    const { definition, context } = found
     if (needsSignIn(definition, context.access)) return this.#framed(undefined, signInPrompt(context), context)
     if (definition === undefined) return this.#framed(undefined, missingPage, context)
     try {

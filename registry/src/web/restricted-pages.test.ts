@@ -22,6 +22,24 @@ async function withServices(rules: string) {
   }
 }
 
+describe('signing in with a token that has not reached this agent yet', () => {
+  it('succeeds', async () => {
+    const { node, client, token, signIn } = guardedPage()
+    node.lagging = () => token('reader', hosts)
+    await signIn('secret of reader')
+    assert.match((await client.open('hosts')).text, /golden/)
+  })
+
+  it('is honoured when another agent has done it', async () => {
+    const { node, client, token, signIn, accessorOf } = guardedPage()
+    await signIn(token('reader', hosts))
+    const row = node.store.acl.token(accessorOf('reader'))!
+    node.apply({ type: 'acl.token.delete', accessor: row.accessor })
+    node.lagging = () => node.apply({ type: 'acl.token.set', create: true, token: row })
+    assert.equal((await client.open('hosts')).status, 200)
+  })
+})
+
 describe('pages for a token that may see a part', () => {
   it('have the services of its rules only', async () => {
     const { text, open } = await withServices(`${hosts} service "web" { policy = "read" }`)

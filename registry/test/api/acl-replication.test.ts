@@ -7,6 +7,7 @@ import { anonymousAccessor, managementPolicyId, readOnlyPolicyId } from '../../s
 import { checkCommand } from '../../src/agent/acl/command-check.ts'
 import { AclReplication } from '../../src/agent/acl/replication.ts'
 import type { ForwardedRequest } from '../../src/agent/agent-api.ts'
+import { Deadlines } from '../../src/agent/deadlines.ts'
 import { DatacenterLost } from '../../src/errors.ts'
 import { newerApiFormat, newestFormat } from '../../src/format-versions.ts'
 import { Random } from '../../src/io/random.ts'
@@ -29,6 +30,7 @@ async function two({ copiesTokens = true, rules = 'acl = "write"', levels = [new
   const written: string[] = []
   const replication = new AclReplication({
     io: { ...secondary.options, random: new Random(1), log: secondary.options.log! },
+    deadlines: new Deadlines(),
     datacenter: 'dc2',
     node: 'golden2',
     primary: 'dc1',

@@ -5,6 +5,7 @@
  */
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
+import { managementPolicyId } from '../../src/acl/model.ts'
 import { Telemetry } from '../../src/agent/metrics/telemetry.ts'
 import { formerText, shortenedText } from '../conformance/later/later-answers.ts'
 import { SingleNode, settle } from './single-node.ts'
@@ -87,7 +88,7 @@ const meshSetup: typeof recorded.setup = [
 ]
 
 /** The node of the recording, in the state that it had. */
-async function recordedNode() {
+async function recordedNode(permissions = tokens) {
   const options = { telemetry: new Telemetry({ clock, prefix: 'consul', hostname: undefined }), logs, host }
   const acl = { enabled: true, defaultPolicy: 'deny' } as const
   const node = new SingleNode({ acl, key: Buffer.alloc(16).toString('base64'), reload: async () => {}, ...options })
@@ -113,7 +114,7 @@ async function recordedNode() {
     if (step.id !== undefined) names.set(step.id, JSON.parse(done.slice(4)).ID)
   }
   addToken(node, 'narrow', recorded.narrow.join('\n'))
-  for (const token of tokens) addToken(node, token, rulesOf(token))
+  for (const token of permissions) addToken(node, token, rulesOf(token))
   await settle()
   return { node, ask }
 }
@@ -290,6 +291,8 @@ const tokens = [
   ]),
 ].filter((each) => /^\w+:\w+/.test(each))
 
+const here = recorded.rows.filter(({ request }) => !absent.test(request)).map(expectedHere)
+
 describe('what each request needs of a token', () => {
   /** Requests that only read share this node. Any other request gets a new node for each token that may change it. */
   let sharedNode: Awaited<ReturnType<typeof recordedNode>>
@@ -297,7 +300,6 @@ describe('what each request needs of a token', () => {
     sharedNode = await recordedNode()
   })
 
-  const here = recorded.rows.filter(({ request }) => !absent.test(request)).map(expectedHere)
   for (const row of [...here, ...others]) {
     const { request, note = '', needs, partialFor = [] } = row
     it(`${request}${note && ` (${note})`}: ${needs.join(' or ')}`, async () => {
@@ -333,6 +335,31 @@ describe('what each request needs of a token', () => {
       for (const needed of needs) if (/^\w+:/.test(needed)) expect(needed, await fresh(needed), whole)
       assert.deepEqual(problems, [])
       assert.equal(sharedNode.node.index, sharedIndex, 'a GET request changed the shared node')
+    })
+  }
+})
+
+describe('an agent whose copy of the state lags behind', () => {
+  /** These lists come from the agent's copy, without the leader: a token with new permissions briefly sees its former part. */
+  const localLists =
+    /^GET \/v1\/(agent\/(members|services|checks)|event\/list|rollcall\/(events|status|what-if|instances))/
+
+  for (const row of [...here, ...others].filter(({ needs }) => /^\w+:/.test(needs[0]!))) {
+    it(`honours a token that was just created or widened: ${row.request} ${row.note ?? ''}`, async () => {
+      const answerAfter = async (change: 'confirmed' | 'created' | 'widened') => {
+        const { node, ask } = await recordedNode([])
+        const token = node.store.acl.token(addToken(node, 'late', ''))!
+        if (change === 'created') node.apply({ type: 'acl.token.delete', accessor: token.accessor })
+        const definition = { ...token, hash: node.acl.digest('late'), policies: [managementPolicyId] }
+        node.lagging = () => node.apply({ type: 'acl.token.set', create: change === 'created', token: definition })
+        if (change === 'confirmed') await node.acl.catchUp()
+        const answer = await ask(row, 'late')
+        // An archive contains random ids.
+        return row.request === 'GET /v1/snapshot' ? outline(answer) : plain(answer)
+      }
+      const expected = await answerAfter('confirmed')
+      assert.equal(outline(await answerAfter('created')), outline(expected))
+      if (!localLists.test(row.request)) assert.equal(await answerAfter('widened'), expected)
     })
   }
 })

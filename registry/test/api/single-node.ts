@@ -130,6 +130,8 @@ export class SingleNode {
     ...{ lastSuccess: 0, lastError: 0, error: '' },
   }
   cluster = 'e3c1a9d0-5b1f-4d3c-9a52-0c9f8a7b6d11'
+  /** A change that the leader has confirmed, and that this node applies only when it waits for the leader. */
+  lagging: (() => unknown) | undefined
   /** Number of pending blocking queries. */
   parked = 0
   readonly node: NodeDefinition
@@ -195,6 +197,7 @@ export class SingleNode {
       clock: this.options.clock,
       cipher: aesGcm(randomFillSync),
       isCurrent: () => this.hasLeader,
+      catchUp: async () => this.#catchUp(),
     })
     this.api = this.#api(elsewhere)
     this.dispatcher = new Dispatcher(this.api, this.options, this.options)
@@ -287,6 +290,13 @@ export class SingleNode {
     return events
   }
 
+  #catchUp(): boolean {
+    const { lagging } = this
+    this.lagging = undefined
+    lagging?.()
+    return this.hasLeader
+  }
+
   #api(datacenters: DatacentersApi): AgentApi {
     const self = this
     const { id, name, datacenter, host, port } = this.#identity
@@ -344,6 +354,7 @@ export class SingleNode {
       }),
       async write(command) {
         if (!self.hasLeader) throw new NoLeader()
+        self.#catchUp()
         return self.apply(command)
       },
       async bootstrapAcl(token) {
@@ -357,10 +368,11 @@ export class SingleNode {
       },
       async read(freshness): Promise<ReadResult> {
         if (!self.hasLeader && freshness !== 'stale') throw new NoLeader()
+        if (freshness !== 'stale') self.#catchUp()
         return { view: self.store, knownLeader: self.hasLeader, lastContact: self.lastContact }
       },
       readNow(freshness) {
-        const mustWait = freshness === 'consistent' || (freshness === 'default' && !self.hasLeader)
+        const mustWait = freshness === 'consistent' || (freshness === 'default' && (!self.hasLeader || self.lagging))
         return mustWait ? undefined : { view: self.store, knownLeader: self.hasLeader, lastContact: self.lastContact }
       },
       waitForChange(topics, wait, abandoned) {

@@ -40,10 +40,10 @@ async function two() {
     if (failure !== undefined) throw failure
     assert.ok(came, `waited for: ${what}`)
   }
-  const ask = async (agents: Agents, name: string, method: string, path: string, body = '') => {
+  const ask = async (agents: Agents, name: string, method: string, path: string, body = '', secret = management) => {
     let answer: Awaited<ReturnType<Agents['request']>>
     let isOver = false
-    const target = `${path}${path.includes('?') ? '&' : '?'}token=${management}`
+    const target = `${path}${path.includes('?') ? '&' : '?'}token=${secret}`
     void agents.request(name, method, target, body, 30_000).then((given) => {
       answer = given
       isOver = true
@@ -58,6 +58,17 @@ async function two() {
 }
 
 describe('access control of two datacenters', () => {
+  it('accepts a token in the secondary datacenter as soon as the primary datacenter has confirmed it', async () => {
+    const { world, one, other, ask } = await two()
+    for (const name of ['b1', 'bc', 'b1', 'bc']) {
+      const { SecretID } = JSON.parse((await ask(one, 'a1', 'PUT', '/v1/acl/token', '{}')).text)
+      assert.equal((await ask(other, name, 'GET', '/v1/acl/token/self', '', SecretID)).status, 200)
+    }
+    assert.equal((await ask(other, 'bc', 'GET', '/v1/acl/token/self', '', 'wrong')).status, 403)
+    world.network.partition([[...one.stations.keys()], [...other.stations.keys()]])
+    assert.equal((await ask(other, 'bc', 'GET', '/v1/acl/token/self', '', 'wrong')).status, 403)
+  })
+
   it('is copied from the primary one, to every agent, and goes on while that is lost', async () => {
     const { world, one, other, until, ask, acl } = await two()
     const accessor = acl(one, 'a1').tokens()[0]?.accessor

@@ -1,6 +1,7 @@
 /**
  * Determines the permissions of a request's sender. Every agent has the tokens (by the hash of their secrets), policies
- * and roles in its own store, so this never waits and goes on while no server is reached; `down_policy` can say otherwise.
+ * and roles in its store, so look-ups never wait, and work while no server is reachable unless `down_policy` says otherwise.
+ * Callers catch up with the leader before they refuse a request (`catch-up.ts`).
  */
 import type { Authorizer } from '../../acl/access.ts'
 import { type AclToken, type AclView, anonymousAccessor } from '../../acl/model.ts'
@@ -50,6 +51,8 @@ export interface AccessControlOptions {
   isCurrent?: () => boolean
   /** Whether the first leader of the cluster has yet to write its initial state. */
   isNewCluster?: () => boolean
+  /** Default: the view never lags behind. */
+  catchUp?: AclApi['catchUp']
   /** Why other agents do not let this one join; undefined: none refuses it. */
   refusal?: () => string | undefined
 }
@@ -163,6 +166,14 @@ export class AccessControl implements AclApi {
     const { datacenter, primaryDatacenter = '', tokenReplication = false } = this.#settings
     if (primaryDatacenter === '' || primaryDatacenter === datacenter) return undefined
     return { datacenter: primaryDatacenter, hasTokens: tokenReplication }
+  }
+
+  get revision(): object {
+    return this.#currentMemory
+  }
+
+  async catchUp(): Promise<boolean> {
+    return (await this.#options.catchUp?.()) ?? true
   }
 
   newSecret(): string {

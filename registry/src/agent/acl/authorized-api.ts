@@ -17,6 +17,7 @@ import type {
   SecurityApi,
   StateApi,
   TokenAccess,
+  WriteResult,
 } from '../agent-api.ts'
 import { emptyPoolState } from '../members/pool-state.ts'
 import {
@@ -39,25 +40,6 @@ export function authorizedApi(agent: AgentApi, access: TokenAccess): AgentApi {
   const expect = (resource: Resource, needed: Access, name = '') => {
     if (!rows.may(resource, name, needed)) throw new PermissionDenied(undefined, need(resource, needed, name))
   }
-  // Agents of older builds do not know the accessor field.
-  const signed = (command: Command) => (agent.view.level < aclFormat ? command : attributed(command, access.accessor))
-  const write = async (command: Command) => {
-    if (command.type === 'txn') {
-      const { refused, readable, readableResults } = view.restrictedTransaction(command.operations)
-      if (refused !== undefined) return { ...refused, index: agent.view.index }
-      return readableResults(await agent.write(signed({ ...command, operations: readable }), access.key))
-    }
-    const missing =
-      missingPermission(command, agent.view, access.authorizer) ??
-      (command.type === 'catalog.register'
-        ? missingForReplacedChecks(command, agent.view, access.authorizer)
-        : undefined)
-    if (missing !== undefined) {
-      if (command.type === 'catalog.deregister') expectKnown(command, agent.view)
-      throw new PermissionDenied(undefined, missing)
-    }
-    return agent.write(signed(command), access.key)
-  }
   return {
     get identity() {
       return agent.identity
@@ -65,7 +47,7 @@ export function authorizedApi(agent: AgentApi, access: TokenAccess): AgentApi {
     view,
     acl,
     security: restrictedSecurity(agent.security, expect),
-    write,
+    write: restrictedWrite(agent, view, access),
     local: restrictedLocal(agent.local, identity.name, access),
     keys: {
       async operate(operation) {
@@ -159,6 +141,33 @@ export function authorizedApi(agent: AgentApi, access: TokenAccess): AgentApi {
     statistics: () => agent.statistics(),
     configuration: () => agent.configuration(),
   }
+}
+
+function restrictedWrite(agent: AgentApi, view: RestrictedView, access: TokenAccess): StateApi['write'] {
+  // Agents of older builds do not know the accessor field.
+  const signed = (command: Command) => (agent.view.level < aclFormat ? command : attributed(command, access.accessor))
+  // The permission that a command needs depends on rows that may not have arrived yet, such as the service of an instance.
+  const write = async (command: Command, hasCaughtUp = false): Promise<WriteResult> => {
+    const retry = () => agent.acl.catchUp().then(() => write(command, true))
+    if (command.type === 'txn') {
+      const { refused, readable, readableResults } = view.restrictedTransaction(command.operations)
+      if (refused !== undefined && !hasCaughtUp) return retry()
+      if (refused !== undefined) return { ...refused, index: agent.view.index }
+      return readableResults(await agent.write(signed({ ...command, operations: readable }), access.key))
+    }
+    const missing =
+      missingPermission(command, agent.view, access.authorizer) ??
+      (command.type === 'catalog.register'
+        ? missingForReplacedChecks(command, agent.view, access.authorizer)
+        : undefined)
+    if (missing !== undefined) {
+      if (!hasCaughtUp) return retry()
+      if (command.type === 'catalog.deregister') expectKnown(command, agent.view)
+      throw new PermissionDenied(undefined, missing)
+    }
+    return agent.write(signed(command), access.key)
+  }
+  return (command) => write(command)
 }
 
 /** A token that can read no host causes no pings. */

@@ -32,7 +32,7 @@ const readable: Partial<Record<string, string[]>> = {
   'coordinates.': ['own'],
   'queries.': ['resolve', 'executeLocally', 'hasFailover', 'restrictedTo'],
   'datacenters.': ['knows'],
-  'acl.': ['access', 'signInKey', 'signedInAccess', 'forwardedAccess', 'digest', 'newSecret', 'agentAccess'],
+  'acl.': ['access', 'signInKey', 'signedInAccess', 'forwardedAccess', 'digest', 'newSecret', 'agentAccess', 'catchUp'],
   'notices.': ['own', 'reportedBy'],
   'containerReport.': ['get'],
 } satisfies MembersByPath

@@ -1,4 +1,5 @@
 /** Reads from the HTTP API of the primary datacenter, with the replication token, whose rules there limit what is read. */
+import { managementPolicyId } from '../../acl/model.ts'
 import type { Index, Millis } from '../../model.ts'
 import type { DatacentersApi } from '../agent-api.ts'
 
@@ -27,10 +28,14 @@ export class PrimaryReader {
    */
   async list<Row>(table: string, after: Index, signal: AbortSignal): Promise<{ rows: Row[]; index: Index }> {
     const query = after === 0 ? '' : `index=${after}&wait=${listWait / 1000}s`
-    const { status, headers, text } = await this.#get(`/v1/acl/${table}`, query, signal)
+    const { status, index, text } = await this.#get(`/v1/acl/${table}`, query, signal)
     if (status !== 200) throw this.#refusal(table, text)
-    const index = Object.entries(headers).find(([name]) => name.toLowerCase() === 'x-consul-index')?.[1]
-    return { rows: JSON.parse(text) as Row[], index: Number(index ?? 0) }
+    return { rows: JSON.parse(text) as Row[], index }
+  }
+
+  /** The index of the latest change of any table, from the cheapest read; 0 if the request is refused. @throws as `DatacentersApi.http` */
+  async index(signal: AbortSignal): Promise<Index> {
+    return (await this.#get(`/v1/acl/policy/${managementPolicyId}`, '', signal)).index
   }
 
   /** One row; undefined if it was deleted after the list was read. @throws as `list` */
@@ -46,7 +51,8 @@ export class PrimaryReader {
     const request = { method: 'GET', path, query, headers: { 'x-consul-token': token() }, body: new Uint8Array() }
     const wait = query === '' ? 0 : (listWait * 17) / 16
     const { status, headers, body } = await http(datacenter, { ...request, pretty: false, node }, wait, signal)
-    return { status, headers, text: Buffer.from(body).toString() }
+    const index = Object.entries(headers).find(([name]) => name.toLowerCase() === 'x-consul-index')?.[1]
+    return { status, index: Number(index ?? 0), text: Buffer.from(body).toString() }
   }
 
   #refusal(table: string, text: string): Error {

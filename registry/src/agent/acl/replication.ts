@@ -8,17 +8,20 @@ import { NotLeader } from '../../errors.ts'
 import { newerApiFormat } from '../../format-versions.ts'
 import type { Io } from '../../io/io.ts'
 import { Reconciler } from '../../lib/reconciler.ts'
+import { sharedRuns } from '../../lib/shared-runs.ts'
 import type { Index, Millis } from '../../model.ts'
 import { type AclCommand, aclFormat } from '../../store/acl/acl-commands.ts'
 import type { Result } from '../../store/command.ts'
 import type { StoreView } from '../../store/view.ts'
 import type { AclReplicationStatus, DatacentersApi } from '../agent-api.ts'
+import type { Deadlines } from '../deadlines.ts'
 import type { AccessControl } from './access-control.ts'
 import { PrimaryCopy } from './primary-copy.ts'
 import { PrimaryReader } from './primary-reader.ts'
 
 interface AclReplicationOptions {
   io: Pick<Io, 'clock' | 'random' | 'log'>
+  deadlines: Deadlines
   datacenter: string
   node: string
   /** The primary datacenter; '' or `datacenter`: this datacenter copies nothing. */
@@ -35,6 +38,8 @@ interface AclReplicationOptions {
 /** The least time between the starts of two runs, however often the primary changes. */
 const runInterval: Millis = 1_000
 const backOffMax: Millis = 60_000
+/** How long `catchUp` waits for the primary datacenter. */
+const catchUpTimeout: Millis = 1_500
 
 const nothingCopied = { policyIndex: 0, roleIndex: 0, tokenIndex: 0, lastSuccess: 0, lastError: 0, error: '' }
 
@@ -49,6 +54,9 @@ export class AclReplication {
   /** Aborted when this server's leadership ends. */
   #term: AbortController | undefined
   #hasReportedFormat = false
+  #onProgress = () => {}
+  /** Resolves when the copy has the current changes of the primary datacenter, or when that datacenter does not respond. */
+  readonly catchUp: () => Promise<void> = sharedRuns(() => this.#catchUp())
 
   constructor(options: AclReplicationOptions) {
     this.#options = options
@@ -117,6 +125,25 @@ export class AclReplication {
     this.#term = undefined
   }
 
+  async #catchUp(): Promise<void> {
+    const { io, deadlines } = this.#options
+    if (this.#term === undefined || this.#reconciler.failures > 0) return
+    const request = new AbortController()
+    await deadlines.untilEvent(io.clock.now() + catchUpTimeout, (onEvent) => {
+      this.#reader.index(request.signal).then((index) => {
+        this.#onProgress = () => {
+          if (this.#progress.policyIndex >= index) return onEvent()
+          this.#reconciler.wake()
+        }
+        this.#onProgress()
+      }, onEvent)
+      return () => {
+        request.abort()
+        this.#onProgress = () => {}
+      }
+    })
+  }
+
   async #run(): Promise<void> {
     const { io, view, acl, copiesTokens } = this.#options
     const signal = this.#term?.signal
@@ -140,6 +167,7 @@ export class AclReplication {
       tokenIndex: tokens?.index ?? 0,
       lastSuccess: io.clock.wall(),
     }
+    this.#onProgress()
     const level = view.acl.index === before ? 'debug' : 'info'
     io.log(level, 'acl', 'ACL replication completed through remote index', { index: policies.index, changes })
   }

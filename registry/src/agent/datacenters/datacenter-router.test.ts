@@ -23,7 +23,13 @@ function world(sizes: { dc1?: number; dc2?: number; dc3?: number } = {}, readers
     if (key !== '' && readers?.includes(key) !== true) throw new AclNotFound()
     return { accessor: key, key, description: '', origin: 'request', authorizer: new RuleAuthorizer([], key !== '') }
   }
-  const acl = { enabled: readers !== undefined, capturedAccess: () => assert.fail(), forwardedAccess: access }
+  const current = { revision: {}, catchUp: async () => true }
+  const acl = {
+    ...current,
+    enabled: readers !== undefined,
+    capturedAccess: () => assert.fail(),
+    forwardedAccess: access,
+  }
   const network = new RpcNetwork()
   const members: Member[] = []
   const routers = new Map<string, DatacenterRouter>()

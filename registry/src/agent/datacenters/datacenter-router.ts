@@ -22,6 +22,7 @@ import type { Io } from '../../io/io.ts'
 import { type Address, isLive, type Member, type Millis } from '../../model.ts'
 import type { StoreView } from '../../store/view.ts'
 import type { AccessControl } from '../acl/access-control.ts'
+import { retryIfRefused } from '../acl/catch-up.ts'
 import { queryRights } from '../acl/query-rights.ts'
 import { RestrictedView } from '../acl/restricted-view.ts'
 import type {
@@ -58,7 +59,7 @@ interface DatacenterRouterOptions {
   hold: Millis
   queries(): Queries
   /** Access control; absent: other datacenters may find everything. */
-  acl?: Pick<AccessControl, 'enabled' | 'capturedAccess' | 'forwardedAccess'>
+  acl?: Pick<AccessControl, 'enabled' | 'capturedAccess' | 'forwardedAccess' | 'catchUp' | 'revision'>
   /** Distance to a datacenter in any unit; undefined if it is unknown. */
   distance?(datacenter: string): number | undefined
 }
@@ -117,23 +118,23 @@ export class DatacenterRouter implements DatacentersApi {
       if (this.#handler === undefined) throw new Unreachable('this agent is not ready yet')
       return this.#handler(decodeRequest(request), signal)
     })
-    this.#requests.register('find', (body) => {
+    this.#requests.register('find', async (body) => {
       const { datacenter, sought } = parseFields<{ datacenter: string; sought: object }>(body, {
         datacenter: 'string',
         sought: 'object',
       })
       this.#expectOurs(datacenter)
-      const access = this.#accessOf(sought)
+      const access = await this.#accessOf(sought)
       const view = access === undefined ? options.view : new RestrictedView(options.view, access, false)
       return lookUp(view, sought as LookupQuery, options.io.random)
     })
-    this.#requests.register('query', (body) => {
+    this.#requests.register('query', async (body) => {
       const { datacenter, errand } = parseFields<{ datacenter: string; errand: object }>(body, {
         datacenter: 'string',
         errand: 'object',
       })
       this.#expectOurs(datacenter)
-      const access = this.#accessOf(errand)
+      const access = await this.#accessOf(errand)
       const queries = options.queries()
       const rights = access && options.acl && queryRights(options.acl, access)
       return executeForwardedQuery(rights === undefined ? queries : queries.restrictedTo(rights), errand)
@@ -153,9 +154,10 @@ export class DatacenterRouter implements DatacentersApi {
   }
 
   /** The access of a forwarded token; undefined: nothing is restricted. @throws AclNotFound */
-  #accessOf({ tokenKey }: { tokenKey?: unknown }): TokenAccess | undefined {
+  async #accessOf({ tokenKey }: { tokenKey?: unknown }): Promise<TokenAccess | undefined> {
     const { acl } = this.#options
-    return acl?.enabled === true ? acl.forwardedAccess(typeof tokenKey === 'string' ? tokenKey : '') : undefined
+    if (acl?.enabled !== true) return undefined
+    return retryIfRefused(acl, () => acl.forwardedAccess(typeof tokenKey === 'string' ? tokenKey : ''))
   }
 
   setForwardHandler(handler: ForwardHandler): void {

@@ -4,6 +4,7 @@
  * the status of any member.
  */
 import type { Clock } from '../../io/io.ts'
+import { sharedRuns } from '../../lib/shared-runs.ts'
 import { isLive, type Member, type Millis, type NodeName } from '../../model.ts'
 import type { Deadlines } from '../deadlines.ts'
 import type { GossipPool } from './gossip-pool.ts'
@@ -18,24 +19,13 @@ export class LivenessCheck {
   readonly #clock: Clock
   readonly #deadlines: Deadlines
   readonly #pool: GossipPool
-  #current: Promise<unknown> = Promise.resolve()
-  #next: Promise<NodeName[]> | undefined
+  /** As `AgentApi.unresponsiveMembers`. */
+  readonly unresponsive: () => Promise<NodeName[]> = sharedRuns(() => this.#run())
 
   constructor(clock: Clock, deadlines: Deadlines, pool: GossipPool) {
     this.#clock = clock
     this.#deadlines = deadlines
     this.#pool = pool
-  }
-
-  /** As `AgentApi.unresponsiveMembers`. One check runs at a time, and callers that arrive meanwhile share the next check. */
-  unresponsive(): Promise<NodeName[]> {
-    this.#next ??= this.#current.then(() => {
-      this.#next = undefined
-      const result = this.#run()
-      this.#current = result.catch(() => {})
-      return result
-    })
-    return this.#next
   }
 
   async #run(): Promise<NodeName[]> {

@@ -40,7 +40,7 @@ export interface ServerMethodsOptions {
   forward: Forward
   sessions: Sessions
   aclBootstrap: AclBootstrap
-  aclReplication: Pick<AclReplication, 'status'>
+  aclReplication: Pick<AclReplication, 'status' | 'catchUp'>
   promise: BootstrapPromise
   merge: Pick<ClusterMerge, 'isMergeable'>
   acl: Pick<AccessControl, 'enabled' | 'defaultPolicy'>
@@ -73,11 +73,13 @@ export function registerServerMethods(options: ServerMethodsOptions): void {
     await options.aclBootstrap.make(token)
     return true
   })
-  rpc.register('acl.replication', (body) => {
+  const aclReplication = (body: unknown) => {
     forward.expectCluster(parseFields<{ cluster: string }>(body, { cluster: 'string' }).cluster)
     if (replica.status.role !== 'leader') throw new NotLeader()
-    return options.aclReplication.status()
-  })
+    return options.aclReplication
+  }
+  rpc.register('acl.replication', (body) => aclReplication(body).status())
+  rpc.register('acl.catchUp', (body) => aclReplication(body).catchUp())
   rpc.register('bootstrap', (body) => {
     const request = parseFields<BootstrapRequest>(body, { by: 'string' })
     return promise.answer(request, replica.status.hasState || options.lostLog() !== undefined, io.clock.now())

@@ -40,7 +40,8 @@ const failoverTimeout: Millis = 10_000
 
 /** Only servers can show a captured token. Everything else about queries is known everywhere. */
 const needsServer = ({ name, api }: EndpointCall) =>
-  !name.endsWith('/execute') && api.view.queries().value.some(({ tokenHash }) => tokenHash !== undefined)
+  !name.endsWith('/execute') &&
+  api.acl.catchUp().then(() => api.view.queries().value.some(({ tokenHash }) => tokenHash !== undefined))
 const readsQueries = { permission: 'rows', failsWithIndex: true, needsServer } as const
 
 export const preparedQueryEndpoints: Endpoints = {

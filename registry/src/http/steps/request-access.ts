@@ -1,9 +1,10 @@
 /** Access control for requests: whether a token has what the row of an endpoint needs, and the agent as that token may use it. */
 import type { Authorizer } from '../../acl/access.ts'
 import { authorizedApi } from '../../agent/acl/authorized-api.ts'
+import { retryIfRefused } from '../../agent/acl/catch-up.ts'
 import type { AgentApi, TokenAccess } from '../../agent/agent-api.ts'
 import { AclNotFound, NoTokensYet, PermissionDenied } from '../../errors.ts'
-import type { ApiContext, EndpointCall } from '../endpoint.ts'
+import type { Answer, ApiContext, EndpointCall, EndpointHandler } from '../endpoint.ts'
 import { RequestLimit } from '../request-limit.ts'
 import { accessOf } from '../request-token.ts'
 
@@ -25,16 +26,44 @@ export class RequestAccess {
   }
 
   /**
-   * The call with the agent as its token may use it. Unchanged without access control, and for endpoints that need no token.
-   * @throws AclNotFound, PermissionDenied, TooManyRequests
+   * Passes the call to `next`, with the agent as the token may use it.
+   * @param refuse gets AclNotFound, PermissionDenied or TooManyRequests; by default they are thrown
    */
-  restricted(call: EndpointCall): EndpointCall {
-    const { api: agent, endpoint, request } = call
-    const { address } = request.client
-    if (!agent.acl.enabled || endpoint.permission === 'open') {
-      this.#limit?.count(address ?? '', request.method)
-      return call
+  authorize(call: EndpointCall, next: EndpointHandler, refuse: (error: Error) => Answer = rethrow): Answer {
+    const proceed = (restricted: EndpointCall): Answer => {
+      if (call.request.method !== 'GET') return next(restricted)
+      const { revision } = call.api.acl
+      const response = next(restricted)
+      if (!(response instanceof Promise)) return response
+      // A read waits for the leader's changes, which can include the deletion of its token.
+      return response.then((settled) => {
+        try {
+          if (call.api.acl.revision !== revision && settled.status !== 403)
+            expectPermission(call, accessOf(call).authorizer)
+          return settled
+        } catch (error) {
+          settled.stream?.cancel().catch(() => {})
+          return refuse(error as Error)
+        }
+      })
     }
+    const { acl } = call.api
+    if (acl.enabled && call.endpoint.permission !== 'open') {
+      const restricted = retryIfRefused(acl, () => this.#restricted(call))
+      return restricted instanceof Promise ? restricted.then(proceed, refuse) : proceed(restricted)
+    }
+    try {
+      this.#limit?.count(call.request.client.address ?? '', call.request.method)
+    } catch (error) {
+      return refuse(error as Error)
+    }
+    return next(call)
+  }
+
+  /** @throws AclNotFound, PermissionDenied, TooManyRequests */
+  #restricted(call: EndpointCall): EndpointCall {
+    const { api: agent, request } = call
+    const { address } = request.client
     const { requestTimes } = call.services
     const since = requestTimes?.now() ?? 0
     const { access, authorizer } = this.#currentAccess(call)
@@ -43,10 +72,7 @@ export class RequestAccess {
     if (access.origin === 'anonymous' && address !== undefined) {
       agent.security.onRequestWithoutToken(address, request.headers['user-agent'] ?? '')
     }
-    const need = typeof endpoint.permission === 'function' ? endpoint.permission(call) : endpoint.permission
-    if (need !== 'rows' && !authorizer.allows(need.resource, need.access, need.name)) {
-      throw new PermissionDenied(undefined, need)
-    }
+    expectPermission(call, authorizer)
     let known = this.#scopes.get(access)
     if (known?.authorizer !== authorizer) {
       known = { authorizer, api: authorizedApi(agent, access), scope: `${++this.#scopesMade} ` }
@@ -67,6 +93,19 @@ export class RequestAccess {
       throw awaitsBootstrap(error, call) ? new AclNotFound(notBootstrapped) : error
     }
   }
+}
+
+/** @throws PermissionDenied if the token lacks the permission that the row of the endpoint names */
+function expectPermission(call: EndpointCall, authorizer: Authorizer): void {
+  const { permission } = call.endpoint
+  const need = typeof permission === 'function' ? permission(call) : permission
+  if (typeof need !== 'string' && !authorizer.allows(need.resource, need.access, need.name)) {
+    throw new PermissionDenied(undefined, need)
+  }
+}
+
+function rethrow(error: Error): never {
+  throw error
 }
 
 const notBootstrapped =

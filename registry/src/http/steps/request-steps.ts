@@ -1,4 +1,5 @@
 /** The steps of `dispatcher.ts`, in its order, but for those that forward (`datacenter-forwarding.ts`). */
+import { retryIfRefused } from '../../agent/acl/catch-up.ts'
 import { BadRequest } from '../../errors.ts'
 import { isAnsweredElsewhere } from '../datacenter-forwarding.ts'
 import type { Answer, EndpointCall, Step } from '../endpoint.ts'
@@ -54,16 +55,17 @@ function refusalBySettings(call: EndpointCall): HttpResponse | undefined {
 
 export function authorize(access: RequestAccess, encode: ResponseEncoder): Step {
   return (call, next) => {
-    let restricted: EndpointCall
-    try {
-      restricted = isAnsweredElsewhere(call) ? call : access.restricted(call)
-    } catch (error) {
+    if (isAnsweredElsewhere(call)) return next(call)
+    return access.authorize(call, next, (error) => {
       const failure = call.endpoint.failsWithIndex ? new FailedRead('the token was refused', { cause: error }) : error
-      return encode(errorResponse(failure as Error, call), call.request)
-    }
-    return next(restricted)
+      return encode(errorResponse(failure, call), call.request)
+    })
   }
 }
+
+/** Covers the permissions that an endpoint checks itself. An archive is streamed, and cannot be read again. */
+export const retryRefusedEndpoint: Step = (call, next) =>
+  call.scope === '' || call.endpoint.hasArchive ? next(call) : retryIfRefused(call.api.acl, () => next(call))
 
 /** Shares responses that depend on nothing but the target, the token and the store. */
 export function shareResponse(services: HttpServices): Step {

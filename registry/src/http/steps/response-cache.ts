@@ -60,9 +60,12 @@ export class ResponseCache {
     const now = call.api.readNow(cached.freshness)
     if (now !== undefined) return withFreshness(cached.response, now)
     const refill = () => this.#fill(key, call, make)
+    const { acl } = call.api
+    const { revision } = acl
+    // The entry, or the permissions that it was made with, may change during the wait.
+    const isValid = () => this.#responses.get(key) === cached && acl.revision === revision
     return call.api.read(cached.freshness).then(
-      // The entry may have been deleted or replaced meanwhile.
-      (result) => (this.#responses.get(key) === cached ? withFreshness(cached.response, result) : refill()),
+      (result) => (isValid() ? withFreshness(cached.response, result) : refill()),
       // The endpoint knows how to refuse this.
       refill,
     )

@@ -60,6 +60,7 @@ async function submit(request: FormRequest): Promise<FormResult> {
   if (pause > 0)
     return form(request, to, `Too many failed sign-in attempts from your IP address. Try again in ${pause} seconds.`)
   const secret = (sent.get('secret') ?? '').trim()
+  if (tokenWith(secret, request) === undefined) await api.acl.catchUp()
   const token = tokenWith(secret, request)
   if (token === undefined) {
     signInAttempts.countWrong(clientAddress)
