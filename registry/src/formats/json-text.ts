@@ -4,12 +4,14 @@
  */
 import { BadRequest } from '../errors.ts'
 import { lineAt } from '../lib/text-file.ts'
-import { endOf, isScalar, type JsonToken, jsonTokens } from './json-tokens.ts'
+import { endOf, isScalar, type JsonToken, jsonTokens, tooDeep, tooDeepAt } from './json-tokens.ts'
 
 /** @throws BadRequest `line 3: “ is a typographic quotation mark; write " instead` */
-export function parseJsonText(text: string): unknown {
+export function parseJsonText(text: string, reviver?: Parameters<typeof JSON.parse>[1]): unknown {
+  const deepAt = tooDeepAt(text)
+  if (deepAt !== undefined) throw new BadRequest(`line ${lineAt(text, deepAt)}: ${tooDeep}`)
   try {
-    return JSON.parse(text)
+    return JSON.parse(text, reviver)
   } catch (error) {
     const { message } = error as Error
     const validationError = firstError(text)

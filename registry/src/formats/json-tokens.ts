@@ -55,3 +55,29 @@ function unfinishedPart(token: string, endOfText: string | undefined): string | 
   if (token.length < 2 || /\d$/.test(token)) return undefined
   return token.endsWith('.') ? 'after decimal point in numeric literal' : 'in exponent of numeric literal'
 }
+
+/** The deepest nesting of JSON from users. Code that walks or encodes a parsed value is recursive. */
+const jsonDepthMax = 64
+export const tooDeep = `brackets must not be nested more than ${jsonDepthMax} levels deep`
+
+/** The position of the first bracket that nests too deeply in the first value; undefined if there is none. The JSON may be invalid. */
+export function tooDeepAt(json: string): number | undefined {
+  let depth = 0
+  for (let at = 0; at < json.length; at++) {
+    const character = json[at]
+    if (character === '"') at = closingQuote(json, at)
+    else if ((character === '[' || character === '{') && ++depth > jsonDepthMax) return at
+    else if ((character === ']' || character === '}') && --depth <= 0) break
+  }
+  return undefined
+}
+
+/** The length of the text if the string has no end. */
+function closingQuote(json: string, opening: number): number {
+  for (let at = json.indexOf('"', opening + 1); at >= 0; at = json.indexOf('"', at + 1)) {
+    let backslashes = 0
+    while (json[at - 1 - backslashes] === '\\') backslashes++
+    if (backslashes % 2 === 0) return at
+  }
+  return json.length
+}

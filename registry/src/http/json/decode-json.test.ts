@@ -71,8 +71,15 @@ describe('request bodies', () => {
     assert.equal(new JsonFields({ key: null }, '').has('Key'), false)
   })
 
-  it('may nest as deeply as they are long', () => {
-    assert.throws(() => parseJson(bytes('['.repeat(400_000))), { message: 'Request decode failed: unexpected EOF' })
+  it('may nest 64 levels deep, where brackets in strings and after the value do not matter', () => {
+    const nested = (levels: number, inner = '') => `${'['.repeat(levels)}${inner}${']'.repeat(levels)}`
+    const inString = JSON.stringify(`\\"${'['.repeat(99)}\\`)
+    assert.deepEqual(parseJson(bytes(nested(64, inString) + nested(99))), JSON.parse(nested(64, inString)))
+    for (const text of [nested(65), `[${inString},${nested(64)}]`, '['.repeat(400_000)]) {
+      assert.throws(() => parseJson(bytes(text)), {
+        message: 'Request decode failed: brackets must not be nested more than 64 levels deep',
+      })
+    }
   })
 
   it('are taken or refused as JSON.parse does, whatever follows', () => {

@@ -5,7 +5,7 @@
  */
 import { BadRequest } from '../../errors.ts'
 import { parseDuration } from '../../formats/duration.ts'
-import { endOf, isScalar, jsonToken } from '../../formats/json-tokens.ts'
+import { endOf, isScalar, jsonToken, tooDeep, tooDeepAt } from '../../formats/json-tokens.ts'
 import { decodeTextFile } from '../../lib/text-file.ts'
 import type { Millis } from '../../model.ts'
 import { isUint64 } from '../store-reads.ts'
@@ -72,6 +72,7 @@ function keepDigits(_name: string, value: unknown, context?: { source?: string }
 }
 
 function parse(text: string, reviver: Reviver): unknown {
+  if (tooDeepAt(text) !== undefined) throw decodeError(tooDeep)
   try {
     return JSON.parse(text, reviver)
   } catch {
@@ -265,7 +266,7 @@ function kindOf(value: unknown): string {
 }
 
 /**
- * The end of the first JSON value in the text. Uses a stack of its own, because a body may nest as deeply as it is long.
+ * The end of the first JSON value in the text.
  * @throws BadRequest with Go's message about the first illegal character
  */
 function endOfValue(text: string): number {

@@ -46,22 +46,19 @@ export function logDroppedFields(call: EndpointCall, body: unknown, row: Row, to
 }
 
 /** Names, in lower case, of the fields that have a value. */
-function* givenFields(value: unknown, row: Row, prefix = '', depth = 0): Generator<[Row, string]> {
-  if (typeof value !== 'object' || value === null || depth > depthMax) return
+function* givenFields(value: unknown, row: Row, prefix = ''): Generator<[Row, string]> {
+  if (typeof value !== 'object' || value === null) return
   for (const [key, member] of Object.entries(value)) {
     const name = key.toLowerCase().replaceAll('_', '')
     const inner = Array.isArray(value) ? row : rowsByName.get(name)
-    if (inner !== undefined) yield* givenFields(member, inner, '', depth + 1)
-    else if (name === 'definition') yield* givenFields(member, row, 'definition.', depth + 1)
-    else if (hasValue(member, depth)) yield [row, prefix + name]
+    if (inner !== undefined) yield* givenFields(member, inner)
+    else if (name === 'definition') yield* givenFields(member, row, 'definition.')
+    else if (hasValue(member)) yield [row, prefix + name]
   }
 }
 
-/** Limit of the nesting that is inspected: a body may nest as deeply as it is long. */
-const depthMax = 8
-
 /** Clients send zero values at every depth, and `default` for the only namespace and partition. */
-function hasValue(value: unknown, depth: number): boolean {
+function hasValue(value: unknown): boolean {
   if (typeof value !== 'object' || value === null) return Boolean(value) && value !== 'default'
-  return depth > depthMax || Object.values(value).some((member) => hasValue(member, depth + 1))
+  return Object.values(value).some(hasValue)
 }

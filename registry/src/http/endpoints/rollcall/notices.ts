@@ -10,6 +10,7 @@ import { formatLevelError } from '../../../lib/format-level-error.ts'
 import { noticesFormat } from '../../../store/notices.ts'
 import { readBody } from '../../body.ts'
 import type { EndpointCall, Endpoints } from '../../endpoint.ts'
+import { parseJson } from '../../json/decode-json.ts'
 import { empty, type HttpResponse, json } from '../../response.ts'
 import { operatorWrite } from '../operator.ts'
 
@@ -45,15 +46,16 @@ export const noticeEndpoints: Endpoints = {
 async function report(call: EndpointCall): Promise<HttpResponse> {
   if (!/^[\w-]{1,40}$/.test(call.name))
     throw new BadRequest(`expected an application name after notices/, received ${JSON.stringify(call.name)}`)
-  call.api.notices.reportFor(call.name, noticesOf(Buffer.from(await readBody(call)).toString()))
+  call.api.notices.reportFor(call.name, noticesOf(await readBody(call)))
   return empty()
 }
 
-function noticesOf(body: string): Notice[] {
+function noticesOf(body: Uint8Array): Notice[] {
+  const shapes = parseJson(body)
   const expected =
     'expected a JSON list of notices, each with the strings Kind, Subject, Service and Reason, the time Since, and the string map Facts'
   try {
-    return (JSON.parse(body) as Partial<NoticeShape>[]).map((shape) => {
+    return (shapes as Partial<NoticeShape>[]).map((shape) => {
       const { Kind: kind = '', Subject: subject = '', Service: service = '', Reason: reason = '' } = shape
       const facts = shape.Facts ?? {}
       const since = parseRfc3339(shape.Since ?? '')
@@ -62,7 +64,9 @@ function noticesOf(body: string): Notice[] {
       return { kind, subject, service, reason, since, facts }
     })
   } catch (error) {
-    throw new BadRequest(`${expected}; received ${JSON.stringify(body.slice(0, 80))}`, { cause: error })
+    throw new BadRequest(`${expected}; received ${JSON.stringify(Buffer.from(body.subarray(0, 80)).toString())}`, {
+      cause: error,
+    })
   }
 }
 

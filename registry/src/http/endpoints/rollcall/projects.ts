@@ -1,11 +1,11 @@
 /** `/v1/rollcall/projects`: multi-host Compose projects. `/v1/rollcall/container-report`: a host reports their containers to its agent. */
 import type { ProjectShape } from '../../../api/project-shapes.ts'
-import { BadRequest } from '../../../errors.ts'
 import { privateNetworkService } from '../../../model.ts'
 import { expectRecord } from '../../../store/command-validation.ts'
 import { hasProjects, parseReport } from '../../../store/container-reports.ts'
 import { bodyLimitMax, readBody } from '../../body.ts'
 import type { EndpointCall, Endpoints } from '../../endpoint.ts'
+import { parseJson } from '../../json/decode-json.ts'
 import { forEachSliced } from '../../json/list-response.ts'
 import { empty, type HttpResponse, json } from '../../response.ts'
 import { leftOutHeader } from '../../store-reads.ts'
@@ -53,16 +53,7 @@ export async function readProjectShapes(call: EndpointCall): Promise<ProjectShap
 }
 
 async function report(call: EndpointCall): Promise<HttpResponse> {
-  const text = Buffer.from(await readBody(call)).toString()
-  let body: unknown
-  try {
-    body = JSON.parse(text)
-  } catch (cause) {
-    throw new BadRequest(
-      `expected a JSON object with projects and containers, received ${JSON.stringify(text.slice(0, 80))}`,
-      { cause },
-    )
-  }
+  const body = parseJson(await readBody(call))
   call.api.containerReport.set(parseReport(expectRecord(body, 'report')))
   return empty()
 }

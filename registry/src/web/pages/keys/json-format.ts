@@ -2,13 +2,14 @@
  * JSON indented for reading. Its words stay as they were typed: a parser would round long numbers, put keys that are numbers first
  * and drop all but the last of equal keys.
  */
+import { parseJsonText } from '../../../formats/json-text.ts'
 import { jsonTokens } from '../../../formats/json-tokens.ts'
 
-/** Undefined if the text is not a JSON object or array. */
+/** Undefined if the text is not a JSON object or array, or is nested too deeply. */
 export function formattedJson(text: string): string | undefined {
   if (!/^\s*[[{]/.test(text)) return undefined
   try {
-    JSON.parse(text)
+    parseJsonText(text)
   } catch {
     return undefined
   }
