@@ -2,6 +2,7 @@
  * The tags that `-tags` adds to every service: a list that may contain Go templates, with the same data and functions as in
  * gliderlabs/registrator. If a template fails, the container is registered without these tags, with a warning.
  */
+import { parseJsonText } from 'registry/json-text'
 import { compilePattern } from 'registry/pattern'
 import type { Container } from '../docker/container.ts'
 import { splitList } from './metadata.ts'
@@ -89,7 +90,7 @@ function matching(pattern: Value, list: Value): readonly Value[] {
 function jsonText(text: string, path: readonly string[]): string {
   let value: unknown
   try {
-    value = JSON.parse(text)
+    value = parseJsonText(text)
   } catch {
     return ''
   }

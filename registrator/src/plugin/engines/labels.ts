@@ -1,5 +1,6 @@
 /** The labels by which Compose and the plugin recognize their containers. */
 import type { ProjectMount } from '../placement/project-data.ts'
+import { jsonLabel } from '../stored-json.ts'
 import type { Labels } from './docker-shapes.ts'
 
 export const projectLabel = 'com.docker.compose.project'
@@ -35,4 +36,5 @@ export function composeIdentity(labels: Labels | null): ComposeIdentity | undefi
   }
 }
 
-export const mountsInLabels = (labels: Labels | null): ProjectMount[] => JSON.parse(labels?.[mountsLabel] ?? '[]')
+export const mountsInLabels = (labels: Labels | null): ProjectMount[] =>
+  jsonLabel<ProjectMount[]>(labels, mountsLabel) ?? []

@@ -1,4 +1,5 @@
 /** What the plugin keeps and learns in the registry about networks: the table of subnets, and the announcements of the hosts. */
+
 import { type Client, nextIndex, textOf } from 'registry/client'
 import { type Millis, privateNetworkService } from 'registry/model'
 import { readProjects } from 'registry/projects'
@@ -13,6 +14,7 @@ import {
 } from 'registry/spanning-networks'
 import { type Subnet, subnetText } from '../../subnet.ts'
 import { messageOf, PluginError } from '../errors.ts'
+import { storedJson } from '../stored-json.ts'
 import type { Network, Part } from './parts.ts'
 import { parsePool, poolKey, type SubnetEntry, type SubnetTable, tableKey, withEntry } from './subnet-table.ts'
 
@@ -44,7 +46,7 @@ export class NetworkRegistry {
 
   /** Needs no leader. */
   async table(): Promise<SubnetTable> {
-    return JSON.parse((await this.#client.kv.text(tableKey, { stale: true })) ?? '[]')
+    return parseTable((await this.#client.kv.text(tableKey, { stale: true })) ?? '[]')
   }
 
   async pool(): Promise<Subnet> {
@@ -59,7 +61,7 @@ export class NetworkRegistry {
     try {
       for (;;) {
         const { value: pair } = await this.#client.kv.get(tableKey)
-        const table: SubnetTable = pair === undefined ? [] : JSON.parse(textOf(pair))
+        const table: SubnetTable = pair === undefined ? [] : parseTable(textOf(pair))
         const entry = change(table)
         if (entry === undefined || table.some((each) => JSON.stringify(each) === JSON.stringify(entry))) return entry
         const text = JSON.stringify(withEntry(table, entry))
@@ -153,3 +155,6 @@ function hostsWithoutRoutes(host: string, { parts }: Network, announcements: Ann
   )
   return (unknown.length > 0 ? unknown : late).map((part) => part.host.name)
 }
+
+const parseTable = (text: string): SubnetTable =>
+  storedJson(text, `the key ${tableKey}`, `Correct the key with "registry kv edit ${tableKey}".`)

@@ -1,7 +1,9 @@
 /** Brings a project's record up to date with its containers. This also adopts a project that was started without the plugin. Pure. */
+
 import type { ContainerSummary } from '../engines/docker-shapes.ts'
 import { composeIdentity, pathsLabel } from '../engines/labels.ts'
 import { dataOf, noDirectory } from '../placement/project-data.ts'
+import { jsonLabel } from '../stored-json.ts'
 import type { ProjectRecord, ServiceRecord } from './records.ts'
 
 export interface HostContainer {
@@ -94,8 +96,8 @@ export const projectPathsOn = ({ services }: ProjectRecord, host: string): strin
 
 /** The keys of a container's data paths. */
 export function dataPathsOf({ Labels, Mounts }: ContainerSummary, directory: string): string[] {
-  const labelled = Labels[pathsLabel]
-  if (labelled !== undefined) return JSON.parse(labelled)
+  const labelled = jsonLabel<string[]>(Labels, pathsLabel)
+  if (labelled !== undefined) return labelled
   const volumes = (Mounts ?? [])
     .filter(({ Type, RW }) => Type === 'bind' && RW)
     .map(({ Source, Destination }) => ({ type: 'bind', source: Source, target: Destination }))

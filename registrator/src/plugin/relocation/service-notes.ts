@@ -2,6 +2,7 @@
 import { posix } from 'node:path'
 import type { Labels } from '../engines/docker-shapes.ts'
 import type { ComposeProject, ComposeService } from '../placement/compose-project.ts'
+import { jsonLabel } from '../stored-json.ts'
 
 interface ServiceNotes {
   platform?: string | undefined
@@ -20,7 +21,7 @@ const notesLabel = 'rollcall.deploy.service'
 
 /** Undefined for a container that plain Compose has created. */
 export const notesIn = (labels: Labels): ServiceNotes | undefined =>
-  JSON.parse(labels[notesLabel] ?? 'null') ?? undefined
+  jsonLabel<ServiceNotes>(labels, notesLabel) ?? undefined
 
 /** Why a running container cannot be replaced by a copy that starts first. */
 export function obstacleToOverlap(labels: Labels, service: string): string | undefined {

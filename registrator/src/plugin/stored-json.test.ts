@@ -1,0 +1,9 @@
+import assert from 'node:assert/strict'
+import { matchSnapshot } from '../../../test/snapshot.ts'
+import { mountsInLabels, mountsLabel } from './engines/labels.ts'
+
+describe('JSON in a label', () => {
+  it('that a user has damaged is reported with the name of the label', () => {
+    assert.throws(() => mountsInLabels({ [mountsLabel]: '[{},]' }), matchSnapshot)
+  })
+})
