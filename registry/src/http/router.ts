@@ -1,8 +1,10 @@
 /** Finds the endpoints of a path: those of exactly that path, or else of its longest prefix. */
 
+import { parameterCountError } from '../formats/parameter-count.ts'
 import type { ApiContext, Endpoint, EndpointCall, Endpoints } from './endpoint.ts'
 import { parseQuery } from './query-switches.ts'
 import type { HttpRequest } from './request.ts'
+import { text } from './response.ts'
 
 export interface Route {
   /** An exact path, or a prefix when it ends in `/`. */
@@ -54,8 +56,10 @@ export function endpointCall(
   path: string,
   queryText: string,
 ): EndpointCall {
-  const endpoint = route.verbs.get(request.method) ?? (route.verbs.values().next().value as Endpoint)
-  const query = parseQuery(queryText)
+  const row = route.verbs.get(request.method) ?? (route.verbs.values().next().value as Endpoint)
+  const refusal = parameterCountError(queryText)
+  const endpoint = refusal === undefined ? row : refusing(row, refusal)
+  const query = parseQuery(refusal === undefined ? queryText : '')
   const name = path.slice(route.path.length) || (endpoint.takesId && query.get('id')) || ''
   const pretty = settings.pretty || query.has('pretty')
   return {
@@ -73,4 +77,9 @@ export function endpointCall(
     scope: '',
     isShared: false,
   }
+}
+
+/** Replaces the row for a request whose query, and therefore whose token, is not read. */
+function refusing({ summary, hasSecretName }: Endpoint, reason: string): Endpoint {
+  return { summary, ...(hasSecretName && { hasSecretName }), permission: 'open', answer: () => text(400, reason) }
 }

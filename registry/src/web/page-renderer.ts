@@ -18,7 +18,7 @@ export interface RenderedPage extends Pick<Page, 'topics' | 'title'> {
   polled: boolean
   outdatedAt: number | undefined
   isIncomplete: boolean
-  status: 200 | 403 | 404 | 500
+  status: 200 | 400 | 403 | 404 | 500
 }
 
 /** The browser of a request. */
@@ -50,6 +50,8 @@ export class PageRenderer {
     const { definition, context } = this.#find(address, client)
     if (needsSignIn(definition, context.access)) return this.#framed(undefined, signInPrompt(context), context)
     if (definition === undefined) return this.#framed(undefined, missingPage, context)
+    if ((context.query.get('q') ?? '').length > searchLengthMax)
+      return { ...this.#framed(undefined, longSearchPage, { ...context, address: '' }), status: 400 }
     try {
       const result: RenderResult = await definition.render(context)
       return 'content' in result ? this.#framed(definition, result, context) : result
@@ -147,6 +149,15 @@ const missingPage: Page = {
   content: html`<h1>Page not found</h1><p class="sub">Check the address for typos. <a href="./">Go to the overview</a></p>`,
   topics: [],
   status: 404,
+}
+
+/** Each word of a search is compared with every row. */
+const searchLengthMax = 256
+
+const longSearchPage: Page = {
+  title: 'Search too long',
+  content: html`<h1>Search too long</h1><p class="sub">A search can have at most ${searchLengthMax} characters. Go back and shorten it.</p>`,
+  topics: [],
 }
 
 function failedPage(error: Error): Page {

@@ -3,6 +3,7 @@ import { SingleNode } from '../../test/api/single-node.ts'
 import { service } from '../../test/store/samples.ts'
 import { pageDns } from '../../test/web/page-dns.ts'
 import type { PageUpdate } from './live/page-update.ts'
+import { pages } from './pages.ts'
 import { webApp } from './web-app.ts'
 
 const client = { host: '127.0.0.1:8500', address: '127.0.0.1' }
@@ -37,6 +38,20 @@ describe('the web page', () => {
   it('has the notice of a lost agent in a landmark, where screen readers find it', async () => {
     const text = await (await page().request('')).text()
     assert.match(text, /<aside [^>]*id="lost".*role="alert">[^<]*golden.*<\/aside>/)
+  })
+
+  it('rejects too many parameters and too long a search on every page', async () => {
+    const { request } = page()
+    const many = 'a&'.repeat(1001)
+    const form = { method: 'POST', body: many, headers: { Origin: `http://${client.host}` } }
+    for (const { path } of pages) {
+      const responses = [request(`${path}?${many}`), request(`${path}?q=${'a'.repeat(257)}`), request(path, form)]
+      assert.deepEqual(
+        (await Promise.all(responses)).map(({ status }) => status),
+        [400, 400, 400],
+        path,
+      )
+    }
   })
 
   it('answers to addresses, localhost and its own names, and tells others how to allow theirs', async () => {

@@ -4,6 +4,7 @@ import { bodyLimit } from 'hono/body-limit'
 import { getCookie } from 'hono/cookie'
 import { streamSSE } from 'hono/streaming'
 import type { AgentApi } from '../agent/agent-api.ts'
+import { parameterCountError } from '../formats/parameter-count.ts'
 import { isConfidential, isOwnForm, isOwnHost, securityHeadersFor } from './access.ts'
 import { htmlDocument } from './frame.ts'
 import { liveEvents, subscriptionsMax, versionOf } from './live/live-stream.ts'
@@ -64,6 +65,10 @@ export function webApp(api: AgentApi, options: WebOptions): Hono<{ Bindings: Web
       421,
     )
   })
+  app.use(async (context, next) => {
+    const refusal = parameterCountError(context.req.url)
+    return refusal === undefined ? next() : context.text(`${refusal}\n`, 400)
+  })
   app.get(`${root}assets/:name`, async (context) => {
     const file = (await assets())?.files.get(context.req.param('name'))
     return file === undefined ? context.notFound() : assetResponse(context, file)
@@ -92,7 +97,10 @@ export function webApp(api: AgentApi, options: WebOptions): Hono<{ Bindings: Web
     const client = clientOf(context)
     const address = below(context)
     if (!client.mayWrite && renderer.writes(address)) return context.text('Access is restricted\n', 403)
-    const result = await renderer.submit(address, client, new URLSearchParams(await context.req.text()))
+    const form = await context.req.text()
+    const refusal = parameterCountError(form)
+    if (refusal !== undefined) return context.text(`${refusal}\n`, 400)
+    const result = await renderer.submit(address, client, new URLSearchParams(form))
     return result === undefined
       ? context.text('This page does not accept forms.\n', 405)
       : respond(context, result, true)

@@ -165,9 +165,9 @@ function indexed<T>(index: Index, value: T): Indexed<T> {
 /** Instances that have all the tags, compared case-insensitively. */
 function withTags(instances: Instance[], tags: readonly string[]): Instance[] {
   if (tags.length === 0) return instances
-  const wanted = tags.map(caseFolded)
+  const wanted = [...new Set(tags.map(caseFolded))]
   return instances.filter(({ service }) => {
-    const carried = service.tags.map(caseFolded)
-    return wanted.every((tag) => carried.includes(tag))
+    const carried = new Set(service.tags.map(caseFolded))
+    return wanted.every((tag) => carried.has(tag))
   })
 }

@@ -75,7 +75,7 @@ async function setScheme({ api, query }: EndpointCall): Promise<HttpResponse> {
 function claims(call: EndpointCall): HttpResponse<NameClaimsShape> {
   const { names } = call.api
   if (call.query.get('seen') === '1') names.noteContainersSeen()
-  const Claims = call.query.getAll('name').map((Name) => {
+  const Claims = [...new Set(call.query.getAll('name'))].map((Name) => {
     const { holders, isFormer, isRouted } = names.claimOf(Name)
     const Holders = holders.map(({ application, serviceId, isAlive }) => ({
       Application: application,
