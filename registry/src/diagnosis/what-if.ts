@@ -73,8 +73,10 @@ function errors(asked: readonly string[], { hosts }: ClusterState, hasHiddenHost
   const known = new Set(names.map(caseFolded))
   return asked
     .filter((name) => !known.has(caseFolded(name)))
-    .map((name) => {
+    .map((name, at) => {
       if (hasHiddenHosts) return plainText(`There is no host named "${name}" that you have permission to see.`)
+      // A suggestion compares the name with every host.
+      if (at >= namedMax) return plainText(`There is no host named "${name}".`)
       const meant = hosts.find(({ node }) => node.address === name)?.node.name ?? nearNames(name, names)[0]
       const advice = meant === undefined ? `Known hosts: ${shortened(names) || 'none'}.` : `Did you mean ${meant}?`
       return plainText(`There is no host named "${name}". ${advice}`)
