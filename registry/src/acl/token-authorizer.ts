@@ -34,13 +34,16 @@ function storedRules(text: string, source: string, language?: 'legacy'): Rule[] 
 /** All rules of a token, including the overruled ones. @throws Refused */
 export function tokenRules(token: AclToken, view: AclView, datacenter: string): Rule[] {
   const roles = token.roles.flatMap((id) => view.role(id) ?? [])
-  const granted = [token, ...roles].flatMap((grants) => grantedRules(grants, view, datacenter))
+  const seen = new Set<string>()
+  const granted = [token, ...roles].flatMap((grants) => grantedRules(grants, view, datacenter, seen))
   const { legacy } = token
   return legacy === undefined ? granted : [...granted, ...storedRules(legacy.rules, 'the token itself', 'legacy')]
 }
 
-function grantedRules(grants: Grants, view: AclView, here: string): Rule[] {
+/** @param seen the IDs of the policies so far: many roles may have the same policy, which is parsed only once */
+function grantedRules(grants: Grants, view: AclView, here: string, seen: Set<string>): Rule[] {
   const named = grants.policies
+    .filter((id) => !seen.has(id) && seen.add(id))
     .flatMap((id) => view.policy(id) ?? [])
     .map((policy) => ({ ...policy, source: `policy ${policy.name}` }))
   return [...named, ...impliedPolicies(grants)]

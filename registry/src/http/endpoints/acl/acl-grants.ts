@@ -71,9 +71,11 @@ function serviceIdentities(fields: JsonFields, owner: string, isLocal: boolean):
     if (!isIdentityName(service)) throw new Refused(`${named} has an invalid name. ${allowed}`)
     const before = byService.get(service)
     const isEverywhere = datacenters.length === 0 || before?.length === 0
-    byService.set(service, isEverywhere ? [] : [...new Set([...(before ?? []), ...datacenters])].sort())
+    const merged = before ?? []
+    for (const datacenter of datacenters) merged.push(datacenter)
+    byService.set(service, isEverywhere ? [] : merged)
   }
-  return [...byService].sort(byKey).map(([service, datacenters]) => ({ service, datacenters }))
+  return [...byService].sort(byKey).map(([service, all]) => ({ service, datacenters: [...new Set(all)].sort() }))
 }
 
 function nodeIdentities(fields: JsonFields, owner: string): Grants['nodeIdentities'] {
