@@ -45,12 +45,17 @@ export function indented(json: string): string {
  */
 export class Indenting {
   #depth = 0
+  /** A line break and the indentation, by depth. */
+  readonly #lineStarts: string[] = []
 
   add(json: string): string {
     let out = ''
     let from = 0
     let inText = false
-    const line = () => `\n${'    '.repeat(this.#depth)}`
+    const line = () => {
+      this.#lineStarts[this.#depth] ??= `\n${'    '.repeat(this.#depth)}`
+      return this.#lineStarts[this.#depth]
+    }
     for (let at = 0; at < json.length; at++) {
       const character = json[at]
       if (inText) {

@@ -30,12 +30,42 @@ export function filterError(reason: string): Refused {
   return new Refused(`Failed to create boolean expression evaluator: ${reason}`)
 }
 
+/** The work that all comparisons of one filter may still do together. */
+export class FilterBudget {
+  #compiling = patternCostMax
+  #steps = effortMax
+
+  /** @throws Refused, BadPattern */
+  compile(text: string): Pattern {
+    if (this.#compiling <= 0) throw filterError('too many or too large regular expressions; use fewer or shorter ones')
+    const pattern = compilePattern(text)
+    this.#compiling -= Math.max(patternCostMax / patternsMax, pattern.cost)
+    return pattern
+  }
+
+  /** Lists pause for other requests between rows, so each row has the whole budget. */
+  beginRow(): void {
+    this.#steps = effortMax
+  }
+
+  /** @throws Refused */
+  spend(steps: number): void {
+    this.#steps -= steps
+    if (this.#steps >= 0) return
+    throw new Refused(`the filter takes more than ${effortMax} steps for one result; use fewer conditions`)
+  }
+}
+
+const patternsMax = 100
+const patternCostMax = 10_000
+
 /** @throws Refused for an unknown selector, an operator that it does not support, or a value of another type */
 export function compileSelector(
   shape: FilterSchema,
   path: readonly string[],
   operator: FilterOperator,
   value: string,
+  budget: FilterBudget,
 ): RowFilter {
   const name = path.join('.')
   const leaf = schemaAt(shape, path)
@@ -43,8 +73,17 @@ export function compileSelector(
   if (!operatorsOf(leaf).includes(operator)) {
     throw filterError(`Invalid match operator "${operator}" for selector ${JSON.stringify(name)}`)
   }
-  const compare = comparison(leaf, operator, coerceValue(leaf, name, operator, value))
-  return compilePath(shape, path, 0, operator, compare)
+  const compare = comparison(leaf, operator, coerceValue(leaf, name, operator, value, budget), budget)
+  return compilePath(shape, path, 0, operator, (found) => {
+    budget.spend(stepsFor(found))
+    return compare(found)
+  })
+}
+
+/** The cost of searching a string, a list or the keys of a map once. */
+function stepsFor(found: unknown): number {
+  if (typeof found === 'string') return 1 + found.length / 8
+  return 1 + (Array.isArray(found) ? found.length : 8 * Object.keys(found ?? {}).length)
 }
 
 function schemaAt(shape: FilterSchema, path: readonly string[]): FilterSchema | undefined {
@@ -72,6 +111,7 @@ function coerceValue(
   name: string,
   operator: FilterOperator,
   value: string,
+  budget: FilterBudget,
 ): string | number | boolean | Matcher {
   const refused = (parser: string, why = 'invalid syntax') =>
     filterError(
@@ -87,7 +127,7 @@ function coerceValue(
     if (/^(0|f|F|false|FALSE|False)$/.test(value)) return false
     throw refused('ParseBool')
   }
-  return operator === 'Matches' || operator === 'Not Matches' ? compileMatcher(value) : value
+  return operator === 'Matches' || operator === 'Not Matches' ? compileMatcher(value, budget) : value
 }
 
 /** A compiled pattern with the budget of steps that it has for all rows. */
@@ -97,9 +137,9 @@ interface Matcher {
 }
 
 /** @throws Refused */
-function compileMatcher(text: string): Matcher {
+function compileMatcher(text: string, budget: FilterBudget): Matcher {
   try {
-    return { pattern: compilePattern(text), effort: { left: effortMax } }
+    return { pattern: budget.compile(text), effort: { left: effortMax } }
   } catch (error) {
     if (!(error instanceof BadPattern)) throw error
     throw filterError(`Failed to compile regular expression ${JSON.stringify(text)}: ${error.message}`)
@@ -110,10 +150,13 @@ function compileMatcher(text: string): Matcher {
 const stepsPerRow = 250_000
 
 /** @throws Refused when the pattern exceeds its budget */
-function matches({ pattern, effort }: Matcher, text: string): boolean {
+function matches({ pattern, effort }: Matcher, text: string, budget: FilterBudget): boolean {
   try {
     effort.left = Math.min(effortMax, effort.left + stepsPerRow)
-    return pattern.matches(text, effort)
+    const before = effort.left
+    const isMatch = pattern.matches(text, effort)
+    budget.spend(before - effort.left)
+    return isMatch
   } catch (error) {
     if (!(error instanceof PatternTooCostly)) throw error
     throw new Refused(error.message, { cause: error })
@@ -126,6 +169,7 @@ function comparison(
   shape: FilterSchema,
   operator: FilterOperator,
   value: string | number | boolean | Matcher,
+  budget: FilterBudget,
 ): Compare {
   switch (operator) {
     case 'Equal':
@@ -141,9 +185,9 @@ function comparison(
     case 'Is Not Empty':
       return (found) => !isEmpty(found)
     case 'Matches':
-      return (found) => matches(value as Matcher, String(found))
+      return (found) => matches(value as Matcher, String(found), budget)
     case 'Not Matches':
-      return (found) => !matches(value as Matcher, String(found))
+      return (found) => !matches(value as Matcher, String(found), budget)
   }
 }
 
@@ -156,7 +200,7 @@ function contains(shape: FilterSchema, found: unknown, value: string): boolean {
 }
 
 function isEmpty(found: unknown): boolean {
-  return found === null || found === undefined || Object.keys(found as object).length === 0
+  return (Array.isArray(found) ? found : Object.keys(found ?? {})).length === 0
 }
 
 /** Follows the path from `depth` on; in a list, one matching member is enough. */

@@ -9,6 +9,7 @@
  */
 import {
   compileSelector,
+  FilterBudget,
   type FilterOperator,
   type FilterSchema,
   filterError,
@@ -30,6 +31,7 @@ export function parseFilter(expression: string, shape: FilterSchema): RowFilter 
 class Parser {
   readonly #text: string
   readonly #shape: FilterSchema
+  readonly #budget = new FilterBudget()
   #at = 0
   #depth = 0
   #furthest = 0
@@ -47,12 +49,19 @@ class Parser {
     const parsed = this.#or()
     if (parsed !== undefined) {
       this.#space()
-      if (this.#at === this.#text.length) return parsed()
+      if (this.#at === this.#text.length) return this.#withBudget(parsed())
       this.#expect('!.')
     }
     throw filterError(
       this.#complaint ?? `${this.#location(this.#furthest)}: no match found, expected: ${this.#wanted()}`,
     )
+  }
+
+  #withBudget(filter: RowFilter): RowFilter {
+    return (row) => {
+      this.#budget.beginRow()
+      return filter(row)
+    }
   }
 
   // Each rule returns a function that compiles the test, or undefined with the position restored. Tests are compiled
@@ -128,7 +137,7 @@ class Parser {
   }
 
   #test(selector: string[], operator: FilterOperator, value = ''): () => RowFilter {
-    return () => compileSelector(this.#shape, selector, operator, value)
+    return () => compileSelector(this.#shape, selector, operator, value, this.#budget)
   }
 
   #comparison(): FilterOperator | undefined {

@@ -16,6 +16,8 @@ export class PatternTooCostly extends Error {
 }
 
 export interface Pattern {
+  /** The effort of compiling the expression, where 1 is a single character. */
+  cost: number
   /**
    * Whether any part of the text matches.
    * @param effort default: a budget of its own
@@ -61,13 +63,14 @@ function engine(): typeof import('re2js') {
 
 /** @throws BadPattern */
 export function compilePattern(text: string): Pattern {
-  const { source, expression } = compile(text)
+  const { source, classCost, expression } = compile(text)
   const { RE2Set } = engine()
   const set = new RE2Set(RE2Set.UNANCHORED, 0, stateBytesMax)
   set.add(source)
   set.compile()
   const size = expression.programSize()
   return {
+    cost: size + classCost,
     matches(subject, effort = { left: effortMax }) {
       spend(effort, size, subject)
       return set.match(subject).length > 0
@@ -100,14 +103,30 @@ function spend(effort: Effort, size: number, { length }: string): void {
 
 /** @throws BadPattern */
 function compile(text: string) {
+  const classCost = costOfClasses(text)
+  if (classCost > sizeMax) throw bad('expression too large', text.slice(0, 100))
   const source = checked(text)
   try {
-    return { source, expression: engine().RE2JS.compile(source) }
+    return { source, classCost, expression: engine().RE2JS.compile(source) }
   } catch (error) {
     const { message } = error as Error
     // Go's messages always quote a part of the expression, even an empty one.
     throw new BadPattern(message.endsWith('`') ? message : `${message}: \`\``, { cause: error })
   }
+}
+
+/** A Unicode class, or the end of a range that is not ASCII. */
+const largeClasses = /\\[pP]|-(?:\\x\{([\da-fA-F]+)|(\P{ASCII}))/gu
+
+/** The engine copies the table of each Unicode class. To ignore case, it visits each character of a range. */
+function costOfClasses(text: string): number {
+  const ignoresCase = /\(\?[msU]*i/.test(text)
+  let cost = text.length / 4
+  for (const { 0: part, 1: digits, 2: character } of text.matchAll(largeClasses)) {
+    if (!part.startsWith('-')) cost += 30
+    else if (ignoresCase) cost += Math.min(0x20000, character?.codePointAt(0) ?? Number(`0x${digits}`)) / 200
+  }
+  return cost
 }
 
 /** Quoted text, an escape, a class, the start of a group, a counted repetition, or any other character. */
