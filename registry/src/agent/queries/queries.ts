@@ -178,25 +178,25 @@ const nodeOf = ({ node }: Instance): NodeName => node.name
 /** Healthy instances that match the query, in the catalog's order. */
 function instancesOf(view: CatalogReads, wanted: PreparedQueryService, connect: boolean): Instance[] {
   if (connect || wanted.connect) return []
-  const tags = (wanted.tags ?? []).map((tag) => tag.toLowerCase())
+  const tags = [...new Set(wanted.tags?.map((tag) => tag.toLowerCase()))]
   const required = tags.filter((tag) => !tag.startsWith('!'))
-  const excluded = tags.filter((tag) => tag.startsWith('!')).map((tag) => tag.slice(1))
+  const excluded = new Set(tags.filter((tag) => tag.startsWith('!')).map((tag) => tag.slice(1)))
+  const [nodeMeta, serviceMeta] = [Object.entries(wanted.nodeMeta ?? {}), Object.entries(wanted.serviceMeta ?? {})]
   const ignored = new Set(wanted.ignoreCheckIds)
   return view.instances(wanted.service).value.filter(({ node, service, checks }) => {
     for (const { id, status } of checks) {
       if (ignored.has(id)) continue
       if (status === 'critical' || (wanted.onlyPassing && status !== 'passing')) return false
     }
-    if (!has(node.meta, wanted.nodeMeta) || !has(service.meta, wanted.serviceMeta)) return false
+    if (!has(node.meta, nodeMeta) || !has(service.meta, serviceMeta)) return false
     if (tags.length === 0) return true
     const own = new Set(service.tags.map((tag) => tag.toLowerCase()))
-    return required.every((tag) => own.has(tag)) && !excluded.some((tag) => own.has(tag))
+    return required.every((tag) => own.has(tag)) && ![...own].some((tag) => excluded.has(tag))
   })
 }
 
-function has(meta: Readonly<Record<string, string>> | null, wanted: Readonly<Record<string, string>> | null): boolean {
-  const entries = Object.entries(wanted ?? {})
-  return entries.every(([key, value]) => meta !== null && Object.hasOwn(meta, key) && meta[key] === value)
+function has(meta: Readonly<Record<string, string>> | null, wanted: readonly [string, string][]): boolean {
+  return wanted.every(([key, value]) => meta !== null && Object.hasOwn(meta, key) && meta[key] === value)
 }
 
 /** The node from which distances are measured; '' for none. */

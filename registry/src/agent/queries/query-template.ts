@@ -17,6 +17,8 @@ type Expression =
 
 /** The deepest nesting; protects the stack from malicious templates. */
 const depthMax = 50
+/** The most characters that all `${…}` of a template insert together. */
+const insertedMax = 1024 * 1024
 
 export class QueryTemplate<Query extends PreparedQueryDefinition> {
   readonly #query: Query
@@ -55,11 +57,11 @@ export class QueryTemplate<Query extends PreparedQueryDefinition> {
       // Network segments exist only in Consul Enterprise.
       'agent.segment': '',
     }
-    const scope = { variables, groups: this.#groups(name) }
+    const scope = { variables, groups: this.#groups(name), charactersLeft: insertedMax }
     const service = mapTexts(this.#query.service, (text, path) => {
       const parsed = this.#texts.get(path) as Text
       try {
-        return parsed.map((part) => (typeof part === 'string' ? part : evaluated(part, scope))).join('')
+        return rendered(parsed, scope)
       } catch (error) {
         if (!(error instanceof Refused)) throw error
         throw new Refused(`Bad evaluation for '${text}' in Service${path}: ${error.message}`, { cause: error })
@@ -101,13 +103,26 @@ function mapTexts(service: PreparedQueryService, replaced: (text: string, path: 
 interface Scope {
   variables: Readonly<Record<string, string>>
   groups: readonly string[]
+  charactersLeft: number
+}
+
+/** @throws Refused */
+function rendered(text: Text, scope: Scope): string {
+  const parts = text.map((part) => {
+    if (typeof part === 'string') return part
+    const value = evaluated(part, scope)
+    scope.charactersLeft -= value.length
+    if (scope.charactersLeft >= 0) return value
+    throw new Refused(`the template inserts more than ${insertedMax} characters; use a shorter name or template`)
+  })
+  return parts.join('')
 }
 
 /** @throws Refused */
 function evaluated(expression: Expression, scope: Scope): string {
   switch (expression.type) {
     case 'text':
-      return expression.text.map((part) => (typeof part === 'string' ? part : evaluated(part, scope))).join('')
+      return rendered(expression.text, scope)
     case 'number':
       return String(expression.value)
     case 'variable': {
