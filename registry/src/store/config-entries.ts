@@ -6,7 +6,7 @@ import type { ConfigEntry, ConfigEntryDefinition, Index } from '../model.ts'
 import { rowKey } from './catalog/rows.ts'
 import type { Result } from './command.ts'
 import { expectIndex, expectRecord, expectText, type Fields } from './command-validation.ts'
-import { type Intention, type IntentionQuery, intentionsIn } from './intentions.ts'
+import { type Intention, IntentionIndex, type IntentionQuery, type ParsedEntries } from './intentions.ts'
 import { Table } from './table.ts'
 import type { Indexed } from './view.ts'
 import type { Watchers } from './watchers.ts'
@@ -42,6 +42,9 @@ export function configEntryKey({ kind, name }: Pick<ConfigEntry, 'kind' | 'name'
 export class ConfigEntries {
   readonly #watchers: Watchers
   readonly #state: ConfigEntriesState
+  readonly #parsed: ParsedEntries = new WeakMap()
+  /** Built for the first query after a change. */
+  #intentions: IntentionIndex | undefined
 
   constructor(watchers: Watchers, state: ConfigEntriesState = { changed: 0, entries: new Table() }) {
     this.#watchers = watchers
@@ -59,8 +62,8 @@ export class ConfigEntries {
   }
 
   intentions(query: IntentionQuery): Indexed<Intention[]> {
-    const { index, value } = this.all()
-    return { index, value: intentionsIn(value, query) }
+    this.#intentions ??= new IntentionIndex(this.#state.entries.rows(), this.#parsed)
+    return { index: Math.max(1, this.#state.changed), value: this.#intentions.find(query) }
   }
 
   one(kind: string, name: string): Indexed<ConfigEntry | undefined> {
@@ -79,6 +82,7 @@ export class ConfigEntries {
       entries.set(key, { kind, name, json, createIndex: known?.createIndex ?? index, modifyIndex: index })
     } else entries.delete(key)
     this.#state.changed = index
+    this.#intentions = undefined
     this.#watchers.changed({ kind: 'configEntries' })
     return { value: true }
   }

@@ -1,4 +1,5 @@
 /** Intentions allow or deny connections in a service mesh. A view of the configuration entries `service-intentions`. */
+import { compareText } from '../lib/values.ts'
 import type { ConfigEntry } from '../model.ts'
 
 export const intentionsKind = 'service-intentions'
@@ -33,33 +34,67 @@ export type IntentionQuery =
   /** All intentions that can apply to this service, wildcards included. */
   | { by: 'source' | 'destination'; name: string }
 
-/** The matching intentions by precedence, then by peer, source and destination. */
-export function intentionsIn(entries: Iterable<ConfigEntry>, query: IntentionQuery): Intention[] {
-  const key = ({ entry, source }: Intention) =>
-    [9 - (source.Precedence ?? 0), source.Peer ?? '', source.Name, entry.name].join('\0')
+/** A change replaces an entry, so only that entry is parsed again. */
+export type ParsedEntries = WeakMap<ConfigEntry, RankedIntention[]>
+
+interface RankedIntention extends Intention {
+  /** Sorts by precedence, then by peer and source. */
+  rank: string
+}
+
+const byRank = (one: RankedIntention, other: RankedIntention): number =>
+  compareText(one.rank, other.rank) || compareText(one.entry.name, other.entry.name)
+
+/** All intentions, highest precedence first. */
+export function intentionsIn(entries: Iterable<ConfigEntry>, parsed?: ParsedEntries): RankedIntention[] {
   return [...entries]
     .filter(({ kind }) => kind === intentionsKind)
-    .flatMap((entry) => (JSON.parse(entry.json).Sources as IntentionSource[]).map((source) => ({ entry, source })))
-    .filter((intention) => matches(intention, query))
-    .sort((one, other) => Number(key(one) > key(other)) - Number(key(one) < key(other)))
+    .flatMap((entry) => intentionsOf(entry, parsed))
+    .sort(byRank)
+}
+
+/** The intentions of one state of the entries. A query by source or destination reads only the intentions that match. */
+export class IntentionIndex {
+  readonly #all: RankedIntention[]
+  readonly #by: Record<'source' | 'destination', Map<string | undefined, RankedIntention[]>>
+
+  constructor(entries: Iterable<ConfigEntry>, parsed: ParsedEntries) {
+    this.#all = intentionsIn(entries, parsed)
+    this.#by = {
+      source: Map.groupBy(this.#all, ({ source }) => (source.Peer ? undefined : source.Name)),
+      destination: Map.groupBy(this.#all, ({ entry }) => entry.name),
+    }
+  }
+
+  /** The matching intentions, highest precedence first. */
+  find(query: IntentionQuery): Intention[] {
+    switch (query.by) {
+      case 'nothing':
+        return [...this.#all]
+      case 'id':
+        return this.#all.filter(({ source }) => source.LegacyID === query.id)
+      case 'names':
+        return (
+          this.#by.destination.get(query.destination)?.filter(({ source }) => isLocalSource(source, query.source)) ?? []
+        )
+      default:
+        return [...new Set([query.name, '*'])].flatMap((name) => this.#by[query.by].get(name) ?? []).sort(byRank)
+    }
+  }
+}
+
+function intentionsOf(entry: ConfigEntry, parsed?: ParsedEntries): RankedIntention[] {
+  const intentions =
+    parsed?.get(entry) ??
+    (JSON.parse(entry.json).Sources as IntentionSource[]).map((source) => {
+      const rank = [9 - (source.Precedence ?? 0), source.Peer ?? '', source.Name].join('\0')
+      return { entry, source, rank }
+    })
+  parsed?.set(entry, intentions)
+  return intentions
 }
 
 /** A source of a peer is a service of another cluster. */
 export function isLocalSource({ Name, Peer }: IntentionSource, name: string): boolean {
   return Name === name && !Peer
-}
-
-function matches({ entry, source }: Intention, query: IntentionQuery): boolean {
-  switch (query.by) {
-    case 'nothing':
-      return true
-    case 'id':
-      return source.LegacyID === query.id
-    case 'names':
-      return entry.name === query.destination && isLocalSource(source, query.source)
-    case 'source':
-      return isLocalSource(source, query.name) || isLocalSource(source, '*')
-    case 'destination':
-      return entry.name === query.name || entry.name === '*'
-  }
 }

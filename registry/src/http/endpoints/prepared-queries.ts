@@ -52,6 +52,7 @@ export const preparedQueryEndpoints: Endpoints = {
     ...readsQueries,
     hasWanAddresses: ({ name }) => name.endsWith('/execute'),
     allowHeader: (name) => (isRead(`/${name}`) ? 'GET' : 'GET,PUT,DELETE'),
+    takesId: true,
     answer: readOne,
   },
   'PUT /v1/query/:query': {

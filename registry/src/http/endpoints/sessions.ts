@@ -49,6 +49,7 @@ export const sessionEndpoints: Endpoints = {
     summary: "Lists a node's sessions.",
     ...readsSessions,
     subject: 'session',
+    takesId: true,
     answer: ofNode,
   },
   'GET /v1/session/list': {

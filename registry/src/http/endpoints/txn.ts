@@ -5,11 +5,15 @@
 import type { KvOperation } from '../../api/shapes.ts'
 import { BadRequest } from '../../errors.ts'
 import { readBase64 } from '../../formats/base64.ts'
+import { encode } from '../../formats/encode-json.ts'
 import type { Applied } from '../../store/command.ts'
 import type { Operation, OperationResult, ReadOperation } from '../../store/operation.ts'
+import { caseFolded } from '../../store/table.ts'
 import { readBody, transactionLimit, valueLimit } from '../body.ts'
-import type { EndpointCall, Endpoints } from '../endpoint.ts'
+import type { Answer, EndpointCall, Endpoints } from '../endpoint.ts'
+import { expectRoomForChecks, registeredInCatalog } from '../json/check-limits.ts'
 import { decodeError, JsonFields, parseJsonExactly } from '../json/decode-json.ts'
+import { jsonPieces, piecesResponse } from '../json/list-response.ts'
 import { isUnspecifiedAddress } from '../json/registration.ts'
 import { consulCheck, consulNode, nodeService } from '../json/response-shapes.ts'
 import { expectUsable } from '../json/service-fields.ts'
@@ -24,6 +28,8 @@ import { type OptionalRead, readTransaction, writeTransaction } from './optional
 
 /** Limit of operations in a transaction, as in Consul from 1.14 on; 64 before. */
 const operationsMax = 128
+/** Limit of `get-tree` operations that read the same key. */
+const overlapsMax = 4
 
 export const txnEndpoints: Endpoints = {
   'PUT /v1/txn': {
@@ -53,11 +59,13 @@ async function txn(call: EndpointCall): Promise<HttpResponse> {
   // Operations that are invalid whatever the state is; the state is not read.
   const wrong = read.flatMap((each, operation) => ('wrong' in each ? [{ operation, what: each.wrong }] : []))
   const operations = read.flatMap((each) => ('wrong' in each ? [] : [each]))
+  expectFewOverlaps(operations)
   const refused: Applied | undefined = wrong.length === 0 ? undefined : { value: false, errors: wrong }
   if (read.every((each) => ('wrong' in each ? each.reads : readsOnly(each)))) {
     return answerReads(call, operations as (ReadOperation | OptionalRead)[], refused)
   }
   expectLocalDatacenter(call)
+  expectRoomOnNodes(call, operations)
   const done =
     refused ??
     (await writeTransaction(api.view, operations, (all) =>
@@ -65,7 +73,27 @@ async function txn(call: EndpointCall): Promise<HttpResponse> {
     ))
   if (done.value && operations.some(({ type }) => !type.startsWith('kv.')))
     logDroppedFields(call, given, 'node', 'catalog')
-  return json(call, shapeOf(done), undefined, done.value ? 200 : 409)
+  return resultResponse(call, done)
+}
+
+/** The trees are read in one step, which must not cost much more than reading all keys once. @throws BadRequest */
+function expectFewOverlaps(operations: readonly (Operation | OptionalRead)[]): void {
+  const prefixes = operations.flatMap((each) => (each.type === 'kv.tree' ? [each.key] : []))
+  const repeated = prefixes.find((key) => prefixes.filter((prefix) => key.startsWith(prefix)).length > overlapsMax)
+  if (repeated === undefined) return
+  throw new BadRequest(
+    `more than ${overlapsMax} get-tree operations read the keys under ${JSON.stringify(repeated)}; read each tree only once`,
+  )
+}
+
+/** @throws BadRequest */
+function expectRoomOnNodes({ api }: EndpointCall, operations: readonly (Operation | OptionalRead)[]): void {
+  const writes = operations.filter((each) => each.type === 'service.set' || each.type === 'check.set')
+  for (const [node, all] of Map.groupBy(writes, ({ node }) => caseFolded(node))) {
+    const services = all.flatMap((each) => (each.type === 'service.set' ? [each.service] : []))
+    const checks = all.flatMap((each) => (each.type === 'check.set' ? [each.check] : []))
+    expectRoomForChecks(registeredInCatalog(api.view, node), services, checks)
+  }
 }
 
 /** Does not block, and returns no index. */
@@ -80,8 +108,7 @@ async function answerReads(
   const { view, knownLeader } = fresh
   const lastContact = lastContactMillis(fresh)
   const done = refused ?? readTransaction(view, operations)
-  const body = {
-    ...shapeOf(done),
+  const meta = {
     Index: 0,
     // A duration of Go, in nanoseconds.
     LastContact: Math.round(lastContact * 1e6),
@@ -92,14 +119,23 @@ async function answerReads(
     'X-Consul-Knownleader': String(knownLeader),
     'X-Consul-Lastcontact': String(Math.round(lastContact)),
   }
-  return json(call, body, headers, done.value ? 200 : 409)
+  return resultResponse(call, done, meta, headers)
 }
 
-function shapeOf({ results, errors }: Applied) {
-  if (errors !== undefined) {
-    return { Results: null, Errors: errors.map(({ operation, what }) => ({ OpIndex: operation, What: what })) }
+/** @param meta the fields that follow the results and the errors */
+function resultResponse(
+  call: EndpointCall,
+  done: Applied,
+  meta: object = {},
+  headers?: Record<string, string>,
+): Answer {
+  if (done.errors !== undefined) {
+    const Errors = done.errors.map(({ operation, what }) => ({ OpIndex: operation, What: what }))
+    return json(call, { Results: null, Errors, ...meta }, headers, 409)
   }
-  return { Results: (results ?? []).map(consulResult), Errors: null }
+  const end = `],${encode({ Errors: null, ...meta }).slice(1)}`
+  const pieces = jsonPieces('{"Results":[', done.results ?? [], (each) => encode(consulResult(each)), end)
+  return piecesResponse(call, pieces, headers)
 }
 
 function consulResult(result: OperationResult) {

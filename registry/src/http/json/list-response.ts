@@ -66,6 +66,20 @@ export async function selectRows<Row>(call: EndpointCall, list: ListSource<Row>)
   }
 }
 
+/** The rows that pass the filter, if there is one. @throws Refused, ClientDisconnected */
+export async function filteredRows<Row>(
+  call: EndpointCall,
+  rows: Row[],
+  keep: ((row: Row) => boolean) | undefined,
+): Promise<Row[]> {
+  if (keep === undefined) return rows
+  const kept: Row[] = []
+  await forEachSliced(call, rows, (row) => {
+    if (keep(row)) kept.push(row)
+  })
+  return kept
+}
+
 /** @throws ClientDisconnected */
 export async function forEachSliced<Row>(
   call: EndpointCall,

@@ -10,8 +10,9 @@ import { BadRequest, Refused } from '../../errors.ts'
 import { hostMistake, isHost } from '../../formats/typed-values.ts'
 import type { CheckDefinition } from '../../health/check-definition.ts'
 import type { CheckStatus, ServiceAddress, ServiceDefinition } from '../../model.ts'
+import { checkLimitError } from './check-limits.ts'
 import { JsonFields } from './decode-json.ts'
-import { expectUsable, type OnWarning, refuse, serviceAddress } from './service-fields.ts'
+import { expectUsable, expectWellFormed, type OnWarning, refuse, serviceAddress } from './service-fields.ts'
 
 export interface ServiceWithChecks {
   service: ServiceDefinition
@@ -33,6 +34,8 @@ export function serviceRegistration(
 ): ServiceWithChecks {
   const fields = new JsonFields(body, '')
   const service = readService(fields)
+  const tooMany = checkLimitError(fields.list('Checks').length, service)
+  if (tooMany !== undefined) onWarning(tooMany)
   const single = readCheck(fields.object('Check', ''))
   const given = [
     // Clients that know the field also send it empty.
@@ -56,6 +59,7 @@ export function serviceRegistration(
     return checkDefinition(check, id, check.Name || `Service '${service.name}' check`, service.id)
   })
   for (const check of checks) rejectScripts(check, scripts)
+  for (const { id } of [service, ...checks]) expectWellFormed(id, onWarning)
   return { service: withTaggedAddresses(service), checks }
 }
 
@@ -72,8 +76,12 @@ export function checkRegistration(
   validateCheck(check, onWarning)
   const definition = checkDefinition(check, check.CheckID || check.Name, check.Name, fields.text('ServiceID'))
   rejectScripts(definition, scripts)
+  expectWellFormed(definition.id, onWarning)
   return definition
 }
+
+/** Each warning is a line in the log. */
+const warningsMax = 20
 
 /**
  * Warnings about names that DNS cannot ask for, and addresses that lead nowhere; like Consul, we accept the registration. Unlike
@@ -83,6 +91,7 @@ export function dnsWarnings(service: Pick<ServiceDefinition, 'name' | 'tags' | '
   const { name, tags, address, ports = [] } = service
   const warnings = addressWarnings(name, address)
   const look = (what: string, label: string) => {
+    if (warnings.length >= warningsMax) return
     const problem = /[^A-Za-z0-9_-]/.test(label)
       ? 'due to invalid characters. Valid characters include all alpha-numerics, dashes and underscores.'
       : label.length > 63

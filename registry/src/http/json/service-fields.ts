@@ -11,6 +11,12 @@ export const refuse: OnWarning = (error) => {
   throw new BadRequest(error)
 }
 
+/** JSON can express half of a surrogate pair, but the URL that would delete the object cannot. */
+export function expectWellFormed(name: string, onWarning = refuse): void {
+  if (!name.isWellFormed())
+    onWarning(`the name ${JSON.stringify(name)} is not valid Unicode; remove the unpaired surrogate`)
+}
+
 type ServiceAddress = Pick<ServiceDefinition, 'port' | 'ports' | 'socketPath' | 'locality'>
 
 /**

@@ -22,6 +22,7 @@ export const agentHealthEndpoints: Endpoints = {
       "Returns a local service's health as a status code: 200 passing, 429 warning, 503 critical, 404 unknown. `?format=text` returns the status as one word.",
     permission: permissionsOnName('service', 'read'),
     ...ofLocalState,
+    takesId: true,
     answer: byName,
   },
   'GET /v1/agent/health/service/id/:service_id': {

@@ -14,9 +14,11 @@ import { BoundedCache } from '../../../lib/bounded-cache.ts'
 import { type CheckStatus, isLive, noBuildDate } from '../../../model.ts'
 import { readBody } from '../../body.ts'
 import type { EndpointCall, Endpoints } from '../../endpoint.ts'
+import { expectRoomForChecks, registeredAtAgent } from '../../json/check-limits.ts'
 import { JsonFields, parseJson } from '../../json/decode-json.ts'
 import { filterOf } from '../../json/filter.ts'
 import { checkSchema, memberSchema, serviceSchema } from '../../json/filter-selector.ts'
+import { filteredRows } from '../../json/list-response.ts'
 import {
   checkRegistration,
   dnsWarnings,
@@ -167,7 +169,7 @@ function version({ identity }: SelfApi): unknown {
   return { SHA: '', BuildDate: noBuildDate, HumanVersion: identity.version, FIPS: '' }
 }
 
-function members(call: EndpointCall): HttpResponse<MemberShape[]> {
+async function members(call: EndpointCall): Promise<HttpResponse<MemberShape[]>> {
   const { api, query } = call
   const segment = query.get('segment') ?? ''
   if (segment !== '' && segment !== '_all') {
@@ -179,17 +181,17 @@ function members(call: EndpointCall): HttpResponse<MemberShape[]> {
   const all = api.members(pool).map(consulMember)
   // This agent is a member itself: without any, the token may read none.
   const headers = pool === 'lan' && all.length === 0 ? leftOutHeader({ leftOut: true }) : {}
-  return json(call, keep === undefined ? all : all.filter(keep), headers)
+  return json(call, await filteredRows(call, all, keep), headers)
 }
 
-function services(call: EndpointCall): HttpResponse<Record<string, AgentServiceShape>> {
+async function services(call: EndpointCall): Promise<HttpResponse<Record<string, AgentServiceShape>>> {
   const keep = filterOf(call.query, serviceSchema)
   const all = sortedServices(call.api).map((each) => agentService(each, call.api.identity.datacenter))
-  const kept = keep === undefined ? all : all.filter(keep)
+  const kept = await filteredRows(call, all, keep)
   return json(call, Object.fromEntries(kept.map((each) => [each.ID, each])))
 }
 
-function checks(call: EndpointCall): HttpResponse<Record<string, CheckShape>> {
+async function checks(call: EndpointCall): Promise<HttpResponse<Record<string, CheckShape>>> {
   const { api } = call
   let keep: ReturnType<typeof filterOf>
   try {
@@ -202,7 +204,7 @@ function checks(call: EndpointCall): HttpResponse<Record<string, CheckShape>> {
   const all = sortedById(api.local.checks()).map((check) =>
     agentCheck(api.identity.name, check, services.get(check.result.serviceId)),
   )
-  const kept = keep === undefined ? all : all.filter(keep)
+  const kept = await filteredRows(call, all, keep)
   return json(call, Object.fromEntries(kept.map((each) => [each.CheckID, each])))
 }
 
@@ -245,6 +247,7 @@ async function registerService(call: EndpointCall): Promise<HttpResponse> {
   const { ID: id } = (body ?? {}) as { ID?: unknown }
   try {
     const { service, checks } = serviceRegistration(body, scriptsOf(call))
+    expectRoomForChecks(registeredAtAgent(call.api.local), [service], checks)
     for (const warning of dnsWarnings(service)) call.services.log('warn', 'agent', warning)
     const replace = typedTruth(call.query.get('replace-existing-checks') ?? '').value === true
     await call.api.local.registerService(service, checks, replace, writeCause(call))
@@ -272,7 +275,9 @@ async function deregisterService(call: EndpointCall): Promise<HttpResponse> {
 
 async function registerCheck(call: EndpointCall): Promise<HttpResponse> {
   const body = parseJson(await readBody(call))
-  await call.api.local.registerCheck(checkRegistration(body, scriptsOf(call)))
+  const check = checkRegistration(body, scriptsOf(call))
+  expectRoomForChecks(registeredAtAgent(call.api.local), [], [check])
+  await call.api.local.registerCheck(check)
   logDroppedFields(call, body, 'check', 'agent')
   return empty()
 }

@@ -10,6 +10,7 @@ import type { CatalogReads, CatalogView, Location, TaggedName } from '../../../s
 import { readBody } from '../../body.ts'
 import { forwardRequest, isForwarded } from '../../datacenter-forwarding.ts'
 import { always, type EndpointCall, type Endpoints } from '../../endpoint.ts'
+import { checkLimitError, expectRoomForChecks, registeredInCatalog } from '../../json/check-limits.ts'
 import { JsonFields, parseJson } from '../../json/decode-json.ts'
 import { nodeSchema, serviceNodeSchema, serviceSchema } from '../../json/filter-selector.ts'
 import { JsonCache } from '../../json/json-cache.ts'
@@ -64,6 +65,7 @@ export const catalogEndpoints: Endpoints = {
     subject: 'service',
     hasWanAddresses: always,
     cacheTopic: (service) => ({ kind: 'locations', service }),
+    takesId: true,
     answer: service,
   },
   'GET /v1/catalog/nodes': {
@@ -79,6 +81,7 @@ export const catalogEndpoints: Endpoints = {
     ...readsCatalog,
     subject: 'node',
     hasWanAddresses: always,
+    takesId: true,
     answer: (call) => node(call, 'map'),
   },
   'GET /v1/catalog/node-services/:node': {
@@ -86,6 +89,7 @@ export const catalogEndpoints: Endpoints = {
     ...readsCatalog,
     subject: 'node',
     hasWanAddresses: always,
+    takesId: true,
     answer: (call) => node(call, 'list'),
   },
   'GET /v1/catalog/datacenters': {
@@ -243,6 +247,9 @@ async function register(call: EndpointCall): Promise<HttpResponse> {
   const body = await readBody(call)
   const given = parseJson(body)
   const fields = new JsonFields(given, 'RegisterRequest')
+  const service = catalogService(fields.object('Service', 'NodeService.Service'))
+  const tooMany = checkLimitError(fields.list('Checks').length, service, fields.text('Node'))
+  if (tooMany !== undefined) throw new BadRequest(tooMany)
   const command = registerCommand(fields, call.api.identity.datacenter)
   if (command.service !== undefined)
     expectUsable(fields.object('Service', 'NodeService.Service'), command.service, 'catalog')
@@ -252,6 +259,7 @@ async function register(call: EndpointCall): Promise<HttpResponse> {
   }
   expectLocalDatacenter(call, datacenter)
   validateRegistration(command)
+  expectRoomForChecks(registeredInCatalog(call.api.view, command.node.name), [service], command.checks)
   try {
     const { value } = await call.api.write({ ...command, cause: writeCause(call) })
     logDroppedFields(call, given, 'node', 'catalog')

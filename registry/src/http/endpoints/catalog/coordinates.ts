@@ -30,6 +30,7 @@ export const coordinateEndpoints: Endpoints = {
     summary: "Returns a node's network coordinate.",
     permission: permissionsOnName('node', 'read'),
     failsWithIndex: true,
+    takesId: true,
     answer: node,
   },
   'PUT /v1/coordinate/update': {

@@ -24,12 +24,14 @@ export const healthEndpoints: Endpoints = {
     subject: 'service',
     hasWanAddresses: always,
     cacheTopic: (service) => ({ kind: 'service', service }),
+    takesId: true,
     answer: service,
   },
   'GET /v1/health/checks/:service': {
     summary: "Lists a service's checks.",
     ...readsCatalog,
     subject: 'service',
+    takesId: true,
     answer: (call) =>
       checks(call, 'service name', { kind: 'service', service: call.name }, (view) => view.serviceChecks(call.name)),
   },
@@ -37,6 +39,7 @@ export const healthEndpoints: Endpoints = {
     summary: 'Lists the checks of a node and its services.',
     ...readsCatalog,
     subject: 'node',
+    takesId: true,
     answer: (call) =>
       checks(call, 'node name', { kind: 'node', node: call.name }, (view) => view.nodeChecks(call.name)),
   },

@@ -25,6 +25,7 @@ export const uiEndpoints: Endpoints = {
   'GET /v1/internal/ui/node/:node': {
     summary: 'Returns a node with its services and checks.',
     ...readsRows,
+    takesId: true,
     answer: node,
   },
 }
@@ -65,13 +66,20 @@ async function services(call: EndpointCall): Promise<HttpResponse> {
   const { value: catalog, headers } = await readCatalog(call, checkServiceNodeSchema)
   const known = call.once(summaryCache)
   const keep = filterOf(call.query, checkServiceNodeSchema)
+  function* summarySteps(): Generator<Summary[]> {
+    for (const instances of catalog.everyInstance()) {
+      const kept: Instance[] = []
+      for (const instance of keep === undefined ? [] : instances) {
+        if (keep?.(checkServiceNode(instance))) kept.push(instance)
+        yield []
+      }
+      // Usually one of thousands of services has changed: the others come from the cache.
+      yield keep === undefined ? known(instances) : summaries(kept)
+    }
+  }
   const all: Summary[] = []
   try {
-    await forEachSliced(call, catalog.everyInstance(), (instances) => {
-      // Usually one of thousands of services has changed: the others come from the cache.
-      const some = keep && instances.filter((instance) => keep(checkServiceNode(instance)))
-      all.push(...(some === undefined ? known(instances) : summaries(some)))
-    })
+    await forEachSliced(call, summarySteps(), (found) => all.push(...found))
   } catch (error) {
     if (error instanceof ClientDisconnected) throw error
     throw new FailedRead('the filter failed', { cause: error })

@@ -12,7 +12,7 @@ import { listResponse } from '../../json/list-response.ts'
 import { type HttpResponse, json, text } from '../../response.ts'
 import { parseUint64, readStore, type StoreReadResult } from '../../store-reads.ts'
 import { entryFields } from './config-entry-fields.ts'
-import { entryDefinition } from './config-entry-rules.ts'
+import { entryDefinition, expectStorable, isOversized } from './config-entry-rules.ts'
 
 export const configEntryEndpoints: Endpoints = {
   'PUT /v1/config': {
@@ -26,12 +26,14 @@ export const configEntryEndpoints: Endpoints = {
     summary:
       'Returns the entry `KIND/NAME`. With only `KIND`, lists the entries of that kind. With neither, lists all entries.',
     permission: 'rows',
+    takesId: true,
     answer: read,
   },
   'DELETE /v1/config/:entry': {
     summary: "Deletes the entry `KIND/NAME`. `?cas=INDEX` deletes only if the entry's `ModifyIndex` matches.",
     permission: 'rows',
     datacenter: 'checked',
+    takesId: true,
     answer: remove,
   },
 }
@@ -51,19 +53,27 @@ export function readEntries<T>(call: EndpointCall, read: (view: StoreView) => In
 async function write(call: EndpointCall): Promise<HttpResponse<boolean>> {
   const entry = decoded(await readBody(call))
   if (entry.kind === 'service-intentions') await expectOwnIds(call, entry)
+  expectStorable(entry, isOversized(entry) ? await storedEntry(call, entry) : undefined)
   const { value } = await call.api.write({ type: 'config.set', entry, ...casOf(call) })
   call.once(warnOfNoEffect)
   return json(call, value === true)
 }
 
+async function storedEntry(
+  { api }: EndpointCall,
+  { kind, name }: ConfigEntryDefinition,
+): Promise<ConfigEntry | undefined> {
+  return (await api.read('default')).view.configEntry(kind, name).value
+}
+
 /** An id of the old form belongs to its destination: a copy under another name would answer for it. @throws Refused */
-async function expectOwnIds(call: EndpointCall, { kind, name, json }: ConfigEntryDefinition): Promise<void> {
+async function expectOwnIds(call: EndpointCall, entry: ConfigEntryDefinition): Promise<void> {
   const idsOf = (text = '{}'): string[] =>
     JSON.parse(text).Sources?.flatMap(({ LegacyID }: { LegacyID?: string }) => LegacyID || []) ?? []
-  const given = idsOf(json)
+  const given = idsOf(entry.json)
   if (given.length === 0) return
-  const known = idsOf((await call.api.read('default')).view.configEntry(kind, name).value?.json)
-  const foreign = given.find((id) => !known.includes(id))
+  const known = new Set(idsOf((await storedEntry(call, entry))?.json))
+  const foreign = given.find((id) => !known.has(id))
   if (foreign !== undefined)
     throw new Refused(`LegacyID ${JSON.stringify(foreign)} does not belong to this entry; omit it`)
 }

@@ -1,8 +1,11 @@
 /** Required fields and Consul's defaults of configuration entries. Having no effect, entries are not cross-checked. */
 import { configKinds } from '../../../agent/acl/config-permissions.ts'
-import { BadRequest, Refused } from '../../../errors.ts'
+import { BadRequest, Refused, TooLarge } from '../../../errors.ts'
+import { escaped } from '../../../formats/encode-json.ts'
 import type { ConfigEntryDefinition } from '../../../model.ts'
 import { type IntentionSource, intentionsKind } from '../../../store/intentions.ts'
+import { bodyLimitDefault } from '../../body.ts'
+import { expectWellFormed } from '../../json/service-fields.ts'
 import type { EntryFields } from './config-entry-fields.ts'
 
 /** The fixed name of each kind that has only one entry. */
@@ -35,6 +38,22 @@ export function entryDefinition(fields: EntryFields): ConfigEntryDefinition {
   for (const [field, value] of Object.entries(defaults[kind] ?? {})) rest[field] ??= value
   if (kind === intentionsKind) rest.Sources = rankedSources(name, (rest.Sources ?? []) as IntentionSource[])
   return { kind, name, json: JSON.stringify({ Kind, ...(kind !== 'mesh' && { Name: name }), ...rest }) }
+}
+
+/** Leaves room for the indexes that a response adds, so that a client can write back the entry that it has read. */
+const entryBytesMax = bodyLimitDefault - 100
+
+const bytesOf = ({ json }: ConfigEntryDefinition): number => Buffer.byteLength(escaped(json))
+
+export const isOversized = (entry: ConfigEntryDefinition): boolean => bytesOf(entry) > entryBytesMax
+
+/** Released agents stored entries of up to 4 MiB, which may stay or shrink. @param known the stored entry @throws TooLarge, BadRequest */
+export function expectStorable(entry: ConfigEntryDefinition, known: ConfigEntryDefinition | undefined): void {
+  if (known === undefined) expectWellFormed(entry.name)
+  if (!isOversized(entry) || (known !== undefined && bytesOf(entry) <= bytesOf(known))) return
+  throw new TooLarge(
+    `the ${entry.kind} entry ${JSON.stringify(entry.name)} would have ${bytesOf(entry)} bytes, and the limit is ${entryBytesMax}; remove or shorten a part of the entry`,
+  )
 }
 
 /** Entries of two namespaces would replace each other. @throws Refused */

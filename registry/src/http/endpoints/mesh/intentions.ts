@@ -4,6 +4,7 @@
  */
 import type { IntentionRequest, IntentionShape } from '../../../api/config-shapes.ts'
 import { BadRequest, PermissionDenied, Refused } from '../../../errors.ts'
+import { encode } from '../../../formats/encode-json.ts'
 import type { ConfigEntry } from '../../../model.ts'
 import {
   type Intention,
@@ -17,7 +18,7 @@ import { readBody } from '../../body.ts'
 import type { EndpointCall, Endpoints } from '../../endpoint.ts'
 import { JsonFields, parseJson } from '../../json/decode-json.ts'
 import type { FilterSchema } from '../../json/filter-selector.ts'
-import { listResponse } from '../../json/list-response.ts'
+import { jsonPieces, listResponse, piecesResponse } from '../../json/list-response.ts'
 import type { Permission } from '../../permissions.ts'
 import { expectConnected } from '../../request.ts'
 import { type HttpResponse, json, text } from '../../response.ts'
@@ -25,7 +26,7 @@ import { readStore } from '../../store-reads.ts'
 import { timeShape } from '../acl/acl-shapes.ts'
 import { readEntries, warnOfNoEffect } from './config-entries.ts'
 import { entryFields } from './config-entry-fields.ts'
-import { entryDefinition, expectDefault, isAction, nameError } from './config-entry-rules.ts'
+import { entryDefinition, expectDefault, expectStorable, isAction, nameError } from './config-entry-rules.ts'
 
 const writes = { permission: 'rows', datacenter: 'checked' } as const
 
@@ -104,6 +105,9 @@ async function one(call: EndpointCall, query: IntentionQuery): Promise<HttpRespo
   return json(call, intentionShape(call, value[0]), headers)
 }
 
+/** Limits a response for several names, in which each name repeats the intentions of `*`. */
+const matchesMax = 100_000
+
 async function match(call: EndpointCall): Promise<HttpResponse<Record<string, IntentionShape[]>>> {
   const by = required(call, 'by')
   if (by !== 'source' && by !== 'destination') {
@@ -112,11 +116,23 @@ async function match(call: EndpointCall): Promise<HttpResponse<Record<string, In
   required(call, 'name')
   const names = [...new Set(call.query.getAll('name'))]
   const { value, headers } = await readEntries(call, (view) => {
-    const found = names.map((name) => view.intentions({ by, name: serviceIn(name) }))
+    let count = 0
+    const found = names.map((name) => {
+      const intentions = view.intentions({ by, name: serviceIn(name) })
+      count += intentions.value.length
+      if (count <= matchesMax || names.length === 1) return intentions
+      throw new BadRequest(`the ${names.length} names match more than ${matchesMax} intentions; ask for fewer names`)
+    })
     return { index: found[0]!.index, value: found }
   })
-  const shapes = value.map((found, at) => [names[at], found.value.map((each) => intentionShape(call, each))])
-  return json(call, Object.fromEntries(shapes), headers)
+  function* pieces(): Generator<string> {
+    for (const [at, name] of names.entries()) {
+      const open = `${at === 0 ? '{' : ','}${encode(name)}:[`
+      yield* jsonPieces(open, value[at]!.value, (each) => encode(intentionShape(call, each)), ']')
+    }
+    yield '}'
+  }
+  return piecesResponse(call, pieces(), headers)
 }
 
 async function check(call: EndpointCall): Promise<HttpResponse<{ Allowed: boolean }>> {
@@ -199,10 +215,12 @@ async function changeSources(
     const Sources = change(fields.Sources)
     if (known === undefined && Sources.length === 0) return
     const cas = known?.modifyIndex ?? 0
+    const entry = Sources.length === 0 ? undefined : entryDefinition(entryFields({ ...fields, Sources }))
+    if (entry !== undefined) expectStorable(entry, known)
     const { value } = await api.write(
-      Sources.length === 0
+      entry === undefined
         ? { type: 'config.delete', kind: intentionsKind, name, cas }
-        : { type: 'config.set', entry: entryDefinition(entryFields({ ...fields, Sources })), cas },
+        : { type: 'config.set', entry, cas },
     )
     if (value === true) return call.once(warnOfNoEffect)
     expectConnected(request.client)

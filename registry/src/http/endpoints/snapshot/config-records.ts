@@ -35,7 +35,7 @@ export function* configRecords(
     const Entry = entry.kind === 'proxy-defaults' ? Buffer.from(pack(fields)) : fields
     yield [configRecordKinds.entry, Buffer.concat([pack(entry.kind), pack({ Entry })])]
   }
-  for (const { entry, source } of intentionsIn(entries, { by: 'nothing' })) {
+  for (const { entry, source } of intentionsIn(entries)) {
     if (source.Peer) continue
     const time = (text = '') => goTime(Math.max(0, parseRfc3339(text) ?? 0))
     const madeId = digest(`${source.Name}\0${entry.name}`).replace(
