@@ -1,12 +1,16 @@
 /** The calls of `/v1/config` and `/v1/connect/intentions`, which only store. Part of `Client`, and fails like it. */
 import type { ConfigEntryShape, IntentionRequest, IntentionShape } from '../api/config-shapes.ts'
 import { expectOk, parsed } from './acl.ts'
-import { type ApiRequest, type ClientOptions, send } from './request.ts'
+import { fitsInPath } from './path.ts'
+import { type ApiRequest, type ClientOptions, InvalidName, send } from './request.ts'
 
 export type IntentionName = { id: string } | { source: string; destination: string }
 
 const intentions = '/v1/connect/intentions'
 const entryPath = (...names: string[]) => `/v1/config/${names.map(encodeURIComponent).join('/')}`
+/** A name that the path cannot carry goes into the query. Older agents then list all entries, or delete nothing and respond with 404. */
+const entryTarget = (kind: string, name: string, cas?: string): [path: string, query: ApiRequest['query']] =>
+  fitsInPath(name) ? [entryPath(kind, name), { cas }] : [entryPath(), { id: `${kind}/${name}`, cas }]
 const target = (which: IntentionName): [path: string, query?: ApiRequest['query']] =>
   'id' in which ? [`${intentions}/${encodeURIComponent(which.id)}`] : [`${intentions}/exact`, which]
 
@@ -20,10 +24,14 @@ export class MeshClient {
   /** Configuration entries. With `cas`, `write` and `delete` give false when the entry's `ModifyIndex` differs. */
   readonly entry = {
     list: (kind: string): Promise<ConfigEntryShape[]> => this.#json('GET', entryPath(kind)),
-    read: (kind: string, name: string): Promise<ConfigEntryShape> => this.#json('GET', entryPath(kind, name)),
+    read: async (kind: string, name: string): Promise<ConfigEntryShape> => {
+      const entry = await this.#json<ConfigEntryShape>('GET', ...entryTarget(kind, name))
+      if (Array.isArray(entry)) throw new InvalidName(name)
+      return entry
+    },
     write: (entry: object, cas?: string): Promise<boolean> => this.#json('PUT', '/v1/config', { cas }, entry),
     delete: async (kind: string, name: string, cas?: string): Promise<boolean> =>
-      (await this.#json('DELETE', entryPath(kind, name), { cas })) !== false,
+      (await this.#json('DELETE', ...entryTarget(kind, name, cas))) !== false,
   }
 
   readonly intention = {

@@ -21,12 +21,15 @@ export function isUnsafeInPath(name: string, last = true): boolean {
   })
 }
 
-/**
- * The path of a local service or check. An id that is unsafe in a path, or has a character that agents refuse there, goes into
- * the query, which Consul does not support.
- */
+/** Whether a path can carry the name: cleaning does not change it, and it has no character that agents refuse there. */
+export function fitsInPath(name: string): boolean {
+  return !isUnsafeInPath(name) && !/[^\p{L}\p{M}\p{N}\p{P}\p{S} ]/u.test(name)
+}
+
+/** The path of a local service or check. An id that the path cannot carry goes into the query, which Consul does not support. */
 export function agentPath(prefix: string, id: string): { path: string; query: { id?: string } } {
-  return isUnsafeInPath(id) || /[^\p{L}\p{M}\p{N}\p{P}\p{S} ]/u.test(id)
-    ? { path: prefix, query: { id } }
-    : { path: prefix + encodeURIComponent(id), query: {} }
+  const isOtherEndpoint = prefix === '/v1/agent/service/' && /^(register$|(deregister|maintenance)\/)/.test(id)
+  return fitsInPath(id) && !isOtherEndpoint
+    ? { path: prefix + encodeURIComponent(id), query: {} }
+    : { path: prefix, query: { id } }
 }

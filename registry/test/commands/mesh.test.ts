@@ -1,5 +1,6 @@
 /** `config` and `intention`: the output of Consul's commands, and a warning that nothing has an effect. */
 import assert from 'node:assert/strict'
+import { assertMentions } from '../../../test/mentions.ts'
 import { matchSnapshot } from '../../../test/snapshot.ts'
 import { runCommandLine } from '../../src/cli/command-line.ts'
 import { type HttpListener, serve } from '../../src/http/server/listener.ts'
@@ -14,8 +15,8 @@ describe('the commands for configuration entries and intentions', () => {
   afterEach(() => listener.close())
 
   /** @param file the content of any file */
-  async function type(line: string, file: string | Uint8Array = '') {
-    const [out, err]: [string[], string[]] = [[], []]
+  async function type(line: string, file: string | Uint8Array = '', err: string[] = []) {
+    const out: string[] = []
     const code = await runCommandLine(line.split(' '), {
       calledAs: 'consul',
       environment: { CONSUL_HTTP_ADDR: `127.0.0.1:${listener.port}` },
@@ -60,6 +61,35 @@ describe('the commands for configuration entries and intentions', () => {
     }
     assert.equal(warnings.size, 1)
     matchSnapshot(lineWith([...warnings], /^Warning: /))
+  })
+
+  it('a write warns about unknown keys', async () => {
+    const err: string[] = []
+    const file = 'kind = "service-defaults" name = "web" protocl = "http" colour = 1 external_sni = "a"'
+    assert.equal((await type('config write f', file, err))[0], 0)
+    matchSnapshot(err.slice(1))
+  })
+
+  it('JSON that is nested too deeply is rejected with its line', async () => {
+    for (const line of ['config write f', 'intention create -file f', 'kv import @f']) {
+      const err: string[] = []
+      const [code] = await type(line, `[\n${'['.repeat(5000)}${']'.repeat(5001)}`, err)
+      assert.equal(code, 1, line)
+      assertMentions(err, 'line 2', '64 levels')
+    }
+  })
+
+  it('an entry or key whose name a path cannot carry is read and deleted', async () => {
+    for (const name of ['web\u00a0', 'web\r', 'a//b']) {
+      await type('config write f', JSON.stringify({ Kind: 'service-defaults', Name: name }))
+      await type('kv import @f', JSON.stringify([{ key: name, value: '' }]))
+      const entry = `-kind service-defaults -name ${name}`
+      const codes: unknown[] = []
+      for (const line of [`config read ${entry}`, `config delete ${entry}`, `config read ${entry}`])
+        codes.push((await type(line))[0])
+      for (const verb of ['get', 'delete', 'get']) codes.push((await type(`kv ${verb} ${name}`))[0])
+      assert.deepEqual(codes, [0, 0, 1, 0, 0, 1], name)
+    }
   })
 
   it('a write that was not done says so', async () => {

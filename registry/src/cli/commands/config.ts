@@ -8,6 +8,7 @@ import { entryName } from '../../http/endpoints/mesh/config-entry-rules.ts'
 import { decodeTextFile } from '../../lib/text-file.ts'
 import { CommandFailed, defineCommand, during, type Invocation, type InvocationWith, WrongUsage } from '../command.ts'
 import { requiredFlag } from '../required-flag.ts'
+import { unknownKeyWarnings } from './shared/config-entry-keys.ts'
 
 const kindFlag = stringFlag('kind', 'kind', 'Kind of the configuration entry, such as service-defaults.')
 const nameFlag = stringFlag('name', 'name', 'Name of the configuration entry.')
@@ -48,6 +49,7 @@ has no effect because Rollcall has no service mesh.
         ? intentionsWarning
         : 'Warning: the entry has no effect because Rollcall has no service mesh.',
     )
+    for (const warning of unknownKeyWarnings(kind, Object.keys(fields))) call.err(warning)
     return 0
   },
 })

@@ -1,7 +1,7 @@
 /** `kv delete`: deletes a key, or all keys under a prefix. */
 
 import { datacenterFlag, idleStaleFlag } from '../../client/node/connection-flags.ts'
-import { isUnsafeInPath } from '../../client/path.ts'
+import { fitsInPath } from '../../client/path.ts'
 import { booleanFlag, stringFlag } from '../../formats/typed-flags.ts'
 import { count, shortened } from '../../lib/counts.ts'
 import { oneLine } from '../../lib/one-line.ts'
@@ -48,7 +48,7 @@ export const kvDelete = defineCommand({
     const keys = isReported ? (await client.kv.keys(key).catch(() => undefined))?.value : undefined
     const index = cas ? { cas: Number(modifyIndex) } : {}
     const done =
-      isUnsafeInPath(key) && !recurse
+      !fitsInPath(key) && !recurse
         ? (await transactOnKey(client, key, index)) !== undefined
         : await client.kv.delete(key, { recurse, ...index })
     if (!done) {

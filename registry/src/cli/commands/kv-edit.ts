@@ -3,8 +3,9 @@
  * only where nobody else has changed it meanwhile; else the user's text is kept.
  */
 import type { KvPairShape } from '../../api/shapes.ts'
-import { type Client, isUnsafeInPath } from '../../client/client.ts'
+import type { Client } from '../../client/client.ts'
 import { datacenterFlag } from '../../client/node/connection-flags.ts'
+import { fitsInPath } from '../../client/path.ts'
 import { shellWord } from '../../lib/shell-word.ts'
 import { decodeTextFile } from '../../lib/text-file.ts'
 import { defineCommand, type Invocation, RemediableError, tooManyArguments, WrongUsage } from '../command.ts'
@@ -58,7 +59,7 @@ If someone else changes a key while you are editing, their change is not overwri
 
 /** @throws RemediableError for a folder without its slash */
 async function valueAt(client: Client, key: string): Promise<KeyDocument> {
-  const pair = isUnsafeInPath(key) ? await transactOnKey(client, key) : (await client.kv.get(key)).value
+  const pair = fitsInPath(key) ? (await client.kv.get(key)).value : await transactOnKey(client, key)
   if (pair === undefined && (await client.kv.keys(`${key}/`, '/')).value.length > 0) {
     throw new RemediableError(
       `Error! No key exists at: ${key}`,

@@ -2,7 +2,7 @@
 import type { KvPairShape } from '../../api/shapes.ts'
 import { jsonText } from '../../client/client.ts'
 import { datacenterFlag, staleFlag } from '../../client/node/connection-flags.ts'
-import { isUnsafeInPath } from '../../client/path.ts'
+import { fitsInPath } from '../../client/path.ts'
 import { booleanFlag, stringFlag } from '../../formats/typed-flags.ts'
 import { shellWord } from '../../lib/shell-word.ts'
 import { defineCommand, RemediableError, tooManyArguments, WrongUsage } from '../command.ts'
@@ -70,7 +70,7 @@ export const kvGet = defineCommand({
       return 0
     }
     if (key === '') throw new WrongUsage('Error! Missing KEY argument')
-    const pair = isUnsafeInPath(key) ? await transactOnKey(client, key) : (await client.kv.get(key)).value
+    const pair = fitsInPath(key) ? (await client.kv.get(key)).value : await transactOnKey(client, key)
     if (pair === undefined) {
       const folder = key.slice(0, key.lastIndexOf('/') + 1)
       throw new RemediableError(

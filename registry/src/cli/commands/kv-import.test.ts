@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { assertMentions } from '../../../../test/mentions.ts'
 import { matchSnapshot } from '../../../../test/snapshot.ts'
+import { fitsInPath } from '../../client/path.ts'
 import { parseExport } from './kv-import.ts'
-import { isAddressable } from './shared/key-names.ts'
 
 describe('a tree of keys as JSON', () => {
   it('is read with all digits of its flags, in the spelling of exports and of the HTTP API', () => {
@@ -43,7 +43,7 @@ describe('a tree of keys as JSON', () => {
     const { operations, errors } = parseExport(keys(...odd, ...usual))
     assert.deepEqual(errors, [])
     assert.deepEqual(
-      operations.map(({ Key }) => Key).filter((key) => !isAddressable(key)),
+      operations.map(({ Key }) => Key).filter((key) => !fitsInPath(key)),
       odd,
     )
   })

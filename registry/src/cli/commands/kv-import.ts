@@ -5,6 +5,7 @@
 import type { KvOperation } from '../../api/shapes.ts'
 import type { Client } from '../../client/client.ts'
 import { datacenterFlag, idleStaleFlag } from '../../client/node/connection-flags.ts'
+import { fitsInPath } from '../../client/path.ts'
 import { readBase64 } from '../../formats/base64.ts'
 import { parseJsonText } from '../../formats/json-text.ts'
 import { booleanFlag, stringFlag } from '../../formats/typed-flags.ts'
@@ -21,7 +22,7 @@ import {
   type KeyChange,
   keyChanges,
 } from './shared/key-changes.ts'
-import { isAddressable, keyError } from './shared/key-names.ts'
+import { keyError } from './shared/key-names.ts'
 import { type KeyOperations, parseKeyText } from './shared/key-text.ts'
 import { writeKeys } from './shared/key-writes.ts'
 
@@ -100,7 +101,7 @@ async function operationsIn({
     return undefined
   }
   for (const { Key } of operations) {
-    if (!isAddressable(Key))
+    if (!fitsInPath(Key))
       err(`Warning: the key ${JSON.stringify(Key)} cannot be used in a URL path, so most clients cannot read it`)
   }
   // The last value of a key that is there twice.
@@ -137,10 +138,10 @@ function parseKeys(text: string, prefix: string): KeyOperations {
 export function parseExport(text: string, prefix = ''): KeyOperations {
   let entries: unknown
   try {
-    entries = JSON.parse(text, ((_: string, value: unknown, { source }: { source?: string }) =>
+    entries = parseJsonText(text, ((_: string, value: unknown, { source }: { source?: string }) =>
       typeof value === 'number' ? { digits: source } : value) as (key: string, value: unknown) => unknown)
-  } catch {
-    return { operations: [], errors: [`Cannot unmarshal data: ${jsonError(text)}`] }
+  } catch (error) {
+    return { operations: [], errors: [`Cannot unmarshal data: ${(error as Error).message}`] }
   }
   if (!Array.isArray(entries)) {
     return { operations: [], errors: ['Cannot unmarshal data: expected a list of keys in the format of "kv export"'] }
@@ -166,16 +167,6 @@ export function parseExport(text: string, prefix = ''): KeyOperations {
     else errors.push(`Error base 64 decoding value for key ${name}: ${value.mistake}`)
   }
   return { operations, errors }
-}
-
-/** The message for invalid JSON, as configuration files get it. */
-function jsonError(text: string): string {
-  try {
-    parseJsonText(text)
-  } catch (error) {
-    return (error as Error).message
-  }
-  return 'expected JSON'
 }
 
 /** All digits of the number, also from a string, which spreadsheets and scripts write. */

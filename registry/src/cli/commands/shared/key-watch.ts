@@ -1,8 +1,9 @@
 /** The keys that `kv get -watch` shows, from now on until a signal. */
 import type { KvPairShape } from '../../../api/shapes.ts'
-import { InvalidName, isUnsafeInPath } from '../../../client/client.ts'
+import { InvalidName } from '../../../client/client.ts'
 import { watch } from '../../../client/node/client-library.ts'
 import { interruptSignal } from '../../../client/node/command-timing.ts'
+import { fitsInPath } from '../../../client/path.ts'
 import type { Invocation } from '../../command.ts'
 import { readFromFolder } from './unaddressable-keys.ts'
 
@@ -18,7 +19,7 @@ export async function watchKeys(
   const signal = interruptSignal()
   let shown: Map<string, Uint8Array> | undefined
   let isAway = false
-  const isUnaddressable = !flags.recurse && isUnsafeInPath(key)
+  const isUnaddressable = !flags.recurse && !fitsInPath(key)
   const states = watch<KvPairShape[] | KvPairShape | undefined>(
     (query) => {
       if (flags.recurse) return client.kv.list(key, query)

@@ -5,8 +5,8 @@
 import type { KvOperation } from '../../../api/shapes.ts'
 import { type Client, UnexpectedAnswer } from '../../../client/client.ts'
 import { timing } from '../../../client/node/command-timing.ts'
+import { fitsInPath } from '../../../client/path.ts'
 import type { Millis } from '../../../model.ts'
-import { isAddressable } from './key-names.ts'
 
 interface FailedWrite {
   /** The key, or the first and last key of a transaction: `a to b`. */
@@ -101,7 +101,7 @@ async function write(
 /** @throws Unreachable, UnexpectedAnswer */
 async function writeOnce(client: Client, batch: readonly KvOperation[]): Promise<FailedWrite[]> {
   const [first] = batch as [KvOperation]
-  if (batch.length === 1 && isAddressable(first.Key) && ['set', 'cas'].includes(first.Verb)) {
+  if (batch.length === 1 && fitsInPath(first.Key) && ['set', 'cas'].includes(first.Verb)) {
     const value = new Uint8Array(Buffer.from(first.Value ?? '', 'base64'))
     const cas = first.Verb === 'cas' ? { cas: first.Index ?? 0 } : {}
     const isWritten = await client.kv.put(first.Key, value, { flags: first.Flags ?? '0', ...cas })

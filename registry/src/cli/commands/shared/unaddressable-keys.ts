@@ -1,6 +1,7 @@
 /** Keys that the path of a request cannot name. Transactions can, so clusters may have such keys. */
 import type { KvOperation, KvPairShape } from '../../../api/shapes.ts'
-import { type Client, InvalidName, isUnsafeInPath, type QueryOptions, type ReadResult } from '../../../client/client.ts'
+import { type Client, InvalidName, type QueryOptions, type ReadResult } from '../../../client/client.ts'
+import { fitsInPath } from '../../../client/path.ts'
 
 /**
  * Reads or deletes such a key in a transaction.
@@ -29,7 +30,7 @@ export async function readFromFolder(
   query: QueryOptions,
 ): Promise<ReadResult<KvPairShape | undefined>> {
   let folder = key
-  while (isUnsafeInPath(folder) || !/^$|\/$/.test(folder)) folder = folder.slice(0, -1)
+  while (!fitsInPath(folder) || !/^$|\/$/.test(folder)) folder = folder.slice(0, -1)
   const { index, value } = await client.kv.list(folder, query)
   return { index, value: value.find(({ Key }) => Key === key) }
 }
