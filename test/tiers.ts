@@ -103,7 +103,7 @@ export const testRows: readonly TestRow[] = [
   ['registry/test/processes/{bad-input,cluster-events,coming-and-going,commands,consul-client}', 'all', 'agents', 30],
   ['registry/test/processes/{damage-each,datacenters,disk,dns-changes,dns-standby,encryption}', 'all', 'agents', 30],
   ['registry/test/processes/{events,faults,founding,garbage,host-dns,logins,lost-datacenter}', 'all', 'agents', 30],
-  ['registry/test/processes/{metrics,notifications,observers,protection,remote-execution}', 'all', 'agents', 30],
+  ['registry/test/processes/{limits,metrics,notifications,observers,protection,remote-execution}', 'all', 'agents', 30],
   ['registry/test/processes/{service-manager,slow-clients,snapshot,suites,trial-agent,watching}', 'all', 'agents', 30],
   [
     'registry/test/sim/agent-{absence,alone,coordinates,datacenters,keyring,lone-server,own-problems,refusals}',
