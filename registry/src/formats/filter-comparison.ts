@@ -34,12 +34,18 @@ export function filterError(reason: string): Refused {
 export class FilterBudget {
   #compiling = patternCostMax
   #steps = effortMax
+  readonly #onWork: ((steps: number) => void) | undefined
+
+  constructor(onWork?: (steps: number) => void) {
+    this.#onWork = onWork
+  }
 
   /** @throws Refused, BadPattern */
   compile(text: string): Pattern {
     if (this.#compiling <= 0) throw filterError('too many or too large regular expressions; use fewer or shorter ones')
     const pattern = compilePattern(text)
     this.#compiling -= Math.max(patternCostMax / patternsMax, pattern.cost)
+    this.#onWork?.(pattern.cost * stepsPerPatternCost)
     return pattern
   }
 
@@ -50,6 +56,7 @@ export class FilterBudget {
 
   /** @throws Refused */
   spend(steps: number): void {
+    this.#onWork?.(steps)
     this.#steps -= steps
     if (this.#steps >= 0) return
     throw new Refused(`the filter takes more than ${effortMax} steps for one result; use fewer conditions`)
@@ -58,6 +65,8 @@ export class FilterBudget {
 
 const patternsMax = 100
 const patternCostMax = 10_000
+/** Converts the cost of compiling a pattern to steps of matching. */
+const stepsPerPatternCost = 100
 
 /** @throws Refused for an unknown selector, an operator that it does not support, or a value of another type */
 export function compileSelector(

@@ -30,33 +30,36 @@ export interface Comparison {
   isQuoted: boolean
 }
 
-type IsUnknown = (comparison: Comparison) => boolean
+export interface FilterHooks {
+  /** Called once for each comparison. An unknown comparison gets the result that works against a match. */
+  isUnknown?: (comparison: Comparison) => boolean
+  /** Gets the steps of compiling and comparing, so that several filters can share a limit. */
+  onWork?: (steps: number) => void
+}
 
-/**
- * @param isUnknown called once for each comparison. An unknown comparison gets the result that works against a match.
- * @throws Refused
- */
-export function parseFilter(expression: string, shape: FilterSchema, isUnknown: IsUnknown = () => false): RowFilter {
-  const parser = new Parser(expression, shape, isUnknown)
+/** @throws Refused */
+export function parseFilter(expression: string, shape: FilterSchema, hooks: FilterHooks = {}): RowFilter {
+  const parser = new Parser(expression, shape, hooks)
   return parser.parse()
 }
 
 class Parser {
   readonly #text: string
   readonly #shape: FilterSchema
-  readonly #budget = new FilterBudget()
+  readonly #budget: FilterBudget
   #at = 0
   #depth = 0
   #furthest = 0
   #expected = new Set<string>()
   #complaint: string | undefined
-  readonly #isUnknown: IsUnknown
+  readonly #isUnknown: FilterHooks['isUnknown']
   /** Whether the last value was in quotes. */
   #isQuoted = false
   /** Whether an odd number of `not` applies to the test that is being compiled. */
   #isNegated = false
 
-  constructor(text: string, shape: FilterSchema, isUnknown: IsUnknown) {
+  constructor(text: string, shape: FilterSchema, { isUnknown, onWork }: FilterHooks) {
+    this.#budget = new FilterBudget(onWork)
     this.#isUnknown = isUnknown
     this.#text = text
     this.#shape = shape
@@ -167,7 +170,7 @@ class Parser {
     return () => {
       const test = compileSelector(this.#shape, selector, operator, value, this.#budget)
       const isNegated = this.#isNegated
-      return this.#isUnknown(comparison) ? () => isNegated : test
+      return this.#isUnknown?.(comparison) ? () => isNegated : test
     }
   }
 
