@@ -8,7 +8,7 @@ import type { MappedClaims } from './jwt-claims.ts'
 import { invalidMethod, type JwtConfig } from './jwt-config.ts'
 import type { AclTokenDefinition, AclView, BindingRuleDefinition, Grants } from './model.ts'
 import { isIdentityName, templateError } from './policy-templates.ts'
-import { selectorFault, selectorMatches } from './selectors.ts'
+import { matchingRules, selectorFault } from './selectors.ts'
 
 type BoundGrants = Required<Grants> & Pick<AclTokenDefinition, 'roles'>
 
@@ -101,9 +101,7 @@ export function boundGrants(
   claims: MappedClaims,
   { config, view, datacenter }: { config: JwtConfig; view: AclView; datacenter: string },
 ): BoundGrants | undefined {
-  const bound = rules
-    .filter((rule) => selectorMatches(rule.selector, claims, config))
-    .map((rule) => ({ ...rule, name: boundName(rule, claims, config) }))
+  const bound = matchingRules(rules, claims, config).map((rule) => ({ ...rule, name: boundName(rule, claims, config) }))
   const unique = (names: (string | undefined)[]) => [...new Set(names)].filter((each) => each !== undefined).sort()
   const ofType = (type: string) => bound.filter(({ bindType }) => bindType === type)
   const named = (type: string) => unique(ofType(type).map(({ name }) => name))

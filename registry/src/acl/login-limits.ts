@@ -2,6 +2,7 @@
 import { BadRequest, Refused } from '../errors.ts'
 import { invalidMethod, jwtConfig } from './jwt-config.ts'
 import type { AuthMethodDefinition, BindingRuleDefinition } from './model.ts'
+import { expectCheapPatterns } from './selectors.ts'
 
 /** The number of keys that a login tries. */
 export const keysMax = 64
@@ -42,6 +43,8 @@ export function expectRuleWithinLimits(rule: BindingRuleDefinition, stored: read
   const growth = rule.selector.length - (former?.selector.length ?? 0)
   const length = stored.reduce((total, { selector }) => total + selector.length, growth)
   if (growth > 0 && length > selectorsLengthMax) throw exceeded(`${selectorsLengthMax} characters in its selectors`)
+  if (rule.selector !== former?.selector && rule.selector.includes('matches'))
+    expectCheapPatterns([...stored.filter((each) => each !== former), rule])
 }
 
 /** @throws BadRequest */

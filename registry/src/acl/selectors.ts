@@ -4,7 +4,8 @@
  */
 import { Refused } from '../errors.ts'
 import type { FilterSchema, RowFilter } from '../formats/filter-comparison.ts'
-import { type Comparison, parseFilter } from '../formats/filter-expression.ts'
+import { type Comparison, type FilterHooks, parseFilter } from '../formats/filter-expression.ts'
+import { effortMax } from '../formats/pattern.ts'
 import { shortened } from '../lib/counts.ts'
 import type { MappedClaims } from './jwt-claims.ts'
 import type { JwtConfig } from './jwt-config.ts'
@@ -14,25 +15,53 @@ const claimsSchema: FilterSchema = { fields: { value: { map: 'text' }, list: { m
 /** Why the selector cannot work with the mappings of its auth method; undefined if it can. */
 export function selectorFault(selector: string, config: JwtConfig): string | undefined {
   let blind: Comparison | undefined
-  const filter = compiled(selector, (comparison) => {
+  const isUnknown = (comparison: Comparison) => {
     if (isBlind(comparison, config)) blind ??= comparison
     return false
-  })
+  }
+  const filter = compiled(selector, { isUnknown })
   return typeof filter === 'string' ? filter : blind && blindnessText(blind, config)
 }
 
-/** An invalid selector, which a snapshot can contain, matches nothing. @throws Refused if a pattern is too costly */
-export function selectorMatches(selector: string, claims: MappedClaims, config: JwtConfig): boolean {
-  const filter = compiled(selector, (each) => isBlind(each, config) || claims.misaddressed.has(variableOf(each) ?? ''))
-  return typeof filter !== 'string' && filter(claims)
+/** An invalid selector, which a snapshot can contain, matches nothing. @throws Refused if the selectors are too costly */
+export function matchingRules<Rule extends { selector: string }>(
+  rules: readonly Rule[],
+  claims: MappedClaims,
+  config: JwtConfig,
+): Rule[] {
+  const isUnknown = (each: Comparison) => isBlind(each, config) || claims.misaddressed.has(variableOf(each) ?? '')
+  const onWork = workLimit(effortMax)
+  return rules.filter(({ selector }) => {
+    const filter = compiled(selector, { isUnknown, onWork })
+    return typeof filter !== 'string' && filter(claims)
+  })
+}
+
+/** Compiling may take half of a login's steps. @throws Refused */
+export function expectCheapPatterns(rules: readonly { selector: string }[]): void {
+  const onWork = workLimit(effortMax / 2)
+  for (const { selector } of rules) if (selector.includes('matches')) compiled(selector, { onWork })
+}
+
+class TooCostly extends Refused {}
+
+function workLimit(stepsMax: number): (steps: number) => void {
+  let total = 0
+  return (steps) => {
+    total += steps
+    if (total <= stepsMax) return
+    throw new TooCostly(
+      `the selectors of the auth method take more than ${stepsMax} steps; use fewer or simpler regular expressions in its binding rules`,
+    )
+  }
 }
 
 /** The filter, or the reason why the selector is invalid. */
-function compiled(selector: string, isUnknown: (comparison: Comparison) => boolean): RowFilter | string {
+function compiled(selector: string, hooks: FilterHooks): RowFilter | string {
   try {
-    return selector === '' ? () => true : parseFilter(selector, claimsSchema, isUnknown)
+    return selector === '' ? () => true : parseFilter(selector, claimsSchema, hooks)
   } catch (error) {
-    if (!(error instanceof Refused)) throw error
+    if (!(error instanceof Refused) || error instanceof TooCostly) throw error
     return error.message.replace('Failed to create boolean expression evaluator: ', '')
   }
 }

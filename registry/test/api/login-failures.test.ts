@@ -127,6 +127,25 @@ describe('the limits of logins', () => {
     assertMentions((await login({ more: 'x'.repeat(65_536) })).said, /^400 /, 'BearerToken', 65_536)
   })
 
+  it('apply to the regular expressions of all rules of a method together', async () => {
+    const { rule, login } = await nodeWithLogins()
+    const write = (patterns: number) =>
+      rule('service', 'web', { Selector: Array(patterns).fill('value.team matches "a{1000}"').join(' or ') })
+    assertBegins(await write(9), '200')
+    assertBegins(await login({ nest: { team: 'b'.repeat(700) } }), '200')
+    assertBegins(await write(9), '200')
+    matchSnapshot((await login({ nest: { team: 'b'.repeat(700) } })).said)
+    for (let times = 0; times < 3; times++) assertBegins(await write(9), '200')
+    assertMentions((await write(9)).said, /^500 /, 'regular expressions')
+  })
+
+  it('leave a Config that is nested too deeply to the common reader', async () => {
+    const { node } = await guardedNode()
+    const body = `{"Name": "ci", "Type": "jwt", "Config": {"a": ${'['.repeat(5000)}${']'.repeat(5000)}}}`
+    const { status, text } = await node.request('PUT', '/v1/acl/auth-method', body, { 'X-Consul-Token': management })
+    assertMentions(`${status} ${text}`, /^400 /, 64)
+  })
+
   it('apply to the number of rules of a method, and to the length of their selectors', async () => {
     const { node, ask, rule } = await nodeWithLogins()
     const long = { Selector: `value.sub == "${'x'.repeat(50_000)}"` }

@@ -18,5 +18,7 @@ while the issuer is unreachable a leader without keys is a problem, which starts
       registry acl auth-method list
 the limits of logins apply to the Config of a method that is written, but not of one that is stored:
   - "500 Invalid Auth Method: BoundAudiences has 257 entries, expected at most 256; remove what no login needs"
+the limits of logins apply to the regular expressions of all rules of a method together:
+  - 500 the selectors of the auth method take more than 10000000 steps; use fewer or simpler regular expressions in its binding rules
 the limits of logins apply to the number of rules of a method, and to the length of their selectors:
   - '500 Invalid Binding Rule: auth method "ci" can have at most 131072 characters in its selectors; use claims in BindName to combine rules, or create another auth method'
