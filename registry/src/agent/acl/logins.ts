@@ -105,9 +105,9 @@ export class Logins implements LoginsApi {
       if (store.acl.authMethod(method.name) === undefined) this.#keys.delete(methodKey(method.name))
     }
     if (!replication.isLeader) return
-    const fetch = async (method: AuthMethod) => this.#keysOf(method).fetchIfMissing()
+    const fetchKeys = async (method: AuthMethod) => this.#keysOf(method).fetchIfMissing()
     // A method that is invalid fails here, and is reported by `ruleFaults` and at each login.
-    await Promise.allSettled(store.acl.authMethods().map(fetch))
+    await Promise.allSettled(store.acl.authMethods().map(fetchKeys))
   }
 
   /** The methods for which this agent, as the leader, has no keys. */
