@@ -3,6 +3,7 @@ import { mentions } from '../../../../test/mentions.ts'
 import { matchSnapshot } from '../../../../test/snapshot.ts'
 import { aclToken } from '../../../test/store/samples.ts'
 import {
+  AclNotFound,
   BadRequest,
   Busy,
   LeadershipLost,
@@ -35,6 +36,7 @@ function trial(
     ask?: () => Promise<unknown>
     propose?: (data: Uint8Array) => Promise<unknown>
     authorize?: (token: string) => void
+    readIndex?: () => Index
   } = {},
 ) {
   const deadlines = new Deadlines()
@@ -75,6 +77,7 @@ function trial(
       status: { role: 'leader' },
       propose: answers.propose,
       leaseIndex: () => undefined,
+      readIndex: async () => answers.readIndex?.() ?? 0,
     } as unknown as Replica,
     holdTimeout: 7000,
   })
@@ -103,6 +106,21 @@ function trial(
 }
 
 describe('forwarding', () => {
+  it("lets a new leader apply its predecessor's entries before it refuses a token", async () => {
+    let hasToken = false
+    const { forward, replication } = trial({
+      propose: async () => ({ index: 0, result: { value: true } }),
+      authorize: () => {
+        if (!hasToken) throw new AclNotFound()
+      },
+      readIndex: () => 5,
+    })
+    replication.waitApplied = async () => {
+      hasToken = true
+    }
+    assert.equal((await forward.write(put, 'key')).value, true)
+  })
+
   it('rejects invalid commands before they get into the log', async () => {
     const proposed: Uint8Array[] = []
     const { forward } = trial({

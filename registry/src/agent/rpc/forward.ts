@@ -232,7 +232,7 @@ export class Forward {
     data: Uint8Array,
     asked: { command?: LoggedCommand | undefined; tokenKey?: string } = {},
   ): Promise<Written> {
-    const { replica, store, authorize } = this.#options
+    const { replica, replication, store, authorize } = this.#options
     if (replica === undefined || replica.status.role !== 'leader') throw new NotLeader()
     if (data.length > commandBytesMax) {
       const bytes = `the write is too large: ${data.length} bytes, but the limit is ${commandBytesMax}`
@@ -241,7 +241,16 @@ export class Forward {
     }
     const decoded = asked.command ?? decodeCommand(data)
     this.#expectFormat(decoded)
-    if (asked.tokenKey !== undefined) authorize(decoded, asked.tokenKey)
+    if (asked.tokenKey !== undefined) {
+      try {
+        authorize(decoded, asked.tokenKey)
+      } catch {
+        // A new leader may not have applied the last changes that its predecessor confirmed.
+        const index = await this.readIndexAsLeader(false)
+        if (replication.applied < index) await replication.waitApplied(index)
+        authorize(decoded, asked.tokenKey)
+      }
+    }
     const startedAt = this.#options.io.clock.now()
     const { index, result } = await replica.propose(data, decoded)
     this.commandTimings.add(decoded.type, this.#options.io.clock.now() - startedAt)
