@@ -9,6 +9,7 @@
  */
 import {
   compileSelector,
+  FilterBudget,
   type FilterOperator,
   type FilterSchema,
   filterError,
@@ -21,22 +22,45 @@ const depthMax = 64
 /** The rest of a quoted string, with its closing quotation mark. */
 const inQuotes = /(?:[^"\\]|\\[\s\S])*"/y
 
+export interface Comparison {
+  path: readonly string[]
+  operator: FilterOperator
+  /** '' for `is empty`. */
+  value: string
+  isQuoted: boolean
+}
+
+export interface FilterHooks {
+  /** Called once for each comparison. An unknown comparison gets the result that works against a match. */
+  isUnknown?: (comparison: Comparison) => boolean
+  /** Gets the steps of compiling and comparing, so that several filters can share a limit. */
+  onWork?: (steps: number) => void
+}
+
 /** @throws Refused */
-export function parseFilter(expression: string, shape: FilterSchema): RowFilter {
-  const parser = new Parser(expression, shape)
+export function parseFilter(expression: string, shape: FilterSchema, hooks: FilterHooks = {}): RowFilter {
+  const parser = new Parser(expression, shape, hooks)
   return parser.parse()
 }
 
 class Parser {
   readonly #text: string
   readonly #shape: FilterSchema
+  readonly #budget: FilterBudget
   #at = 0
   #depth = 0
   #furthest = 0
   #expected = new Set<string>()
   #complaint: string | undefined
+  readonly #isUnknown: FilterHooks['isUnknown']
+  /** Whether the last value was in quotes. */
+  #isQuoted = false
+  /** Whether an odd number of `not` applies to the test that is being compiled. */
+  #isNegated = false
 
-  constructor(text: string, shape: FilterSchema) {
+  constructor(text: string, shape: FilterSchema, { isUnknown, onWork }: FilterHooks) {
+    this.#budget = new FilterBudget(onWork)
+    this.#isUnknown = isUnknown
     this.#text = text
     this.#shape = shape
   }
@@ -47,12 +71,19 @@ class Parser {
     const parsed = this.#or()
     if (parsed !== undefined) {
       this.#space()
-      if (this.#at === this.#text.length) return parsed()
+      if (this.#at === this.#text.length) return this.#withBudget(parsed())
       this.#expect('!.')
     }
     throw filterError(
       this.#complaint ?? `${this.#location(this.#furthest)}: no match found, expected: ${this.#wanted()}`,
     )
+  }
+
+  #withBudget(filter: RowFilter): RowFilter {
+    return (row) => {
+      this.#budget.beginRow()
+      return filter(row)
+    }
   }
 
   // Each rule returns a function that compiles the test, or undefined with the position restored. Tests are compiled
@@ -86,9 +117,16 @@ class Parser {
   #not(): (() => RowFilter) | undefined {
     if (++this.#depth > depthMax) throw filterError(`expected at most ${depthMax} levels of nesting`)
     const inner = this.#attempt(() => (this.#literal('not') && this.#blank() ? this.#not() : undefined))
-    const parsed = inner === undefined ? this.#parenthesized() : () => negated(inner())
+    const parsed = inner === undefined ? this.#parenthesized() : () => this.#negated(inner)
     this.#depth--
     return parsed
+  }
+
+  #negated(compile: () => RowFilter): RowFilter {
+    this.#isNegated = !this.#isNegated
+    const inner = compile()
+    this.#isNegated = !this.#isNegated
+    return (row) => !inner(row)
   }
 
   #parenthesized(): (() => RowFilter) | undefined {
@@ -128,7 +166,12 @@ class Parser {
   }
 
   #test(selector: string[], operator: FilterOperator, value = ''): () => RowFilter {
-    return () => compileSelector(this.#shape, selector, operator, value)
+    const comparison = { path: selector, operator, value, isQuoted: this.#isQuoted }
+    return () => {
+      const test = compileSelector(this.#shape, selector, operator, value, this.#budget)
+      const isNegated = this.#isNegated
+      return this.#isUnknown?.(comparison) ? () => isNegated : test
+    }
   }
 
   #comparison(): FilterOperator | undefined {
@@ -206,6 +249,7 @@ class Parser {
   }
 
   #value(): string | undefined {
+    this.#isQuoted = /["`]/.test(this.#text.charAt(this.#at))
     return this.#selector()?.join('.') ?? this.#number() ?? this.#string()
   }
 
@@ -334,8 +378,4 @@ function any(filters: readonly RowFilter[]): RowFilter {
 
 function every(filters: readonly RowFilter[]): RowFilter {
   return (row) => filters.every((filter) => filter(row))
-}
-
-function negated(inner: RowFilter): RowFilter {
-  return (row) => !inner(row)
 }
