@@ -101,7 +101,8 @@ async function call(
   args: readonly string[],
   around: CommandContext,
 ): Promise<number> {
-  const { calledAs, environment, out, err } = around
+  const { calledAs, out, err } = around
+  const environment = { ...around.environment, ...(command.ignoresTokenFile && { CONSUL_HTTP_TOKEN_FILE: '' }) }
   const flags = flagsOf(command)
   const parsed = parseArgs(command, args, calledAs)
   for (const given of parsed.values) {
@@ -117,7 +118,7 @@ async function call(
     return 1
   }
   if (command.takesNoArguments && !acceptsArguments(row, command, parsed.args, around)) return 1
-  const connection = readConnectOptions(parsed.values)
+  const connection = { ...readConnectOptions(parsed.values), ...(command.ignoresTokenFile && { tokenFile: '' }) }
   const access = new AccessNotes()
   const output = outputs(around, access)
   const named = asProgram('command')

@@ -51,6 +51,8 @@ export interface Command<FlagName extends string = string> {
   reportsHiddenRows?: true
   /** Arguments after the flags get a warning. */
   takesNoArguments?: true
+  /** The command needs no token, and the token file may not exist until the command has written it. */
+  ignoresTokenFile?: true
   flags: readonly TypedFlag<FlagName>[]
   /** Flags that Consul accepts without effect, and scripts pass to all commands. Not in the help or in `Invocation.flags`. */
   idleFlags?: readonly Flag[]
