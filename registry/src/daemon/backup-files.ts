@@ -2,12 +2,12 @@
  * The files in which a server keeps its backups. Their names say whose they are and when they were made, so that several servers may share
  * a folder. None touches a file of another cluster, or of another host that the cluster has.
  */
-import { mkdir, open, readdir, rename, rm, unlink } from 'node:fs/promises'
+import { mkdir, readdir, unlink } from 'node:fs/promises'
 import { join } from 'node:path'
 import { getSystemErrorMessage } from 'node:util'
+import { writeUserFile } from '../client/node/user-file.ts'
 import type { UndeletedFile } from '../diagnosis/own-facts.ts'
 import { parseRfc3339, rfc3339Time } from '../formats/go-time.ts'
-import { syncFolder } from '../io/node-disk.ts'
 import type { Millis } from '../model.ts'
 
 interface BackupOwner {
@@ -47,24 +47,8 @@ export class BackupFiles {
     check: (bytes: AsyncIterable<Uint8Array>) => Promise<void>,
   ): Promise<void> {
     await mkdir(this.#folder, { recursive: true, mode: 0o700 })
-    const file = join(this.#folder, this.#nameOf(at))
-    const unverified = join(this.#folder, `${this.#before}unverified${this.#after}.part`)
-    await rm(unverified, { force: true })
-    try {
-      // Readable only by the owner: a snapshot contains secrets.
-      const written = await open(unverified, 'wx', 0o600)
-      try {
-        for await (const piece of pieces) await written.appendFile(piece)
-        await written.sync()
-      } finally {
-        await written.close()
-      }
-      await check(piecesOf(unverified))
-      await rename(unverified, file)
-      await syncFolder(this.#folder)
-    } finally {
-      await rm(unverified, { force: true })
-    }
+    const temporaryName = `${this.#before}unverified${this.#after}.part`
+    await writeUserFile(join(this.#folder, this.#nameOf(at)), pieces, { verify: check, temporaryName })
   }
 
   /**
@@ -120,12 +104,3 @@ const beginningOf = (datacenter: string, node: string) => `rollcall-${plain(data
 
 /** Replaces characters that a file system or a shell would interpret. */
 const plain = (name: string) => name.replaceAll(/[^\w.]/g, '_')
-
-async function* piecesOf(path: string): AsyncGenerator<Uint8Array> {
-  const file = await open(path, 'r')
-  try {
-    yield* file.createReadStream({ autoClose: false })
-  } finally {
-    await file.close()
-  }
-}

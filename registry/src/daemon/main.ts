@@ -2,13 +2,14 @@
  * `agent`: reads the configuration, opens disk and network, starts the node and listens for clients; at the end closes all
  * of it in reverse.
  */
-import { existsSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import { flushCompileCache } from 'node:module'
 import { join } from 'node:path'
 import { Agent, type AgentOptions } from '../agent/agent.ts'
 import type { Telemetry } from '../agent/metrics/telemetry.ts'
 import { type Founding, loadFounding } from '../agent/security/founding.ts'
 import { clusterTls, connectionRules, type HostIdentity, loadIdentity } from '../agent/security/host-identity.ts'
+import { removeUserFile, writeUserFile } from '../client/node/user-file.ts'
 import type { AgentConfig } from '../config/agent-config.ts'
 import { type ConfigureResult, configure } from '../config/configure.ts'
 import { hostSystem } from '../config/host-system.ts'
@@ -182,9 +183,10 @@ async function run(config: AgentConfig, context: ProcessContext): Promise<Outcom
   const listening = { logger, banner, closers, reload, telemetry, tls, ...own }
   const ports = await openListeners(config, agent, io, listening)
   const watches = openWatches(config, agent, io, { tls, ...own }, context)
-  if (config.pidFile !== undefined) writePidFile(config.pidFile, closers)
-  closers.push(() => agent.prepareStop())
+  // Before the PID file exists: its reader may send a signal at once.
   const stopped = signals.listen(agent, telemetry)
+  if (config.pidFile !== undefined) await writePidFile(config.pidFile, closers)
+  closers.push(() => agent.prepareStop())
   // Otherwise only an orderly exit would write the compile cache. Without a cache this does nothing.
   flushCompileCache()
 
@@ -333,13 +335,13 @@ function hastenElection({ bootstrap, retryJoin, retryJoinWan }: AgentConfig, age
   setImmediate(() => agent.tick())
 }
 
-function writePidFile(path: string, closers: ProcessContext['closers']): void {
+async function writePidFile(path: string, closers: ProcessContext['closers']): Promise<void> {
   try {
-    writeFileSync(path, `${process.pid}\n`)
+    await writeUserFile(path, `${process.pid}\n`, { mode: 0o666 })
   } catch (error) {
     throw new Error(`could not write the PID file: ${(error as Error).message}; choose a different path with -pid-file`)
   }
-  closers.push(async () => rmSync(path, { force: true }))
+  closers.push(() => removeUserFile(path))
 }
 
 /** Resolves to the exit code after `PUT /v1/agent/leave`. */

@@ -65,12 +65,11 @@ describe('commands in a shell', () => {
     matchOutput(marked, 1)
   })
 
-  it('a snapshot does not take the place of a pipe or a device', async () => {
-    const { code, output } = await shell(
-      'mkfifo fifo; $registry snapshot save fifo; echo "ended with $?"; test -p fifo',
-    )
+  it('a snapshot goes through a named pipe and a link to standard output, and replaces neither', async () => {
+    const { code, output } = await shell(`set -e; mkfifo fifo; ln -s /dev/fd/1 stdout
+      $registry snapshot save fifo & $registry snapshot inspect - <fifo; wait $!
+      $registry snapshot save stdout >linked.snap; gzip -t linked.snap; test -p fifo; test -L stdout`)
     assert.equal(code, 0, output)
-    assert.match(output, /^Error saving snapshot: .*fifo.*\nended with 1$/m)
   })
 
   it('output that a full disk does not take is an error', async () => {

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
-import { existsSync, readFileSync, statSync } from 'node:fs'
+import { existsSync, readFileSync, readlinkSync, statSync, symlinkSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { stepsOf } from '../../../test/manual/manual-page.ts'
 import { typeStep } from '../../../test/manual/type-step.ts'
@@ -114,6 +114,16 @@ describe('logins in a protected cluster', () => {
     const { output } = await login(jwt(), '-')
     assert.deepEqual(await type('logout', output.trim()), { code: 0, output: '' })
     assert.equal(await loginTokens(), 1)
+  })
+
+  it('the sink can be a link, and the token file of the job before that file exists', async () => {
+    const link = join(cluster.folder, 'link')
+    symlinkSync('linked-token', link)
+    const place = { environment: { CONSUL_HTTP_TOKEN_FILE: link } }
+    const words = ['login', '-method=ci', '-bearer-token-file=-', `-token-sink-file=${link}`]
+    assert.deepEqual(await typed(words, agent, jwt(), place), { code: 0, output: '' })
+    assert.equal(readlinkSync(link), 'linked-token')
+    assert.deepEqual(await typed(['logout'], agent, '', place), { code: 0, output: '' })
   })
 
   it('commands change what they are given, and show the rest', async () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
-import { existsSync, readFileSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
 import { Cluster, type Host, Process, program, run, until } from './cluster.ts'
 
 describe('backups of a cluster, as processes', () => {
@@ -60,7 +60,10 @@ describe('backups of a cluster, as processes', () => {
     })
     const lost = join(cluster.folder, 'lost.snap')
     const failed = await run(['snapshot', 'save', at(one), '-datacenter=nowhere', lost])
-    assert.deepEqual([failed.code, existsSync(lost), existsSync(`${lost}.unverified`)], [1, false, false])
+    assert.deepEqual(
+      [failed.code, existsSync(lost), readdirSync(dirname(lost)).filter((name) => name.endsWith('.tmp'))],
+      [1, false, []],
+    )
     const nameless = await run(['snapshot', 'save'])
     assert.equal(nameless.code, 1)
     assert.match(nameless.output, /^Missing FILE argument\nUsage: registry snapshot save .*\n$/)

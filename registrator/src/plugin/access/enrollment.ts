@@ -76,6 +76,6 @@ export async function enroll(environment: NodeJS.ProcessEnv, logins: Logins, giv
 
   const token = await obtainToken()
   if (token) settings.token = token
-  writeSettings(environment, settings)
+  await writeSettings(environment, settings)
   return settings
 }

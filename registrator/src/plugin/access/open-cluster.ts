@@ -73,6 +73,9 @@ async function assemble(
   const rank = ({ name }: Member) => known.findIndex((host) => host.name === name) + 1 || known.length + 1
   const ordered = members.toSorted((a, b) => rank(a) - rank(b))
 
+  /** Saves run one at a time, because each reads the settings first. */
+  let lastSave: Promise<void> = Promise.resolve()
+
   /** A member that joined after `connect`. The settings remember its URL when the URL has led to that member. */
   async function newHost(member: Member, saved: Settings): Promise<Host> {
     const { name, address } = member
@@ -88,7 +91,8 @@ async function assemble(
       const entry = await confirmedHost(member, url, logins.engine(name, url))
       host.address = entry.publicAddress ?? address
       agents.push({ name, access })
-      remember(environment, saved, entry, members)
+      lastSave = lastSave.then(() => remember(environment, saved, entry, members))
+      await lastSave
     }
     const dial = async () => {
       confirmation ??= confirm().catch((error) => {
@@ -125,12 +129,12 @@ async function assemble(
   }
 }
 
-function remember(
+async function remember(
   environment: NodeJS.ProcessEnv,
   opened: Settings,
   entry: KnownHost,
   members: readonly Member[],
-): void {
+): Promise<void> {
   try {
     const settings = readSettings(environment)
     // The user may have connected to another cluster in the meantime.
@@ -140,7 +144,7 @@ function remember(
     settings.hosts = settings.hosts.filter(
       (host) => !host.memberAddress || members.some(({ name }) => name === host.name),
     )
-    writeSettings(environment, settings)
+    await writeSettings(environment, settings)
   } catch {
     // With a read-only directory, the next command finds the host again.
   }

@@ -1,7 +1,8 @@
 /** What `connect` saves below Docker's configuration directory, and the NAME=URL pairs with which the user says how to reach hosts. */
-import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readFileSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { join, resolve } from 'node:path'
+import { writeUserFile } from 'registry/user-file'
 import { messageOf, PluginError } from '../errors.ts'
 
 export interface KnownHost {
@@ -44,11 +45,9 @@ export function readSettings(environment: NodeJS.ProcessEnv): Settings | undefin
   }
 }
 
-export function writeSettings(environment: NodeJS.ProcessEnv, settings: Settings): void {
-  const file = settingsFile(environment)
+export async function writeSettings(environment: NodeJS.ProcessEnv, settings: Settings): Promise<void> {
   mkdirSync(pluginDirectory(environment), { recursive: true, mode: 0o700 })
-  writeFileSync(`${file}.${process.pid}`, `${JSON.stringify(settings, null, 2)}\n`, { mode: 0o600 })
-  renameSync(`${file}.${process.pid}`, file)
+  await writeUserFile(settingsFile(environment), `${JSON.stringify(settings, null, 2)}\n`)
 }
 
 /** Also accepts `[USER@]HOST`. Rejects everything that ssh or a remote shell could take for more than a name. */

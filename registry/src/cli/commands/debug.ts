@@ -3,12 +3,13 @@
  * so that an interruption loses nothing. Their names are Consul's.
  */
 import { existsSync } from 'node:fs'
-import { appendFile, mkdir, mkdtemp, open, readdir, readFile, rm, writeFile } from 'node:fs/promises'
+import { appendFile, mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { type Client, jsonText } from '../../client/client.ts'
 import { durationFlag } from '../../client/node/command-timing.ts'
+import { writeUserFile } from '../../client/node/user-file.ts'
 import { tarEnd, tarHeader, tarPadding } from '../../formats/tar.ts'
 import { booleanFlag, listFlag, stringFlag } from '../../formats/typed-flags.ts'
 import { compression } from '../../io/node-compression.ts'
@@ -119,7 +120,7 @@ async function record(
   }
   await recording.keep('index.json', async () => index)
   if (flags.archive) {
-    await pack(folder, target)
+    await writeUserFile(target, compression.gzipped(entries(folder)))
     await rm(folder, { recursive: true })
   }
   out(`    Saved debug archive: ${target}`)
@@ -199,16 +200,7 @@ class Recording {
 
 const seconds = () => Math.floor(Date.now() / 1000)
 
-/** Archives all files of the folder, below its name. */
-async function pack(folder: string, target: string): Promise<void> {
-  const written = await open(target, 'w', 0o600)
-  try {
-    for await (const piece of compression.gzipped(entries(folder))) await written.appendFile(piece)
-  } finally {
-    await written.close()
-  }
-}
-
+/** A tar archive of all files of the folder, below its name. */
 async function* entries(folder: string): AsyncGenerator<Uint8Array> {
   const found = await readdir(folder, { recursive: true, withFileTypes: true })
   // Names in a tar archive are limited to 100 bytes.

@@ -1,7 +1,8 @@
 /** `login` exchanges a JSON web token for a token of the cluster, and `logout` ends that token. */
-import { mkdir, rename, rm, writeFile } from 'node:fs/promises'
+import { mkdir } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { datacenterFlag, idleStaleFlag } from '../../client/node/connection-flags.ts'
+import { writeUserFile } from '../../client/node/user-file.ts'
 import { UnexpectedAnswer } from '../../client/request.ts'
 import { keyValueFlag } from '../../formats/key-value-flags.ts'
 import { listFlag, stringFlag } from '../../formats/typed-flags.ts'
@@ -15,6 +16,7 @@ export const login = defineCommand({
 
     $ registry login -method=ci -bearer-token-file=jwt -token-sink-file=token`,
   takesNoArguments: true,
+  ignoresTokenFile: true,
   flags: [
     datacenterFlag,
     idleStaleFlag,
@@ -24,7 +26,7 @@ export const login = defineCommand({
     stringFlag(
       'token-sink-file',
       'file',
-      'File to write the ACL token to. Only its owner can read the file. Use - for standard output.',
+      'File to write the ACL token to. Only its owner can read a new file. Use - for standard output.',
     ),
     listFlag('meta', 'key=value', "Metadata to add to the token's description. Can be repeated."),
   ],
@@ -38,7 +40,7 @@ export const login = defineCommand({
     const { SecretID = '' } = await asked('Error logging in', call.client.acl.login(request))
     try {
       if (sink === '-') call.out(SecretID)
-      else await during('Error writing token to file sink', writeSecret(sink, SecretID))
+      else await during('Error writing token to file sink', writeSecret(sink, SecretID, call.err))
     } catch (error) {
       // Nobody else has the secret, and the token may never expire.
       await call.client.acl.logout(SecretID).catch(() => {})
@@ -68,14 +70,7 @@ function asked<T>(step: string, request: Promise<T>): Promise<T> {
   })
 }
 
-/** Writes a new file: an existing one may be readable for others, and a program may be reading it. */
-async function writeSecret(path: string, secret: string): Promise<void> {
-  const temporary = `${path}.${process.pid}.tmp`
+async function writeSecret(path: string, secret: string, warn: (line: string) => void): Promise<void> {
   await mkdir(dirname(path), { recursive: true, mode: 0o700 })
-  await writeFile(temporary, secret, { mode: 0o600, flag: 'wx' })
-  try {
-    await rename(temporary, path)
-  } finally {
-    await rm(temporary, { force: true })
-  }
+  await writeUserFile(path, secret, { warn })
 }

@@ -1,8 +1,7 @@
 /** `snapshot save`: writes the state of the cluster to a file. */
-import { createReadStream } from 'node:fs'
-import { open, rename, rm, stat } from 'node:fs/promises'
 import { extname } from 'node:path'
 import { datacenterFlag, staleFlag } from '../../client/node/connection-flags.ts'
+import { isStandardOutput, writeUserFile } from '../../client/node/user-file.ts'
 import { stringFlag } from '../../formats/typed-flags.ts'
 import { type ArchiveMeta, readArchive } from '../../http/endpoints/snapshot/archive.ts'
 import { compression } from '../../io/node-compression.ts'
@@ -13,11 +12,11 @@ import { fileArgument } from './shared/snapshot-file.ts'
 
 export const saveSnapshot = defineCommand({
   usage: 'snapshot save [options] FILE',
-  help: `The snapshot is written to a temporary file, which is renamed to FILE only after it has been verified. Use "-"
-to write the snapshot to standard output.
+  help: `An existing FILE is replaced only after the snapshot has been verified, and keeps its mode, owner and links. Use "-"
+to write the snapshot to standard output. Do not redirect the output to your last backup: the shell empties the file first.
 
     $ registry snapshot save backup.snap
-    $ registry snapshot save - | ssh backups 'cat > backup.snap'`,
+    $ registry snapshot save - | ssh backups 'cat >backup-$(date +%s).snap'`,
   errorPrefix: 'Error saving snapshot',
   flags: [
     stringFlag(
@@ -29,7 +28,8 @@ to write the snapshot to standard output.
     staleFlag,
   ],
   async run({ client, calledAs, flags, args, out, err, writeBytes, progress, isInContainer }) {
-    const file = await withFacts(fileArgument(args), flags, { client, err })
+    const named = fileArgument(args)
+    const file = await withFacts((await isStandardOutput(named)) ? '-' : named, flags, { client, err })
     if (file === '-' && process.stdout.isTTY) {
       throw new Error('cannot write a snapshot to a terminal; redirect the output to a file or a pipe')
     }
@@ -41,7 +41,7 @@ to write the snapshot to standard output.
         add(length)
       })
       // The reader already has the bytes; the exit code reports an invalid snapshot.
-      return file === '-' ? readArchive(copiedTo(pieces, writeBytes), compression) : savedAs(file, pieces)
+      return file === '-' ? readArchive(copiedTo(pieces, writeBytes), compression) : savedAs(file, pieces, err)
     })
     const say = file === '-' ? err : out
     say(`Saved and verified snapshot to index ${Index}`)
@@ -81,21 +81,13 @@ async function withFacts(
   return file.slice(0, file.length - extension.length) + added.join('') + extension
 }
 
-/** Saves the snapshot; the file gets its name only when it is complete. */
-async function savedAs(file: string, pieces: AsyncIterable<Uint8Array>): Promise<ArchiveMeta> {
-  // The new file would take the place of /dev/null or of a pipe.
-  if ((await stat(file).catch(() => undefined))?.isFile() === false) {
-    throw new Error(`${file} is a directory, a device or a pipe; specify a file name, or "-" for standard output`)
+async function savedAs(file: string, pieces: AsyncIterable<Uint8Array>, warn: Invocation['err']): Promise<ArchiveMeta> {
+  let meta: ArchiveMeta | undefined
+  const verify = async (content: AsyncIterable<Uint8Array>) => {
+    meta = await verified(content)
   }
-  const unverified = `${file}.unverified`
-  try {
-    await writeDurably(unverified, pieces)
-    const meta = await verified(unverified)
-    await rename(unverified, file)
-    return meta
-  } finally {
-    await rm(unverified, { force: true })
-  }
+  await writeUserFile(file, pieces, { verify, warn })
+  return meta as ArchiveMeta
 }
 
 async function* sized(pieces: AsyncIterable<Uint8Array>, add: (length: number) => void): AsyncGenerator<Uint8Array> {
@@ -113,21 +105,9 @@ async function* copiedTo(pieces: AsyncIterable<Uint8Array>, raw: Invocation['wri
   }
 }
 
-/** Resolves when the file is on disk. */
-async function writeDurably(file: string, pieces: AsyncIterable<Uint8Array>): Promise<void> {
-  // Readable only by the owner: a snapshot contains secrets.
-  const written = await open(file, 'w', 0o600)
+async function verified(content: AsyncIterable<Uint8Array>): Promise<ArchiveMeta> {
   try {
-    for await (const piece of pieces) await written.appendFile(piece)
-    await written.sync()
-  } finally {
-    await written.close()
-  }
-}
-
-async function verified(file: string): Promise<ArchiveMeta> {
-  try {
-    return await readArchive(createReadStream(file), compression)
+    return await readArchive(content, compression)
   } catch (cause) {
     throw new Error(`the downloaded snapshot failed verification: ${(cause as Error).message}`, { cause })
   }
