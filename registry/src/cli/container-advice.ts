@@ -11,14 +11,14 @@ const withoutFile: Readonly<Record<string, string>> = {
   'acl policy': '-rules=- <FILE',
   'acl translate-rules': '- <FILE',
   'config write': '- <FILE',
-  debug: '-output=- >FILE.tar.gz',
+  debug: '-output=- >debug-$(date +%s).tar.gz',
   'intention create': '-file - <FILE',
   'kv import': '- <FILE',
   'kv put': 'KEY - <FILE',
-  login: '-bearer-token-file=- -token-sink-file=- <JWT >TOKEN',
+  login: '-bearer-token-file=- -token-sink-file=- <JWT',
   services: '- <FILE',
   snapshot: '- <FILE',
-  'snapshot save': '- >FILE',
+  'snapshot save': '- >backup-$(date +%s).snap',
   validate: '- <FILE',
 }
 

@@ -44,7 +44,7 @@ describe('commands that lead on', () => {
   it('an error about a file says so when the command runs in a container, and how to do without the file', async () => {
     const none = join(cluster.folder, 'none/file')
     for (const [words, advice] of [
-      [['snapshot', 'save', none], 'registry snapshot save - >FILE'],
+      [['snapshot', 'save', none], 'registry snapshot save - >backup-$(date +%s).snap'],
       [['snapshot', 'restore', none], 'registry snapshot restore - <FILE'],
       [['services', 'register', none], 'registry services register - <FILE'],
       [['kv', 'put', 'a', `@${none}`], 'registry kv put KEY - <FILE'],
@@ -58,7 +58,7 @@ describe('commands that lead on', () => {
     assert.deepEqual(await inContainer('kv', 'get', 'none'), await type('kv', 'get', 'none'))
     const saved = await inContainer('snapshot', 'save', join(cluster.folder, 'inside.snap'))
     assert.equal(saved.code, 0)
-    assertMentions(saved.output.split('\n').at(-2), 'registry snapshot save - >FILE')
+    assertMentions(saved.output.split('\n').at(-2), 'registry snapshot save - >backup-$(date +%s).snap')
   })
 
   it('kv delete -recurse counts the keys, and names those beside the folder', async () => {

@@ -140,9 +140,9 @@ export class ClusterMerge {
       'warn',
       'consul',
       `this server ${blocker}, so it remains in a separate cluster from ${name} (cluster ${status.cluster}). ` +
-        `To join that cluster, save this server's keys with "registry kv export >keys.json", stop the server, ` +
+        `To join that cluster, save this server's keys with "registry kv export >keys-$(date +%s).json", stop the server, ` +
         `empty its data directory, start it with -retry-join=${addressText(rpcAddress).replace(/:\d+$/, '')}, ` +
-        'and restore the keys with "registry kv import @keys.json"',
+        'and restore the keys with "registry kv import @FILE"',
     )
   }
 }

@@ -52,7 +52,7 @@ export const completion = (table: CommandTable, timeout: Millis = 250): Command<
 
     $ registry completion bash >> ~/.bashrc
     $ registry completion zsh >> ~/.zshrc
-    $ registry completion fish > ~/.config/fish/completions/registry.fish`,
+    $ echo 'registry completion fish | source' > ~/.config/fish/completions/registry.fish`,
   offline: true,
   flags: [],
   async run({ args, calledAs, out }) {

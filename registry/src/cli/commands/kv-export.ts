@@ -10,9 +10,11 @@ export const kvExport = defineCommand({
   help: `By default, the output is JSON that both Rollcall and Consul can import. Use -format=text for output that is
 easier to read and edit:
 
-    $ registry kv export config/ > config.json
-    $ registry kv import @config.json
-    $ registry kv export -format=text config/ > config.txt`,
+    $ registry kv export config/ >config-$(date +%s).json
+    $ registry kv export -format=text config/ >config-$(date +%s).txt
+
+The shell empties the file before the command runs, so do not redirect the output to your last export. To load a file, run
+"registry kv import @FILE".`,
   errorPrefix: 'Error querying Consul agent',
   flags: [
     datacenterFlag,

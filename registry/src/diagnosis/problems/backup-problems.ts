@@ -30,7 +30,7 @@ export function backupProblems(agent: string, { backup, clock }: Pick<OwnFacts, 
       next: {
         address: 'cluster',
         label: 'View cluster',
-        command: 'registry snapshot save - >backup.snap',
+        command: 'registry snapshot save backup.snap',
         on: agent,
       },
     },

@@ -2,7 +2,7 @@ commands that lead on services searches as the page does:
   - |
     No service matches tag:v3.
 commands that lead on an error about a file says so when the command runs in a container, and how to do without the file:
-  - 'This command is running in a container and cannot access files on the host. Use "-" for standard input or output: registry snapshot save - >FILE'
+  - 'This command is running in a container and cannot access files on the host. Use "-" for standard input or output: registry snapshot save - >backup-$(date +%s).snap'
   - 'This command is running in a container and cannot access files on the host. Use "-" for standard input or output: registry snapshot restore - <FILE'
   - 'This command is running in a container and cannot access files on the host. Use "-" for standard input or output: registry services register - <FILE'
   - 'This command is running in a container and cannot access files on the host. Use "-" for standard input or output: registry kv put KEY - <FILE'

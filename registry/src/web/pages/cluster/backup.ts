@@ -24,7 +24,7 @@ export function backup(
   const take =
     token === undefined
       ? html`<a href="${address}" download="${file}">Download a snapshot</a> ${what}.`
-      : html`Save a snapshot ${what}, including ACL tokens: ${copyButton(`registry snapshot save ${hasLeader ? '' : '-stale '}- >${shellWord(file)}`)}`
+      : html`Save a snapshot ${what}, including ACL tokens: ${copyButton(`registry snapshot save ${hasLeader ? '' : '-stale '}${shellWord(file)}`)}`
   return html`<section><h2>Backup</h2><p>${take}</p>
 ${token !== undefined && download(address, file, isConfidential)}
 <p>A snapshot can contain secrets, so store it securely.</p>${savedByItself(identity.name, saved?.())}

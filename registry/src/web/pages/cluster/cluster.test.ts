@@ -113,9 +113,9 @@ describe('the page Cluster', () => {
     assert.match(ready.text, /registry operator levels -raise/)
   })
 
-  it('has commands that leave files to the shell, since `registry` may run in a container', async () => {
+  it('has commands to save and restore a snapshot', async () => {
     const text = await servers({ a: 'alive', b: 'failed', c: 'failed' }, { leader: () => '' }).read('cluster')
-    assert.match(text, /registry snapshot save -stale - >backup\.snap .* docker run --rm -it --volumes-from /)
+    assert.match(text, /registry snapshot save -stale backup\.snap .* docker run --rm -it --volumes-from /)
     assert.match(text, /registry snapshot restore - <rollcall-dc1\.snap /)
   })
 

@@ -19,7 +19,7 @@ export function recoverySteps(state: ServersState, agent: string, dataDirectory:
     )
   return steps(
     html`<li><b>Restart ${listed(lost)}.</b> As soon as ${needed} of the ${voters} servers are running, the cluster resumes with no committed writes lost. If the other servers are already running and <code>registry status</code> on them shows a leader, the problem is on ${agent}. In that case, do not follow the remaining steps.</li>
-<li><b>Meanwhile, save a snapshot from ${agent}.</b> ${copyButton('registry snapshot save -stale - >backup.snap')}</li>
+<li><b>Meanwhile, save a snapshot from ${agent}.</b> ${copyButton('registry snapshot save -stale backup.snap')}</li>
 <li><b>If the failed servers have lost their disks and only one server is left, recover that server.</b> Writes that had not reached the remaining server will be lost. Stop its agent, then run this command, which shows what it will do and asks for confirmation. ${copyButton(`registry recover -data-dir ${shellWord(dataDirectory)}`)} On a host set up with <code>scripts/join.sh</code>, use these two commands instead: ${copyButton(`docker stop ${container}`)}${copyButton(`docker run --rm -it --volumes-from ${container} --entrypoint registry rollcall/registry recover -data-dir=/data`)} Start the agent again. Then join new servers with empty data directories.</li>
 <li><b>If several servers are left, recover them together.</b> Stop all of them, and write the same <code>raft/peers.json</code> into their data directories. The file <code>raft/peers.info</code> explains the format.</li>`,
   )
