@@ -26,7 +26,7 @@ the page Cluster says without a leader which servers to start, and how to go on 
     - Download a snapshot of all keys and values, services, sessions and prepared queries.
     - A snapshot can contain secrets, so store it securely.
     - golden does not save snapshots automatically. To schedule backups, set backup.interval on a server.
-    - "Restoring a snapshot replaces the state on all servers, and discards everything written after the snapshot was taken. To restore, run: registry snapshot restore rollcall-dc1.snap"
+    - "Restoring a snapshot replaces the state on all servers, and discards everything written after the snapshot was taken. To restore, run: registry snapshot restore - <rollcall-dc1.snap"
     - Versions
     - The agent runs Rollcall 0.2.0.
     - The cluster uses data format level 8, the highest level that its agents support.
@@ -54,7 +54,7 @@ the page Cluster waits for nobody when enough servers are there to elect a leade
     - Download a snapshot of all keys and values, services, sessions and prepared queries.
     - A snapshot can contain secrets, so store it securely.
     - golden does not save snapshots automatically. To schedule backups, set backup.interval on a server.
-    - "Restoring a snapshot replaces the state on all servers, and discards everything written after the snapshot was taken. To restore, run: registry snapshot restore rollcall-dc1.snap"
+    - "Restoring a snapshot replaces the state on all servers, and discards everything written after the snapshot was taken. To restore, run: registry snapshot restore - <rollcall-dc1.snap"
     - Versions
     - The agent runs Rollcall 0.2.0.
     - The cluster uses data format level 8, the highest level that its agents support.
@@ -99,7 +99,7 @@ the page Cluster shows of each server how far behind it is, since when it is wel
     - Download a snapshot of all keys and values, services, sessions and prepared queries.
     - A snapshot can contain secrets, so store it securely.
     - golden does not save snapshots automatically. To schedule backups, set backup.interval on a server.
-    - "Restoring a snapshot replaces the state on all servers, and discards everything written after the snapshot was taken. To restore, run: registry snapshot restore rollcall-dc1.snap"
+    - "Restoring a snapshot replaces the state on all servers, and discards everything written after the snapshot was taken. To restore, run: registry snapshot restore - <rollcall-dc1.snap"
     - Versions
     - The agent runs Rollcall 0.2.0.
     - The cluster uses data format level 8, the highest level that its agents support.
@@ -129,7 +129,7 @@ the page Cluster says which agents keep the cluster from a newer level, and how 
     - Download a snapshot of all keys and values, services, sessions and prepared queries.
     - A snapshot can contain secrets, so store it securely.
     - golden does not save snapshots automatically. To schedule backups, set backup.interval on a server.
-    - "Restoring a snapshot replaces the state on all servers, and discards everything written after the snapshot was taken. To restore, run: registry snapshot restore rollcall-dc1.snap"
+    - "Restoring a snapshot replaces the state on all servers, and discards everything written after the snapshot was taken. To restore, run: registry snapshot restore - <rollcall-dc1.snap"
     - Versions
     - 0.2.0
     - "1 agent: a"
@@ -163,7 +163,7 @@ the page Cluster says whether this agent saves snapshots by itself, and when it 
     - Download a snapshot of all keys and values, services, sessions and prepared queries.
     - A snapshot can contain secrets, so store it securely.
     - golden does not save snapshots automatically. To schedule backups, set backup.interval on a server.
-    - "Restoring a snapshot replaces the state on all servers, and discards everything written after the snapshot was taken. To restore, run: registry snapshot restore rollcall-dc1.snap"
+    - "Restoring a snapshot replaces the state on all servers, and discards everything written after the snapshot was taken. To restore, run: registry snapshot restore - <rollcall-dc1.snap"
     - Versions
     - The agent runs Rollcall 0.2.0.
     - The cluster uses data format level 8, the highest level that its agents support.
@@ -192,7 +192,7 @@ the page Cluster says whether this agent saves snapshots by itself, and when it 
     - Download a snapshot of all keys and values, services, sessions and prepared queries.
     - A snapshot can contain secrets, so store it securely.
     - golden saves a snapshot every 24 hours. The last snapshot was saved at 1970-01-01 00:00:00 UTC.
-    - "Restoring a snapshot replaces the state on all servers, and discards everything written after the snapshot was taken. To restore, run: registry snapshot restore rollcall-dc1.snap"
+    - "Restoring a snapshot replaces the state on all servers, and discards everything written after the snapshot was taken. To restore, run: registry snapshot restore - <rollcall-dc1.snap"
     - Versions
     - The agent runs Rollcall 0.2.0.
     - The cluster uses data format level 8, the highest level that its agents support.
@@ -224,7 +224,7 @@ the page Cluster does not guess how much of the log a server has that has not an
     - Download a snapshot of all keys and values, services, sessions and prepared queries.
     - A snapshot can contain secrets, so store it securely.
     - golden does not save snapshots automatically. To schedule backups, set backup.interval on a server.
-    - "Restoring a snapshot replaces the state on all servers, and discards everything written after the snapshot was taken. To restore, run: registry snapshot restore rollcall-dc1.snap"
+    - "Restoring a snapshot replaces the state on all servers, and discards everything written after the snapshot was taken. To restore, run: registry snapshot restore - <rollcall-dc1.snap"
     - Versions
     - The agent runs Rollcall 0.2.0.
     - The cluster uses data format level 8, the highest level that its agents support.
