@@ -5,7 +5,7 @@ import { duplicateNames, parseJsonText } from '../formats/json-text.ts'
 import { decodeTextFile } from '../lib/text-file.ts'
 import type { HostSystem } from './host-system.ts'
 import { type AgentOption, formerKeys, optionTable } from './option-table.ts'
-import { isMap, mergedValue, type OptionValue, type OptionValues } from './option-values.ts'
+import { isMap, mergedValue, nullsAsEmpty, type OptionValue, type OptionValues } from './option-values.ts'
 import { isDefinitionKey, type RawDefinition } from './service-definitions.ts'
 import { unsupportedOptions } from './unsupported-options.ts'
 
@@ -138,6 +138,15 @@ export function readTextInto(
     errors.push(`failed to parse ${path}: expected one JSON object`)
     return
   }
+  const keys = Object.keys(parsed).map((key) => key.toLowerCase())
+  // A service can also have a kind.
+  if (keys.includes('kind') && !keys.includes('port')) {
+    errors.push(
+      `failed to parse ${path}: invalid config key Kind; this looks like a configuration entry, so load it with "registry config write ${path}"`,
+    )
+    files.incomplete = true
+    return
+  }
   parsed = unwrapped(parsed)
   for (const [key, value] of optionEntries(parsed as Record<string, unknown>, '')) {
     if (isDefinitionKey(key)) {
@@ -160,7 +169,7 @@ export function readTextInto(
       errors.push(`failed to parse ${path}: ${reason}${hint}`)
       continue
     }
-    const read = fromFile(option, value)
+    const read = fromFile(option, nullsAsEmpty(value))
     if (read === undefined) {
       const received = option.isSecret === true ? 'a different type (value hidden)' : JSON.stringify(value)
       errors.push(`failed to parse ${path}: ${key}: expected ${expected[option.kind]}, received ${received}`)

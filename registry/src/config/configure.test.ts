@@ -130,7 +130,7 @@ describe('configuration of the agent', () => {
   it('what gossip cannot be paced by is a mistake, what it should not be a warning', () => {
     const read = (text: object) => fakeHost({ '/g.json': JSON.stringify(text) })
     const args = '-data-dir=/d -config-file=/g.json'
-    const gossip_lan = { probe_interval: '10ms', suspicion_mult: 0, gossip_nodes: -1 }
+    const gossip_lan = { probe_interval: '10ms', suspicion_mult: -1, gossip_nodes: -1 }
     const found = errors(args, read({ gossip_lan, reconnect_timeout_wan: 'x' }))
     assertMentions(found, 'probe_interval', 'gossip_nodes', 'suspicion_mult', 'reconnect_timeout_wan')
     matchSnapshot(found)
@@ -255,7 +255,6 @@ describe('configuration of the agent', () => {
       assertMentions(errors(`-data-dir=/d -advertise=${address}`), 'advertise_addr', address)
     }
     assert.equal(config('-data-dir=/d -bind=[::1]').bind, '::1')
-    assertMentions(errors('-data-dir=/d -retry-interval=0s'), 'retry_interval', '0s')
     assertMentions(errors('-data-dir=/d -retry-interval=-5s'), 'retry_interval', '-5s')
     const negative = fakeHost({ 'n.json': '{"performance":{"rpc_hold_timeout":"-7s"},"check_update_interval":"-1s"}' })
     const found = errors('-data-dir=/d -config-file=n.json', negative)

@@ -8,6 +8,7 @@ import { type Flag, flagsHelp, parseFlags } from '../formats/flags.ts'
 import { listWarnings } from '../formats/key-value-flags.ts'
 import type { AgentConfig } from './agent-config.ts'
 import { type ConfigFormat, type ParsedFiles, readPathInto, readTextInto } from './config-files.ts'
+import { dropEmptyValues } from './empty-values.ts'
 import { type HostSystem, homePath } from './host-system.ts'
 import {
   type AgentOption,
@@ -94,6 +95,7 @@ export function configure(args: readonly string[], host: HostSystem, asConsul: b
     if (name === 'hcl') readTextInto(files, { path: '-hcl', text: value, format: 'hcl' }, errors)
   }
   if (files.incomplete) return { errors: [...files.encodingErrors, ...errors], warnings: ofFiles }
+  dropEmptyValues(values, warnings)
   expandHome(values, host, warnings)
   // Not a mistake: an agent may have started for years with such a byte in a comment.
   warnings.push(...files.encodingErrors)

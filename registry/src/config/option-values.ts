@@ -13,6 +13,12 @@ export function mergedValue(later: OptionValue, earlier: OptionValue | undefined
 export const isMap = (value: unknown): value is Record<string, string> =>
   value !== null && typeof value === 'object' && !Array.isArray(value)
 
+/** As in Go, a null in a list of strings or in a map of strings is an empty string. */
+export function nullsAsEmpty(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map((item) => item ?? '')
+  return isMap(value) ? Object.fromEntries(Object.entries(value).map(([name, item]) => [name, item ?? ''])) : value
+}
+
 /** Adds the value of one flag. */
 export function setFromFlag(values: OptionValues, option: AgentOption, text: string, errors: string[]): void {
   const before = values.get(option.key)

@@ -18,6 +18,7 @@ import {
 import { isProxyKind } from '../http/json/service-fields.ts'
 import { isRecord } from '../lib/values.ts'
 import { type CheckId, consulServiceId, type ServiceId } from '../model.ts'
+import { nullsAsEmpty } from './option-values.ts'
 
 /** The value of `service`, `services`, `check` or `checks` in a file, not validated. */
 export interface RawDefinition {
@@ -111,7 +112,7 @@ export function readDefinitions(
       const where = many ? `${key}[${nth}]` : key
       const say = (what: string) => errors.push(`failed to parse ${path}: ${what}`)
       const isService = key.startsWith('service')
-      const each = isService ? asRegistration(written) : written
+      const each = isService ? asRegistration(written) : withCheckName(written)
       if (!validateFields(each, isService ? serviceFields : checkShapes, where, say)) continue
       const warn = (error: string) => void warnings.push(`${path}: ${where}${nameOf(each)}: ${error}`)
       try {
@@ -150,12 +151,29 @@ export function readDefinitions(
 const meshKeys = ['connect', 'proxy']
 const noMesh = 'Rollcall has no service mesh'
 
-/** A service of a file as an agent takes it: without the mesh, and with a list of one port, which the reader of files has unwrapped. */
+/** A service of a file as an agent takes it: without the mesh, and with the values that Consul supplies for a file. */
 export function asRegistration(definition: unknown): unknown {
   if (!isRecord(definition)) return definition
   const kept = Object.entries(definition).filter(([name]) => !meshKeys.includes(normalizedName(name)))
-  const isOnePort = (name: string, value: unknown) => normalizedName(name) === 'ports' && isRecord(value)
-  return Object.fromEntries(kept.map(([name, value]) => [name, isOnePort(name, value) ? [value] : value]))
+  return Object.fromEntries(kept.map(([name, value]) => [name, registeredValue(normalizedName(name), value)]))
+}
+
+function registeredValue(field: string, value: unknown): unknown {
+  if (field === 'tags' || field === 'meta') return nullsAsEmpty(value)
+  if (!isRecord(value)) return value
+  // The reader of files has unwrapped a list of one port.
+  if (field === 'ports') return [value]
+  return field === 'weights' ? withDefault(withDefault(value, 'passing', 1), 'warning', 1) : value
+}
+
+/** Consul requires the name of a check only over HTTP. */
+const withCheckName = (check: unknown): unknown =>
+  isRecord(check) ? withDefault(check, 'name', fieldOf(check, 'id') || fieldOf(check, 'checkid') || '') : check
+
+function withDefault(definition: object, field: string, value: unknown): object {
+  if ((fieldOf(definition, field) ?? '') !== '') return definition
+  const others = Object.entries(definition).filter(([name]) => normalizedName(name) !== field)
+  return { ...Object.fromEntries(others), [field]: value }
 }
 
 /** @param field a normalized name */
@@ -228,8 +246,8 @@ export function validateFields(
 function shapeOf(fields: FieldShapes, name: string, member: unknown): FieldShapes[string] | 'unknown' {
   const plain = normalizedName(name)
   // Any name is valid as the tag of an address.
-  if (fields === serviceFields && plain === 'taggedaddresses' && isRecord(member)) {
-    return Object.fromEntries(Object.keys(member).map((tag) => [normalizedName(tag), addressFields]))
+  if (fields === serviceFields && plain === 'taggedaddresses' && isRecord(member ?? {})) {
+    return Object.fromEntries(Object.keys(member ?? {}).map((tag) => [normalizedName(tag), addressFields]))
   }
   return Object.hasOwn(fields, plain) ? fields[plain]! : 'unknown'
 }

@@ -88,7 +88,7 @@ export function peerAddresses(
     const missed: string[] = []
     const words = expandedWords(key, each, { host, errors, missed }) ?? []
     if (missed.length > 0) warnings.push(`${key}: ${nothingFound(missed, host)}; the template is ignored`)
-    // Keep an empty string, mostly an unset variable, for validation to report.
+    // Keep a template that yields an empty string, for validation to report.
     return words.length === 0 && missed.length === 0 ? [each] : words.map(withoutNetwork)
   })
 }
