@@ -6,6 +6,7 @@
 
 import type { NamingScheme } from '../api/container-meta.ts'
 import type { ContainerReport } from '../api/container-reports.ts'
+import type { NameResolutionShape } from '../api/name-resolution.ts'
 import { noticeShape } from '../api/notice-shape.ts'
 import type { Notice } from '../api/notices.ts'
 import type { ProjectShape } from '../api/project-shapes.ts'
@@ -462,6 +463,9 @@ export class Client {
     /** The instances of a service, and why some of them do not answer. */
     instances: async (service: string, options: QueryOptions = {}): Promise<ServiceInstancesShape> =>
       (await this.#read<ServiceInstancesShape>('/v1/rollcall/instances', { service }, options)).value,
+    /** Whether the agent's DNS resolves a service, or one of the service's full names, to an address. */
+    resolution: async (service: string, name?: string, options: QueryOptions = {}): Promise<NameResolutionShape> =>
+      (await this.#read<NameResolutionShape>('/v1/rollcall/resolution', { service, name }, options)).value,
     /** The multi-host Compose projects with their containers. */
     projects: (options: QueryOptions = {}) => this.#read<ProjectShape[]>('/v1/rollcall/projects', {}, options),
     /** The effect of losing these hosts on services, writes and locks; by default, of losing the agent's host. */

@@ -26,6 +26,7 @@ import type { AgentTls } from './agent-tls.ts'
 import type { ConfigReload } from './config-reload.ts'
 import type { Logger } from './logger.ts'
 import type { Notifications } from './notifications.ts'
+import { serviceResolver } from './service-resolver.ts'
 import { removeStaleSocket, setSocketPermissions } from './unix-socket.ts'
 import { webPage } from './web-page/web-page.ts'
 
@@ -58,7 +59,7 @@ export async function openListeners(
   const { logger, closers, telemetry } = options
   const connections = new ConnectionLimit(config.http.connectionsPerClient, logger.log)
   telemetry.add(() => [{ type: 'gauge', name: 'http.connections', value: connections.size }])
-  const dispatcher = new Dispatcher(agent, httpServices(agent, io, options), httpSettings(config))
+  const dispatcher = new Dispatcher(agent, httpServices(config, agent, io, options), httpSettings(config))
   const shared = { log: logger.log, connections, headBytesMax: config.http.headBytesMax }
   agent.datacenters.setForwardHandler((request, signal) => dispatcher.dispatchForwarded(request, signal))
   const ports: ListeningPorts = { http: -1, https: -1, dns: -1, rpc: -1 }
@@ -131,7 +132,7 @@ function httpSettings(config: AgentConfig): HttpSettings {
   }
 }
 
-function httpServices(agent: Agent, io: NodeIo, options: ListenerOptions): HttpServices {
+function httpServices(config: AgentConfig, agent: Agent, io: NodeIo, options: ListenerOptions): HttpServices {
   const { logger, reload, telemetry, facts, notifications } = options
   const times = new RequestTimes(io.clock)
   telemetry.add(() => times.metrics())
@@ -151,6 +152,7 @@ function httpServices(agent: Agent, io: NodeIo, options: ListenerOptions): HttpS
     requestTimes: times,
     facts,
     testNotification: () => notifications.test(),
+    resolveService: serviceResolver(config, agent, io, options.closers),
     host: hostFacts,
   }
 }

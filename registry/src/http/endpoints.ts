@@ -34,6 +34,7 @@ import { preparedQueryEndpoints } from './endpoints/prepared-queries.ts'
 import { clusterEventEndpoints } from './endpoints/rollcall/cluster-events.ts'
 import { clusterStatusEndpoints } from './endpoints/rollcall/cluster-status.ts'
 import { levelEndpoints } from './endpoints/rollcall/levels.ts'
+import { nameResolutionEndpoints } from './endpoints/rollcall/name-resolution.ts'
 import { namingEndpoints } from './endpoints/rollcall/names.ts'
 import { noticeEndpoints } from './endpoints/rollcall/notices.ts'
 import { notificationEndpoints } from './endpoints/rollcall/notifications.ts'
@@ -105,6 +106,7 @@ export const endpointSections: readonly EndpointSection[] = [
     text: "Consul does not have these endpoints. Rollcall's commands and web UI use them, and your applications can also use them.",
     endpoints: [
       clusterStatusEndpoints,
+      nameResolutionEndpoints,
       projectEndpoints,
       clusterEventEndpoints,
       aclWhyEndpoints,

@@ -1,5 +1,6 @@
 /** The HTTP API needs two things besides the agent: settings of the configuration, and services of the process. */
 import type { Telemetry } from '../agent/metrics/telemetry.ts'
+import type { NameResolutionShape, ServiceQuestion } from '../api/name-resolution.ts'
 import type { OwnFacts } from '../diagnosis/own-facts.ts'
 import type { Clock, Compression, Log, LogLevel } from '../io/io.ts'
 import type { HostFacts } from '../io/node-host.ts'
@@ -66,6 +67,8 @@ export interface HttpServices {
   facts?: OwnFacts
   /** Sends a message and returns the answer of its receiver. @throws Refused */
   testNotification?: () => Promise<{ status: number; text: string }>
+  /** Asks DNS for a service, as a client of the DNS port would. */
+  resolveService?: (question: ServiceQuestion) => Promise<NameResolutionShape>
   /** The agent is about to stop: blocking queries return the present result. */
   isStopping?: () => boolean
   /** A blocking query that was woken awaits this before it reads the store again (`turns.ts`). */

@@ -12,7 +12,7 @@ import { wait } from '../../src/cli/commands/wait.ts'
 import { Client } from '../../src/client/client.ts'
 import { Cluster, type Host, until } from '../processes/cluster.ts'
 import { typed } from '../processes/typed.ts'
-import { parsedFlags } from './answered.ts'
+import { answered, parsedFlags } from './answered.ts'
 import { lineWith } from './output.ts'
 
 /** Runs `wait` until its timeout against an agent that does not have the service. */
@@ -140,7 +140,7 @@ describe('wait', () => {
   it('says that the token may not see the service, and ends at once for a token that does not exist', async () => {
     await begin('-hcl=acl { enabled = true default_policy = "deny" tokens { initial_management = "root" } }')
     await until('the token', async () => (await host.http('GET', '/v1/acl/token/self?token=root')).ok)
-    const { says, ended } = waiting('db')
+    const { says, ended } = waiting('-timeout=50s', 'db')
     await says(await absenceLine('db'))
     await put('agent/service/register?token=root', { Name: 'db' })
     matchSnapshot(await says('service:read', '"db"'))
@@ -149,11 +149,63 @@ describe('wait', () => {
       Rules: 'service "db" { policy = "read" } node "host1" { policy = "read" }',
     })
     await put('acl/token/00000000-0000-0000-0000-000000000002?token=root', { Policies: [{ Name: 'db' }] })
-    await put('agent/service/register?token=root', { Name: 'db', Port: 1 })
+    // The change of the permissions moves no index, and a blocking query of a minute would outlast the timeout.
     assert.equal(await ended, 0)
     const { code, output } = await type('-token=gone', 'db', 'web')
     assert.equal(code, 1)
     assertMentions(output, 'ACL not found', '-token')
+  })
+
+  it('succeeds only when DNS resolves the name to an address', async () => {
+    await begin(
+      '-hcl=dns_config { only_passing = true }',
+      '-hcl=acl { enabled = true default_policy = "deny" tokens { initial_management = "root" } }',
+    )
+    await until('the token', async () => (await host.http('GET', '/v1/acl/token/self?token=root')).ok)
+    const Rules = `service_prefix "" { policy = "read" } node_prefix "" { policy = "read" } service "hidden" { policy = "deny" }`
+    await put('acl/policy?token=root', { Name: 'dns', Rules })
+    await put('acl/token/00000000-0000-0000-0000-000000000002?token=root', { Policies: [{ Name: 'dns' }] })
+    const add = (Name: string, Address = '', Status = 'passing') =>
+      put('catalog/register?token=root', {
+        ...{ Node: 'other', Address: '127.0.0.9', Service: { Service: Name, Address } },
+        Check: { Name, ServiceID: Name, Status },
+      })
+    await Promise.all([add('web'), add('six', '::1'), add('no.label'), add('hidden'), add('slow', '', 'warning')])
+    await Promise.all([add('url', 'http://web/'), add('alias', 'web.service.consul'), add('lost', 'no.node.consul')])
+    for (const name of ['web', 'web.service.dc1.consul', '_web._tcp.service.consul', 'six', 'alias', 'no.label']) {
+      const { code, output } = await type('-token=root', '-timeout=50s', name)
+      assert.equal(code, 0, output)
+    }
+    const reader = { AccessorID: crypto.randomUUID(), SecretID: crypto.randomUUID() }
+    await put('acl/token?token=root', { ...reader, Policies: [{ Name: 'global-management' }] })
+    const waits = ['hidden', 'slow', 'url', 'lost', 'web.service.example'].map((name) =>
+      waiting(`-token=${reader.SecretID}`, name),
+    )
+    matchSnapshot(await Promise.all(waits.map(({ lines }) => until('a reason', () => lines[0]))))
+    await assert.rejects(host.http('GET', '/v1/rollcall/resolution?service=hidden'), /403/)
+    // A token that no longer exists ends the commands with status 1.
+    await host.http('DELETE', `/v1/acl/token/${reader.AccessorID}?token=root`)
+    assert.deepEqual(await Promise.all(waits.map(({ ended }) => ended)), [1, 1, 1, 1, 1])
+  })
+
+  it('follows only_passing at an agent of an older release', async () => {
+    const Checks = [{ CheckID: 'c', Status: 'warning', ServiceID: 'db', Output: '' }]
+    const entries = [{ Node: { Node: 'host2', Address: '10.0.0.2' }, Service: { ID: 'db' }, Checks }]
+    const codes = [false, true].map(async (DNSOnlyPassing) => {
+      let reads = 0
+      const answers = {
+        // The second read ends the command with an error.
+        get '/v1/health/service/db'() {
+          return reads++ === 0 ? entries : 403
+        },
+        '/v1/agent/self': { DebugConfig: { DNSOnlyPassing } },
+      }
+      return answered(wait, answers, { args: ['db'] }).then(
+        ({ code }) => code,
+        () => 'waited',
+      )
+    })
+    assert.deepEqual(await Promise.all(codes), [0, 'waited'])
   })
 
   it('blocks at the index of its last answer, and gives up with 2, the reason and the name that was probably meant', async () => {
@@ -165,7 +217,7 @@ describe('wait', () => {
 
   it('takes no container of a host that has restarted, while the catalog may have it from before', async () => {
     const entry = {
-      Node: { Node: 'host2', Datacenter: 'dc1' },
+      Node: { Node: 'host2', Address: '10.0.0.2', Datacenter: 'dc1' },
       Service: { ID: 'db', Meta: { [containerMarks.container]: '0123' } },
       Checks: [{ CheckID: 'serfHealth', Status: 'passing', ServiceID: '' }],
     }

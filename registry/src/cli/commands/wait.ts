@@ -1,18 +1,21 @@
 /**
- * `wait`: ends once services answer on any host. It reads what the leader knows, through blocking queries: after a
+ * `wait`: ends once the names of services resolve to a healthy instance. It reads what the leader knows, through blocking queries: after a
  * restart, the catalog of an agent without a leader may still list instances that are gone.
  */
+import { dnsFacts } from '../../agent/dns-facts.ts'
 import { containerPhase, markOf } from '../../api/container-meta.ts'
+import type { NameResolutionShape } from '../../api/name-resolution.ts'
 import type { ProjectServiceShape } from '../../api/project-shapes.ts'
 import type { ServiceEntryShape, ServiceInstancesShape } from '../../api/shapes.ts'
-import { nextIndex, UnexpectedAnswer } from '../../client/client.ts'
-import { follow, pollWait } from '../../client/follow.ts'
+import { type Client, nextIndex, type QueryOptions, UnexpectedAnswer } from '../../client/client.ts'
+import { follow } from '../../client/follow.ts'
 import { durationFlag, timing } from '../../client/node/command-timing.ts'
 import { datacenterFlag } from '../../client/node/connection-flags.ts'
 import { thereAre } from '../../diagnosis/missing-names.ts'
 import { checkText, decidingCheck, withoutTag } from '../../dns/explain/instance-reasons.ts'
 import { nameFrom, subjectOf } from '../../dns/name.ts'
 import { stringFlag } from '../../formats/typed-flags.ts'
+import { hostMistake, isHost } from '../../formats/typed-values.ts'
 import { timerDelay } from '../../io/timer-delay.ts'
 import { shortened } from '../../lib/counts.ts'
 import { oneLine } from '../../lib/one-line.ts'
@@ -20,17 +23,21 @@ import type { Index, Millis } from '../../model.ts'
 import { defineCommand, type Invocation, WrongUsage } from '../command.ts'
 import { abandonedText, type DoubtfulHosts, doubtfulHosts, reasonedInstance } from './shared/service-entries.ts'
 
-/** Longest pause between retries: no query can block until the asked agent, or an instance's, is back. */
-const retryMax: Millis = 2_000
+/**
+ * Longest blocking query, and longest pause between retries. No index changes with the permissions of a token, the tags of a member
+ * or the responses of a recursor.
+ */
+const pollMax: Millis = 2_000
 /** A change of a project's container does not end a blocking query of the catalog. */
 const projectPoll: Millis = 500
 
 export const wait = defineCommand({
   usage: 'wait [options] NAME...',
-  help: `Exits with status 0 once each service has had a healthy instance on any host, or with status 2 if -timeout
-expires first.
+  help: `Exits with status 0 once each service has had a healthy instance on any host and the agent's DNS has resolved its name
+to an address, or with status 2 if -timeout expires first.
 
-An instance is healthy if none of its health checks is critical. With the default check (see "default-checks"), its port must also have
+An instance is healthy if none of its health checks is critical, or if all of them pass under dns_config.only_passing.
+With the default check (see "default-checks"), its port must also have
 accepted a connection. An instance without a health check is considered healthy as soon as it is registered. The command
 keeps waiting while the agent is down or the cluster has no leader.
 
@@ -109,19 +116,15 @@ async function awaitAnswer(
       const inProject = typed === service ? missing?.InProject : undefined
       const value =
         entries.length > 0
-          ? best(entries, target, hosts)
+          ? await readiness(client, entries, target, hosts, options)
           : (projectReadiness(inProject?.Service) ?? absence(service, missing ?? undefined))
       // An index of 0 would not block.
       const next = Math.max(1, nextIndex(before?.blocking.index ?? 0, index))
-      const hasUnconfirmed = hosts.abandoned.size + hosts.unconfirmed.size > 0
-      return {
-        value,
-        blocking: { index: next, wait: inProject !== undefined ? projectPoll : hasUnconfirmed ? retryMax : pollWait },
-      }
+      return { value, blocking: { index: next, wait: inProject === undefined ? pollMax : projectPoll } }
     },
     {
       signal,
-      pause: (delay) => timing.pause(Math.min(delay, retryMax), signal),
+      pause: (delay) => timing.pause(Math.min(delay, pollMax), signal),
       onError(error) {
         const status = error instanceof UnexpectedAnswer ? error.status : undefined
         if (status !== undefined && status < 500 && status !== 429) throw error
@@ -151,22 +154,63 @@ interface Blocker {
 /** The predicate of the sentence that ends the wait. */
 type Success = { text: string }
 
-/** An instance that answers, or else the obstacle of one, if possible of one with the tag. */
-function best(entries: readonly ServiceEntryShape[], target: Target, hosts: DoubtfulHosts): Success | Blocker {
-  const blockers = entries.map((entry) => blockerOf(entry, target, hosts))
+async function readiness(
+  client: Client,
+  entries: readonly ServiceEntryShape[],
+  target: Target,
+  hosts: DoubtfulHosts,
+  options: QueryOptions,
+): Promise<Success | Blocker> {
+  const healthy = best(entries, target, hosts, false)
+  if ('kind' in healthy) return healthy
+  const { Reason, OnlyPassing } = await resolution(client, target, options)
+  const found = best(entries, target, hosts, OnlyPassing)
+  return 'kind' in found || !Reason ? found : { kind: Reason, text: Reason }
+}
+
+/** Consul and older agents do not have the endpoint. Their configuration tells a part, if the token may read it. */
+async function resolution(
+  client: Client,
+  { typed, service }: Target,
+  options: QueryOptions,
+): Promise<NameResolutionShape> {
+  try {
+    return await client.operator.resolution(service, typed === service ? undefined : typed, options)
+  } catch (error) {
+    if (!(error instanceof UnexpectedAnswer) || ![403, 404].includes(error.status)) throw error
+    const self = await client.agent.self().catch(() => undefined)
+    return { Reason: '', OnlyPassing: dnsFacts(self?.value.DebugConfig ?? {}).onlyPassing }
+  }
+}
+
+/** An instance that is ready, or else the obstacle of one, if possible of one with the tag. */
+function best(
+  entries: readonly ServiceEntryShape[],
+  target: Target,
+  hosts: DoubtfulHosts,
+  onlyPassing: boolean,
+): Success | Blocker {
+  const blockers = entries.map((entry) => blockerOf(entry, target, hosts, onlyPassing))
   const ready = entries[blockers.indexOf(undefined)]
   if (ready === undefined) return blockers.find((each) => each?.kind !== 'tag') ?? blockers[0]!
   const isChecked = ready.Checks.some(({ ServiceID }) => ServiceID !== '')
   return { text: `${isChecked ? 'is healthy' : 'is running (no health check)'} on ${ready.Node.Node}` }
 }
 
-function blockerOf(entry: ServiceEntryShape, { tag }: Target, hosts: DoubtfulHosts): Blocker | undefined {
+function blockerOf(
+  entry: ServiceEntryShape,
+  { tag }: Target,
+  hosts: DoubtfulHosts,
+  onlyPassing: boolean,
+): Blocker | undefined {
   const instance = reasonedInstance(entry)
   const host = instance.node.name
   const lacking = withoutTag(instance, { tag })
   if (lacking !== undefined) return { kind: 'tag', text: `on ${host}, ${lacking}` }
-  const check = decidingCheck(instance, { onlyPassing: false })
+  const check = decidingCheck(instance, { onlyPassing })
   if (check !== undefined) return { kind: `check ${check.id}`, text: `on ${host}, ${checkText(check)}` }
+  const address = instance.service.address || instance.node.address
+  if (!isHost(address)) return { kind: 'address', text: `on ${host}, its address ${hostMistake(address)}` }
   if (hosts.abandoned.has(host)) return { kind: 'host', text: abandonedText(host) }
   if (hosts.unconfirmed.has(host) && markOf({ meta: entry.Service.Meta }, 'container') !== undefined) {
     return { kind: 'restart', text: `the agent on ${host} has restarted and has not confirmed its containers yet` }
