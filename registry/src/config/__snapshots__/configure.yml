@@ -12,7 +12,7 @@ configuration of the agent encryption of gossip is by a key that is one, and str
 configuration of the agent what gossip cannot be paced by is a mistake, what it should not be a warning:
   - - gossip_lan.probe_interval cannot be 10ms. Must be at least 100ms
     - gossip_lan.gossip_nodes cannot be -1. Must be at least 1
-    - gossip_lan.suspicion_mult cannot be 0. Must be at least 1
+    - gossip_lan.suspicion_mult cannot be -1. Must be at least 1
     - 'reconnect_timeout_wan: time: invalid duration "x"'
   - - "reconnect_timeout is less than 8h: a node that is down overnight would be removed, along with its services and health checks"
     - "gossip_wan.probe_timeout is longer than probe_interval: indirect probes through other members will not be sent"
