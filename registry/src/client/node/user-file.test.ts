@@ -15,7 +15,10 @@ describe('files of the user', () => {
   const read = (name = 'file') => fs.readFileSync(path(name), 'utf8')
   const hideFolder = (text: string) => text.replaceAll(folder, '<folder>')
   const refusal = (target: string) =>
-    writeUserFile(target, 'new').then(assert.fail, ({ message }) => hideFolder(message))
+    writeUserFile(target, 'new').then(
+      () => assert.fail(target),
+      ({ message }) => hideFolder(message),
+    )
   async function* pieces(failure?: Error) {
     yield Buffer.from('new')
     if (failure) throw failure

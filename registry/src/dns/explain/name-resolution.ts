@@ -48,5 +48,5 @@ async function ask(sources: ResponderOptions, name: Name, type: number): Promise
   const question = { name, type, class: classes.IN }
   const query = queryMessage({ question, recursionDesired: true, checkingDisabled: false, edns: undefined }, 0)
   const reply = await dnsResponder(sources).respond(encode(query), 'tcp')
-  return reply ? decode(reply) : { ...query, rcode: rcodes.SERVFAIL }
+  return (reply && decode(reply)) ?? { ...query, rcode: rcodes.SERVFAIL }
 }
