@@ -295,7 +295,9 @@ export class RestrictedView implements StoreView {
 
   clusterEvents(): EventRows {
     const all = this.#view.clusterEvents()
-    return { ...all, value: filtered(all.value, (event) => this.#rows.event(event)) }
+    // The permissions alone decide, so the mark reveals nothing about the events.
+    const leftOut = !this.#rows.readsAll('node') || !this.#rows.readsAll('service')
+    return { ...all, value: filtered(all.value, (event) => this.#rows.event(event)), ...(leftOut && { leftOut }) }
   }
 
   lockDelays(): LockDelay[] {

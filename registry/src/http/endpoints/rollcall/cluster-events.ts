@@ -53,7 +53,12 @@ function changesSince(index: Index, view: StoreView, matches: Matcher, max: numb
   }
   const all = eventLog(view)
   const [newest] = selected(all, index, matches, 1)
-  return { index: newest?.index ?? Math.max(1, Math.min(index, view.index)), value: selected(all, index, matches, max) }
+  const { leftOut } = view.clusterEvents()
+  return {
+    index: newest?.index ?? Math.max(1, Math.min(index, view.index)),
+    value: selected(all, index, matches, max),
+    ...(leftOut && { leftOut }),
+  }
 }
 
 function* selected(newestFirst: Iterable<LoggedEvent>, after: Index, matches: Matcher, max: number) {
