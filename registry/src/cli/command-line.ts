@@ -139,6 +139,9 @@ async function call(
           named(access.around(isInGracePeriod ? fetch : attend(fetch))),
         )
       },
+      reportEmpty(line) {
+        if (calledAs === 'consul' || access.filtered === undefined) output.err(line)
+      },
       ...readFlags(flags, parsed.values),
       args: parsed.args,
     })

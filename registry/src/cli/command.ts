@@ -16,6 +16,8 @@ export interface Invocation<Flags = object> extends GivenFlags<Flags> {
   out: (line: string) => void
   /** Prints a line on standard error. */
   err: (line: string) => void
+  /** Says on standard error that a list is empty, unless the token hides rows: the command then ends with a note about those. */
+  reportEmpty: (line: string) => void
   /** Reads a file, or standard input for `-`. */
   readBytes: (path: string) => Promise<Uint8Array>
   /** Writes to standard output without a line end. Await it for large amounts. */

@@ -42,6 +42,7 @@ export async function answered(command: Command, answers: Answers, place: Place 
     ...parsedFlags(command, flags),
     out: (line: string) => out.push(line),
     err: (line: string) => err.push(line),
+    reportEmpty: (line: string) => err.push(line),
   } as unknown as Invocation)
   return { code, out, err, asked }
 }

@@ -27,7 +27,7 @@ export const nodes = defineCommand({
     stringFlag('service', 'name', 'List only nodes that provide this service.'),
   ],
   async run(call) {
-    const { client, flags, out, err } = call
+    const { client, flags, out } = call
     if (call.args.length > 0) return tooManyArguments(call, '0')
     const { filter = '', near = '', service = '' } = flags
     const options = {
@@ -38,7 +38,7 @@ export const nodes = defineCommand({
     const found = service === '' ? (await client.catalog.nodes(options)).value : await nodesOf(call, service, options)
     if (printedAsJson(call, found)) return 0
     if (found.length === 0) {
-      err('No nodes match the given query - try expanding your search.')
+      call.reportEmpty('No nodes match the given query - try expanding your search.')
       return 0
     }
     for (const line of columns(flags.detailed ? detailed(found) : plain(found))) out(line)

@@ -19,7 +19,7 @@ export const services = defineCommand({
     booleanFlag('tags', 'Also show the tags of each service.'),
   ],
   async run(call) {
-    const { client, flags, out, err } = call
+    const { client, flags, out } = call
     if (call.args.length > 0) return tooManyArguments(call, '0')
     const found = flags.node
       ? await servicesOf(call, flags.node)
@@ -27,7 +27,7 @@ export const services = defineCommand({
     if (printedAsJson(call, found)) return 0
     const names = Object.keys(found).sort()
     if (names.length === 0) {
-      err('No services match the given query - try expanding your search.')
+      call.reportEmpty('No services match the given query - try expanding your search.')
       return 0
     }
     const rows = names.map((name) => [name, [...(found[name] ?? [])].sort().join(',')])

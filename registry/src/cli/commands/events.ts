@@ -62,7 +62,7 @@ deployments, leader elections, maintenance and lost locks. A repeated event is s
     formatFlag,
   ],
   async run(call) {
-    const { client, flags, out, err } = call
+    const { client, flags, out } = call
     const { since, service, node, kind, filter } = flags
     const limit = flags.limit ?? (since === undefined ? limitDefault : undefined)
     const which = { service, node, kind }
@@ -71,7 +71,7 @@ deployments, leader elections, maintenance and lost locks. A repeated event is s
     const table = new EventTable()
     if (!flags.f) {
       if (printedAsJson(call, first.value)) return 0
-      if (first.value.length === 0) err(await noEventsText(call, which))
+      if (first.value.length === 0) call.reportEmpty(await noEventsText(call, which))
       for (const line of table.lines(first.value)) out(line)
       return 0
     }

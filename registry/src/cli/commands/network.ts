@@ -25,13 +25,15 @@ Exits with status 2 if a tunnel is down.
   errorPrefix: 'Error',
   flags: [formatFlag],
   async run(call) {
-    const { client, out, err } = call
+    const { client, out } = call
     const entries = (await client.health.service(privateNetworkService)).value
-    if (printedAsJson(call, entries)) return 0
+    const exitCode = entries.every(isWell) ? 0 : 2
+    if (printedAsJson(call, entries)) return exitCode
     if (entries.length === 0) {
-      // Not as a result: there may be hosts that the token may not see, which is then said as well.
-      err('No host is on a private network. To create one, run "scripts/join.sh --secure --network" on each host.')
-      return 0
+      call.reportEmpty(
+        'No host is on a private network. To create one, run "scripts/join.sh --secure --network" on each host.',
+      )
+      return exitCode
     }
     const hosts = entries.toSorted((one, other) => (one.Node.Node < other.Node.Node ? -1 : 1))
     const rows = hosts.map((entry) => [
@@ -72,7 +74,7 @@ Exits with status 2 if a tunnel is down.
     }
     const isSplit = projects.some((each) => each.hosts.filter(({ containers }) => containers.length > 0).length > 1)
     if (isSplit) for (const line of ['', ...translationWarning]) out(line)
-    return hosts.every(isWell) ? 0 : 2
+    return exitCode
   },
 })
 

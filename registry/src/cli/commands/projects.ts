@@ -39,7 +39,7 @@ Exits with status 1 if there is no project with that name. To check for problems
     if (name === undefined) {
       if (printedAsJson(call, all)) return 0
       if (all.length === 0)
-        err('No multi-host Compose project was found. To deploy one, run "docker rollcall compose up -d".')
+        call.reportEmpty('No multi-host Compose project was found. To deploy one, run "docker rollcall compose up -d".')
       for (const line of projectTable(all, style.out)) out(line)
       return 0
     }

@@ -57,7 +57,7 @@ async function all(call: FormatInvocation, search: readonly string[] = []): Prom
   if (printedAsJson(call, shown)) return exitCode
   if (shown.length > 0) for (const line of namedColumns(serviceTable(shown, style.out))) out(line)
   else if (names !== undefined) err(`No service matches ${oneLine(search.join(' '))}.`)
-  else if (!found.ResultsFilteredByACLs) err('No services are registered.')
+  else call.reportEmpty('No services are registered.')
   for (const line of uncheckedLines(shown)) err(line)
   const note = leaderlessNote(found)
   if (note !== undefined) err(note)

@@ -47,10 +47,11 @@ Exits with status 2 if a problem needs attention, or with status 1 if the status
     const { client, out, err, style, screenHeight = Number.POSITIVE_INFINITY } = call
     const found = await upgradeAdvice(client.operator.status()).catch((error) => {
       const reason = unservedReason(error)
-      if (reason === undefined || call.flags.format === 'json' || call.isGiven('datacenter')) throw error
+      if (reason === undefined || call.isGiven('datacenter')) throw error
       return reason
     })
     if (typeof found === 'string') {
+      if (printedAsJson(call, unservedStatus(found))) return 2
       for (const line of [style.out.strong(unservedTitle), ...wrap(found, width, '').split('\n')]) out(line)
       return 2
     }
@@ -78,6 +79,13 @@ Exits with status 2 if a problem needs attention, or with status 1 if the status
     return exitCode
   },
 })
+
+/** The fields of a status that are known without a server. */
+function unservedStatus(reason: string): Partial<ClusterStatusShape> {
+  const Next = { Label: '', Page: '', Command: 'registry doctor', Node: '' }
+  const Problems = [{ ID: 'no-server', Status: 'critical' as const, Title: unservedTitle, Detail: reason, Next }]
+  return { Headline: unservedTitle, Summary: reason, Leader: null, Problems, Hosts: [], Services: [], Events: [] }
+}
 
 /** A token that may see no host or no service must not make a script believe that all is well. */
 function exitCodeOf({
