@@ -8,11 +8,12 @@ import { basename } from 'node:path'
 import type { Client } from 'registry/client'
 import { asProgram, connect } from 'registry/connect'
 import type { Millis } from 'registry/model'
+import { bareUrl } from 'registry/secrets'
 import { rollcallVersion } from 'registry/versions'
 import { dockerEngine, isStaleSocket, socketOf } from './docker/docker.ts'
 import { socketProxy } from './docker/socket-proxy.ts'
 import { StaleSocketTimer } from './docker/stale-socket.ts'
-import { createLog, type Log, withoutSecrets } from './log.ts'
+import { createLog, type Log } from './log.ts'
 import { Metrics, prometheusText } from './metrics.ts'
 import { hasToken, networkUsage, parseNetworkOptions } from './network/network-command.ts'
 import { runNetwork } from './network/network-process.ts'
@@ -321,7 +322,7 @@ async function run(options: CommandLineOptions): Promise<void> {
     process.exit(0)
   }
   for (const signal of ['SIGTERM', 'SIGINT'] as const) process.on(signal, () => void stop())
-  log('info', `registrator ${rollcallVersion}, agent ${withoutSecrets(options.registry)}`)
+  log('info', `registrator ${rollcallVersion}, agent ${bareUrl(options.registry)}`)
   if (options.listen !== undefined) serveStatus(options.listen, () => registrators, log)
   const isThere = await waitForRegistry({
     // A response without a leader counts as an answer.

@@ -2,7 +2,7 @@
  * Cache of the web pages that templates of `-tags` read with `httpGet`. Templates are evaluated synchronously: a missing page is
  * recorded, the container's registration waits, and the template is evaluated again when the page has arrived.
  */
-import { withoutSecrets } from '../log.ts'
+import { bareUrl } from 'registry/secrets'
 import type { PageOf } from './tags.ts'
 
 /** @throws Error when the page cannot be fetched */
@@ -67,7 +67,7 @@ export class PageCache {
     } catch (error) {
       this.#pages.set(url, '')
       this.#failed.add(url)
-      const shown = withoutSecrets(url)
+      const shown = bareUrl(url)
       this.#onFailure(shown, new Error((error as Error).message.replaceAll(url, shown), { cause: error }))
     }
     this.#inFlight.delete(url)

@@ -75,7 +75,7 @@ describe("a project's history", () => {
     })
     assert.deepEqual(await last('Result', 'Reason', 'Changes'), [
       'failed',
-      'cannot use https://ann:…@example.com',
+      'cannot use https://ann:***@example.com',
       web(app('host1'), app('host1'), next),
     ])
     const stored = await agents.host(1).json<{ Value: string }[]>(`/v1/kv/${historyPrefix}?recurse`)

@@ -85,7 +85,7 @@ export function parseDeployment(project: string, value: string): DeploymentShape
 /** The first line of a message, without passwords. Later lines can quote a container's log. */
 export function shownReason(message: unknown): string {
   const [first = ''] = typeof message === 'string' ? message.trim().slice(0, 1000).split('\n', 1) : []
-  return line(shownText(first).replace(/(:\/\/[^/@\s:]*:)[^/\s]+@/g, '$1…@'), 400)
+  return line(shownText(first), 400)
 }
 
 const images = (stored: unknown): ImagePlacementShape[] =>

@@ -1,4 +1,8 @@
-/** Which names and values look like secrets. The registrator does not publish such variables, and pages do not show such values. */
+/**
+ * Which names and values look like secrets, and how they are redacted. The registrator does not publish such variables. Checks, logs,
+ * commands, pages and notifications redact with these functions. A secret without a recognizable name or place is not found.
+ */
+import { urlDecoded } from '../lib/values.ts'
 
 const secretWords =
   /password|secret|token|key|credential|base64|private|user|(?<![a-z])(pass(wd|phrase)?|pwd|hex|salt|jwt|auth)(?![a-z])/i
@@ -26,9 +30,68 @@ export function shownTag(tag: string): string {
   return looksSecret(property, value) || /^authorization$/i.test(property) ? `${key}=${hiddenValue}` : tag
 }
 
-/** Hides secrets in a text such as the output of a check, which may contain the requested URL. */
+/** Whether the name of a query parameter or an HTTP header announces a secret. */
+export const isSecretName = (name: string): boolean =>
+  secretWords.test(name) || /authorization|cookie|signature|^sig$/i.test(name)
+
+/** What follows `://user:` up to the `@`, or up to the end of a shortened text. A port is not a password. */
+const urlPassword = /(:\/\/[^/@\s:[]*:)(?!\d+[/?"…])(?:(?:[^/\s]+|[^@\s"]{1,128})(?=@)|[^/@\s]+(?=…$))/g
+const urlQuery = /(:\/\/[^\s?"]*)(\?[^\s"]*)?/g
+/** The value ends before the colon or comma of the surrounding sentence. */
+const queryParameter = /([?&;])([^=?&;]+=)[^&;]*[^&;:,]/g
+
+/** Redacts the passwords and secret query values of the URLs in a text, and changes nothing else. `***` is Go's placeholder. */
+export function withoutUrlSecrets(text: string): string {
+  if (!text.includes('://')) return text
+  return text.replace(urlPassword, '$1***').replace(urlQuery, (_, start, query = '') => start + shownQuery(query))
+}
+
+const shownQuery = (query: string): string =>
+  query.replace(queryParameter, (whole, separator, name) =>
+    isSecretName(name.slice(0, -1)) ? `${separator}${name}${hiddenValue}` : whole,
+  )
+
+/** Redacts one URL, which may lack its scheme or contain spaces. */
+export const shownUrl = (url: string): string =>
+  withoutUrlSecrets(url.replace(/^((?:\w+:\/\/)?[^/?#@:]*:)[^/?#]*@/, '$1***@'))
+
+/** A URL without its credentials and query, for a URL in which any parameter may be a secret. */
+export function bareUrl(address: string): string {
+  const url = URL.parse(address)
+  return url === null ? 'an invalid address' : `${url.protocol}//${url.host}${url.pathname === '/' ? '' : url.pathname}`
+}
+
+/** `Authorization: Bearer VALUE` and `X-Api-Key: VALUE`, as `curl -v` prints them. */
+const secretHeader =
+  /(\bauthorization: (?:basic|bearer|token) |\bcookie: (?=[\w.-]+=)|\bx-[\w-]{0,40}(?:key|token|secret): )[^\r\n"']+/gi
+const secretJsonField = /("[\w-]{0,40}(?:password|passwd|secret|token|api[_-]?key|authorization)": ?")(?:[^"\\]|\\.)+/gi
+
+/** Redacts a text for people, such as the output of a check or a log message: URLs, connection strings, headers and JSON fields. */
 export function shownText(text: string): string {
-  return text.replace(secretParameter, `$1${hiddenValue}`)
+  return [secretParameter, secretHeader, secretJsonField].reduce(
+    (rest, secret) => rest.replace(secret, `$1${hiddenValue}`),
+    withoutUrlSecrets(text),
+  )
+}
+
+/** The fields of a log entry as JSON values, with every text redacted. An error becomes its message. */
+export function shownFields(fields: Readonly<Record<string, unknown>>): Record<string, unknown> {
+  const shown = (_: string, value: unknown): unknown => {
+    const plain = value instanceof Error ? value.message : value
+    return typeof plain === 'string' ? shownText(plain) : plain
+  }
+  return JSON.parse(JSON.stringify(fields, shown))
+}
+
+const echoLengthMin = 4
+
+/** Redacts the parts of a request that its response repeats, also if the response has decoded them. */
+export function withoutEchoes(response: string, secrets: readonly string[]): string {
+  const forms = secrets
+    .flatMap((secret) => [secret, urlDecoded(secret)])
+    .filter(({ length }) => length >= echoLengthMin)
+  forms.sort((one, other) => other.length - one.length)
+  return forms.reduce((rest, form) => rest.replaceAll(form, hiddenValue), response)
 }
 
 /** The cause of an event: the output of a check, or the new tags of a service. A piece without a key goes on with the tag before it. */

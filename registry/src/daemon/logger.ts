@@ -1,7 +1,8 @@
 /**
  * Formats the log as text (`    2026/11/25 09:03:30 [INFO] raft: …`, like Consul) or JSON, and passes its entries to
- * followers (`monitor`), each with a level of its own.
+ * followers (`monitor`), each with its own level. Secrets are redacted for all of them.
  */
+import { shownFields, shownText } from '../api/secrets.ts'
 import type { LogEntry, LogFeed, LogSubscriber } from '../http/http-options.ts'
 import type { Log, LogLevel } from '../io/io.ts'
 import { fieldText, oneLine } from '../lib/one-line.ts'
@@ -39,9 +40,10 @@ export function logger({ level: first, json, wall, write }: LogOptions): Logger 
     else held.push([line, lineLevel])
   }
   return {
-    log: (lineLevel, area, message, fields = {}) => {
+    log: (lineLevel, area, text, facts = {}) => {
       const rank = ranks[lineLevel]
       if (rank < ranks[level] && followers.size === 0) return
+      const [message, fields] = [shownText(text), shownFields(facts)]
       const when = new Date(wall())
       const entry = { level: lineLevel, area, message, fields, at: when.toISOString() }
       if (rank >= ranks[level]) {
@@ -81,10 +83,10 @@ export function logger({ level: first, json, wall, write }: LogOptions): Logger 
 
 /** Copies the fields without references, which would keep large objects alive. */
 function copied(fields: Record<string, unknown>): Record<string, unknown> {
-  const copies = Object.entries(fields).map(([key, value]) => {
-    if (value instanceof Error) return [key, value.message]
-    return [key, typeof value === 'object' ? JSON.stringify(value) : value]
-  })
+  const copies = Object.entries(fields).map(([key, value]) => [
+    key,
+    typeof value === 'object' ? JSON.stringify(value) : value,
+  ])
   return Object.fromEntries(copies)
 }
 
@@ -100,8 +102,6 @@ function jsonLine(level: LogLevel, area: string, message: string, fields: Record
     '@message': message,
     '@module': area,
     '@timestamp': when.toISOString(),
-    ...Object.fromEntries(
-      Object.entries(fields).map(([key, value]) => [key, value instanceof Error ? value.message : value]),
-    ),
+    ...fields,
   })
 }

@@ -1,4 +1,4 @@
-/** A check's output within a sentence, without terminal escape sequences and without secrets in URLs. */
+/** A check's output within a sentence, without terminal escape sequences and without secrets. */
 import { describeOutput } from '../api/event-causes.ts'
 import { shownText } from '../api/secrets.ts'
 
@@ -10,7 +10,7 @@ const terminalSequence = new RegExp(
 )
 
 export const plainOutput = (output: string) =>
-  shownText(describeOutput(output)).replaceAll(terminalSequence, '').replaceAll(/\r\n?/g, '\n').trim()
+  shownText(describeOutput(output).replaceAll(terminalSequence, '')).replaceAll(/\r\n?/g, '\n').trim()
 
 const lineMax = 160
 /** A line break without punctuation on either side. Replacing it with a space would run two sentences together. */
@@ -18,7 +18,8 @@ const unpunctuatedLineEnd = /(?<=[^\s.,:;!?…([{>])[^\S\n]*\n\s*(?=[^\s)\]}<])/
 
 /** The beginning of the output, for a sentence. */
 export function outputLine(output: string): string {
-  const line = plainOutput(output.slice(0, 8 * lineMax))
+  const line = plainOutput(output)
+    .slice(0, 8 * lineMax)
     .replaceAll(unpunctuatedLineEnd, '; ')
     .replaceAll(/\s+/g, ' ')
   return line.length > lineMax ? `${[...line].slice(0, lineMax).join('')}…` : line

@@ -9,6 +9,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import { type CheckKind, runsProgram } from '../api/check-types.ts'
 import { containerPhase, defaultCheckId, notAnsweredYetOutput } from '../api/container-meta.ts'
+import { withoutUrlSecrets } from '../api/secrets.ts'
 import type { ProbeOutcome, ProbeRequest } from '../io/io.ts'
 import type { Random } from '../io/random.ts'
 import type { CheckId, CheckStatus, Millis, ServiceId } from '../model.ts'
@@ -160,7 +161,7 @@ export class Checks {
     if (check === undefined) return 'unknown'
     const { how } = check.definition
     if (how.type !== 'ttl') return 'notTtl'
-    check.lastOutput = truncateOutput(output, this.#outputMax(how))
+    check.lastOutput = truncateOutput(withoutUrlSecrets(output), this.#outputMax(how))
     check.expiresAt = now + how.ttl
     this.#update(check, status, check.lastOutput, now)
     return 'ok'
@@ -309,7 +310,8 @@ export class Checks {
   }
 
   #update(check: TrackedCheck, status: CheckStatus, said: string, now: Millis): void {
-    const output = this.#outputs.discard && containerPhase({ output: said }) !== 'unanswered' ? '' : said
+    const output =
+      this.#outputs.discard && containerPhase({ output: said }) !== 'unanswered' ? '' : withoutUrlSecrets(said)
     if (status !== 'critical') check.criticalSince = undefined
     else if (check.criticalSince === undefined) {
       check.criticalSince = now

@@ -1,6 +1,8 @@
 /**
  * HTTP checks, and HTTP handlers of watches: sends a request, follows redirects as Go's client does, and reports the outcome.
  */
+import { isSecretName, shownUrl, withoutEchoes } from '../api/secrets.ts'
+import { urlDecoded } from '../lib/values.ts'
 import { withoutPadding } from './address.ts'
 import type { ProbeOutcome, ProbeRequest } from './io.ts'
 import { type Dialer, dialError } from './node-dialer.ts'
@@ -51,7 +53,7 @@ export async function probeHttp(request: HttpRequest, dialer: Dialer): Promise<P
           const body = await readTail(answer.body, request.outputMax, deadline)
           return {
             status: status >= 200 && status < 300 ? 'passing' : status === 429 ? 'warning' : 'critical',
-            output: `HTTP ${method} ${request.url}: ${statusText} Output: ${body}`,
+            output: `HTTP ${method} ${shownUrl(request.url)}: ${statusText} Output: ${withoutEchoes(body, credentialsOf(request, first))}`,
           }
         }
         hop = redirected(hop, first, status, location)
@@ -67,7 +69,7 @@ export async function probeHttp(request: HttpRequest, dialer: Dialer): Promise<P
       : dialError(error, currentUrl)
     return {
       status: 'critical',
-      output: `${method[0]}${method.slice(1).toLowerCase()} "${withoutPassword(currentUrl)}": ${reason}`,
+      output: `${method[0]}${method.slice(1).toLowerCase()} "${shownUrl(currentUrl)}": ${reason}`,
     }
   }
 }
@@ -102,10 +104,7 @@ async function sendHop(
     ['Accept', 'text/plain, text/*, */*'],
     ['Connection', 'close'],
   ]
-  if (url.username !== '' || url.password !== '') {
-    const user = Buffer.from(`${decodeURIComponent(url.username)}:${decodeURIComponent(url.password)}`)
-    defaults.push(['Authorization', `Basic ${user.toString('base64')}`])
-  }
+  if (url.username !== '' || url.password !== '') defaults.push(['Authorization', `Basic ${basicCredentials(url)}`])
   if (body !== '' || ['POST', 'PUT', 'PATCH'].includes(method))
     headers.push(['Content-Length', `${Buffer.byteLength(body)}`])
   const given = new Set(headers.map(([name]) => name))
@@ -132,15 +131,25 @@ function parseUrl(text: string, base?: URL): URL {
     (_, before, host) => before + withoutPadding(host),
   )
   const remedy = text.includes('://') ? '' : '; the URL must start with http:// or https://'
-  if (!URL.canParse(plain, base?.href)) throw new Error(`invalid URL ${JSON.stringify(text)}${remedy}`)
+  if (!URL.canParse(plain, base?.href)) throw new Error(`invalid URL ${JSON.stringify(shownUrl(text))}${remedy}`)
   return new URL(plain, base)
 }
 
 /** Removes the port, and the brackets of IPv6. */
 const withoutPort = (host: string) => host.replace(/:\d+$/, '').replace(/^\[(.*)\]$/, '$1')
 
-/** Masks the password, as Go does in errors. */
-const withoutPassword = (url: string) => url.replace(/^(\w+:\/\/[^/?#@:]*:)[^/?#@]*@/, '$1***@')
+const basicCredentials = ({ username, password }: URL): string =>
+  Buffer.from(`${urlDecoded(username)}:${urlDecoded(password)}`).toString('base64')
+
+/** The secrets of a request, which an error page may repeat. */
+function credentialsOf({ headers }: HttpRequest, url: URL): string[] {
+  const values = [...Object.entries(headers), ...url.searchParams].flatMap(([name, value]) =>
+    // A user's name is often an ordinary word, and `User-Agent` is no secret.
+    isSecretName(name.replace(/user/i, '')) ? value : [],
+  )
+  const password = url.password === '' ? [] : [url.password, basicCredentials(url)]
+  return [...password, ...values.map((value) => value.replace(/^(?:Basic|Bearer) /i, ''))]
+}
 
 function headerOf({ headers }: HttpRequest, wanted: string): string {
   return Object.entries(headers).find(([name]) => canonical(name) === wanted)?.[1][0] ?? ''

@@ -4,6 +4,7 @@
  */
 import { type ClientRequest, request as plainRequest, type RequestOptions } from 'node:http'
 import type { SecureContext } from 'node:tls'
+import { withoutEchoes } from '../api/secrets.ts'
 import { oneLine } from '../lib/one-line.ts'
 import { urlDecoded } from '../lib/values.ts'
 import type { Millis } from '../model.ts'
@@ -131,8 +132,6 @@ function reasonOf({ code = '', name }: NodeJS.ErrnoException): string {
   return `the request to the receiver failed (${code || name})`
 }
 
-const secretLengthMin = 4
-
 /** Removes secrets from a response: servers often echo the path of an unknown request. */
 function withoutSecrets(text: string, { url, headers }: WebhookTarget): string {
   const user = `${urlDecoded(url.username)}:${urlDecoded(url.password)}`
@@ -152,7 +151,5 @@ function withoutSecrets(text: string, { url, headers }: WebhookTarget): string {
     ...[...url.searchParams].flat(),
     ...Object.values(headers).flatMap((value) => [value, ...value.split(/\s+/)]),
   ]
-  const forms = parts.flatMap((part) => [part, urlDecoded(part)]).filter((part) => part.length >= secretLengthMin)
-  forms.sort((one, other) => other.length - one.length)
-  return forms.reduce((rest, part) => rest.replaceAll(part, '…'), text).replaceAll(/…+/g, '…')
+  return withoutEchoes(text, parts).replaceAll(/…+/g, '…')
 }

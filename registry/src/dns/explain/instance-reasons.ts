@@ -1,6 +1,7 @@
 /** Explains a DNS response: for each instance of the service, why it is in the answer or left out. Pure. */
 
 import { askedPort, isAskedFor, portNameIn, portsText } from '../../api/port-names.ts'
+import { shownText } from '../../api/secrets.ts'
 import { type Message, type ResourceRecord, types } from '../../formats/dns/message.ts'
 import { hostMistake, isHost } from '../../formats/typed-values.ts'
 import { isMaintenance } from '../../health/worst-status.ts'
@@ -89,9 +90,9 @@ function ofOtherFamily(address: string, { type }: QueryFacts): string | undefine
 }
 
 export function checkText({ id, status, output, notes, serviceId, node }: ReasonedCheck): string {
-  if (isMaintenance(id)) return `${serviceId === '' ? `node ${node} is ` : ''}in maintenance mode: ${notes}`
+  if (isMaintenance(id)) return `${serviceId === '' ? `node ${node} is ` : ''}in maintenance mode: ${shownText(notes)}`
   const whose = serviceId === '' ? `on node ${node} ` : ''
-  const [said = ''] = output.trim().split('\n')
+  const [said = ''] = shownText(output).trim().split('\n')
   return `check "${id}" ${whose}is ${status}${said === '' ? '' : `: ${said.slice(0, 120)}`}`
 }
 

@@ -11,7 +11,7 @@ deployments in /v1/rollcall/events accepts only bounded text in the fields of an
     StartedAt: 2026-01-31T03:01:00Z
     EndedAt: ""
     Result: succeeded
-    Reason: cannot reach postgres://app:…@db?token=…
+    Reason: cannot reach postgres://app:***@db?token=…
     Changes:
       - Service: ""
         Before: []
