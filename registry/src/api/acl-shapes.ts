@@ -119,7 +119,7 @@ export interface AclReasonShape {
     Access: string
     Name: string
     Allowed: boolean
-    /** The rule that decided; null: the default policy did. */
+    /** The rule that decided; null: the default policy did. `<hidden>` for a token that the caller may not read. */
     Rule: string | null
     Source: string | null
   }[]

@@ -101,4 +101,14 @@ describe('why a request is allowed or refused', () => {
       matchSnapshot(text)
     }
   })
+
+  it('hides the DNS token and its rules without acl:read, and names the permission', async () => {
+    const { why } = await node('node_prefix "" { policy = "read" } service "web" { policy = "read" }')
+    const hidden = await why('name=web.service.consul')
+    assert.deepEqual(hidden.Token, { AccessorID: '<hidden>', Description: '', Origin: 'anonymous' })
+    assert.deepEqual(lines(hidden), ['service:read web no <hidden> of <hidden>'])
+    matchSnapshot(hidden.Notes)
+    const shown = await why('name=web.service.consul', undefined, management)
+    assert.deepEqual([shown.Token.Description, lines(shown)], ['Anonymous Token', ['service:read web no']])
+  })
 })

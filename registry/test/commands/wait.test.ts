@@ -141,9 +141,8 @@ describe('wait', () => {
     await begin('-hcl=acl { enabled = true default_policy = "deny" tokens { initial_management = "root" } }')
     await until('the token', async () => (await host.http('GET', '/v1/acl/token/self?token=root')).ok)
     const { says, ended } = waiting('db')
-    await says(await absenceLine('db'))
-    await put('agent/service/register?token=root', { Name: 'db' })
     matchSnapshot(await says('service:read', '"db"'))
+    await put('agent/service/register?token=root', { Name: 'db' })
     await put('acl/policy?token=root', {
       Name: 'db',
       Rules: 'service "db" { policy = "read" } node "host1" { policy = "read" }',

@@ -164,7 +164,7 @@ export class RestrictedView implements StoreView {
   }
 
   node(name: NodeName): Indexed<NodeContents | undefined> {
-    return this.#rows.node(this.#view.node(name))
+    return this.#named('node', name, this.#rows.node(this.#view.node(name)))
   }
 
   nodeById(id: NodeId): Node | undefined {
@@ -194,7 +194,7 @@ export class RestrictedView implements StoreView {
   }
 
   instances(service: ServiceName, tags?: readonly string[]): Indexed<Instance[]> {
-    return this.#locations(this.#view.instances(service, tags))
+    return this.#named('service', service, this.#locations(this.#view.instances(service, tags)))
   }
 
   locations(service: ServiceName, tags?: readonly string[]): Indexed<Location[]> {
@@ -374,6 +374,11 @@ export class RestrictedView implements StoreView {
   /** In transactions, as in Consul, the service alone counts. */
   #mayReadCheck({ node, serviceName }: Check): boolean {
     return serviceName === '' ? this.#rows.may('node', node) : this.#rows.may('service', serviceName)
+  }
+
+  /** A name that the token may not read gets the same result whether it exists or not. */
+  #named<Value>(resource: 'service' | 'node', name: string, found: Indexed<Value>): Indexed<Value> {
+    return this.#rows.may(resource, name) ? found : { ...found, leftOut: true }
   }
 
   #ofNodes<Row>(found: Indexed<Row[]>, nameOf: (row: Row) => NodeName): Indexed<Row[]> {

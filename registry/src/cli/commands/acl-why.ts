@@ -75,9 +75,10 @@ function explanation(asked: string, { Token, DefaultPolicy, Allowed, Needs, Note
     `Token: ${AccessorID}${Description && `, "${Description}"`}${origins[Origin]}`,
     ...Needs.flatMap(({ Resource: resource, Access: access, Name: name, Allowed, Rule, Source }) => {
       const need = { resource: resource as Resource, access: access as Access, name }
-      const decided =
+      const reason =
         Rule === null ? `because no rule matches and the default policy is ${DefaultPolicy}` : `by ${Rule} in ${Source}`
-      const line = `Requires ${permissionText(need)}: ${Allowed ? 'allowed' : 'denied'} ${decided}`
+      const decided = Rule === '<hidden>' ? '' : ` ${reason}`
+      const line = `Requires ${permissionText(need)}: ${Allowed ? 'allowed' : 'denied'}${decided}`
       return Allowed ? [line] : [line, `  To allow it, add this rule to a policy: ${allowingRule(need)}`]
     }),
     ...Notes,

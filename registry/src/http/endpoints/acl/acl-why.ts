@@ -4,9 +4,9 @@
  * changes nothing (`dry-run.ts`), so the answer comes from the checks themselves. One that depends on its body is sent with POST.
  */
 
-import type { Decision, RequiredPermission } from '../../../acl/access.ts'
+import type { Authorizer, Decision, RequiredPermission, Resource } from '../../../acl/access.ts'
 import { AskedAuthorizer, type CheckedPermission } from '../../../acl/asked-authorizer.ts'
-import { isNameSecret } from '../../../acl/refusal-message.ts'
+import { isNameSecret, permissionText } from '../../../acl/refusal-message.ts'
 import { tokenAuthorizer } from '../../../acl/token-authorizer.ts'
 import { authorizedApi } from '../../../agent/acl/authorized-api.ts'
 import { DryRun, dryRunApi } from '../../../agent/acl/dry-run.ts'
@@ -42,6 +42,20 @@ export const aclWhyEndpoints: Endpoints = {
   },
 }
 
+const hidden = '<hidden>'
+
+/** The setting of a dry run. */
+interface Trial {
+  /** The agent as the examined token may use it. */
+  restricted: AgentApi
+  /** Records the checks of the examined token. */
+  authorizer: AskedAuthorizer
+  /** The permissions of the token that asks. */
+  caller: Authorizer
+  /** The names that the question itself asks about. */
+  given: Set<string>
+}
+
 /** The outcome of a dry run. */
 interface Attempt {
   refused: RequiredPermission | undefined
@@ -56,33 +70,61 @@ async function explain(call: EndpointCall): Promise<HttpResponse<AclReasonShape>
   if ((request === '') === (name === '')) {
     throw new BadRequest('specify ?request= with a request such as GET /v1/kv/a, or ?name= with a DNS name')
   }
+  const caller = accessOf(call)
   const own = askedToken(call, name !== '')
   const authorizer = new AskedAuthorizer(own.authorizer)
-  const access: TokenAccess = { ...own, authorizer }
-  const restricted = authorizedApi(dryRunApi(call.api), access)
-  const attempt =
-    name === '' ? await tryRequest(call, request, restricted, authorizer) : tryName(name, restricted, authorizer)
+  const restricted = authorizedApi(dryRunApi(call.api), { ...own, authorizer })
+  const trial: Trial = { restricted, authorizer, caller: caller.authorizer, given: new Set() }
+  const attempt = name === '' ? await tryRequest(call, request, trial) : tryName(name, trial)
   const { asked } = authorizer
   const isRefused =
     attempt.refused !== undefined ||
     asked.some(({ need, decision }) => !decision.allowed && need.access !== 'read') ||
     (asked.length > 0 && asked.every(({ decision }) => !decision.allowed))
-  // The names of rows that the token may not read stay secret, unless the request itself has them.
-  const isReported = ({ need }: CheckedPermission) => need.name === '' || `${request}${name}`.includes(need.name)
-  // The rights of the asking token count, not those of the token that it asks about.
-  const named =
-    attempt.missing && isNameSecret(attempt.missing, accessOf(call).authorizer) ? undefined : attempt.refused
-  const reported = asked.filter((each) => each.decision.allowed || each.need === named || isReported(each))
+  // The caller's permissions decide what is reported, not those of the token that the caller asks about.
+  const named = attempt.missing && isNameSecret(attempt.missing, caller.authorizer) ? undefined : attempt.refused
+  const isKnown = (need: RequiredPermission) =>
+    need.name === '' ||
+    mayRead(trial, need) ||
+    trial.given.has(need.name) ||
+    (need.name === named?.name && need.resource === named.resource) ||
+    (need.access !== 'read' && request.includes(need.name))
+  const reported = asked.flatMap(({ need, decision, names }): CheckedPermission[] => {
+    const known = [...names].filter((name) => isKnown({ ...need, name }))
+    return known[0] === undefined ? [] : [{ need: { ...need, name: known[0] }, decision, names: new Set(known) }]
+  })
   const leftOut = reported.length < asked.length ? ['Results that the token cannot read are omitted'] : []
+  const showsToken = own.accessor === caller.accessor || caller.authorizer.allows('acl', 'read', '')
+  const shown = (decision: Decision) => (showsToken ? decision : { ...decision, rule: hidden, source: hidden })
   // Neither a request nor DNS has one of the agent's other tokens.
-  const origin = access.origin as AclReasonShape['Token']['Origin']
+  const Origin = own.origin as AclReasonShape['Token']['Origin']
   return json(call, {
-    Token: { AccessorID: access.accessor, Description: access.description, Origin: origin },
+    Token: { AccessorID: showsToken ? own.accessor : hidden, Description: showsToken ? own.description : '', Origin },
     DefaultPolicy: acl.defaultPolicy,
     Allowed: !isRefused,
-    Needs: reported.map(({ need, decision }) => permissionShape(need, decision)),
-    Notes: [...reported.flatMap(manyNames), ...leftOut, ...attempt.notes],
+    Needs: reported.map(({ need, decision }) => permissionShape(need, shown(decision))),
+    Notes: [
+      ...reported.flatMap(manyNames),
+      ...leftOut,
+      ...attempt.notes,
+      ...(showsToken ? [] : ['To see this token and its rules, use a token with acl:read']),
+    ],
   })
+}
+
+const mayRead = ({ caller }: Trial, need: RequiredPermission): boolean =>
+  caller.decision({ ...need, access: 'read' }).allowed
+
+/**
+ * Checks the row that the question names. The rest of the check depends on whether that row exists.
+ * @returns the outcome, unless both tokens may read the row
+ */
+function trySubject(trial: Trial, resource: Resource, name: string): Attempt | undefined {
+  const need = { resource, access: 'read', name } as const
+  trial.given.add(name)
+  if (!trial.authorizer.ask(need).allowed) return { refused: need, notes: [] }
+  if (mayRead(trial, need)) return undefined
+  return { refused: undefined, notes: [`To check the results as well, use a token with ${permissionText(need)}`] }
 }
 
 /** @throws PermissionDenied, AclNotFound */
@@ -99,12 +141,8 @@ function askedToken(call: EndpointCall, isDns: boolean): TokenAccess {
 }
 
 /** @param asked `GET /v1/kv/a` */
-async function tryRequest(
-  call: EndpointCall,
-  asked: string,
-  restricted: AgentApi,
-  authorizer: AskedAuthorizer,
-): Promise<Attempt> {
+async function tryRequest(call: EndpointCall, asked: string, trial: Trial): Promise<Attempt> {
+  const { restricted, authorizer } = trial
   const [verb = '', target = ''] = asked.trim().split(/\s+/, 2)
   const method = verb.toUpperCase()
   const { path, query } = splitTarget(target)
@@ -121,8 +159,11 @@ async function tryRequest(
   if (need !== 'rows') {
     return { refused: authorizer.ask(need).allowed ? undefined : need, missing: need, notes: [] }
   }
-  if (subject !== undefined && tried.name !== '')
-    authorizer.ask({ resource: subject, access: 'read', name: tried.name })
+  const service = (parsed.path.startsWith('/v1/rollcall/') && tried.query.get('service')) || ''
+  const early = subject !== undefined && tried.name !== '' ? trySubject(trial, subject, tried.name) : undefined
+  const decided = early ?? (service === '' ? undefined : trySubject(trial, 'service', service))
+  if (decided !== undefined) return decided
+  trial.given.add(tried.name)
   // The dry run must not block, nor be forwarded.
   for (const parameter of ['index', 'wait', 'dc']) tried.query.delete(parameter)
   const body = await readBody(call)
@@ -166,25 +207,29 @@ function refusedPermission({ need }: PermissionDenied, authorizer: AskedAuthoriz
 /** Labels of a name that say what it is about: `web.service`, `n1.node`, `q.query`, perhaps with a datacenter behind them. */
 const dnsName = /^(?:(?<before>.+)\.)?(?<name>[^.]+)\.(?<kind>service|node|query)(?:\.[^.]+)?$/i
 
-function tryName(asked: string, restricted: AgentApi, authorizer: AskedAuthorizer): Attempt {
+function tryName(asked: string, trial: Trial): Attempt {
+  const { restricted } = trial
   const { domain } = restricted.identity
   const plain = asked.replace(/\.$/, '').toLowerCase()
   const below = plain.endsWith(`.${domain}`) ? plain.slice(0, -domain.length - 1) : undefined
   const { name = '', kind = '', before = '' } = dnsName.exec(below ?? '')?.groups ?? {}
+  const whole = before === '' ? name : `${before}.${name}`
+  const allowed: Attempt = { refused: undefined, notes: [] }
+  const tryService = (service: string): Attempt => {
+    const decided = trySubject(trial, 'service', service)
+    if (decided === undefined) restricted.view.instances(service)
+    return decided ?? allowed
+  }
   switch (kind) {
     case 'node':
-      authorizer.ask({ resource: 'node', access: 'read', name: before === '' ? name : `${before}.${name}` })
-      break
+      return trySubject(trial, 'node', whole) ?? allowed
     case 'service':
-      authorizer.ask({ resource: 'service', access: 'read', name })
-      restricted.view.instances(name)
-      break
+      return tryService(name)
     case 'query': {
-      const query = restricted.queries.resolve(before === '' ? name : `${before}.${name}`)
-      if (query === undefined) return { refused: undefined, notes: ['The prepared query does not exist'] }
-      authorizer.ask({ resource: 'service', access: 'read', name: query.service.service })
-      restricted.view.instances(query.service.service)
-      break
+      const need = { resource: 'query', access: 'read', name: whole } as const
+      if (!mayRead(trial, need)) throw new PermissionDenied(undefined, need)
+      const query = restricted.queries.resolve(whole)
+      return query ? tryService(query.service.service) : { ...allowed, notes: ['The prepared query does not exist'] }
     }
     default:
       return {
@@ -192,7 +237,6 @@ function tryName(asked: string, restricted: AgentApi, authorizer: AskedAuthorize
         notes: [`This is not a service, node or query name under ${domain}, so it does not require a token`],
       }
   }
-  return { refused: undefined, notes: [] }
 }
 
 function permissionShape({ resource, access, name }: RequiredPermission, { allowed, rule, source }: Decision) {
