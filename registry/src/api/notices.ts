@@ -3,7 +3,9 @@
  * is refused, a disk is slow. The part reports its whole list each time, so a notice lasts for as long as its cause.
  * Notices are data; their words are in `diagnosis/problems/`, and a build shows nothing of a kind that it does not know.
  */
+
 import type { Millis, ServiceName } from '../model.ts'
+import { withoutUrlSecrets } from './secrets.ts'
 
 /** Field names are in the log and in snapshots. Texts are '' where there is none. */
 export interface Notice {
@@ -33,7 +35,7 @@ export function boundedNotices(notices: readonly Notice[]): Notice[] {
     kind: cut(kind),
     subject: cut(subject),
     service: cut(service),
-    reason: cut(reason),
+    reason: cut(withoutUrlSecrets(reason)),
     since: Math.max(0, Math.round(since)),
     facts: Object.fromEntries(
       Object.entries(facts)

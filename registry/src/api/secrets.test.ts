@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { shownCause, withoutSecrets } from './secrets.ts'
+import { shownCause, shownText, shownUrl, withoutSecrets } from './secrets.ts'
 
 describe('values that pages do not show', () => {
   const hash = 'traefik.http.middlewares.login.basicauth.users'
@@ -22,5 +22,33 @@ describe('values that pages do not show', () => {
       shownCause('HTTP GET http://web/health?token=abc&x=1: 500'),
       'HTTP GET http://web/health?token=…&x=1: 500',
     )
+  })
+})
+
+describe('redacted text', () => {
+  it('has no password, secret parameter, header or JSON field', () => {
+    for (const [text, shown] of [
+      ['HTTP GET http://mon:S@db:80/: 503', 'HTTP GET http://mon:***@db:80/: 503'],
+      ['redis://:S@S@db and postgres://app:S/S@db', 'redis://:***@db and postgres://app:***@db'],
+      ['cut short: http://mon:S…', 'cut short: http://mon:***…'],
+      ['Get "http://db/?a=1&key=S&X-Amz-Signature=S": EOF', 'Get "http://db/?a=1&key=…&X-Amz-Signature=…": EOF'],
+      ['HTTP GET http://db/?auth=S: 503', 'HTTP GET http://db/?auth=…: 503'],
+      ['host=db password=S port=1', 'host=db password=… port=1'],
+      ['> Authorization: Bearer S\n> X-Api-Key: S\nok', '> Authorization: Bearer …\n> X-Api-Key: …\nok'],
+      ['{"db_password": "S\\"S","Cookie":["S"],"a":"b"}', '{"db_password": "…","Cookie":["…"],"a":"b"}'],
+    ] as const) {
+      assert.equal(shownText(text), shown)
+      assert.equal(shownText(shown), shown)
+    }
+    assert.equal(shownUrl('mon:S S@db/health'), 'mon:***@db/health')
+  })
+
+  it('keeps ports, user names and ordinary words', () => {
+    for (const text of [
+      'http://db:80/a@b, http://[::1]:80/a@b, tcp://db:2375,ssh://root@db:22',
+      '{"url":"http://db:80","mail":"a@b"}',
+      'invalid token: expired; key=app/a user=ann; authorization: denied',
+    ])
+      assert.equal(shownText(text), text)
   })
 })

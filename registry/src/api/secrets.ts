@@ -35,7 +35,7 @@ export const isSecretName = (name: string): boolean =>
   secretWords.test(name) || /authorization|cookie|signature|^sig$/i.test(name)
 
 /** What follows `://user:` up to the `@`, or up to the end of a shortened text. A port is not a password. */
-const urlPassword = /(:\/\/[^/@\s:[]*:)(?!\d+[/?"…])(?:(?:[^/\s]+|[^@\s"]{1,128})(?=@)|[^/@\s]+(?=…$))/g
+const urlPassword = /(:\/\/[^/@\s:[]*:)(?!\d+[/?",…])(?:(?:[^/\s]+|[^@\s"]{1,128})(?=@)|[^/@\s]+(?=…$))/g
 const urlQuery = /(:\/\/[^\s?"]*)(\?[^\s"]*)?/g
 /** The value ends before the colon or comma of the surrounding sentence. */
 const queryParameter = /([?&;])([^=?&;]+=)[^&;]*[^&;:,]/g
@@ -64,7 +64,8 @@ export function bareUrl(address: string): string {
 /** `Authorization: Bearer VALUE` and `X-Api-Key: VALUE`, as `curl -v` prints them. */
 const secretHeader =
   /(\bauthorization: (?:basic|bearer|token) |\bcookie: (?=[\w.-]+=)|\bx-[\w-]{0,40}(?:key|token|secret): )[^\r\n"']+/gi
-const secretJsonField = /("[\w-]{0,40}(?:password|passwd|secret|token|api[_-]?key|authorization)": ?")(?:[^"\\]|\\.)+/gi
+const secretJsonField =
+  /("[\w-]{0,40}(?:password|passwd|secret|token|api[_-]?key|authorization|cookie)": ?\[?")(?:[^"\\]|\\.)+/gi
 
 /** Redacts a text for people, such as the output of a check or a log message: URLs, connection strings, headers and JSON fields. */
 export function shownText(text: string): string {

@@ -47,4 +47,16 @@ describe('log', () => {
       name: 'x',
     })
   })
+
+  it('redacts secrets for its output, its followers and later readers', () => {
+    const seen: unknown[] = []
+    const url = 'http://mon:Zb7pQ2@db/'
+    const feed = logger({ level: 'info', json: true, wall, write: (line) => seen.push(line) })
+    feed.startWriting()
+    feed.subscribe({ level: 'info', receive: (entry) => seen.push(entry), ended: () => {} })
+    feed.log('warn', 'agent', url, { url, error: new Error(url), args: [url] })
+    const text = JSON.stringify([seen, feed.latest(1, 'info')])
+    assert.equal(text.match(/mon:\*\*\*@db/g)?.length, 12)
+    assert.doesNotMatch(text, /Zb7pQ2/)
+  })
 })

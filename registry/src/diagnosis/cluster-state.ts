@@ -8,7 +8,7 @@ import { agentFormats } from '../agent/format-versions/agent-formats.ts'
 import { syncProblemOf } from '../agent/members/sync-problems.ts'
 import { containerPhase, isUnconfirmed } from '../api/container-meta.ts'
 import type { Notice } from '../api/notices.ts'
-import { withoutSecrets } from '../api/secrets.ts'
+import { shownText, withoutSecrets } from '../api/secrets.ts'
 import type { Isolation } from '../gossip/isolation.ts'
 import { isHealthy } from '../health/worst-status.ts'
 import { addressText } from '../io/address.ts'
@@ -155,7 +155,7 @@ export function* clusterStateSteps(
       isOwn: name === caseFolded(api.identity.name),
       role: member === undefined ? formerRole(reader, node) : roleOf(member, leader),
       build: builds.get(name) ?? '',
-      notices: reported,
+      notices: reported.map((notice) => ({ ...notice, reason: shownText(notice.reason) })),
     }
     hosts.push(host)
     countInstances(host, services)

@@ -1,6 +1,7 @@
 /** The health of an instance or a host in one word, with the check that decides it. */
 
 import { containerPhase, isStarting, isUnconfirmed } from '../api/container-meta.ts'
+import { shownText } from '../api/secrets.ts'
 import { isMaintenance, worstStatus } from '../health/worst-status.ts'
 import { type Check, consulServiceId, type Instance, serfHealthId } from '../model.ts'
 
@@ -80,5 +81,5 @@ export function failedRegistratorCheck(instances: readonly { checks: readonly Ch
 
 /** The operator's reason for maintenance; '' without one, where the API, like Consul's, writes a default sentence. */
 export function maintenanceReason({ notes }: Pick<Check, 'notes'>): string {
-  return /no reason was provided\. This is a default message\.$/.test(notes) ? '' : notes
+  return /no reason was provided\. This is a default message\.$/.test(notes) ? '' : shownText(notes)
 }

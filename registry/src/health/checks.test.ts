@@ -48,6 +48,16 @@ describe('checks', () => {
     checks = new Checks(new Random(1))
   })
 
+  it('stores the output of any check without the secrets of URLs', () => {
+    const output = 'cannot reach postgres://app:Zb7pQ2@db?password=Zb7pQ2 with fencing_token=5'
+    checks.set(tcp(), 0)
+    probe(checks, 0, 'critical', output)
+    checks.set(definition({ id: 'ttl' }), 0)
+    checks.reportTtl('ttl', 'critical', output, 0)
+    for (const id of ['c', 'ttl'])
+      assert.equal(statusOf(checks, id).output, 'cannot reach postgres://app:***@db?password=… with fencing_token=5')
+  })
+
   describe('a TTL check', () => {
     it('starts with the status in its definition, and counts as changed', () => {
       checks.set(definition({ initialOutput: 'new' }), 0)

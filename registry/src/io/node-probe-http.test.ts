@@ -125,4 +125,18 @@ describe('an HTTP check', () => {
     const { port } = await recorded(() => undefined)
     assert.equal((await ask(`http://127.0.0.1:${port}/`, { timeout: 1000 * 3_600_000 })).status, 'passing')
   })
+
+  it('reports no secret of its URL or headers, even if the response repeats them', async () => {
+    const server = createServer(({ url, headers }, response) => {
+      response.writeHead(503).end(`${url} ${headers.authorization} ${headers['x-api-key']} ${headers['user-agent']}`)
+    })
+    const host = `127.0.0.1:${await listening(server)}`
+    const headers = { 'X-Api-Key': ['Zb7pQ3'], 'User-Agent': ['probe'] }
+    const { output } = await ask(`http://mon:Zb7pQ1@${host}/?key=Zb7pQ2`, { headers })
+    assert.equal(
+      output,
+      `HTTP GET http://mon:***@${host}/?key=…: 503 Service Unavailable Output: /?key=… Basic … … probe`,
+    )
+    assert.doesNotMatch((await ask('http://mon:Zb7pQ1@[invalid/')).output, /Zb7pQ/)
+  })
 })

@@ -40,7 +40,7 @@ function item(check: Check, { placeOf, sinceOf }: CheckListOptions): Html {
   const status = isStarting(check) ? 'starting' : check.status
   const since = status === 'passing' ? undefined : sinceOf?.(check)
   return html`<li id="check-${node}/${id}">${mark(toneOf(status))}<div><b>${name || id}</b> ${status}${since !== undefined && [' ', since]} <span class="soft">· ${placeOf(check)}</span>
-${notes !== '' && html`<p>${notes}</p>`}${checkOutput(output)}</div></li>`
+${notes !== '' && html`<p>${plainOutput(notes)}</p>`}${checkOutput(output)}</div></li>`
 }
 
 const linesMax = 12

@@ -1,6 +1,7 @@
 /** Facts about a host besides its health: its role, registrator, metadata, distances and sessions. */
 
 import { roundTripsFrom } from '../../../agent/queries/sort-by-round-trip.ts'
+import { withoutSecrets } from '../../../api/secrets.ts'
 import type { ChangeTimes, HostState } from '../../../diagnosis/cluster-state.ts'
 import { failedRegistratorCheck, isHeartbeat } from '../../../diagnosis/health.ts'
 import { address, hostLink, sessionAddress } from '../../../diagnosis/links.ts'
@@ -25,7 +26,9 @@ export function facts(host: HostState, times: ChangeTimes): Html {
     ['Rollcall', build || 'unknown'],
     ['Registrator', registrator(host, times)],
     ...(node.id === '' ? [] : [['ID', html`<code>${node.id}</code>`] as [string, Content]]),
-    ...Object.entries(node.meta ?? {}).filter(([key, value]) => value !== '' && key !== versionMetaKey),
+    ...Object.entries(withoutSecrets({ tags: [], meta: node.meta }).meta ?? {}).filter(
+      ([key, value]) => value !== '' && key !== versionMetaKey,
+    ),
   ]
   return html`<dl class="facts">${rows.map(([name, value]) => html`<dt>${name}</dt><dd>${value}</dd>`)}</dl>`
 }
