@@ -1,5 +1,4 @@
 #!/usr/bin/env node
-/** The process: reads options, connects engines, clock and registry, runs the chosen command, and ends on signals. */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
@@ -26,6 +25,8 @@ import {
   usage,
   withRunningOptions,
 } from './options.ts'
+/** The process: reads options, connects engines, clock and registry, runs the chosen command, and ends on signals. */
+import { print, printError } from './print.ts'
 import { containerCalled, explanation, projectExplanation } from './sync/explain.ts'
 import { Registrator } from './sync/registrator.ts'
 import { waitForRegistry } from './sync/registry-wait.ts'
@@ -56,13 +57,13 @@ async function main(): Promise<void> {
   process.noDeprecation = true
   switch (parsed.kind) {
     case 'help':
-      console.log(usage)
+      print(usage)
       break
     case 'version':
-      console.log(rollcallVersion)
+      print(rollcallVersion)
       break
     case 'mistakes':
-      console.error(`registrator: ${parsed.errors.join('; ')}${parsed.usage ? `\n\n${usage}` : ''}`)
+      printError(`registrator: ${parsed.errors.join('; ')}${parsed.usage ? `\n\n${usage}` : ''}`)
       process.exitCode = parsed.usage ? 2 : 1
       break
     case 'explain':
@@ -84,7 +85,7 @@ async function main(): Promise<void> {
 
 async function network(args: readonly string[]): Promise<void> {
   const options = exitOnError(() => parseNetworkOptions(args, process.env))
-  if (options === 'help') return console.log(networkUsage)
+  if (options === 'help') return print(networkUsage)
   const registry = exitOnError(() => registryUrl(options.registry, process.env.CONSUL_HTTP_ADDR))
   if (hasToken(options)) process.env.CONSUL_HTTP_TOKEN_FILE = options.tokenFile
   process.noDeprecation = true
@@ -94,7 +95,7 @@ async function network(args: readonly string[]): Promise<void> {
   try {
     await runNetwork(options, clientOf({ registry }), log)
   } catch (error) {
-    console.error(`registrator: ${(error as Error).message}`)
+    printError(`registrator: ${(error as Error).message}`)
     process.exit(1)
   }
   // Packets to other hosts may still wait for their answers.
@@ -103,7 +104,7 @@ async function network(args: readonly string[]): Promise<void> {
 
 function logOf({ logLevel, logFormat }: Pick<CommandLineOptions, 'logLevel' | 'logFormat'>): Log {
   const now = () => new Date().toISOString()
-  return createLog({ minLevel: logLevel, format: logFormat, now, write: (line) => console.log(line) })
+  return createLog({ minLevel: logLevel, format: logFormat, now, write: console.log })
 }
 
 /** Ends the process with the message of an error, for example an unreadable file or invalid address in the environment. */
@@ -111,7 +112,7 @@ function exitOnError<T>(made: () => T): T {
   try {
     return made()
   } catch (error) {
-    console.error(`registrator: ${(error as Error).message}`)
+    printError(`registrator: ${(error as Error).message}`)
     process.exit(1)
   }
 }
@@ -254,7 +255,7 @@ function mainProcessArguments(): string[] | undefined {
 async function explain(container: string, options: CommandLineOptions): Promise<number> {
   const log = logOf({ ...options, logLevel: 'error' })
   const giveUp = () => {
-    console.error(`registrator: timed out after ${explainWithin / 1000} s waiting for Docker and the agent`)
+    printError(`registrator: timed out after ${explainWithin / 1000} s waiting for Docker and the agent`)
     process.exit(1)
   }
   setTimeout(giveUp, explainWithin).unref()
@@ -264,7 +265,7 @@ async function explain(container: string, options: CommandLineOptions): Promise<
     try {
       await sync.run()
     } catch (error) {
-      console.error(`registrator: ${(error as Error).message}`)
+      printError(`registrator: ${(error as Error).message}`)
       failed = true
     }
     // The desired services may be known even if the run has failed.
@@ -276,11 +277,11 @@ async function explain(container: string, options: CommandLineOptions): Promise<
     if (lines === undefined) continue
     const found = lastResult && containerCalled(container, lastResult.containers)
     const ofProject = found === undefined ? [] : await projectExplanation(found.name, of.client)
-    for (const line of [...lines, ...ofProject]) console.log(line)
+    for (const line of [...lines, ...ofProject]) print(line)
     return failed ? 1 : 0
   }
   if (failed) return 1
-  console.error(
+  printError(
     `registrator: no container has the name or ID prefix "${container}"; run docker ps -a to list the containers`,
   )
   return 1
@@ -294,7 +295,7 @@ async function checkReadiness({ engines, registry }: Extract<CommandLine, { kind
   if (registry !== undefined) answers.push(clientOf({ registry }).status.leader())
   const outcomes = await Promise.allSettled(answers)
   const failures = outcomes.flatMap((outcome) => (outcome.status === 'rejected' ? [outcome.reason as Error] : []))
-  for (const { message } of failures) console.error(`registrator: ${message}`)
+  for (const { message } of failures) printError(`registrator: ${message}`)
   return failures.length > 0 ? 1 : 0
 }
 

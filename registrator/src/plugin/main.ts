@@ -1,22 +1,24 @@
 #!/usr/bin/env node
-/** The Docker CLI plugin `docker-rollcall`. Docker calls it with its own options and the word `rollcall`; it also runs without both. */
 import { connect } from 'node:net'
+import { inspect } from 'node:util'
 import { rollcallVersion } from 'registry/versions'
+/** The Docker CLI plugin `docker-rollcall`. Docker calls it with its own options and the word `rollcall`; it also runs without both. */
+import { print, printError } from '../print.ts'
 import { parseCommandLine, summary, usageOf } from './command-line.ts'
 import { PluginError } from './errors.ts'
 
 async function run(args: string[]): Promise<number> {
   const line = parseCommandLine(args)
-  const print = (text: string) => {
-    console.log(text)
+  const show = (text: string) => {
+    print(text)
     return 0
   }
   if (line.config) process.env.DOCKER_CONFIG = line.config
-  if (line.help || !line.command) return print(usageOf(line.command))
+  if (line.help || !line.command) return show(usageOf(line.command))
   // Docker asks every plugin for its metadata, so the commands load on demand.
   switch (line.command) {
     case 'docker-cli-plugin-metadata':
-      return print(
+      return show(
         JSON.stringify({
           SchemaVersion: '0.1.0',
           Vendor: 'Rollcall',
@@ -25,7 +27,7 @@ async function run(args: string[]): Promise<number> {
         }),
       )
     case 'version':
-      return print(rollcallVersion)
+      return show(rollcallVersion)
     default:
       followDocker()
       return (await import('./run-command.ts')).runCommand(line.command, line.args)
@@ -44,7 +46,7 @@ function followDocker(): void {
 
 run(process.argv.slice(2))
   .catch((error) => {
-    console.error(error instanceof PluginError ? `docker rollcall: ${error.message}` : error)
+    printError(error instanceof PluginError ? `docker rollcall: ${error.message}` : inspect(error))
     return error?.isUsageError ? 2 : 1
   })
   // On macOS, output to a pipe is asynchronous.

@@ -1,4 +1,5 @@
 /** Runs the commands that work with a cluster. */
+import { printError } from '../print.ts'
 import { connect, disconnect } from './access/connect.ts'
 import { Logins } from './access/logins.ts'
 import { openCluster } from './access/open-cluster.ts'
@@ -24,7 +25,7 @@ export async function runCommand(command: Exclude<Command, 'version'>, args: str
   if (command === 'serve') return serve(env)
   const cluster =
     command === 'compose' && !needsCluster(args)
-      ? { hosts: new Hosts([]), registry: registryThrough([], {}), log: console.error, close: () => {} }
+      ? { hosts: new Hosts([]), registry: registryThrough([], {}), log: printError, close: () => {} }
       : await openCluster(env, logins, ['hosts', 'abandon', 'readmit'].includes(command))
   try {
     return await { compose, plan, move, hosts, drain, undrain, abandon, readmit, forget }[command](cluster, args)

@@ -8,11 +8,13 @@
  *   DNS_BIND       environment: the address at which the registry answers
  *   AGENT_URL      environment: the HTTP API of a registry in a container network, with CONSUL_HTTP_TOKEN or its file. Without it, forwarding is not watched
  */
+
 import { statSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { setTimeout as pause } from 'node:timers/promises'
 import { relayOf } from 'registry/resolv-conf'
 import { ProblemPoller } from '../notices/problem-poller.ts'
+import { print } from '../print.ts'
 import { dnsRelay } from './dns-relay.ts'
 import { FailedContainers } from './failed-containers.ts'
 import { HostNameservers } from './host-nameservers.ts'
@@ -23,7 +25,7 @@ import { reportToAgent } from './report-to-agent.ts'
 const resolvFile = '/host-dns/resolv.conf'
 const { STARTER_INTERVAL = '5', HOST_ROOT, DNS_BIND = '', AGENT_URL = '' } = process.env
 const every = Number(STARTER_INTERVAL) * 1000
-const say = (message: string): void => console.log(`starter: ${message}`)
+const say = (message: string): void => print(`starter: ${message}`)
 for (const signal of ['SIGTERM', 'SIGINT']) process.on(signal, () => process.exit(0))
 
 async function relayNameservers(root: string): Promise<void> {

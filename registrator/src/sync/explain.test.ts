@@ -117,4 +117,21 @@ describe('explanation', () => {
     matchSnapshot(lines?.slice(-2))
     assert.equal(first('gone'), 'container gone: four')
   })
+
+  it('redacts and escapes the labels of a container and the output of its checks', () => {
+    const labels = {
+      SERVICE_CHECK_HTTP: '/health?key=Zb7pQ2',
+      SERVICE_TAGS: 'a\u001b[2J\nb,basicauth.users=Zb7pQ2',
+    }
+    const labelled = [{ ...named('web', 'a1b2'), labels }]
+    const failing = {
+      CheckID: 'c',
+      ServiceID: '',
+      Status: 'critical',
+      Output: 'GET http://mon:Zb7pQ2@db/',
+    } as CheckShape
+    const lines = explanation('web', labelled, desiredServices(labelled, imageRules), { c: failing }) ?? []
+    assertMentions(lines.join('\n'), '/health?key=…', 'http://mon:***@db/', 'a\\u001b[2J | b')
+    assert.doesNotMatch(lines.join(' '), /Zb7pQ2|\p{Cc}/u)
+  })
 })

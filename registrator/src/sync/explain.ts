@@ -1,9 +1,12 @@
 /** The output of `registrator explain`: for each port of a container its service, the rules that decided, and the checks' results. */
+
 import type { CheckShape, Client } from 'registry/client'
 import { containerMarks, defaultCheckId, dockerCheckId } from 'registry/container-marks'
 import { privateNetworkService } from 'registry/model'
+import { oneLine } from 'registry/one-line'
 import { destinationLines } from 'registry/project-words'
 import { readProjects } from 'registry/projects'
+import { shownTag, shownText } from 'registry/secrets'
 import { type Container, portText } from '../docker/container.ts'
 import type { DesiredService } from '../services/desired-services.ts'
 import { Neighbours } from '../services/neighbours.ts'
@@ -30,7 +33,7 @@ export function explanation(
   const saidOf = (name: string) => warnings.filter((warning) => /^container ([^:, ]+)/.exec(warning)?.[1] === name)
   const container = containerCalled(which, containers)
   // A container that could not be inspected appears only in a warning.
-  if (container === undefined) return saidOf(which).length > 0 ? saidOf(which) : undefined
+  if (container === undefined) return saidOf(which).length > 0 ? saidOf(which).map(shownLine) : undefined
   const { id, name, image, state, networkMode, exposed, published } = container
   const life = state.running ? (state.paused ? 'paused' : 'running') : `exited with code ${state.exitCode}`
   const lines = [`${name} (${id.slice(0, 12)}), image ${image}, ${life}, network ${networkMode}`]
@@ -44,7 +47,7 @@ export function explanation(
     }
     const { service, nameRule, withheld } = outcome
     const { ID, Name, Address, Port, Tags } = service
-    const tags = Tags.length > 0 ? `, tags ${Tags.join(', ')}` : ''
+    const tags = Tags.length > 0 ? `, tags ${Tags.map(shownTag).join(', ')}` : ''
     lines.push(`  ${port}  ${Name} at ${Address || "the node's address"}:${Port}, id ${ID}${tags}`)
     const condition = dockerChecks.get(ID)
     const details = [
@@ -89,8 +92,10 @@ export function explanation(
     )
   }
   const ofAll = warnings.filter((warning) => !warning.startsWith('container '))
-  return [...lines, ...[...saidOf(name), ...ofAll].map((warning) => `  warning: ${warning}`)]
+  return [...lines, ...[...saidOf(name), ...ofAll].map((warning) => `  warning: ${warning}`)].map(shownLine)
 }
+
+const shownLine = (line: string): string => oneLine(shownText(line))
 
 export function containerCalled(which: string, containers: readonly Container[]): Container | undefined {
   return containers.find(({ name }) => name === which) ?? containers.find(({ id }) => id.startsWith(which))
@@ -169,7 +174,9 @@ function checkLines({ ID, Checks }: DesiredService, prefix: string, checks: Regi
 }
 
 function resultOf({ Status, Output, Notes }: CheckShape): string {
-  const [text = ''] = (Output || Notes).trim().split('\n')
+  const [text = ''] = shownText(Output || Notes)
+    .trim()
+    .split('\n')
   return text === ''
     ? Status
     : `${Status}: ${text.length > outputLengthMax ? `${text.slice(0, outputLengthMax)}…` : text}`

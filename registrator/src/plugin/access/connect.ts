@@ -1,7 +1,9 @@
 /** `docker rollcall connect`: saves the settings for a cluster, checks every host, and creates the context. `disconnect` undoes that. */
+
 import { lookup } from 'node:dns/promises'
 import { existsSync, rmSync } from 'node:fs'
 import { hostname as ownName } from 'node:os'
+import { print, printError } from '../../print.ts'
 import { UsageError } from '../command-line.ts'
 import { messageOf } from '../errors.ts'
 import { findAgent } from './agent-container.ts'
@@ -27,14 +29,14 @@ export async function connect(variables: NodeJS.ProcessEnv, logins: Logins, args
     const width = Math.max(...hosts.all.map(({ name }) => name.length))
     for (const host of hosts.all) {
       const url = saved?.find(({ name }) => name === host.name)?.url
-      console.log(hosts.failureOf(host)?.message ?? `${host.name.padEnd(width)}  ${url}`)
+      print(hosts.failureOf(host)?.message ?? `${host.name.padEnd(width)}  ${url}`)
     }
     cluster.close()
-    console.log(`Connected to ${reachable.length} of ${hosts.all.length} hosts.`)
+    print(`Connected to ${reachable.length} of ${hosts.all.length} hosts.`)
     await linkPlugin(environment)
-    console.log('To deploy a project, run: docker rollcall compose up -d')
-    if (words.length === args.length) console.log(await createContext(environment))
-    if (variables.ROLLCALL_ENGINES) console.error('Warning: ROLLCALL_ENGINES is set, and overrides these settings.')
+    print('To deploy a project, run: docker rollcall compose up -d')
+    if (words.length === args.length) print(await createContext(environment))
+    if (variables.ROLLCALL_ENGINES) printError('Warning: ROLLCALL_ENGINES is set, and overrides these settings.')
     return reachable.length === hosts.all.length ? 0 : 1
   } finally {
     logins.close()
@@ -46,7 +48,7 @@ export async function disconnect(environment: NodeJS.ProcessEnv): Promise<number
   if (!existsSync(pluginDirectory(environment))) return 0
   await removeContext(environment)
   rmSync(pluginDirectory(environment), { recursive: true })
-  console.log('Removed the settings and the context of "docker rollcall".')
+  print('Removed the settings and the context of "docker rollcall".')
   return 0
 }
 

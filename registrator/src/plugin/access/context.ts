@@ -1,10 +1,12 @@
 /** Makes Docker find the plugin, and creates the context `rollcall`. Where systemd runs, systemd starts the context's proxy on demand. */
+
 import { execFile } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { existsSync, lstatSync, mkdirSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { homedir, userInfo } from 'node:os'
 import { dirname, join } from 'node:path'
 import { promisify } from 'node:util'
+import { print } from '../../print.ts'
 import { messageOf } from '../errors.ts'
 import { dockerDirectory, pluginDirectory } from './settings.ts'
 
@@ -35,7 +37,7 @@ export async function linkPlugin(environment: NodeJS.ProcessEnv): Promise<void> 
   if (lstatSync(link, { throwIfNoEntry: false })?.isSymbolicLink()) rmSync(link)
   if (existsSync(link)) return
   symlinkSync(realpathSync(ownFile(environment)), link)
-  console.log(`Installed the plugin as ${link}`)
+  print(`Installed the plugin as ${link}`)
 }
 
 /** Returns what to tell the user. The plugin works without the context, so a failure is only a message. */

@@ -1,4 +1,5 @@
 /** Connects to the cluster that the user's settings or variables name. The list of hosts always comes from the registry. */
+import { printError } from '../../print.ts'
 import type { Cluster } from '../engines/cluster.ts'
 import { Engine } from '../engines/engine.ts'
 import { type Host, Hosts } from '../engines/hosts.ts'
@@ -116,7 +117,7 @@ async function assemble(
   return {
     hosts,
     registry,
-    log: console.error,
+    log: printError,
     isOutdated: async () => JSON.stringify(await currentMembers()) !== JSON.stringify(members),
     close: () => {
       hosts.close()

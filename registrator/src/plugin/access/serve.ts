@@ -2,11 +2,13 @@
  * `docker rollcall serve`: the proxy behind the context. It logs in when a client connects, and logs out when it is idle.
  * A client that connects after a host has joined or left gets a new proxy, while earlier connections finish on the former one.
  */
+
 import { once } from 'node:events'
 import { existsSync, mkdirSync, rmSync } from 'node:fs'
 import http from 'node:http'
 import net, { type Server, type Socket } from 'node:net'
 import { dirname } from 'node:path'
+import { print } from '../../print.ts'
 import { messageOf, PluginError } from '../errors.ts'
 import { createProxy, type DockerProxy } from '../proxy/proxy.ts'
 import { contextSocket, sshAgentLink } from './context.ts'
@@ -68,7 +70,7 @@ async function listen(server: Server, path: string): Promise<void> {
   server.listen(path)
   process.umask(umask)
   await once(server, 'listening')
-  console.log(`Serving the context "rollcall" at ${path}`)
+  print(`Serving the context "rollcall" at ${path}`)
 }
 
 interface OpenProxy {

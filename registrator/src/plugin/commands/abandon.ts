@@ -2,8 +2,10 @@
  * `docker rollcall abandon HOST`: gives up a host that has failed permanently, in all projects. The mark comes first, so that the host is kept
  * out (`registry/abandoned-hosts`) before any service can start with empty data. Repeating the command continues it.
  */
+
 import { abandonedCheckId } from 'registry/abandoned-hosts'
 import { nextIndex } from 'registry/client'
+import { print } from '../../print.ts'
 import type { Cluster } from '../engines/cluster.ts'
 import { Hosts } from '../engines/hosts.ts'
 import { messageOf, Refusal } from '../errors.ts'
@@ -88,12 +90,12 @@ export async function abandon(cluster: Cluster, args: string[], open = resources
   } finally {
     hosts.close()
   }
-  console.log(`${name} is abandoned. If it returns, its services stay out of DNS and the private network.`)
-  for (const [project, move] of moves) console.log(`To end the unfinished move, run "${moveCommand(project, move)}".`)
+  print(`${name} is abandoned. If it returns, its services stay out of DNS and the private network.`)
+  for (const [project, move] of moves) print(`To end the unfinished move, run "${moveCommand(project, move)}".`)
   if (projects.length > 0)
-    console.log(`Run "docker rollcall compose up -d" for: ${projects.map(([project]) => project).join(', ')}`)
+    print(`Run "docker rollcall compose up -d" for: ${projects.map(([project]) => project).join(', ')}`)
   if (cluster.hosts.all.some((each) => each.name === name))
-    console.log(`To remove its vote from the cluster, run "scripts/leave.sh ${name}" on another host.`)
+    print(`To remove its vote from the cluster, run "scripts/leave.sh ${name}" on another host.`)
   return 0
 }
 

@@ -1,8 +1,10 @@
 /** `docker rollcall compose`: checks what the command needs, and then runs Compose against a proxy that lives as long as the command. */
+
 import { once } from 'node:events'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { constants, tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { print } from '../../print.ts'
 import type { Cluster } from '../engines/cluster.ts'
 import { composeIdentity } from '../engines/labels.ts'
 import { Refusal } from '../errors.ts'
@@ -110,7 +112,7 @@ async function runCommand(
     const status = await (rollout ? runRollout(context, deployment, rollout, () => run(prepared)) : run(prepared))
     if (status === 0 && parsed.command === 'up') {
       await deployment.observe()
-      console.log(`\n${runningTable(allContainers(deployment.state), context.hosts.all)}`)
+      print(`\n${runningTable(allContainers(deployment.state), context.hosts.all)}`)
     }
     return status
   })
@@ -123,7 +125,7 @@ async function dryRun(context: ProxyContext, local: LocalProject, args: string[]
   if (errors.length > 0) throw new Refusal(errors.join('\n'))
   for (const warning of warnings) context.log(`Warning: ${warning}`)
   const status = await run(args)
-  if (status === 0) console.log(`\n${table}`)
+  if (status === 0) print(`\n${table}`)
   return status
 }
 

@@ -1,4 +1,5 @@
 /** `docker rollcall drain HOST` and `undrain HOST`. A drain keeps no progress of its own, so repeating the command continues it. */
+import { print } from '../../print.ts'
 import type { Cluster } from '../engines/cluster.ts'
 import type { Host } from '../engines/hosts.ts'
 import { composeIdentity, mountsLabel } from '../engines/labels.ts'
@@ -75,10 +76,10 @@ export async function drain(cluster: Cluster, args: string[], resources = resour
     outcome.leftovers.push({ subject: data, reason: `it is the data of ${service} in project ${project}`, advice })
   }
   const lines = outcome.leftovers.map(({ subject, reason, advice }) => `  ${subject}: ${reason}\n    ${advice}`)
-  if (lines.length > 0) console.log(`Staying on ${name}:\n${lines.join('\n')}`)
+  if (lines.length > 0) print(`Staying on ${name}:\n${lines.join('\n')}`)
   if (outcome.hasFailed) throw new Refusal(`some containers are still on ${name}. Run the command again to continue.`)
   if (lines.length > 0) return 3
-  console.log(`Nothing is left on ${name}. To use the host again, run "docker rollcall undrain ${name}".`)
+  print(`Nothing is left on ${name}. To use the host again, run "docker rollcall undrain ${name}".`)
   return 0
 }
 
@@ -120,6 +121,6 @@ export async function undrain(cluster: Cluster, args: string[]): Promise<number>
     throw new Refusal(`${name} was abandoned. To use the host again, run "docker rollcall readmit ${name}".`)
   if (!(await markedHosts(cluster.registry, 'drained')).has(name)) hostNamed(cluster, name)
   await unmarkHost(cluster.registry, name, 'drained')
-  console.log(`${name} takes new containers. Existing containers stay where they are.`)
+  print(`${name} takes new containers. Existing containers stay where they are.`)
   return 0
 }

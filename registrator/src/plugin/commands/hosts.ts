@@ -1,4 +1,5 @@
 /** `docker rollcall hosts`: shows which hosts take containers. Needs no quorum. */
+import { print } from '../../print.ts'
 import { type Command, parseOperands, UsageError } from '../command-line.ts'
 import type { Cluster } from '../engines/cluster.ts'
 import type { Host } from '../engines/hosts.ts'
@@ -23,7 +24,7 @@ export async function hosts(cluster: Cluster): Promise<number> {
     const count = state === 'reachable' ? containers.filter((each) => each.host === host).length : '-'
     return [name, state, availability, `${count}`, since?.replace(/\.\d+/, '') ?? '']
   })
-  console.log(table([['HOST', 'STATUS', 'AVAILABILITY', 'CONTAINERS', 'SINCE'], ...rows]))
+  print(table([['HOST', 'STATUS', 'AVAILABILITY', 'CONTAINERS', 'SINCE'], ...rows]))
   return 0
 }
 

@@ -1,4 +1,5 @@
 /** `docker rollcall move PROJECT SERVICE HOST`: moves a service and its data. Repeating the command finishes or undoes an interrupted move. */
+import { print } from '../../print.ts'
 import { parseOperands, UsageError } from '../command-line.ts'
 import type { Cluster } from '../engines/cluster.ts'
 import type { Host } from '../engines/hosts.ts'
@@ -54,7 +55,7 @@ export async function move(cluster: Cluster, args: string[], resources = resourc
     if (conflicts.length > 0)
       throw new Refusal([`cannot move ${services} to ${target}:`, ...union(conflicts)].join('\n  - '))
     const sentences = lines.map((line) => line.replace(/^(the)\b/, 'The'))
-    console.log([`Moving ${services} of project ${project} to ${target}:`, ...sentences].join('\n  - '))
+    print([`Moving ${services} of project ${project} to ${target}:`, ...sentences].join('\n  - '))
     await confirm('Continue?', flags.has('yes'))
     deployment.history.describe('move')
     for (const { identity, details } of originals)
@@ -114,7 +115,7 @@ async function moveService(context: MoveContext, order: Order): Promise<void> {
   }
   const sources = hosts.filter((host) => host !== target)
   const [source] = sources
-  if (source === undefined) return console.log(`${service} is on ${target.name} already.`)
+  if (source === undefined) return print(`${service} is on ${target.name} already.`)
   const model = modelOf(state, all)
   const checks = await Promise.all(sources.map(({ name }) => checkMove(deployment, model, service, name, target.name)))
   const services = union(...checks.map((check) => check.services))
@@ -159,7 +160,7 @@ async function moveService(context: MoveContext, order: Order): Promise<void> {
     )
     await order.approve([...lines, ...notes], conflicts, originals)
     for (const original of originals) await relocate(resources, deployment, original, target)
-    return console.log(`Moved ${service} to ${target.name}.`)
+    return print(`Moved ${service} to ${target.name}.`)
   }
   if (hosts.length > 1)
     throw new Refusal(
@@ -204,13 +205,13 @@ async function settle(
         500,
         `${services} was not moved: ${source} has left the cluster with the data. Restore the data from a backup, and run \`docker rollcall compose up -d\`.`,
       )
-    console.log(`The move is undone. ${source} still has ${services}.`)
+    print(`The move is undone. ${source} still has ${services}.`)
     if (hasLeft(target)) throw new PluginError(500, `${services} was not moved: ${target} has left the cluster.`)
     return outcome
   }
-  console.log(`Moved ${services} to ${target}.`)
+  print(`Moved ${services} to ${target}.`)
   if (mover.removals.size > 0)
-    console.log([`When you no longer need the old copy, run as root on ${source}:`, ...mover.removals].join('\n  '))
+    print([`When you no longer need the old copy, run as root on ${source}:`, ...mover.removals].join('\n  '))
   if (mover.faults.length === 0) return outcome
   const back = command.replace(/\S+$/, source)
   throw new PluginError(

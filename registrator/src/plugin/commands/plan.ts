@@ -1,4 +1,5 @@
 /** `docker rollcall plan [COMPOSE OPTIONS] [SERVICE...]`: shows where each service would run and why. Changes nothing. */
+import { print } from '../../print.ts'
 import type { Cluster } from '../engines/cluster.ts'
 import type { Placement } from '../placement/placement.ts'
 import { unsupportedKeys } from '../placement/unsupported.ts'
@@ -23,7 +24,7 @@ export async function plan(cluster: Cluster, args: string[]): Promise<number> {
     return 2
   }
   const { table, warnings, errors } = await previewProject(resourcesOf(cluster), local)
-  console.log(table)
+  print(table)
   for (const warning of warnings) cluster.log(`Warning: ${warning}`)
   for (const error of errors) cluster.log(`Error: ${error}`)
   return errors.length > 0 ? 1 : 0

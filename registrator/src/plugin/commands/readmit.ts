@@ -1,5 +1,7 @@
 /** `docker rollcall readmit HOST`: takes an abandoned host back. Removes its old containers first, and keeps their data. */
+
 import { nameserversLabel } from 'registry/spanning-networks'
+import { print } from '../../print.ts'
 import type { Cluster } from '../engines/cluster.ts'
 import { composeIdentity } from '../engines/labels.ts'
 import { Refusal } from '../errors.ts'
@@ -44,6 +46,6 @@ export async function readmit(cluster: Cluster, args: string[], resources = reso
     }),
   )
   await unmarkHost(registry, name, 'abandoned')
-  console.log(`${name} takes new containers.`)
+  print(`${name} takes new containers.`)
   return 0
 }

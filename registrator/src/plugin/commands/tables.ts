@@ -1,6 +1,8 @@
 /** The tables that `plan` and `up` print. Pure. */
+
 import { isIPv6 } from 'node:net'
 import { formatDuration } from 'registry/duration'
+import { oneLine } from 'registry/one-line'
 import type { ContainerSummary } from '../engines/docker-shapes.ts'
 import type { Host } from '../engines/hosts.ts'
 import { composeIdentity } from '../engines/labels.ts'
@@ -13,7 +15,8 @@ const nonHttpPorts = new Set([
   21, 22, 25, 53, 143, 389, 465, 587, 993, 1433, 1883, 3306, 4222, 5432, 5672, 6379, 9092, 11211, 26379, 27017,
 ])
 
-export function table(rows: readonly string[][]): string {
+export function table(cells: readonly string[][]): string {
+  const rows = cells.map((row) => row.map(oneLine))
   const width = (column: number): number => Math.max(...rows.map((row) => row[column]?.length ?? 0))
   return rows
     .map((row) =>

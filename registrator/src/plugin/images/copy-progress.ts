@@ -1,4 +1,5 @@
 /** Shows how far the copies of images are: one bar for all copies on a terminal, and a few lines for each copy elsewhere. */
+import { oneLine } from 'registry/one-line'
 
 export interface Terminal {
   isTTY?: boolean
@@ -59,7 +60,7 @@ export class CopyProgress {
     const percent = percentOf(sum('bytes'), sum('size'))
     const bar = `${'='.repeat((percent * barWidth) / 100)}>`.padEnd(barWidth)
     const titles = copies.map(({ title }) => title).join(', ')
-    const line = titles && `[${bar}] ${percent}% ${megabytes(sum('bytes'))} Copying ${titles}`
+    const line = titles && `[${bar}] ${percent}% ${megabytes(sum('bytes'))} Copying ${oneLine(titles)}`
     if (line === this.#shown) return
     this.#shown = line
     this.#terminal.write(`\r${line.slice(0, (this.#terminal.columns || 80) - 1)}\x1b[K\r`)

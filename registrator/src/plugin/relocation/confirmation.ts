@@ -1,6 +1,8 @@
 /** Asks the user before a command does something that is hard to undo. */
+
 import { createInterface } from 'node:readline'
 import type { Readable, Writable } from 'node:stream'
+import { printable } from '../../print.ts'
 import { Refusal } from '../errors.ts'
 
 /** @param isConfirmed whether the command line has `--yes`. @throws Refusal unless the user agrees */
@@ -12,7 +14,7 @@ export async function confirm(
 ): Promise<void> {
   if (isConfirmed) return
   if (!input.isTTY) throw new Refusal('cannot ask for confirmation without a terminal. To confirm, add --yes.')
-  output.write(`${question} [y/N] `)
+  output.write(`${printable(question)} [y/N] `)
   const lines = createInterface({ input })
   const { value: answer = '' } = await lines[Symbol.asyncIterator]().next()
   lines.close()

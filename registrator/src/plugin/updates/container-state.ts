@@ -1,9 +1,11 @@
 /** What Docker and the catalog know about one container. */
+
 import { buffer } from 'node:stream/consumers'
 import { stripVTControlCharacters } from 'node:util'
 import type { CheckShape } from 'registry/client'
 import { containerMarks, dockerCheckId } from 'registry/container-marks'
 import { splitPhase } from 'registry/replacements'
+import { shownText } from 'registry/secrets'
 import type { ContainerDetails } from '../engines/docker-shapes.ts'
 import { inRegistry } from '../projects/records.ts'
 import type { Resources } from '../projects/resources.ts'
@@ -62,10 +64,10 @@ export async function faultReport(container: ContainerOnHost, fault: string): Pr
   ].join('\n')
 }
 
-/** A container's output must not control the user's terminal. */
+/** A container's output without its colours and secrets. */
 function quoted(heading: string, text: string): string[] {
-  const lines = stripVTControlCharacters(text).match(/[^\r\n]+/g) ?? []
-  return lines.length === 0 ? [] : [heading, ...lines.map((line) => `  ${line.replace(/(?!\t)\p{Cc}/gu, '')}`)]
+  const lines = shownText(stripVTControlCharacters(text)).match(/[^\r\n]+/g) ?? []
+  return lines.length === 0 ? [] : [heading, ...lines.map((line) => `  ${line}`)]
 }
 
 /** Without a terminal, Docker puts a header of eight bytes before each piece of output. */

@@ -1,5 +1,7 @@
 /** `registrator files`: the process in the helper container. It has the host's directories mounted, and talks to the plugin on stdin and stdout. */
+
 import { execFileSync } from 'node:child_process'
+import { printError } from '../../../print.ts'
 import { messageOf } from '../../errors.ts'
 import { serveMove } from '../../moves/host/serve-move.ts'
 import { Channel } from '../channel.ts'
@@ -12,7 +14,7 @@ const idleTimeout = 120_000
 export async function runFilesCommand(args: readonly string[]): Promise<void> {
   const isMove = args.join(' ') === moveFlag
   if (!isMove && args.join(' ') !== `-protocol=${protocolVersion}`) {
-    console.error('registrator: the command files is internal, and needs the same version of docker-rollcall')
+    printError('registrator: the command files is internal, and needs the same version of docker-rollcall')
     process.exit(2)
   }
   try {
@@ -21,7 +23,7 @@ export async function runFilesCommand(args: readonly string[]): Promise<void> {
     // A child process may still wait for its reader.
     process.exit(0)
   } catch (error) {
-    console.error(messageOf(error))
+    printError(messageOf(error))
     process.exit(1)
   }
 }

@@ -1,0 +1,25 @@
+import assert from 'node:assert/strict'
+import { createLog } from './log.ts'
+import { table } from './plugin/commands/tables.ts'
+import { printable } from './print.ts'
+
+describe('text from containers and engines', () => {
+  const text = 'http://mon:Zb7pQ2@db \u001b[2J\u202e\r\nforged'
+  const shown = 'http://mon:***@db \\u001b[2J\\u202e'
+
+  it('is escaped and redacted in messages, and stays in its cell of a table', () => {
+    assert.equal(printable(text), `${shown}\nforged`)
+    assert.equal(printable(table([[text]])), `${shown} | forged`)
+  })
+
+  it('is escaped and redacted in the log', () => {
+    const lines: string[] = []
+    for (const format of ['text', 'json'] as const)
+      createLog({ minLevel: 'info', format, now: () => 'now', write: (line) => lines.push(line) })('warn', text, {
+        text,
+      })
+    assert.equal(lines[0], `now [WARN] ${shown} | forged`)
+    assert.equal(JSON.parse(lines[1] ?? '').text, text.replace('Zb7pQ2', '***'))
+    assert.doesNotMatch(lines.join(), /Zb7pQ2/)
+  })
+})
