@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
-import { styleFor } from './colour.ts'
+import { printedLine, styleFor } from './colour.ts'
 import { columns } from './command.ts'
 
 describe('colour', () => {
   const shown = (isTerminal: boolean, environment: Record<string, string>) =>
-    styleFor(isTerminal, environment).health('bad', 'critical')
+    printedLine(styleFor(isTerminal, environment).health('bad', 'critical'))
   const [inColour, marked, word] = ['\u001b[31m✕ critical\u001b[0m', '✕ critical', 'critical']
 
   it('is for terminals, and never says more than the mark and the word beside it', () => {
@@ -27,13 +27,18 @@ describe('colour', () => {
     }
   })
 
+  it("is the only escape sequence that is printed, even if a user's text imitates it", () => {
+    const line = printedLine(styleFor(true, {}).strong('a\u001b[0m\r\nb\u202e'))
+    assert.equal(line, '\u001b[1ma\\u001b[0m | b\\u202e\u001b[0m')
+  })
+
   it('takes no room in a table', () => {
     const { health } = styleFor(true, {})
     assert.deepEqual(
       columns([
         [health('good', 'ok'), 'a'],
         ['1234567', 'b'],
-      ]),
+      ]).map(printedLine),
       ['\u001b[32m✓ ok\u001b[0m     a', '1234567  b'],
     )
   })

@@ -1,9 +1,11 @@
 /**
  * How output looks at a terminal. Health is a mark, a word and a colour, never a colour alone. A program that reads the output gets the
- * word by itself.
+ * word by itself. Our colours are the only control sequences that reach the terminal.
  */
+import { withoutUrlSecrets } from '../api/secrets.ts'
 import type { Environment } from '../client/node/connect-options.ts'
 import type { Tone } from '../diagnosis/health.ts'
+import { oneLine } from '../lib/one-line.ts'
 
 /** The styles for the text of one stream. */
 export interface TextStyle {
@@ -19,12 +21,24 @@ const marks: Readonly<Record<Tone, string>> = { good: 'âœ“', warn: '!', bad: 'âœ
 /** Codes from the 16 colours that every terminal has, so its own theme keeps them readable. */
 const codes = { good: 32, warn: 33, bad: 31, strong: 1, soft: 2 } as const
 
+/** Stands for `ESC [` until a line is printed. It is random, so that a user's text cannot pass for one of our colours. */
+const colourMark = `<${Math.random().toString(36).slice(2)}>`
+const colour = new RegExp(`${colourMark}\\d+m`, 'g')
+
+const safeText = (text: string): string => oneLine(withoutUrlSecrets(text))
+
+/** The characters that a printed line shows. */
+export const visibleText = (line: string): string => safeText(line.replace(colour, ''))
+
+/** A line as it is printed: with our colours, with control characters escaped, and without the secrets of URLs. */
+export const printedLine = (line: string): string => line.split(colourMark).map(safeText).join('\u001b[')
+
 export const plainStyle: TextStyle = { health: (_, word) => word, strong: (text) => text, soft: (text) => text }
 
 export function styleFor(isTerminal: boolean, environment: Environment): TextStyle {
   const hasColour = takesColour(isTerminal, environment)
   if (!isTerminal && !hasColour) return plainStyle
-  const paint = (code: number, text: string) => (hasColour ? `\u001b[${code}m${text}\u001b[0m` : text)
+  const paint = (code: number, text: string) => (hasColour ? `${colourMark}${code}m${text}${colourMark}0m` : text)
   return {
     health: (tone, word) => paint(codes[tone], `${marks[tone]} ${word}`),
     strong: (text) => paint(codes.strong, text),

@@ -10,9 +10,10 @@ import { homePath } from '../config/host-system.ts'
 import { unknownFlag } from '../formats/flags.ts'
 import { readFlags } from '../formats/typed-flags.ts'
 import { typedTruth } from '../formats/typed-values.ts'
+import { linesOf } from '../lib/one-line.ts'
 import type { Millis } from '../model.ts'
 import { AccessNotes } from './access-notes.ts'
-import { plainStyle, styleFor } from './colour.ts'
+import { plainStyle, printedLine, styleFor } from './colour.ts'
 import { type Command, CommandFailed, type Invocation, RemediableError, WrongUsage } from './command.ts'
 import { asksForHelp, flagsOf, parseArgs, runsProgram, textPositions } from './command-args.ts'
 import { type CommandEntry, commands, commandTable } from './command-table.ts'
@@ -24,8 +25,11 @@ import { attended } from './request-wait.ts'
 export interface CommandContext
   extends Pick<
     Invocation,
-    'calledAs' | 'out' | 'err' | 'readBytes' | 'writeBytes' | 'prompt' | 'hasInput' | 'isInContainer' | 'screenHeight'
+    'calledAs' | 'readBytes' | 'writeBytes' | 'prompt' | 'hasInput' | 'isInContainer' | 'screenHeight'
   > {
+  /** Writes the text and a line break to standard output, unchanged. */
+  out: (text: string) => void
+  err: (text: string) => void
   environment: Environment
   /** Whether standard output is a terminal. */
   isTerminal?: boolean
@@ -101,7 +105,10 @@ async function call(
   args: readonly string[],
   around: CommandContext,
 ): Promise<number> {
-  const { calledAs, environment, out, err } = around
+  const { calledAs, environment, out } = around
+  const access = new AccessNotes()
+  const output = outputs(around, access)
+  const { err } = output
   const flags = flagsOf(command)
   const parsed = parseArgs(command, args, calledAs)
   for (const given of parsed.values) {
@@ -116,10 +123,8 @@ async function call(
     err(usageLine(row, command, calledAs))
     return 1
   }
-  if (command.takesNoArguments && !acceptsArguments(row, command, parsed.args, around)) return 1
+  if (command.takesNoArguments && !acceptsArguments(row, command, parsed.args, output)) return 1
   const connection = readConnectOptions(parsed.values)
-  const access = new AccessNotes()
-  const output = outputs(around, access)
   const named = asProgram('command')
   const adviser = () => connect({ ...connection, timeout: adviceTimeout }, environment, named)
   // A program that the command runs has the terminal. As `consul`, a command waits as long as Consul's.
@@ -145,7 +150,7 @@ async function call(
     const hidden = command.reportsHiddenRows ? access.filtered : access.hidden
     if (hidden !== undefined) {
       const { filteredAdvice } = await import('./access-advice.ts')
-      err(filteredAdvice(hidden, { connection, environment }))
+      err(linesOf(filteredAdvice(hidden, { connection, environment })))
     }
     return code
   } catch (error) {
@@ -153,9 +158,9 @@ async function call(
       err(`Error connecting to Consul agent: ${error.message}`)
       return 1
     }
-    const { message } = error as Error
+    const message = (error as Error).message.trimEnd()
     if (error instanceof WrongUsage) {
-      err(message)
+      err(linesOf(message))
       for (const line of unexpectedArgs(command, parsed.args, 1, calledAs)) err(line)
       if (calledAs === 'registry') err(usageLine(row, command, calledAs))
       return 1
@@ -212,6 +217,12 @@ function outputs(around: CommandContext, access: AccessNotes) {
   const { calledAs, environment, isTerminal = false, terminal, out, err, writeBytes, prompt } = around
   const line = new ProgressLine(terminal)
   const isPlain = calledAs === 'consul'
+  const printed = (lines: string | readonly string[]) => [lines].flat().map(printedLine).join('\n')
+  const outRaw = (text: string) => {
+    access.printed(text)
+    if (isTerminal) line.makeWay(true)
+    out(text)
+  }
   return {
     ...around,
     style: {
@@ -219,14 +230,11 @@ function outputs(around: CommandContext, access: AccessNotes) {
       err: isPlain ? plainStyle : styleFor(terminal !== undefined, environment),
     },
     progress: line.show,
-    out(text: string) {
-      access.printed(text)
-      if (isTerminal) line.makeWay(true)
-      out(text)
-    },
-    err(text: string) {
+    outRaw,
+    out: (lines: string | readonly string[]) => outRaw(printed(lines)),
+    err(lines: string | readonly string[]) {
       line.makeWay(true)
-      err(text)
+      err(printed(lines))
     },
     writeBytes(bytes: Uint8Array) {
       access.printed(bytes)
@@ -237,7 +245,7 @@ function outputs(around: CommandContext, access: AccessNotes) {
       prompt &&
       (async (question: string) => {
         line.makeWay(false)
-        const answer = await prompt(question)
+        const answer = await prompt(printed(question))
         line.makeWay(true)
         return answer
       }),
@@ -254,7 +262,7 @@ function acceptsArguments(
   { readOnly }: CommandEntry,
   { usage }: Command,
   [arg]: readonly string[],
-  { calledAs, err }: CommandContext,
+  { calledAs, err }: Pick<Invocation, 'calledAs' | 'err'>,
 ): boolean {
   if (arg === undefined) return true
   // `-enable false` means `-enable` to Go's flags: the opposite of what the user wants.

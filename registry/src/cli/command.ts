@@ -1,10 +1,9 @@
 /** A command of the command line, and what it is given to run. */
-import { stripVTControlCharacters } from 'node:util'
 import type { Client } from '../client/client.ts'
 import type { connectionFlags } from '../client/node/connection-flags.ts'
 import type { Flag } from '../formats/flags.ts'
 import type { FlagValues, GivenFlags, TypedFlag } from '../formats/typed-flags.ts'
-import type { TextStyle } from './colour.ts'
+import { type TextStyle, visibleText } from './colour.ts'
 import type { ShowProgress } from './progress.ts'
 
 export interface Invocation<Flags = object> extends GivenFlags<Flags> {
@@ -13,9 +12,12 @@ export interface Invocation<Flags = object> extends GivenFlags<Flags> {
   calledAs: 'consul' | 'registry'
   /** The words after the flags. */
   args: readonly string[]
-  out: (line: string) => void
-  /** Prints a line on standard error. */
-  err: (line: string) => void
+  /** Prints a line for people, or a list of lines. Control characters, including line breaks, are escaped. */
+  out: (lines: string | readonly string[]) => void
+  /** Prints like `out`, on standard error. */
+  err: (lines: string | readonly string[]) => void
+  /** Prints data such as JSON unchanged, followed by a line break. */
+  outRaw: (text: string) => void
   /** Reads a file, or standard input for `-`. */
   readBytes: (path: string) => Promise<Uint8Array>
   /** Writes to standard output without a line end. Await it for large amounts. */
@@ -129,7 +131,7 @@ const wideCharacter =
 
 /** The width in columns of a terminal. Colours take no room. */
 function width(cell: string): number {
-  const text = stripVTControlCharacters(cell)
+  const text = visibleText(cell)
   if (/^[ -~]*$/.test(text)) return text.length
   return text.replace(accent, '').replace(wideCharacter, '$&$&').length
 }

@@ -15,8 +15,8 @@ export const formatFlag = {
 export type FormatInvocation = InvocationWith<[typeof formatFlag]>
 
 /** Prints the value as JSON if `-format=json` is given. @returns whether it did */
-export function printedAsJson({ flags, out }: Pick<FormatInvocation, 'flags' | 'out'>, value: unknown): boolean {
+export function printedAsJson({ flags, outRaw }: Pick<FormatInvocation, 'flags' | 'outRaw'>, value: unknown): boolean {
   if (flags.format !== 'json') return false
-  out(jsonText(value, 4))
+  outRaw(jsonText(value, 4))
   return true
 }

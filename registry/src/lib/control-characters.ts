@@ -1,8 +1,8 @@
 /** Control characters, which the output of checks and values of keys may contain, as visible symbols. */
 
-/** All control characters but tab and line breaks. */
+/** All control characters but tab and line breaks, and the two characters that override the direction of writing. */
 // biome-ignore lint/suspicious/noControlCharactersInRegex: these are looked for
-const controls = /[\0-\x08\x0b\x0c\x0e-\x1f\x7f-\x9f]/g
+const controls = /[\0-\x08\x0b\x0c\x0e-\x1f\x7f-\x9f\u202d\u202e]/g
 
 export const withVisibleControls = (text: string): string => text.replace(controls, visibleControl)
 

@@ -1,7 +1,7 @@
 /** Runs one command against a fake agent whose answers the test provides. */
 
 import assert from 'node:assert/strict'
-import { plainStyle } from '../../src/cli/colour.ts'
+import { plainStyle, printedLine } from '../../src/cli/colour.ts'
 import type { Command, Invocation } from '../../src/cli/command.ts'
 import { flagsOf, parseArgs } from '../../src/cli/command-args.ts'
 import { Client } from '../../src/client/client.ts'
@@ -24,6 +24,13 @@ export function parsedFlags(command: Command, args: readonly string[] = []): Giv
   return readFlags(flagsOf(command), values)
 }
 
+/** The output functions of an invocation, which collect the lines. */
+export const printingTo = (out: string[], err: string[]): Pick<Invocation, 'out' | 'err' | 'outRaw'> => ({
+  out: (lines) => out.push([lines].flat().map(printedLine).join('\n')),
+  err: (lines) => err.push([lines].flat().map(printedLine).join('\n')),
+  outRaw: (text) => out.push(text),
+})
+
 export async function answered(command: Command, answers: Answers, place: Place = {}) {
   const { args = [], flags = [], calledAs = 'registry', screenHeight } = place
   const [out, err, asked]: [string[], string[], string[]] = [[], [], []]
@@ -40,8 +47,7 @@ export async function answered(command: Command, answers: Answers, place: Place 
   const code = await command.run({
     ...{ client, calledAs, args, screenHeight, style: { out: plainStyle, err: plainStyle } },
     ...parsedFlags(command, flags),
-    out: (line: string) => out.push(line),
-    err: (line: string) => err.push(line),
+    ...printingTo(out, err),
   } as unknown as Invocation)
   return { code, out, err, asked }
 }

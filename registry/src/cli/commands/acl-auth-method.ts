@@ -1,8 +1,10 @@
 /** `acl auth-method create`, `read`, `update`, `list` and `delete`: which JSON web tokens a login accepts. */
+
 import type { AuthMethodRequest, AuthMethodShape } from '../../api/login-shapes.ts'
 import { jsonText } from '../../client/client.ts'
 import { datacenterFlag, idleStaleFlag } from '../../client/node/connection-flags.ts'
 import { booleanFlag, stringFlag } from '../../formats/typed-flags.ts'
+import { linesOf } from '../../lib/one-line.ts'
 import { defineCommand, during, type Invocation, type InvocationWith, RemediableError } from '../command.ts'
 import { printedAsJson } from '../format-flag.ts'
 import { requiredFlag } from '../required-flag.ts'
@@ -80,7 +82,7 @@ export const listMethods = defineCommand({
     const methods = await call.client.acl.authMethod.list()
     if (printedAsJson(call, methods)) return 0
     const blocks = methods.flatMap((each) => [`${each.Name}:`, ...indented(fields(rowsOf(call, each), 14))])
-    if (methods.length > 0) call.out([...blocks, ''].join('\n'))
+    if (methods.length > 0) call.out([...blocks, ''])
     return 0
   },
 })
@@ -127,7 +129,7 @@ async function withFlags(
 function print(call: AclInvocation, method: AuthMethodShape): number {
   if (printedAsJson(call, method)) return 0
   const lines = fields([['Name', method.Name], ...rowsOf(call, method)], 15)
-  call.out([...lines, 'Config:', jsonText(method.Config, 2)].join('\n'))
+  call.out([...lines, 'Config:', ...linesOf(jsonText(method.Config, 2))])
   return 0
 }
 

@@ -78,7 +78,7 @@ export const listRules = defineCommand({
     const rules = await call.client.acl.bindingRule.list(call.flags.method)
     if (printedAsJson(call, rules)) return 0
     const blocks = rules.flatMap((rule) => [`${rule.ID}:`, ...indented(fields(rowsOf(call, rule), 14))])
-    if (rules.length > 0) call.out([...blocks, ''].join('\n'))
+    if (rules.length > 0) call.out([...blocks, ''])
     return 0
   },
 })
@@ -133,7 +133,7 @@ function withFlags(
 }
 
 function print(call: AclInvocation, rule: BindingRuleShape): number {
-  if (!printedAsJson(call, rule)) call.out([...fields([['ID', rule.ID], ...rowsOf(call, rule)], 14), ''].join('\n'))
+  if (!printedAsJson(call, rule)) call.out([...fields([['ID', rule.ID], ...rowsOf(call, rule)], 14), ''])
   return 0
 }
 

@@ -16,7 +16,7 @@ export const aclTemplatedPolicyList = defineCommand({
   flags: [formatFlag],
   async run(call) {
     const templates = await call.client.acl.template.list()
-    if (!printedAsJson(call, templates)) call.out([...Object.keys(templates).sort(), ''].join('\n'))
+    if (!printedAsJson(call, templates)) call.out([...Object.keys(templates).sort(), ''])
     return 0
   },
 })
@@ -36,12 +36,12 @@ export const aclTemplatedPolicyRead = defineCommand({
     const lines = [
       `Name:            ${TemplateName}`,
       `Description:     ${Description}`,
-      `Input variables:${hasVariable ? '\n\tName: String - Required' : ' None'}`,
+      ...(hasVariable ? ['Input variables:', '\tName: String - Required'] : ['Input variables: None']),
       'Example usage:',
       `\t${call.calledAs} acl token create -templated-policy ${TemplateName}${hasVariable ? ' -var name:web' : ''}`,
       ...(call.flags.meta ? meta : []),
     ]
-    call.out([...lines, ''].join('\n'))
+    call.out([...lines, ''])
     return 0
   },
 })

@@ -20,7 +20,7 @@ every key with that prefix.
     booleanFlag('token-secret', "Treat RULES as the SecretID of a legacy token, and translate that token's rules."),
   ],
   async run(call) {
-    const { client, flags, args, out } = call
+    const { client, flags, args, outRaw } = call
     const { 'token-secret': isSecret, 'token-accessor': isAccessor } = flags
     const [given] = args
     if (isSecret && isAccessor) throw new WrongUsage('Error - cannot specify both -token-secret and -token-accessor')
@@ -33,8 +33,8 @@ every key with that prefix.
     const text = await textOrFile(call, given)
     if (isSecret || isAccessor) {
       const named = text.trim()
-      out(await legacyRules(client.acl, isSecret ? { secret: named } : { accessor: named }))
-    } else out(await during('Error translating rules', () => translatedRules(text)))
+      outRaw(await legacyRules(client.acl, isSecret ? { secret: named } : { accessor: named }))
+    } else outRaw(await during('Error translating rules', () => translatedRules(text)))
     return 0
   },
 })

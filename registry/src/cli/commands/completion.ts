@@ -55,7 +55,7 @@ export const completion = (table: CommandTable, timeout: Millis = 250): Command<
     $ registry completion fish > ~/.config/fish/completions/registry.fish`,
   offline: true,
   flags: [],
-  async run({ args, calledAs, out }) {
+  async run({ args, calledAs, outRaw }) {
     const [first = '', shell, replaced] = args
     if (first === 'words') {
       const caller = { table, calledAs, environment: process.env, timeout: timeout }
@@ -64,8 +64,8 @@ export const completion = (table: CommandTable, timeout: Millis = 250): Command<
       const { candidates, takesFiles } = await complete(line.words.slice(1), line.last, caller)
       const isRaw = shell === undefined || shell === 'zsh' || shell === 'fish'
       for (const each of candidates) {
-        if (isRaw) out(each.name ? `${each.value}\t${oneLine(each.name)}` : each.value)
-        else out(bashWord(each, line, { replaced, isListed: COMP_TYPE === listing }))
+        if (isRaw) outRaw(each.name ? `${each.value}\t${oneLine(each.name)}` : each.value)
+        else outRaw(bashWord(each, line, { replaced, isListed: COMP_TYPE === listing }))
       }
       return takesFiles ? filesFit : 0
     }
@@ -73,7 +73,7 @@ export const completion = (table: CommandTable, timeout: Millis = 250): Command<
     if (script === undefined) {
       throw new WrongUsage(`Expected one of ${Object.keys(scripts).join(', ')}, received "${first}"`)
     }
-    out(script(calledAs))
+    outRaw(script(calledAs))
     return 0
   },
 })

@@ -58,7 +58,8 @@ The archive contains no key/value data, but it does contain names and addresses.
     }
     const scratch = await mkdtemp(join(tmpdir(), 'rollcall-'))
     try {
-      const out = (line: string) => call.err(line.replace(`${join(scratch, name)}.tar.gz`, '-'))
+      const out = (lines: string | readonly string[]) =>
+        call.err([lines].flat().map((line) => line.replace(`${join(scratch, name)}.tar.gz`, '-')))
       const code = await record({ ...call, out }, join(scratch, name))
       await call.writeBytes(await readFile(`${join(scratch, name)}.tar.gz`))
       return code

@@ -14,7 +14,6 @@ import { type Message, type Question, rcodes, types } from '../../formats/dns/me
 import { booleanFlag, stringFlag } from '../../formats/typed-flags.ts'
 import { addressText } from '../../io/address.ts'
 import { formatIp } from '../../lib/ip.ts'
-import { oneLine } from '../../lib/one-line.ts'
 import { columns, defineCommand } from '../command.ts'
 import { askDns, dnsServerOf } from '../dns-exchange.ts'
 import { type FormatInvocation, formatFlag, printedAsJson } from '../format-flag.ts'
@@ -80,7 +79,7 @@ Without a name, lists the names that failed to resolve on any host in the last h
       return message.answers.length === 0 ? 2 : 0
     out(`;; ${textOf(question.name)} ${typeText(question.type)}, sent to ${addressText(server)} over ${over}`)
     for (const line of messageLines(message)) out(line)
-    out('\n;; WHY:')
+    out(['', ';; WHY:'])
     for (const note of notes) out(note)
     for (const line of columns(instances.map(({ node, id, where, why }) => [node, id, where, why]))) out(line)
     return message.answers.length === 0 ? 2 : 0
@@ -184,7 +183,7 @@ async function missingNotes(
   // Consul and older agents do not have the endpoint, and the answer of DNS is worth showing without it.
   const found = datacenter === undefined ? await client.operator.instances(service).catch(() => undefined) : undefined
   if (found?.ResultsFilteredByACLs) return [found.Headline]
-  const near = thereAre((found?.NearNames ?? []).map((each) => `${oneLine(each)}.service.${domain}`))
+  const near = thereAre((found?.NearNames ?? []).map((each) => `${each}.service.${domain}`))
   return [
     `Service "${service}" was not found.${near === '' ? ' Run "registry catalog services" to list the services.' : near}`,
     ...(found === undefined ? [] : missingServiceLines(found)),

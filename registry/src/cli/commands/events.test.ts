@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { assertMentions } from '../../../../test/mentions.ts'
 import { matchSnapshot } from '../../../../test/snapshot.ts'
-import { parsedFlags } from '../../../test/commands/answered.ts'
+import { parsedFlags, printingTo } from '../../../test/commands/answered.ts'
 import { startingOutput } from '../../api/container-meta.ts'
 import { Client, type ClusterEventShape } from '../../client/client.ts'
 import type { Invocation } from '../command.ts'
@@ -33,7 +33,7 @@ async function printed(list: ClusterEventShape[], flags: Record<string, string> 
         Object.entries(flags).map(([name, value]) => `-${name}=${value}`),
       ),
     },
-    ...{ out: (line: string) => lines.push(line), err: (line: string) => notes.push(line) },
+    ...printingTo(lines, notes),
   }
   assert.equal(await events.run(call as unknown as Invocation), 0)
   return { lines, notes, asked }

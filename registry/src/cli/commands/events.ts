@@ -14,8 +14,8 @@ import {
   isContainerEvent,
 } from '../../diagnosis/projects/container-stories.ts'
 import { booleanFlag, stringFlag } from '../../formats/typed-flags.ts'
-import { oneLine } from '../../lib/one-line.ts'
 import { type ClusterEventKind, clusterEventKinds, type Index, type Millis } from '../../model.ts'
+import { visibleText } from '../colour.ts'
 import { defineCommand, type Invocation } from '../command.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'
 import { localTime, zone } from './shared/local-time.ts'
@@ -76,8 +76,8 @@ deployments, leader elections, maintenance and lost locks. A repeated event is s
       return 0
     }
     const show = (news: readonly ClusterEventShape[]) => {
-      const lines = flags.format === 'json' ? news.map((event) => JSON.stringify(event)) : table.lines(news)
-      for (const line of lines) out(line)
+      if (flags.format === 'json') for (const event of news) call.outRaw(JSON.stringify(event))
+      else for (const line of table.lines(news)) out(line)
     }
     show(first.value)
     await follow(call, (options) => client.operator.events(which, { ...options, ...expression }), first.index, show)
@@ -117,7 +117,9 @@ class EventTable {
   readonly #widths: number[] = []
 
   lines(rows: readonly ClusterEventShape[]): string[] {
-    const cells = rows.map((event) => [localTime(event.Time), event.Node, happening(event), why(event)].map(oneLine))
+    const cells = rows.map((event) =>
+      [localTime(event.Time), event.Node, happening(event), why(event)].map(visibleText),
+    )
     if (this.#widths.length === 0 && cells.length > 0) cells.unshift([`Time (${zone()})`, 'Host', 'Event', 'Cause'])
     for (const row of cells) {
       for (const [at, cell] of row.entries()) this.#widths[at] = Math.max(this.#widths[at] ?? 0, cell.length)
@@ -188,7 +190,7 @@ async function noEventsText(
 ): Promise<string> {
   const { Services = [], Hosts = [] } = ((service || node) && (await operator.status().catch(() => undefined))) || {}
   const unknown = (kind: string, name: string | undefined, rows: readonly { Name: string }[]) => {
-    const names = rows.map(({ Name }) => oneLine(Name))
+    const names = rows.map(({ Name }) => Name)
     if (!name || names.length === 0 || names.some((each) => each.toLowerCase() === name.toLowerCase())) return ''
     return ` There is no ${kind} named ${name}.${thereAre(nearNames(name, names))}`
   }

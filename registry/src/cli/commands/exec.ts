@@ -46,7 +46,7 @@ if the command failed or timed out on any node.`,
     booleanFlag('verbose', 'Print progress messages.'),
   ],
   async run(call) {
-    const { client, flags, args, out, err } = call
+    const { client, flags, args, out, err, outRaw } = call
     const [first = ''] = args
     if (first === '') throw new WrongUsage('Must specify a command to execute')
     const filters = eventFilters(flags)
@@ -83,7 +83,7 @@ if the command failed or timed out on any node.`,
       const { ID } = await client.event.fire('_rexec', payload, filters)
       say(`Fired remote execution event: ${ID}`)
       const following = { base, wait: wait as Millis, signal }
-      const nodes = await follow(client, following, { out, err, say })
+      const nodes = await follow(client, following, { out, err, outRaw, say })
       const codes = [...nodes.values()].map(({ code }) => code)
       const ended = codes.filter((code) => code !== undefined)
       out(`${ended.length} / ${nodes.size} node(s) completed / acknowledged`)
@@ -116,7 +116,7 @@ interface NodeOutput {
 async function follow(
   client: Client,
   { base, wait, signal }: FollowOptions,
-  { out, err, say }: Pick<Invocation, 'out' | 'err'> & { say: (line: string) => void },
+  { out, err, outRaw, say }: Pick<Invocation, 'out' | 'err' | 'outRaw'> & { say: (line: string) => void },
 ): Promise<Map<string, NodeOutput>> {
   const nodes = new Map<string, NodeOutput>()
   const seen = new Set([`${base}job`])
@@ -156,7 +156,7 @@ async function follow(
       const bytes = what === 'exit' ? new Uint8Array() : bytesOf(pair)
       const { lines, rest } = splitLines(Buffer.concat([heard.rest, bytes]), bytes.length === 0)
       heard.rest = rest
-      for (const line of lines) out(`    ${node}: ${line}`)
+      for (const line of lines) outRaw(`    ${node}: ${line}`)
       if (what === 'exit') {
         heard.code = textOf(pair)
         ;(heard.code === '0' ? out : err)(`==> ${node}: finished with exit code ${heard.code}`)

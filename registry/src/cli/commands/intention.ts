@@ -1,4 +1,5 @@
 /** `intention create`, `check`, `match`, `get`, `list` and `delete`. Intentions are stored and have no effect, as their output says. */
+
 import type { IntentionRequest } from '../../api/config-shapes.ts'
 import type { IntentionName } from '../../client/mesh.ts'
 import { datacenterFlag, idleStaleFlag, staleFlag } from '../../client/node/connection-flags.ts'
@@ -7,6 +8,7 @@ import { parseJsonText } from '../../formats/json-text.ts'
 import { keyValueFlag } from '../../formats/key-value-flags.ts'
 import { booleanFlag, listFlag } from '../../formats/typed-flags.ts'
 import { JsonFields } from '../../http/json/decode-json.ts'
+import { linesOf } from '../../lib/one-line.ts'
 import { decodeTextFile } from '../../lib/text-file.ts'
 import {
   CommandFailed,
@@ -145,7 +147,7 @@ export const intentionGet = defineCommand({
       ['Created At', rfc850Time(CreatedAt ?? '0001-01-01T00:00:00Z')],
     ]
     for (const row of columns(rows.map(([name, value]) => [`${name}:`, String(value)]))) out(row)
-    if (found.Permissions?.length) out(`Permissions:\n${JSON.stringify(found.Permissions, undefined, 2)}`)
+    if (found.Permissions?.length) out(['Permissions:', ...linesOf(JSON.stringify(found.Permissions, undefined, 2))])
     err(intentionsWarning)
     return 0
   },

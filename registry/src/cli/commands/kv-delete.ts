@@ -4,7 +4,6 @@ import { datacenterFlag, idleStaleFlag } from '../../client/node/connection-flag
 import { isUnsafeInPath } from '../../client/path.ts'
 import { booleanFlag, stringFlag } from '../../formats/typed-flags.ts'
 import { count, shortened } from '../../lib/counts.ts'
-import { oneLine } from '../../lib/one-line.ts'
 import { shellWord } from '../../lib/shell-word.ts'
 import { defineCommand, tooManyArguments, WrongUsage } from '../command.ts'
 import { confirmed } from '../confirmation.ts'
@@ -66,8 +65,6 @@ function deletedText(prefix: string, keys: readonly string[]): string {
   if (keys.length === 0) return 'No keys matched the prefix.'
   const siblings = /(^|\/)$/.test(prefix) ? [] : keys.filter((key) => key !== prefix && !key.startsWith(`${prefix}/`))
   const others =
-    siblings.length === 0
-      ? ''
-      : `, including ${siblings.length} outside ${prefix}/: ${shortened(siblings.map(oneLine))}`
+    siblings.length === 0 ? '' : `, including ${siblings.length} outside ${prefix}/: ${shortened(siblings)}`
   return `Deleted ${count(keys.length, 'key')}${others}.`
 }

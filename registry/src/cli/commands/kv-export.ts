@@ -26,7 +26,7 @@ easier to read and edit:
     },
     staleFlag,
   ],
-  async run({ client, flags, args, out, writeBytes }) {
+  async run({ client, flags, args, outRaw, writeBytes }) {
     if (args.length > 1) throw new WrongUsage(`Too many arguments (expected 1, got ${args.length})`)
     const { value: pairs } = await client.kv.list((args[0] ?? '').replace(/^\//, ''))
     if (flags.format === 'text') {
@@ -38,7 +38,7 @@ easier to read and edit:
       flags: exact(String(Flags)),
       value: Value ?? '',
     }))
-    out(escaped(JSON.stringify(entries, null, '\t')))
+    outRaw(escaped(JSON.stringify(entries, null, '\t')))
     return 0
   },
 })

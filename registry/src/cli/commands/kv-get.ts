@@ -37,7 +37,7 @@ export const kvGet = defineCommand({
     ),
   ],
   async run(call) {
-    const { client, flags, args, out, writeBytes } = call
+    const { client, flags, args, outRaw, writeBytes } = call
     const isTextInJson = flags.raw && flags.format === 'json'
     if (args.length > 1) return tooManyArguments(call, '1', 'Error! ')
     const key = (args[0] ?? '').replace(/^\//, '')
@@ -46,7 +46,7 @@ export const kvGet = defineCommand({
     if (flags.keys) {
       const { value } = await client.kv.keys(key, flags.separator)
       if (printedAsJson(call, value)) return 0
-      for (const name of value) out(name)
+      for (const name of value) outRaw(name)
       return 0
     }
     const format = flags.base64 ? (pair: KvPairShape) => Buffer.from(pair.Value ?? '') : bytesOf
@@ -63,8 +63,8 @@ export const kvGet = defineCommand({
       if (printedAsJson(call, isTextInJson ? value.map(withText) : value)) return 0
       for (const [at, pair] of value.entries()) {
         if (flags.detailed) {
-          if (at > 0) out('')
-          for (const line of detailed(pair, flags.base64)) out(line)
+          if (at > 0) outRaw('')
+          for (const line of detailed(pair, flags.base64)) outRaw(line)
         } else await writeBytes(Buffer.concat([Buffer.from(`${pair.Key}:`), format(pair), Buffer.from('\n')]))
       }
       return 0
@@ -79,7 +79,7 @@ export const kvGet = defineCommand({
       )
     }
     if (printedAsJson(call, [isTextInJson ? withText(pair) : pair])) return 0
-    if (flags.detailed) for (const line of detailed(pair, flags.base64)) out(line)
+    if (flags.detailed) for (const line of detailed(pair, flags.base64)) outRaw(line)
     else writeBytes(flags.raw ? format(pair) : Buffer.concat([format(pair), Buffer.from('\n')]))
     return 0
   },

@@ -67,7 +67,7 @@ written.
       writeKeys(client, all, {
         onWritten(batch) {
           add(batch.length)
-          out(batch.map(({ Verb, Key }) => `${Verb === 'set' ? 'Imported' : 'Deleted'}: ${Key}`).join('\n'))
+          out(batch.map(({ Verb, Key }) => `${Verb === 'set' ? 'Imported' : 'Deleted'}: ${Key}`))
         },
       }),
     )

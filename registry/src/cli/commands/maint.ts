@@ -157,8 +157,8 @@ async function show(call: FormatInvocation): Promise<number> {
     err('Nothing is in maintenance mode on this host. Run "registry status" to check all hosts.')
   }
   for (const { CheckID, Node, ServiceID, Notes } of found) {
-    out(CheckID === nodeMaintenanceId ? `Node:\n  Name:   ${Node}` : `Service:\n  ID:     ${ServiceID}`)
-    out(`  Reason: ${Notes}\n`)
+    out(CheckID === nodeMaintenanceId ? ['Node:', `  Name:   ${Node}`] : ['Service:', `  ID:     ${ServiceID}`])
+    out([`  Reason: ${Notes}`, ''])
   }
   return 0
 }

@@ -47,7 +47,7 @@ export const monitor = defineCommand({
       if (!began) throw error
     }
     if (!flags.f) return 0
-    out('\nRemote side ended the monitor! This usually means that the\nremote side has exited or crashed.')
+    out(['', 'Remote side ended the monitor! This usually means that the', 'remote side has exited or crashed.'])
     return 1
   },
 })

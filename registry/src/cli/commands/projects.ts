@@ -7,7 +7,6 @@ import { thereAre } from '../../diagnosis/missing-names.ts'
 import { nearNames } from '../../diagnosis/near-names.ts'
 import { wrap } from '../../formats/flags.ts'
 import { shortened } from '../../lib/counts.ts'
-import { oneLine } from '../../lib/one-line.ts'
 import type { TextStyle } from '../colour.ts'
 import { defineCommand, WrongUsage } from '../command.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'
@@ -47,7 +46,7 @@ Exits with status 1 if there is no project with that name. To check for problems
     if (project === undefined) {
       const names = all.map(({ Name }) => Name)
       const advice = thereAre(nearNames(name, names)) || ` Known projects: ${shortened(names) || 'none'}.`
-      err(`There is no multi-host project named "${oneLine(name)}".${advice}`)
+      err(`There is no multi-host project named "${name}".${advice}`)
       return 1
     }
     if (!printedAsJson(call, project)) for (const line of projectLines(project, style.out)) out(line)
@@ -63,31 +62,34 @@ function projectLines(
     service.Containers.map((each) => ({ ...each, service: service.Name })),
   )
   const rows = containers.map(({ service, Name, Host, Status, Text, Restarts, Image }) => [
-    ...[service, Name, Host].map(oneLine),
-    ...[markedStatus(Status, Text, style), String(Restarts), oneLine(Image) || '-'],
+    service,
+    Name,
+    Host,
+    markedStatus(Status, Text, style),
+    String(Restarts),
+    Image || '-',
   ])
-  const mounts = containers.flatMap(({ Name, Host, Mounts }) =>
-    Mounts.map((each) => [Name, Host, ...mountCells(each)].map(oneLine)),
-  )
-  const dependencies = Services.filter(({ DependsOn }) => DependsOn.length > 0).map(({ Name, DependsOn }) =>
-    [Name, DependsOn.join(', ')].map(oneLine),
-  )
+  const mounts = containers.flatMap(({ Name, Host, Mounts }) => Mounts.map((each) => [Name, Host, ...mountCells(each)]))
+  const dependencies = Services.filter(({ DependsOn }) => DependsOn.length > 0).map(({ Name, DependsOn }) => [
+    Name,
+    DependsOn.join(', '),
+  ])
   const history = Deployments.slice(0, deploymentsMax).flatMap((each) => {
     const [first = '', ...rest] = deploymentDetails(each)
     const head = [localTime(each.StartedAt), each.Action, each.By, each.Result]
-    return [[...head, first], ...rest.map((detail) => [...head.map(() => ''), detail])].map((row) => row.map(oneLine))
+    return [[...head, first], ...rest.map((detail) => [...head.map(() => ''), detail])]
   })
   const table = (titles: string[], body: string[][]) =>
     body.length === 0 ? [] : ['', ...namedColumns([titles, ...body])]
   return [
-    style.strong(oneLine(`${Name}: ${Summary}`)),
+    style.strong(`${Name}: ${Summary}`),
     ...URLs,
     ...Problems.flatMap((problem) => ['', ...problemLines(problem, style)]),
     ...table(['Service', 'Container', 'Host', 'State', 'Restarts', 'Image'], rows),
     ...table(['Container', 'Host', 'Mount', 'Source'], mounts),
     ...table(['Service', 'Depends on'], dependencies),
     ...table([`Started (${zone()})`, 'Action', 'By', 'Result', 'Details'], history),
-    ...Notes.flatMap((note) => ['', ...wrap(oneLine(note), width, '').split('\n')]),
+    ...Notes.flatMap((note) => ['', ...wrap(note, width, '').split('\n')]),
   ]
 }
 

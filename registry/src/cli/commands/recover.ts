@@ -11,7 +11,7 @@ import type { Log } from '../../io/io.ts'
 import { openIo } from '../../io/node.ts'
 import { describeRecovery, planAlone, recover } from '../../replica/recovery.ts'
 import { Store } from '../../store/store.ts'
-import { defineCommand, WrongUsage } from '../command.ts'
+import { defineCommand, type Invocation, WrongUsage } from '../command.ts'
 
 export const recoverCommand = defineCommand({
   usage: 'recover -data-dir=<path> [options]',
@@ -29,18 +29,24 @@ The command shows its plan and asks for confirmation before it changes anything.
     ),
     booleanFlag('yes', 'Do not ask for confirmation.'),
   ],
-  async run({ flags, args }) {
+  async run(call) {
+    const { flags, args } = call
     const dataDir = flags['data-dir']
     const errors = args.map((word) => `unexpected argument: ${word}`)
     if (dataDir === undefined) errors.push("-data-dir is required; specify the agent's data directory")
     if (dataDir === undefined || errors.length > 0) throw new WrongUsage(errors.join('\n'))
-    return recoverIn(dataDir, flags.advertise, flags.yes)
+    return recoverIn(call, dataDir, flags.advertise, flags.yes)
   },
 })
 
-async function recoverIn(dataDir: string, advertise: string | undefined, agreed: boolean): Promise<number> {
+async function recoverIn(
+  { out, err }: Invocation,
+  dataDir: string,
+  advertise: string | undefined,
+  agreed: boolean,
+): Promise<number> {
   const log: Log = (level, _area, message) => {
-    if (level === 'warn' || level === 'error') console.error(message)
+    if (level === 'warn' || level === 'error') err(message)
   }
   const io = await openIo({ dataDir, listen: { rpc: undefined, lan: undefined, wan: undefined }, log })
   try {
@@ -49,16 +55,16 @@ async function recoverIn(dataDir: string, advertise: string | undefined, agreed:
     if (nodeFile.isNew) throw new BadRequest(`${dataDir} is not an agent's data directory`)
     const address = advertise === undefined ? '' : addressText(parseAddress(advertise, 8300))
     const plan = await planAlone(io, nodeFile.id, address)
-    console.log('Recovery plan:')
-    for (const line of describeRecovery(plan)) console.log(`  - ${line}`)
+    out('Recovery plan:')
+    for (const line of describeRecovery(plan)) out(`  - ${line}`)
     if (!agreed && !(await confirmedOnTerminal())) {
-      console.log('Nothing was changed.')
+      out('Nothing was changed.')
       return 1
     }
     await recover(io, new Store(), plan)
     await nodeFile.saveCluster(plan.next.cluster, 1)
     await nodeFile.flush()
-    console.log(
+    out(
       'Recovery is complete. Start this agent as usual. Then empty the data directories of the other servers and start them.',
     )
     return 0

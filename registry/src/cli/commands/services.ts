@@ -5,7 +5,6 @@ import type { Client } from '../../client/client.ts'
 import { datacenterFlag } from '../../client/node/connection-flags.ts'
 import { healthLabel } from '../../diagnosis/labels.ts'
 import { addressText } from '../../io/address.ts'
-import { oneLine } from '../../lib/one-line.ts'
 import { instanceFilter } from '../../web/pages/services/service-search.ts'
 import type { TextStyle } from '../colour.ts'
 import { defineCommand, type Invocation, tooManyArguments } from '../command.ts'
@@ -56,7 +55,7 @@ async function all(call: FormatInvocation, search: readonly string[] = []): Prom
   const exitCode = names !== undefined && shown.length === 0 ? 2 : 0
   if (printedAsJson(call, shown)) return exitCode
   if (shown.length > 0) for (const line of namedColumns(serviceTable(shown, style.out))) out(line)
-  else if (names !== undefined) err(`No service matches ${oneLine(search.join(' '))}.`)
+  else if (names !== undefined) err(`No service matches ${search.join(' ')}.`)
   else if (!found.ResultsFilteredByACLs) err('No services are registered.')
   for (const line of uncheckedLines(shown)) err(line)
   const note = leaderlessNote(found)
@@ -95,15 +94,12 @@ async function one(call: FormatInvocation, name: string): Promise<number> {
 function description({ Headline, DNSNames, Instances, Time }: ServiceInstancesShape, style: TextStyle): string[] {
   const [dnsName = 'This service name is not a valid DNS name'] = DNSNames
   const rows = Instances.map((instance) => [
-    ...[instance.Node, addressOf(instance), instance.ID].map(oneLine),
+    instance.Node,
+    addressOf(instance),
+    instance.ID,
     healthText(instance, Time, style),
   ])
-  return [
-    style.strong(oneLine(Headline)),
-    dnsName,
-    '',
-    ...namedColumns([['Host', 'Address', 'Instance', 'Health'], ...rows]),
-  ]
+  return [style.strong(Headline), dnsName, '', ...namedColumns([['Host', 'Address', 'Instance', 'Health'], ...rows])]
 }
 
 /** The instance's address and ports; without a port, its socket path or address. */
@@ -120,7 +116,7 @@ function healthText(
   { health }: TextStyle,
 ): string {
   const text = health(tones[Status], healthLabel(Health))
-  return `${text}${sinceText(Since, now)}${Reason === '' ? '' : `: ${oneLine(Reason)}`}`
+  return `${text}${sinceText(Since, now)}${Reason === '' ? '' : `: ${Reason}`}`
 }
 
 /** Other tools' words for our subcommands. */
@@ -135,16 +131,13 @@ const otherWords: ReadonlyMap<string, string> = new Map([
 function missing(found: ServiceInstancesShape, { args: [name = ''], calledAs }: Invocation): string[] {
   const { Headline, NearNames, ResultsFilteredByACLs } = found
   // The list would not have it either.
-  if (ResultsFilteredByACLs) return [`${oneLine(Headline)}.`]
+  if (ResultsFilteredByACLs) return [`${Headline}.`]
   const command = otherWords.get(name)
-  const others = NearNames.map(oneLine).join(', ')
+  const others = NearNames.join(', ')
   const hints = [
     ...(others === '' ? [] : [`Did you mean ${others}?`]),
     ...(command === undefined ? [] : [`Did you mean "${calledAs} services ${command}"?`]),
   ]
-  const text = [
-    `${oneLine(Headline)}.`,
-    ...(hints.length > 0 ? hints : [`Run "${calledAs} services" to list all services.`]),
-  ]
+  const text = [`${Headline}.`, ...(hints.length > 0 ? hints : [`Run "${calledAs} services" to list all services.`])]
   return [text.join(' '), ...(command === undefined ? missingServiceLines(found) : [])]
 }

@@ -1,6 +1,5 @@
 /** `snapshot inspect`: verifies a snapshot, and shows its metadata and what takes its space. */
 import { booleanFlag, stringFlag } from '../../formats/typed-flags.ts'
-import { oneLine } from '../../lib/one-line.ts'
 import { columns, defineCommand, WrongUsage } from '../command.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'
 import { fileArgument, openSnapshot } from './shared/snapshot-file.ts'
@@ -22,7 +21,7 @@ export const inspectSnapshot = defineCommand({
     stringFlag('kvfilter', 'prefix', 'Limit -kvdetails to keys with this prefix.'),
     { ...formatFlag, help: 'Output format: human-readable text (pretty) or JSON. Default: pretty.' },
   ],
-  async run({ flags, isGiven, args, out, err }) {
+  async run({ flags, isGiven, args, out, outRaw, err }) {
     const file = fileArgument(args)
     const { kvdepth: depth, kvfilter: prefix = '' } = flags
     if (!/^\d+$/.test(depth)) throw new WrongUsage(`-kvdepth: expected a number of path segments, received "${depth}"`)
@@ -45,7 +44,7 @@ export const inspectSnapshot = defineCommand({
     const Meta = { ID, Size, Index, Term, Version }
     const StatsKV = hasKeys ? keys.rows() : null
     const whole = { Meta, Stats: types.rows(), StatsKV, TotalSize: types.bytes, TotalSizeKV: keys.bytes }
-    if (printedAsJson({ flags, out }, whole)) return 0
+    if (printedAsJson({ flags, outRaw }, whole)) return 0
     for (const [name, value] of Object.entries(Meta)) out(`${name.padEnd(13)}${value}`)
     for (const line of [...types.lines('Type'), ...(hasKeys ? keys.lines('Key Name') : [])]) out(line)
     return 0
@@ -71,7 +70,7 @@ class SpaceTable {
   /** Indented as in Consul, so that a script that looks for `^Index` does not find the type of that name. */
   lines(title: string): string[] {
     const rule = ['----', '----', '----']
-    const rows = this.rows().map(({ Name, Count, Sum }) => [oneLine(Name), String(Count), binarySize(Sum)])
+    const rows = this.rows().map(({ Name, Count, Sum }) => [Name, String(Count), binarySize(Sum)])
     const table = [[title, 'Count', 'Size'], rule, ...rows, rule, ['Total', '', binarySize(this.bytes)]]
     return ['', ...columns(table, 6).map((line) => ` ${line}`)]
   }

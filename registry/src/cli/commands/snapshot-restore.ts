@@ -8,7 +8,6 @@ import { booleanFlag } from '../../formats/typed-flags.ts'
 import { readArchive } from '../../http/endpoints/snapshot/archive.ts'
 import { compression } from '../../io/node-compression.ts'
 import { shortened } from '../../lib/counts.ts'
-import { oneLine } from '../../lib/one-line.ts'
 import { consulServiceId } from '../../model.ts'
 import { defineCommand } from '../command.ts'
 import { confirmedOrYes } from '../confirmation.ts'
@@ -53,7 +52,7 @@ const namingOf = ({ operator }: Client) =>
 async function hostsWithoutAgent({ operator }: Client): Promise<string[]> {
   const { Hosts = [], Services = [] } = (await operator.status().catch(() => undefined)) ?? {}
   const used = new Set(Services.flatMap((service) => (service.Name === consulServiceId ? [] : service.Hosts)))
-  return Hosts.filter(({ Name, Role }) => Role === 'external' && used.has(Name)).map(({ Name }) => oneLine(Name))
+  return Hosts.filter(({ Name, Role }) => Role === 'external' && used.has(Name)).map(({ Name }) => Name)
 }
 
 export const restoreSnapshot = defineCommand({

@@ -9,7 +9,6 @@ import { healthLabel, remainingToleranceText, roleLabel, toleranceSentence } fro
 import { wrap } from '../../formats/flags.ts'
 import { ageText } from '../../lib/age.ts'
 import { count } from '../../lib/counts.ts'
-import { oneLine } from '../../lib/one-line.ts'
 import type { TextStyle } from '../colour.ts'
 import { defineCommand } from '../command.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'
@@ -74,7 +73,7 @@ Exits with status 2 if a problem needs attention, or with status 1 if the status
     )
     for (const line of lines) out(line)
     const note = isRefused(found) ? undefined : leaderlessNote(found)
-    if (note !== undefined) err(`\n${note}`)
+    if (note !== undefined) err(['', note])
     return exitCode
   },
 })
@@ -135,7 +134,7 @@ function hostLines(hosts: readonly HostStatusShape[], { health }: TextStyle): st
   const isWell = ({ Status }: HostStatusShape) => Status === 'passing'
   const { shown, rest } = collapsed(hosts, allMax.hosts, isWell)
   const rows = shown.map(({ Name, Address, Role, Status, Health, Instances, Answering }) => [
-    ...[oneLine(Name), Address, roleLabel(Role), health(tones[Status], healthLabel(Health))],
+    ...[Name, Address, roleLabel(Role), health(tones[Status], healthLabel(Health))],
     Answering === Instances ? String(Instances) : `${Answering} of ${Instances} healthy`,
   ])
   const table = rows.length === 0 ? [] : namedColumns([['Host', 'Address', 'Role', 'Health', 'Instances'], ...rows])
@@ -160,10 +159,7 @@ function restLines(rest: number, what: string, well: number, command: string): s
 
 function eventLines({ Events, Time }: ClusterStatusShape, max: number, lineMax: number, { soft }: TextStyle): string[] {
   const now = Date.parse(Time)
-  const rows = Events.slice(0, max).map((event) => [
-    `${ageText(now - Date.parse(event.Time))} ago`,
-    oneLine(event.Text),
-  ])
+  const rows = Events.slice(0, max).map((event) => [`${ageText(now - Date.parse(event.Time))} ago`, event.Text])
   const ageWidth = Math.max(0, ...rows.map(([age = '']) => age.length))
   const lines = rows.map(
     ([age = '', text = '']) => `${soft(age.padEnd(ageWidth))}  ${shortened(text, lineMax - ageWidth)}`,

@@ -67,7 +67,7 @@ export const createCert = defineCommand({
       err('Run "tls ca create" to create a CA, or specify an existing CA with -ca and -key.')
       return 1
     }
-    if (kind === 'server') out(serverWarning)
+    if (kind === 'server') out(serverWarning.split('\n'))
     out(`==> Using ${caFile} and ${caKeyFile}`)
     const certificate = await issueCertificate(authority, request)
     const { notAfter } = certificateFacts(authority.certificate)

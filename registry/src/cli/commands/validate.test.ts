@@ -19,8 +19,8 @@ describe('validate', () => {
     const call: Partial<Invocation> = {
       ...parsedFlags(validate),
       args: [path],
-      out: (line) => said.push(line),
-      err: (line) => complained.push(line),
+      out: (line) => said.push(...[line].flat()),
+      err: (line) => complained.push(...[line].flat()),
     }
     const code = await validate.run(call as Invocation)
     return { code, said: said.join('\n'), complained: complained.join('\n') }

@@ -6,6 +6,7 @@ import { configure } from '../../config/configure.ts'
 import { systemWithInput } from '../../config/host-system.ts'
 import { AgentTls } from '../../daemon/agent-tls.ts'
 import { booleanFlag, stringFlag } from '../../formats/typed-flags.ts'
+import { linesOf } from '../../lib/one-line.ts'
 import { defineCommand, WrongUsage } from '../command.ts'
 
 export const validate = defineCommand({
@@ -32,7 +33,7 @@ cannot be opened on this host, the command prints a warning.
     if ('help' in configured) return 0
     const { errors, warnings } = 'config' in configured ? findingsOf(configured.config) : configured
     if (errors.length > 0) {
-      err(`Config validation failed: ${[...errors, ...warnings].join('\n')}`)
+      err(linesOf(`Config validation failed: ${[...errors, ...warnings].join('\n')}`))
       return 1
     }
     if (flags.quiet) return 0

@@ -15,7 +15,6 @@ import { nameFrom, subjectOf } from '../../dns/name.ts'
 import { stringFlag } from '../../formats/typed-flags.ts'
 import { timerDelay } from '../../io/timer-delay.ts'
 import { shortened } from '../../lib/counts.ts'
-import { oneLine } from '../../lib/one-line.ts'
 import type { Index, Millis } from '../../model.ts'
 import { defineCommand, type Invocation, WrongUsage } from '../command.ts'
 import { abandonedText, type DoubtfulHosts, doubtfulHosts, reasonedInstance } from './shared/service-entries.ts'
@@ -92,7 +91,7 @@ async function awaitAnswer(
   const said = new Set<string>()
   let last = 'the agent has not responded'
   const report = ({ kind, text }: Blocker) => {
-    last = oneLine(text)
+    last = text
     if (!said.has(kind)) err(`Waiting for ${typed}: ${last}`)
     said.add(kind)
   }
@@ -135,7 +134,7 @@ async function awaitAnswer(
   for await (const { value } of states) {
     if ('kind' in value) report(value)
     else {
-      out(`${typed} ${oneLine(value.text)}`)
+      out(`${typed} ${value.text}`)
       return undefined
     }
   }

@@ -1,9 +1,10 @@
 /** `what-if`: the effect of losing some hosts. It changes nothing. */
+
 import type { WhatIfShape } from '../../api/what-if-shape.ts'
 import { datacenterFlag } from '../../client/node/connection-flags.ts'
 import { wrap } from '../../formats/flags.ts'
 import { listed } from '../../lib/counts.ts'
-import { oneLine } from '../../lib/one-line.ts'
+import { linesOf } from '../../lib/one-line.ts'
 import type { TextStyle } from '../colour.ts'
 import { defineCommand } from '../command.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'
@@ -37,6 +38,8 @@ Exits with status 2 if a service would have no instances left or writes would fa
 })
 
 export function whatIfLines({ Hosts, Consequences }: WhatIfShape, { strong, health }: TextStyle): string[] {
-  const lines = Consequences.map(({ Status, Text }) => `  ${health(tones[Status], wrap(Text, width, '    ').trim())}`)
-  return [strong(`If ${oneLine(listed(Hosts))} went down:`), ...lines]
+  const lines = Consequences.flatMap(({ Status, Text }) =>
+    linesOf(`  ${health(tones[Status], wrap(Text, width, '    ').trim())}`),
+  )
+  return [strong(`If ${listed(Hosts)} went down:`), ...lines]
 }

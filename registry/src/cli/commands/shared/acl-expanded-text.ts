@@ -1,6 +1,8 @@
 /** A token with the rules of all that it has, as Consul's `acl token read -expanded` prints it. */
+
 import { identityPolicy, templatePolicy } from '../../../acl/implied-policies.ts'
 import type { AclGrantsShape, AclTokenShape, ExpandedTokenShape } from '../../../api/acl-shapes.ts'
+import { linesOf } from '../../../lib/one-line.ts'
 import { CommandFailed } from '../../command.ts'
 import { printedAsJson } from '../../format-flag.ts'
 import type { AclInvocation } from './acl-flags.ts'
@@ -22,7 +24,7 @@ export function printExpandedToken(call: AclInvocation, token: AclTokenShape | E
     ...tokenHead(token, call.flags.meta),
     ...grantLines(token, token),
     ...block('Roles', roles),
-    ...(token.Rules ? ['Rules:', token.Rules] : []),
+    ...(token.Rules ? ['Rules:', ...linesOf(token.Rules)] : []),
     '=== End of Authorizer Layer 0: Token ===',
     '=== Start of Authorizer Layer 2: Agent Configuration Defaults (Inherited) ===',
     'Description: Settings of the agent that resolved the token; other agents may be configured differently',
@@ -35,7 +37,7 @@ export function printExpandedToken(call: AclInvocation, token: AclTokenShape | E
     '\tDescription: Applies while the agent cannot reach a server (acl.down_policy)',
     '',
   ]
-  call.out(lines.join('\n'))
+  call.out(lines)
 }
 
 function grantLines(grants: AclGrantsShape, { ExpandedPolicies }: ExpandedTokenShape): string[] {
@@ -64,7 +66,7 @@ function grantLines(grants: AclGrantsShape, { ExpandedPolicies }: ExpandedTokenS
 }
 
 function entry(title: string, policy: { description: string; rules: string }, ...details: string[]): string[] {
-  const rules = policy.rules.trim().split('\n')
+  const rules = linesOf(policy.rules.trim())
   return [title, ...indented([...details, `Description: ${policy.description}`, 'Rules:', ...indented(rules)]), '']
 }
 

@@ -1,4 +1,5 @@
 /** Tokens, policies and roles as Consul prints them, which scripts parse, as lines or as JSON. */
+
 import type {
   AclGrantsShape,
   AclPolicyShape,
@@ -7,6 +8,7 @@ import type {
   NodeIdentityShape,
   ServiceIdentityShape,
 } from '../../../api/acl-shapes.ts'
+import { linesOf } from '../../../lib/one-line.ts'
 import { printedAsJson } from '../../format-flag.ts'
 import type { AclInvocation } from './acl-flags.ts'
 
@@ -30,18 +32,18 @@ const tokenJson = ({ CreateIndex, ModifyIndex, ...token }: AclTokenShape) => ({ 
 
 export function printToken(call: AclInvocation, token: AclTokenShape): void {
   if (printedAsJson(call, tokenJson(token))) return
-  call.out([...tokenLines(token, call.flags.meta), ''].join('\n'))
+  call.out([...tokenLines(token, call.flags.meta), ''])
 }
 
 export function printTokens(call: AclInvocation, tokens: readonly AclTokenShape[]): void {
   const listed = tokens.map((token) => ({ ...token, Legacy: token.Legacy ?? false }))
   if (printedAsJson(call, listed.map(tokenJson))) return
-  for (const token of listed) call.out([...tokenLines(token, call.flags.meta), ''].join('\n'))
+  for (const token of listed) call.out([...tokenLines(token, call.flags.meta), ''])
 }
 
 function tokenLines(token: AclTokenShape, isWithMeta = false): string[] {
   const { Roles, Rules } = token
-  return [...tokenHead(token, isWithMeta), ...grantLines(token, Roles), ...(Rules ? ['Rules:', Rules] : [])]
+  return [...tokenHead(token, isWithMeta), ...grantLines(token, Roles), ...(Rules ? ['Rules:', ...linesOf(Rules)] : [])]
 }
 
 export function tokenHead(token: AclTokenShape, isWithMeta = false): string[] {
@@ -69,7 +71,7 @@ export function printPolicy(call: AclInvocation, policy: AclPolicyShape): void {
   for (const warning of Warnings) call.err(`Warning: ${warning}`)
   if (printedAsJson(call, { ID, Name, Description, Rules, Datacenters, ...row })) return
   const rows: [string, string][] = [['ID', policy.ID], ['Name', policy.Name], ...policyRows(call, policy)]
-  call.out([...fields(rows, 14), 'Rules:', policy.Rules ?? ''].join('\n'))
+  call.out([...fields(rows, 14), 'Rules:', ...linesOf(policy.Rules ?? '')])
 }
 
 export function printPolicies(call: AclInvocation, policies: readonly AclPolicyShape[]): void {
@@ -78,7 +80,7 @@ export function printPolicies(call: AclInvocation, policies: readonly AclPolicyS
     `${policy.Name}:`,
     ...indented(fields([['ID', policy.ID], ...policyRows(call, policy)], 14)),
   ])
-  call.out([...blocks, ''].join('\n'))
+  call.out([...blocks, ''])
 }
 
 const policyRows = (call: AclInvocation, policy: AclPolicyShape): [string, string][] => [
@@ -90,7 +92,7 @@ const policyRows = (call: AclInvocation, policy: AclPolicyShape): [string, strin
 export function printRole(call: AclInvocation, role: AclRoleShape): void {
   if (printedAsJson(call, role)) return
   const rows: [string, string][] = [['ID', role.ID], ['Name', role.Name], ...roleRows(call, role)]
-  call.out([...fields(rows, 14), ...grantLines(role), ''].join('\n'))
+  call.out([...fields(rows, 14), ...grantLines(role), ''])
 }
 
 export function printRoles(call: AclInvocation, roles: readonly AclRoleShape[]): void {
@@ -99,7 +101,7 @@ export function printRoles(call: AclInvocation, roles: readonly AclRoleShape[]):
     `${role.Name}:`,
     ...indented([...fields([['ID', role.ID], ...roleRows(call, role)], 14), ...grantLines(role)]),
   ])
-  call.out([...blocks, ''].join('\n'))
+  call.out([...blocks, ''])
 }
 
 const roleRows = (call: AclInvocation, role: AclRoleShape): [string, string][] => [

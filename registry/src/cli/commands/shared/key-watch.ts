@@ -11,7 +11,7 @@ import { readFromFolder } from './unaddressable-keys.ts'
  * @param printed what is shown of a key: it is shown again when this changes
  */
 export async function watchKeys(
-  { client, flags, out, err, writeBytes }: Invocation<{ recurse: boolean; format: string | undefined }>,
+  { client, flags, outRaw, err, writeBytes }: Invocation<{ recurse: boolean; format: string | undefined }>,
   key: string,
   printed: (pair: KvPairShape) => Uint8Array,
 ): Promise<number> {
@@ -46,7 +46,7 @@ export async function watchKeys(
     }
     for (const name of shown?.keys() ?? []) {
       if (present.has(name)) continue
-      if (flags.format === 'json') out(JSON.stringify({ Key: name, Deleted: true }))
+      if (flags.format === 'json') outRaw(JSON.stringify({ Key: name, Deleted: true }))
       else err(`Deleted: ${name}`)
     }
     shown = present

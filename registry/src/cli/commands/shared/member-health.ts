@@ -8,7 +8,6 @@ import type { Tone } from '../../../diagnosis/health.ts'
 import { healthLabel } from '../../../diagnosis/labels.ts'
 import { parseDuration } from '../../../formats/duration.ts'
 import { roundTrip } from '../../../gossip/coordinate.ts'
-import { oneLine } from '../../../lib/one-line.ts'
 import type { Coordinate, Millis } from '../../../model.ts'
 import type { TextStyle } from '../../colour.ts'
 import { columns, type Invocation } from '../../command.ts'
@@ -123,7 +122,7 @@ function table(rows: readonly MemberHealth[], { health }: TextStyle): string[][]
   return [
     ['Node', 'Type', 'Health', 'Last contact', 'Entries behind', 'Round trip'],
     ...rows.map(({ Name, Type, Health, LastContact, EntriesBehind, RoundTrip }) => [
-      ...[oneLine(Name), Type, health(tones[Health] ?? 'good', healthLabel(Health))],
+      ...[Name, Type, health(tones[Health] ?? 'good', healthLabel(Health))],
       ...[
         LastContact === null || Type === 'leader' ? '-' : millisText(parseDuration(LastContact)),
         EntriesBehind === null ? '-' : String(EntriesBehind),

@@ -1,7 +1,6 @@
 /** Details for a service that was not found: its last event, and the command that explains why a container is not registered. */
 import type { ServiceInstancesShape } from '../../../api/shapes.ts'
 import { explainCommand } from '../../../diagnosis/dns-names.ts'
-import { oneLine } from '../../../lib/one-line.ts'
 
 export function missingServiceLines({
   LastEvent,
@@ -10,7 +9,7 @@ export function missingServiceLines({
   if (InProject) {
     const { Project, Service } = InProject
     return [
-      `${oneLine(Service.Name)} is a service of the multi-host project ${Project}, and is not registered in the catalog. To see its containers, run "registry projects ${Project}".`,
+      `${Service.Name} is a service of the multi-host project ${Project}, and is not registered in the catalog. To see its containers, run "registry projects ${Project}".`,
     ]
   }
   return [

@@ -1,7 +1,6 @@
 /** Multi-host Compose projects, a row each. */
 import type { ProjectShape, ProjectStatus } from '../../../api/project-shapes.ts'
 import { shortened } from '../../../lib/counts.ts'
-import { oneLine } from '../../../lib/one-line.ts'
 import type { TextStyle } from '../../colour.ts'
 import { namedColumns, tones } from './service-table.ts'
 
@@ -11,8 +10,8 @@ export function projectTable(
 ): string[] {
   const rows = projects.map(({ Name, Status, Summary, Hosts }) => [
     Name,
-    oneLine(shortened(Hosts.map((host) => host.Name))),
-    markedStatus(Status, oneLine(Summary), style),
+    shortened(Hosts.map((host) => host.Name)),
+    markedStatus(Status, Summary, style),
   ])
   return rows.length === 0 ? [] : namedColumns([['Project', 'Hosts', 'State'], ...rows])
 }

@@ -4,7 +4,6 @@ import { namedPort } from '../../../api/port-names.ts'
 import type { ServiceEntryShape } from '../../../api/shapes.ts'
 import type { Client } from '../../../client/client.ts'
 import type { ReasonedInstance } from '../../../dns/explain/instance-reasons.ts'
-import { oneLine } from '../../../lib/one-line.ts'
 import { serfHealthId } from '../../../model.ts'
 
 export function reasonedInstance({ Node, Service, Checks }: ServiceEntryShape): ReasonedInstance {
@@ -57,4 +56,4 @@ export async function doubtfulHosts(client: Client, entries: readonly ServiceEnt
 }
 
 export const abandonedText = (host: string): string =>
-  `${oneLine(host)} has no running agent in this cluster, so its instances are not health-checked. They will be removed from DNS within minutes.`
+  `${host} has no running agent in this cluster, so its instances are not health-checked. They will be removed from DNS within minutes.`

@@ -3,7 +3,6 @@
 import type { ServiceStatusShape, StatusWord } from '../../../api/shapes.ts'
 import type { Tone } from '../../../diagnosis/health.ts'
 import { shortened } from '../../../lib/counts.ts'
-import { oneLine } from '../../../lib/one-line.ts'
 import type { TextStyle } from '../../colour.ts'
 import { columns } from '../../command.ts'
 
@@ -20,16 +19,16 @@ export function serviceTable(services: readonly ServiceStatusShape[], { health }
   return [
     titles,
     ...services.map(({ Name, Status, Instances, Passing, Warning, Critical, Hosts }) => [
-      health(tones[Status], oneLine(Name)),
+      health(tones[Status], Name),
       ...[Instances, Passing, Warning, Critical].map(String),
-      places(Hosts.map(oneLine)),
+      places(Hosts),
     ]),
   ]
 }
 
 /** Notes on unchecked instances, for below the table, in which they count as passing. */
 export function uncheckedLines(services: readonly ServiceStatusShape[]): string[] {
-  const names = services.filter(({ Unchecked = 0 }) => Unchecked > 0).map(({ Name }) => oneLine(Name))
+  const names = services.filter(({ Unchecked = 0 }) => Unchecked > 0).map(({ Name }) => Name)
   return names.length === 0 ? [] : [`Running, but not verified by a health check: ${shortened(names)}.`]
 }
 

@@ -10,7 +10,7 @@ const symbols = /[\u2400-\u241f\u2421]/g
 // biome-ignore lint/suspicious/noControlCharactersInRegex: these are looked for
 const controls = /[\0-\x08\x0b\x0c\x0e-\x1f\x7f]/
 /** Control characters that have no symbols. */
-const otherControls = /[\x80-\x9f]/
+const otherControls = /[\x80-\x9f\u202d\u202e]/
 
 /** The value as text with LF; undefined if editing would not preserve it. */
 export function editableText(value: Uint8Array): string | undefined {
