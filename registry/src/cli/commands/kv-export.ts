@@ -28,7 +28,7 @@ The shell empties the file before the command runs, so do not redirect the outpu
     },
     staleFlag,
   ],
-  async run({ client, flags, args, out, writeBytes }) {
+  async run({ client, flags, args, outRaw, writeBytes }) {
     if (args.length > 1) throw new WrongUsage(`Too many arguments (expected 1, got ${args.length})`)
     const { value: pairs } = await client.kv.list((args[0] ?? '').replace(/^\//, ''))
     if (flags.format === 'text') {
@@ -40,7 +40,7 @@ The shell empties the file before the command runs, so do not redirect the outpu
       flags: exact(String(Flags)),
       value: Value ?? '',
     }))
-    out(escaped(JSON.stringify(entries, null, '\t')))
+    outRaw(escaped(JSON.stringify(entries, null, '\t')))
     return 0
   },
 })

@@ -18,7 +18,6 @@ import { stringFlag } from '../../formats/typed-flags.ts'
 import { hostMistake, isHost } from '../../formats/typed-values.ts'
 import { timerDelay } from '../../io/timer-delay.ts'
 import { shortened } from '../../lib/counts.ts'
-import { oneLine } from '../../lib/one-line.ts'
 import type { Index, Millis } from '../../model.ts'
 import { defineCommand, type Invocation, WrongUsage } from '../command.ts'
 import { abandonedText, type DoubtfulHosts, doubtfulHosts, reasonedInstance } from './shared/service-entries.ts'
@@ -99,7 +98,7 @@ async function awaitAnswer(
   const said = new Set<string>()
   let last = 'the agent has not responded'
   const report = ({ kind, text }: Blocker) => {
-    last = oneLine(text)
+    last = text
     if (!said.has(kind)) err(`Waiting for ${typed}: ${last}`)
     said.add(kind)
   }
@@ -138,7 +137,7 @@ async function awaitAnswer(
   for await (const { value } of states) {
     if ('kind' in value) report(value)
     else {
-      out(`${typed} ${oneLine(value.text)}`)
+      out(`${typed} ${value.text}`)
       return undefined
     }
   }
