@@ -234,7 +234,7 @@ function outputs(around: CommandContext, access: AccessNotes) {
     out: (lines: string | readonly string[]) => outRaw(printed(lines)),
     err(lines: string | readonly string[]) {
       line.makeWay(true)
-      err(printed(lines))
+      err(printed(typeof lines === 'string' && errorList.test(lines) ? linesOf(lines) : lines))
     },
     writeBytes(bytes: Uint8Array) {
       access.printed(bytes)
@@ -253,6 +253,9 @@ function outputs(around: CommandContext, access: AccessNotes) {
 }
 
 const lineEnd = 10
+
+/** Consul's list of errors has one line for each error. */
+const errorList = /\d+ (?:errors? occurred|error\(s\) decoding):\n/
 
 /** Timeout of the request that finds out what to advise after a failure. */
 const adviceTimeout: Millis = 5_000
