@@ -64,7 +64,7 @@ export const testRows: readonly TestRow[] = [
   ['test/manual/{manual-page,printed-sentences,update-page}', 'default', 'manual'],
   ['test/released/{released,store,scenarios}', 'default', 'released', 15],
   [
-    'test/scripts/{dns-standby,env-settings,docker-plugin,host-commands,image,images,needs-linux,program-text}',
+    'test/scripts/{dns-standby,env-settings,docker-plugin,host-commands,image,images,needs-linux,program-text,requirements}',
     'default',
     'install',
   ],
