@@ -185,6 +185,7 @@ parse_arguments() {
 expect_programs() {
   command -v ip >/dev/null || PATH=$PATH:/usr/sbin:/sbin
   command -v ip >/dev/null || fail 'the ip command is not installed; on Debian, run: apt-get install -y iproute2'
+  expect_requirements "$network"
   expect_docker
 }
 
@@ -208,7 +209,6 @@ hand_out_again() {
 
 # Sets `name`, the addresses, `socket`, `gid`, `profiles` and `servers`.
 describe_host() {
-  expect_fitting_compose
   name=${name:-$(was NODE_NAME)}
   name=${name:-$(hostname -s 2>/dev/null || hostname)}
   [[ $name =~ ^[A-Za-z0-9]([A-Za-z0-9-]*[A-Za-z0-9])?$ ]] ||

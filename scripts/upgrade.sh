@@ -44,8 +44,8 @@ for argument in "$@"; do
   esac
 done
 
+expect_requirements
 expect_docker
-expect_fitting_compose
 use_only_env_file
 [[ -e $env_file ]] || fail 'this host has not joined a cluster yet (compose/.env does not exist); run scripts/join.sh first'
 env_read "$env_file" || fail 'cannot read compose/.env; see the error above'

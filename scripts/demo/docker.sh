@@ -101,6 +101,7 @@ fresh_hosts() {
 }
 
 demo_docker() {
+  local unmet
   ((EUID == 0)) || fail '--docker and --book require root, because they create network namespaces and start three Docker daemons. If you are not root, use --loopback'
   folder=$(mktemp -d "${TMPDIR:-/tmp}/rollcall-demo.XXXXXX")
   trap docker_stop EXIT
@@ -109,6 +110,7 @@ demo_docker() {
   title 'Three Docker hosts on this machine: host1 10.0.77.22, host2 10.0.77.16, host3 10.0.77.17'
   [[ $install == no ]] || "$root/scripts/hosts.sh" install || fail 'required packages are missing; see the error above'
   quietly 'starting the hosts' fresh_hosts || fail 'the three hosts did not start; see the error above'
+  unmet=$(on host1 sh "$root/scripts/host/requirements.sh" --without-compose 2>&1) || fail "$unmet"
   docker_images
   docker_story
 }

@@ -2,8 +2,9 @@
 # Makes this host a member of the cluster with files and images that another host hands out, or upgrades it to them. Runs on hosts
 # that have only Docker and bash.
 #
-# `scripts/join.sh --hand-out` prints the line that downloads it, checks it and runs it. `manifest` in scripts/host/join-files.sh appends
-# comments that say what is handed out: url, member, architecture, images with their keys, and files with the SHA-256 of each.
+# `scripts/join.sh --hand-out` prints the line that downloads it, checks it and runs it. scripts/host/join-files.sh prepends
+# requirements.sh, and appends comments that say what is handed out: url, member, architecture, images with their keys, and files with the
+# SHA-256 of each.
 # scripts/host/join-ssh.sh passes these lines in `join_manifest`, without a url. This script then takes the files as an archive from
 # standard input, and starts nothing; with a `question`, it answers once the host is checked, and changes nothing.
 #

@@ -31,6 +31,10 @@ on_host() { # NUMBER COMMAND...
 
 examine_host() { on_host "$1" bash -c "$(<"$root/scripts/host/further-host.sh")" bash "${@:2}" 2>&1; } # NUMBER COMMAND ARGUMENT...
 run_join_host() { on_host "$1" env "join_manifest=$(manifest '' "${2:-}" "${3:-}")" bash -c "$(<"$root/scripts/host/join-host.sh")"; } # NUMBER [IMAGES QUESTION]
+check_requirements() { # NUMBER
+  on_host "$1" env "ROLLCALL_SKIP_REQUIREMENTS=${ROLLCALL_SKIP_REQUIREMENTS:-}" "NODE_IMAGE=${NODE_IMAGE:-}" \
+    sh -c "$(<"$root/scripts/host/requirements.sh")" sh "${@:2}" </dev/null 2>&1
+}
 
 disconnect() {
   local number
@@ -60,7 +64,8 @@ check_further_host() { # NUMBER
     sudo) sudo_on[$1]='sudo -n ' ;;
     *) obstacle=${output##*$'\n'} && return 0 ;;
   esac
-  output=$(run_join_host "$1" '' facts </dev/null 2>&1) && store_facts "$1" "$output" &&
+  output=$(check_requirements "$1") && output=$(run_join_host "$1" '' facts </dev/null 2>&1) && store_facts "$1" "$output" &&
+    { ! gets_network "$1" || output=$(check_requirements "$1" --network); } &&
     output=$(examine_host "$1" facts "${facts[$1 folder]}" "$public_ip" <"$root/scripts/host/env-file.sh") && store_facts "$1" "$output" && return
   obstacle=${output##*$'\n'} obstacle=${obstacle#join: }
   obstacle=${obstacle:-checking the host failed without an error message}

@@ -1,7 +1,7 @@
 # Sourced by scripts/join.sh, scripts/upgrade.sh and scripts/leave.sh, which define `root`, `say` and `fail`: the Compose project of this host.
 #
 #   expect_docker          ends the script when Docker or Compose cannot be used; `compose` is then the command
-#   expect_fitting_compose ends it when that Compose cannot replace containers of this engine
+#   expect_requirements [--network]   ends the script when this host fails scripts/host/requirements.sh
 #   engine_release         prints the engine's major version
 #   host_network_options   prints options of `docker run` for a container that has the host's network and the registry's files
 #   use_only_env_file      a variable of this shell would override compose/.env, and be lost with the next shell
@@ -46,12 +46,9 @@ expect_docker() {
 
 engine_release() { docker version --format '{{.Server.Version}}' | sed -n 's/^\([0-9][0-9]*\).*/\1/p'; }
 
-# docker-compose 1.29 with a newer Docker would fail in the middle, with "KeyError: 'ContainerConfig'" and a renamed container.
-expect_fitting_compose() {
-  local release
-  release=$(engine_release)
-  ((${release:-0} < 26)) || [[ $("${compose[@]}" version --short) != 1.* ]] ||
-    fail "docker-compose 1 cannot recreate containers on Docker $release. Install \"docker compose\", which is the package docker-compose-plugin in Docker's repository, or docker-compose-v2 on Ubuntu"
+expect_requirements() {
+  local unmet
+  unmet=$(sh "$root/scripts/host/requirements.sh" "$@" 2>&1) || fail "$unmet"
 }
 
 remaps_users() { [[ $(docker info --format '{{.SecurityOptions}}' 2>/dev/null) == *name=userns* ]]; }

@@ -43,6 +43,18 @@ describe('scripts/join.sh sets up another host', () => {
     assertMentions(linesWith(errors, '8301/udp'), 'host1', 'host2')
   })
 
+  it('only if that host meets the requirements, which it checks before it copies anything', () => {
+    const is32Bit = '[[ $* != *Server.Arch* ]] || exec echo arm'
+    host.program('host2/docker', `#!/bin/bash\n${is32Bit}\nsource "$TMPDIR/bin/docker"`)
+    const overSsh = host.run({ file: settings, words: 'user@host2', answers })
+    host.run({ words: '--hand-out', answers: `"ps -aq"*) echo c1 ;; ${answers}` })
+    const withCommand = host.run({ answers, launcher: ['sh', '-c', 'on-host2 sh "$TMPDIR/files/join"'] })
+    for (const { code, errors } of [overSsh, withCommand]) {
+      assert.deepEqual([code, existsSync(folder())], [1, false], errors)
+      assertMentions(errors, '32-bit')
+    }
+  })
+
   it('with the files that it hands out', () => {
     const first = host.run({ file: settings, words: '--hand-out', answers: `"ps -aq"*) echo c1 ;; ${answers}` })
     assert.equal(first.code, 0, first.output)

@@ -24,6 +24,7 @@ describe('scripts/join.sh says plainly what is wrong', () => {
     ['an address of another host', { words: '--public-ip 10.0.77.16' }, '10.0.77.16'],
     ['a name that cannot be a node', { words: '--name host_1' }, 'host_1'],
     ['no engine', { answers: "version) echo 'Cannot connect to the Docker daemon' >&2; exit 1 ;;" }, 'FOLDER/sock'],
+    ['Docker from the snap', { answers: '*DockerRootDir*) echo /var/snap/docker/common ;;' }, 'snap'],
     ['no such Compose', { environment: { COMPOSE: 'no-such-compose' } }, 'no-such-compose'],
     ['docker-compose 1 beside Docker 26', { file: settings, answers: composeOne('26.1.5+dfsg1') }, '26'],
     ['no route', { file: 'NODE_NAME=host2\n', words: '10.99.0.1' }, '10.99.0.1'],

@@ -19,6 +19,9 @@ scripts/join.sh says plainly what is wrong a name that cannot be a node:
 scripts/join.sh says plainly what is wrong no engine:
   - |
     scripts/join.sh: cannot use the Docker daemon at unix://FOLDER/sock: Cannot connect to the Docker daemon
+scripts/join.sh says plainly what is wrong Docker from the snap:
+  - |
+    scripts/join.sh: Docker on this host is installed as a snap, which cannot start containers with no-new-privileges, but Rollcall's containers require that option. Back up your Docker volumes, because "snap remove docker" deletes them, and remove the snap. Install Docker Engine (https://docs.docker.com/engine/install/), then try again
 scripts/join.sh says plainly what is wrong no such Compose:
   - |
     scripts/join.sh: cannot run the command in COMPOSE="no-such-compose"
