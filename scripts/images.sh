@@ -117,7 +117,11 @@ build() { # NAME ARGUMENTS...
   fi
 }
 
-for name in "${names[@]}"; do build "$name" -f compose/Dockerfile --target "$name" "$folder"; done
+for name in "${names[@]}"; do
+  # With the containerd image store, BuildKit deletes an image that loses its last tag, even if a container uses it. A rollback needs that image.
+  [[ -z $(docker ps -aq --filter "ancestor=rollcall/$name") ]] || docker tag "rollcall/$name" "rollcall/$name:before-build"
+  build "$name" -f compose/Dockerfile --target "$name" "$folder"
+done
 if [[ $redis == yes ]]; then
   files=$(scripts/base-image.sh --files)
   tar -c -C compose/redis Dockerfile -C "$files" redis.tar.gz >"$context"

@@ -56,9 +56,11 @@ services=(registry registrator)
 
 # --- images
 
+has_image() { docker image inspect "$1" >/dev/null 2>&1; }
+way_back='To return to the previous release, check it out or unpack its archive, then run its scripts/join.sh'
 if [[ -n $back ]]; then
   for service in registry registrator; do
-    docker image inspect "rollcall/$service:former" >/dev/null 2>&1 || fail "cannot roll back, because this host has not been upgraded (the image rollcall/$service:former does not exist)"
+    has_image "rollcall/$service:former" || fail "cannot roll back, because the image rollcall/$service:former does not exist. Either this host has not been upgraded, or the image was deleted. $way_back"
   done
 fi
 if [[ -n $build ]]; then
@@ -67,7 +69,7 @@ if [[ -n $build ]]; then
 fi
 # Prints the name of the image that the service gets. A host that joined the private network later has no former image for that service.
 wanted_image() { # SERVICE
-  if [[ -n $back ]] && docker image inspect "rollcall/$1:former" >/dev/null 2>&1; then echo "rollcall/$1:former"; else echo "rollcall/$1"; fi
+  if [[ -n $back ]] && has_image "rollcall/$1:former"; then echo "rollcall/$1:former"; else echo "rollcall/$1"; fi
 }
 # Compose starts the images with the default tag. --back moves that tag only after the last check that can refuse.
 tag_wanted_images() {
@@ -79,7 +81,7 @@ new_image=$(docker image inspect --format '{{.Id}}' "$(wanted_image registry)")
 # Prints a version like "0.2.0 (1a2b3c4)", with the commit where the image knows it.
 build_of() {
   local labels='{{index .Config.Labels "org.opencontainers.image.version"}}{{with index .Config.Labels "org.opencontainers.image.revision"}} ({{.}}){{end}}'
-  docker image inspect --format "$labels" "$1" 2>/dev/null || echo unknown
+  if has_image "$1"; then docker image inspect --format "$labels" "$1"; else echo unknown; fi
 }
 
 registry=$(container_of registry)
@@ -159,10 +161,20 @@ other_image() { # SERVICE
   [[ $running != "$(docker image inspect --format '{{.Id}}' "$(wanted_image "$1")")" ]] && echo "$running"
 }
 
-# Keeps the running image of the service, for --back.
+# Keeps the running image of the service, for --back. If that image is gone, --back must not skip a version.
 keep_former() { # SERVICE
   local running
-  ! running=$(other_image "$1") || docker tag "$running" "rollcall/$1:former"
+  running=$(other_image "$1") || return 0
+  if has_image "$running"; then docker tag "$running" "rollcall/$1:former"; else docker rmi "rollcall/$1:former" >/dev/null 2>&1 || true; fi
+}
+
+# scripts/images.sh prevents this loss, but "docker compose build" does not.
+say_lost_images() {
+  local service running lost=''
+  for service in "${services[@]}"; do
+    ! running=$(other_image "$service") || has_image "$running" || lost+=", rollcall/$service"
+  done
+  [[ -z $lost ]] || say "warning: this script will not be able to roll back, because Docker no longer has the running version of ${lost#, }. With the containerd image store, a build deletes the image that it replaces. $way_back"
 }
 
 say_other_changes() {
@@ -170,6 +182,7 @@ say_other_changes() {
   for service in "${services[@]:1}"; do
     ! running=$(other_image "$service") || say "the $service container will change from build $(build_of "$running") to $(build_of "$(wanted_image "$service")")"
   done
+  say_lost_images
 }
 
 start_registry() { # EXPECTED
@@ -184,6 +197,7 @@ start_registry() { # EXPECTED
 start_former_registry() { # EXPECTED
   local started=yes
   docker logs --tail 20 "$registry" >&2 2>/dev/null || true
+  has_image "$former_image" || fail "the new agent does not work: $obstacle. This script cannot roll back, because Docker no longer has the previous image. $way_back"
   say "the new agent does not work: $obstacle. Rolling back to the previous version"
   docker tag "$former_image" rollcall/registry
   start_registry "$1" || started=''

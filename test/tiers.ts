@@ -64,7 +64,7 @@ export const testRows: readonly TestRow[] = [
   ['test/manual/{manual-page,printed-sentences,update-page}', 'default', 'manual'],
   ['test/released/{released,store,scenarios}', 'default', 'released', 15],
   [
-    'test/scripts/{dns-standby,env-settings,docker-plugin,host-commands,image,images,needs-linux,program-text,requirements}',
+    'test/scripts/{dns-standby,env-settings,docker-plugin,host-commands,image,images,needs-linux,program-text,requirements,selinux}',
     'default',
     'install',
   ],
@@ -82,7 +82,7 @@ export const testRows: readonly TestRow[] = [
   ['registry/test/sim/{agents,durability}', 'ci', 'consensus', 60],
   ['registrator/test/{names,traefik}', 'ci', 'registrator'],
   ['test/packages/{npm-package,release}', 'ci', 'packages', 30],
-  ['test/scripts/{join-*,env-file,counting-reporter}', 'ci', 'install', 10],
+  ['test/scripts/{join-*,env-file,counting-reporter,standby-rules}', 'ci', 'install', 10],
 
   // The rest: with --all, with their suite, and in rotation in CI.
   ['test/docker/day-two', 'all', 'network', 800],

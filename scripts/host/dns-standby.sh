@@ -25,7 +25,7 @@ standby_rules() { # COMMAND CHAIN ARGUMENT...
     sh -s -- "$@"
   else
     docker run --rm -i --network host --userns=host --user 0:0 --cap-drop ALL --cap-add NET_ADMIN --cap-add NET_RAW --cap-add SYS_CHROOT \
-      -v /:/host --entrypoint chroot rollcall/registry /host sh -s -- "$@"
+      --security-opt label=disable -v /:/host --entrypoint chroot rollcall/registry /host sh -s -- "$@"
   fi <"$root/scripts/host/standby-rules.sh" 2>&1
 }
 
@@ -73,10 +73,10 @@ standby_start() { # ADDRESS-OF-REGISTRY DNS_BIND IMAGE...
 }
 
 standby_begin() {
-  local registry=$1 bind=$2 agent output end_time
+  local registry=$1 bind=$2 agent output
   standby_end
-  # The host reaches a container at its own address, whichever ports are published.
-  agent=$(docker inspect --format '{{range .NetworkSettings.Networks}}{{.IPAddress}} {{end}}' "$registry" | awk '{ print $1 }')
+  # The host reaches a container at its own address, whichever ports are published. For no address, Docker 29 prints "invalid IP".
+  agent=$(docker inspect --format '{{range .NetworkSettings.Networks}}{{.IPAddress}} {{end}}' "$registry" | awk '$1 ~ /^[0-9.]+$/ { print $1 }')
   standby_bridge=''
   [[ $(network_names) != led ]] || standby_bridge=rollcall0
   standby_start "${agent:-127.0.0.1}" "$bind" "${@:3}" || return 1
@@ -88,8 +88,7 @@ standby_begin() {
     standby_failure="containers in the private network get no response from $bind:$standby_network_port; check whether a firewall on this host blocks that port"
     return 1
   fi
-  end_time=$(TZ=UTC printf '%(%Y-%m-%dT%H:%M:%S)T' $(($(date +%s) + standby_minutes * 60)))
-  if ! output=$(standby_rules add "$standby_chain" "$projects_chain" "$end_time" "$bind" "$standby_port" \
+  if ! output=$(standby_rules add "$standby_chain" "$projects_chain" $((standby_minutes * 60)) "$bind" "$standby_port" \
     "$standby_bridge" "$standby_network_port" "${env_values[NETWORK_DNS_PORT]:-8654}"); then
     standby_failure="iptables: $(tail -n 1 <<<"$output")"
     return 1

@@ -73,6 +73,20 @@ describe('scripts/images.sh', () => {
     assertMentions(stdout.trim().split('\n').at(-1), 'rollcall/registry')
   })
 
+  it('gives an image that a container uses a second tag before it builds', () => {
+    program(
+      'bin/docker',
+      `case "$*" in
+        build*) cat >/dev/null; echo build >>${folder}/calls ;;
+        ps*rollcall/registry) echo c1 ;;
+        tag*) echo "$*" >>${folder}/calls ;;
+      esac`,
+    )
+    assert.equal(images('registry', 'network').code, 0)
+    const calls = readFileSync(join(folder, 'calls'), 'utf8')
+    assert.equal(calls, 'tag rollcall/registry rollcall/registry:before-build\nbuild\nbuild\n')
+  })
+
   it('says why an image could not be built', () => {
     program('bin/docker', `case "$1" in build) echo 'no space left'; exit 1 ;; buildx) exit 1 ;; esac`)
     const { code, stderr } = images('registry')

@@ -82,6 +82,12 @@ describe('scripts/upgrade.sh', () => {
     assertOutcome(await host.upgrade(), 1, [])
   })
 
+  it('connects the DNS standby to loopback if Docker 29 prints no address for the agent', async () => {
+    host.write('address', 'invalid IP ')
+    assertOutcome(await host.upgrade('--now'), 0, unlockedUpgrade)
+    assertMentions(host.read('standby-command'), '-http-addr=127.0.0.1:8500')
+  })
+
   it('skips the quorum guard and the lock with --now', async () => {
     host.isHealthy = (server) => server !== 'host3'
     await host.lock('host2')
@@ -177,6 +183,30 @@ describe('scripts/upgrade.sh', () => {
       assertOutcome(upgrade, 1, [...rollback, 'unlock'])
       assert.deepEqual([host.read('tags/registry'), hasStandby()], ['registry-new', false])
       matchSnapshot(failureOf(upgrade))
+    })
+
+    describe('if a build has deleted the running image', () => {
+      beforeEach(() => {
+        for (const service of ['registry', 'registrator']) {
+          host.write(`gone/${service}-old`, '')
+          host.write(`tags/${service}:former`, `${service}-older`)
+        }
+      })
+
+      it('warns and upgrades, and --back does not skip a version', async () => {
+        const upgrade = await host.upgrade('--now')
+        assertOutcome(upgrade, 0, unlockedUpgrade)
+        matchSnapshot(upgrade.stdout.match(/^.*roll back.*$/gm))
+        assertOutcome(await host.upgrade('--back', '--now'), 1, [])
+      })
+
+      it('says how to get the previous version if the new registry does not work', async () => {
+        host.answers = () => !runsNewRegistry()
+        const upgrade = await host.upgrade('--now')
+        assertOutcome(upgrade, 1, ['start registry-new', 'wait'])
+        assert.equal(hasStandby(), true)
+        matchSnapshot(failureOf(upgrade))
+      })
     })
 
     it('does not start the image of an earlier upgrade if a restart of the same image fails', async () => {
