@@ -138,7 +138,7 @@ run_network() { # guard|remove [CONTAINER]
     done
   fi
   docker run --rm --network host --userns=host --cap-drop ALL --cap-add NET_ADMIN --cap-add NET_RAW --read-only --tmpfs /run "${access[@]}" \
-    rollcall/network "$1" "${options[@]}" 2>&1
+    --security-opt label=disable -v /run:/host/run -e XTABLES_LOCKFILE=/host/run/xtables.lock rollcall/network "$1" "${options[@]}" 2>&1
 }
 
 # Releases up to 0.5.0 block nothing, so packets would follow the default route, unencrypted, once their tunnel is gone.
