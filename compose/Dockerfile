@@ -75,7 +75,7 @@ ENTRYPOINT ["/usr/local/bin/registry", "agent", "-config-dir=/etc/rollcall"]
 
 # rollcall/registrator: registers the containers of one engine. Needs that engine's socket and its group:
 #   docker run -v /var/run/docker.sock:/var/run/docker.sock --group-add "$(stat -c %g /var/run/docker.sock)" \
-#     rollcall/registrator consul://HOST:8500
+#     --security-opt label=disable rollcall/registrator consul://HOST:8500
 FROM base AS registrator
 ARG VERSION=0.6.0
 LABEL org.opencontainers.image.title="rollcall/registrator" org.opencontainers.image.version="${VERSION}" \

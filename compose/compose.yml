@@ -14,7 +14,8 @@ x-common: &common
   read_only: true
   tmpfs: [/tmp]
   cap_drop: [ALL]
-  security_opt: ["no-new-privileges:true"]
+  # Each service mounts Docker's socket or a folder of the host, which SELinux denies to containers with a label.
+  security_opt: ["no-new-privileges:true", "label=disable"]
   logging:
     driver: json-file
     options: { max-size: "10m", max-file: "3" }

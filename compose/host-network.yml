@@ -30,7 +30,7 @@ services:
     user: "0:0"
     cap_drop: [ALL]
     cap_add: [NET_BIND_SERVICE, SETGID, SETUID]
-    security_opt: ["no-new-privileges:true"]
+    security_opt: ["no-new-privileges:true", "label=disable"]
     logging:
       driver: json-file
       options: { max-size: "10m", max-file: "3" }

@@ -24,14 +24,18 @@ services:
     tmpfs: [/tmp, /run]
     cap_drop: [ALL]
     cap_add: [NET_ADMIN, NET_RAW]
-    security_opt: ["no-new-privileges:true"]
+    security_opt: ["no-new-privileges:true", "label=disable"]
     # Where the kernel has no WireGuard: /dev/net/tun.
     device_cgroup_rules: ["c 10:200 rwm"]
     logging:
       driver: json-file
       options: { max-size: "10m", max-file: "3" }
     # Variables instead of flags: an older image, to which a failed upgrade returns, ignores them.
-    environment: { NETWORK_PROJECTS: "${NETWORK_PROJECTS:-}", NETWORK_LISTENER_PORT: "${NETWORK_LISTENER_PORT:-}" }
+    environment:
+      NETWORK_PROJECTS: "${NETWORK_PROJECTS:-}"
+      NETWORK_LISTENER_PORT: "${NETWORK_LISTENER_PORT:-}"
+      # iptables-legacy must take the same lock as Docker's.
+      XTABLES_LOCKFILE: /host/run/xtables.lock
     # The token is there in a protected cluster.
     command:
       - "-port=${NETWORK_PORT:-51820}"
@@ -42,6 +46,8 @@ services:
     volumes:
       - "${DOCKER_SOCKET:-/var/run/docker.sock}:/var/run/docker.sock"
       - "/dev/net:/dev/net"
+      # Not the lock file alone: if that is missing, Docker creates a directory in its place, which breaks the host's iptables.
+      - "/run:/host/run"
       - "network-data:/data"
       - "network-credentials:/credentials:ro"
 

@@ -53,7 +53,7 @@ describe_traefik() {
   flags+=(--entrypoints.web.http.redirections.entrypoint.to=websecure
     --entrypoints.websecure.{address=:443,asdefault=true,http.tls.certresolver=letsencrypt}
     "$acme".{"email=$acme_email",storage=/acme/acme.json,httpchallenge.entrypoint=web} ${acme_server:+"$acme.caserver=$acme_server"})
-  [[ -z $acme_ca_file ]] || options+=(-v "$acme_ca_file:/acme-ca.pem:ro" -e LEGO_CA_CERTIFICATES=/acme-ca.pem)
+  [[ -z $acme_ca_file ]] || options+=(--security-opt label=disable -v "$acme_ca_file:/acme-ca.pem:ro" -e LEGO_CA_CERTIFICATES=/acme-ca.pem)
 }
 
 write_traefik_settings() { # KEY VALUE...

@@ -5,6 +5,8 @@ services:
     command: [node, /app/server.mjs]
     init: true
     restart: unless-stopped
+    # With SELinux, lets the container read the mounted file.
+    security_opt: ["label=disable"]
     volumes:
       - ./server.mjs:/app/server.mjs:ro
     # Each replica publishes the port on its host.

@@ -347,7 +347,7 @@ function adviceOnSocket(code: string | undefined, path: string): string | undefi
     case 'EACCES':
       return (
         'this user does not have permission to use the socket; add the group of the socket with docker run --group-add "$(stat -c %g ' +
-        '/var/run/docker.sock)", or with Compose, set DOCKER_GID in .env to that group ID'
+        '/var/run/docker.sock)", or with Compose, set DOCKER_GID in .env to that group ID. With SELinux, also add --security-opt label=disable'
       )
     case 'ECONNREFUSED':
       if (isUnlinkedSocket(path)) {

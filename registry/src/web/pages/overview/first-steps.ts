@@ -13,7 +13,7 @@ export function firstSteps({ hosts, servers: { voters, spare }, hasLeader }: Clu
   const port = Number(api.configuration().HTTPPort) || 8500
   const registrator = [
     'docker run -d --name registrator --restart unless-stopped -h "$(hostname)"',
-    '--group-add "$(stat -c %g /var/run/docker.sock)" -v /var/run/docker.sock:/var/run/docker.sock',
+    '--group-add "$(stat -c %g /var/run/docker.sock)" --security-opt label=disable -v /var/run/docker.sock:/var/run/docker.sock',
     `rollcall/registrator consul://172.17.0.1:${port}`,
   ].join(' ')
   const { domain } = api.identity

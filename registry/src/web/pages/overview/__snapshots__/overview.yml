@@ -8,7 +8,7 @@ page Overview has the first steps with their commands while there is no service:
     - "1"
     - Start a registrator on each host
     - The registrator registers every container that publishes a port as a service. If you used scripts/join.sh, it is already running.
-    - docker run -d --name registrator --restart unless-stopped -h "$(hostname)" --group-add "$(stat -c %g /var/run/docker.sock)" -v /var/run/docker.sock:/var/run/docker.sock rollcall/registrator consul://172.17.0.1:8500
+    - docker run -d --name registrator --restart unless-stopped -h "$(hostname)" --group-add "$(stat -c %g /var/run/docker.sock)" --security-opt label=disable -v /var/run/docker.sock:/var/run/docker.sock rollcall/registrator consul://172.17.0.1:8500
     - "2"
     - Start the first service
     - The service appears here immediately, with the DNS name web.service.consul.
