@@ -6,6 +6,8 @@ import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { parse } from 'yaml'
+import type { Host } from '../../registrator/src/plugin/engines/hosts.ts'
+import { createHelper } from '../../registrator/src/plugin/files/helper-container.ts'
 import { allFiles, root } from '../architecture/source.ts'
 
 interface Service {
@@ -43,6 +45,16 @@ describe('containers that mount a path of the host', () => {
       denied.map(({ name }) => name),
       [],
     )
+  })
+
+  it('run without SELinux labels if the Docker plugin starts them', async () => {
+    let options: string[] = []
+    const call = async (_method: string, _path: string, request: { HostConfig: { SecurityOpt: string[] } }) => {
+      options = request.HostConfig.SecurityOpt
+      return { Id: 'c1' }
+    }
+    await createHelper({ engine: { call } } as unknown as Host, { name: 'helper', Binds: ['/:/host'] })
+    assert.ok(options.includes('label=disable'))
   })
 
   it('run without SELinux labels in the commands that we run or suggest', () => {
