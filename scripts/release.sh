@@ -68,7 +68,7 @@ fi
 images=(registry registrator distributed_app distributed_client network)
 archive=rollcall-images-$version.tar.gz
 scripts/images.sh "${images[@]}"
-save() { docker save "${images[@]/#/rollcall/}" | gzip -n >"$folder/$archive.part"; }
+save() { printf 'rollcall/%s:latest\n' "${images[@]}" | xargs docker save | gzip -n >"$folder/$archive.part"; }
 patiently 'saving the images' save || fail 'could not save the images; see the error above'
 mv "$folder/$archive.part" "$folder/$archive"
 echo "$folder/$archive"

@@ -33,6 +33,9 @@ host_images() {
   done
 }
 
+# Without a tag, Docker would also save the images that this host keeps for a rollback.
+pack_images() { awk '{ print $1 ":latest" }' <<<"$1" | xargs docker save | gzip -1; } # OUTPUT-OF-host_images
+
 # The id of the cluster that this container of the registry belongs to; empty without one.
 cluster_of() { docker cp "$1:/data/node.json" - 2>/dev/null | tar -xO 2>/dev/null | sed -n 's/.*"cluster": "\([^"]*\)".*/\1/p' || true; }
 
@@ -71,7 +74,7 @@ hand_out() {
   output=$(docker create --rm --name "$handing_out" --label "rollcall.files=$(files_key)" -v /files -p "$(url_host "$public_ip"):$port:$port" \
     --read-only --cap-drop ALL --security-opt no-new-privileges:true --memory 128m --no-healthcheck --log-driver json-file --log-opt max-size=1m \
     --entrypoint node rollcall/registry /usr/local/lib/rollcall/join-files.mjs /files "$port" 60 2>&1) || fail "$output"
-  sum=$(awk '{ print $1 }' <<<"$images" | xargs docker save | gzip -1 | docker run --rm -i --network none --user 0 --volumes-from "$handing_out" \
+  sum=$(pack_images "$images" | docker run --rm -i --network none --user 0 --volumes-from "$handing_out" \
     --entrypoint sh rollcall/registry -c 'cat >/files/images.tar.gz && sha256sum /files/images.tar.gz') ||
     not_handed_out 'could not pack the images (see above); Docker temporarily needs twice their size in free disk space'
   stage=$(mktemp -d)

@@ -136,7 +136,7 @@ send_images() { # NUMBER
   images=$(host_images)
   ! run_join_host "$1" "$images" has_images </dev/null || return 0
   say "${facts[$1 name]}: copying the images"
-  awk '{ print $1 }' <<<"$images" | xargs docker save | gzip -1 | patiently 'copying the images' on_host "$1" docker load -q >/dev/null ||
+  pack_images "$images" | patiently 'copying the images' on_host "$1" docker load -q >/dev/null ||
     fail "could not copy the images to ${further_hosts[$1]}; see the error above"
 }
 

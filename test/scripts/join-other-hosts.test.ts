@@ -9,7 +9,7 @@ import { JoinStandIn, linesWith, settings } from './join-stand-in.ts'
 describe('scripts/join.sh sets up another host', () => {
   const host = new JoinStandIn()
   const folder = () => host.path("host2's folder")
-  const answers = `*Server.Arch*) echo amd64 ;; *"cp "*:/files) cp -r "$2" "$TMPDIR/files" ;; save*) echo images ;;
+  const answers = `*Server.Arch*) echo amd64 ;; *"cp "*:/files) cp -r "$2" "$TMPDIR/files" ;; save*) echo "$*" >>"$TMPDIR/saved" ;;
     "run "*images.tar.gz*) cat >/dev/null; sha256sum </dev/null ;; "logs -f"*) echo listens ;;`
 
   beforeEach(() => {
@@ -53,6 +53,15 @@ describe('scripts/join.sh sets up another host', () => {
       assert.deepEqual([code, existsSync(folder())], [1, false], errors)
       assertMentions(errors, '32-bit')
     }
+  })
+
+  it('with only the current images, so that the other host keeps its own for a rollback', () => {
+    host.program('host2/docker', '#!/bin/bash\n[[ $* != *RootFS* ]] || exit 1\nsource "$TMPDIR/bin/docker"')
+    host.run({ file: settings, words: 'user@host2', answers })
+    const overSsh = readFileSync(host.path('saved'), 'utf8')
+    host.run({ words: '--hand-out', answers: `"ps -aq"*) echo c1 ;; ${answers}` })
+    const handedOut = readFileSync(host.path('saved'), 'utf8').slice(overSsh.length)
+    for (const commands of [overSsh, handedOut]) assert.match(commands, /^(save( rollcall\/\w+:latest)+\n)+$/)
   })
 
   it('with the files that it hands out', () => {
