@@ -67,7 +67,7 @@ describe('scripts/release.sh', () => {
       .trim()
     const built = readFileSync(join(folder, 'built'), 'utf8').trim()
     assert.match(built, /^registry registrator .*network$/, 'docs/guides/private-network.md needs the last one')
-    assert.equal(images, `save ${built.replaceAll(/\w+/g, 'rollcall/$&')}`)
+    assert.equal(images, `save ${built.replaceAll(/\w+/g, 'rollcall/$&:latest')}`)
   })
 
   it('packs the images with the files of a host, whose scripts run', () => {
