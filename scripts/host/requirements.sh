@@ -10,7 +10,7 @@
 #
 # The script of a join command is this file followed by join-host.sh, so this file must not exit on success.
 
-unmet() {
+fail() {
   echo "$*" >&2
   exit 1
 }
@@ -22,44 +22,38 @@ is_installed() { # SERVICE
 }
 
 check_engine() { # VERSION
-  install_engine='Install Docker Engine (https://docs.docker.com/engine/install/), then try again'
   case $(docker version 2>/dev/null) in
-    *Podman*) unmet "the docker command on this host uses Podman, but Rollcall requires Docker. $install_engine" ;;
+    *Podman*) fail "the docker command on this host uses Podman, but Rollcall requires Docker. Install Docker Engine (https://docs.docker.com/engine/install/), then try again" ;;
   esac
   case $1 in
-    1[0-9].*) unmet "this host has Docker $1, but Rollcall requires Docker 20.10 or later. $install_engine" ;;
+    1[0-9].*) fail "this host has Docker $1, but Rollcall requires Docker 20.10 or later. Install Docker Engine (https://docs.docker.com/engine/install/), then try again" ;;
   esac
   case $(docker info --format '{{.DockerRootDir}} {{.SecurityOptions}} {{.OperatingSystem}}' 2>/dev/null) in
     /var/snap/* | *'Ubuntu Core'*)
-      unmet "Docker on this host is installed as a snap, which cannot start containers with no-new-privileges, but Rollcall's containers require that option." \
-        "Back up your Docker volumes, because \"snap remove docker\" deletes them, and remove the snap. $install_engine"
+      fail "Docker on this host is installed as a snap, which cannot start containers with no-new-privileges, but Rollcall's containers require that option. Back up your Docker volumes, because \"snap remove docker\" deletes them, and remove the snap. Install Docker Engine (https://docs.docker.com/engine/install/), then try again"
       ;;
     *name=rootless*)
-      unmet "this is rootless Docker, but Rollcall requires a daemon that runs as root, because the agent serves DNS on the host's docker0 interface." \
-        'Run "docker context use default" and unset DOCKER_HOST to use that daemon, then try again'
+      fail "this is rootless Docker, but Rollcall requires a daemon that runs as root, because the agent serves DNS on the host's docker0 interface. Run \"docker context use default\" and unset DOCKER_HOST to use that daemon, then try again"
       ;;
     *'Docker Desktop'*)
-      unmet "this is Docker Desktop, which runs containers in a virtual machine, but Rollcall requires containers to run on the host itself. $install_engine." \
-        'To try Rollcall on Docker Desktop, run: docker compose -f compose/demo/compose.yml up'
+      fail "this is Docker Desktop, which runs containers in a virtual machine, but Rollcall requires containers to run on the host itself. Install Docker Engine (https://docs.docker.com/engine/install/), then try again. To try Rollcall on Docker Desktop, run: docker compose -f compose/demo/compose.yml up"
       ;;
   esac
   # The daemon's architecture decides: 32-bit Raspberry Pi OS has a 64-bit kernel.
   case ${NODE_IMAGE:-}$(docker version --format '{{.Server.Arch}}' 2>/dev/null) in
     arm | 386)
-      unmet "Docker on this host is a 32-bit program, but Rollcall's base image, Node.js 24, requires a 64-bit system such as amd64 or arm64." \
-        'Install a 64-bit operating system, such as Raspberry Pi OS (64-bit); a 64-bit kernel alone is not enough'
+      fail "Docker on this host is a 32-bit program, but Rollcall's base image, Node.js 24, requires a 64-bit system such as amd64 or arm64. Install a 64-bit operating system, such as Raspberry Pi OS (64-bit); a 64-bit kernel alone is not enough"
       ;;
   esac
 }
 
 check_compose() { # ENGINE_VERSION
-  install_compose="Install \"docker compose\", which is the package docker-compose-plugin in Docker's repository, or docker-compose-v2 on Ubuntu"
   # shellcheck disable=SC2086
   compose_version=$({ ${COMPOSE:-docker compose} version --short || ${COMPOSE:-docker-compose} version --short; } 2>/dev/null) || return 0
   case $compose_version/$1 in
-    1.?.* | 1.1?.* | 1.2[0-7].*) unmet "this host has docker-compose $compose_version, but Rollcall requires Compose 1.29 or later. $install_compose" ;;
+    1.?.* | 1.1?.* | 1.2[0-7].*) fail "this host has docker-compose $compose_version, but Rollcall requires Compose 1.29 or later. Install \"docker compose\", which is the package docker-compose-plugin in Docker's repository, or docker-compose-v2 on Ubuntu" ;;
     # It would fail in the middle, with "KeyError: 'ContainerConfig'" and a renamed container.
-    1.*/2[6-9].* | 1.*/[3-9]?.*) unmet "docker-compose 1 cannot recreate containers on Docker ${1%%.*}. $install_compose" ;;
+    1.*/2[6-9].* | 1.*/[3-9]?.*) fail "docker-compose 1 cannot recreate containers on Docker ${1%%.*}. Install \"docker compose\", which is the package docker-compose-plugin in Docker's repository, or docker-compose-v2 on Ubuntu" ;;
   esac
 }
 
@@ -75,8 +69,7 @@ check_kernel() {
   done
   has_module wireguard || has_module tun || [ -e "$host_root/dev/net/tun" ] || missing_modules="$missing_modules, wireguard (or tun)"
   [ -z "$missing_modules" ] ||
-    unmet "the private network requires kernel modules that Linux $(uname -r) on this host does not have: ${missing_modules#, }." \
-      "Install them, or omit --network. They might be in the package kernel-modules-extra on RHEL, or linux-modules-extra-$(uname -r) on Ubuntu"
+    fail "the private network requires kernel modules that Linux $(uname -r) on this host does not have: ${missing_modules#, }. Install them, or omit --network. They might be in the package kernel-modules-extra on RHEL, or linux-modules-extra-$(uname -r) on Ubuntu"
 }
 
 if [ -z "${ROLLCALL_SKIP_REQUIREMENTS:-}" ]; then

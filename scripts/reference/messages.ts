@@ -17,6 +17,7 @@ export const hostScripts: Readonly<Record<string, readonly string[]>> = {
   'scripts/join.sh': [
     'join',
     'host/common',
+    'host/requirements',
     'host/project',
     'host/host-addresses',
     'host/protection',

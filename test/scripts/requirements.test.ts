@@ -44,7 +44,7 @@ function check({ answers = '', files, environment }: Host, ...args: string[]): {
 }
 
 const accepted = { code: 0, stderr: '' }
-function assertRefuses(host: Host, args: string[], ...facts: string[]): void {
+function assertRefuses(host: Host, args: string[], ...facts: [string, ...string[]]): void {
   const { code, stderr } = check(host, ...args)
   assert.equal(code, 1, stderr)
   assertMentions(stderr, ...facts)
