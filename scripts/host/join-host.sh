@@ -126,10 +126,12 @@ if [ -e "$new/images.tar.gz" ]; then
   output=$(docker load -q -i "$new/images.tar.gz" 2>&1) || fail "Docker could not load the images: $output"
   rm "$new/images.tar.gz"
 fi
+writer=$new/scripts/host/write-file.sh
+[ -e "$writer" ] || writer=$folder/scripts/host/write-file.sh
 (cd "$new" && find . -type f) | while read -r name; do
   mkdir -p "$folder/$(dirname "$name")"
-  case $name in *.sh) chmod 755 "$new/$name" ;; esac
-  mv -f "$new/$name" "$folder/$name"
+  case $name in *.sh) mode=755 ;; *) mode=644 ;; esac
+  bash -c 'source "$0" && write_file "$@"' "$writer" "$folder/$name" "$mode" cat "$new/$name"
   # Older builds have these files one folder higher.
   case $name in ./scripts/host/*) rm -f "$folder/scripts/${name##*/}" ;; esac
 done
