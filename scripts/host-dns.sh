@@ -13,6 +13,7 @@
 #   --root         Write the files under this directory and do not restart the resolver. Use it to build an image
 #                  or to preview the changes.
 set -euo pipefail
+source "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/host/write-file.sh"
 
 fail() {
   echo "scripts/host-dns.sh: $*" >&2
@@ -150,7 +151,7 @@ if [[ -z $apply ]]; then
   exit 0
 fi
 
-local_file=$root/etc/bind/named.conf.local options_file=$root/etc/bind/named.conf.options
+local_file=/etc/bind/named.conf.local options_file=$root/etc/bind/named.conf.options
 if [[ $resolver == bind ]]; then
   for statement in "${statements[@]}"; do
     if grep -qsF "$statement" "$options_file"; then continue; fi
@@ -165,20 +166,20 @@ changed=''
 write() { # FILE TEXT
   [[ $(cat "$root$1" 2>/dev/null) != "$2" ]] || return 0
   mkdir -p "$(dirname "$root$1")"
-  printf '%s\n' "$2" >"$root$1"
+  write_file "$root$1" 644 printf '%s\n' "$2" || fail "could not write $root$1; see the error above"
   changed=yes
 }
 write "$file" "$text"
 [[ -z $anchor_file ]] || write "$anchor_file" "$(anchors)"
 if [[ $resolver == bind ]]; then
-  if ! grep -qsxF "$include" "$local_file"; then
-    printf '%s\n' "$include" >>"$local_file"
-    changed=yes
+  if ! grep -qsxF "$include" "$root$local_file"; then
+    text=$([[ ! -e $root$local_file ]] || cat "$root$local_file")
+    write "$local_file" "${text:+$text$'\n'}$include"
   fi
   for statement in "${statements[@]}"; do
     if ! grep -qsF "$statement" "$options_file"; then
-      sed -i -E "0,/^options *\{/s//&\n\t$statement/" "$options_file"
-      changed=yes
+      text=$(sed -E "0,/^options *\{/s//&\n\t$statement/" "$options_file")
+      write "${options_file#"$root"}" "$text"
     fi
   done
 fi

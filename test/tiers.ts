@@ -82,7 +82,7 @@ export const testRows: readonly TestRow[] = [
   ['registry/test/sim/{agents,durability}', 'ci', 'consensus', 60],
   ['registrator/test/{names,traefik}', 'ci', 'registrator'],
   ['test/packages/{npm-package,release}', 'ci', 'packages', 30],
-  ['test/scripts/{join-*,env-file,counting-reporter}', 'ci', 'install', 10],
+  ['test/scripts/{join-*,env-file,counting-reporter,leave-*,user-files}', 'ci', 'install', 10],
 
   // The rest: with --all, with their suite, and in rotation in CI.
   ['test/docker/day-two', 'all', 'network', 800],

@@ -29,7 +29,7 @@ ExecStart=/usr/bin/env ip -force -batch network/private-key.routes
 [Install]
 WantedBy=docker.service"
   if [[ $(cat "$routes_unit" 2>/dev/null) == "$text" ]] && systemctl is-enabled --quiet "${routes_unit##*/}"; then return 0; fi
-  if echo "$text" >"$routes_unit" && chmod 644 "$routes_unit" && systemctl enable --quiet "${routes_unit##*/}"; then
+  if write_file "$routes_unit" 644 echo "$text" && systemctl enable --quiet "${routes_unit##*/}"; then
     say "installed $routes_unit, which blocks the addresses of the private network at boot, until the tunnel is up"
   else
     say "warning: could not install $routes_unit (see above). After a reboot, traffic of containers might leave this host unencrypted until the network container has started"

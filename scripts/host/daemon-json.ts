@@ -1,7 +1,16 @@
 /**
- * Makes the registry the first DNS server in Docker's daemon.json, which is in the variable DAEMON_JSON. Prints the number of fallback
- * servers and the new file, or the reason for a refusal. Imports nothing, and has the exit statuses that common.sh lists.
+ * Adds the registry to the DNS servers in Docker's daemon.json, or removes it. The file is in the variable DAEMON_JSON, and the backup
+ * from before the installation is in DAEMON_JSON_BACKUP. Imports only Node's modules, and has the exit statuses that common.sh lists.
+ *
+ * `add` prints the number of fallback servers and the new file. `remove` prints `backup` if the backup has the wanted settings, or else
+ * the new file. Both print the reason for a refusal.
  */
+import { isDeepStrictEqual } from 'node:util'
+
+type Settings = { dns?: string[] }
+
+const fallbackServers = (hostServers: string[]): string[] => hostServers.slice(0, 2)
+const otherServers = ({ dns }: Settings, registry: string): string[] => (dns ?? []).filter((each) => each !== registry)
 
 /** The fallback servers answer while the registry is down. They are the servers of the file, or else the servers of the host. */
 export function withRegistry(
@@ -10,24 +19,46 @@ export function withRegistry(
   recursor: string,
   hostServers: string[],
 ): { dns: string[] } {
-  // `trim` also removes a byte order mark.
-  const settings = JSON.parse(file.trim() || '{}')
-  if (settings?.constructor !== Object || !Array.isArray(settings.dns ?? [])) {
-    throw new SyntaxError('expected a JSON object in which "dns" is an array')
-  }
-  const present: string[] = (settings.dns ?? []).filter((each: string) => each !== registry)
+  const settings = parse(file)
+  const present = otherServers(settings, registry)
   if (recursor === '' && present.some((each) => !hostServers.includes(each))) {
     throw new RangeError(
       `containers currently use the DNS servers ${present.join(', ')}, but the agent would forward their queries to other servers. To keep the current servers, set RECURSOR=${present} in compose/.env. To use this host's DNS servers instead, remove "dns" from this file. Then run this script again`,
     )
   }
-  return { ...settings, dns: [registry, ...(present.length > 0 ? present : hostServers.slice(0, 2))] }
+  return { ...settings, dns: [registry, ...(present.length > 0 ? present : fallbackServers(hostServers))] }
 }
 
-const [, file, registry = '', recursor = '', ...hostServers] = process.argv
+/** Also removes the fallback servers that `withRegistry` has added, unless the user has changed the list since. */
+export function withoutRegistry(file: string, backup: string, registry: string, hostServers: string[]): Settings {
+  const settings = parse(file)
+  const dns = otherServers(settings, registry)
+  const wereAdded =
+    otherServers(parse(backup), registry).length === 0 && isDeepStrictEqual(dns, fallbackServers(hostServers))
+  if (dns.length > 0 && !wereAdded) return { ...settings, dns }
+  const { dns: _, ...rest } = settings
+  return rest
+}
+
+function parse(file: string): Settings {
+  // `trim` also removes a byte order mark.
+  const settings = JSON.parse(file.trim() || '{}')
+  if (settings?.constructor !== Object || !Array.isArray(settings.dns ?? [])) {
+    throw new SyntaxError('expected a JSON object in which "dns" is an array')
+  }
+  return settings
+}
+
+const [, program, command, registry = '', recursor = '', ...hostServers] = process.argv
+const { DAEMON_JSON: file = '', DAEMON_JSON_BACKUP: backup = '' } = process.env
 try {
-  const settings = file === '-' && withRegistry(process.env.DAEMON_JSON ?? '', registry, recursor, hostServers)
-  if (settings) console.log(settings.dns.length - 1, JSON.stringify(settings, null, 2))
+  if (program === '-' && command === 'add') {
+    const settings = withRegistry(file, registry, recursor, hostServers)
+    console.log(settings.dns.length - 1, JSON.stringify(settings, null, 2))
+  } else if (program === '-') {
+    const settings = withoutRegistry(file, backup, registry, hostServers)
+    console.log(isDeepStrictEqual(settings, parse(backup)) ? 'backup' : JSON.stringify(settings, null, 2))
+  }
 } catch (error) {
   if (!(error instanceof SyntaxError || error instanceof RangeError)) throw error
   console.log(error.message)

@@ -8,7 +8,7 @@
 #
 # docs/development/decisions/0031 has the reasons.
 
-daemon_file=/etc/docker/daemon.json
+source "$root/scripts/host/daemon-file.sh"
 
 # Prints the host's name servers that containers reach: not on loopback, and not the registry.
 host_nameservers() {
@@ -46,16 +46,10 @@ docker_asks_registry() {
   [[ $(docker run --rm --no-healthcheck --entrypoint grep rollcall/registrator -m1 ^nameserver /etc/resolv.conf 2>/dev/null) == "nameserver $dns_bind" ]]
 }
 
-# Containers of others that a restart of the engine removes for good.
-lost_containers() {
-  docker ps -q | xargs -r docker inspect --format '{{if .HostConfig.AutoRemove}}{{.Name}}{{end}}' | sed -n '/^\/rollcall-/d; s|^/||p' | paste -sd' ' -
-}
-
 agrees_to_docker_dns() {
-  local reply lost
+  local reply
   say "containers in the private network cannot resolve names yet. To fix this, the agent ($dns_bind) must be set as the DNS server in $daemon_file, and Docker must be restarted. Projects that you deploy with \"docker rollcall\" do not need this"
-  lost=$(lost_containers)
-  say "warning: this restarts all containers on this host${lost:+, and removes the containers that were started with --rm: $lost}"
+  warn_about_restart
   if [[ -t 0 && -t 1 ]] && ((EUID == 0)); then
     read -rp 'join: change the file and restart Docker now? [y/N] ' reply || reply=''
     [[ ${reply,,} != y && ${reply,,} != yes ]] || return 0
@@ -64,67 +58,22 @@ agrees_to_docker_dns() {
   return 1
 }
 
-# Sets `settings` to the new text of daemon.json. The file may contain proxy passwords, so it is not an argument.
-daemon_settings() {
-  DAEMON_JSON=$(cat "$daemon_file" 2>/dev/null || true) run_program daemon-json.ts docker run --rm -i -e DAEMON_JSON --network none --no-healthcheck \
-    --entrypoint sh rollcall/registrator "${run_node[@]}" "$dns_bind" "${env_values[RECURSOR]:-}" $(host_nameservers) || {
-    [[ -z $answer ]] || echo "$daemon_file: $answer" >&2
-    return 1
-  }
-  [[ $answer != '0 '* ]] || say 'warning: this host has no DNS server that containers can reach, so they cannot resolve any names while the agent is down' >&2
-  settings=${answer#* }
-}
-
-restart_engine() {
-  local deadline
-  if command -v systemctl >/dev/null; then
-    # After a start that failed, systemd may refuse the next.
-    systemctl reset-failed docker 2>/dev/null || true
-    systemctl restart docker
-  else
-    service docker restart
-  fi || return 1
-  deadline=$((SECONDS + 120))
-  until docker version >/dev/null 2>&1; do
-    ((SECONDS < deadline)) || return 1
-    sleep 0.3
-  done
-}
-
-# Docker itself starts only those that have a restart policy.
-start_again() { # ID...
-  local id
-  for id; do
-    [[ $(docker inspect --format '{{.State.Running}}' "$id" 2>/dev/null) == false ]] || continue
-    docker start "$id" >/dev/null || say "could not restart the container $id; see the error above" || true
-  done
+# The backup is the file without the agent. A run that was interrupted before the restart has made it already.
+back_up_daemon_file() {
+  if [[ -e $daemon_backup ]] && grep -qsF "\"$dns_bind\"" "$daemon_file"; then return 0; fi
+  mkdir -p "${daemon_file%/*}" && copy_daemon_file "$daemon_backup" daemon_text
 }
 
 use_docker_dns() {
-  local settings running failure='' before=$daemon_file.before-rollcall
-  daemon_settings || fail "$daemon_file was not changed; see the error above"
-  # The oldest first: others may depend on it.
-  running=$(docker ps -q | tac)
-  # A lost terminal must not leave the containers stopped.
-  trap '' INT TERM HUP PIPE
-  mkdir -p "${daemon_file%/*}"
-  if [[ -e $daemon_file ]]; then cp -p "$daemon_file" "$before"; else echo '{}' >"$before"; fi
-  printf '%s\n' "$settings" >"$daemon_file"
-  say "set \"dns\" in $daemon_file, and saved the previous file as $before. Restarting Docker" || true
-  if ! patiently 'restarting Docker' restart_engine; then
-    failure='Docker did not start with the new setting.'
-  elif ! docker_asks_registry; then
-    failure='Docker ignored the new setting.'
-  fi
-  if [[ -n $failure ]]; then
-    cat "$before" >"$daemon_file"
-    docker version >/dev/null 2>&1 || patiently 'restarting Docker' restart_engine || failure+=' Docker is still not running; see "journalctl -u docker".'
-  fi
-  start_again $running
-  trap - INT TERM HUP PIPE
-  [[ -z $failure ]] ||
-    fail "restored the previous $daemon_file. $failure Docker might be installed as a snap, or be started with --dns or --config-file. Set $dns_bind as its first DNS server manually"
-  if [[ $(docker info --format '{{.LiveRestoreEnabled}}') == true ]]; then
+  local settings failure
+  daemon_settings add "${env_values[RECURSOR]:-}" || fail "$daemon_file was not changed; see the error above"
+  [[ $answer != '0 '* ]] || say 'warning: this host has no DNS server that containers can reach, so they cannot resolve any names while the agent is down' >&2
+  settings=${answer#* }
+  back_up_daemon_file || fail "$daemon_file was not changed, because it could not be saved as $daemon_backup; see the error above"
+  say "setting \"dns\" in $daemon_file, and restarting Docker. The previous file is saved as $daemon_backup"
+  change_daemon_file docker_asks_registry printf '%s\n' "$settings" ||
+    fail "$failure Docker might be installed as a snap, or be started with --dns or --config-file. Set $dns_bind as its first DNS server manually"
+  if has_live_restore; then
     container_of network | xargs -r docker restart >/dev/null
     say 'running containers were not restarted (live-restore); each container will use the agent for DNS after its next restart'
   fi

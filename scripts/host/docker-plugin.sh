@@ -51,11 +51,9 @@ write_plugin_launcher() { # DIRECTORY FILE
   # A host with another C library, such as Alpine, uses the libraries of the image.
   "${node[@]}" --version >/dev/null 2>&1 || node=("${loaders[0]}" --library-path "$1" "$1/node")
   "${node[@]}" "$1/docker-rollcall.mjs" version >/dev/null || return
-  {
-    echo '#!/usr/bin/env bash'
-    echo "# Rollcall's Docker CLI plugin, written by scripts/join.sh and removed by scripts/leave.sh."
-    echo "ROLLCALL_PLUGIN=$(printf '%q exec' "$2")$(printf ' %q' "${node[@]}" --disable-sigusr1 "$1/docker-rollcall.mjs") \"\$@\""
-  } >"$1/launcher" && chmod 755 "$1/launcher" && mv -f "$1/launcher" "$2"
+  write_file "$2" 755 printf '%s\n' '#!/usr/bin/env bash' \
+    "# Rollcall's Docker CLI plugin, written by scripts/join.sh and removed by scripts/leave.sh." \
+    "ROLLCALL_PLUGIN=$(printf '%q exec' "$2")$(printf ' %q' "${node[@]}" --disable-sigusr1 "$1/docker-rollcall.mjs") \"\$@\""
 }
 
 installed_plugins() {

@@ -1,7 +1,7 @@
 # Sourced by scripts/join.sh: reads and changes a .env file as Docker Compose understands it.
 #
 #   env_read FILE              the file's values are then in env_values[KEY]; a file that is missing has none
-#   env_write FILE KEY VALUE…  gives keys new values; every other line stays as it is, byte for byte
+#   env_write FILE KEY VALUE…  gives keys new values; every other line stays as it is, byte for byte. Needs write-file.sh
 #   env_profiles TEXT          prints a list of profiles as Compose reads it
 #   env_doubts FOLDER          prints a line for each setting that the Compose files of the folder would pass over
 #
@@ -28,6 +28,10 @@ env_read() { # FILE
   # Command substitution removes trailing newlines; an appended full stop preserves them.
   text=$(cat -- "$1" && printf .) || return 1
   text=${text%.} text=${text#$'\xef\xbb\xbf'}
+  if [[ $text =~ $'\r'[[:blank:]]*(export[[:blank:]]+)?[A-Za-z_][A-Za-z0-9_.]*[[:blank:]]*= ]]; then
+    echo "$1 has lines that end with a carriage return (CR) alone; save it with LF or CRLF line endings" >&2
+    return 1
+  fi
   while [[ -n $text ]]; do
     env_take_line
     line=${piece%$'\n'} line=${line%$'\r'}
@@ -89,11 +93,13 @@ env_expand() {
   value+=$rest
 }
 
-env_write() { # FILE KEY VALUE...
-  local LC_ALL=C file=$1 new index end=$'\n' last
+env_write() { write_file "$1" 644 env_print "${@:2}"; } # FILE KEY VALUE...
+
+# Prints the text of the last `env_read`, with the new values.
+env_print() { # KEY VALUE...
+  local LC_ALL=C index end=$'\n' last text=''
   local -A values=() places=()
   local -a order=()
-  shift
   while (($# > 0)); do
     values[$1]=$2
     order+=("$1")
@@ -102,23 +108,18 @@ env_write() { # FILE KEY VALUE...
   # If several lines set a key, the last one wins.
   for index in "${!env_keys[@]}"; do [[ -z ${env_keys[index]} ]] || places[${env_keys[index]}]=$index; done
   [[ ${env_texts[0]:-} != *$'\r\n' ]] || end=$'\r\n'
-  new=$(mktemp "$file.XXXXXX") || return 1
-  {
-    for index in "${!env_texts[@]}"; do
-      last=${env_texts[index]}
-      if [[ -n ${env_keys[index]} && -n ${values[${env_keys[index]}]+set} && ${places[${env_keys[index]}]} == "$index" ]]; then
-        last=${env_keys[index]}=${values[${env_keys[index]}]}$end
-      fi
-      printf %s "$last"
-    done
-    [[ -z ${last:-} || $last == *$'\n' ]] || printf %s "$end"
-    for index in "${order[@]}"; do
-      [[ -n ${places[$index]+set} ]] || printf '%s=%s%s' "$index" "${values[$index]}" "$end"
-    done
-  } >"$new" && chmod 644 "$new" && mv "$new" "$file" || {
-    rm -f "$new"
-    return 1
-  }
+  for index in "${!env_texts[@]}"; do
+    last=${env_texts[index]}
+    if [[ -n ${env_keys[index]} && -n ${values[${env_keys[index]}]+set} && ${places[${env_keys[index]}]} == "$index" ]]; then
+      last=${env_keys[index]}=${values[${env_keys[index]}]}$end
+    fi
+    text+=$last
+  done
+  [[ -z $text || $text == *$'\n' ]] || text+=$end
+  for index in "${order[@]}"; do
+    [[ -n ${places[$index]+set} ]] || text+=$index=${values[$index]}$end
+  done
+  printf %s "$text"
 }
 
 env_profiles() { # TEXT

@@ -23,7 +23,7 @@ foreign_command() { # NAME FOLDER
 
 install_commands() {
   local folder name text other written=()
-  text=$(sed "s/^project=.*/project=${project:-compose}/" "$root/scripts/host/in-container.sh")
+  text=$(cd "$root/scripts/host" && sed -e "s/^project=.*/project=${project:-compose}/" -e '/^source write-file.sh$/{r write-file.sh' -e 'd;}' in-container.sh)
   # In the network of its host, the agent has no port for the command line.
   ! uses_host_network || text=${text/agent=127.0.0.1:8400/agent=127.0.0.1:8500}
   while read -r folder; do
@@ -37,8 +37,7 @@ install_commands() {
     if other=$(foreign_command "$name" "$folder"); then
       say "the \"$name\" command was not installed, because this host already has $other"
     elif [[ $(cat "$folder/$name" 2>/dev/null) != "$text" ]]; then
-      # A new file: a shell may be reading the former one.
-      rm -f "$folder/$name" && printf '%s\n' "$text" >"$folder/$name" && chmod 755 "$folder/$name" || continue
+      write_file "$folder/$name" 755 printf '%s\n' "$text" || continue
       written+=("$name")
     fi
   done

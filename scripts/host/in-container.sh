@@ -13,6 +13,9 @@ fail() {
   exit 1
 }
 
+# scripts/host/host-commands.sh replaces the next line with the text of that file.
+source write-file.sh
+
 # --- variables go by name, so that no list of processes has their values. The registrator keeps its own way to the agent.
 
 options=() variables=(NO_COLOR FORCE_COLOR)
@@ -71,14 +74,6 @@ if [[ -t 0 && -t 1 && -t 2 && -z $output ]]; then
 fi
 [[ -z $reads$input ]] || options+=(-i)
 
-# The file has its name when it is whole, and is for its owner alone.
-if [[ -n $output ]]; then
-  [[ ! -e $output || -f $output ]] || fail "$output is a directory, a device or a pipe; pass a file name, or \"-\" for standard output"
-  unverified=$(mktemp -- "$output.XXXXXX") || exit 1
-  trap 'rm -f -- "$unverified"' EXIT
-  exec >"$unverified"
-fi
-
 # --- without a terminal Docker passes no signal on, and the program would stay, perhaps with a lock
 
 mark=ROLLCALL_CALLER=$$.$RANDOM$RANDOM
@@ -88,8 +83,15 @@ end_program() { # SIGNAL
   kill "$client" 2>/dev/null
   exit $((128 + $1))
 }
-docker exec -e "$mark" "${options[@]}" "$container" "$program" "${words[@]}" <&0 &
-client=$!
-trap 'end_program 1' HUP && trap 'end_program 2' INT && trap 'end_program 15' TERM
-wait "$client" || exit
-[[ -z $output ]] || mv -f -- "$unverified" "$output"
+run_in_container() {
+  docker exec -e "$mark" "${options[@]}" "$container" "$program" "${words[@]}" <&0 &
+  client=$!
+  trap 'end_program 1' HUP && trap 'end_program 2' INT && trap 'end_program 15' TERM
+  wait "$client"
+}
+if [[ -z $output ]]; then run_in_container; else
+  [[ ! -e $output || -f $output ]] || fail "$output is a directory, a device or a pipe; pass a file name, or \"-\" for standard output"
+  unfinished_file=''
+  trap 'rm -f -- "$unfinished_file"' EXIT
+  write_file "$output" 600 run_in_container
+fi

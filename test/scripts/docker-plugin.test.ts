@@ -16,7 +16,7 @@ describe('the installation of the Docker plugin', () => {
   const plugin = () => join(folder, 'my home/cli-plugins/docker-rollcall')
   const pluginOutput = () => spawnSync(plugin(), ['version'], { encoding: 'utf8' }).stdout.trim()
   function run(command: string, IMAGE = 'sha256:1'): string {
-    const script = `set -euo pipefail; say() { echo "$*"; }; source "$0"; ${command}`
+    const script = `set -euo pipefail; say() { echo "$*"; }; source "$0"; source "\${0%/*}/write-file.sh"; ${command}`
     const env = { PATH: `${folder}:/usr/bin:/bin`, ROLLCALL_BIN: join(folder, 'my home'), IMAGE }
     const source = join(import.meta.dirname, '../../scripts/host/docker-plugin.sh')
     const { status, stdout, stderr } = spawnSync('bash', ['--norc', '-c', script, source], { env, encoding: 'utf8' })

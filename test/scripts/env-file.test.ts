@@ -64,7 +64,7 @@ describe('scripts/host/env-file.sh', () => {
     return Object.fromEntries(Object.entries(labelled).map(([key, value]) => [key, value.replaceAll('$$', '$')]))
   }
   const byUs = (keys: string[], before = '') => {
-    const program = `set -euo pipefail; source ${root}/scripts/host/env-file.sh; env_read .env; ${before}
+    const program = `set -euo pipefail; source ${root}/scripts/host/write-file.sh; source ${root}/scripts/host/env-file.sh; env_read .env; ${before}
       for key in ${keys.join(' ')}; do printf '%s\\0%s\\0%s\\0' "$key" "\${env_values[$key]-unset}" "\${env_unlike[$key]:-no}"; done`
     const parts = run(['bash', '-c', program]).split('\0')
     return keys.map((key, index) => {
@@ -132,13 +132,18 @@ describe('scripts/host/env-file.sh', () => {
     assert.equal(readFileSync(file(), 'utf8'), '# mine\r\n\r\nA=7\r\nB="x\r\nA=2"\r\nC=3\r\nD=8\r\n')
   })
 
-  it('says of a file in UTF-16 that Compose cannot read it', () => {
-    writeFileSync(file(), Buffer.from('\ufeffA=1\n', 'utf16le'))
-    const { status, stderr } = spawnSync('bash', ['-c', `source ${root}/scripts/host/env-file.sh; env_read .env`], {
-      cwd: folder,
-      encoding: 'utf8',
+  for (const [title, content, fact] of [
+    ['in UTF-16', Buffer.from('\ufeffA=1\n', 'utf16le'), 'UTF-8'],
+    ['whose lines end with CR alone', '# mine\rA=1\r', 'CR'],
+  ] as const) {
+    it(`rejects a file ${title}, and names the cause`, () => {
+      writeFileSync(file(), content)
+      const { status, stderr } = spawnSync('bash', ['-c', `source ${root}/scripts/host/env-file.sh; env_read .env`], {
+        cwd: folder,
+        encoding: 'utf8',
+      })
+      assert.equal(status, 1)
+      assertMentions(stderr, '.env', fact)
     })
-    assert.equal(status, 1)
-    assertMentions(stderr, '.env', 'UTF-8')
-  })
+  }
 })

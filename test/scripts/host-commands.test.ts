@@ -25,7 +25,7 @@ describe('the commands of a Docker host', () => {
   }
   const install = (before = '') =>
     type(`set -euo pipefail; say() { echo "$*"; }; source "$root/scripts/host/project.sh"; project=mine
-      source "$root/scripts/host/host-commands.sh"; ${before}
+      source "$root/scripts/host/write-file.sh"; source "$root/scripts/host/host-commands.sh"; ${before}
       install_commands`).output.replaceAll(folder, '/home')
 
   beforeEach(() => {

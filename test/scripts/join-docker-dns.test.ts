@@ -1,6 +1,6 @@
 /** How scripts/join.sh --docker-dns changes /etc/docker/daemon.json. It runs as the root of a namespace with its own /etc. */
 import assert from 'node:assert/strict'
-import { mkdirSync, readFileSync, realpathSync, symlinkSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readFileSync, realpathSync, statSync, symlinkSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { assertMentions } from '../mentions.ts'
 import { matchSnapshot } from '../snapshot.ts'
@@ -12,7 +12,8 @@ describe('scripts/join.sh --docker-dns', () => {
   const host = new JoinStandIn()
   const daemonFile = () => host.path('etc/docker/daemon.json')
   /** Programs of images run on this machine. */
-  const node = `*DAEMON_JSON*) shift 11; PATH='${dirname(process.execPath)}':$PATH exec sh "$@" ;;`
+  const node = `*DAEMON_JSON*) until [[ $1 == -c ]]; do shift; done; PATH='${dirname(process.execPath)}':$PATH exec sh "$@" ;;`
+  const restart = () => `echo nameserver 172.17.0.1 >${host.path('bin/docker.resolv')}`
   const apply = (text: string, systemctl: string, more = '') => {
     mkdirSync(host.path('etc/docker'), { recursive: true })
     writeFileSync(daemonFile(), text)
@@ -31,11 +32,26 @@ describe('scripts/join.sh --docker-dns', () => {
   it('keeps the settings and name servers that are there, however the file was saved', () => {
     const { code, output } = apply(
       '\ufeff{\r\n"dns": ["10.1.1.1"],\r\n"mtu": 1400\r\n}',
-      `echo nameserver 172.17.0.1 >${host.path('bin/docker.resolv')}`,
+      restart(),
       'RECURSOR=10.1.1.1\n',
     )
     assert.equal(code, 0, output)
     assert.deepEqual(JSON.parse(readFileSync(daemonFile(), 'utf8')), { dns: ['172.17.0.1', '10.1.1.1'], mtu: 1400 })
+  })
+
+  it('keeps the backup of a run that was interrupted before the restart', () => {
+    mkdirSync(host.path('etc/docker'), { recursive: true })
+    writeFileSync(`${daemonFile()}.before-rollcall`, '{"mtu":1400}')
+    const { code, output } = apply('{"mtu":1400,"dns":["172.17.0.1"]}', restart())
+    assert.deepEqual([code, readFileSync(`${daemonFile()}.before-rollcall`, 'utf8')], [0, '{"mtu":1400}'], output)
+  })
+
+  it('lets no more users read the backup than the file', () => {
+    mkdirSync(host.path('etc/docker'), { recursive: true })
+    writeFileSync(daemonFile(), '', { mode: 0o600 })
+    writeFileSync(`${daemonFile()}.before-rollcall`, '{}', { mode: 0o644 })
+    const { code, output } = apply('{"mtu":1400}', restart())
+    assert.deepEqual([code, statSync(`${daemonFile()}.before-rollcall`).mode & 0o777], [0, 0o600], output)
   })
 
   for (const [title, text, systemctl, fact] of [

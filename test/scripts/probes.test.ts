@@ -8,7 +8,7 @@ import { readFileSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
-import { withRegistry } from '../../scripts/host/daemon-json.ts'
+import { withoutRegistry, withRegistry } from '../../scripts/host/daemon-json.ts'
 import { root } from '../architecture/source.ts'
 import { freePort } from '../free-port.ts'
 
@@ -94,4 +94,21 @@ describe('scripts/host/daemon-json.ts', () => {
       assert.throws(() => withRegistry(file, registry, '', host), SyntaxError)
     }
   })
+
+  for (const [title, backup, dns, expected] of [
+    ['the fallback servers that it has added', '{}', host.slice(0, 2), {}],
+    [
+      'no server that was there before',
+      JSON.stringify({ dns: host.slice(0, 2) }),
+      host.slice(0, 2),
+      { dns: host.slice(0, 2) },
+    ],
+    ['no server of a list that the user has changed', '{}', ['10.0.0.1', '9.9.9.9'], { dns: ['10.0.0.1', '9.9.9.9'] }],
+    ['a list that would be empty', '{"dns":["10.1.1.1"]}', [], {}],
+  ] as const) {
+    it(`removes the registry, and ${title}`, () => {
+      const file = JSON.stringify({ dns: [registry, ...dns], mtu: 1400 })
+      assert.deepEqual(withoutRegistry(file, backup, registry, host), { ...expected, mtu: 1400 })
+    })
+  }
 })

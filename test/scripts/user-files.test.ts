@@ -1,0 +1,124 @@
+/**
+ * Every script that writes a file which a user may have created or changed keeps the file's mode, owner and links, and keeps its content
+ * if the disk is full. The scripts run as the root of a namespace, on a small file system.
+ */
+import assert from 'node:assert/strict'
+import { spawnSync } from 'node:child_process'
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { root } from '../architecture/source.ts'
+import { needNamespaces } from './namespaces.ts'
+
+const libraries = `for each in common env-file progress project host-commands docker-plugin boot-routes docker-dns; do
+  source "$ROOT/scripts/host/$each.sh"; done`
+const hostDns = (resolver: string) =>
+  `"$ROOT/scripts/host-dns.sh" ${resolver} --address 127.0.0.1:8600 --root . --apply`
+
+/** The script that calls `write_file`, the file, its previous content, and a command that changes it. */
+const writers: [script: string, file: string, content: string, command: string][] = [
+  ['host/env-file.sh', '.env', 'AGENT_TOKEN=secret', 'env_read .env; env_write .env A 1'],
+  [
+    'host/daemon-file.sh',
+    'daemon.json',
+    '{}',
+    `daemon_file=$PWD/daemon.json daemon_backup=$TMPDIR/backup dns_bind=172.17.0.1; restart_engine() { :; }; docker_asks_registry() { :; }
+     docker() { [[ $1 != run ]] || echo '1 {"dns":[]}'; }; use_docker_dns`,
+  ],
+  ['host-dns.sh', 'etc/systemd/resolved.conf.d/consul.conf', '# mine', hostDns('systemd-resolved')],
+  ['host-dns.sh', 'etc/bind/named.conf.options', 'options { };', hostDns('bind')],
+  [
+    'host/boot-routes.sh',
+    'routes.service',
+    '# mine',
+    `routes_unit=$PWD/routes.service; can_manage_units() { :; }; network_volume() { :; }; xargs() { echo /data; }; systemctl() { :; }
+     install_boot_routes`,
+  ],
+  ['host/host-commands.sh', 'registry', "# Rollcall's command of a Docker host", 'ROLLCALL_BIN=$PWD install_commands'],
+  ['host/docker-plugin.sh', 'docker-rollcall', '# mine', 'write_plugin_launcher "$TMPDIR" docker-rollcall'],
+  [
+    'host/in-container.sh',
+    'backup.snap',
+    'old',
+    'ROLLCALL_BIN=$TMPDIR install_commands; "$TMPDIR/registry" snapshot save backup.snap',
+  ],
+  [
+    'host/join-host.sh',
+    'compose/compose.yml',
+    '# mine',
+    `files=(compose/compose.yml scripts/host/write-file.sh); export ROLLCALL_FOLDER=$PWD
+     join_manifest=$(cd "$ROOT"; echo '#: architecture c1'; sha256sum "\${files[@]}" | sed 's/^/#: file /'); export join_manifest
+     tar -cC "$ROOT" "\${files[@]}" | sh "$ROOT/scripts/host/join-host.sh"`,
+  ],
+]
+
+/** Each command prepares $file, and sets $other to a path that must have the new content afterwards. */
+const situations: Record<string, string> = {
+  'mode 600': 'chmod 600 $file',
+  'another owner': 'chown 1234:1235 $file',
+  'a symbolic link': 'other=$PWD/target; mv $file $other; ln -s $other $file',
+  'a hard link': 'other=link; ln $file $other',
+  'a mount point': 'other=source; cp -p $file $other; mount --bind $other $file',
+}
+
+describe("the scripts that write a user's file", () => {
+  const unshare = needNamespaces(['--mount'], 'mount -t tmpfs none /mnt')
+  /** A user namespace has only one user. */
+  const isRoot = process.getuid?.() === 0
+  let folder = ''
+  beforeEach(() => {
+    folder = mkdtempSync(join(tmpdir(), 'rollcall-files-'))
+  })
+  afterEach(() => rmSync(folder, { recursive: true }))
+
+  function write([, file, content, command]: (typeof writers)[number], situation: string) {
+    const script = `cd "$TMPDIR"; mkdir -p disk; mount -t tmpfs -o size=256k none disk
+      printf '#!/bin/sh\\necho c1' | tee docker >node; chmod +x docker node; cd disk
+      file=${file} other=${file}; mkdir -p "$(dirname $file)"; echo "$CONTENT" >$file; chmod 640 $file; ${situation}
+      state() { stat -c '%F %a %u:%g %h' $file $other; }
+      state >../before; (set -euo pipefail; ${libraries}; ${command}); state >../after; cat $other >../content`
+    const { stderr } = spawnSync('unshare', [...(isRoot ? ['--mount'] : unshare), 'bash', '--norc', '-c', script], {
+      encoding: 'utf8',
+      env: { PATH: `${folder}:/usr/bin:/bin`, TMPDIR: folder, ROOT: root, CONTENT: content },
+    })
+    const read = (name: string) => readFileSync(join(folder, name), 'utf8')
+    assert.equal(read('after'), read('before'), `${situation}: ${stderr}`)
+    return { content: read('content').trimEnd(), stderr }
+  }
+
+  for (const writer of writers) {
+    const [script, file, content] = writer
+    it(`${script} keeps the mode, owner and links of ${file}`, () => {
+      for (const [title, situation] of Object.entries(situations)) {
+        if (title === 'another owner' && !isRoot) continue
+        // The installer takes a link for another program.
+        if (title === 'a symbolic link' && file === 'registry') continue
+        const after = write(writer, situation)
+        assert.notEqual(after.content, content, `${title}: ${after.stderr}`)
+      }
+    })
+  }
+
+  it('keep the content if the disk is full', () => {
+    for (const writer of writers) {
+      const after = write(writer, 'cat /dev/zero >filler 2>/dev/null')
+      assert.equal(after.content, writer[2], writer[0])
+      assert.match(after.stderr, /No space left/)
+    }
+  })
+
+  it('restore a file with a hard link if the disk becomes full while they overwrite it', () => {
+    const after = write(['', 'file', 'old', 'write_file file 644 head -c 200k /dev/zero'], 'ln $file link')
+    assert.equal(after.content, 'old')
+    assert.match(after.stderr, /No space left/)
+  })
+
+  it('are all listed above', () => {
+    const callers = ['', 'host/']
+      .flatMap((prefix) => readdirSync(join(root, 'scripts', prefix)).map((name) => prefix + name))
+      .filter(
+        (name) => name.endsWith('.sh') && /\bwrite_file "/.test(readFileSync(join(root, 'scripts', name), 'utf8')),
+      )
+    assert.deepEqual(callers.sort(), [...new Set(writers.map(([script]) => script))].sort())
+  })
+})
