@@ -69,6 +69,29 @@ export function quorumAfterRemoval(servers: Server[], host: string): Result {
   return [yes, `${remaining}. The cluster will not tolerate a failure: writes will fail while a server is down`]
 }
 
+/** Whether the hosts vote. Prints the number of voters, or else a line for each host that has no vote, with the reason. */
+export function votes(
+  hosts: string[],
+  members: Member[],
+  servers: (Server & { ID: string })[] | undefined,
+  stabilization: string,
+): Result {
+  const reason = (host: string): string | undefined => {
+    if (servers === undefined) return 'the cluster has no leader'
+    // A host that has lost its data has a new ID, while its former ID may still vote.
+    const id = members.find((each) => each.Name === host)?.Tags.id
+    const server = servers.find((each) => each.ID === id)
+    if (server === undefined) {
+      return 'the leader has not added it as a server. Check that the leader can reach it on TCP port 8300, and that it does not run an older release'
+    }
+    if (server.Voter) return undefined
+    if (!server.Healthy) return 'it has not caught up with the leader, or responds too slowly'
+    return `a new server must first stay healthy for ${stabilization}`
+  }
+  const lines = hosts.filter(reason).map((host) => `${host} has no vote yet, because ${reason(host)}`)
+  return lines.length > 0 ? [no, lines.join('\n')] : [yes, `${servers?.filter((each) => each.Voter).length}`]
+}
+
 /** Whether a host is removed completely. Older agents remove everything except the tokens. */
 export function removalState({ status, serverId, inCatalog, tokens }: Traces): Result {
   if (status !== 'none' || serverId !== '-' || inCatalog) return [no, `host ${status} ${serverId} ${inCatalog}`]
@@ -132,8 +155,8 @@ const countPeers = async (): Promise<number | undefined> =>
   (await send<string[]>('GET', '/v1/status/peers')).body?.length
 
 /** Returns undefined without a leader. An unhealthy cluster sends the same body with status 429. */
-async function readHealth(): Promise<Health | undefined> {
-  const { body } = await send<Health>('GET', '/v1/operator/autopilot/health')
+async function readHealth(): Promise<Api.AutopilotHealthShape | undefined> {
+  const { body } = await send<Api.AutopilotHealthShape>('GET', '/v1/operator/autopilot/health')
   return Array.isArray(body?.Servers) ? body : undefined
 }
 
@@ -208,6 +231,13 @@ const commands: Record<string, (...args: string[]) => Promise<Result>> = {
       return [!wasConnected && servers < Number(expectedServers) ? yes : no, `connected ${servers}`]
     }),
 
+  'await-votes': (seconds, ...hosts) =>
+    poll(Number(seconds), async () => {
+      const { body: autopilot } = await send<Api.AutopilotShape>('GET', '/v1/operator/autopilot/configuration')
+      const stabilization = autopilot?.ServerStabilizationTime ?? 'a while'
+      return votes(hosts, await readMembers(), (await readHealth())?.Servers, stabilization)
+    }),
+
   /** Prints `lock` if the host has to take the lock, `too-few` if the cluster can never spare a server, or else the obstacle. */
   async 'await-turn'(host) {
     const peers = await countPeers()
@@ -270,6 +300,13 @@ const commands: Record<string, (...args: string[]) => Promise<Result>> = {
     await optional(send('PUT', `/v1/agent/force-leave/${host}?prune`))
     return removalState(await readTraces(host))
   },
+  /** Waits until there is a leader, and none of the hosts votes. */
+  'await-no-votes': (seconds, ...hosts) =>
+    poll(Number(seconds), async () => {
+      if ((await countPeers()) === 0) return [yes]
+      const { Servers } = await read<Api.RaftConfigurationShape>('/v1/operator/raft/configuration')
+      return [Servers.some((each) => each.Voter && hosts.includes(each.Node)) ? no : yes]
+    }),
   /** Prints the HTTP status of a refusal. */
   leave: () => send('PUT', '/v1/agent/leave').then(({ status }) => (status === 200 ? [yes] : [no, `${status}`])),
   async 'other-member'(host) {

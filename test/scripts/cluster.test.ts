@@ -4,7 +4,7 @@ import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { Cluster, type Host, run, until } from '../../registry/test/processes/cluster.ts'
-import { canSpare, membership, quorumAfterRemoval, removalState } from '../../scripts/host/cluster.ts'
+import { canSpare, membership, quorumAfterRemoval, removalState, votes } from '../../scripts/host/cluster.ts'
 import { root } from '../architecture/source.ts'
 import { byEffort } from '../effort.ts'
 import { assertMentions } from '../mentions.ts'
@@ -46,6 +46,26 @@ describe('the decisions of the installer', () => {
     const results = Object.keys(expected).map((each) => [each, quorumAfterRemoval(servers(each), 'host1')] as const)
     assert.deepEqual(Object.fromEntries(results.map(([each, [status]]) => [each, status])), expected)
     matchSnapshot(results.map(([each, [, text]]) => `${each}: ${text}`))
+  })
+
+  it('says why a host has no vote', () => {
+    const members = ['host1', 'host2', 'host3', 'host4'].map((Name) => ({ Name, Status: 1, Tags: { id: Name } }))
+    const listed = [
+      { ID: 'host1', Name: 'host1', Voter: true, Healthy: true },
+      { ID: 'host2', Name: 'host2', Voter: false, Healthy: true },
+      { ID: 'host3', Name: 'host3', Voter: false, Healthy: false },
+      { ID: 'former', Name: 'host4', Voter: true, Healthy: false },
+    ]
+    assert.deepEqual(votes(['host1'], members, listed, '10s'), [yes, '2'])
+    assert.equal(votes(['host1'], members, undefined, '10s')[0], no)
+    const [status, reasons] = votes(
+      members.map(({ Name }) => Name),
+      members,
+      listed,
+      '10s',
+    )
+    assert.equal(status, no)
+    matchSnapshot(reasons)
   })
 
   it('calls a host removed only if nothing of the host is left', () => {
@@ -122,6 +142,7 @@ for (const commit of byEffort([undefined], [undefined, ...releases.map((each) =>
       assert.deepEqual(await at('await-member', first.name, second.address, '3', ''), [no, 'alone 1'])
       assert.deepEqual(await at('await-turn', first.name), [yes, 'no-cluster'])
       assert.deepEqual(await at('await-healthy', first.name, 'answers', '0'), [yes, ''])
+      assert.equal((await at('await-votes', '0', first.name))[0], no)
     })
 
     it('see a healthy member', async () => {
@@ -130,6 +151,8 @@ for (const commit of byEffort([undefined], [undefined, ...releases.map((each) =>
       await until('three healthy voters', async () => (await health()).FailureTolerance === 1)
       assert.deepEqual(await at('await-member', first.name, second.address, '3', ''), [yes, 'member 3'])
       assert.deepEqual(await at('await-healthy', first.name, 'votes', '0'), [yes, ''])
+      assert.deepEqual(await at('await-votes', '0', first.name, third.name), [yes, '3'])
+      assert.equal((await at('await-no-votes', '0', third.name))[0], no)
       assert.equal((await at('await-healthy', 'other', 'votes', '0'))[0], no)
       for (const args of [['has-leader'], ['await-confirmed'], ['may', 'PUT', '/v1/agent/leave', 'strict']]) {
         assert.deepEqual(await at(...args), [yes, ''], args[0])
@@ -165,6 +188,7 @@ for (const commit of byEffort([undefined], [undefined, ...releases.map((each) =>
       assert.deepEqual(await at('find-host', third.name), [yes, `dead ${id}`])
       assert.equal((await at('remove-server', id))[0], yes)
       await until('no trace of the host', async () => (await at('remove-member', third.name))[0] === yes)
+      assert.deepEqual(await at('await-no-votes', '0', third.name), [yes, ''])
       assert.deepEqual(await at('await-turn', first.name), [yes, 'too-few'])
     })
 
