@@ -61,7 +61,8 @@
 # The script detects the host's public address, the address of docker0 and the group of the Docker socket, and
 # saves them in compose/.env. It keeps existing settings unless an argument changes them. It then builds any
 # missing or outdated images, starts the Compose project in compose/, installs the `registry`, `registrator` and
-# `docker rollcall` commands, and waits until this host has joined.
+# `docker rollcall` commands, and waits until this host has joined and is a voter. If the host has no vote after a
+# minute, or the cluster has not started yet, the script says so and still exits with status 0.
 set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/host/needs-linux.sh"
 source "$(dirname "${BASH_SOURCE[0]}")/host/common.sh"
@@ -73,13 +74,16 @@ source "$root/scripts/host/host-commands.sh"
 source "$root/scripts/host/docker-plugin.sh"
 source "$root/scripts/host/dns-standby.sh"
 source "$root/scripts/host/protection.sh"
+source "$root/scripts/host/management-token.sh"
 source "$root/scripts/host/private-network.sh"
 source "$root/scripts/host/boot-routes.sh"
 source "$root/scripts/host/docker-dns.sh"
 source "$root/scripts/host/firewall-advice.sh"
 source "$root/scripts/host/join-files.sh"
+source "$root/scripts/host/ssh-hosts.sh"
 source "$root/scripts/host/join-ssh.sh"
 source "$root/scripts/host/join-proof.sh"
+source "$root/scripts/host/join-votes.sh"
 source "$root/scripts/host/host-ports.sh"
 source "$root/scripts/host/traefik.sh"
 # Timeouts in seconds: for this host to become a member; for a refusal to count as final; for a leader to appear although too few
@@ -90,7 +94,7 @@ member_seconds=90 refused_seconds=15 leader_seconds=5
 failed=''
 set -E
 trap 'failed="line $LINENO, $BASH_COMMAND"' ERR
-trap 'code=$?; ((code == 0 || code > 128)) || [[ -n $has_failed ]] || echo "scripts/join.sh: exited with status $code at $failed" >&2; disconnect' EXIT
+trap 'code=$?; ((code == 0 || code > 128)) || [[ -n $has_failed ]] || echo "scripts/join.sh: exited with status $code at $failed" >&2; end_port_test; disconnect' EXIT
 
 main() {
   parse_arguments "$@"
@@ -119,8 +123,11 @@ main() {
   set_up_further_hosts
   start_traefik
   end_if_over_ssh
+  await_votes
   say_membership
+  say_votes
   say_next_steps
+  ! is_secure || say_token_use
 }
 
 parse_arguments() {
@@ -491,8 +498,10 @@ say_membership() {
   fi
 }
 
+# Prints a `registry` command that works without the management token.
+registry_with_agent_token() { echo "$(command_for registry) $1$(! is_secure || echo ' -token-file=/data/security/tokens/agent')"; }
+
 say_next_steps() {
-  local status_command
   page_host=$(was HTTP_BIND)
   if [[ -z $page_host || $page_host == 0.0.0.0 ]]; then page_host=$public_ip; fi
   # The first host hands out files when it is new or was upgraded. Should that fail, it is a member nevertheless.
@@ -503,13 +512,7 @@ say_next_steps() {
   ((${#further_hosts[@]} > 0)) || say_next_host
   say "commands to try on this host$([[ -n $found ]] || echo ', after the cluster has started'):"
   echo "  dig @$dns_bind consul.service.consul"
-  if is_secure; then
-    echo "  $(command_for registry) members -token-file=/data/security/tokens/agent"
-    status_command=$(command_for registry)
-    echo "  CONSUL_HTTP_TOKEN=TOKEN ${status_command/#docker exec/docker exec -e CONSUL_HTTP_TOKEN} status            (replace TOKEN with the management token, which was printed once, when the cluster was secured)"
-  else
-    echo "  $(command_for registry) members"
-  fi
+  echo "  $(registry_with_agent_token members)"
   echo "  http://$(url_host "$page_host"):8500/ui/            (web UI: services, problems and recent events)"
   echo "  $(command_for registrator) explain $registry            (shows why a container is or is not registered)"
   if [[ ,$profiles, == *,client,* ]]; then echo "  docker logs -f $(container_name distributed_client)"; fi

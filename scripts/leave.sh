@@ -2,18 +2,23 @@
 # Permanently removes a host from the cluster, and uninstalls Rollcall from this host.
 #
 # Usage:
-#   scripts/leave.sh [--yes] [--purge]   Remove this host. The cluster deletes the host's vote, services and tokens.
-#                                        The script then removes Rollcall's containers and the `registry` and
-#                                        `registrator` commands. Your own containers keep running.
-#   scripts/leave.sh [--yes] HOST        Remove another host that is permanently down. HOST is its name in the cluster.
+#   scripts/leave.sh [OPTIONS]               Remove this host. The cluster deletes the host's vote, services and
+#                                            tokens. The script then removes Rollcall's containers and the `registry`
+#                                            and `registrator` commands. Your own containers keep running.
+#   scripts/leave.sh [OPTIONS] USER@HOST...  Do the same on other hosts over SSH, one host at a time. This host is
+#                                            not changed. You can also write ssh://[USER@]HOST[:PORT].
+#   scripts/leave.sh [--yes] HOST            Remove another host that is permanently down. HOST is its name in the
+#                                            cluster.
 #
 # Options:
-#   --yes                Do not prompt for confirmation. Without a terminal, this option is required if data would
-#                        be lost, if the cluster would lose its quorum, or if the host has deployed containers.
-#   --purge              Also delete Rollcall's data, tokens and images on this host, and compose/.env.
+#   --yes                 Do not prompt for confirmation. Without a terminal, this option is required if data would
+#                         be lost, if the cluster would lose its quorum, or if the host has deployed containers.
+#   --purge               Also delete Rollcall's data, tokens and images on the host, and compose/.env.
+#   --restore-docker-dns  Undo the change of `scripts/join.sh --docker-dns` to /etc/docker/daemon.json, and RESTART
+#                         DOCKER. Requires root. On a terminal, the script offers this step. --yes does not imply it.
 #
 # Environment:
-#   CONSUL_HTTP_TOKEN    Management token of a secured cluster. Required only to remove another host.
+#   CONSUL_HTTP_TOKEN    Management token of a secured cluster. Required only to remove a host that is down.
 #   ROLLCALL_BIN         Directory of the commands, if you set this variable for scripts/join.sh.
 #
 # The script shows the effect on the cluster before it starts, and lists what it has kept when it finishes. It
@@ -32,18 +37,24 @@ source "$root/scripts/host/join-files.sh"
 source "$root/scripts/host/private-network.sh"
 source "$root/scripts/host/boot-routes.sh"
 source "$root/scripts/host/traefik.sh"
+source "$root/scripts/host/docker-dns.sh"
+source "$root/scripts/host/leave-docker-dns.sh"
+source "$root/scripts/host/ssh-hosts.sh"
+source "$root/scripts/host/leave-ssh.sh"
 # Timeouts in seconds: for the registry to answer and to end, and for the leader to remove what a dead host had.
 answer_seconds=60 end_seconds=90 removal_seconds=30
 
 # --- arguments
 
-yes='' purge='' host=''
+yes='' purge='' restore_dns='' host=''
 for argument in "$@"; do
   case $argument in
     -h | --help) show_help ;;
     --yes) yes=yes ;;
     --purge) purge=yes ;;
+    --restore-docker-dns) restore_dns=yes ;;
     -*) fail "unknown option \"$argument\"; see scripts/leave.sh --help" ;;
+    [!@]*@* | ssh://*) add_further_host "$argument" ;;
     *)
       [[ -z $host ]] || fail "expected one host name, received \"$host\" and \"$argument\""
       [[ $argument =~ ^[A-Za-z0-9._-]+$ ]] || fail "expected a host name, received \"$argument\"; run \"registry members\" to list the hosts"
@@ -51,6 +62,12 @@ for argument in "$@"; do
       ;;
   esac
 done
+if ((${#further_hosts[@]} > 0)); then
+  [[ -z $host ]] || fail "expected either hosts to reach over SSH or one host that is down, received \"${further_hosts[1]}\" and \"$host\"; to reach $host over SSH, write ssh://$host"
+  leave_over_ssh ${yes:+--yes} ${purge:+--purge} ${restore_dns:+--restore-docker-dns}
+  exit
+fi
+[[ -z $restore_dns ]] || ((EUID == 0)) || fail "--restore-docker-dns requires root, because it changes $daemon_file and restarts Docker"
 
 # --- what is here
 
@@ -59,7 +76,7 @@ PATH=$PATH:/usr/sbin:/sbin
 use_only_env_file
 env_read "$env_file" || fail 'cannot read compose/.env; see the error above'
 # The project is the one that has our data, as in scripts/join.sh.
-project=${env_values[COMPOSE_PROJECT_NAME]:-compose} compose_file=${env_values[COMPOSE_FILE]:-}
+project=${env_values[COMPOSE_PROJECT_NAME]:-compose} compose_file=${env_values[COMPOSE_FILE]:-} dns_bind=${env_values[DNS_BIND]:-172.17.0.1}
 mapfile -t projects < <(projects_with_data)
 if ((${#projects[@]} > 0)) && [[ " ${projects[*]} " != *" $project "* ]]; then project=${projects[0]}; fi
 
@@ -133,6 +150,7 @@ say_join_ip() {
 remove_other() {
   local risk='' kind details member server node
   [[ -z $purge ]] || fail "--purge applies only to the local host; run scripts/leave.sh --purge on $host"
+  [[ -z $restore_dns ]] || fail "--restore-docker-dns does not apply to a host that is down; if $host is running, write ssh://$host"
   [[ -n $registry ]] && cluster answers || fail 'the agent on this host is not responding; run this script on another member of the cluster'
   operator_token=${CONSUL_HTTP_TOKEN:-}
   cluster may DELETE /v1/acl/token/00000000-0000-0000-0000-000000000001 || (($? != status_no)) ||
@@ -140,7 +158,7 @@ remove_other() {
   cluster find-host "$host" || fail 'cannot remove a host while the cluster has no leader; see docs/guides/backup-and-recovery.md'
   read -r kind details <<<"$answer"
   case $kind in
-    alive) fail "$host is still running; run scripts/leave.sh on that host instead" ;;
+    alive) fail "$host is still running; run scripts/leave.sh on that host, or \"scripts/leave.sh ssh://$host\" here" ;;
     unknown) fail "the cluster has no host named \"$host\". Its hosts are: $details" ;;
   esac
   say "$host is down. Its vote, services and tokens will be removed from the cluster"
@@ -254,11 +272,12 @@ say_what_stays() {
   fi
   [[ -z $purge || ! -d $root/registry/src || -z $(docker images -q node:24-bookworm-slim) ]] ||
     say 'kept the base image, because other images might use it. To delete it: docker image rm node:24-bookworm-slim'
+  [[ -z $purge || ${env_values[TRAEFIK]:-} != yes ]] ||
+    say "kept Traefik's image, because other containers might use it. To delete it: docker image rm ${env_values[TRAEFIK_IMAGE]:-traefik:v3}"
   [[ ! -e $env_file ]] || say 'kept the settings in compose/.env'
   [[ -d $root/registry/src ]] || say "kept the scripts and Compose files. To delete them: rm -r$(printf ' %q' "$root"/{scripts,compose})"
   [[ -n $purge || (-z $data$images && ! -e $env_file) ]] || say 'to delete the data, images and settings in one step, run scripts/leave.sh --purge'
-  ! grep -qsF "\"${env_values[DNS_BIND]:-172.17.0.1}\"" /etc/docker/daemon.json ||
-    say "Docker still uses the agent as the DNS server for containers. Remove ${env_values[DNS_BIND]:-172.17.0.1} from \"dns\" in /etc/docker/daemon.json, then restart Docker"
+  [[ -z $dns_advice ]] || say "$dns_advice"
   resolver_files | while read -r file; do
     say "this host's resolver still forwards queries to the agent. Remove $file and any other changes that scripts/host-dns.sh made, then restart the resolver"
   done
@@ -276,15 +295,19 @@ leave_here() {
   if [[ -z $registry && -z $(containers "$programs") ]]; then
     if [[ -z $(volumes) && ! -e $env_file ]]; then
       say 'this host is not a member of a cluster: it has no Rollcall containers, data or settings'
+      [[ -z $restore_dns ]] || announce_docker_dns
       end_network yes
       remove_commands
       remove_plugin
+      [[ ! -e $daemon_backup && -z $restore_dns ]] || undo_docker_dns
       [[ -z $purge ]] || purge_all
+      [[ -z $dns_advice ]] || say "$dns_advice"
       return
     fi
     say "Rollcall's containers have already been removed from this host"
     [[ -z $purge ]] || say_what_goes
     say_network_guests
+    announce_docker_dns
     [[ -n $purge || -z $(say_network_guests) ]] || confirm 'Continue?' ''
     [[ -z $purge ]] || confirm "Delete Rollcall's data, images and settings?" "Rollcall's data on this host would be lost"
     end_network yes
@@ -308,8 +331,7 @@ leave_here() {
     fi
     say_what_goes
     say_network_guests
-    [[ $(tr -d ' \t\r\n' 2>/dev/null </etc/docker/daemon.json) != *"\"dns\":[\"${env_values[DNS_BIND]:-172.17.0.1}\"]"* ]] ||
-      say 'warning: the agent is the only DNS server in /etc/docker/daemon.json. Containers will not resolve any names until you remove that entry and restart Docker'
+    announce_docker_dns
     confirm 'Continue?' "$risk"
     end_network "$([[ -n $registry && -z $left ]] || echo yes)"
     [[ -z $withdrawal_error ]] || say_withdrawal_error
@@ -322,6 +344,7 @@ leave_here() {
   fi
   remove_commands
   remove_plugin
+  undo_docker_dns
   [[ -z $purge ]] || purge_all
   say_what_stays
   if [[ -n $member ]]; then

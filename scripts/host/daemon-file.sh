@@ -11,6 +11,7 @@ daemon_file=/etc/docker/daemon.json
 daemon_backup=$daemon_file.before-rollcall
 
 daemon_text() { if [[ -e $daemon_file ]]; then cat "$daemon_file"; else echo '{}'; fi; }
+daemon_file_has_agent() { [[ $(tr -d ' \t\r\n' 2>/dev/null <"$daemon_file") =~ \"dns\":\[[^]]*\""$dns_bind"\" ]]; }
 has_live_restore() { [[ $(docker info --format '{{.LiveRestoreEnabled}}') == true ]]; }
 
 # The files may contain proxy passwords, so their texts are not arguments.
@@ -41,15 +42,14 @@ warn_about_restart() {
   say "warning: this restarts all containers on this host${lost:+, and removes the containers that were started with --rm: $lost}"
 }
 
+restart_command() { if command -v systemctl >/dev/null; then echo systemctl restart docker; else echo service docker restart; fi; }
+
 restart_engine() {
-  local deadline
-  if command -v systemctl >/dev/null; then
-    # After a start that failed, systemd may refuse the next.
-    systemctl reset-failed docker 2>/dev/null || true
-    systemctl restart docker
-  else
-    service docker restart
-  fi || return 1
+  local deadline restart
+  # After a start that failed, systemd may refuse the next.
+  systemctl reset-failed docker 2>/dev/null || true
+  read -ra restart < <(restart_command)
+  "${restart[@]}" || return 1
   deadline=$((SECONDS + 120))
   until docker version >/dev/null 2>&1; do
     ((SECONDS < deadline)) || return 1

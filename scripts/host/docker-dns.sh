@@ -1,4 +1,4 @@
-# Sourced by scripts/join.sh and scripts/upgrade.sh, which define `say`, `fail` and `dns_bind`: the name servers of this host and of its containers.
+# Sourced by scripts/join.sh, scripts/upgrade.sh and scripts/leave.sh, which define `say`, `fail` and `dns_bind`: the name servers of this host and of its containers.
 #
 #   forget_former_recursor    before the registry is replaced: takes the name server that an earlier release has chosen out of use
 #   is_firewalled             succeeds when the registry answers this host, and none of its containers
@@ -60,7 +60,7 @@ agrees_to_docker_dns() {
 
 # The backup is the file without the agent. A run that was interrupted before the restart has made it already.
 back_up_daemon_file() {
-  if [[ -e $daemon_backup ]] && grep -qsF "\"$dns_bind\"" "$daemon_file"; then return 0; fi
+  if [[ -e $daemon_backup ]] && daemon_file_has_agent; then return 0; fi
   mkdir -p "${daemon_file%/*}" && copy_daemon_file "$daemon_backup" daemon_text
 }
 

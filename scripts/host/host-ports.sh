@@ -1,4 +1,4 @@
-# Sourced by scripts/join.sh: tests ports between hosts with containers of rollcall/registry. NUMBER is a host, as in scripts/host/join-ssh.sh.
+# Sourced by scripts/join.sh: tests ports between hosts with containers of rollcall/registry. NUMBER is a host, as in scripts/host/ssh-hosts.sh.
 #
 #   listen_at NUMBER ADDRESS published|host PORT/PROTOCOL...    answers there, as a container with published ports or with the host's network would
 #   end_listening NUMBER

@@ -1,69 +1,30 @@
 # Sourced by scripts/join.sh, whose settings it reads: makes further hosts members over ssh, or upgrades them. They get what the line to
 # paste would get (scripts/host/join-host.sh), through the connection.
 #
-#   add_further_host USER@HOST    or ssh://[USER@]HOST[:PORT]
 #   check_further_hosts           connects, once to each, and fails with all that stands in the way. Changes nothing
 #   test_further_ports            brings the images to new hosts, and fails with all ports that are closed between the hosts
 #   set_up_further_hosts          runs scripts/join.sh on each, one after the other
-#   end_if_over_ssh               ends that scripts/join.sh with its proof: the next steps are told once, where the user types
-#
-# Keys, passwords and host keys are left to ssh and its configuration. Tokens go over standard input, so that no list of processes shows
-# them. Commands go there too, so that the user's login shell does not matter.
+#   end_if_over_ssh               ends that scripts/join.sh with its proof: the votes and the next steps are told once, where the user types
 
-# These arrays are indexed by the number of a host; 0 is this one. `facts` has "NUMBER KEY", with the keys that join-host.sh and further-host.sh print.
-further_hosts=() sudo_on=() further_options=() connections='' listening=''
-declare -A facts=()
+# `facts` has the keys that join-host.sh and further-host.sh print.
+further_options=() listening=''
 
-add_further_host() {
-  [[ $1 =~ ^(ssh://)?[A-Za-z0-9_][][A-Za-z0-9_.@:%-]*$ && $1 != *@ ]] ||
-    fail "expected a host as USER@HOST or ssh://[USER@]HOST[:PORT], received \"$1\""
-  [[ " ${further_hosts[*]} " == *" $1 "* ]] || further_hosts[${#further_hosts[@]} + 1]=$1
-}
-
-# Runs a command on that host, with this shell's standard input. The arguments precede that input, so that no shell parses them.
-on_host() { # NUMBER COMMAND...
-  local reader='PATH=$PATH:/usr/sbin:/sbin; read -r count; while ((count-- > 0)) && IFS= read -rd "" word; do set -- "$@" "$word"; done; exec "$@"'
-  if (($1 == 0)); then "${@:2}"; else
-    { echo $(($# - 1)) && printf '%s\0' "${@:2}" && { cat || true; }; } |
-      ssh -T -S "$connections/$1" -o ControlMaster=no -o BatchMode=yes -o RemoteCommand=none -- "${further_hosts[$1]}" "${sudo_on[$1]:-}bash -c '$reader'"
-  fi
-}
-
-examine_host() { on_host "$1" bash -c "$(<"$root/scripts/host/further-host.sh")" bash "${@:2}" 2>&1; } # NUMBER COMMAND ARGUMENT...
 run_join_host() { on_host "$1" env "join_manifest=$(manifest '' "${2:-}" "${3:-}")" bash -c "$(<"$root/scripts/host/join-host.sh")"; } # NUMBER [IMAGES QUESTION]
 check_requirements() { # NUMBER
   on_host "$1" env "ROLLCALL_SKIP_REQUIREMENTS=${ROLLCALL_SKIP_REQUIREMENTS:-}" "NODE_IMAGE=${NODE_IMAGE:-}" \
     sh -c "$(<"$root/scripts/host/requirements.sh")" sh "${@:2}" </dev/null 2>&1
 }
 
-disconnect() {
+end_port_test() {
   local number
-  [[ -n $connections ]] || return 0
   for number in $listening; do end_listening "$number"; done
-  for number in "${!further_hosts[@]}"; do ssh -S "$connections/$number" -O exit -- "${further_hosts[number]}" 2>/dev/null || true; done
-  rm -rf "$connections"
-}
-
-store_facts() { # NUMBER OUTPUT
-  local word key value
-  while read -r word key value; do [[ $word != fact ]] || facts[$1 $key]=$value; done <<<"$2"
+  listening=''
 }
 
 # Sets `sudo_on` and `facts`, or else `obstacle`.
 check_further_host() { # NUMBER
-  local target=${further_hosts[$1]} output
-  obstacle=''
-  if ! ssh -nT -S "$connections/$1" -o ControlMaster=yes -o ControlPersist=1h -o ServerAliveInterval=30 -o RemoteCommand=none \
-    -- "$target" true >/dev/null 2>"$connections/errors"; then
-    obstacle="$(tail -n 1 "$connections/errors" | tr -d '\r') (\"ssh $target\" must work for $(id -un) on this host)"
-    return 0
-  fi
-  output=$(examine_host "$1" privileges "$docker_dns" </dev/null) || output="cannot run bash on the host (on Alpine, run: apk add bash): ${output##*$'\n'}"
-  case ${output##*$'\n'} in
-    fit) ;;
-    sudo) sudo_on[$1]='sudo -n ' ;;
-    *) obstacle=${output##*$'\n'} && return 0 ;;
-  esac
+  local output
+  log_in "$1" "${docker_dns:+--docker-dns}" || return 0
   output=$(check_requirements "$1") && output=$(run_join_host "$1" '' facts </dev/null 2>&1) && store_facts "$1" "$output" &&
     { ! gets_network "$1" || output=$(check_requirements "$1" --network); } &&
     output=$(examine_host "$1" facts "${facts[$1 folder]}" "$public_ip" <"$root/scripts/host/env-file.sh") && store_facts "$1" "$output" && return
@@ -93,9 +54,7 @@ compare_further_host() { # NUMBER
 check_further_hosts() {
   local number obstacle obstacles='' has_new='' registry
   ((${#further_hosts[@]} > 0)) || return 0
-  command -v ssh >/dev/null || fail 'the ssh command is not installed; on Debian, run: apt-get install -y openssh-client'
-  # The folder is not in TMPDIR: the path of a socket has to be short.
-  connections=$(mktemp -d /tmp/rollcall-ssh.XXXXXX)
+  prepare_connections
   registry=$(container_of registry)
   facts=(['0 name']=$name ['0 address']=$public_ip ['0 cluster']='' ['0 runs']='' ['0 network_port']=${env_values[NETWORK_PORT]:-51820}
     ['0 network']=$(! ip link show dev rollcall >/dev/null 2>&1 || echo yes))
@@ -174,8 +133,7 @@ test_further_ports() {
       [[ -z $port ]] || closed+=$'\n'"  from ${facts[$from name]} (${facts[$from address]}) to ${facts[$to name]} (${facts[$to address]}): $port"
     done
   done
-  for to in $listening; do end_listening "$to"; done
-  listening=''
+  end_port_test
   [[ -z $closed ]] || fail "nothing was started, because these ports are blocked between the hosts:$closed
 Allow these ports in your provider's firewall and in the firewall of each host (ufw allow from ADDRESS to any port PORT), then run this script again"
   [[ -z $is_tested ]] || say 'the ports between the hosts are open'

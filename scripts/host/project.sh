@@ -6,7 +6,7 @@
 #   host_network_options   prints options of `docker run` for a container that has the host's network and the registry's files
 #   use_only_env_file      a variable of this shell would override compose/.env, and be lost with the next shell
 #   agrees QUESTION [SECONDS]   asks on a terminal, with yes as the default. Succeeds without one, when `yes` is set, and after SECONDS
-#                          of silence: jobs of Ansible and of `ssh -t` have a terminal, too
+#                          of silence, which sets `is_unattended`: jobs of Ansible and of `ssh -t` also have a terminal
 #   compose_up WORD...     starts containers, with Compose's output in the file `log`, whose end is shown after a failure
 #   build_images NAME...   loads the images of a released archive, and makes those that are missing or were made from other sources;
 #                          `build_failed` is then empty or "yes"
@@ -64,16 +64,19 @@ use_only_env_file() {
   for key in "${keys[@]}" FORMER_RECURSOR PROXIED_SOCKET REGISTRATOR_ENGINE NETWORK_PORT NETWORK_DNS_PORT NETWORK_LISTENER_PORT NETWORK_MTU; do unset "$key"; done
 }
 
+is_unattended=''
 is_asked() { [[ -z ${yes:-} && -t 0 && -t 2 ]]; }
 agrees() {
   local reply
   is_asked || return 0
   while true; do
-    if ! read -r ${2:+-t "$2"} -p "$1 [Y/n${2:+; yes in $2 s}] " reply; then
-      [[ -n ${2:-} ]] || fail 'no answer was entered; run this script again'
+    read -r ${2:+-t "$2"} -p "$1 [Y/n${2:+; yes in $2 s}] " reply || {
+      # A lower status means the end of the input: Ctrl-D, or a terminal that is gone.
+      (($? > 128)) || fail 'no answer was entered; run this script again'
       echo >&2
+      is_unattended=yes
       return 0
-    fi
+    }
     case ${reply,,} in
       '' | y | yes) return 0 ;;
       n | no) return 1 ;;

@@ -87,7 +87,7 @@ prepare_protection() {
 begin_protected() {
   local output
   output=$(in_data none registry secure init -data-dir=/data "-node=$name" </dev/null 2>&1) || fail "$output"
-  management=${output##* }
+  management=${output##* } is_token_new=yes
   printf '\n%s\n\n' "$output"
 }
 
@@ -116,16 +116,16 @@ start_registry() {
   registry_container=$(container_of registry)
 }
 
-# The cluster works meanwhile. The command prints the management token.
+# The cluster works meanwhile.
 protect_cluster() {
   local output deadline=$((SECONDS + token_seconds))
   say 'securing the cluster, which remains available'
-  until output=$(docker exec -u 10001 "$registry_container" registry secure 2>&1); do
-    ((SECONDS < deadline)) || fail "$output"
+  until output=$(secure_and_save_token); do
+    ((SECONDS < deadline)) || fail "$output"$'\n'"$(say_saved_token)"
     sleep 0.5
   done
   printf '%s\n' "$output"
-  management=$(sed -n 's/^Management token.*: //p' <<<"$output")
+  show_saved_token "$output"
 }
 
 give_tokens() {

@@ -35,6 +35,13 @@ describe('the line that join.sh prints', () => {
   }
   const container = (host: HostName, service: string) =>
     hosts.type(host, `docker ps -q --no-trunc --filter label=com.docker.compose.service=${service}`)
+  const voters = () => {
+    const list = `docker exec -e CONSUL_HTTP_TOKEN=${management} ${container('host1', 'registry')} registry operator raft list-peers`
+    return hosts
+      .type('host1', list)
+      .match(/^host\d(?=.* true )/gm)
+      ?.sort()
+  }
   const removeFolders = () => {
     for (const host of ['host2', 'host3'] as const) hosts.type(host, 'rm -rf /opt/rollcall')
   }
@@ -52,7 +59,7 @@ describe('the line that join.sh prints', () => {
       const bin = `${folder}/bin-${host}`
       hosts.type(
         host,
-        `mkdir ${bin}; ln -sf /usr/sbin/* /usr/bin/* ${bin}; ln -sf $(command -v docker) ${bin}; rm -f ${bin}/{node,npm,npx,git,${absent}}`,
+        `mkdir ${bin}; ln -sf /usr/sbin/* /usr/bin/* ${bin}; ln -sf $(command -v docker systemctl) ${bin}; rm -f ${bin}/{node,npm,npx,git,${absent}}`,
       )
       // The hosts share this machine's files.
       hosts.type(host, 'mount -t tmpfs none /opt')
@@ -89,7 +96,9 @@ describe('the line that join.sh prints', () => {
 
   it('makes members of hosts with Docker alone, and the demo runs', async () => {
     joins('host2', '--with app')
+    assert.deepEqual(voters(), ['host1', 'host2'])
     const output = joins('host3', '--with client')
+    assert.deepEqual(voters(), names)
     assertMentions(proofOfNames(output), 'host3', '10.0.77.22')
     await until('the report of four instances', () => {
       assertReport(hosts.type('host3', `docker logs --tail 40 ${container('host3', 'distributed_client')}`))
@@ -122,9 +131,18 @@ describe('the line that join.sh prints', () => {
     hosts.removeContainers()
     removeFolders()
     rmSync(`${folder}/compose/.env`)
-    management = /^Management token.*: (\S+)$/m.exec(onFirst('--secure --servers 2'))?.[1] ?? assert.fail()
+    const output = onFirst('--secure --servers 2')
+    management = /^Management token.*: (\S+)$/m.exec(output)?.[1] ?? assert.fail()
+    assertMentions(output, 'host1 has no vote')
     assert.match(line, / --secure \S+$/)
     assertMentions(proofOfNames(joins('host2')), 'host2', '10.0.77.22')
+
+    const advised = (command: RegExp) => command.exec(output)?.[0] ?? assert.fail(output)
+    assert.match(hosts.type('host1', advised(/^ .* list-peers .*/m)), /^host2 .* true /m)
+    // Status 2 reports a problem of the cluster, and status 1 a missing token.
+    const status = hosts.try('host1', `{ ${advised(/^ .* CONSUL_HTTP_TOKEN .*/m)}; } <<<${management}`)
+    assert.ok(status.code === 0 || status.code === 2, status.output)
+    assert.match(hosts.type('host1', `curl -fsS --noproxy '*' ${advised(/http:\S+sign-in/)}`), /type="password"/)
   })
 
   describe('and the same over ssh', () => {
@@ -189,6 +207,7 @@ describe('the line that join.sh prints', () => {
       const { code, output } = overSsh('--with traefik root@host2 root@host3')
       assert.equal(code, 0, output)
       assert.equal(logins(), former + 1)
+      assert.deepEqual(voters(), names)
       assertMentions(
         proofOfNames(output).filter((line) => line.includes('host3')),
         '10.0.77.22',
@@ -203,6 +222,24 @@ describe('the line that join.sh prints', () => {
       const again = overSsh('root@host2 root@host3', '')
       assert.equal(again.code, 0, again.output)
       assert.deepEqual(state(), before)
+    })
+
+    it('leave.sh removes hosts, asks on a terminal, and undoes --docker-dns', () => {
+      const daemonFile = '/etc/docker/daemon.json'
+      const leave = `PATH=${bin}:$PATH ${folder}/scripts/leave.sh`
+      hosts.type('host3', `chmod 600 ${daemonFile}; /opt/rollcall/scripts/join.sh --docker-dns`)
+      hosts.type('host3', `sed -i '1a "log-level": "warn",' ${daemonFile}`)
+      hosts.type('host3', 'docker run -d --name mine --entrypoint sleep rollcall/registry 1000')
+      hosts.untilVotingAndSaved()
+      const declined = hosts.try('host1', `echo n | script -qec '${leave} root@host3' /dev/null`)
+      assertMentions(declined.output, 'y/N', 'cancelled')
+      assert.deepEqual([declined.code, voters()], [1, names])
+
+      hosts.type('host1', `${leave} --purge --restore-docker-dns root@host3 ssh://host2`)
+      assert.deepEqual(voters(), ['host1'])
+      assert.equal(hosts.type('host2', 'docker ps -aq; docker volume ls -q --filter name=rollcall'), '')
+      assert.equal(hosts.type('host3', `docker ps --format '{{.Names}}'; stat -c %a ${daemonFile}*`), 'mine\n600')
+      assert.deepEqual(JSON.parse(hosts.type('host3', `cat ${daemonFile}`)), { 'log-level': 'warn' })
     })
 
     it('leave.sh removes Traefik', () => {

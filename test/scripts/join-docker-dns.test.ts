@@ -1,10 +1,21 @@
-/** How scripts/join.sh --docker-dns changes /etc/docker/daemon.json. It runs as the root of a namespace with its own /etc. */
+/** How scripts/join.sh --docker-dns changes /etc/docker/daemon.json, and scripts/leave.sh undoes that. Both run as the root of a namespace with its own /etc. */
 import assert from 'node:assert/strict'
-import { mkdirSync, readFileSync, realpathSync, statSync, symlinkSync, writeFileSync } from 'node:fs'
+import { execFileSync } from 'node:child_process'
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs'
 import { dirname } from 'node:path'
 import { assertMentions } from '../mentions.ts'
 import { matchSnapshot } from '../snapshot.ts'
-import { JoinStandIn, settings } from './join-stand-in.ts'
+import { type JoinOptions, JoinStandIn, linesWith, settings } from './join-stand-in.ts'
 import { needNamespaces } from './namespaces.ts'
 
 describe('scripts/join.sh --docker-dns', () => {
@@ -13,6 +24,7 @@ describe('scripts/join.sh --docker-dns', () => {
   const daemonFile = () => host.path('etc/docker/daemon.json')
   /** Programs of images run on this machine. */
   const node = `*DAEMON_JSON*) until [[ $1 == -c ]]; do shift; done; PATH='${dirname(process.execPath)}':$PATH exec sh "$@" ;;`
+  const launcher = () => ['unshare', ...unshare, 'sh', '-c', 'mount --bind "$0" /etc && exec "$@"', host.path('etc')]
   const restart = () => `echo nameserver 172.17.0.1 >${host.path('bin/docker.resolv')}`
   const apply = (text: string, systemctl: string, more = '') => {
     mkdirSync(host.path('etc/docker'), { recursive: true })
@@ -25,7 +37,7 @@ describe('scripts/join.sh --docker-dns', () => {
       file: settings + more,
       words: '--docker-dns',
       answers: `*.node.consul*) ;; ${node} *"--entrypoint grep"*) cat $0.resolv ;;`,
-      launcher: ['unshare', ...unshare, 'sh', '-c', 'mount --bind "$0" /etc && exec "$@"', host.path('etc')],
+      launcher: launcher(),
     })
   }
 
@@ -68,4 +80,64 @@ describe('scripts/join.sh --docker-dns', () => {
       matchSnapshot(errors.replace(/(?<=daemon\.json: ).*JSON.*/, 'SYNTAX ERROR'))
     })
   }
+
+  describe('is undone by scripts/leave.sh', () => {
+    const original = '{ "mtu": 1400 }'
+    const text = () => readFileSync(daemonFile(), 'utf8')
+    const hasRestarted = () => existsSync(host.path('bin/docker.resolv'))
+    const edit = () => writeFileSync(daemonFile(), text().replace('1400', '1300'))
+    const leave = (words: string, { answers = '', ...options }: JoinOptions = {}) =>
+      host.run({ script: 'leave.sh', words, answers: node + answers, launcher: launcher(), ...options })
+    beforeEach(() => {
+      assert.equal(apply(original, restart()).code, 0)
+      rmSync(host.path('bin/docker.resolv'))
+    })
+
+    for (const [title, words, typed, restores] of [
+      ['with an option', '--restore-docker-dns', undefined, true],
+      ['after a yes', '', 'y\n', true],
+      ['but not after Enter', '', '\n', false],
+      ['but not by --yes', '--yes', 'y\n', false],
+      ['but not without a terminal', '', undefined, false],
+    ] as const) {
+      it(title, () => {
+        const { code, output } = leave(words, { typed })
+        assert.deepEqual([code, text() === original, hasRestarted()], [0, restores, restores], output)
+        assert.equal(existsSync(`${daemonFile()}.before-rollcall`), !restores)
+        assertMentions(output, 'restarts all containers')
+        assert.equal(output.includes('FOLDER/scripts/leave.sh --restore-docker-dns'), !restores)
+      })
+    }
+
+    it('which keeps what the user has changed since', () => {
+      edit()
+      const { code, output } = leave('--restore-docker-dns')
+      assert.deepEqual([code, JSON.parse(text())], [0, { mtu: 1300 }], output)
+      matchSnapshot(linesWith(output, /restart/))
+    })
+
+    it('or by the command that it prints after --purge', () => {
+      edit()
+      const [command = ''] = linesWith(leave('--purge --yes').output, 'systemctl restart docker')
+      const [program = '', ...words] = launcher()
+      execFileSync(program, [...words, 'sh', '-c', command], { env: { PATH: `${host.path('bin')}:/usr/bin:/bin` } })
+      assert.deepEqual([JSON.parse(text()), hasRestarted()], [{ mtu: 1300 }, true])
+      assert.deepEqual(readdirSync(dirname(daemonFile())), ['daemon.json'])
+    })
+
+    const cases: [title: string, prepare: () => void, answers?: string][] = [
+      ['Docker does not start without the setting', () => host.program('bin/systemctl', '#!/bin/sh\nexit 1')],
+      ['the user has made the setting', () => rmSync(`${daemonFile()}.before-rollcall`)],
+      ['the restart would remove a container', () => {}, '"ps -q") echo c7 ;; *AutoRemove*) echo /job ;;'],
+    ]
+    for (const [title, prepare, answers = ''] of cases) {
+      it(`unless ${title}`, () => {
+        prepare()
+        const before = text()
+        const { code, output, errors } = leave('--restore-docker-dns', { answers })
+        assert.deepEqual([code, text(), hasRestarted()], [1, before, false], output)
+        matchSnapshot(errors)
+      })
+    }
+  })
 })

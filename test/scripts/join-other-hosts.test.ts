@@ -36,6 +36,12 @@ describe('scripts/join.sh sets up another host', () => {
     assertMember()
   })
 
+  it('over ssh, and waits once for the votes of all hosts', () => {
+    const votes = '*await-votes*" host1 host2") echo REASON; exit 20 ;;'
+    const { code, output } = host.run({ file: settings, words: 'user@host2', answers: votes + answers })
+    assert.deepEqual([code, linesWith(output, 'REASON')], [0, ['join: warning: REASON']], output)
+  })
+
   it('over ssh only if the ports between the hosts are open', () => {
     const closed = '*closed-ports*10.0.78.6*) echo 10.0.78.6/8301/udp ;;'
     const { code, errors } = host.run({ file: settings, words: 'user@host2', answers: closed + answers })

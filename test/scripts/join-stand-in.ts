@@ -24,6 +24,7 @@ case "$*" in
   *"registry members")
     for name in host1 host2 host3; do echo "$name 10.0.77.22:8301 alive server 1.14.11 2 dc1 <all>"; done ;;
   *await-member*) echo member 3 ;;
+  *await-votes*) echo 3 ;;
   *.node.consul*) echo 10.0.77.16 ;;
   rm*) echo "TOLD: $*" >&2 ;;
 esac
@@ -50,6 +51,8 @@ export const settings = 'NODE_NAME=host1\nPUBLIC_IP=10.0.78.5\n'
 export interface JoinOptions {
   /** Written to compose/.env first. */
   file?: string | undefined
+  /** Another script of the host to run. */
+  script?: string
   words?: string
   /** Cases of a shell `case` over the arguments of docker. They take precedence over those of the stand-in. */
   answers?: string
@@ -102,13 +105,21 @@ export class JoinStandIn {
     writeFileSync(this.path(name), text, { mode: 0o755 })
   }
 
-  run({ file, words = '', answers = '', typed, environment, launcher = [] }: JoinOptions = {}): JoinResult {
+  run({
+    file,
+    script = 'join.sh',
+    words = '',
+    answers = '',
+    typed,
+    environment,
+    launcher = [],
+  }: JoinOptions = {}): JoinResult {
     const envFile = this.path('compose/.env')
     if (file !== undefined) writeFileSync(envFile, file)
     rmSync(this.path('bin/docker.started'), { force: true })
     this.program('bin/docker', docker(answers))
-    const script = [this.path('scripts/join.sh'), ...words.split(' ').filter(Boolean)]
-    const command = typed === undefined ? script : ['script', '-qec', script.join(' '), '/dev/null']
+    const call = [this.path(`scripts/${script}`), ...words.split(' ').filter(Boolean)]
+    const command = typed === undefined ? call : ['script', '-qec', call.join(' '), '/dev/null']
     const [program, ...rest] = [...launcher, ...command]
     const { status, stdout, stderr, error } = spawnSync(program as string, rest, {
       encoding: 'utf8',

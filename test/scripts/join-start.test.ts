@@ -18,11 +18,23 @@ describe('scripts/join.sh starts the containers', () => {
     matchSnapshot(withoutGroup(output))
   })
 
-  it('a member of a secured cluster is told how to pass a token', () => {
+  it('a member of a secured cluster is told last how to use the token, with a command that works as typed', () => {
     const file = `${settings}COMPOSE_FILE=compose.yml:secure.yml\n`
-    const { code, output } = host.run({ file, answers: '"run "*"cd /data"*) echo protected ;;' })
+    const answers = `"run "*"cd /data"*) echo protected ;; "ps -q "*service=registry*) echo c1 ;;
+      *" -e CONSUL_HTTP_TOKEN "*"registry status") echo "with $CONSUL_HTTP_TOKEN" ;;`
+    const { code, output } = host.run({ file, answers })
     assert.equal(code, 0, output)
-    matchSnapshot(linesWith(output, 'CONSUL_HTTP_TOKEN'))
+    const lastLines = output.trim().split('\n').slice(-4)
+    matchSnapshot(lastLines)
+    const launcher = ['bash', '-c', `{ ${linesWith(output, 'CONSUL_HTTP_TOKEN')}; } <<<secret`]
+    assertMentions(host.run({ answers, launcher }).output, 'with secret')
+  })
+
+  it('a member without a vote is told why, and how to check', () => {
+    const { code, output } = run('*await-votes*) echo REASON; exit 20 ;;', '10.0.78.9')
+    assert.equal(code, 0, output)
+    assert.doesNotMatch(output, /is a voter/)
+    matchSnapshot(linesWith(output, /REASON|Voter|list-peers/))
   })
 
   it('a host is no member before a leader is known, and says until when', () => {

@@ -73,7 +73,7 @@ describe("the scripts that write a user's file", () => {
 
   function write([, file, content, command]: (typeof writers)[number], situation: string) {
     const script = `cd "$TMPDIR"; mkdir -p disk; mount -t tmpfs -o size=256k none disk
-      printf '#!/bin/sh\\necho c1' | tee docker >node; chmod +x docker node; cd disk
+      printf '#!/bin/bash\\necho c1' | tee docker >node; chmod +x docker node; cd disk
       file=${file} other=${file}; mkdir -p "$(dirname $file)"; echo "$CONTENT" >$file; chmod 640 $file; ${situation}
       state() { stat -c '%F %a %u:%g %h' $file $other; }
       state >../before; (set -euo pipefail; ${libraries}; ${command}); state >../after; cat $other >../content`

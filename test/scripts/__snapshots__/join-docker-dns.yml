@@ -12,3 +12,16 @@ scripts/join.sh --docker-dns leaves a file as it was that keeps Docker from star
 scripts/join.sh --docker-dns leaves a file as it was that is not the one that Docker reads:
   - |
     scripts/join.sh: restored the previous /etc/docker/daemon.json. Docker ignored the new setting. Docker might be installed as a snap, or be started with --dns or --config-file. Set 172.17.0.1 as its first DNS server manually
+scripts/join.sh --docker-dns is undone by scripts/leave.sh which keeps what the user has changed since:
+  - - 'leave: the agent will be removed from "dns" in /etc/docker/daemon.json, and Docker will be restarted'
+    - "leave: warning: this restarts all containers on this host"
+    - 'leave: removing the agent from "dns" in /etc/docker/daemon.json, and restarting Docker'
+scripts/join.sh --docker-dns is undone by scripts/leave.sh unless Docker does not start without the setting:
+  - |
+    scripts/leave.sh: restored the previous /etc/docker/daemon.json. Docker did not start with the new setting. Fix the cause, then run this script again
+scripts/join.sh --docker-dns is undone by scripts/leave.sh unless the user has made the setting:
+  - |
+    scripts/leave.sh: cannot undo the setting, because this requires /etc/docker/daemon.json.before-rollcall, valid JSON and the image rollcall/registrator. Docker still uses the agent as the DNS server for containers. Remove 172.17.0.1 from "dns" in /etc/docker/daemon.json, then restart Docker
+scripts/join.sh --docker-dns is undone by scripts/leave.sh unless the restart would remove a container:
+  - |
+    scripts/leave.sh: restarting Docker would remove job. Nothing was changed; add --yes to continue anyway

@@ -9,6 +9,7 @@ scripts/join.sh starts the containers a member is shown the cluster, a name that
       host1 10.0.77.22:8301 alive server 1.14.11 2 dc1 <all>
       host2 10.0.77.22:8301 alive server 1.14.11 2 dc1 <all>
       host3 10.0.77.22:8301 alive server 1.14.11 2 dc1 <all>
+    join: host1 is a voter. Voters in the cluster: 3
     join: to add another host, run this in a copy of the repository on that host (if it has no copy, get a join command with "scripts/join.sh --hand-out"):
       scripts/join.sh 10.0.78.5            (add --with app or --with client to run the demo there)
     join: commands to try on this host:
@@ -18,8 +19,15 @@ scripts/join.sh starts the containers a member is shown the cluster, a name that
       registrator explain rollcall-registry-1            (shows why a container is or is not registered)
     join: DNS works: a container on host1 resolved host2.node.consul to 10.0.77.16
     join: warning: this cluster is unsecured, so anyone who can reach 10.0.78.5 can read and change all of its data. Run scripts/join.sh --secure to secure it without downtime
-scripts/join.sh starts the containers a member of a secured cluster is told how to pass a token:
-  - - "  CONSUL_HTTP_TOKEN=TOKEN registry status            (replace TOKEN with the management token, which was printed once, when the cluster was secured)"
+scripts/join.sh starts the containers a member of a secured cluster is told last how to use the token, with a command that works as typed:
+  - - "join: the management token was printed when the cluster was secured"
+    - "join: to use the token in this shell, run this command and paste the token:"
+    - "  printf 'Token: ' && read -rs CONSUL_HTTP_TOKEN && echo && export CONSUL_HTTP_TOKEN && registry status"
+    - "join: to use the token in the web UI, paste it at http://10.0.78.5:8500/ui/sign-in"
+scripts/join.sh starts the containers a member without a vote is told why, and how to check:
+  - - "join: warning: REASON"
+    - 'join: the leader grants the vote automatically. Before you stop any server, check that the Voter column of this command shows "true":'
+    - "  registry operator raft list-peers"
 scripts/join.sh starts the containers a host is no member before a leader is known, and says until when:
   - |
     join: using the public address 10.0.78.5 (set in compose/.env). This host also has 10.0.77.22 on lan0; to choose another address, use --public-ip ADDRESS
@@ -32,6 +40,9 @@ scripts/join.sh starts the containers a host is no member before a leader is kno
       host2 a alive server
     join: servers so far: 2. A new cluster starts when it has as many servers as its first host expects (SERVERS in that host's compose/.env)
     join: until then, service names do not resolve and writes fail
+    join: warning: host1 has no vote yet, because the cluster has not started
+    join: the leader grants the vote automatically. Before you stop any server, check that the Voter column of this command shows "true":
+      registry operator raft list-peers
     join: to add another host, run this in a copy of the repository on that host (if it has no copy, get a join command with "scripts/join.sh --hand-out"):
       scripts/join.sh 10.0.78.5            (add --with app or --with client to run the demo there)
     join: commands to try on this host, after the cluster has started:

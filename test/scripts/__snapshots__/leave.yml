@@ -68,7 +68,7 @@ scripts/leave.sh refuses two hosts:
 scripts/leave.sh refuses a name that is none:
   - 'scripts/leave.sh: expected a host name, received "host2;"; run "registry members" to list the hosts'
 scripts/leave.sh refuses a host that is alive:
-  - "scripts/leave.sh: host2 is still running; run scripts/leave.sh on that host instead"
+  - 'scripts/leave.sh: host2 is still running; run scripts/leave.sh on that host, or "scripts/leave.sh ssh://host2" here'
 scripts/leave.sh refuses a host that nobody knows:
   - 'scripts/leave.sh: the cluster has no host named "hots2". Its hosts are: host1, host2'
 scripts/leave.sh refuses another host without a leader:
