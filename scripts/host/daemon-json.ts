@@ -40,9 +40,19 @@ export function withoutRegistry(file: string, backup: string, registry: string, 
   return rest
 }
 
+function parseJson(file: string): Settings | null {
+  try {
+    // `trim` also removes a byte order mark.
+    return JSON.parse(file.trim() || '{}')
+  } catch (error) {
+    // Node's message may quote the file, which may contain passwords.
+    const place = / \(line \d+ column \d+\)$/.exec((error as Error).message)?.[0] ?? ''
+    throw new SyntaxError(`the file is not valid JSON${place}; check it for comments and trailing commas`)
+  }
+}
+
 function parse(file: string): Settings {
-  // `trim` also removes a byte order mark.
-  const settings = JSON.parse(file.trim() || '{}')
+  const settings = parseJson(file)
   if (settings?.constructor !== Object || !Array.isArray(settings.dns ?? [])) {
     throw new SyntaxError('expected a JSON object in which "dns" is an array')
   }

@@ -76,8 +76,7 @@ describe('scripts/join.sh --docker-dns', () => {
       const { code, output, errors } = apply(text, systemctl)
       assert.deepEqual([code, readFileSync(daemonFile(), 'utf8')], [1, text], output)
       assertMentions(errors, '/etc/docker/daemon.json', fact)
-      // The wording of a syntax error is Node's.
-      matchSnapshot(errors.replace(/(?<=daemon\.json: ).*JSON.*/, 'SYNTAX ERROR'))
+      matchSnapshot(errors)
     })
   }
 

@@ -1,6 +1,6 @@
 scripts/join.sh --docker-dns leaves a file as it was that is no JSON:
   - |
-    /etc/docker/daemon.json: SYNTAX ERROR
+    /etc/docker/daemon.json: the file is not valid JSON (line 1 column 16); check it for comments and trailing commas
     scripts/join.sh: /etc/docker/daemon.json was not changed; see the error above
 scripts/join.sh --docker-dns leaves a file as it was that names servers that the registry would not ask:
   - |
