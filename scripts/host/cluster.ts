@@ -2,7 +2,7 @@
  * Makes the installer's decisions about the cluster. Runs in the registry's container, where the agent may be of any release.
  * Node reads this file from standard input, so the file can import only Node's modules and types. common.sh lists the exit statuses.
  */
-import { readFileSync, writeFileSync } from 'node:fs'
+import { readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { type IncomingMessage, request } from 'node:http'
 import { text } from 'node:stream/consumers'
 import { setTimeout } from 'node:timers/promises'
@@ -275,7 +275,8 @@ const commands: Record<string, (...args: string[]) => Promise<Result>> = {
         token = (await send<AclTokenShape>('PUT', '/v1/acl/token', request)).body
       }
       if (token?.SecretID?.length !== 36) return [no]
-      writeFileSync(deployTokenFile, `${token.SecretID}\n`, { mode: 0o600 })
+      writeFileSync(`${deployTokenFile}.new`, `${token.SecretID}\n`, { mode: 0o600 })
+      renameSync(`${deployTokenFile}.new`, deployTokenFile)
       return [yes]
     }),
 

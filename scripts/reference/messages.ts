@@ -24,10 +24,10 @@ export const hostScripts: Readonly<Record<string, readonly string[]>> = {
     'host/join-files',
     'host/traefik',
   ],
-  'scripts/join.sh with additional hosts': ['host/join-ssh', 'host/further-host'],
+  'scripts/join.sh with additional hosts': ['host/ssh-hosts', 'host/join-ssh', 'host/further-host'],
   'The join command': ['host/join-host'],
   'scripts/upgrade.sh': ['upgrade'],
-  'scripts/leave.sh': ['leave'],
+  'scripts/leave.sh': ['leave', 'host/leave-ssh', 'host/leave-docker-dns'],
 }
 
 /** A failure always ends a script: each is a message, also without a remedy of its own. */
