@@ -45,6 +45,7 @@
 # Other options:
 #   --name NAME          Name of this host in the cluster (default: the hostname).
 #   --servers N          On the first host, the number of servers to wait for before the cluster starts (default: 1).
+#                        A cluster that is created with --secure always starts with one server.
 #   --with app|client    Also run the demo application or the demo client on this host. Can be repeated.
 #   --hand-out           Print a join command that adds or upgrades another host. That host needs only Docker with
 #                        Compose, because it downloads the files and images from this host. The command expires

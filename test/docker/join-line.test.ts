@@ -71,7 +71,7 @@ describe('the line that join.sh prints', () => {
   })
 
   it('starts nothing when the hash is another one, or a file', () => {
-    onFirst('--with app')
+    assertMentions(onFirst('--with app --servers 2'), 'host1 has no vote', 'list-peers')
     const nothing = () => assert.equal(hosts.type('host2', 'docker ps -aq; docker images -q; find /opt -type f'), '')
     const other = line.replace(/([0-9a-f])$/, (digit) => (digit === '0' ? '1' : '0'))
     const refused = paste('host2', other)
@@ -133,12 +133,12 @@ describe('the line that join.sh prints', () => {
     rmSync(`${folder}/compose/.env`)
     const output = onFirst('--secure --servers 2')
     management = /^Management token.*: (\S+)$/m.exec(output)?.[1] ?? assert.fail()
-    assertMentions(output, 'host1 has no vote')
     assert.match(line, / --secure \S+$/)
     assertMentions(proofOfNames(joins('host2')), 'host2', '10.0.77.22')
 
     const advised = (command: RegExp) => command.exec(output)?.[0] ?? assert.fail(output)
-    assert.match(hosts.type('host1', advised(/^ .* list-peers .*/m)), /^host2 .* true /m)
+    const listPeers = advised(/^ .* members -token-file.*/m).replace('members', 'operator raft list-peers')
+    assert.match(hosts.type('host1', listPeers), /^host2 .* true /m)
     // Status 2 reports a problem of the cluster, and status 1 a missing token.
     const status = hosts.try('host1', `{ ${advised(/^ .* CONSUL_HTTP_TOKEN .*/m)}; } <<<${management}`)
     assert.ok(status.code === 0 || status.code === 2, status.output)
