@@ -1,4 +1,5 @@
 /** `acl auth-method create`, `read`, `update`, `list` and `delete`: which JSON web tokens a login accepts. */
+
 import type { AuthMethodRequest, AuthMethodShape } from '../../api/login-shapes.ts'
 import { jsonText } from '../../client/client.ts'
 import { datacenterFlag, idleStaleFlag } from '../../client/node/connection-flags.ts'
@@ -6,6 +7,7 @@ import { BadRequest } from '../../errors.ts'
 import { duplicateNames, parseJsonText } from '../../formats/json-text.ts'
 import { booleanFlag, stringFlag } from '../../formats/typed-flags.ts'
 import { isRecord } from '../../lib/values.ts'
+import { linesOf } from '../../lib/one-line.ts'
 import { defineCommand, during, type Invocation, type InvocationWith, RemediableError } from '../command.ts'
 import { printedAsJson } from '../format-flag.ts'
 import { requiredFlag } from '../required-flag.ts'
@@ -83,7 +85,7 @@ export const listMethods = defineCommand({
     const methods = await call.client.acl.authMethod.list()
     if (printedAsJson(call, methods)) return 0
     const blocks = methods.flatMap((each) => [`${each.Name}:`, ...indented(fields(rowsOf(call, each), 14))])
-    if (methods.length > 0) call.out([...blocks, ''].join('\n'))
+    if (methods.length > 0) call.out([...blocks, ''])
     return 0
   },
 })
@@ -139,7 +141,7 @@ function parsedConfig(text: string): Record<string, unknown> {
 function print(call: AclInvocation, method: AuthMethodShape): number {
   if (printedAsJson(call, method)) return 0
   const lines = fields([['Name', method.Name], ...rowsOf(call, method)], 15)
-  call.out([...lines, 'Config:', jsonText(method.Config, 2)].join('\n'))
+  call.out([...lines, 'Config:', ...linesOf(jsonText(method.Config, 2))])
   return 0
 }
 

@@ -10,9 +10,11 @@ export const kvExport = defineCommand({
   help: `By default, the output is JSON that both Rollcall and Consul can import. Use -format=text for output that is
 easier to read and edit:
 
-    $ registry kv export config/ > config.json
-    $ registry kv import @config.json
-    $ registry kv export -format=text config/ > config.txt`,
+    $ registry kv export config/ >config-$(date +%s).json
+    $ registry kv export -format=text config/ >config-$(date +%s).txt
+
+The shell empties the file before the command runs, so do not redirect the output to your last export. To load a file, run
+"registry kv import @FILE".`,
   errorPrefix: 'Error querying Consul agent',
   flags: [
     datacenterFlag,
@@ -26,7 +28,7 @@ easier to read and edit:
     },
     staleFlag,
   ],
-  async run({ client, flags, args, out, writeBytes }) {
+  async run({ client, flags, args, outRaw, writeBytes }) {
     if (args.length > 1) throw new WrongUsage(`Too many arguments (expected 1, got ${args.length})`)
     const { value: pairs } = await client.kv.list((args[0] ?? '').replace(/^\//, ''))
     if (flags.format === 'text') {
@@ -38,7 +40,7 @@ easier to read and edit:
       flags: exact(String(Flags)),
       value: Value ?? '',
     }))
-    out(escaped(JSON.stringify(entries, null, '\t')))
+    outRaw(escaped(JSON.stringify(entries, null, '\t')))
     return 0
   },
 })

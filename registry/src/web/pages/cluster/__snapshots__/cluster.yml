@@ -14,7 +14,7 @@ the page Cluster says without a leader which servers to start, and how to go on 
     - golden can reach 1 of 3 servers, but a quorum requires 2. DNS names still resolve from the last known state.
     - What to do
     - Restart b and c. As soon as 2 of the 3 servers are running, the cluster resumes with no committed writes lost. If the other servers are already running and registry status on them shows a leader, the problem is on golden. In that case, do not follow the remaining steps.
-    - Meanwhile, save a snapshot from golden. registry snapshot save -stale - >backup.snap
+    - Meanwhile, save a snapshot from golden. registry snapshot save -stale backup.snap
     - "If the failed servers have lost their disks and only one server is left, recover that server. Writes that had not reached the remaining server will be lost. Stop its agent, then run this command, which shows what it will do and asks for confirmation. registry recover -data-dir /data On a host set up with scripts/join.sh, use these two commands instead: docker stop rollcall-registry-1 docker run --rm -it --volumes-from rollcall-registry-1 --entrypoint registry rollcall/registry recover -data-dir=/data Start the agent again. Then join new servers with empty data directories."
     - If several servers are left, recover them together. Stop all of them, and write the same raft/peers.json into their data directories. The file raft/peers.info explains the format.
     - Servers
