@@ -140,9 +140,9 @@ describe('wait', () => {
   it('says that the token may not see the service, and ends at once for a token that does not exist', async () => {
     await begin('-hcl=acl { enabled = true default_policy = "deny" tokens { initial_management = "root" } }')
     await until('the token', async () => (await host.http('GET', '/v1/acl/token/self?token=root')).ok)
-    const { says, ended } = waiting('db')
-    matchSnapshot(await says('service:read', '"db"'))
     await put('agent/service/register?token=root', { Name: 'db' })
+    const { says, ended } = waiting('-timeout=50s', 'db')
+    matchSnapshot(await says('service:read', '"db"'))
     await put('acl/policy?token=root', {
       Name: 'db',
       Rules: 'service "db" { policy = "read" } node "host1" { policy = "read" }',
