@@ -236,6 +236,7 @@ const others: Row[] = [
     ...{ request: 'GET /v1/rollcall/what-if', needs: ['node:read+service:read'] },
     ...{ partialFor: ['node:read'], anonymous: '200', management: '200' },
   },
+  guarded('GET /v1/rollcall/resolution?service=web', 'service:read', '500'),
   guarded('PUT /v1/rollcall/notify/test', 'operator:write', '500'),
   {
     ...{ request: 'GET /v1/rollcall/instances?service=web', needs: ['node:read+service:read'] },

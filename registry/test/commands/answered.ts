@@ -25,10 +25,14 @@ export function parsedFlags(command: Command, args: readonly string[] = []): Giv
 }
 
 /** The output functions of an invocation, which collect the lines. */
-export const printingTo = (out: string[], err: string[]): Pick<Invocation, 'out' | 'err' | 'outRaw'> => ({
+export const printingTo = (
+  out: string[],
+  err: string[],
+): Pick<Invocation, 'out' | 'err' | 'outRaw' | 'reportEmpty'> => ({
   out: (lines) => out.push([lines].flat().map(printedLine).join('\n')),
   err: (lines) => err.push([lines].flat().map(printedLine).join('\n')),
   outRaw: (text) => out.push(text),
+  reportEmpty: (line) => err.push(printedLine(line)),
 })
 
 export async function answered(command: Command, answers: Answers, place: Place = {}) {
@@ -48,7 +52,6 @@ export async function answered(command: Command, answers: Answers, place: Place 
     ...{ client, calledAs, args, screenHeight, style: { out: plainStyle, err: plainStyle } },
     ...parsedFlags(command, flags),
     ...printingTo(out, err),
-    reportEmpty: (line: string) => err.push(line),
   } as unknown as Invocation)
   return { code, out, err, asked }
 }

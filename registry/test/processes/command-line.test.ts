@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { Resolver } from 'node:dns/promises'
-import { copyFileSync, existsSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs'
+import { copyFileSync, existsSync, mkdirSync, readFileSync, readlinkSync, symlinkSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { dirname, join } from 'node:path'
 import { assertMentions } from '../../../test/mentions.ts'
@@ -348,6 +348,16 @@ describe('an agent that cannot start says why and ends with 1', () => {
     const output = await refused(`-data-dir=${other.dataDir}`)
     assert.ok(output.includes(other.dataDir) && output.includes(String(agent.child.pid)), output)
     await agent.signal('SIGTERM')
+  })
+
+  it('a -pid-file that is a link stays a link', async () => {
+    const [link, file] = [join(cluster.folder, 'pid-link'), join(cluster.folder, 'pid')]
+    symlinkSync(file, link)
+    const agent = other.start('-server', '-bootstrap', `-pid-file=${link}`)
+    await agent.shows(/agent running/)
+    assert.equal(readFileSync(file, 'utf8'), `${agent.child.pid}\n`)
+    await agent.signal('SIGTERM')
+    assert.deepEqual([readlinkSync(link), existsSync(file)], [file, false])
   })
 
   it('a -join that nobody answers: a fresh agent ends, one that knows members warns and goes on', async () => {

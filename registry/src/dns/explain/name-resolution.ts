@@ -31,13 +31,13 @@ async function failureReason(sources: ResponderOptions, asked: ServiceQuestion):
   const hasAddress = () => message.answers.some(({ data }) => data.type !== 'CNAME')
   if (message.rcode === rcodes.NOERROR && !hasAddress()) message = await ask(sources, name, types.AAAA)
   if (hasAddress()) return undefined
+  const text = textOf(name).slice(0, -1)
   const alias = message.answers.at(-1)?.data
   if (alias?.type === 'CNAME') {
     // Without recursors, it is the client's resolver that follows an alias out of the domain.
     if (recursors === undefined && zoneOf(alias.target, settings.domains) === undefined) return undefined
-    return `its address is the name ${textOf(alias.target).slice(0, -1)}, which does not resolve`
+    return `its address is a host name that does not resolve. For details, run: registry dns ${text}`
   }
-  const text = textOf(name).slice(0, -1)
   const isLocal = name === given && subject.datacenter === undefined
   return isLocal && sources.view().instances(asked.service).value.length < asked.instances.length
     ? `the token that DNS uses may not read the service or its host. For details, run: registry acl why ${text}`

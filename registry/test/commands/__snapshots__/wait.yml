@@ -9,7 +9,7 @@ wait succeeds only when DNS resolves the name to an address:
   - - "Waiting for hidden: the token that DNS uses may not read the service or its host. For details, run: registry acl why hidden.service.consul"
     - 'Waiting for slow: on other, check "slow" is warning'
     - 'Waiting for url: on other, its address must be an IP address or a host name, got "http://web/"; write web'
-    - "Waiting for lost: its address is the name no.node.consul, which does not resolve"
+    - "Waiting for lost: its address is a host name that does not resolve. For details, run: registry dns lost.service.consul"
     - "Waiting for web.service.example: the agent's DNS has no such name for the service; its domain is \"consul\""
 wait blocks at the index of its last answer, and gives up with 2, the reason and the name that was probably meant:
   - - "Waiting for blgo-db: the service is not registered. Did you mean blog-db?"
