@@ -59,7 +59,7 @@ describe('the line that join.sh prints', () => {
       const bin = `${folder}/bin-${host}`
       hosts.type(
         host,
-        `mkdir ${bin}; ln -sf /usr/sbin/* /usr/bin/* ${bin}; ln -sf $(command -v docker systemctl) ${bin}; rm -f ${bin}/{node,npm,npx,git,${absent}}`,
+        `mkdir ${bin}; ln -sf /usr/sbin/* /usr/bin/* ${bin}; ln -sf $(command -v docker) ${bin}; rm -f ${bin}/{node,npm,npx,git,${absent}}`,
       )
       // The hosts share this machine's files.
       hosts.type(host, 'mount -t tmpfs none /opt')
@@ -227,6 +227,10 @@ describe('the line that join.sh prints', () => {
     it('leave.sh removes hosts, asks on a terminal, and undoes --docker-dns', () => {
       const daemonFile = '/etc/docker/daemon.json'
       const leave = `PATH=${bin}:$PATH ${folder}/scripts/leave.sh`
+      // The stand-in for systemctl finds its host by its own path, so a link would not work.
+      hosts.type('host3', `rm -f ${folder}/bin-host3/systemctl`)
+      const systemctl = `#!/bin/sh\nexec ${hosts.type('host3', 'command -v systemctl')} "$@"`
+      writeFileSync(`${folder}/bin-host3/systemctl`, systemctl, { mode: 0o755 })
       hosts.type('host3', `chmod 600 ${daemonFile}; /opt/rollcall/scripts/join.sh --docker-dns`)
       hosts.type('host3', `sed -i '1a "log-level": "warn",' ${daemonFile}`)
       hosts.type('host3', 'docker run -d --name mine --entrypoint sleep rollcall/registry 1000')
