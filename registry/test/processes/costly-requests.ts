@@ -148,6 +148,7 @@ export const costlyRequests: Readonly<Record<string, () => CostlyRequest[]>> = {
     get('/v1/query/q/execute'),
   ],
   'long names': () => [
+    put('/v1/agent/service/register', { Name: 'a', Address: `${':'.repeat(500_000)}x` }),
     register({ Service: long }, { Node: `${long}n` }),
     get(`/v1/rollcall/instances?service=${long}b`),
     get(`/v1/rollcall/what-if?host=${long}b`),

@@ -180,7 +180,7 @@ export function metadataPairError(key: string, value: string, reserved: boolean)
 function withTaggedAddresses(service: ServiceDefinition): ServiceDefinition {
   const family = /^\d{1,3}(\.\d{1,3}){3}$/.test(service.address)
     ? 'ipv4'
-    : /^[0-9a-fA-F:.]*:[0-9a-fA-F:.]*$/.test(service.address)
+    : /^[0-9a-fA-F.]*:[0-9a-fA-F:.]*$/.test(service.address)
       ? 'ipv6'
       : undefined
   if (family === undefined) return service
