@@ -17,10 +17,10 @@ export const deploymentTone = ({ Result }: DeploymentShape): Tone | undefined =>
 export const deploymentText = ({ Action, By, Result }: DeploymentShape): string =>
   `${Action}${By && ` by ${By}`} ${results[Result]?.[1] ?? Result}`
 
-/** The reason of a failure, and the changes. */
-export const deploymentDetails = (deployment: DeploymentShape): string[] => [
+/** The reason of a failure, and the changes. @param changesMax for callers that show only the beginning */
+export const deploymentDetails = (deployment: DeploymentShape, changesMax?: number): string[] => [
   ...(deployment.Reason === '' ? [] : [deployment.Reason.replace(/\.$/, '')]),
-  ...deployment.Changes.map((change) => `${change.Service}: ${changeText(change, deployment)}`),
+  ...deployment.Changes.slice(0, changesMax).map((change) => `${change.Service}: ${changeText(change, deployment)}`),
 ]
 
 /** `shop:1 (5d0da3dc9764) on host1 → shop:2 (0b5c1e9a77f2) on host1` */

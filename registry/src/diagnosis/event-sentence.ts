@@ -174,8 +174,9 @@ const detailsMax = 3
 function detailsOf(event: LoggedEvent, tokenLink: TokenLink): Phrase[] {
   const { kind, count, since, key, by } = event
   if (event.deployment !== undefined) {
-    const all = deploymentDetails(event.deployment)
-    return all.length > detailsMax + 1 ? [...all.slice(0, detailsMax), `${all.length - detailsMax} more services`] : all
+    const first = deploymentDetails(event.deployment, detailsMax + 1)
+    const rest = event.deployment.Changes.length + Number(event.deployment.Reason !== '') - detailsMax
+    return rest > 1 ? [...first.slice(0, detailsMax), `${rest} more services`] : first
   }
   const cause = causeOf(event)
   const why = by === '' ? cause : [cause, cause !== '' && ', ', 'by ', tokenLink(by)]

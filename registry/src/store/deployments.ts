@@ -1,7 +1,7 @@
 /** Reads the history of projects from the keys that `docker rollcall` writes. The history is not replicated state of its own. */
 import { type DeploymentShape, historyPrefix, lockPrefix, parseDeployment } from '../api/deployments.ts'
 import { parseRfc3339 } from '../formats/go-time.ts'
-import type { ClusterEvent, Index, KvPair } from '../model.ts'
+import type { ClusterEvent, Index } from '../model.ts'
 import type { EventReads, KeyReads, Topic } from './view.ts'
 
 export interface DeploymentRow {
@@ -16,18 +16,21 @@ export const deploymentTopics: readonly Topic[] = [
   { kind: 'prefix', prefix: lockPrefix },
 ]
 
-export type ParsedDeployments = WeakMap<KvPair, DeploymentShape | undefined>
+/** By key. The store makes a new pair for each read, so the pair cannot identify a value. */
+export type ParsedDeployments = Map<string, { index: Index; deployment: DeploymentShape | undefined }>
 
 const decoder = new TextDecoder()
 
 /** Newest first. @param parsed a cache that the caller keeps */
 export function readDeployments(view: KeyReads & EventReads, parsed: ParsedDeployments): DeploymentRow[] {
+  const before = new Map(parsed)
+  parsed.clear()
   const rows = view.kvWithPrefix(historyPrefix).value.flatMap((pair): DeploymentRow[] => {
-    if (!parsed.has(pair)) {
-      const [project = ''] = pair.key.slice(historyPrefix.length).split('/', 1)
-      parsed.set(pair, parseDeployment(project, decoder.decode(pair.value)))
-    }
-    const deployment = parsed.get(pair)
+    const [project = ''] = pair.key.slice(historyPrefix.length).split('/', 1)
+    const known = before.get(pair.key)
+    const deployment =
+      known?.index === pair.modifyIndex ? known.deployment : parseDeployment(project, decoder.decode(pair.value))
+    parsed.set(pair.key, { index: pair.modifyIndex, deployment })
     if (deployment === undefined) return []
     const { Project, Result, StartedAt, EndedAt } = deployment
     const row = { index: pair.modifyIndex, at: parseRfc3339(EndedAt || StartedAt) ?? 0, deployment }

@@ -52,7 +52,7 @@ export function concerns(event: LoggedEvent, service: string, host: string): boo
 }
 
 function eventOf({ index, at, deployment }: DeploymentRow, id: number): LoggedEvent {
-  const details = deploymentDetails(deployment).join('; ')
+  const details = deploymentDetails(deployment, 20).join('; ')
   return {
     ...{ id, index, at, since: at, count: 1, kind: `project-${deployment.Action}`, status: deployment.Result },
     ...{ node: '', service: '', instance: '', check: '', checkName: '', key: '', by: '', acl: '', aclName: '' },

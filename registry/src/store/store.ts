@@ -92,7 +92,7 @@ export class Store implements StoreView {
   #notices: readonly NoticeList[] = []
   #containerReports = noContainerReports
   #hasDefaultChecks = false
-  readonly #parsedDeployments: ParsedDeployments = new WeakMap()
+  readonly #parsedDeployments: ParsedDeployments = new Map()
   #clusterEvents = new ClusterEvents(this.#watchers)
   /** The changes of the command being applied, if it can make events. */
   #changes: StateChange[] | undefined
@@ -230,6 +230,7 @@ export class Store implements StoreView {
     this.#autopilot = new Autopilot(state.autopilot)
     this.#acls = new Acls(this.#watchers, onChange, () => this.#level, state.acls)
     this.#configEntries = new ConfigEntries(this.#watchers, state.configEntries)
+    this.#parsedDeployments.clear()
     this.#security = state.security
     this.#naming = state.naming
     this.#notices = state.notices

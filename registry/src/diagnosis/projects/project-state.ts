@@ -126,27 +126,30 @@ export const isSameService = (one: string, other: string): boolean => one.toLowe
 
 function servicesOf(all: readonly ContainerState[]): ProjectService[] {
   const groups = [...Map.groupBy(all, ({ service }) => service.toLowerCase()).values()]
-  const names = groups.map(([first]) => (first as ContainerState).service)
-  const needs = all.flatMap((client) =>
-    client.isOneOff ? [] : client.dependencies.map((each) => ({ ...each, client })),
+  const names = new Map(
+    groups.map(([first]) => (first as ContainerState).service).map((name) => [name.toLowerCase(), name]),
   )
+  const needs = all.flatMap((client) =>
+    client.isOneOff ? [] : client.dependencies.map(({ service, kind }) => ({ service, kind, client })),
+  )
+  const needsOf = Map.groupBy(needs, ({ service }) => service.toLowerCase())
   const services = groups.map((group): ProjectService => {
     const { project, service: name } = group[0] as ContainerState
     const containers = group.filter(({ isOneOff }) => !isOneOff)
-    const uses = needs.filter(({ service, client }) => isSameService(service, name) && !group.includes(client))
+    const uses = needsOf.get(name.toLowerCase())?.filter(({ client }) => !isSameService(client.service, name)) ?? []
     // `depends_on` without a condition is common for jobs, so it does not show that a service must keep running.
     const isServer = uses.some(({ kind }) => kind === 'healthy' || kind === 'lookup')
     const isJob =
       containers.some((each) => each.isJob) ||
       uses.some(({ kind }) => kind === 'completed') ||
       (!isServer && containers.every(({ state, end }) => state === 'exited' && end === 'finished'))
-    const own = needs.filter(({ client }) => containers.includes(client))
+    const needed = containers.flatMap(({ dependencies }) =>
+      dependencies.map(({ service }) => names.get(service.toLowerCase()) ?? name),
+    )
     return {
       ...{ project, name, qualifiedName: qualifiedName({ project, service: name }), containers, isJob },
       oneOffs: group.filter(({ isOneOff }) => isOneOff),
-      dependencies: names
-        .filter((each) => each !== name && own.some(({ service }) => isSameService(service, each)))
-        .sort(),
+      dependencies: [...new Set(needed)].filter((each) => each !== name).sort(),
       dependents: isJob ? [] : [...new Set(uses.map(({ client }) => client))].filter(isActive),
     }
   })

@@ -32,8 +32,8 @@ export function withFaults(services: ProjectService[]): ProjectService[] {
       service,
       all.filter((each) => !service.containers.includes(each) && isActive(each)),
     )
-  const causes = new Map(services.map((service) => [service, possibleCauses(service, services)]))
-  for (const [service, found] of causes) service.cause = found.find((each) => causes.get(each)?.length === 0)
+  const causes = possibleCauses(services)
+  for (const [service, found] of causes) service.cause = found.find((each) => !causes.get(each)?.length)
   return services
 }
 
@@ -96,11 +96,22 @@ const mayFollow = ({ fault }: ProjectService): boolean =>
     (each) => ['unhealthy', 'looping', 'crashed', 'stalled'].includes(each.condition) || isRecovering(each),
   ) === true
 
-/** The dependencies that are down, and are not down because of this service. */
-function possibleCauses(service: ProjectService, services: readonly ProjectService[]): ProjectService[] {
-  if (!mayFollow(service)) return []
-  return [...allDependencies(service, services)].filter(
-    (each) => each !== service && isOut(each) && !(mayFollow(each) && allDependencies(each, services).has(service)),
+/** For each service that may follow others, the dependencies that are down, and are not down because of this service. */
+function possibleCauses(services: readonly ProjectService[]): Map<ProjectService, ProjectService[]> {
+  if (!services.some(mayFollow)) return new Map()
+  const positions = new Map(services.map(({ name }, at) => [name, at]))
+  const direct = services.map(({ dependencies }) =>
+    dependencies.flatMap((name) => positions.get(name) ?? []).sort((one, other) => one - other),
+  )
+  const reached = services.map((service, at) => (mayFollow(service) ? allDependencies(at, direct) : undefined))
+  const areOut = services.map(isOut)
+  return new Map(
+    services.map((service, at) => {
+      const causes = reached[at]?.nearestFirst.filter(
+        (each) => each !== at && areOut[each] && !reached[each]?.isReached[at],
+      )
+      return [service, causes?.map((each) => services[each] as ProjectService) ?? []]
+    }),
   )
 }
 
@@ -110,11 +121,20 @@ function isOut({ fault, containers, isJob }: ProjectService): boolean {
   return fault?.tone === 'bad' || (!isJob && !containers.some(isServing) && containers.some(isAway))
 }
 
-function allDependencies(service: ProjectService, services: readonly ProjectService[]): Set<ProjectService> {
-  const direct = (of: ProjectService) => services.filter(({ name }) => of.dependencies.includes(name))
-  const found = new Set(direct(service))
-  for (const each of found) for (const next of direct(each)) found.add(next)
-  return found
+/** Works on the positions of the services, because a project can have 1,000 services with 64 dependencies each. */
+function allDependencies(
+  start: number,
+  direct: readonly number[][],
+): { nearestFirst: number[]; isReached: Uint8Array } {
+  const isReached = new Uint8Array(direct.length)
+  const queue = [start]
+  for (const each of queue) {
+    for (const next of direct[each] ?? []) {
+      if (isReached[next] === 0) queue.push(next)
+      isReached[next] = 1
+    }
+  }
+  return { nearestFirst: queue.slice(1), isReached }
 }
 
 /** The containers with data, if the service has such containers on several hosts and no label says that this is intended. */

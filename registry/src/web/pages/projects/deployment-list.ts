@@ -36,11 +36,16 @@ function entry({ at, deployment }: DeploymentRow, namesProject: boolean): Html {
 ${Reason !== '' && html`<p>${Reason}</p>`}${changes(deployment)}</div></li>`
 }
 
+/** The command line lists all changes. */
+const changesMax = 40
+
 function changes({ Changes, EndedAt }: DeploymentShape): Html[] {
-  return Changes.map(
+  const shown = Changes.slice(0, changesMax).map(
     ({ Service, Before, After, Attempted }) =>
       html`<div class="change"><b>${Service}</b><dl>${images('Before', Before)}${Attempted.length > 0 && images('Attempted', Attempted)}${EndedAt !== '' && images('After', After)}</dl></div>`,
   )
+  const rest = Changes.length - shown.length
+  return rest === 0 ? shown : [...shown, html`<p>And ${count(rest, 'more service')}.</p>`]
 }
 
 const images = (title: string, all: readonly ImagePlacementShape[]): Html =>
