@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict'
 import { mock } from 'node:test'
 import { matchSnapshot } from '../../../test/snapshot.ts'
+import { historyEntry } from '../sample-deployments.ts'
 import { deepJson, endpointRows, repeated } from './past-limits.ts'
 import { SingleNode } from './single-node.ts'
 
@@ -96,6 +97,22 @@ describe('intentions', () => {
     assert.match(await ask('PUT', `${exact}new`, { Action: 'deny' }), /^413/)
     await ok('DELETE', '/v1/config/service-intentions/db')
     assert.equal(await ask('GET', '/v1/connect/intentions'), '200 []')
+  })
+})
+
+describe('the history of a project', () => {
+  afterEach(() => mock.restoreAll())
+
+  it('is parsed once for each change', async () => {
+    const { node, ok } = agent()
+    const parse = mock.method(JSON, 'parse')
+    for (const By of ['ann', 'bob']) {
+      const [key, value] = historyEntry('blog', 1, { By })
+      await ok('PUT', `/v1/kv/${key}`, value)
+      parse.mock.resetCalls()
+      for (const _ of [1, 2]) assert.equal(node.store.deployments()[0]?.deployment.By, By)
+      assert.equal(parse.mock.callCount(), 1)
+    }
   })
 })
 

@@ -1,5 +1,7 @@
 /** The most expensive requests that we know of, by the kind of work that they multiply. Each list runs on a new agent. */
 import { repeated } from '../api/past-limits.ts'
+import { exited, needs, reported } from '../reported-containers.ts'
+import { changed, historyEntry, placed } from '../sample-deployments.ts'
 
 export type CostlyRequest = [status: number, method: string, path: string, body?: unknown]
 
@@ -146,6 +148,47 @@ export const costlyRequests: Readonly<Record<string, () => CostlyRequest[]>> = {
     ...['services', 'services/a', 'services/b', 'search?q=t'].map((page) => get(`/ui/${page}`)),
     [200, 'POST', '/v1/query', { Name: 'q', Service: { Service: 'a', Tags: tags } }],
     get('/v1/query/q/execute'),
+  ],
+  'a large node in each instance': () => [
+    register({ Service: 'web' }, { NodeMeta: { a: long } }),
+    ...list(3, (batch) =>
+      put(
+        '/v1/txn',
+        list(128, (at) => ({ Service: { Verb: 'set', Node: 'n', Service: { Service: 'web', ID: `${batch}-${at}` } } })),
+      ),
+    ),
+    ...['catalog/service/web', 'health/service/web', 'health/service/web?index=1', 'internal/ui/services'].map((path) =>
+      get(`/v1/${path}`),
+    ),
+    [200, 'POST', '/v1/query', { Name: 'q', Service: { Service: 'web' } }],
+    get('/v1/query/q/execute'),
+    get('/ui/services/web'),
+  ],
+  projects: () => [
+    put('/v1/rollcall/container-report', {
+      projects: ['p'],
+      containers: list(1000, (at) =>
+        reported(`s${at}`, {
+          project: 'p',
+          ...exited('crashed', 1),
+          ...needs('started', ...list(64, (by) => `s${(at + by + 1) % 1000}`)),
+        }),
+      ),
+    }),
+    ...list(50, (minute) => {
+      const [key, value] = historyEntry('p', minute, {
+        Changes: list(200, (at) =>
+          changed(
+            `s${at}`,
+            list(10, () => placed('a', 'a', ...list(20, (host) => `h${host}`))),
+          ),
+        ),
+      })
+      return put(`/v1/kv/${key}`, value)
+    }),
+    ...['status', 'projects', 'what-if', 'events'].map((path) => get(`/v1/rollcall/${path}`)),
+    ...['', 'projects', 'projects/p', 'events', 'search?q=s'].map((page) => get(`/ui/${page}`)),
+    get('/metrics'),
   ],
   'long names': () => [
     put('/v1/agent/service/register', { Name: 'a', Address: `${':'.repeat(500_000)}x` }),

@@ -9,7 +9,7 @@ import { validateTemplate } from '../../agent/queries/queries.ts'
 import type { PreparedQueryShape, QueryExecutionShape } from '../../api/shapes.ts'
 import { type BadRequest, NotFound, Refused } from '../../errors.ts'
 import { parseDuration } from '../../formats/duration.ts'
-import { sorted } from '../../formats/encode-json.ts'
+import { encode, sorted } from '../../formats/encode-json.ts'
 import { typedTruth } from '../../formats/typed-values.ts'
 import type { Instance, Millis, PreparedQuery, PreparedQueryDefinition } from '../../model.ts'
 import { parseSessionId } from '../../store/kv/sessions.ts'
@@ -17,6 +17,7 @@ import { hiddenToken, missingQuery } from '../../store/prepared-queries.ts'
 import { readBody } from '../body.ts'
 import type { EndpointCall, Endpoints, Verb } from '../endpoint.ts'
 import { decodeError, JsonFields, parseJson } from '../json/decode-json.ts'
+import { jsonPieces, piecesResponse } from '../json/list-response.ts'
 import { metadataPairError } from '../json/registration.ts'
 import { checkServiceNode } from '../json/response-shapes.ts'
 import { rejectUnknownFields } from '../json/unknown-fields.ts'
@@ -148,14 +149,10 @@ async function execute(call: EndpointCall, name: string): Promise<HttpResponse<Q
   const { service, instances, ttl, datacenter, failovers } = found
   const shape = datacenter === api.identity.datacenter ? localInstance : remoteInstance
   const afar = call.settings.translateWanAddresses && datacenter !== api.identity.datacenter
-  const body = {
-    Service: service,
-    Nodes: afar ? toWanAddresses(instances.map(shape)) : instances.map(shape),
-    DNS: { TTL: ttl },
-    Datacenter: datacenter,
-    Failovers: failovers,
-  }
-  return json(call, { ...body, ...meta(fresh, read) }, executedHeaders(fresh, read))
+  const rest = { DNS: { TTL: ttl }, Datacenter: datacenter, Failovers: failovers, ...meta(fresh, read) }
+  const toJson = (each: Instance) => encode(afar ? toWanAddresses(shape(each)) : shape(each))
+  const pieces = jsonPieces(`{"Service":${encode(service)},"Nodes":[`, instances, toJson, `],${encode(rest).slice(1)}`)
+  return piecesResponse(call, pieces, executedHeaders(fresh, read))
 }
 
 async function explain(call: EndpointCall, name: string): Promise<HttpResponse> {

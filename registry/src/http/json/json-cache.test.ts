@@ -4,7 +4,7 @@ import { JsonCache } from './json-cache.ts'
 describe('cached JSON', () => {
   it('is encoded once, and evicted by many short texts as well', () => {
     let rendered = 0
-    const texts = new JsonCache((source: object) => {
+    const texts = new JsonCache((source: object[]) => {
       rendered++
       return source
     })
@@ -16,5 +16,11 @@ describe('cached JSON', () => {
     const before = rendered
     texts.encode(first)
     assert.equal(rendered, before + 1)
+  })
+
+  it('leaves a long list to the caller, which streams it', () => {
+    const texts = new JsonCache((source: string[]) => source)
+    assert.equal(texts.encode(['a', '<']), '["a","\\u003c"]')
+    assert.equal(texts.encode(Array(9).fill('a'.repeat(500_000))), undefined)
   })
 })

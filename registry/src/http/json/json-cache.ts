@@ -8,19 +8,30 @@ const sizeMax = 4 * 1024 * 1024
 const overhead = 1024
 
 export class JsonCache<Source extends object> {
-  readonly #shape: (source: Source) => unknown
+  readonly #shape: (source: Source) => readonly unknown[]
   readonly #texts = new BoundedCache<Source, string>(sizeMax)
 
-  /** @param shape converts a source to what is encoded */
-  constructor(shape: (source: Source) => unknown) {
+  /** @param shape converts a source to the list that is encoded */
+  constructor(shape: (source: Source) => readonly unknown[]) {
     this.#shape = shape
   }
 
-  /** Compact JSON. @param source must not change, like everything that the store returns */
-  encode(source: Source): string {
+  /**
+   * Compact JSON; undefined if it is too long for the cache, and for one step.
+   * @param source must not change, like everything that the store returns
+   */
+  encode(source: Source): string | undefined {
     const known = this.#texts.get(source)
     if (known !== undefined) return known
-    const text = encode(this.#shape(source))
+    const rows: string[] = []
+    let length = 0
+    for (const row of this.#shape(source)) {
+      const json = encode(row)
+      length += json.length
+      if (length > sizeMax) return undefined
+      rows.push(json)
+    }
+    const text = `[${rows.join(',')}]`
     this.#texts.set(source, text, overhead + text.length)
     return text
   }

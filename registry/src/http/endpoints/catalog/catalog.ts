@@ -211,7 +211,8 @@ async function service(call: EndpointCall): Promise<HttpResponse<CatalogServiceS
     filterSchema: serviceNodeSchema,
   })
   if (order === undefined && matches === undefined && !query.get('filter') && rows.length <= cachedRowsMax) {
-    return jsonText(call, call.once(locationTexts).encode(rows), headers)
+    const cached = call.once(locationTexts).encode(rows)
+    if (cached !== undefined) return jsonText(call, cached, headers)
   }
   return listResponse(call, { rows, matches, order, toJson: serviceNode, filterSchema: serviceNodeSchema }, headers)
 }

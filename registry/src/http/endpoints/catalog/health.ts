@@ -76,7 +76,8 @@ async function service(call: EndpointCall): Promise<HttpResponse<ServiceEntrySha
     filterSchema: checkServiceNodeSchema,
   })
   if (order === undefined && meta === undefined && !query.get('filter') && rows.length <= cachedRowsMax) {
-    return jsonText(call, call.once(instanceTexts)[passing ? 'passing' : 'all'].encode(rows), headers)
+    const cached = call.once(instanceTexts)[passing ? 'passing' : 'all'].encode(rows)
+    if (cached !== undefined) return jsonText(call, cached, headers)
   }
   const matches =
     passing || meta ? (each: Instance) => (!passing || isPassing(each)) && (!meta || meta(each.node)) : undefined
