@@ -2,8 +2,9 @@
 # Makes this host a member of the cluster with files and images that another host hands out, or upgrades it to them. Runs on hosts
 # that have only Docker and bash.
 #
-# `scripts/join.sh --hand-out` prints the line that downloads it, checks it and runs it. `manifest` in scripts/host/join-files.sh appends
-# comments that say what is handed out: url, member, architecture, images with their keys, and files with the SHA-256 of each.
+# `scripts/join.sh --hand-out` prints the line that downloads it, checks it and runs it. scripts/host/join-files.sh prepends
+# requirements.sh, and appends comments that say what is handed out: url, member, architecture, images with their keys, and files with the
+# SHA-256 of each.
 # scripts/host/join-ssh.sh passes these lines in `join_manifest`, without a url. This script then takes the files as an archive from
 # standard input, and starts nothing; with a `question`, it answers once the host is checked, and changes nothing.
 #
@@ -126,10 +127,12 @@ if [ -e "$new/images.tar.gz" ]; then
   output=$(docker load -q -i "$new/images.tar.gz" 2>&1) || fail "Docker could not load the images: $output"
   rm "$new/images.tar.gz"
 fi
+writer=$new/scripts/host/write-file.sh
+[ -e "$writer" ] || writer=$folder/scripts/host/write-file.sh
 (cd "$new" && find . -type f) | while read -r name; do
   mkdir -p "$folder/$(dirname "$name")"
-  case $name in *.sh) chmod 755 "$new/$name" ;; esac
-  mv -f "$new/$name" "$folder/$name"
+  case $name in *.sh) mode=755 ;; *) mode=644 ;; esac
+  bash -c 'source "$0" && write_file "$@"' "$writer" "$folder/$name" "$mode" cat "$new/$name"
   # Older builds have these files one folder higher.
   case $name in ./scripts/host/*) rm -f "$folder/scripts/${name##*/}" ;; esac
 done

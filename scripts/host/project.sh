@@ -1,12 +1,12 @@
 # Sourced by scripts/join.sh, scripts/upgrade.sh and scripts/leave.sh, which define `root`, `say` and `fail`: the Compose project of this host.
 #
 #   expect_docker          ends the script when Docker or Compose cannot be used; `compose` is then the command
-#   expect_fitting_compose ends it when that Compose cannot replace containers of this engine
+#   expect_requirements [--network]   ends the script when this host fails scripts/host/requirements.sh
 #   engine_release         prints the engine's major version
 #   host_network_options   prints options of `docker run` for a container that has the host's network and the registry's files
 #   use_only_env_file      a variable of this shell would override compose/.env, and be lost with the next shell
 #   agrees QUESTION [SECONDS]   asks on a terminal, with yes as the default. Succeeds without one, when `yes` is set, and after SECONDS
-#                          of silence: jobs of Ansible and of `ssh -t` have a terminal, too
+#                          of silence, which sets `is_unattended`: jobs of Ansible and of `ssh -t` also have a terminal
 #   compose_up WORD...     starts containers, with Compose's output in the file `log`, whose end is shown after a failure
 #   build_images NAME...   loads the images of a released archive, and makes those that are missing or were made from other sources;
 #                          `build_failed` is then empty or "yes"
@@ -46,12 +46,9 @@ expect_docker() {
 
 engine_release() { docker version --format '{{.Server.Version}}' | sed -n 's/^\([0-9][0-9]*\).*/\1/p'; }
 
-# docker-compose 1.29 with a newer Docker would fail in the middle, with "KeyError: 'ContainerConfig'" and a renamed container.
-expect_fitting_compose() {
-  local release
-  release=$(engine_release)
-  ((${release:-0} < 26)) || [[ $("${compose[@]}" version --short) != 1.* ]] ||
-    fail "docker-compose 1 cannot recreate containers on Docker $release. Install \"docker compose\", which is the package docker-compose-plugin in Docker's repository, or docker-compose-v2 on Ubuntu"
+expect_requirements() {
+  local unmet
+  unmet=$(sh "$root/scripts/host/requirements.sh" "$@" 2>&1) || fail "$unmet"
 }
 
 remaps_users() { [[ $(docker info --format '{{.SecurityOptions}}' 2>/dev/null) == *name=userns* ]]; }
@@ -67,16 +64,19 @@ use_only_env_file() {
   for key in "${keys[@]}" FORMER_RECURSOR PROXIED_SOCKET REGISTRATOR_ENGINE NETWORK_PORT NETWORK_DNS_PORT NETWORK_LISTENER_PORT NETWORK_MTU; do unset "$key"; done
 }
 
+is_unattended=''
 is_asked() { [[ -z ${yes:-} && -t 0 && -t 2 ]]; }
 agrees() {
   local reply
   is_asked || return 0
   while true; do
-    if ! read -r ${2:+-t "$2"} -p "$1 [Y/n${2:+; yes in $2 s}] " reply; then
-      [[ -n ${2:-} ]] || fail 'no answer was entered; run this script again'
+    read -r ${2:+-t "$2"} -p "$1 [Y/n${2:+; yes in $2 s}] " reply || {
+      # A lower status means the end of the input: Ctrl-D, or a terminal that is gone.
+      (($? > 128)) || fail 'no answer was entered; run this script again'
       echo >&2
+      is_unattended=yes
       return 0
-    fi
+    }
     case ${reply,,} in
       '' | y | yes) return 0 ;;
       n | no) return 1 ;;

@@ -164,7 +164,7 @@ export class RestrictedView implements StoreView {
   }
 
   node(name: NodeName): Indexed<NodeContents | undefined> {
-    return this.#rows.node(this.#view.node(name))
+    return this.#named('node', name, this.#rows.node(this.#view.node(name)))
   }
 
   nodeById(id: NodeId): Node | undefined {
@@ -194,7 +194,7 @@ export class RestrictedView implements StoreView {
   }
 
   instances(service: ServiceName, tags?: readonly string[]): Indexed<Instance[]> {
-    return this.#locations(this.#view.instances(service, tags))
+    return this.#named('service', service, this.#locations(this.#view.instances(service, tags)))
   }
 
   locations(service: ServiceName, tags?: readonly string[]): Indexed<Location[]> {
@@ -295,7 +295,9 @@ export class RestrictedView implements StoreView {
 
   clusterEvents(): EventRows {
     const all = this.#view.clusterEvents()
-    return { ...all, value: filtered(all.value, (event) => this.#rows.event(event)) }
+    // The permissions alone decide, so the mark reveals nothing about the events.
+    const leftOut = !this.#rows.readsAll('node') || !this.#rows.readsAll('service')
+    return { ...all, value: filtered(all.value, (event) => this.#rows.event(event)), ...(leftOut && { leftOut }) }
   }
 
   lockDelays(): LockDelay[] {
@@ -374,6 +376,11 @@ export class RestrictedView implements StoreView {
   /** In transactions, as in Consul, the service alone counts. */
   #mayReadCheck({ node, serviceName }: Check): boolean {
     return serviceName === '' ? this.#rows.may('node', node) : this.#rows.may('service', serviceName)
+  }
+
+  /** A name that the token may not read gets the same result whether it exists or not. */
+  #named<Value>(resource: 'service' | 'node', name: string, found: Indexed<Value>): Indexed<Value> {
+    return this.#rows.may(resource, name) ? found : { ...found, leftOut: true }
   }
 
   #ofNodes<Row>(found: Indexed<Row[]>, nameOf: (row: Row) => NodeName): Indexed<Row[]> {
