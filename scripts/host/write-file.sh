@@ -4,7 +4,7 @@
 #   write_file FILE MODE COMMAND...    stores the output of the command in the file
 #
 # An existing file keeps its mode, owner and links, and also its content if the command or the write fails. A new file gets MODE.
-# MODE 600 marks a secret: an existing file that all users can read gets that mode too.
+# MODE 600 marks a secret, and causes a warning if all users can read the existing file.
 
 write_file() {
   local file status=0
@@ -31,7 +31,8 @@ put_in_place() { # NAME MODE FILE
     chmod "$2" -- "$unfinished_file" && mv -f -- "$unfinished_file" "$3"
     return
   fi
-  if [[ $2 == 600 && $(stat -c %a -- "$3") == *[4-7] ]]; then chmod 600 -- "$3" || return; fi
+  [[ $2 != 600 || $(stat -c %a -- "$3") != *[4-7] ]] ||
+    echo "Warning: $1 contains secrets, and every user can read it; restrict it with \"chmod o-r\"" >&2
   replace_file "$3" 2>/dev/null || overwrite_file "$3"
 }
 
