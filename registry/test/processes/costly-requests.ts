@@ -104,6 +104,10 @@ export const costlyRequests: Readonly<Record<string, () => CostlyRequest[]>> = {
       get(`/v1/catalog/nodes?${filter(1, `Node matches \`${pattern}\``)}`, 500),
       put(`/v1/event/fire/a?node=${encodeURIComponent(pattern.repeat(4))}`, '', 500),
     ]),
+  'large regular expressions within the limits': () =>
+    [`(?i)${'[b-\\x{1e942}]'.repeat(15)}`, '(a*)'.repeat(3000), `(?i)[${'\\W'.repeat(19_000)}]`].map((pattern) =>
+      get(`/v1/catalog/nodes?${filter(1, `Node matches \`${pattern}\``)}`),
+    ),
   transactions: () => [
     put('/v1/kv/large', 'x'.repeat(512 * 1024)),
     put('/v1/txn?pretty', onKey(128, 'get', 'large')),
