@@ -9,7 +9,7 @@ const mayParse = [
   /^registrator\/src\/(docker|network|starter)\//,
   /^registrator\/src\/plugin\/(access\/members|engines\/engine|files\/.*|images\/transfers|moves\/host\/.*|projects\/docker-cli|proxy\/.*-routes)\.ts$/,
   /^registry\/src\/(agent\/security|certificates|cli\/doctor|client|io|web\/browser)\//,
-  /^registry\/src\/(agent\/acl\/primary-reader|cli\/commands\/shared\/admission-request|http\/(wan-addresses|endpoints\/usage))\.ts$/,
+  /^registry\/src\/(agent\/acl\/primary-reader|api\/secrets|cli\/commands\/shared\/admission-request|http\/(wan-addresses|endpoints\/usage))\.ts$/,
   // Text that a reader checked before it was stored, and archives.
   /^registry\/src\/(acl\/jwt-config|store\/intentions|http\/endpoints\/(mesh\/(config-entries|intentions)|snapshot\/.*))\.ts$/,
   // These files handle the parser's error themselves, and do not walk the value.
