@@ -11,6 +11,6 @@ dockerEngine says what to do where there is no socket, where it is a folder, and
   - "Error: connect ENOENT /nowhere/docker.sock: the socket does not exist; in a container, mount it with -v /var/run/docker.sock:/nowhere/docker.sock, or set DOCKER_HOST"
   - "connect ECONNREFUSED PATH: this path is a directory, which Docker creates when you mount a socket that does not exist. Remove the directory on the host, start the Docker daemon and recreate this container, or mount the directory that contains the socket"
   - "connect ECONNREFUSED PATH: the Docker daemon is not running"
-  - 'connect EACCES /nowhere/docker.sock: this user does not have permission to use the socket; add the group of the socket with docker run --group-add "$(stat -c %g /var/run/docker.sock)", or with Compose, set DOCKER_GID in .env to that group ID'
+  - 'connect EACCES /nowhere/docker.sock: this user does not have permission to use the socket; add the group of the socket with docker run --group-add "$(stat -c %g /var/run/docker.sock)", or with Compose, set DOCKER_GID in .env to that group ID. With SELinux, also add --security-opt label=disable'
 dockerEngine knows a mounted socket whose engine has made another one since:
   - "connect ECONNREFUSED PATH: the Docker daemon was stopped or restarted, and this container still has the old socket mounted; restart this container (a restart policy does this automatically), or mount the directory that contains the socket"
