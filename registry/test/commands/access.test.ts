@@ -79,6 +79,7 @@ describe('commands under access control', () => {
     )
     assert.match(await said('templated-policy list'), /^builtin\/api-gateway\nbuiltin\/dns\n/)
     assert.match(await said('templated-policy read -name=builtin/node'), /\tName: String - Required\n/)
+    assert.match(await said('templated-policy read -meta -name=builtin/node'), /\n\tpolicy = "write"\n/)
     assert.match(await said('templated-policy preview -name=builtin/node -var=name:n2'), /\nnode "n2" \{/)
     matchOutput(await type(['acl', 'token', 'create', '-service-identity=web', '-var=name:web']), 1)
   })

@@ -1,5 +1,6 @@
 /** `acl templated-policy list`, `read` and `preview`: the templates that tokens and roles may name in place of rules. */
 import { booleanFlag, stringFlag } from '../../formats/typed-flags.ts'
+import { linesOf } from '../../lib/one-line.ts'
 import { defineCommand, type InvocationWith } from '../command.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'
 import { requiredFlag } from '../required-flag.ts'
@@ -32,7 +33,7 @@ export const aclTemplatedPolicyRead = defineCommand({
     if (printedAsJson(call, template)) return 0
     const { TemplateName, Description, Schema, Template } = template
     const hasVariable = Schema !== ''
-    const meta = [...(hasVariable ? ['Schema:', Schema, ''] : []), 'Raw Template:', Template]
+    const meta = [...(hasVariable ? ['Schema:', ...linesOf(Schema), ''] : []), 'Raw Template:', ...linesOf(Template)]
     const lines = [
       `Name:            ${TemplateName}`,
       `Description:     ${Description}`,
