@@ -33,6 +33,9 @@ describe('redacted text', () => {
       ['cut short: http://mon:S…', 'cut short: http://mon:***…'],
       ['Get "http://db/?a=1&key=S&X-Amz-Signature=S": EOF', 'Get "http://db/?a=1&key=…&X-Amz-Signature=…": EOF'],
       ['HTTP GET http://db/?auth=S: 503', 'HTTP GET http://db/?auth=…: 503'],
+      ['{"a":"Get \\"http://db/?key=S\\": EOF"}', '{"a":"Get \\"http://db/?key=…\\": EOF"}'],
+      ['{"a":"\\"password=S\\S\\""}', '{"a":"\\"password=…\\""}'],
+      ["http://mon:1)S'<S@db", 'http://mon:***@db'],
       ['host=db password=S port=1', 'host=db password=… port=1'],
       ['> Authorization: Bearer S\n> X-Api-Key: S\nok', '> Authorization: Bearer …\n> X-Api-Key: …\nok'],
       ['{"db_password": "S\\"S","Cookie":["S"],"a":"b"}', '{"db_password": "…","Cookie":["…"],"a":"b"}'],
@@ -47,6 +50,11 @@ describe('redacted text', () => {
     for (const text of [
       'http://db:80/a@b, http://[::1]:80/a@b, tcp://db:2375,ssh://root@db:22',
       '{"url":"http://db:80","mail":"a@b"}',
+      '{"url":"http://db","mail":"a@b"}',
+      "{'url':'http://db:80','mail':'a@b'}",
+      '<td>http://db</td><td>mail:a@b</td> <p>http://db:80<br>a@b',
+      '[db](http://db:80)a@b, sqlserver://db:1433;user=a@b',
+      'docker://nginx:1.25@sha256:0123',
       'invalid token: expired; key=app/a user=ann; authorization: denied',
     ])
       assert.equal(shownText(text), text)

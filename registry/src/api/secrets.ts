@@ -10,7 +10,7 @@ const secretWords =
 const urlWithPassword = /:\/\/[^/@\s:]*:[^/@\s]+@/
 
 /** A secret parameter in the query of a URL, or in the connection string of a database. */
-const secretParameter = /(\b\w*(?:password|passwd|pwd|secret|token|api_?key)=)[^\s&;"]+/gi
+const secretParameter = /(\b\w*(?:password|passwd|pwd|secret|token|api_?key)=)[^\s&;"]*[^\s&;"\\]/gi
 
 export function looksSecret(name: string, value: string): boolean {
   return secretWords.test(name) || urlWithPassword.test(value) || value.search(secretParameter) >= 0
@@ -34,11 +34,12 @@ export function shownTag(tag: string): string {
 export const isSecretName = (name: string): boolean =>
   secretWords.test(name) || /authorization|cookie|signature|^sig$/i.test(name)
 
-/** What follows `://user:` up to the `@`, or up to the end of a shortened text. A port is not a password. */
-const urlPassword = /(:\/\/[^/@\s:[]*:)(?!\d+[/?",…])(?:(?:[^/\s]+|[^@\s"]{1,128})(?=@)|[^/@\s]+(?=…$))/g
+/** What follows `://user:` up to the `@`, or up to the end of a shortened text. A port or an image's tag is not a password. */
+const urlPassword =
+  /(:\/\/[^/@\s:["'<]*:)(?!\d+[/?",…]|\d{2,5}['<);])(?:(?:[^/\s]+|[^@\s"]{1,128})(?=@(?!sha256:))|[^/@\s]+(?=…$))/g
 const urlQuery = /(:\/\/[^\s?"]*)(\?[^\s"]*)?/g
-/** The value ends before the colon or comma of the surrounding sentence. */
-const queryParameter = /([?&;])([^=?&;]+=)[^&;]*[^&;:,]/g
+/** The value ends before the colon or comma of the surrounding sentence, and before the backslash that escapes a quote in JSON. */
+const queryParameter = /([?&;])([^=?&;]+=)[^&;]*[^&;:,\\]/g
 
 /** Redacts the passwords and secret query values of the URLs in a text, and changes nothing else. `***` is Go's placeholder. */
 export function withoutUrlSecrets(text: string): string {
