@@ -25,10 +25,14 @@ const validNames: Readonly<Record<string, (name: string, rule: BindingRuleDefini
 
 const invalid = (reason: string) => new Refused(`Invalid Binding Rule: ${reason}`)
 
-/** @param config the configuration of the rule's auth method @throws Refused in Consul's words */
-export function expectValidRule(rule: BindingRuleDefinition, config: JwtConfig): void {
+/**
+ * @param config the configuration of the rule's auth method
+ * @param stored the rule that the write replaces, whose selector may stay as it is
+ * @throws Refused in Consul's words
+ */
+export function expectValidRule(rule: BindingRuleDefinition, config: JwtConfig, stored?: BindingRuleDefinition): void {
   const { bindType, bindName, bindVariable } = rule
-  const fault = selectorFault(rule.selector, config)
+  const fault = rule.selector === stored?.selector ? undefined : selectorFault(rule.selector, config)
   if (fault !== undefined) throw new Refused(`invalid Binding Rule: Selector is invalid: ${fault}`)
   if (bindType === '') throw invalid('no BindType is set')
   if (bindName === '') throw invalid('no BindName is set')

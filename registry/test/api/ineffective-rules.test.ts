@@ -178,3 +178,24 @@ describe('a deny rule that would be ignored', () => {
     }
   })
 })
+
+describe('a stored row that the API would reject', () => {
+  const denial = 'key_prefx "secret/" { policy = "deny" }'
+
+  it('can be written back with another description, and stays a problem', async () => {
+    const { node, ask, store, problems } = await nodeWithMethod()
+    const policy = addToken(node, 'old', denial, { description: 'a' })
+    addToken(node, 'older', '', { accessor: id, legacy: { type: 'client', rules: denial } })
+    store('value.taem != "guests"')
+    const config = JSON.stringify({ BoundAudiences: Array(300).fill('a'), ...withKey })
+    node.apply({ type: 'acl.method.set', method: { ...node.store.acl.authMethod('ci')!, config } })
+    const before = await problems()
+    for (const path of [`policy/${policy}`, `binding-rule/${id}`, 'auth-method/ci']) {
+      const row = (await ask(`GET /v1/acl/${path}`)).json()
+      assertBegins(await ask(`PUT /v1/acl/${path}`, { ...row, Description: 'new' }), '200')
+    }
+    assertBegins(await ask('PUT /v1/acl/update', { ID: 'older', Name: 'new', Rules: denial }), '200')
+    assert.deepEqual(await problems(), before)
+    assertBegins(await ask(`PUT /v1/acl/policy/${policy}`, { Name: 'of-a', Rules: `${denial} acl = "read"` }), '500')
+  })
+})

@@ -70,13 +70,13 @@ async function set(call: EndpointCall, isUpdate: boolean): Promise<HttpResponse>
   if (type !== 'client' && type !== 'management') throw new Refused('Invalid ACL Type')
   const rules = fields.text('Rules')
   expectLegacyRules(rules)
-  expectNoIgnoredDenial({ rules }, 'legacy')
   const { acl: view } = (await call.api.read('default')).view
   const secret = given || call.api.acl.newSecret()
   const known = tokenOf(call, view, secret)
   if (secret === anonymousSecret || (known !== undefined && known.legacy === undefined)) {
     throw new Refused('Cannot use legacy endpoint to modify a non-legacy token')
   }
+  expectNoIgnoredDenial({ rules }, known?.legacy, 'legacy')
   const token = legacyToken(call, secret, { name: fields.text('Name'), type, rules }, known)
   await writeAcl(call, { type: 'acl.token.set', token, create: known === undefined })
   return json(call, { ID: secret })

@@ -133,10 +133,12 @@ async function writeMethod(call: EndpointCall): Promise<HttpResponse<AuthMethodS
   if (former !== undefined && former.type !== method.type)
     throw new Refused('the Type field of an Auth Method is immutable')
   expectValidMethod(method, api.acl.primary?.datacenter)
-  expectMethodWithinLimits(method)
+  // A configuration from an older release may stay as it is.
+  const isChanged = method.config !== former?.config
+  if (isChanged) expectMethodWithinLimits(method)
   if (method.type === 'jwt') {
     const config = jwtConfig(method.config)
-    expectOneIssuer(config)
+    if (isChanged) expectOneIssuer(config)
     const formerConfig = former && storedJwtConfig(former.config)
     if (typeof formerConfig === 'object') expectMappingsKept(rulesOfMethod(view, name), formerConfig, config)
     await api.logins.expectUsable(method)
@@ -205,7 +207,7 @@ async function writeRule(call: EndpointCall): Promise<HttpResponse<BindingRuleSh
   if (method === undefined) throw new Refused(missingMethod(rule.method))
   if (method.type !== 'jwt')
     throw new Refused(`auth method "${method.name}" has type ${method.type}, which rejects all logins; ${jwtInstead}`)
-  expectValidRule(rule, jwtConfig(method.config))
+  expectValidRule(rule, jwtConfig(method.config), former)
   expectRuleWithinLimits(rule, rulesOfMethod(view, rule.method))
   await writeAcl(call, { type: 'acl.rule.set', rule, create })
   return json(call, { ...consulRule(rule), ...stamps(call.api.view.acl.bindingRule(id)) })

@@ -72,7 +72,7 @@ async function write(call: EndpointCall): Promise<HttpResponse<AclPolicyShape>> 
     throw new Refused('Changing the Datacenters of the builtin/global-read-only policy is not permitted')
   }
   const warnings = warningsAbout(rules)
-  expectNoIgnoredDenial({ rules, datacenters })
+  expectNoIgnoredDenial({ rules, datacenters }, call.api.view.acl.policy(id))
   const policy = { id, name, description: fields.text('Description'), rules, datacenters }
   await writeAcl(call, { type: 'acl.policy.set', policy, create })
   const written = call.api.view.acl.policy(id) ?? { ...policy, createIndex: 0, modifyIndex: 0 }
