@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, linkSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { Cluster, type Host, Process, program, run, until } from './cluster.ts'
 
@@ -34,6 +34,14 @@ describe('backups of a cluster, as processes', () => {
     const pairs = await host.json<{ Key: string; Value: string }[]>('/v1/kv/?recurse&stale')
     return pairs.map(({ Key, Value }) => `${Key}=${Value}`).join('\n')
   }
+
+  it('leave an older backup unchanged that is a hard link to the same file', async () => {
+    const [latest, older] = [join(cluster.folder, 'latest'), join(cluster.folder, 'older')]
+    writeFileSync(older, 'the older backup')
+    linkSync(older, latest)
+    assert.equal((await run(['snapshot', 'save', at(three), latest])).code, 0)
+    assert.ok(readFileSync(older, 'utf8') === 'the older backup', 'the older backup was overwritten')
+  })
 
   it('are whole, or there is none', async () => {
     const saved = await run(['snapshot', 'save', at(three), file])

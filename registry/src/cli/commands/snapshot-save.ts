@@ -12,7 +12,7 @@ import { fileArgument } from './shared/snapshot-file.ts'
 
 export const saveSnapshot = defineCommand({
   usage: 'snapshot save [options] FILE',
-  help: `An existing FILE is replaced only after the snapshot has been verified, and keeps its mode, owner and links. Use "-"
+  help: `An existing FILE is replaced only after the snapshot has been verified, and keeps its mode, owner and symbolic links. Use "-"
 to write the snapshot to standard output. Do not redirect the output to your last backup: the shell empties the file first.
 
     $ registry snapshot save backup.snap
@@ -86,7 +86,7 @@ async function savedAs(file: string, pieces: AsyncIterable<Uint8Array>, warn: In
   const verify = async (content: AsyncIterable<Uint8Array>) => {
     meta = await verified(content)
   }
-  await writeUserFile(file, pieces, { verify, warn })
+  await writeUserFile(file, pieces, { verify, warn, isBackup: true })
   return meta as ArchiveMeta
 }
 

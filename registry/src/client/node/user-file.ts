@@ -18,6 +18,8 @@ interface WriteOptions {
   verify?: (content: AsyncIterable<Uint8Array>) => Promise<unknown>
   /** Name of the temporary file, for a sole writer that replaces what an interrupted write has left. Default: a unique name. */
   temporaryName?: string
+  /** Other hard links to the file are older backups, as `cp -al` makes them, and keep the old content. */
+  isBackup?: boolean
   /** Gets a warning if the content is in a file that every user can read. */
   warn?: (line: string) => void
 }
@@ -50,7 +52,8 @@ export async function writeUserFile(path: string, content: Content, options: Wri
       for await (const piece of piecesOf(content)) await handle.appendFile(piece)
       await handle.sync()
       await verify?.(contentOf(temporary))
-      if (adjacent === undefined || !(await tryReplace(file, temporary, old))) {
+      const sharesContent = (old?.nlink ?? 1) > 1 && !options.isBackup
+      if (adjacent === undefined || sharesContent || !(await tryReplace(file, temporary, old))) {
         await writeInPlace(file, contentOf(temporary), isStream).catch((cause: NodeJS.ErrnoException) => {
           isOnlyCopy = !isStream && cause.syscall !== 'open'
           throw isOnlyCopy ? new Error(`${cause.message}; the complete content is in ${temporary}`, { cause }) : cause
@@ -110,9 +113,8 @@ async function linkTarget(path: string, links = 0): Promise<string> {
   return linkTarget(isAbsolute(target) ? target : `${folder}/${target}`, links + 1)
 }
 
-/** @returns false if the file would lose its owner or its hard links, or is a mount point */
+/** @returns false if the file would lose its owner, or is a mount point */
 async function tryReplace(file: string, temporary: string, old: Stats | undefined): Promise<boolean> {
-  if (old !== undefined && old.nlink > 1) return false
   try {
     if (old !== undefined) {
       await chown(temporary, old.uid, old.gid)
