@@ -1,4 +1,4 @@
-/** DNS for the HTTP API, with the token and the settings of the DNS port, whether that port is open or not. */
+/** DNS for the HTTP API, with the token and the settings of the DNS port. */
 import type { Agent } from '../agent/agent.ts'
 import type { AgentConfig } from '../config/agent-config.ts'
 import { agentDnsOptions } from '../config/agent-dns-options.ts'
@@ -17,6 +17,8 @@ export function serviceResolver(
   io: NodeIo,
   closers: (() => Promise<unknown>)[],
 ): NonNullable<HttpServices['resolveService']> {
+  // The clients of an agent without DNS use the HTTP API, so nothing has to resolve.
+  if (config.ports.dns < 0) return async () => ({ Reason: '', OnlyPassing: false })
   const client = new RecursorClient()
   closers.push(async () => client.close())
   let sources: ResponderOptions | undefined

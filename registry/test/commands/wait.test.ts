@@ -187,6 +187,18 @@ describe('wait', () => {
     assert.deepEqual(await Promise.all(waits.map(({ ended }) => ended)), [1, 1, 1, 1, 1])
   })
 
+  it('needs no permission for DNS at an agent that serves no DNS', async () => {
+    await begin(
+      '-dns-port=-1',
+      '-hcl=acl { enabled = true default_policy = "deny" tokens { initial_management = "root" } }',
+    )
+    await until('the token', async () => (await host.http('GET', '/v1/acl/token/self?token=root')).ok)
+    await put('catalog/register?token=root', { Node: 'other', Address: '127.0.0.9', Service: { Service: 'web' } })
+    const { lines, says, ended } = waiting('-token=root', 'web')
+    await says('web')
+    assert.deepEqual([lines, await ended], [['web is running (no health check) on other'], 0])
+  })
+
   it('follows only_passing at an agent of an older release', async () => {
     const Checks = [{ CheckID: 'c', Status: 'warning', ServiceID: 'db', Output: '' }]
     const entries = [{ Node: { Node: 'host2', Address: '10.0.0.2' }, Service: { ID: 'db' }, Checks }]
