@@ -86,6 +86,12 @@ for (const role of ['client', 'follower']) {
       })
     }
 
+    it('explains the permissions of a new token', async () => {
+      const { secret } = await scene.lagging(name, () => scene.newToken('key_prefix "" { policy = "read" }'))
+      const { text } = await scene.ask(name, secret, 'GET /v1/rollcall/acl/why?request=GET+/v1/kv/a')
+      assert.match(text, /"Allowed": ?true/)
+    })
+
     it('knows which service a new instance belongs to', async () => {
       const { secret } = await scene.newToken('service "db" { policy = "write" }')
       const instance = { Node: 'external', Address: '192.0.2.1', Service: { ID: 'db-1', Service: 'db' } }
@@ -128,6 +134,8 @@ describe('wrong secrets at a client', () => {
     const { secret } = await newToken('')
     assert.equal((await ask('c1', secret, 'GET /v1/acl/token/self')).status, 200)
     for (const name of servers) agents.down(name, true)
+    const stale = await ask('c1', secret, 'GET /v1/query?stale')
+    assert.ok(stale.status === 200 && stale.duration < 5, `${stale.status} after ${stale.duration} ms`)
     const first = await ask('c1', uuid(1), 'GET /v1/kv/a?stale')
     assert.equal(first.status, 500)
     assert.ok(first.duration < 2_500, `after ${first.duration} ms`)

@@ -40,9 +40,12 @@ import { toWanAddresses } from '../wan-addresses.ts'
 const failoverTimeout: Millis = 10_000
 
 /** Only servers can show a captured token. Everything else about queries is known everywhere. */
-const needsServer = ({ name, api }: EndpointCall) =>
-  !name.endsWith('/execute') &&
-  api.acl.catchUp().then(() => api.view.queries().value.some(({ tokenHash }) => tokenHash !== undefined))
+function needsServer({ name, api, query }: EndpointCall): boolean | Promise<boolean> {
+  if (name.endsWith('/execute')) return false
+  const hasToken = () => api.view.queries().value.some(({ tokenHash }) => tokenHash !== undefined)
+  return query.has('stale') ? hasToken() : api.acl.catchUp().then(hasToken)
+}
+
 const readsQueries = { permission: 'rows', failsWithIndex: true, needsServer } as const
 
 export const preparedQueryEndpoints: Endpoints = {

@@ -70,6 +70,8 @@ async function explain(call: EndpointCall): Promise<HttpResponse<AclReasonShape>
   if ((request === '') === (name === '')) {
     throw new BadRequest('specify ?request= with a request such as GET /v1/kv/a, or ?name= with a DNS name')
   }
+  // A real request also catches up before it is refused.
+  await acl.catchUp()
   const caller = accessOf(call)
   const own = askedToken(call, name !== '')
   const authorizer = new AskedAuthorizer(own.authorizer)
