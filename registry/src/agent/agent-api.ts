@@ -368,6 +368,8 @@ export interface LocalCheck {
 export interface LocalApi {
   services(): LocalService[]
   checks(): LocalCheck[]
+  /** The length of a list before the token has filtered it. Absent without access control. */
+  unfilteredCount?(list: 'services' | 'checks'): number
   /** The checks that this service's health depends on: its own and the node's. */
   healthChecks(service: ServiceId): LocalCheck[]
   /**

@@ -133,7 +133,15 @@ describe('the verdict of a command', () => {
     it('is the same in every format without a token', () => compareFormats('', server))
 
     it('is not that a list is empty, if the token hides its rows', async () => {
-      for (const command of ['network', 'events', 'catalog nodes', 'catalog services', 'services']) {
+      for (const command of [
+        'network',
+        'events',
+        'catalog nodes',
+        'catalog services',
+        'services',
+        'maint',
+        'members',
+      ]) {
         assert.match((await run(command, '')).err, /^Some results are hidden/, command)
       }
     })

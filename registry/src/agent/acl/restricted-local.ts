@@ -34,6 +34,7 @@ export function restrictedLocal(local: LocalApi, node: NodeName, access: TokenAc
         const service = serviceId === '' ? undefined : serviceName(serviceId)
         return service === undefined ? rows.may('node', node) : rows.may('service', service)
       }),
+    unfilteredCount: (list) => local[list]().length,
     // A token that may read a service may read its health, as in Consul.
     healthChecks(id) {
       const name = serviceName(id)

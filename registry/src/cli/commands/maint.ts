@@ -149,12 +149,12 @@ async function isOwnNode({ client, calledAs, flags, err }: InvocationWith<[typeo
 }
 
 async function show(call: FormatInvocation): Promise<number> {
-  const { client, calledAs, out, err } = call
+  const { client, calledAs, out } = call
   const { value } = await client.agent.checks()
   const found = Object.values(value).filter(({ CheckID }) => isMaintenance(CheckID))
   if (printedAsJson(call, found)) return 0
   if (found.length === 0 && calledAs === 'registry') {
-    err('Nothing is in maintenance mode on this host. Run "registry status" to check all hosts.')
+    call.reportEmpty('Nothing is in maintenance mode on this host. Run "registry status" to check all hosts.')
   }
   for (const { CheckID, Node, ServiceID, Notes } of found) {
     out(CheckID === nodeMaintenanceId ? ['Node:', `  Name:   ${Node}`] : ['Service:', `  ID:     ${ServiceID}`])

@@ -188,7 +188,7 @@ async function services(call: EndpointCall): Promise<HttpResponse<Record<string,
   const keep = filterOf(call.query, serviceSchema)
   const all = sortedServices(call.api).map((each) => agentService(each, call.api.identity.datacenter))
   const kept = await filteredRows(call, all, keep)
-  return json(call, Object.fromEntries(kept.map((each) => [each.ID, each])))
+  return json(call, Object.fromEntries(kept.map((each) => [each.ID, each])), hiddenRowsHeader(call, 'services', all))
 }
 
 async function checks(call: EndpointCall): Promise<HttpResponse<Record<string, CheckShape>>> {
@@ -205,7 +205,15 @@ async function checks(call: EndpointCall): Promise<HttpResponse<Record<string, C
     agentCheck(api.identity.name, check, services.get(check.result.serviceId)),
   )
   const kept = await filteredRows(call, all, keep)
-  return json(call, Object.fromEntries(kept.map((each) => [each.CheckID, each])))
+  return json(call, Object.fromEntries(kept.map((each) => [each.CheckID, each])), hiddenRowsHeader(call, 'checks', all))
+}
+
+function hiddenRowsHeader(
+  { api }: EndpointCall,
+  list: 'services' | 'checks',
+  readable: readonly unknown[],
+): Record<string, string> {
+  return (api.local.unfilteredCount?.(list) ?? 0) > readable.length ? leftOutHeader({ leftOut: true }) : {}
 }
 
 /** One service; with `?hash=`, waits until its content hash differs. */
