@@ -3,7 +3,7 @@
  * parts of the agent know theirs anew, and those of other programs are taken from the state until their lease ends.
  */
 import { isDeepStrictEqual } from 'node:util'
-import { boundedNotices, type Notice, noticeLease } from '../api/notices.ts'
+import { boundedNotices, type Notice, noticeLease, noticesMax } from '../api/notices.ts'
 import { BadRequest } from '../errors.ts'
 import type { Io } from '../io/io.ts'
 import type { Millis, NodeName } from '../model.ts'
@@ -31,7 +31,7 @@ interface NoticeBoardOptions {
 
 export class NoticeBoard implements NoticesApi {
   readonly #options: NoticeBoardOptions
-  readonly #reported = new Map<string, { notices: Notice[]; endsAt: Millis }>()
+  readonly #reported = new Map<string, { notices: Notice[]; endsAt: Millis; isCut: boolean }>()
   #firstTickAt: Millis | undefined
   #dueAt: Millis = 0
 
@@ -40,7 +40,7 @@ export class NoticeBoard implements NoticesApi {
   }
 
   report(source: string, notices: readonly Notice[]): void {
-    this.#reported.set(source, { notices: boundedNotices(notices), endsAt: Number.POSITIVE_INFINITY })
+    this.#set(source, notices, Number.POSITIVE_INFINITY)
   }
 
   reportFor(program: string, notices: readonly Notice[]): void {
@@ -50,7 +50,17 @@ export class NoticeBoard implements NoticesApi {
       throw new BadRequest(
         `cannot accept notices from "${program}": the limit of ${sourcesMax / 2} sources has been reached`,
       )
-    this.#reported.set(source, { notices: boundedNotices(notices), endsAt: this.#options.io.clock.now() + noticeLease })
+    this.#set(source, notices, this.#options.io.clock.now() + noticeLease)
+  }
+
+  /** A long list is cut instead of rejected, because a program with many problems must still be able to report some. */
+  #set(source: string, notices: readonly Notice[], endsAt: Millis): void {
+    const isCut = notices.length > noticesMax
+    if (isCut && !this.#reported.get(source)?.isCut) {
+      const message = `${source} has ${notices.length} notices, and only the first ${noticesMax} are shown; fix those problems to see the others`
+      this.#options.io.log('warn', 'agent', message)
+    }
+    this.#reported.set(source, { notices: boundedNotices(notices), endsAt, isCut })
   }
 
   reportedBy(program: string): readonly Notice[] {

@@ -199,3 +199,18 @@ describe('a request that multiplies its work', () => {
     assert.match(await ask('GET', `/v1/query/${'a'.repeat(1000)}/execute`), /^500 .*inserts more than 1048576/)
   })
 })
+
+describe('too many notices of one program', () => {
+  it('are dropped with one warning, however often the program repeats them', async () => {
+    const node = new SingleNode()
+    const warningsAfter = async (count: number) => {
+      const notices = Array(count).fill({ Kind: 'test', Since: '2026-01-01T00:00:00Z' })
+      assert.equal((await node.request('PUT', '/v1/rollcall/notices/mine', JSON.stringify(notices))).status, 200)
+      return node.logged.filter(({ level }) => level === 'warn').map(({ message }) => message)
+    }
+    assert.deepEqual(await warningsAfter(50), [])
+    const warnings = await warningsAfter(51)
+    assert.match(warnings.join(), /mine.* 51 .* 50/)
+    assert.deepEqual(await warningsAfter(52), warnings)
+  })
+})

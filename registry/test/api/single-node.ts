@@ -337,7 +337,7 @@ export class SingleNode {
       operator: self.#operator(),
       levels: self.#levels(),
       notices: new NoticeBoard({
-        ...{ io: { clock: self.options.clock, log: () => {} }, view: self.store, node: 'golden' },
+        ...{ io: { clock: self.options.clock, log: self.options.log }, view: self.store, node: 'golden' },
         ...{ replication: { leader: '' }, acl: { ownKey: () => '' } },
         write: async (command) => self.apply(command),
       }),
