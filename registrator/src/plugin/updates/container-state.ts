@@ -4,6 +4,7 @@ import { buffer } from 'node:stream/consumers'
 import { stripVTControlCharacters } from 'node:util'
 import type { CheckShape } from 'registry/client'
 import { containerMarks, dockerCheckId } from 'registry/container-marks'
+import { oneLine } from 'registry/one-line'
 import { splitPhase } from 'registry/replacements'
 import { shownText } from 'registry/secrets'
 import type { ContainerDetails } from '../engines/docker-shapes.ts'
@@ -64,10 +65,10 @@ export async function faultReport(container: ContainerOnHost, fault: string): Pr
   ].join('\n')
 }
 
-/** A container's output without its colours and secrets. */
+/** A container's output without colours, secrets and control characters. Docker prints the errors of the proxy unchanged. */
 function quoted(heading: string, text: string): string[] {
   const lines = shownText(stripVTControlCharacters(text)).match(/[^\r\n]+/g) ?? []
-  return lines.length === 0 ? [] : [heading, ...lines.map((line) => `  ${line}`)]
+  return lines.length === 0 ? [] : [heading, ...lines.map((line) => `  ${oneLine(line)}`)]
 }
 
 /** Without a terminal, Docker puts a header of eight bytes before each piece of output. */
