@@ -1,4 +1,6 @@
 #!/usr/bin/env node
+/** The process: reads options, connects engines, clock and registry, runs the chosen command, and ends on signals. */
+
 import { readFileSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
@@ -25,7 +27,6 @@ import {
   usage,
   withRunningOptions,
 } from './options.ts'
-/** The process: reads options, connects engines, clock and registry, runs the chosen command, and ends on signals. */
 import { print, printError } from './print.ts'
 import { containerCalled, explanation, projectExplanation } from './sync/explain.ts'
 import { Registrator } from './sync/registrator.ts'

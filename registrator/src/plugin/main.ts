@@ -1,8 +1,9 @@
 #!/usr/bin/env node
+/** The Docker CLI plugin `docker-rollcall`. Docker calls it with its own options and the word `rollcall`; it also runs without both. */
+
 import { connect } from 'node:net'
 import { inspect } from 'node:util'
 import { rollcallVersion } from 'registry/versions'
-/** The Docker CLI plugin `docker-rollcall`. Docker calls it with its own options and the word `rollcall`; it also runs without both. */
 import { print, printError } from '../print.ts'
 import { parseCommandLine, summary, usageOf } from './command-line.ts'
 import { PluginError } from './errors.ts'
