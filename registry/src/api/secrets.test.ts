@@ -54,6 +54,7 @@ describe('redacted text', () => {
       "{'url':'http://db:80','mail':'a@b'}",
       '<td>http://db</td><td>mail:a@b</td> <p>http://db:80<br>a@b',
       '[db](http://db:80)a@b, sqlserver://db:1433;user=a@b',
+      'http://db/health?user=ann&users=3&keyspace=main&keycloak=up',
       'docker://nginx:1.25@sha256:0123',
       'invalid token: expired; key=app/a user=ann; authorization: denied',
     ])

@@ -30,9 +30,12 @@ export function shownTag(tag: string): string {
   return looksSecret(property, value) || /^authorization$/i.test(property) ? `${key}=${hiddenValue}` : tag
 }
 
+/** Parts of names that `secretWords` finds, but that do not announce a secret in a request, as in `User-Agent`. */
+const harmlessWords = /user|key(?:space|cloak|word)/gi
+
 /** Whether the name of a query parameter or an HTTP header announces a secret. */
 export const isSecretName = (name: string): boolean =>
-  secretWords.test(name) || /authorization|cookie|signature|^sig$/i.test(name)
+  secretWords.test(name.replace(harmlessWords, '-')) || /authorization|cookie|signature|^sig$/i.test(name)
 
 /** What follows `://user:` up to the `@`, or up to the end of a shortened text. A port or an image's tag is not a password. */
 const urlPassword =

@@ -144,8 +144,7 @@ const basicCredentials = ({ username, password }: URL): string =>
 /** The secrets of a request, which an error page may repeat. */
 function credentialsOf({ headers }: HttpRequest, url: URL): string[] {
   const values = [...Object.entries(headers), ...url.searchParams].flatMap(([name, value]) =>
-    // A user's name is often an ordinary word, and `User-Agent` is no secret.
-    isSecretName(name.replace(/user/i, '')) ? value : [],
+    isSecretName(name) ? value : [],
   )
   const password = url.password === '' ? [] : [url.password, basicCredentials(url)]
   return [...password, ...values.map((value) => value.replace(/^(?:Basic|Bearer) /i, ''))]
