@@ -129,7 +129,11 @@ describe('the demo on three Docker engines', () => {
         assertMentions(joinScript(host, `--with ${host === 'host3' ? 'client' : 'app'}`), 'scripts/join.sh --secure')
       }
       const outputs = names.map((host) => joinScript(host, '--secure'))
-      for (const output of outputs) assertMentions(output.split('\n').at(-1), 'registry secure -require-tokens')
+      for (const output of outputs) assertMentions(output.split('\n').at(-5), 'registry secure -require-tokens')
+      hosts.type(
+        'host1',
+        'docker exec $(docker ps -q --filter label=com.docker.compose.service=registry) test ! -e /data/management-token',
+      )
       assert.equal(hosts.ask('host2', 'GET', '/v1/kv/a').status, 404)
       const management = /Management token.*: (\S+)/.exec(outputs[0] ?? '')?.[1] ?? assert.fail(outputs[0])
       hosts.type(
