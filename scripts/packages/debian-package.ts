@@ -172,7 +172,7 @@ const zshCompletion = async () => `#compdef registry\n${await completionScript('
 async function completionScript(shell: string): Promise<string> {
   const lines: string[] = []
   const { run } = completion(commandTable)
-  const call = { args: [shell], calledAs: 'registry', out: (line: string) => lines.push(line) }
+  const call = { args: [shell], calledAs: 'registry', outRaw: (text: string) => lines.push(text) }
   await run(call as unknown as Parameters<typeof run>[0])
   return lines.join('\n')
 }
