@@ -6,9 +6,9 @@ describe('values that pages do not show', () => {
   const rule = 'traefik.http.routers.keycloak.rule=Host(`id`)'
 
   it('are those of Meta and tags whose names speak of a secret, and URLs with a password', () => {
-    const meta = { db_password: 'a', dsn: 'postgres://app:b@db', region: 'eu' }
+    const meta = { db_password: 'a', dsn: 'postgres://app:b@db', go: 'u:b@tcp(db)/x', region: 'eu' }
     assert.deepEqual(withoutSecrets({ meta, tags: ['blue', rule, `${hash}=admin:$apr1$c`] }), {
-      meta: { db_password: '…', dsn: '…', region: 'eu' },
+      meta: { db_password: '…', dsn: '…', go: '…', region: 'eu' },
       tags: ['blue', rule, `${hash}=…`],
     })
   })
@@ -39,11 +39,21 @@ describe('redacted text', () => {
       ['host=db password=S port=1', 'host=db password=… port=1'],
       ['> Authorization: Bearer S\n> X-Api-Key: S\nok', '> Authorization: Bearer …\n> X-Api-Key: …\nok'],
       ['{"db_password": "S\\"S","Cookie":["S"],"a":"b"}', '{"db_password": "…","Cookie":["…"],"a":"b"}'],
+      ['HTTP GET http://S@db/: 503, https://S:@db', 'HTTP GET http://***@db/: 503, https://***:@db'],
+      ['user: ann\npassword: hunter\napi_key: S3 (old)', 'user: ann\npassword: …\napi_key: … (old)'],
+      ["{'password': 'S S', 'a': 'b'} token=\"S\"", "{'password': '…', 'a': 'b'} token=\"…\""],
+      ["mysql --password hunter -h db --api-key 'S S'", "mysql --password … -h db --api-key '…'"],
+      [String.raw`{"url":"http:\/\/u:S@h\/?key=S"}`, String.raw`{"url":"http:\/\/u:***@h\/?key=…"}`],
+      [String.raw`{"msg":"{\"password\":\"S\\\"S\",\"a\":1}"}`, String.raw`{"msg":"{\"password\":\"…\",\"a\":1}"}`],
+      ['password: hunter user: ann', 'password: … user: ann'],
+      ['dial u:S@tcp(db:3306)/x', 'dial u:***@tcp(db:3306)/x'],
+      ['\u001b[1mpassword\u001b[0m=S', 'password=…'],
     ] as const) {
       assert.equal(shownText(text), shown)
       assert.equal(shownText(shown), shown)
     }
     assert.equal(shownUrl('mon:S S@db/health'), 'mon:***@db/health')
+    assert.equal(shownUrl('S@db/health'), '***@db/health')
   })
 
   it('keeps ports, user names and ordinary words', () => {
@@ -55,6 +65,9 @@ describe('redacted text', () => {
       '<td>http://db</td><td>mail:a@b</td> <p>http://db:80<br>a@b',
       '[db](http://db:80)a@b, sqlserver://db:1433;user=a@b',
       'docker://nginx:1.25@sha256:0123',
+      'token: not found\npassword: authentication failed\n(using password: YES)\nget token: 403 Forbidden',
+      "read secret: /run/db: no such file; unexpected token: '<'; --password is required; --token --help",
+      '{"a":"token=","b":"Password: "} \u001b[1mbold',
       'invalid token: expired; key=app/a user=ann; authorization: denied',
     ])
       assert.equal(shownText(text), text)

@@ -16,6 +16,9 @@ export function looksSecret(name: string, value: string): boolean {
   return secretWords.test(name) || urlWithPassword.test(value) || value.search(secretParameter) >= 0
 }
 
+const isHidden = (name: string, value: string): boolean =>
+  looksSecret(name, value) || (value.includes('@') && (value.search(urlToken) >= 0 || value.search(dsnPassword) >= 0))
+
 export const hiddenValue = '…'
 
 /** A tag of the form `KEY=VALUE` without a value that looks secret, such as the hashes of Traefik's `basicauth.users`. */
@@ -27,7 +30,7 @@ export function shownTag(tag: string): string {
     .replace(/\[\d+\]$/, '')
     .split('.')
     .at(-1) as string
-  return looksSecret(property, value) || /^authorization$/i.test(property) ? `${key}=${hiddenValue}` : tag
+  return isHidden(property, value) || /^authorization$/i.test(property) ? `${key}=${hiddenValue}` : tag
 }
 
 /** Whether the name of a query parameter or an HTTP header announces a secret. */
@@ -36,15 +39,22 @@ export const isSecretName = (name: string): boolean =>
 
 /** What follows `://user:` up to the `@`, or up to the end of a shortened text. A port or an image's tag is not a password. */
 const urlPassword =
-  /(:\/\/[^/@\s:["'<]*:)(?!\d+[/?",…]|\d{2,5}['<);])(?:(?:[^/\s]+|[^@\s"]{1,128})(?=@(?!sha256:))|[^/@\s]+(?=…$))/g
-const urlQuery = /(:\/\/[^\s?"]*)(\?[^\s"]*)?/g
+  /(:(?:\\{0,7}\/){2}[^/@\s:["'<]*:)(?!\d+[/?",…\\]|\d{2,5}['<);])(?:(?:[^/\s]+|[^@\s"]{1,128})(?=@(?!sha256:))|[^/@\s]+(?=…$))/g
+/** A user name without a password is a token in an HTTP URL. */
+const urlToken = /(\bhttps?:(?:\\{0,7}\/){2})[^/@\s:"'<?#,;)\]]+(?=:?@)/gi
+/** `app:PASSWORD@tcp(db:3306)/shop`, the address of a MySQL database in Go. */
+const dsnPassword = /(\w:)(?!\/\/)[^\s"]{1,128}(?=@(?:tcp[46]?|unix)\()/g
+const urlQuery = /(:(?:\\{0,7}\/){2}[^\s?"]*)(\?[^\s"]*)?/g
 /** The value ends before the colon or comma of the surrounding sentence, and before the backslash that escapes a quote in JSON. */
 const queryParameter = /([?&;])([^=?&;]+=)[^&;]*[^&;:,\\]/g
 
 /** Redacts the passwords and secret query values of the URLs in a text, and changes nothing else. `***` is Go's placeholder. */
 export function withoutUrlSecrets(text: string): string {
-  if (!text.includes('://')) return text
-  return text.replace(urlPassword, '$1***').replace(urlQuery, (_, start, query = '') => start + shownQuery(query))
+  if (!/:\/\/|:\\|@(?:tcp|unix)/.test(text)) return text
+  const credentials = [urlPassword, urlToken, ...(/@(?:tcp|unix)/.test(text) ? [dsnPassword] : [])]
+  return credentials
+    .reduce((rest, secret) => rest.replace(secret, '$1***'), text)
+    .replace(urlQuery, (_, start, query = '') => start + shownQuery(query))
 }
 
 const shownQuery = (query: string): string =>
@@ -54,7 +64,9 @@ const shownQuery = (query: string): string =>
 
 /** Redacts one URL, which may lack its scheme or contain spaces. */
 export const shownUrl = (url: string): string =>
-  withoutUrlSecrets(url.replace(/^((?:\w+:\/\/)?[^/?#@:]*:)[^/?#]*@/, '$1***@'))
+  withoutUrlSecrets(
+    url.replace(/^((?:\w+:\/\/)?[^/?#@:]*:)[^/?#]*@/, '$1***@').replace(/^(\w+:\/\/)?[^/?#:]+(?=:?@)/, '$1***'),
+  )
 
 /** A URL without its credentials and query, for a URL in which any parameter may be a secret. */
 export function bareUrl(address: string): string {
@@ -68,13 +80,40 @@ const secretHeader =
 const secretJsonField =
   /("[\w-]{0,40}(?:password|passwd|secret|token|api[_-]?key|authorization|cookie)": ?\[?")(?:[^"\\]|\\.)+/gi
 
-/** Redacts a text for people, such as the output of a check or a log message: URLs, connection strings, headers and JSON fields. */
-export function shownText(text: string): string {
-  return [secretParameter, secretHeader, secretJsonField].reduce(
-    (rest, secret) => rest.replace(secret, `$1${hiddenValue}`),
-    withoutUrlSecrets(text),
-  )
+/** A value in quotes that may be escaped: `'password': 'VALUE'`, `\"password\":\"VALUE\"`, `token="VALUE"`, `--password 'VALUE'`. */
+const quotedSecret =
+  /((?:(?:password|passwd|secret|(?<!unexpected )token|api[_-]?key)(?:\\{0,7}["'])? ?(?::|=>?) ?|--[\w-]{0,40}(?:password|secret|token|api-?key) )\[?(\\{0,7}["']))(?![\s,}\])])(?:(?!(?<!\\)\2).)+/gi
+/** `password: VALUE` and `--password VALUE`, and the start of the next word, unless that is the next label. */
+const labelledSecret =
+  /((?:password|passwd|secret|token|api[_-]?key): +|--[\w-]{0,40}(?:password|secret|token|api-?key) +(?!-))(?!['\\[{<])([^\s"]*[^\s"'\\,;.)}])(?=( (?!(?!error)\w{1,40}: )\S)?)/gi
+/** What follows such a label in a message: `token: expired`, `using password: YES`, `secret: /run/db: no such file`. */
+const messageWord =
+  /^(?:expired|invalid|missing|required|denied|unauthorized|forbidden|revoked|rejected|incorrect|wrong|failed|error|timeout|empty|unset|set|valid|ok|none|null|nil|undefined|true|false|yes|no|eof|is|was|and|or|to|option|flag|must|requires|cannot|\d{1,3}|.*:)$/i
+const plainWord = /^(?:[A-Za-z][a-z']*|[A-Z]{2,4})$/
+
+function shownLabelled(whole: string, label: string, value: string, nextWord: string | undefined): string {
+  const isSentence = nextWord !== undefined && !label.startsWith('--') && plainWord.test(value)
+  return isSentence || messageWord.test(value) ? whole : label + hiddenValue
 }
+
+/** ECMA-48: colours, moves of the cursor, titles. */
+// biome-ignore lint/suspicious/noControlCharactersInRegex: these are looked for
+const terminalSequence = /\u001b(?:\[[0-?]*[ -/]*[@-~]|\][^\p{Cc}]*(?:\u0007|\u001b\\)?)/gu
+
+export const withoutTerminalSequences = (text: string): string => text.replace(terminalSequence, '')
+
+/** Redacts a text for people, such as the output of a check or a log message: URLs, connection strings, headers, fields and options. */
+export function shownText(text: string): string {
+  // A colour may stand between a name and its value. A text without a secret keeps its colours.
+  const plain = withoutTerminalSequences(text)
+  const shown = redacted(plain)
+  return shown === plain && plain !== text ? redacted(text) : shown
+}
+
+const redacted = (text: string): string =>
+  [secretParameter, secretHeader, secretJsonField, quotedSecret]
+    .reduce((rest, secret) => rest.replace(secret, `$1${hiddenValue}`), withoutUrlSecrets(text))
+    .replace(labelledSecret, shownLabelled)
 
 /** The fields of a log entry as JSON values, with every text redacted. An error becomes its message. */
 export function shownFields(fields: Readonly<Record<string, unknown>>): Record<string, unknown> {
@@ -112,7 +151,7 @@ export function withoutSecrets<Service extends { tags: string[]; meta: Record<st
 ): Service {
   const { tags, meta } = service
   let shown = meta
-  for (const key in meta) if (looksSecret(key, meta[key] as string)) shown = { ...shown, [key]: hiddenValue }
+  for (const key in meta) if (isHidden(key, meta[key] as string)) shown = { ...shown, [key]: hiddenValue }
   const hidesTag = tags.some((tag) => shownTag(tag) !== tag)
   return shown === meta && !hidesTag ? service : { ...service, meta: shown, tags: tags.map(shownTag) }
 }

@@ -1,16 +1,11 @@
 /** A check's output within a sentence, without terminal escape sequences and without secrets. */
 import { describeOutput } from '../api/event-causes.ts'
-import { shownText } from '../api/secrets.ts'
-
-const escapeCharacter = String.fromCharCode(27)
-/** ECMA-48: colours, moves of the cursor, titles. */
-const terminalSequence = new RegExp(
-  `${escapeCharacter}(?:\\[[0-?]*[ -/]*[@-~]|\\][^\\p{Cc}]*(?:\\u0007|${escapeCharacter}\\\\)?)`,
-  'gu',
-)
+import { shownText, withoutTerminalSequences } from '../api/secrets.ts'
 
 export const plainOutput = (output: string) =>
-  shownText(describeOutput(output).replaceAll(terminalSequence, '')).replaceAll(/\r\n?/g, '\n').trim()
+  shownText(withoutTerminalSequences(describeOutput(output)))
+    .replaceAll(/\r\n?/g, '\n')
+    .trim()
 
 const lineMax = 160
 /** A line break without punctuation on either side. Replacing it with a space would run two sentences together. */

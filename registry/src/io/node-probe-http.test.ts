@@ -137,6 +137,7 @@ describe('an HTTP check', () => {
       output,
       `HTTP GET http://mon:***@${host}/?key=…: 503 Service Unavailable Output: /?key=… Basic … … probe`,
     )
+    assert.doesNotMatch((await ask(`http://Zb7pQ1@${host}/`)).output, /Zb7pQ|WmI3/)
     assert.doesNotMatch((await ask('http://mon:Zb7pQ1@[invalid/')).output, /Zb7pQ/)
   })
 })

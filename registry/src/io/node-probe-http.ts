@@ -147,7 +147,8 @@ function credentialsOf({ headers }: HttpRequest, url: URL): string[] {
     // A user's name is often an ordinary word, and `User-Agent` is no secret.
     isSecretName(name.replace(/user/i, '')) ? value : [],
   )
-  const password = url.password === '' ? [] : [url.password, basicCredentials(url)]
+  const secret = url.password || url.username
+  const password = secret === '' ? [] : [secret, basicCredentials(url)]
   return [...password, ...values.map((value) => value.replace(/^(?:Basic|Bearer) /i, ''))]
 }
 

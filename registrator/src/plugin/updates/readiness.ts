@@ -1,6 +1,8 @@
 /** Decides when a container that has just started is ready for traffic. */
+
 import { setTimeout as pause } from 'node:timers/promises'
 import type { Millis } from 'registry/model'
+import { shownText } from 'registry/secrets'
 import { PluginError } from '../errors.ts'
 import type { Resources } from '../projects/resources.ts'
 import { faultOf, faultReport, inspect, instancesOf } from './container-state.ts'
@@ -79,7 +81,7 @@ export async function untilReady(
     const check = instances.find(({ failedCheck }) => failedCheck)?.failedCheck
     return (
       check &&
-      `fails the check ${JSON.stringify(check.Name)}\nOutput when the check began to fail: ${JSON.stringify(check.Output.slice(0, 200))}`
+      `fails the check ${JSON.stringify(check.Name)}\nOutput when the check began to fail: ${JSON.stringify(shownText(check.Output).slice(0, 200))}`
     )
   }, timeout)
   await until(async (waited) => (waited < (monitor ?? defaultMonitor[evidence]) ? 'is being monitored' : undefined))

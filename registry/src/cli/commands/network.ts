@@ -2,6 +2,7 @@
 
 import { placeText, projectOverviews } from '../../api/project-text.ts'
 import { readProjects } from '../../api/projects.ts'
+import { shownText } from '../../api/secrets.ts'
 import type { ServiceEntryShape } from '../../api/shapes.ts'
 import { type AddressClaim, type NetworkEndpoint, networkOverviews } from '../../api/spanning-networks.ts'
 import { privateNetworkService } from '../../model.ts'
@@ -47,7 +48,7 @@ Exits with status 2 if a tunnel is down.
       out('')
       out(`${Node.Node}:`)
       const reported = Checks.filter(({ ServiceID, Status }) => ServiceID !== '' || Status !== 'passing')
-      for (const line of reported.flatMap(({ Output }) => Output.split('\n'))) out(`  ${line}`)
+      for (const line of reported.flatMap(({ Output }) => shownText(Output).split('\n'))) out(`  ${line}`)
     }
     for (const { name, hosts: parts } of networkOverviews(
       hosts.map(({ Node, Service }) => ({ host: Node.Node, meta: Service.Meta })),
