@@ -174,6 +174,7 @@ describe('wait', () => {
     for (const name of ['web', 'web.service.dc1.consul', '_web._tcp.service.consul', 'six', 'alias', 'no.label']) {
       const { code, output } = await type('-token=root', '-timeout=50s', name)
       assert.equal(code, 0, output)
+      assert.equal(output.includes('has no DNS name'), name === 'no.label', output)
     }
     const reader = { AccessorID: crypto.randomUUID(), SecretID: crypto.randomUUID() }
     await put('acl/token?token=root', { ...reader, Policies: [{ Name: 'global-management' }] })

@@ -33,7 +33,8 @@ const projectPoll: Millis = 500
 export const wait = defineCommand({
   usage: 'wait [options] NAME...',
   help: `Exits with status 0 once each service has had a healthy instance on any host and the agent's DNS has resolved its name
-to an address, or with status 2 if -timeout expires first.
+to an address, or with status 2 if -timeout expires first. A service whose name is not valid in DNS, such as "a.b", only has
+to be healthy, and the command prints a warning.
 
 An instance is healthy if none of its health checks is critical, or if all of them pass under dns_config.only_passing.
 With the default check (see "default-checks"), its port must also have
@@ -138,6 +139,7 @@ async function awaitAnswer(
     if ('kind' in value) report(value)
     else {
       out(`${typed} ${value.text}`)
+      if (value.isNameless) err(`Warning: "${service}" has no DNS name, so DNS was not checked. ${namelessAdvice}`)
       return undefined
     }
   }
@@ -151,7 +153,16 @@ interface Blocker {
 }
 
 /** The predicate of the sentence that ends the wait. */
-type Success = { text: string }
+type Success = { text: string; isNameless?: boolean }
+
+const namelessAdvice =
+  'Clients can find the service only through the HTTP API. For DNS, use a name of at most 63 letters, digits, "-" and "_".'
+
+/** `a.b.service.consul` means the service `b` with the tag `a`. */
+function hasDnsName(service: string): boolean {
+  const subject = subjectOf(nameFrom(`${service}.service.consul`) ?? [], { domains: [['consul']], datacenter: '' })
+  return subject.kind === 'service' && subject.service === service.toLowerCase()
+}
 
 async function readiness(
   client: Client,
@@ -164,7 +175,8 @@ async function readiness(
   if ('kind' in healthy) return healthy
   const { Reason, OnlyPassing } = await resolution(client, target, options)
   const found = best(entries, target, hosts, OnlyPassing)
-  return 'kind' in found || !Reason ? found : { kind: Reason, text: Reason }
+  if ('kind' in found) return found
+  return Reason ? { kind: Reason, text: Reason } : { ...found, isNameless: !hasDnsName(target.service) }
 }
 
 /** Consul and older agents do not have the endpoint. Their configuration tells a part, if the token may read it. */
