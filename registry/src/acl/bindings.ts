@@ -8,7 +8,7 @@ import type { MappedClaims } from './jwt-claims.ts'
 import { invalidMethod, type JwtConfig } from './jwt-config.ts'
 import type { AclTokenDefinition, AclView, BindingRuleDefinition, Grants } from './model.ts'
 import { isIdentityName, templateError } from './policy-templates.ts'
-import { matchingRules, selectorFault } from './selectors.ts'
+import { matchingRules, selectorFault, selectorVariables } from './selectors.ts'
 
 type BoundGrants = Required<Grants> & Pick<AclTokenDefinition, 'roles'>
 
@@ -68,12 +68,16 @@ export function bindingFault(rule: BindingRuleDefinition, config: JwtConfig): Bi
 export function expectMappingsKept(rules: readonly BindingRuleDefinition[], former: JwtConfig, next: JwtConfig): void {
   const removed = [...former.variables].filter((variable) => !next.variables.has(variable))
   if (removed.length === 0) return
-  const broken = rules.filter((rule) => bindingFault(rule, next) && !bindingFault(rule, former)).map(({ id }) => id)
+  const broken = rules.filter((rule) => bindingFault(rule, next) && !bindingFault(rule, former))
   if (broken.length === 0) return
+  const used = new Set(broken.flatMap((rule) => [...selectorVariables(rule.selector), ...nameVariables(rule)]))
   throw invalidMethod(
-    `the new Config no longer maps ${shortened(removed)}; first update or delete the binding rules that would lose a claim: ${shortened(broken)}`,
+    `the new Config no longer maps ${shortened(removed.filter((variable) => used.has(variable)))}; first update or delete the binding rules that would lose a claim: ${shortened(broken.map(({ id }) => id))}`,
   )
 }
+
+const nameVariables = (rule: BindingRuleDefinition): string[] =>
+  [...nameField(rule).text.matchAll(/\$\{([^}]*)/g)].map(([, variable = '']) => variable.trim())
 
 /** The field of the rule that can contain claims. */
 function nameField({ bindType, bindName, bindVariable }: BindingRuleDefinition) {

@@ -95,6 +95,16 @@ service_prefix "web-*" { policy = "read" }`
     matchSnapshot(warnings)
   })
 
+  it('a misspelled field is named, and a key that starts with a slash gets a warning', () => {
+    assert.throws(
+      () => readPolicy('key_prefix "a" { polcy = "deny" }', 'p'),
+      (error) => mentions(String(error), 'Invalid key_prefix policy: &acl.KeyRule{', '"polcy"') && matchSnapshot(error),
+    )
+    const { warnings } = readPolicy('key_prefix "/secret" { policy = "deny" }\nservice "web*" { policy = "deny" }', 'p')
+    assert.equal(warnings.length, 2)
+    matchSnapshot(warnings)
+  })
+
   it('a rule for mesh that cannot be read costs a policy no other rule', () => {
     const { rules, warnings } = readPolicy('mesh { policy = "read" }\nacl = "read"', 'p')
     assert.deepEqual([rules.length, warnings.length], [1, 1])

@@ -141,10 +141,15 @@ class PolicyReader {
     const field = (of: string) => textOf(fields.get(of) ?? '', `${word} ${JSON.stringify(name)}: ${of}`)
     const policy = field('policy')
     const intentions = resource === 'service' ? field('intentions') : ''
+    const known = resource === 'service' ? ['policy', 'intentions'] : ['policy']
+    const misspelled = fields.has('policy')
+      ? undefined
+      : [...fields].find(([each, value]) => ![...known, name].includes(each) && typeof value === 'string')?.[0]
+    const cause = misspelled === undefined ? '' : `: unknown field ${JSON.stringify(misspelled)}; expected "policy"`
     const shown = () => {
       const [type, nameField, end = ''] = printed[resource]!
       const more = resource === 'service' ? `, Intentions:${JSON.stringify(intentions)}` : ''
-      return `&acl.${type}{${nameField}:${JSON.stringify(name)}, Policy:${JSON.stringify(policy)}${more}${end}}`
+      return `&acl.${type}{${nameField}:${JSON.stringify(name)}, Policy:${JSON.stringify(policy)}${more}${end}}${cause}`
     }
     const level = formatOf(policy, kind, shown)
     this.#add(kind, name, level)
@@ -153,7 +158,6 @@ class PolicyReader {
       if (intentions !== '') this.#add(about, name, formatOf(intentions, about, shown))
       else this.#add(about, name, level === 'deny' ? 'deny' : 'read', { isImplied: true })
     }
-    const known = resource === 'service' ? ['policy', 'intentions'] : ['policy']
     for (const [unknown, value] of fields) {
       if (!known.includes(unknown))
         this.#ignore(unknown, value, `"${unknown}" has no effect in a rule for ${resource}s`)
@@ -216,6 +220,8 @@ function formatOf(text: string, { resource, word }: Kind, shown: () => string): 
 /** A warning if the rule covers less than it seems to. */
 function warningAbout({ resource, word, isPrefix }: Kind, name: string): string | undefined {
   if (name.includes('*')) return 'matches a literal *, because * is not a wildcard'
+  if (resource === 'key' && name.startsWith('/'))
+    return 'matches only keys that are stored with a leading slash, which ordinary keys are not; remove the slash'
   if (isPrefix) return undefined
   if (name === '') return `matches only the empty name; use ${word}_prefix "" to match all names`
   if (resource !== 'key' || !name.endsWith('/')) return undefined

@@ -36,7 +36,20 @@ export function ruleText({ resource, name, isPrefix, level }: Rule): string {
 export function allowingRule({ resource, access, name }: RequiredPermission): string {
   if (isNameless(resource)) return `${resource} = "${access}"`
   // Requests about everything below a folder, or about all names, need it for every name.
-  const kind = `${resource === 'intention' ? 'service' : resource}${name === '' || name.endsWith('/') ? '_prefix' : ''}`
+  const kind = `${resource === 'intention' ? 'service' : resource}${access === 'list' || name === '' || name.endsWith('/') ? '_prefix' : ''}`
   const level = resource === 'intention' ? `policy = "read" intentions = "${access}"` : `policy = "${access}"`
   return `${kind} ${JSON.stringify(name)} { ${level} }`
+}
+
+/**
+ * Whether a rule that denies a permission would still decide after `allowingRule` is added: `deny` for the same name, or a narrower rule.
+ * @param rule from `ruleText`
+ */
+export function overridesAllowingRule(rule: string, need: RequiredPermission): boolean {
+  const [, kind, quoted = '""', level] = /^(\w+)(?: (".*"))?(?: intentions)? = "(\w+)"$/s.exec(rule) ?? []
+  if (kind === undefined) return false
+  const needed = JSON.stringify(need.name)
+  if (quoted !== needed) return quoted.length > needed.length
+  if (allowingRule(need).startsWith(`${kind} `)) return level === 'deny'
+  return !isNameless(need.resource) && !kind.endsWith('_prefix')
 }

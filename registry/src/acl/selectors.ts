@@ -23,6 +23,17 @@ export function selectorFault(selector: string, config: JwtConfig): string | und
   return typeof filter === 'string' ? filter : blind && blindnessText(blind, config)
 }
 
+/** The variables that a selector reads: `value.team`. */
+export function selectorVariables(selector: string): string[] {
+  const variables: string[] = []
+  const isUnknown = (comparison: Comparison) => {
+    variables.push(variableOf(comparison) ?? '')
+    return false
+  }
+  compiled(selector, { isUnknown })
+  return variables
+}
+
 /** An invalid selector, which a snapshot can contain, matches nothing. @throws Refused if the selectors are too costly */
 export function matchingRules<Rule extends { selector: string }>(
   rules: readonly Rule[],

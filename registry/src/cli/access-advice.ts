@@ -60,7 +60,7 @@ export async function refusalAdvice(
       : [
           text.includes(secretName)
             ? nameInLog
-            : `To allow the request, add this rule to a policy of the token: ${allowingRule(need)}`,
+            : `To allow the request, add this rule to a policy of the token (and remove any deny rule for the same name): ${allowingRule(need)}`,
         ]
   if (text.includes('lacks permission')) {
     if (origin === undefined && isAnonymous) return [`Provide a token with ${tokenSources}.${first}`, ...rule]

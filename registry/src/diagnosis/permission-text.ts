@@ -44,10 +44,3 @@ export const accessLabels: Readonly<Record<Rule['level'], string>> = {
   write: 'read and write',
   deny: 'denied',
 }
-
-/** A line for a policy: `key "app/a" { policy = "write" }`. */
-export function allowingRule({ resource, access, name }: RequiredPermission): string {
-  if (isNameless(resource)) return `${resource} = "${access}"`
-  const kind = isAboutMany({ resource, access, name }) ? `${resource}_prefix` : resource
-  return `${kind} ${JSON.stringify(name)} { policy = "${access}" }`
-}

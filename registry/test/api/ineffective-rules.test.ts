@@ -84,6 +84,7 @@ describe('a claim mapping', () => {
     assertMentions((await method(withoutTeam)).said, /^500 /, id)
     store('value.team != "guests"')
     matchSnapshot((await method(withoutTeam)).said)
+    assert.equal((await method({ ...withKey, ClaimMappings: {} })).said, (await method(withoutTeam)).said)
     assertBegins(await method({ ...withKey, ListClaimMappings: {} }), '200')
     store('', 'a${value.app}')
     assertBegins(await method(withoutTeam), '200')

@@ -6,6 +6,10 @@ rules of a policy what has no effect gets a warning with its line:
     - 'line 4: "sop" has no effect in a rule for keys'
     - 'line 4: key "app/" matches only this exact key; use key_prefix "app/" to match all keys under it'
     - 'line 5: service_prefix "web-*" matches a literal *, because * is not a wildcard'
+rules of a policy a misspelled field is named, and a key that starts with a slash gets a warning:
+  - 'BadRequest: Invalid key_prefix policy: &acl.KeyRule{Prefix:"a", Policy:"", EnterpriseRule:acl.EnterpriseRule{}}: unknown field "polcy"; expected "policy"'
+  - - 'line 1: key_prefix "/secret" matches only keys that are stored with a leading slash, which ordinary keys are not; remove the slash'
+    - 'line 2: service "web*" matches a literal *, because * is not a wildcard'
 rules of a policy a rule for mesh that cannot be read costs a policy no other rule:
   - - 'line 1: "mesh" has no effect: expected "read", "write" or "deny"'
 rules of a policy brackets in brackets without end are refused:

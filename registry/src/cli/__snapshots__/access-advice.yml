@@ -1,14 +1,14 @@
 advice on refusals add to the message where the token is from and the rule that it needs, and repeat nothing:
   - - The request used the token from -token ("web").
-    - 'To allow the request, add this rule to a policy of the token: key "a" { policy = "write" }'
+    - 'To allow the request, add this rule to a policy of the token (and remove any deny rule for the same name): key "a" { policy = "write" }'
   - - The request used the agent's default token ("web"). Provide a different token with -token-file, -token or CONSUL_HTTP_TOKEN.
-    - 'To allow the request, add this rule to a policy of the token: key "a" { policy = "write" }'
+    - 'To allow the request, add this rule to a policy of the token (and remove any deny rule for the same name): key "a" { policy = "write" }'
 advice on refusals suggest no rule for all names where the one name is kept back:
   - - The request used the agent's default token ("web"). Provide a different token with -token-file, -token or CONSUL_HTTP_TOKEN.
     - To find the name, look for "Request refused" in the agent log.
 advice on refusals name the token and what it lacks where an agent of a former build does not:
   - - The token from CONSUL_HTTP_TOKEN (4be5, "web") lacks key:write on "app/a:b".
-    - 'To allow the request, add this rule to a policy of the token: key "app/a:b" { policy = "write" }'
+    - 'To allow the request, add this rule to a policy of the token (and remove any deny rule for the same name): key "app/a:b" { policy = "write" }'
 advice on refusals name the source of the token that counted:
   - - The secret from -token does not match any token. The token was deleted, has expired, or belongs to another cluster.
   - - The secret from CONSUL_HTTP_TOKEN_FILE /run/token (which overrides -token) does not match any token. The token was deleted, has expired, or belongs to another cluster.

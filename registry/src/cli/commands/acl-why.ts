@@ -1,7 +1,7 @@
 /** `acl why`: why a request, or a question to DNS, is allowed or refused to a token. */
 import type { Access, Resource } from '../../acl/access.ts'
 import { permissionText } from '../../acl/refusal-message.ts'
-import { allowingRule } from '../../acl/rules.ts'
+import { allowingRule, overridesAllowingRule } from '../../acl/rules.ts'
 import type { AclReasonShape } from '../../api/acl-shapes.ts'
 import { datacenterFlag } from '../../client/node/connection-flags.ts'
 import { stringFlag } from '../../formats/typed-flags.ts'
@@ -79,7 +79,11 @@ function explanation(asked: string, { Token, DefaultPolicy, Allowed, Needs, Note
         Rule === null ? `because no rule matches and the default policy is ${DefaultPolicy}` : `by ${Rule} in ${Source}`
       const decided = Rule === '<hidden>' ? '' : ` ${reason}`
       const line = `Requires ${permissionText(need)}: ${Allowed ? 'allowed' : 'denied'}${decided}`
-      return Allowed ? [line] : [line, `  To allow it, add this rule to a policy: ${allowingRule(need)}`]
+      if (Allowed) return [line]
+      if (Rule !== null && overridesAllowingRule(Rule, need))
+        return [line, `  To allow it, change that rule in ${Source} to "${access}". It overrides a rule that you add.`]
+      const unlessDenied = Rule === '<hidden>' ? ' (and remove any deny rule for the same name)' : ''
+      return [line, `  To allow it, add this rule to a policy${unlessDenied}: ${allowingRule(need)}`]
     }),
     ...Notes,
   ]

@@ -104,7 +104,7 @@ function refusedWrite({ node }: HostState, { subject, service, facts, since }: N
     title: `${node.name} does not have permission to write ${what}${isNamed ? '' : ` of ${service}`} to the catalog`,
     detail:
       token === 'denied'
-        ? phrase`The token is missing the rule ${code(rule)}. The agent retries as soon as the token changes.`
+        ? phrase`The token is missing the rule ${code(rule)}, or has a deny rule for that name, which you must remove. The agent retries as soon as the token changes.`
         : phrase`${reason}. Create a token, and ${Object.hasOwn(locations, origin) ? locations[origin] : locations.request}.`,
     next: {
       address: hostAddress(node.name),

@@ -1,8 +1,9 @@
 /** Why access control refused something: which token asked, what it lacks, and which rule said no. */
 import type { RequiredPermission } from '../../acl/access.ts'
 import { isNameSecret } from '../../acl/refusal-message.ts'
+import { allowingRule, overridesAllowingRule } from '../../acl/rules.ts'
 import type { TokenAccess } from '../../agent/agent-api.ts'
-import { allowingRule, permissionPhrase } from '../../diagnosis/permission-text.ts'
+import { permissionPhrase } from '../../diagnosis/permission-text.ts'
 import type { PermissionDenied } from '../../errors.ts'
 import { type Content, type Html, html } from '../html.ts'
 import type { Page } from '../page.ts'
@@ -28,9 +29,11 @@ function refusalReason(need: RequiredPermission, { token }: PageAccess): Content
 }
 
 /** How the reader can get the permission. */
-function refusalRemedy(need: RequiredPermission, { signIn }: PageAccess): Html {
+function refusalRemedy(need: RequiredPermission, { signIn, token }: PageAccess): Html {
   const rule = copyButton(allowingRule(need))
   if (signIn !== 'present') return html`<p><a href="sign-in">Sign in</a> with a token that has this rule: ${rule}</p>`
+  if (overridesAllowingRule(token?.authorizer.decision(need).rule ?? '', need))
+    return html`<p>Ask an administrator to change that rule to <code>"${need.access}"</code>. It overrides an added rule.</p>`
   return html`<p>Ask an administrator to add this rule to one of the token's policies: ${rule}</p>`
 }
 

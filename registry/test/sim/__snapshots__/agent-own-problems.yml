@@ -6,7 +6,7 @@ a registration that the catalog refuses is a problem until the definition of Web
     - The registration has no token. Create a token, and put its secret in the service definition as token. Then run registry reload on c1.
 a registration that the catalog refuses is a problem while its token lacks the right, and when it has ended:
   - - c1 does not have permission to write the check service:web of web to the catalog
-    - The token is missing the rule service "web" { policy = "write" }. The agent retries as soon as the token changes.
+    - The token is missing the rule service "web" { policy = "write" }, or has a deny rule for that name, which you must remove. The agent retries as soon as the token changes.
   - The token used for the registration no longer exists. Create a token, and repeat the registration with the new token. The registrator does this when you restart the container.
 a registration that the catalog refuses is one problem with many others, and not shown to readers who may not read the service:
   - 6 registrations were denied by access control
