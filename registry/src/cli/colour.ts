@@ -33,6 +33,8 @@ export const visibleText = (line: string): string => safeText(line.replace(colou
 /** A line as it is printed: with our colours, with control characters escaped, and without the secrets of URLs. */
 export const printedLine = (line: string): string => line.split(colourMark).map(safeText).join('\u001b[')
 
+export const unredactedLine = (line: string): string => line.split(colourMark).map(oneLine).join('\u001b[')
+
 export const plainStyle: TextStyle = { health: (_, word) => word, strong: (text) => text, soft: (text) => text }
 
 export function styleFor(isTerminal: boolean, environment: Environment): TextStyle {

@@ -10,10 +10,10 @@ import { homePath } from '../config/host-system.ts'
 import { unknownFlag } from '../formats/flags.ts'
 import { readFlags } from '../formats/typed-flags.ts'
 import { typedTruth } from '../formats/typed-values.ts'
-import { linesOf } from '../lib/one-line.ts'
+import { linesOf, withEscapedControls } from '../lib/one-line.ts'
 import type { Millis } from '../model.ts'
 import { AccessNotes } from './access-notes.ts'
-import { plainStyle, printedLine, styleFor } from './colour.ts'
+import { plainStyle, printedLine, styleFor, unredactedLine } from './colour.ts'
 import { type Command, CommandFailed, type Invocation, RemediableError, WrongUsage } from './command.ts'
 import { asksForHelp, flagsOf, parseArgs, runsProgram, textPositions } from './command-args.ts'
 import { type CommandEntry, commands, commandTable } from './command-table.ts'
@@ -108,7 +108,7 @@ async function call(
   const { calledAs, out } = around
   const environment = { ...around.environment, ...(command.ignoresTokenFile && { CONSUL_HTTP_TOKEN_FILE: '' }) }
   const access = new AccessNotes()
-  const output = outputs(around, access)
+  const output = outputs(around, access, row)
   const { err } = output
   const flags = flagsOf(command)
   const parsed = parseArgs(command, args, calledAs)
@@ -217,11 +217,11 @@ function* unexpectedArgs(
 }
 
 /** A command's output functions. Its progress line makes way for all other output at the same terminal. */
-function outputs(around: CommandContext, access: AccessNotes) {
+function outputs(around: CommandContext, access: AccessNotes, { name }: CommandEntry) {
   const { calledAs, environment, isTerminal = false, terminal, out, err, writeBytes, prompt } = around
   const line = new ProgressLine(terminal)
   const isPlain = calledAs === 'consul'
-  const printed = (lines: string | readonly string[]) => [lines].flat().map(printedLine).join('\n')
+  const printed = (lines: string | readonly string[], print = printedLine) => [lines].flat().map(print).join('\n')
   const outRaw = (text: string) => {
     access.printed(text)
     if (isTerminal) line.makeWay(true)
@@ -235,7 +235,9 @@ function outputs(around: CommandContext, access: AccessNotes) {
     },
     progress: line.show,
     outRaw,
-    out: (lines: string | readonly string[]) => outRaw(printed(lines)),
+    outJson: (text: string) => outRaw(withEscapedControls(text)),
+    out: (lines: string | readonly string[]) =>
+      outRaw(printed(lines, printsStoredData.test(name) ? unredactedLine : printedLine)),
     err(lines: string | readonly string[]) {
       line.makeWay(true)
       err(printed(typeof lines === 'string' && errorList.test(lines) ? linesOf(lines) : lines))
@@ -257,6 +259,9 @@ function outputs(around: CommandContext, access: AccessNotes) {
 }
 
 const lineEnd = 10
+
+/** Users copy the output of these commands into other commands, so it is not redacted. */
+const printsStoredData = /^(acl|catalog|intention|kv) /
 
 /** Consul's list of errors has one line for each error. */
 const errorList = /\d+ (?:errors? occurred|error\(s\) decoding):\n/

@@ -16,8 +16,10 @@ export interface Invocation<Flags = object> extends GivenFlags<Flags> {
   out: (lines: string | readonly string[]) => void
   /** Prints like `out`, on standard error. */
   err: (lines: string | readonly string[]) => void
-  /** Prints data such as JSON unchanged, followed by a line break. */
+  /** Prints data unchanged, followed by a line break. */
   outRaw: (text: string) => void
+  /** Prints the text of a JSON value, with escapes in place of control characters. */
+  outJson: (text: string) => void
   /** Says on standard error that a list is empty, unless the token hides rows: the command then ends with a note about those. */
   reportEmpty: (line: string) => void
   /** Reads a file, or standard input for `-`. */
@@ -32,6 +34,8 @@ export interface Invocation<Flags = object> extends GivenFlags<Flags> {
   isInContainer?: (() => Promise<boolean>) | undefined
   /** Marks and colours for the text of each stream. Plain where a program reads it, and as `consul`. */
   style: { out: TextStyle; err: TextStyle }
+  /** Whether standard output is a terminal. */
+  isTerminal?: boolean | undefined
   /** The screen's height in lines, if standard output is a terminal. */
   screenHeight?: number | undefined
   /** Shows the progress of work that may take longer than a second. */

@@ -15,8 +15,11 @@ export const formatFlag = {
 export type FormatInvocation = InvocationWith<[typeof formatFlag]>
 
 /** Prints the value as JSON if `-format=json` is given. @returns whether it did */
-export function printedAsJson({ flags, outRaw }: Pick<FormatInvocation, 'flags' | 'outRaw'>, value: unknown): boolean {
+export function printedAsJson(
+  { flags, outJson }: Pick<FormatInvocation, 'flags' | 'outJson'>,
+  value: unknown,
+): boolean {
   if (flags.format !== 'json') return false
-  outRaw(jsonText(value, 4))
+  outJson(jsonText(value, 4))
   return true
 }

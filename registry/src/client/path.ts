@@ -23,7 +23,13 @@ export function isUnsafeInPath(name: string, last = true): boolean {
 
 /** Whether a path can carry the name: cleaning does not change it, and it has no character that agents refuse there. */
 export function fitsInPath(name: string): boolean {
-  return !isUnsafeInPath(name) && !/[^\p{L}\p{M}\p{N}\p{P}\p{S} ]/u.test(name)
+  return !isUnsafeInPath(name) && unprintableIn(name) === undefined
+}
+
+/** The first character that agents refuse in a path: `U+00A0`. */
+export function unprintableIn(name: string): string | undefined {
+  const code = /[^\p{L}\p{M}\p{N}\p{P}\p{S} ]/u.exec(name)?.[0].codePointAt(0)
+  return code === undefined ? undefined : `U+${code.toString(16).toUpperCase().padStart(4, '0')}`
 }
 
 /** The path of a local service or check. An id that the path cannot carry goes into the query, which Consul does not support. */

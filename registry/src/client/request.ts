@@ -3,7 +3,7 @@
  * retry (callers decide).
  */
 import type { Millis } from '../model.ts'
-import { unsafeNameIn } from './path.ts'
+import { unprintableIn, unsafeNameIn } from './path.ts'
 
 /** The subset of fetch that this client needs: the platform's fits, and so does the `request` of a Hono application. */
 export type Fetch = (url: string, init: FetchInit) => FetchResponse | Promise<FetchResponse>
@@ -71,7 +71,12 @@ export class UnexpectedAnswer extends Error {
 export class InvalidName extends UnexpectedAnswer {
   override name = 'InvalidName'
   constructor(name: string) {
-    const reason = `${JSON.stringify(name)} cannot be used in an HTTP request: a name must not start with "/" or contain an empty, "." or ".." path segment`
+    const character = unprintableIn(name)
+    const rule =
+      character === undefined
+        ? 'start with "/" or contain an empty, "." or ".." path segment'
+        : `contain the unprintable character ${character}`
+    const reason = `${JSON.stringify(name)} cannot be used in an HTTP request: a name must not ${rule}`
     super(400, reason)
     this.message = reason
   }

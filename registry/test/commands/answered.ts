@@ -28,10 +28,11 @@ export function parsedFlags(command: Command, args: readonly string[] = []): Giv
 export const printingTo = (
   out: string[],
   err: string[],
-): Pick<Invocation, 'out' | 'err' | 'outRaw' | 'reportEmpty'> => ({
+): Pick<Invocation, 'out' | 'err' | 'outRaw' | 'outJson' | 'reportEmpty'> => ({
   out: (lines) => out.push([lines].flat().map(printedLine).join('\n')),
   err: (lines) => err.push([lines].flat().map(printedLine).join('\n')),
   outRaw: (text) => out.push(text),
+  outJson: (text) => out.push(text),
   reportEmpty: (line) => err.push(printedLine(line)),
 })
 

@@ -13,7 +13,7 @@ const controls = '\u001b[31m\u009b\u202e\r\nforged'
 const name = (kind: string): string =>
   marker + kind + (/^(project|db|web|network|policy|role|method)$/.test(kind) ? '' : controls)
 const text = name('text')
-const output = `HTTP GET http://mon:${secret}@db/health?auth=${secret}: 503 ${text}`
+const output = `HTTP GET http://mon:${secret}@db/health?auth=${secret}: 503 ${text} u:${secret}@tcp(db) \u001b[1mpassword\u001b[0m=${secret}`
 const [service, host, key] = [name('service'), name('node'), name('key')]
 
 /** The arguments of each run. A command without a row runs once without arguments. */
@@ -72,6 +72,8 @@ describe('text that users have written', () => {
         CONSUL_HTTP_TOKEN: managementSecret,
         ...environment,
       },
+      // Rules and selectors are exact in a pipe.
+      isTerminal: /^acl (policy|binding-rule) read$/.test(command),
       ...{ out: print, err: print, writeBytes: (bytes) => print(Buffer.from(bytes).toString()) },
       readBytes: () => assert.fail('no file is read'),
     })
@@ -85,7 +87,8 @@ describe('text that users have written', () => {
       for (const args of argumentsOf[command] ?? [[]]) {
         const shown = await printed(command, args)
         assert.doesNotMatch(shown, /(?![\t\n])[\p{Cc}\u202e]|^forged/mu)
-        assert.doesNotMatch(shown, new RegExp(secret))
+        // The catalog's tags and Meta are data that users copy.
+        if (!command.startsWith('catalog ')) assert.doesNotMatch(shown, new RegExp(secret))
       }
     })
   }
@@ -101,7 +104,7 @@ describe('text that users have written', () => {
     assert.ok((await printed('kv get', ['-recurse', marker])).includes(`${key}:${text}\n`))
     assert.ok((await printed('kv get', ['-keys', marker])).includes(`${key}\n`))
     const roles = await printed('acl role list', ['-format=json'])
-    assert.ok(roles.includes(JSON.stringify(text)))
+    assert.ok(JSON.parse(roles).some(({ Description }: { Description: string }) => Description === text))
   })
 
   it('is redacted in the JSON of status, services, projects and events', async () => {

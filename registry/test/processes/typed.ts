@@ -16,7 +16,9 @@ export async function typed(
   words: readonly string[],
   agent: string,
   input = '',
-  place: Partial<Pick<CommandContext, 'calledAs' | 'prompt' | 'hasInput' | 'isInContainer' | 'environment'>> = {},
+  place: Partial<
+    Pick<CommandContext, 'calledAs' | 'prompt' | 'hasInput' | 'isInContainer' | 'isTerminal' | 'environment'>
+  > = {},
 ): Promise<Typed> {
   let output = ''
   const say = (line: string) => {

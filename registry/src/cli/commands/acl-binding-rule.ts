@@ -1,4 +1,5 @@
 /** `acl binding-rule create`, `read`, `update`, `list` and `delete`: what the token of a login gets. */
+
 import type { BindingRuleRequest, BindingRuleShape } from '../../api/login-shapes.ts'
 import { datacenterFlag, idleStaleFlag } from '../../client/node/connection-flags.ts'
 import { keyValueFlag } from '../../formats/key-value-flags.ts'
@@ -6,6 +7,7 @@ import { booleanFlag, listFlag, stringFlag } from '../../formats/typed-flags.ts'
 import { defineCommand, during, type InvocationWith, RemediableError, WrongUsage } from '../command.ts'
 import { printedAsJson } from '../format-flag.ts'
 import { requiredFlag } from '../required-flag.ts'
+import { shownData } from '../shown-data.ts'
 import { type AclInvocation, aclFlags } from './shared/acl-flags.ts'
 import { idWith } from './shared/acl-names.ts'
 import { fields, indented, indexRows } from './shared/acl-text.ts'
@@ -133,7 +135,12 @@ function withFlags(
 }
 
 function print(call: AclInvocation, rule: BindingRuleShape): number {
-  if (!printedAsJson(call, rule)) call.out([...fields([['ID', rule.ID], ...rowsOf(call, rule)], 14), ''])
+  if (printedAsJson(call, rule)) return 0
+  for (const line of [...fields([['ID', rule.ID], ...rowsOf(call, rule)], 14), '']) {
+    // A selector may have several lines.
+    if (line.startsWith('Selector:')) call.outRaw(shownData(call, line))
+    else call.out(line)
+  }
   return 0
 }
 

@@ -1,8 +1,10 @@
 /** `acl translate-rules`: today's form of rules from before Consul 1.4. */
+
 import { translatedRules } from '../../acl/legacy-rules.ts'
 import { datacenterFlag, staleFlag } from '../../client/node/connection-flags.ts'
 import { booleanFlag } from '../../formats/typed-flags.ts'
 import { defineCommand, during, WrongUsage } from '../command.ts'
+import { shownData } from '../shown-data.ts'
 import { textOrFile } from './shared/acl-flags.ts'
 import { legacyRules } from './shared/acl-rules-flags.ts'
 
@@ -33,7 +35,7 @@ every key with that prefix.
     const text = await textOrFile(call, given)
     if (isSecret || isAccessor) {
       const named = text.trim()
-      outRaw(await legacyRules(client.acl, isSecret ? { secret: named } : { accessor: named }))
+      outRaw(shownData(call, await legacyRules(client.acl, isSecret ? { secret: named } : { accessor: named })))
     } else outRaw(await during('Error translating rules', () => translatedRules(text)))
     return 0
   },

@@ -65,7 +65,7 @@ export const configRead = defineCommand({
   async run(call) {
     const [kind, name] = [required(call, 'kind'), required(call, 'name')]
     const entry = await during(`Error reading config entry ${kind}/${name}`, call.client.mesh.entry.read(kind, name))
-    call.outRaw(JSON.stringify(entry, undefined, 4))
+    call.outJson(JSON.stringify(entry, undefined, 4))
     return 0
   },
 })

@@ -76,7 +76,7 @@ deployments, leader elections, maintenance and lost locks. A repeated event is s
       return 0
     }
     const show = (news: readonly ClusterEventShape[]) => {
-      if (flags.format === 'json') for (const event of news) call.outRaw(JSON.stringify(event))
+      if (flags.format === 'json') for (const event of news) call.outJson(JSON.stringify(event))
       else for (const line of table.lines(news)) out(line)
     }
     show(first.value)

@@ -7,7 +7,7 @@ import { count, shortened } from '../../lib/counts.ts'
 import { shellWord } from '../../lib/shell-word.ts'
 import { defineCommand, tooManyArguments, WrongUsage } from '../command.ts'
 import { confirmed } from '../confirmation.ts'
-import { transactOnKey } from './shared/unaddressable-keys.ts'
+import { deleteTree, keyNamedBy, keyNames, transactOnKey } from './shared/unaddressable-keys.ts'
 
 export const kvDelete = defineCommand({
   usage: 'kv delete [options] KEY_OR_PREFIX',
@@ -28,28 +28,29 @@ export const kvDelete = defineCommand({
     const [text] = args
     if (args.length > 1) return tooManyArguments(call, '1', 'Error! ')
     if (text === undefined && !recurse) throw new WrongUsage('Error! Missing KEY argument')
-    const key = (text ?? '').replace(/^\//, '')
     if (cas && recurse) throw new WrongUsage('Cannot specify both -cas and -recurse!')
     if (!cas && modifyIndex !== undefined) throw new WrongUsage('Cannot specify -modify-index without -cas!')
     if (cas && (modifyIndex === undefined || !/^\d+$/.test(modifyIndex)))
       throw new WrongUsage('Must specify -modify-index with -cas!')
+    const key = await keyNamedBy(call, text ?? '', { isPrefix: recurse })
     if (recurse && key === '' && !flags.yes) {
       const detail = async () => ` (${(await client.kv.keys('')).value.length} in total)`
       if (!(await confirmed(call, { warning: 'the prefix is empty, so this deletes all keys', detail }))) return 1
     }
-    if (recurse && key.endsWith('*') && calledAs !== 'consul' && (await client.kv.keys(key)).value.length === 0) {
+    if (recurse && key.endsWith('*') && calledAs !== 'consul' && (await keyNames(client, key)).length === 0) {
       const meant = shellWord(key.replace(/\*+$/, ''))
       err(`Error! No key starts with ${key} because "*" is not a wildcard; use: kv delete -recurse ${meant}`)
       return 1
     }
     // The API does not say what it has deleted, and a token may delete keys that it may not list.
     const isReported = recurse && calledAs === 'registry'
-    const keys = isReported ? (await client.kv.keys(key).catch(() => undefined))?.value : undefined
+    const keys = isReported ? await keyNames(client, key).catch(() => undefined) : undefined
     const index = cas ? { cas: Number(modifyIndex) } : {}
-    const done =
-      !fitsInPath(key) && !recurse
-        ? (await transactOnKey(client, key, index)) !== undefined
-        : await client.kv.delete(key, { recurse, ...index })
+    const done = recurse
+      ? await deleteTree(client, key)
+      : fitsInPath(key)
+        ? await client.kv.delete(key, index)
+        : (await transactOnKey(client, key, index)) !== undefined
     if (!done) {
       err(`Error! Did not delete key ${key}: CAS failed`)
       return 1

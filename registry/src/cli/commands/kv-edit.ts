@@ -13,7 +13,7 @@ import { EditedFile } from '../edited-file.ts'
 import { changeText, guarded, isRemoval, type KeyChange, keyChanges } from './shared/key-changes.ts'
 import { keyText, keyTextRules, parseKeyText } from './shared/key-text.ts'
 import { isConflict, writeKeys } from './shared/key-writes.ts'
-import { transactOnKey } from './shared/unaddressable-keys.ts'
+import { keyNamedBy, keyTree, transactOnKey } from './shared/unaddressable-keys.ts'
 
 export const kvEdit = defineCommand({
   usage: 'kv edit [options] KEY | PREFIX/',
@@ -38,9 +38,9 @@ If someone else changes a key while you are editing, their change is not overwri
       )
       return 1
     }
-    const key = name.replace(/^\//, '')
+    const key = await keyNamedBy(call, name, { isPrefix: name.endsWith('/') })
     const isTree = key === '' || key.endsWith('/')
-    const document = isTree ? treeDocument(key, (await client.kv.list(key)).value) : await valueAt(client, key)
+    const document = isTree ? treeDocument(key, await keyTree(client, key)) : await valueAt(client, key)
     const file = await EditedFile.create(document.fileName, document.content)
     let isDone = false
     try {

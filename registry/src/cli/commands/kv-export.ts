@@ -1,9 +1,12 @@
 /** `kv export`: keys, flags and values as Consul's JSON, byte for byte, so that Consul can import them, or as plain text. */
+
 import { datacenterFlag, staleFlag } from '../../client/node/connection-flags.ts'
 import { escaped, exact } from '../../formats/encode-json.ts'
 import { stringFlag } from '../../formats/typed-flags.ts'
 import { defineCommand, WrongUsage } from '../command.ts'
+import { shownData } from '../shown-data.ts'
 import { keyText, keyTextRules } from './shared/key-text.ts'
+import { keyTree } from './shared/unaddressable-keys.ts'
 
 export const kvExport = defineCommand({
   usage: 'kv export [options] [KEY_OR_PREFIX]',
@@ -28,9 +31,9 @@ The shell empties the file before the command runs, so do not redirect the outpu
     },
     staleFlag,
   ],
-  async run({ client, flags, args, outRaw, writeBytes }) {
+  async run({ client, flags, args, isTerminal, outRaw, writeBytes }) {
     if (args.length > 1) throw new WrongUsage(`Too many arguments (expected 1, got ${args.length})`)
-    const { value: pairs } = await client.kv.list((args[0] ?? '').replace(/^\//, ''))
+    const pairs = await keyTree(client, (args[0] ?? '').replace(/^\//, ''))
     if (flags.format === 'text') {
       await writeBytes(Buffer.from(keyTextRules + keyText(pairs)))
       return 0
@@ -40,7 +43,7 @@ The shell empties the file before the command runs, so do not redirect the outpu
       flags: exact(String(Flags)),
       value: Value ?? '',
     }))
-    outRaw(escaped(JSON.stringify(entries, null, '\t')))
+    outRaw(shownData({ isTerminal }, escaped(JSON.stringify(entries, null, '\t'))))
     return 0
   },
 })

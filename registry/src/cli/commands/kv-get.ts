@@ -1,14 +1,17 @@
 /** `kv get`: shows a value, or the keys and values under a prefix, once or whenever they change. */
+
 import type { KvPairShape } from '../../api/shapes.ts'
 import { jsonText } from '../../client/client.ts'
 import { datacenterFlag, staleFlag } from '../../client/node/connection-flags.ts'
 import { fitsInPath } from '../../client/path.ts'
 import { booleanFlag, stringFlag } from '../../formats/typed-flags.ts'
+import { withEscapedControls } from '../../lib/one-line.ts'
 import { shellWord } from '../../lib/shell-word.ts'
-import { defineCommand, RemediableError, tooManyArguments, WrongUsage } from '../command.ts'
+import { defineCommand, type Invocation, RemediableError, tooManyArguments, WrongUsage } from '../command.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'
+import { shownData, shownName } from '../shown-data.ts'
 import { watchKeys } from './shared/key-watch.ts'
-import { transactOnKey } from './shared/unaddressable-keys.ts'
+import { keyNamedBy, keyNames, keyTree, transactOnKey } from './shared/unaddressable-keys.ts'
 
 export const kvGet = defineCommand({
   usage: 'kv get [options] [KEY_OR_PREFIX]',
@@ -40,32 +43,36 @@ export const kvGet = defineCommand({
     const { client, flags, args, outRaw, writeBytes } = call
     const isTextInJson = flags.raw && flags.format === 'json'
     if (args.length > 1) return tooManyArguments(call, '1', 'Error! ')
-    const key = (args[0] ?? '').replace(/^\//, '')
     if (flags.keys && flags.watch)
       throw new WrongUsage('Cannot specify both -keys and -watch; to watch the keys under a prefix, use -recurse')
+    const key = await keyNamedBy(call, args[0] ?? '', { isPrefix: flags.keys || flags.recurse, isRead: true })
     if (flags.keys) {
-      const { value } = await client.kv.keys(key, flags.separator)
+      const value = await keyNames(client, key, flags.separator)
       if (printedAsJson(call, value)) return 0
-      for (const name of value) outRaw(name)
+      for (const name of value) outRaw(shownName(call, name))
       return 0
     }
     const format = flags.base64 ? (pair: KvPairShape) => Buffer.from(pair.Value ?? '') : bytesOf
+    const listed = (pair: KvPairShape) => {
+      const value = call.isTerminal ? Buffer.from(shownData(call, format(pair).toString())) : format(pair)
+      return Buffer.concat([Buffer.from(`${shownName(call, pair.Key)}:`), value, Buffer.from('\n')])
+    }
     if (flags.watch && (flags.recurse || key !== '')) {
       return watchKeys(call, key, (pair) => {
-        if (flags.format === 'json') return Buffer.from(`${jsonText(isTextInJson ? withText(pair) : pair)}\n`)
-        if (flags.detailed) return Buffer.from(`${detailed(pair, flags.base64).join('\n')}\n`)
-        const name = Buffer.from(flags.recurse ? `${pair.Key}:` : '')
-        return Buffer.concat([name, format(pair), Buffer.from(flags.raw && !flags.recurse ? '' : '\n')])
+        if (flags.format === 'json')
+          return Buffer.from(`${withEscapedControls(jsonText(isTextInJson ? withText(pair) : pair))}\n`)
+        if (flags.detailed) return Buffer.from(`${detailed(call, pair, flags.base64).join('\n')}\n`)
+        return flags.recurse ? listed(pair) : Buffer.concat([format(pair), Buffer.from(flags.raw ? '' : '\n')])
       })
     }
     if (flags.recurse) {
-      const { value } = await client.kv.list(key)
+      const value = await keyTree(client, key)
       if (printedAsJson(call, isTextInJson ? value.map(withText) : value)) return 0
       for (const [at, pair] of value.entries()) {
         if (flags.detailed) {
           if (at > 0) outRaw('')
-          for (const line of detailed(pair, flags.base64)) outRaw(line)
-        } else await writeBytes(Buffer.concat([Buffer.from(`${pair.Key}:`), format(pair), Buffer.from('\n')]))
+          for (const line of detailed(call, pair, flags.base64)) outRaw(line)
+        } else await writeBytes(listed(pair))
       }
       return 0
     }
@@ -79,7 +86,7 @@ export const kvGet = defineCommand({
       )
     }
     if (printedAsJson(call, [isTextInJson ? withText(pair) : pair])) return 0
-    if (flags.detailed) for (const line of detailed(pair, flags.base64)) outRaw(line)
+    if (flags.detailed) for (const line of detailed(call, pair, flags.base64)) outRaw(line)
     else writeBytes(flags.raw ? format(pair) : Buffer.concat([format(pair), Buffer.from('\n')]))
     return 0
   },
@@ -101,15 +108,15 @@ function withText(pair: KvPairShape): KvPairShape {
 
 const bytesOf = (pair: KvPairShape) => Buffer.from(pair.Value ?? '', 'base64')
 
-function detailed(pair: KvPairShape, base64: boolean): string[] {
+function detailed(call: Invocation, pair: KvPairShape, base64: boolean): string[] {
   const facts = [
     ['CreateIndex', String(pair.CreateIndex)],
     ['Flags', String(pair.Flags)],
-    ['Key', pair.Key],
+    ['Key', shownName(call, pair.Key)],
     ['LockIndex', String(pair.LockIndex)],
     ['ModifyIndex', String(pair.ModifyIndex)],
     ['Session', pair.Session ?? '-'],
-    ['Value', base64 ? (pair.Value ?? '') : bytesOf(pair).toString()],
+    ['Value', base64 ? (pair.Value ?? '') : shownData(call, bytesOf(pair).toString())],
   ]
   return facts.map(([name, text]) => `${name?.padEnd(17)}${text}`)
 }

@@ -20,10 +20,10 @@ describe('a tree of keys as JSON', () => {
 
   it('has every mistake named by its key', () => {
     const { errors } = parseExport(
-      '[{"key":"one","value":"!!"},{"key":"two","flags":-1},{"value":"aGk="},{"key":"/four"},{"key":"five","flags":18446744073709551616},7]',
+      '[{"key":"one","value":"!!"},{"key":"two","flags":-1},{"value":"aGk="},{"key":"four\\ud800"},{"key":"five","flags":18446744073709551616},7]',
     )
     assert.equal(errors.length, 6)
-    for (const [at, name] of ['one', 'two', 3, '/four', 'five', 6].entries()) assertMentions(errors[at], name)
+    for (const [at, name] of ['one', 'two', 3, /four/, 'five', 6].entries()) assertMentions(errors[at], name)
     matchSnapshot(errors)
     const flagged = (flags: string) => parseExport(`[{"key":"app/pid","flags":${flags},"value":"aGk="}]`)
     for (const flags of ['42', '42.0', '"42"', '" 42 "']) assert.equal(flagged(flags).operations[0]?.Flags, '42', flags)
@@ -37,8 +37,9 @@ describe('a tree of keys as JSON', () => {
 
   it('may have keys that no path can name, which are known: an export of them goes in again', () => {
     const keys = (...names: string[]) => JSON.stringify(names.map((key) => ({ key, value: 'aGk=' })))
-    for (const key of ['/a', '\ud800']) matchSnapshot(parseExport(keys(key)).errors[0])
-    const odd = ['d//e', './x', 'a/../b', 'a/..', '.', 'a//', 'bell\u0007']
+    matchSnapshot(parseExport(keys('a'), '/').errors[0])
+    matchSnapshot(parseExport(keys('\ud800')).errors[0])
+    const odd = ['/a', 'd//e', './x', 'a/../b', 'a/..', '.', 'a//', 'bell\u0007']
     const usual = ['a/', '...', 'a b?#%2F', 'grüße/日本']
     const { operations, errors } = parseExport(keys(...odd, ...usual))
     assert.deepEqual(errors, [])

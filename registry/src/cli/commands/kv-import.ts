@@ -2,6 +2,7 @@
  * `kv import`: writes the keys of `kv export`. Validates everything before it writes anything, and writes in transactions, several at
  * a time.
  */
+
 import type { KvOperation } from '../../api/shapes.ts'
 import type { Client } from '../../client/client.ts'
 import { datacenterFlag, idleStaleFlag } from '../../client/node/connection-flags.ts'
@@ -25,6 +26,7 @@ import {
 import { keyError } from './shared/key-names.ts'
 import { type KeyOperations, parseKeyText } from './shared/key-text.ts'
 import { writeKeys } from './shared/key-writes.ts'
+import { pairsWithPrefix } from './shared/unaddressable-keys.ts'
 
 export const kvImport = defineCommand({
   usage: 'kv import [options] DATA',
@@ -112,7 +114,7 @@ async function operationsIn({
 async function changesBy(operations: readonly KvOperation[], client: Client, removes: boolean): Promise<KeyChange[]> {
   if (operations.length === 0) return []
   const keys = operations.map(({ Key }) => Key)
-  const { value: present } = await client.kv.list(removes ? commonFolder(keys) : commonPrefix(keys))
+  const { value: present } = await pairsWithPrefix(client, removes ? commonFolder(keys) : commonPrefix(keys))
   return keyChanges(present, operations).filter((change) => removes || !isRemoval(change))
 }
 
@@ -158,7 +160,7 @@ export function parseExport(text: string, prefix = ''): KeyOperations {
     const name = prefix + key
     const flags = flagsOf(fields.get('flags'))
     const value = base64Of(fields.get('value'))
-    const wrong = keyError(name)
+    const wrong = keyError(name, !prefix.startsWith('/'))
     if (wrong !== undefined) errors.push(wrong)
     if (!/^\d+$/.test(flags) || BigInt(flags) >= 2n ** 64n) {
       errors.push(`Error reading flags for key ${name}: expected a number from 0 to 2^64-1, received ${flags || '""'}`)

@@ -1,5 +1,7 @@
 /** `snapshot decode`: prints the records of a snapshot as lines of JSON. */
+
 import { exact } from '../../formats/encode-json.ts'
+import { withEscapedControls } from '../../lib/one-line.ts'
 import { defineCommand } from '../command.ts'
 import { fileArgument, openSnapshot } from './shared/snapshot-file.ts'
 import { readRecords } from './shared/snapshot-records.ts'
@@ -17,7 +19,7 @@ is verified only after it has been read completely, so trust the output only if 
     const archive = await openSnapshot(fileArgument(args), err)
     if (archive === undefined) return 1
     const { fault: problem } = await readRecords(archive, ({ type, data }) =>
-      writeBytes(Buffer.from(`${JSON.stringify({ Type: type, Data: data }, asInGo)}\n`)),
+      writeBytes(Buffer.from(`${withEscapedControls(JSON.stringify({ Type: type, Data: data }, asInGo))}\n`)),
     )
     if (problem !== undefined) throw new Error(problem)
     return 0

@@ -21,7 +21,7 @@ export const inspectSnapshot = defineCommand({
     stringFlag('kvfilter', 'prefix', 'Limit -kvdetails to keys with this prefix.'),
     { ...formatFlag, help: 'Output format: human-readable text (pretty) or JSON. Default: pretty.' },
   ],
-  async run({ flags, isGiven, args, out, outRaw, err }) {
+  async run({ flags, isGiven, args, out, outJson, err }) {
     const file = fileArgument(args)
     const { kvdepth: depth, kvfilter: prefix = '' } = flags
     if (!/^\d+$/.test(depth)) throw new WrongUsage(`-kvdepth: expected a number of path segments, received "${depth}"`)
@@ -44,7 +44,7 @@ export const inspectSnapshot = defineCommand({
     const Meta = { ID, Size, Index, Term, Version }
     const StatsKV = hasKeys ? keys.rows() : null
     const whole = { Meta, Stats: types.rows(), StatsKV, TotalSize: types.bytes, TotalSizeKV: keys.bytes }
-    if (printedAsJson({ flags, outRaw }, whole)) return 0
+    if (printedAsJson({ flags, outJson }, whole)) return 0
     for (const [name, value] of Object.entries(Meta)) out(`${name.padEnd(13)}${value}`)
     for (const line of [...types.lines('Type'), ...(hasKeys ? keys.lines('Key Name') : [])]) out(line)
     return 0

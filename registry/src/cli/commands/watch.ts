@@ -51,14 +51,14 @@ If the agent goes down, the watch waits for it to return. If the child fails, th
   errorPrefix: 'Error querying Consul agent',
   flags: watchFlags,
   async run(call) {
-    const { client, args, outRaw, err } = call
+    const { client, args, outJson, err } = call
     const target = targetOf(call)
     if (target === undefined) return 1
     const signal = interruptSignal()
     const states = statesOf({ client, err }, target, signal)
     if (args.length > 0) return runHandlers(call, states, signal)
     for await (const { value } of states) {
-      outRaw(JSON.stringify(value, null, 4))
+      outJson(JSON.stringify(value, null, 4))
       break
     }
     return 0

@@ -2,7 +2,7 @@ a tree of keys as JSON has every mistake named by its key:
   - - "Error base 64 decoding value for key one: illegal base64 data at input byte 0"
     - "Error reading flags for key two: expected a number from 0 to 2^64-1, received -1"
     - 'Entry 3 has no key: expected {"key": …, "flags": …, "value": …}'
-    - "Invalid key. Key must not begin with a '/': /four"
+    - 'Invalid key. Expected valid Unicode: "four\ud800"'
     - "Error reading flags for key five: expected a number from 0 to 2^64-1, received 18446744073709551616"
     - 'Entry 6 has no key: expected {"key": …, "flags": …, "value": …}'
   - "Error base 64 decoding value for key a: expected a string"

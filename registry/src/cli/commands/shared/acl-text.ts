@@ -10,6 +10,7 @@ import type {
 } from '../../../api/acl-shapes.ts'
 import { linesOf } from '../../../lib/one-line.ts'
 import { printedAsJson } from '../../format-flag.ts'
+import { shownData } from '../../shown-data.ts'
 import type { AclInvocation } from './acl-flags.ts'
 
 type Row = { Hash?: string; CreateIndex: number; ModifyIndex: number }
@@ -71,7 +72,8 @@ export function printPolicy(call: AclInvocation, policy: AclPolicyShape): void {
   for (const warning of Warnings) call.err(`Warning: ${warning}`)
   if (printedAsJson(call, { ID, Name, Description, Rules, Datacenters, ...row })) return
   const rows: [string, string][] = [['ID', policy.ID], ['Name', policy.Name], ...policyRows(call, policy)]
-  call.out([...fields(rows, 14), 'Rules:', ...linesOf(policy.Rules ?? '')])
+  call.out([...fields(rows, 14), 'Rules:'])
+  call.outRaw(shownData(call, policy.Rules ?? ''))
 }
 
 export function printPolicies(call: AclInvocation, policies: readonly AclPolicyShape[]): void {

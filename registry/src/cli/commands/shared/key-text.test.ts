@@ -71,7 +71,7 @@ app/pid (flags 42) = 17
       fc.string({ unit: 'grapheme' }),
       fc.array(odd).map((parts) => parts.join('')),
     )
-    const key = text.filter((each) => each !== '' && !each.startsWith('/'))
+    const key = text.filter((each) => each !== '')
     const value = fc.oneof(text, fc.uint8Array())
     const pairs = fc.uniqueArray(fc.tuple(key, value, fc.bigInt(0n, 2n ** 64n - 1n)), { selector: ([name]) => name })
     fc.assert(

@@ -18,9 +18,9 @@ export function keyText(pairs: readonly Pick<KvPairShape, 'Key' | 'Value' | 'Fla
 
 const flagsText = (flags: string) => (String(flags) === '0' ? '' : ` (flags ${flags})`)
 
-/** Also quotes what looks like the beginning of JSON: `kv import` tells the two forms apart by it. */
+/** Also quotes what `kv import` would take for the beginning of JSON, or for a mistaken slash. */
 function keyName(key: string): string {
-  return isPlain(key) && !/^["#[{]|=|\(flags \d+\)$/.test(key) ? key : quoted(key)
+  return isPlain(key) && !/^["#[{/]|=|\(flags \d+\)$/.test(key) ? key : quoted(key)
 }
 
 /** A value behind the `=`, in one line or several. */
@@ -108,12 +108,13 @@ export function parseKeyText(text: string, prefix = ''): KeyOperations {
       at = end
     }
     const key = name.startsWith('"') ? unquoted(name) : name
+    const keyMistake = keyError(prefix + key, name.startsWith('"') && !prefix.startsWith('/'))
     if (head === null) wrong(`expected KEY = VALUE, received ${JSON.stringify(line.slice(0, 60))}`)
     else if (key === undefined) wrong(`expected the quoted key to be a valid JSON string, received ${name}`)
     else if (BigInt(flags) >= longestFlags) wrong(`expected flags from 0 to 2^64-1, received ${flags}`)
     else if (typeof value === 'object') wrong(value.mistake)
     else if (seen.has(key)) wrong(`${key} is already defined on line ${seen.get(key)}`)
-    else if (keyError(prefix + key) !== undefined) wrong(keyError(prefix + key) as string)
+    else if (keyMistake !== undefined) wrong(keyMistake)
     else operations.push({ Verb: 'set', Key: prefix + key, Value: value, Flags: BigInt(flags).toString() })
     if (key !== undefined && !seen.has(key)) seen.set(key, number)
   }
