@@ -146,7 +146,8 @@ function credentialsOf({ headers }: HttpRequest, url: URL): string[] {
   const values = [...Object.entries(headers), ...url.searchParams].flatMap(([name, value]) =>
     isSecretName(name) ? value : [],
   )
-  const password = url.password === '' ? [] : [url.password, basicCredentials(url)]
+  const secret = url.password || url.username
+  const password = secret === '' ? [] : [secret, basicCredentials(url)]
   return [...password, ...values.map((value) => value.replace(/^(?:Basic|Bearer) /i, ''))]
 }
 
