@@ -32,6 +32,11 @@ describe('an alias check', () => {
     assert.deepEqual(aliasResult(checks.slice(0, 2), web, undefined), { status: 'warning', output: warned })
   })
 
+  it('quotes only the beginning of a long output', () => {
+    const { output } = aliasResult([{ ...check('a', 'critical'), output: 'x'.repeat(100_000) }], web, undefined)
+    assert.match(output, /^Aliased check "name of a" failing: x{4096,5000}\.\.\.$/)
+  })
+
   it('of the node alone looks at no service, and never at itself', () => {
     const checks = [check('self', 'critical'), check('n', 'passing'), check('w', 'critical', 'web')]
     assert.deepEqual(aliasResult(checks, { node: 'n1', service: '', exists: false }, 'self'), {

@@ -15,6 +15,17 @@ export interface AliasedCheck {
   serviceId: ServiceId
 }
 
+export interface AliasResult {
+  status: CheckStatus
+  output: string
+}
+
+const quoteStart = 'Aliased check '
+/** Limits the nested quotes of an output. Alias checks that quote each other through the catalog would otherwise never come to rest. */
+const quotesMax = 8
+/** Limits the characters of an output, which many alias checks may repeat. An output of the default maximum size fits. */
+const outputMax = 5000
+
 /** The target that an alias check follows: a service of a node; '' is the node alone. */
 interface AliasTarget {
   node: NodeName
@@ -33,7 +44,7 @@ export function aliasResult(
   checks: Iterable<AliasedCheck>,
   { node, service, exists }: AliasTarget,
   self: CheckId | undefined,
-): { status: CheckStatus; output: string } {
+): AliasResult {
   if (service !== '' && !exists) {
     return { status: 'critical', output: `Service ${service} could not be found on node ${node}` }
   }
@@ -48,7 +59,16 @@ export function aliasResult(
   }
   if (worst !== undefined) {
     const status = worst.status === 'critical' ? 'critical' : 'warning'
-    return { status, output: `Aliased check ${JSON.stringify(worst.name)} failing: ${worst.output}` }
+    return { status, output: quoted(worst) }
   }
   return { status: 'passing', output: any ? 'All checks passing.' : 'No checks found.' }
+}
+
+function quoted({ name, output }: AliasedCheck): string {
+  const whole = `${quoteStart}${JSON.stringify(name.slice(0, outputMax))} failing: ${output.slice(0, outputMax)}`
+  const kept = whole
+    .slice(0, outputMax)
+    .split(quoteStart, quotesMax + 1)
+    .join(quoteStart)
+  return kept.length === whole.length ? whole : `${kept.toWellFormed()}...`
 }

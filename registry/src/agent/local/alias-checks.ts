@@ -2,8 +2,9 @@
  * Alias checks: each has the status of the checks of another service or node. For a service of this agent they follow its
  * checks as soon as one changes; for a node by name they poll the catalog once a second (Consul 1.8: a blocking query).
  */
-import { type AliasedCheck, aliasResult } from '../../health/alias-check.ts'
+import { type AliasedCheck, type AliasResult, aliasResult } from '../../health/alias-check.ts'
 import type { CheckState, Checks } from '../../health/checks.ts'
+import { type LocalCheckRow, localAliasResults } from '../../health/local-aliases.ts'
 import type { CheckId, Millis, NodeName, ServiceId } from '../../model.ts'
 
 const pollInterval: Millis = 1_000
@@ -34,45 +35,47 @@ export class AliasChecks {
     const pollsCatalog = now >= this.#nextPoll
     if (pollsCatalog) this.#nextPoll = now + pollInterval
     if (!pollsCatalog && !changed) return
+    if (pollsCatalog) this.#followNodes(now)
     const states = this.#checks.list()
-    const aliases = states.filter(({ definition }) => definition.how.type === 'alias')
-    if (aliases.length === 0) return
-    const byService = changed ? groupByService(states) : undefined
-    for (const { definition } of aliases) {
-      const { id, how } = definition
-      if (how.type !== 'alias') continue
-      if (how.node !== '') {
-        if (!pollsCatalog) continue
-        this.#checks.reportAlias(id, this.#ofNode(how, id), now)
-      } else if (byService !== undefined) {
-        const rows = [...(byService.get('') ?? []), ...(byService.get(how.service) ?? [])].map(aliasedCheck)
-        const target = { ...how, exists: this.#sources.hasService(how.service) }
-        this.#checks.reportAlias(id, aliasResult(rows, target, id), now)
-      }
+    if (!states.some(({ definition }) => definition.how.type === 'alias')) return
+    const results = localAliasResults(states.map(localRow), (id) => this.#sources.hasService(id))
+    for (const [id, result] of results) this.#checks.reportAlias(id, result, now)
+  }
+
+  #followNodes(now: Millis): void {
+    const aliases = this.#checks
+      .list()
+      .flatMap(({ definition: { id, how } }) => (how.type === 'alias' && how.node !== '' ? [{ ...how, id }] : []))
+    for (const [node, followers] of Map.groupBy(aliases, ({ node }) => node)) {
+      const resultOf = this.#ofNode(node)
+      for (const { id, service } of followers) this.#checks.reportAlias(id, resultOf(service, id), now)
     }
   }
 
-  /** For an unknown node this differs from Consul 1.8.7, whose process ends. */
-  #ofNode({ node, service }: { node: NodeName; service: ServiceId }, id: CheckId) {
+  /** Reads the node once for all its alias checks. For an unknown node this differs from Consul 1.8.7, whose process ends. */
+  #ofNode(node: NodeName): (service: ServiceId, alias: CheckId) => AliasResult {
     const found = this.#sources.node(node)
-    if (found === undefined) return { status: 'critical' as const, output: `Node ${node} could not be found` }
-    const own = node.toLowerCase() === this.#self.toLowerCase() ? id : undefined
-    const exists = found.services.some((each) => each.id === service)
-    return aliasResult(found.checks, { node, service, exists }, own)
+    if (found === undefined) return () => ({ status: 'critical', output: `Node ${node} could not be found` })
+    const isSelf = node.toLowerCase() === this.#self.toLowerCase()
+    const services = new Set(found.services.map(({ id }) => id))
+    const deciding = decidingChecks(found.checks)
+    return (service, alias) => {
+      const rows = ['', service].flatMap((id) => deciding.get(id) ?? []).sort((a, b) => a.position - b.position)
+      return aliasResult(rows, { node, service, exists: services.has(service) }, isSelf ? alias : undefined)
+    }
   }
 }
 
-function groupByService(states: CheckState[]): Map<ServiceId, CheckState[]> {
-  const groups = new Map<ServiceId, CheckState[]>()
-  for (const state of states) {
-    const { serviceId } = state.definition
-    const group = groups.get(serviceId)
-    if (group === undefined) groups.set(serviceId, [state])
-    else group.push(state)
-  }
-  return groups
+/** The two worst checks of each service. The second decides if the first is the alias check itself. */
+function decidingChecks(checks: AliasedCheck[]): Map<ServiceId, (AliasedCheck & { position: number })[]> {
+  const severity = ({ status }: AliasedCheck) => ['warning', 'critical'].indexOf(status)
+  const rows = checks.map((check, position) => ({ ...check, position })).sort((a, b) => severity(b) - severity(a))
+  const byService = Map.groupBy(rows, ({ serviceId }) => serviceId)
+  for (const group of byService.values()) group.splice(2)
+  return byService
 }
 
-function aliasedCheck({ definition, status, output }: CheckState) {
-  return { id: definition.id, name: definition.name, status, output, serviceId: definition.serviceId }
+function localRow({ definition: { id, name, serviceId, how }, status, output }: CheckState): LocalCheckRow {
+  const follows = how.type === 'alias' && how.node === '' ? how.service : undefined
+  return { id, name, status, output, serviceId, follows }
 }

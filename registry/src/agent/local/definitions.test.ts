@@ -200,6 +200,41 @@ describe('alias checks', () => {
     assert.deepEqual(outputs(), [gone, failing('w', gone)])
   })
 
+  const aliasOf = (id: string, serviceId: string, target: string, node = '') =>
+    check(id, serviceId, { type: 'alias', node, service: target })
+
+  it('that follow each other have the status of the other checks, and come to rest', async () => {
+    const local = await node().open()
+    await local.registerService(
+      service('a'),
+      [aliasOf('a1', 'a', 'b'), aliasOf('a2', 'a', 'a'), check('up', 'a')],
+      false,
+    )
+    await local.registerService(service('b'), [{ ...aliasOf('b1', 'b', 'a'), initialStatus: 'passing' }], false)
+    await local.registerCheck(aliasOf('n1', '', 'a'))
+    await local.registerCheck(aliasOf('n2', '', 'b'))
+    let now = 0
+    for (const status of ['critical', 'passing', 'warning', 'passing'] as const) {
+      await local.updateTtl('up', status, 'why')
+      const { revision } = local
+      now += 1000
+      local.tick(now)
+      assert.deepEqual(new Set(local.checks().map(({ result }) => result.status)), new Set([status]))
+      assert.equal(local.revision, revision)
+    }
+  })
+
+  it('that quote each other through the catalog come to rest', async () => {
+    const { open, pass } = node()
+    const catalog = () => ({ services: [], checks: local.checks().map(({ result }) => result) })
+    const local: LocalState = await open(noDefinitions, { node: 'n1', catalog })
+    for (const id of ['a', 'b', 'c']) await local.registerCheck(aliasOf(id, '', '', 'n1'))
+    await pass(local, 12)
+    const { revision } = local
+    await pass(local, 3)
+    assert.equal(local.revision, revision)
+  })
+
   it('follow a node or its service in the catalog', async () => {
     const { open, pass } = node()
     const rows = [

@@ -35,8 +35,6 @@ export interface LocalStateOptions {
   isFresh?: boolean
 }
 
-/** The most links of a chain of alias checks that are followed at once; the rest follows with the next tick. */
-const aliasLinksMax = 8
 /** The most characters of a check's output in the log; the catalog has all of it. */
 const loggedOutputMax = 300
 /** Time between two searches for services whose check has been critical for too long (Consul's reaper: 30 s). */
@@ -411,12 +409,7 @@ export class LocalState implements LocalApi {
     const changed = this.#checks.takeChanges().length > 0 || this.#definitionsChanged
     this.#definitionsChanged = false
     this.#aliases.update(this.#io.clock.now(), changed)
-    // An alias check may refer to another one.
-    let aliased = false
-    for (let links = 0; links < aliasLinksMax && this.#checks.takeChanges().length > 0; links++) {
-      aliased = true
-      this.#aliases.update(this.#io.clock.now(), true)
-    }
+    const aliased = this.#checks.takeChanges().length > 0
     for (const { definition, output } of this.#checks.takeFailures()) {
       const fields = { check: definition.id, output: output.slice(0, loggedOutputMax) }
       this.#logThrottle.warn(`check ${definition.id}`, this.#io.clock.now(), 'agent', 'Check is now critical', fields)
