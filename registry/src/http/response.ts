@@ -8,7 +8,7 @@ export interface HttpResponse<Json = unknown> {
   /** The headers without Content-Length, which is derived from the body. */
   readonly headers: Readonly<Record<string, string>>
   readonly body: string | Uint8Array
-  /** Replaces the body: sent as it is made. Buffered where several clients or another datacenter get the response. */
+  /** Replaces the body: sent as it is made. Buffered for another datacenter, and for several clients unless it is too long. */
   readonly stream?: ReadableStream<Uint8Array>
   /** The response will be sent again, so its serialized form may be cached. */
   readonly reusable?: true

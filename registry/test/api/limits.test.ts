@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict'
 import { mock } from 'node:test'
 import { matchSnapshot } from '../../../test/snapshot.ts'
+import { until } from '../../../test/until.ts'
 import { historyEntry } from '../sample-deployments.ts'
 import { deepJson, endpointRows, repeated } from './past-limits.ts'
 import { SingleNode } from './single-node.ts'
@@ -161,6 +162,29 @@ describe('the checks of a service', () => {
     for (const registration of [ways.agent!, ways.catalog!])
       responses.add(await ask('PUT', ...registration({}, checks(1001))))
     matchSnapshot([...responses, await ask('PUT', ...ways.agent!({ Tags }, checks(10)))])
+  })
+})
+
+describe('a response that is too long to share', () => {
+  it('reaches every client whole, also at the end of a blocking query without a change', async () => {
+    const { node, ok } = agent()
+    await ok('PUT', '/v1/catalog/register', { Node: 'n', Address: '10.0.0.1', NodeMeta: { a: 'a'.repeat(450_000) } })
+    const set = (at: number) => ({ Service: { Verb: 'set', Node: 'n', Service: { Service: 'web', ID: `${at}` } } })
+    await ok('PUT', '/v1/txn', list(20, set))
+    const path = '/v1/catalog/service/web'
+    const polls = list(3, () => `${path}?index=${node.index}&wait=1s`)
+    const responses = []
+    for (const [at, poll] of polls.entries()) {
+      responses.push(node.request('GET', poll))
+      await until('the query to wait', () => node.parked === at + 1)
+    }
+    await node.advance(2000)
+    const all = [...(await Promise.all(responses)), await node.request('GET', path), await node.request('GET', path)]
+    assert.deepEqual(
+      all.map((response) => response.json().length),
+      [20, 20, 20, 20, 20],
+    )
+    assert.equal(node.parked, 0)
   })
 })
 

@@ -4,31 +4,40 @@ import { BoundedCache } from '../../lib/bounded-cache.ts'
 
 /** Size limit of the cache, in characters. */
 const sizeMax = 4 * 1024 * 1024
+/** Size limit of one text, which is encoded in one step. */
+const textMax = 1024 * 1024
 /** Characters counted for each entry: the store returns a new empty list for each read, and these must not add up. */
 const overhead = 1024
 
-export class JsonCache<Source extends object> {
-  readonly #shape: (source: Source) => readonly unknown[]
-  readonly #texts = new BoundedCache<Source, string>(sizeMax)
+export class JsonCache<Row> {
+  readonly #toJson: (row: Row) => unknown
+  readonly #matches: (row: Row) => boolean
+  readonly #tooLong = new WeakSet<readonly Row[]>()
+  readonly #texts = new BoundedCache<readonly Row[], string>(sizeMax)
 
-  /** @param shape converts a source to the list that is encoded */
-  constructor(shape: (source: Source) => readonly unknown[]) {
-    this.#shape = shape
+  /** @param matches selects the rows that are encoded; by default all */
+  constructor(toJson: (row: Row) => unknown, matches: (row: Row) => boolean = () => true) {
+    this.#toJson = toJson
+    this.#matches = matches
   }
 
   /**
-   * Compact JSON; undefined if it is too long for the cache, and for one step.
+   * Compact JSON; undefined if it is too long for one step.
    * @param source must not change, like everything that the store returns
    */
-  encode(source: Source): string | undefined {
+  encode(source: readonly Row[]): string | undefined {
     const known = this.#texts.get(source)
-    if (known !== undefined) return known
+    if (known !== undefined || this.#tooLong.has(source)) return known
     const rows: string[] = []
     let length = 0
-    for (const row of this.#shape(source)) {
-      const json = encode(row)
+    for (const row of source) {
+      if (!this.#matches(row)) continue
+      const json = encode(this.#toJson(row))
       length += json.length
-      if (length > sizeMax) return undefined
+      if (length > textMax) {
+        this.#tooLong.add(source)
+        return undefined
+      }
       rows.push(json)
     }
     const text = `[${rows.join(',')}]`

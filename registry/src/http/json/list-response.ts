@@ -1,7 +1,7 @@
 /**
  * Responses with lists of any length: filtered and encoded in time slices, so that a long list does not delay other requests.
  * Relies on rows that do not change meanwhile (`CatalogView`, or a copy). A long list is streamed as fast as its client reads,
- * and is in memory whole only when several clients share the response.
+ * and is in memory whole only when several clients share the response (`shared-bodies.ts`).
  */
 
 import { encode, Indenting } from '../../formats/encode-json.ts'

@@ -7,12 +7,13 @@ import type { HttpServices } from '../http-options.ts'
 import type { HttpClient } from '../request.ts'
 import { splitTarget } from '../request-target.ts'
 import { loggedPath } from '../request-token.ts'
-import { bufferedResponse, clientClosedRequest, empty, type HttpResponse, text } from '../response.ts'
+import { clientClosedRequest, empty, type HttpResponse, text } from '../response.ts'
 import { expectLocalDatacenter, FailedRead } from '../store-reads.ts'
 import { errorResponse } from './error-response.ts'
 import type { RequestAccess } from './request-access.ts'
 import { ResponseCache, sharingOf } from './response-cache.ts'
 import { acceptsGzip, type ResponseEncoder } from './response-encoding.ts'
+import { SharedBodies } from './shared-bodies.ts'
 import { SharedPolls } from './shared-polls.ts'
 
 export const timeRequest: Step = (call, next) => {
@@ -79,24 +80,33 @@ export function shareResponse(services: HttpServices): Step {
     const sharing = cache.has(key) ? 'cached' : sharingOf(splitTarget(target).query)
     if (sharing === undefined) return next(call)
     const make = (client: HttpClient) => next({ ...call, request: { ...request, client }, isShared: true })
-    if (sharing === 'polled') return polls.respond(key, call, make)
+    if (sharing === 'polled') return polls.respond(key, call, make, () => next(withoutBlocking(call)))
     return cache.respond(key, call, () => make(request.client))
   }
 }
 
+function withoutBlocking(call: EndpointCall): EndpointCall {
+  const query = new URLSearchParams(call.query)
+  query.delete('index')
+  return { ...call, query }
+}
+
 /** Turns errors into responses, so that the steps before this one always get a response. */
 export function finishResponse(encode: ResponseEncoder): Step {
+  const bodies = new SharedBodies()
   return (call, next) => {
     const { request } = call
     const fail = (error: Error) => encode(errorResponse(error, call), request)
-    const finish = (response: HttpResponse): Answer => {
-      if (response.stream === undefined) return encode(response, request)
-      if (call.isShared) return bufferedResponse(response, request.client).then(finish, fail)
-      if (!request.client.closed) return encode(response, request)
+    const send = (response: HttpResponse): Answer => {
+      if (response.stream === undefined || !request.client.closed) return encode(response, request)
       // Nothing else would end a stream that begins after its client has left.
       response.stream.cancel().catch(() => {})
       return empty(clientClosedRequest)
     }
+    const finish = (response: HttpResponse): Answer =>
+      call.isShared && response.stream !== undefined
+        ? bodies.buffer(response, response.stream, request.client).then(send, fail)
+        : send(response)
     try {
       const response = next(call)
       return response instanceof Promise ? response.then(finish, fail) : finish(response)

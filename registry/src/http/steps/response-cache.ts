@@ -83,7 +83,8 @@ export class ResponseCache {
     })
     const add = (response: HttpResponse) => {
       // The index of a 404 or an empty list moves with changes of other things.
-      if (changed || isObserved || response.status !== 200 || response.body.length <= emptyMax) {
+      const isUnsuitable = response.status !== 200 || response.body.length <= emptyMax || response.stream !== undefined
+      if (changed || isObserved || isUnsuitable) {
         unwatch()
         return response
       }

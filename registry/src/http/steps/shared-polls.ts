@@ -2,6 +2,7 @@
  * Thousands of clients wait for the same change, most of them with the same blocking query. One poll then stands for all: it
  * is answered as if it were alone, and the others get its response. No client waits shorter than it asked for, nor more than
  * a sixteenth longer: one that comes too late for that begins a new poll, which the next may join.
+ * A response that is too long to share is a stream. One client gets that stream, and each of the others reads the store again.
  */
 
 import { inBatches } from '../../io/batches.ts'
@@ -27,11 +28,11 @@ export class SharedPolls {
     this.#services = services
   }
 
-  /** @param key the same for requests with the same response */
-  respond(key: string, call: EndpointCall, make: Make): Answer {
+  /** @param key the same for requests with the same response @param reread responds to this client alone, without blocking */
+  respond(key: string, call: EndpointCall, make: Make, reread: () => Answer): Answer {
     const { api, request } = call
     const poll = this.#polls.get(key)
-    const begin = () => this.#begin(key, call, make)
+    const begin = () => this.#begin(key, call, make, reread)
     const isJoinable = ({ joinableUntil, cluster }: SharedPoll) =>
       this.#services.clock.now() <= joinableUntil && cluster === api.identity.cluster
     if (poll === undefined || !isJoinable(poll)) return begin()
@@ -39,13 +40,13 @@ export class SharedPolls {
     const { freshness } = parseReadOptions(call)
     // Freshness is established for each client before it waits, as in `readStore`.
     return freshView(api, { freshness, maxStale: Number.POSITIVE_INFINITY, cached: false }).then(
-      () => (isJoinable(poll) ? poll.join(request.client) : begin()),
+      () => (isJoinable(poll) ? poll.join(request.client, reread) : begin()),
       // The endpoint knows how to refuse this.
       begin,
     )
   }
 
-  #begin(key: string, { api, request: { client } }: EndpointCall, make: Make): Answer {
+  #begin(key: string, { api, request: { client } }: EndpointCall, make: Make, reread: () => Answer): Answer {
     const poll: SharedPoll = new SharedPoll(this.#services, () => {
       poll.cluster = api.identity.cluster
       this.#polls.set(key, poll)
@@ -56,12 +57,13 @@ export class SharedPolls {
       if (this.#polls.get(key) === poll) this.#polls.delete(key)
       return poll.end(settled)
     })
-    return poll.join(client)
+    return poll.join(client, reread)
   }
 }
 
 interface Waiter {
-  resolve(response: HttpResponse): void
+  resolve(response: Answer): void
+  reread(): Answer
 }
 
 /** The client of a poll, which stands in for all clients that wait for its response. */
@@ -98,9 +100,9 @@ class SharedPoll implements HttpClient {
     this.#parked()
   }
 
-  join(client: HttpClient): Promise<HttpResponse> {
+  join(client: HttpClient, reread: () => Answer): Promise<HttpResponse> {
     return new Promise((resolve) => {
-      const waiter = { resolve }
+      const waiter = { resolve, reread }
       if (this.#waiters.size > 0) this.#services.addParkedQueries?.(1)
       this.#waiters.add(waiter)
       client.onDisconnect(() => this.#leave(waiter))
@@ -124,11 +126,15 @@ class SharedPoll implements HttpClient {
     this.joinableUntil = Number.NEGATIVE_INFINITY
     const others = this.#waiters.size - 1
     if (others > 0) this.#services.addParkedQueries?.(-others)
-    const shared: HttpResponse = others > 0 ? { ...response, reusable: true } : response
+    const shared: HttpResponse =
+      others > 0 && response.stream === undefined ? { ...response, reusable: true } : response
     const turn = async () => this.#services.wakeTurn?.()
-    await inBatches(this.#waiters, batchSize, turn, (waiter) => {
+    const isStream = response.stream !== undefined
+    let isTaken = false
+    await inBatches(this.#waiters, isStream ? 1 : batchSize, turn, (waiter) => {
       this.#waiters.delete(waiter)
-      waiter.resolve(shared)
+      waiter.resolve(isTaken ? waiter.reread() : shared)
+      isTaken = isStream
     })
   }
 }

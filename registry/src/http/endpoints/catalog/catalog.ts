@@ -194,7 +194,7 @@ function* namesOf(locations: Iterable<Location>): Generator<TaggedName[]> {
   for (const [name, all] of tags) yield [[name, [...all]]]
 }
 
-const locationTexts = () => new JsonCache((all: readonly Location[]) => all.map(serviceNode))
+const locationTexts = () => new JsonCache(serviceNode)
 
 async function service(call: EndpointCall): Promise<HttpResponse<CatalogServiceShape[]>> {
   const read = catalogRead(call)

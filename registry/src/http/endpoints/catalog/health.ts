@@ -55,8 +55,8 @@ export const healthEndpoints: Endpoints = {
 
 /** JSON of instances, cached for as long as the store returns the same ones. */
 const instanceTexts = () => ({
-  all: new JsonCache((all: readonly Instance[]) => all.map(checkServiceNode)),
-  passing: new JsonCache((all: readonly Instance[]) => all.filter(isPassing).map(checkServiceNode)),
+  all: new JsonCache(checkServiceNode),
+  passing: new JsonCache(checkServiceNode, isPassing),
 })
 
 async function service(call: EndpointCall): Promise<HttpResponse<ServiceEntryShape[]>> {
