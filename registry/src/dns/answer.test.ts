@@ -285,6 +285,13 @@ describe('an answer about a node', () => {
     assert.equal(ask(store, 'a.node.consul', types.A, { nodeMetaTxt: false }).additional.length, 0)
   })
 
+  it('has no texts in an SRV answer that is already longer than any message', () => {
+    const NodeMeta = Object.fromEntries(Array.from({ length: 11_000 }, (_, at) => [`k${at}`, '']))
+    const nodes = ['a', 'b'].map((Node) => ({ Node, Address: '10.0.0.1', NodeMeta, Service: { Service: 'web' } }))
+    const { answers, additional } = ask(storeWithCatalog(nodes), 'web.service.consul', types.SRV)
+    assert.deepEqual([answers.length, additional.length], [2, 11_002])
+  })
+
   it('leaves the room of its texts to the meta of the user: the version of Consul is not among them', () => {
     const store = storeWithCatalog([
       { Node: 'a', Address: '10.0.0.1', NodeMeta: { 'consul-version': '1.14.11', a: 'b' } },

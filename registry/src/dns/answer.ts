@@ -517,6 +517,7 @@ class Lookup {
         else this.#addTargetAddresses(result, 'additional', target, ttl)
       }
       if (!this.#settings.nodeMetaTxt || node.meta === null || nodesWithTexts.has(node.name)) continue
+      if (result.additional.length > recordsMax) continue
       nodesWithTexts.add(node.name)
       const nodeName = this.#nodeName(node.name)
       if (nodeName !== undefined) result.additional.push(...metaRecords(nodeName, node, ttl))
@@ -659,6 +660,8 @@ function weightOf({ service, checks }: Instance): number {
 
 /** A character string holds this many octets (RFC 1035 §3.3). */
 const textMax = 255
+/** More records than fit into any message. The catalog does not limit the meta of a node, so many nodes could have millions. */
+const recordsMax = 10_000
 /** The most octets of TXT data, length octets included. */
 const textDataMax = 65535
 
