@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { mock } from 'node:test'
 import { mentions } from '../../../test/mentions.ts'
 import { matchSnapshot } from '../../../test/snapshot.ts'
 import { Store } from '../store/store.ts'
@@ -32,6 +33,15 @@ describe('what a token may do', () => {
     )
     assert.deepEqual([one.allows('key', 'read', 'a'), one.allows('key', 'read', 'b')], [true, false])
     assert.equal(one.allows('node', 'write', 'n1'), false)
+  })
+
+  it('a policy is parsed once for all its tokens', () => {
+    const shared = policy('p', '')
+    const rules = mock.fn(() => 'key "a" { policy = "read" }')
+    Object.defineProperty(shared, 'rules', { get: rules })
+    for (const accessor of ['a', 'b'])
+      assert.ok(authorizer({ accessor, policies: ['p'] }, [shared]).allows('key', 'read', 'a'))
+    assert.equal(rules.mock.callCount(), 1)
   })
 
   it('a service identity lets instances register, and find others', () => {

@@ -2,7 +2,7 @@
 import { Refused } from '../errors.ts'
 import type { Authorizer } from './access.ts'
 import { impliedPolicies } from './implied-policies.ts'
-import type { AclToken, AclView, Grants } from './model.ts'
+import type { AclPolicy, AclToken, AclView, Grants } from './model.ts'
 import { policyRules } from './policy-rules.ts'
 import { RuleAuthorizer } from './rule-authorizer.ts'
 import type { Rule } from './rules.ts'
@@ -42,11 +42,21 @@ export function tokenRules(token: AclToken, view: AclView, datacenter: string): 
 
 /** @param seen the IDs of the policies so far: many roles may have the same policy, which is parsed only once */
 function grantedRules(grants: Grants, view: AclView, here: string, seen: Set<string>): Rule[] {
-  const named = grants.policies
-    .filter((id) => !seen.has(id) && seen.add(id))
-    .flatMap((id) => view.policy(id) ?? [])
-    .map((policy) => ({ ...policy, source: `policy ${policy.name}` }))
-  return [...named, ...impliedPolicies(grants)]
-    .filter(({ datacenters }) => datacenters.length === 0 || datacenters.includes(here))
-    .flatMap(({ rules, source }) => storedRules(rules, source))
+  const named = grants.policies.filter((id) => !seen.has(id) && seen.add(id)).flatMap((id) => view.policy(id) ?? [])
+  const appliesHere = ({ datacenters }: Pick<AclPolicy, 'datacenters'>) =>
+    datacenters.length === 0 || datacenters.includes(here)
+  const implied = impliedPolicies(grants).filter(appliesHere)
+  return [
+    ...named.filter(appliesHere).flatMap(rulesOfPolicy),
+    ...implied.flatMap(({ rules, source }) => storedRules(rules, source)),
+  ]
+}
+
+/** Authorizers are made again after every change of access control, and many tokens have the same policy. Rows never change. */
+const parsedPolicies = new WeakMap<AclPolicy, Rule[]>()
+
+function rulesOfPolicy(policy: AclPolicy): Rule[] {
+  const rules = parsedPolicies.get(policy) ?? storedRules(policy.rules, `policy ${policy.name}`)
+  parsedPolicies.set(policy, rules)
+  return rules
 }
