@@ -41,6 +41,26 @@ const keys = (batch: number): CostlyRequest =>
     '/v1/txn',
     list(128, (at) => ({ KV: { Verb: 'set', Key: `tree/${batch}/${at}` } })),
   )
+const manyKeys = Object.fromEntries(list(35_000, (at) => [`k${at}`, '']))
+/** Adds batches of 128 instances of `web` to the node `n`, and reads them in every way. */
+const instances = (batches: number): CostlyRequest[] => [
+  ...list(batches, (batch) =>
+    put(
+      '/v1/txn',
+      list(128, (at) => ({ Service: { Verb: 'set', Node: 'n', Service: { Service: 'web', ID: `${batch}-${at}` } } })),
+    ),
+  ),
+  ...[
+    'catalog/service/web',
+    'health/service/web',
+    'health/service/web?index=1',
+    'internal/ui/services',
+    'rollcall/status',
+  ].map((path) => get(`/v1/${path}`)),
+  [200, 'POST', '/v1/query', { Name: 'q', Service: { Service: 'web' } }],
+  get('/v1/query/q/execute'),
+  get('/ui/services/web'),
+]
 const onKey = (count: number, Verb: string, Key: string): object[] => list(count, () => ({ KV: { Verb, Key } }))
 
 export const costlyRequests: Readonly<Record<string, () => CostlyRequest[]>> = {
@@ -153,20 +173,30 @@ export const costlyRequests: Readonly<Record<string, () => CostlyRequest[]>> = {
     [200, 'POST', '/v1/query', { Name: 'q', Service: { Service: 'a', Tags: tags } }],
     get('/v1/query/q/execute'),
   ],
-  'a large node in each instance': () => [
+  'a long value in the node of each instance': () => [
     register({ Service: 'web' }, { NodeMeta: { a: long } }),
-    ...list(3, (batch) =>
-      put(
-        '/v1/txn',
-        list(128, (at) => ({ Service: { Verb: 'set', Node: 'n', Service: { Service: 'web', ID: `${batch}-${at}` } } })),
-      ),
+    ...instances(3),
+  ],
+  'many keys in the node of each instance': () => [
+    register({ Service: 'web' }, { NodeMeta: manyKeys }),
+    ...instances(1),
+  ],
+  'many checks in the node of each instance': () => [
+    register(
+      { Service: 'web' },
+      { Checks: list(1000, (at) => ({ Name: `c${at}`, Status: 'passing', Output: 'x'.repeat(400) })) },
     ),
-    ...['catalog/service/web', 'health/service/web', 'health/service/web?index=1', 'internal/ui/services'].map((path) =>
-      get(`/v1/${path}`),
-    ),
-    [200, 'POST', '/v1/query', { Name: 'q', Service: { Service: 'web' } }],
-    get('/v1/query/q/execute'),
-    get('/ui/services/web'),
+    ...instances(3),
+  ],
+  'alias checks': () => [
+    register({ Service: 'web' }, { Check: { Name: long, Output: long } }),
+    ...[{ AliasService: 'a' }, { AliasService: 'b' }, { AliasNode: 'n' }].flatMap((check) => [
+      ...['a', 'b'].map((Name) => put('/v1/agent/service/register', { Name, Checks: list(1000, () => check) })),
+      // Waits while the agent updates the alias checks and copies them to the catalog.
+      get('/v1/health/service/none?index=999999&stale&wait=2s'),
+      get('/v1/agent/checks'),
+      ...['a', 'b'].map((name) => put(`/v1/agent/service/deregister/${name}`, '')),
+    ]),
   ],
   projects: () => [
     put('/v1/rollcall/container-report', {
@@ -232,6 +262,18 @@ export const costlyRequests: Readonly<Record<string, () => CostlyRequest[]>> = {
     put('/v1/acl/token', { SecretID: secret(9), Roles: list(100, (at) => ({ Name: `r${at}` })) }),
     get(`/v1/catalog/nodes?token=${secret(9)}`),
     get('/v1/acl/tokens'),
+  ],
+  'many large policies': () => [
+    ...list(12, (policy) =>
+      put('/v1/acl/policy', {
+        Name: `p${policy}`,
+        Rules: repeated(17_000, (at) => `key "${policy.toString(36)}${at.toString(36)}"{policy="read"}`, ' '),
+      }),
+    ),
+    put('/v1/acl/token', { SecretID: secret(0), Policies: list(12, (at) => ({ Name: `p${at}` })) }),
+    get(`/v1/catalog/nodes?token=${secret(0)}`),
+    put('/v1/acl/policy', { Name: 'other' }),
+    get(`/v1/catalog/nodes?token=${secret(0)}`),
   ],
   'JSON and forms': () => [
     put('/v1/config', { Kind: 'mesh', ...Object.fromEntries(list(40_000, (at) => [`a${at}`, 1])) }),
