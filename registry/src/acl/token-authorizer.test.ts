@@ -1,10 +1,9 @@
 import assert from 'node:assert/strict'
-import { mock } from 'node:test'
 import { mentions } from '../../../test/mentions.ts'
 import { matchSnapshot } from '../../../test/snapshot.ts'
 import { Store } from '../store/store.ts'
 import type { AclPolicy, AclToken, AclView } from './model.ts'
-import { tokenAuthorizer } from './token-authorizer.ts'
+import { tokenAuthorizer, tokenRules } from './token-authorizer.ts'
 
 const policy = (id: string, rules: string, datacenters: string[] = []): AclPolicy => ({
   ...{ id, name: id, description: '', rules, datacenters },
@@ -36,12 +35,13 @@ describe('what a token may do', () => {
   })
 
   it('a policy is parsed once for all its tokens', () => {
-    const shared = policy('p', '')
-    const rules = mock.fn(() => 'key "a" { policy = "read" }')
-    Object.defineProperty(shared, 'rules', { get: rules })
-    for (const accessor of ['a', 'b'])
-      assert.ok(authorizer({ accessor, policies: ['p'] }, [shared]).allows('key', 'read', 'a'))
-    assert.equal(rules.mock.callCount(), 1)
+    const shared = policy('p', 'key "a" { policy = "read" }')
+    const view = { policy: () => shared } as Partial<AclView> as AclView
+    const token = { ...(new Store().acl.tokens()[0] as AclToken), policies: ['p'] }
+    const parsed = new WeakMap()
+    const [first, second] = ['a', 'b'].map((accessor) => tokenRules({ ...token, accessor }, view, 'dc1', parsed)[0])
+    assert.equal(first?.name, 'a')
+    assert.equal(first, second)
   })
 
   it('a service identity lets instances register, and find others', () => {

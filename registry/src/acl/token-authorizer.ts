@@ -13,6 +13,9 @@ interface AuthorizerSettings {
   allowsByDefault: boolean
 }
 
+/** A cache of the rules of each policy. A changed policy is a new row. */
+export type ParsedPolicies = WeakMap<AclPolicy, Rule[]>
+
 export function tokenAuthorizer(token: AclToken, view: AclView, settings: AuthorizerSettings): Authorizer {
   return new RuleAuthorizer(tokenRules(token, view, settings.datacenter), settings.allowsByDefault)
 }
@@ -32,31 +35,33 @@ function storedRules(text: string, source: string, language?: 'legacy'): Rule[] 
 }
 
 /** All rules of a token, including the overruled ones. @throws Refused */
-export function tokenRules(token: AclToken, view: AclView, datacenter: string): Rule[] {
+export function tokenRules(
+  token: AclToken,
+  view: AclView,
+  datacenter: string,
+  parsed: ParsedPolicies = new WeakMap(),
+): Rule[] {
   const roles = token.roles.flatMap((id) => view.role(id) ?? [])
   const seen = new Set<string>()
-  const granted = [token, ...roles].flatMap((grants) => grantedRules(grants, view, datacenter, seen))
+  const granted = [token, ...roles].flatMap((grants) => grantedRules(grants, view, datacenter, seen, parsed))
   const { legacy } = token
   return legacy === undefined ? granted : [...granted, ...storedRules(legacy.rules, 'the token itself', 'legacy')]
 }
 
 /** @param seen the IDs of the policies so far: many roles may have the same policy, which is parsed only once */
-function grantedRules(grants: Grants, view: AclView, here: string, seen: Set<string>): Rule[] {
+function grantedRules(grants: Grants, view: AclView, here: string, seen: Set<string>, parsed: ParsedPolicies): Rule[] {
   const named = grants.policies.filter((id) => !seen.has(id) && seen.add(id)).flatMap((id) => view.policy(id) ?? [])
   const appliesHere = ({ datacenters }: Pick<AclPolicy, 'datacenters'>) =>
     datacenters.length === 0 || datacenters.includes(here)
   const implied = impliedPolicies(grants).filter(appliesHere)
   return [
-    ...named.filter(appliesHere).flatMap(rulesOfPolicy),
+    ...named.filter(appliesHere).flatMap((policy) => rulesOfPolicy(policy, parsed)),
     ...implied.flatMap(({ rules, source }) => storedRules(rules, source)),
   ]
 }
 
-/** Authorizers are made again after every change of access control, and many tokens have the same policy. Rows never change. */
-const parsedPolicies = new WeakMap<AclPolicy, Rule[]>()
-
-function rulesOfPolicy(policy: AclPolicy): Rule[] {
-  const rules = parsedPolicies.get(policy) ?? storedRules(policy.rules, `policy ${policy.name}`)
-  parsedPolicies.set(policy, rules)
+function rulesOfPolicy(policy: AclPolicy, parsed: ParsedPolicies): Rule[] {
+  const rules = parsed.get(policy) ?? storedRules(policy.rules, `policy ${policy.name}`)
+  parsed.set(policy, rules)
   return rules
 }

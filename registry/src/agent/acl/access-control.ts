@@ -8,7 +8,7 @@ import { type AclToken, type AclView, anonymousAccessor } from '../../acl/model.
 import { RuleAuthorizer } from '../../acl/rule-authorizer.ts'
 import type { Rule } from '../../acl/rules.ts'
 import { newSecret, secretHash, signInKey, signInKeyHash } from '../../acl/secret-hash.ts'
-import { tokenRules } from '../../acl/token-authorizer.ts'
+import { type ParsedPolicies, tokenRules } from '../../acl/token-authorizer.ts'
 import { AclNotFound, NoTokensYet } from '../../errors.ts'
 import type { Cipher, Clock } from '../../io/io.ts'
 import { BoundedCache } from '../../lib/bounded-cache.ts'
@@ -94,6 +94,8 @@ export class AccessControl implements AclApi {
   #stage: SecurityStage | 0 = 0
   readonly tokens: AgentTokens
   #memory: AccessMemory | undefined
+  /** Outlasts `#memory`, which every login and every other change of access control discards. */
+  readonly #parsedPolicies: ParsedPolicies = new WeakMap()
   readonly digest: (text: string) => string
   readonly #recovery: Authorizer
   /** Lets the host's own token make this agent leave: a user who can read it on the disk can end the agent anyway. */
@@ -335,7 +337,8 @@ export class AccessControl implements AclApi {
     const { datacenter, defaultPolicy } = this.#settings
     const { hostToken } = this.tokens
     const own = hostToken !== '' && token.hash === this.digest(hostToken) ? [this.#ownAgent] : []
-    const authorizer = new RuleAuthorizer([...tokenRules(token, now, datacenter), ...own], defaultPolicy === 'allow')
+    const rules = tokenRules(token, now, datacenter, this.#parsedPolicies)
+    const authorizer = new RuleAuthorizer([...rules, ...own], defaultPolicy === 'allow')
     authorizers.set(accessor, authorizer, 1)
     return authorizer
   }
