@@ -3,7 +3,7 @@ import { mentions } from '../../../test/mentions.ts'
 import { matchSnapshot } from '../../../test/snapshot.ts'
 import { Store } from '../store/store.ts'
 import type { AclPolicy, AclToken, AclView } from './model.ts'
-import { tokenAuthorizer } from './token-authorizer.ts'
+import { tokenAuthorizer, tokenRules } from './token-authorizer.ts'
 
 const policy = (id: string, rules: string, datacenters: string[] = []): AclPolicy => ({
   ...{ id, name: id, description: '', rules, datacenters },
@@ -32,6 +32,16 @@ describe('what a token may do', () => {
     )
     assert.deepEqual([one.allows('key', 'read', 'a'), one.allows('key', 'read', 'b')], [true, false])
     assert.equal(one.allows('node', 'write', 'n1'), false)
+  })
+
+  it('a policy is parsed once for all its tokens', () => {
+    const shared = policy('p', 'key "a" { policy = "read" }')
+    const view = { policy: () => shared } as Partial<AclView> as AclView
+    const token = { ...(new Store().acl.tokens()[0] as AclToken), policies: ['p'] }
+    const parsed = new WeakMap()
+    const [first, second] = ['a', 'b'].map((accessor) => tokenRules({ ...token, accessor }, view, 'dc1', parsed)[0])
+    assert.equal(first?.name, 'a')
+    assert.equal(first, second)
   })
 
   it('a service identity lets instances register, and find others', () => {

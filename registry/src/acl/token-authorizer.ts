@@ -2,7 +2,7 @@
 import { Refused } from '../errors.ts'
 import type { Authorizer } from './access.ts'
 import { impliedPolicies } from './implied-policies.ts'
-import type { AclToken, AclView, Grants } from './model.ts'
+import type { AclPolicy, AclToken, AclView, Grants } from './model.ts'
 import { policyRules } from './policy-rules.ts'
 import { RuleAuthorizer } from './rule-authorizer.ts'
 import type { Rule } from './rules.ts'
@@ -12,6 +12,9 @@ interface AuthorizerSettings {
   /** Whether `default_policy` is `allow`. */
   allowsByDefault: boolean
 }
+
+/** A cache of the rules of each policy. A changed policy is a new row. */
+export type ParsedPolicies = WeakMap<AclPolicy, Rule[]>
 
 export function tokenAuthorizer(token: AclToken, view: AclView, settings: AuthorizerSettings): Authorizer {
   return new RuleAuthorizer(tokenRules(token, view, settings.datacenter), settings.allowsByDefault)
@@ -32,21 +35,33 @@ function storedRules(text: string, source: string, language?: 'legacy'): Rule[] 
 }
 
 /** All rules of a token, including the overruled ones. @throws Refused */
-export function tokenRules(token: AclToken, view: AclView, datacenter: string): Rule[] {
+export function tokenRules(
+  token: AclToken,
+  view: AclView,
+  datacenter: string,
+  parsed: ParsedPolicies = new WeakMap(),
+): Rule[] {
   const roles = token.roles.flatMap((id) => view.role(id) ?? [])
   const seen = new Set<string>()
-  const granted = [token, ...roles].flatMap((grants) => grantedRules(grants, view, datacenter, seen))
+  const granted = [token, ...roles].flatMap((grants) => grantedRules(grants, view, datacenter, seen, parsed))
   const { legacy } = token
   return legacy === undefined ? granted : [...granted, ...storedRules(legacy.rules, 'the token itself', 'legacy')]
 }
 
 /** @param seen the IDs of the policies so far: many roles may have the same policy, which is parsed only once */
-function grantedRules(grants: Grants, view: AclView, here: string, seen: Set<string>): Rule[] {
-  const named = grants.policies
-    .filter((id) => !seen.has(id) && seen.add(id))
-    .flatMap((id) => view.policy(id) ?? [])
-    .map((policy) => ({ ...policy, source: `policy ${policy.name}` }))
-  return [...named, ...impliedPolicies(grants)]
-    .filter(({ datacenters }) => datacenters.length === 0 || datacenters.includes(here))
-    .flatMap(({ rules, source }) => storedRules(rules, source))
+function grantedRules(grants: Grants, view: AclView, here: string, seen: Set<string>, parsed: ParsedPolicies): Rule[] {
+  const named = grants.policies.filter((id) => !seen.has(id) && seen.add(id)).flatMap((id) => view.policy(id) ?? [])
+  const appliesHere = ({ datacenters }: Pick<AclPolicy, 'datacenters'>) =>
+    datacenters.length === 0 || datacenters.includes(here)
+  const implied = impliedPolicies(grants).filter(appliesHere)
+  return [
+    ...named.filter(appliesHere).flatMap((policy) => rulesOfPolicy(policy, parsed)),
+    ...implied.flatMap(({ rules, source }) => storedRules(rules, source)),
+  ]
+}
+
+function rulesOfPolicy(policy: AclPolicy, parsed: ParsedPolicies): Rule[] {
+  const rules = parsed.get(policy) ?? storedRules(policy.rules, `policy ${policy.name}`)
+  parsed.set(policy, rules)
+  return rules
 }
