@@ -2,8 +2,10 @@
 # Examines a host for scripts/join.sh and scripts/leave.sh, which run this file there. Changes nothing. The last line of the output explains a failure.
 #
 #   privileges ROOT_OPTION    prints "fit", or "sudo" if commands need sudo, or else the obstacle
-#   facts FOLDER MEMBER       prints the host's settings as "fact KEY VALUE". Standard input is scripts/host/env-file.sh
+#   facts FOLDER MEMBER       prints the host's settings as "fact KEY VALUE"
 #   installation OPTION...    prints the installation's directory and agent in the same form, if its leave.sh has these options
+#
+# For `facts` and `installation`, standard input is scripts/host/env-file.sh.
 
 fail() { echo "$*" && exit 1; }
 
@@ -19,15 +21,16 @@ privileges() {
   fi
 }
 
+read_settings() { env_read "$1/compose/.env" || exit 1; } # FOLDER
+node_name() { echo "${env_values[NODE_NAME]:-$(hostname -s 2>/dev/null || hostname)}"; }
+
 facts() {
   local address
-  # shellcheck source-path=SCRIPTDIR source=env-file.sh
-  source <(cat)
-  env_read "$1/compose/.env" || exit 1
+  read_settings "$1"
   command -v ip >/dev/null || fail 'the ip command is not installed; on Debian, run: apt-get install -y iproute2'
   address=${env_values[PUBLIC_IP]:-$(ip -o route get "$2" | sed -n 's/.* src \([0-9a-f.:]*\).*/\1/p')}
   [[ -n $address ]] || fail "the host has no route to $2; use --public-ip to choose another address of the host on which you run scripts/join.sh"
-  printf 'fact %s\n' "address ${address//[][]/}" "name ${env_values[NODE_NAME]:-$(hostname -s 2>/dev/null || hostname)}" \
+  printf 'fact %s\n' "address ${address//[][]/}" "name $(node_name)" \
     "network_port ${env_values[NETWORK_PORT]:-51820}" "network $(ip link show dev rollcall >/dev/null 2>&1 && echo yes)"
 }
 
@@ -49,7 +52,11 @@ installation() {
   for each; do
     grep -qe "$each" "$folder/scripts/leave.sh" || fail "the release on that host has no option $each; upgrade the host with scripts/join.sh, or omit the option"
   done
-  printf 'fact %s\n' "folder $folder" "name $name" "runs $agent"
+  read_settings "$folder"
+  # A host may still have a vote after its containers are gone.
+  printf 'fact %s\n' "folder $folder" "name ${name:-$(node_name)}" "runs $agent"
 }
 
+# shellcheck source-path=SCRIPTDIR source=env-file.sh
+source <(cat)
 "$@"

@@ -9,7 +9,7 @@ check_leaving_hosts() { # OPTION...
   prepare_connections
   for number in "${!further_hosts[@]}"; do
     if log_in "$number" "${restore_dns:+--restore-docker-dns}"; then
-      if output=$(examine_host "$number" installation "$@" </dev/null); then
+      if output=$(examine_host "$number" installation "$@" <"$root/scripts/host/env-file.sh"); then
         store_facts "$number" "$output"
         continue
       fi
@@ -45,7 +45,7 @@ leave_over_ssh() {
   for number in "${!further_hosts[@]}"; do
     await_removals "$number" "${removed[@]}"
     leave_host "$number" "$@" ||
-      fail "scripts/leave.sh did not finish on ${further_hosts[number]} (see above), and the hosts after it were not changed. Run this script again to continue"
-    [[ -z ${facts[$number name]} ]] || removed+=("${facts[$number name]}")
+      fail "the removal did not finish on ${further_hosts[number]} (see above), and the hosts after it were not changed. Run this script again to continue"
+    removed+=("${facts[$number name]}")
   done
 }

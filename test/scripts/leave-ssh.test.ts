@@ -1,6 +1,6 @@
 /** How scripts/leave.sh reaches other hosts. They are folders on this machine, whose scripts/leave.sh reports how it was called. */
 import assert from 'node:assert/strict'
-import { existsSync, mkdirSync, readFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { assertMentions } from '../mentions.ts'
 import { matchSnapshot } from '../snapshot.ts'
 import { type JoinOptions, JoinStandIn, linesWith } from './join-stand-in.ts'
@@ -58,6 +58,18 @@ describe('scripts/leave.sh removes other hosts over SSH', () => {
     const { code, errors } = leave('--yes user@host2 user@host3', { answers: '*await-no-votes*) exit 20 ;;' })
     assert.deepEqual([code, calls()], [1, ['host2 leaves --yes']])
     matchSnapshot(errors)
+  })
+
+  it('but stops again in the next run, when the containers of that host are gone', () => {
+    const answers = `"ps -aq"*) [[ $HOST == host2 ]] || echo c1 ;;
+      *await-no-votes*) echo "waits for \${!#}" >>"$TMPDIR/calls"; exit 20 ;;`
+    const environment = { ROLLCALL_FOLDER: host.path("host2's folder") }
+    host.program('bin/hostname', '#!/bin/sh\necho $HOST')
+    assert.equal(leave('--yes user@host2 user@host3', { answers, environment }).code, 1)
+    mkdirSync(host.path("host2's folder/compose"))
+    writeFileSync(host.path("host2's folder/compose/.env"), 'NODE_NAME=renamed\n')
+    assert.equal(leave('--yes user@host2 user@host3', { answers, environment }).code, 1)
+    assert.deepEqual(calls(), ['host2 leaves --yes', 'waits for host2', 'host2 leaves --yes', 'waits for renamed'])
   })
 
   it('but changes no host unless all are ready', () => {

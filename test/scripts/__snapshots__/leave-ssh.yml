@@ -1,6 +1,6 @@
 scripts/leave.sh removes other hosts over SSH but stops at a host that refuses:
   - |
-    scripts/leave.sh: scripts/leave.sh did not finish on user@host2 (see above), and the hosts after it were not changed. Run this script again to continue
+    scripts/leave.sh: the removal did not finish on user@host2 (see above), and the hosts after it were not changed. Run this script again to continue
 scripts/leave.sh removes other hosts over SSH but stops while a removed host still votes, even with --yes:
   - |
     scripts/leave.sh: user@host3 and the hosts after it were not changed, because the cluster has not confirmed the removal of host2. Check "registry operator raft list-peers" on a member, and remove a remaining vote with "scripts/leave.sh NAME"
