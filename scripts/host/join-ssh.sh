@@ -84,7 +84,7 @@ expect_management() {
     read -rsp 'join: enter the management token, to add hosts to this secured cluster: ' management || true
     echo >&2
   fi
-  [[ -n $management ]] || fail 'no host was changed, because adding hosts to a secured cluster requires the management token; set CONSUL_HTTP_TOKEN to that token'
+  [[ -n $management ]] || fail_without_token 'no host was changed, because adding hosts to a secured cluster requires the management token; set CONSUL_HTTP_TOKEN to that token'
   operator_token=$management
   cluster may PUT /v1/rollcall/security/join-token strict || (($? != status_no)) ||
     fail 'no host was changed, because this token does not have permission to add hosts; use the management token'
@@ -159,7 +159,7 @@ set_up_further_hosts() {
       words+=("$public_ip" ${secure:+-})
       [[ -z $secure ]] || token=$(CONSUL_HTTP_TOKEN=${management:-${CONSUL_HTTP_TOKEN:-}} docker exec -u 10001 -e CONSUL_HTTP_TOKEN \
         "$(container_of registry)" registry secure join-token -token-only) ||
-        fail "could not create a join token for $its_name (see above); set CONSUL_HTTP_TOKEN to the management token, then run this script again"
+        fail_without_token "could not create a join token for $its_name (see above); set CONSUL_HTTP_TOKEN to the management token, then run this script again"
     fi
     if gets_network "$number"; then
       words+=(--network)

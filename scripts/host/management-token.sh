@@ -8,6 +8,7 @@
 #   secure_and_save_token      runs `registry secure`, and prints its output
 #   show_saved_token OUTPUT    sets `management`, and prints the token if only a failed attempt has printed it
 #   say_saved_token            says how to read and delete the file, if it exists
+#   fail_without_token TEXT    does the same, and ends the script
 #   say_token_use              prints the last lines of scripts/join.sh in a secured cluster
 
 saved_token_file=/data/management-token is_token_new=''
@@ -38,12 +39,17 @@ say_saved_token() {
   printf '  %s\n' "$agent cat $saved_token_file" "$agent rm $saved_token_file"
 }
 
+fail_without_token() {
+  say_saved_token >&2
+  fail "$1"
+}
+
 say_token_use() {
   local command
   command=$(command_for registry)
   say_saved_token
   if [[ -z $is_token_new ]]; then
-    say 'the management token was printed when the cluster was secured'
+    [[ -n $(read_saved_token) ]] || say 'the management token was printed when the cluster was secured'
   elif [[ -t 1 ]]; then
     # On a terminal, the first line with the token has scrolled away by now.
     say "save the management token now, because it is not shown again: $management"

@@ -121,7 +121,7 @@ protect_cluster() {
   local output deadline=$((SECONDS + token_seconds))
   say 'securing the cluster, which remains available'
   until output=$(secure_and_save_token); do
-    ((SECONDS < deadline)) || fail "$output"$'\n'"$(say_saved_token)"
+    ((SECONDS < deadline)) || fail_without_token "$output"
     sleep 0.5
   done
   printf '%s\n' "$output"

@@ -35,8 +35,8 @@ export const hostScripts: Readonly<Record<string, readonly string[]>> = {
 export function scriptMessages(name: string): Message[] {
   const file = `scripts/${name}.sh`
   const source = readFileSync(join(root, file), 'utf8')
-  return [...source.matchAll(/\bfail (?=['"])/g)].flatMap(({ index }) => {
-    const text = shellText(source, index + 'fail '.length)
+  return [...source.matchAll(/\bfail\w* (?=['"])/g)].flatMap(({ 0: { length }, index }) => {
+    const text = shellText(source, index + length)
     return /[a-z]{3} [a-z]/.test(text) ? [{ file, ...parted(text) }] : []
   })
 }

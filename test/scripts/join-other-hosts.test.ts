@@ -42,6 +42,18 @@ describe('scripts/join.sh sets up another host', () => {
     assert.deepEqual([code, linesWith(output, 'REASON')], [0, ['join: warning: REASON']], output)
   })
 
+  it('over ssh only with the management token, and says where an interrupted run has saved it', () => {
+    const saved = `"ps -aq"*) [[ $PATH == */host2:* ]] || echo c1 ;; *"cat /data/management-token") echo SECRET ;;
+      "cp "*node.json*) echo '"cluster": "id"' >"$TMPDIR/node.json"; tar -cC "$TMPDIR" node.json ;; *join-token*) exit 1 ;;
+      "run "*"cd /data"*) echo protected ;; "run "*/credentials*) cat ;;`
+    for (const file of [settings, `${settings}COMPOSE_FILE=compose.yml:secure.yml\n`]) {
+      const { code, output, errors } = host.run({ file, words: '--secure user@host2', answers: saved + answers })
+      assert.equal(code, 1, output)
+      assertMentions(errors, 'CONSUL_HTTP_TOKEN')
+      assertMentions(output, 'cat /data/management-token')
+    }
+  })
+
   it('over ssh only if the ports between the hosts are open', () => {
     const closed = '*closed-ports*10.0.78.6*) echo 10.0.78.6/8301/udp ;;'
     const { code, errors } = host.run({ file: settings, words: 'user@host2', answers: closed + answers })

@@ -1,6 +1,6 @@
 /** The questions that scripts/join.sh asks on a terminal. */
 import assert from 'node:assert/strict'
-import { existsSync, mkdirSync, readFileSync, statSync } from 'node:fs'
+import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { assertMentions } from '../mentions.ts'
 import { matchSnapshot } from '../snapshot.ts'
 import { type JoinOptions, JoinStandIn, linesWith, settings } from './join-stand-in.ts'
@@ -87,6 +87,15 @@ describe('scripts/join.sh on a terminal', () => {
       assert.doesNotMatch(secure('kill -KILL $(cat "$TMPDIR/pid")', { typed: undefined, launcher }).output, /SECRET/)
       const { output } = secure('', { typed: undefined })
       assert.match(output, /^Management token.*: SECRET$/m)
+    })
+
+    it('and says where it is in a later run', () => {
+      writeFileSync(savedToken(), 'SECRET\n')
+      const file = `${settings}COMPOSE_FILE=compose.yml:secure.yml\n`
+      const { output } = secure('', { file, answers: answers.replace('echo open', 'echo protected') })
+      assertMentions(output, 'cat /data/management-token')
+      assert.doesNotMatch(output, /SECRET|was printed/)
+      assert.ok(existsSync(savedToken()))
     })
 
     it('and takes the end of the input for no', () => {
