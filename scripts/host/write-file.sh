@@ -4,7 +4,7 @@
 #   write_file FILE MODE COMMAND...    stores the output of the command in the file
 #
 # An existing file keeps its mode, owner and links, and also its content if the command or the write fails. A new file gets MODE.
-# MODE 600 marks a secret, and causes a warning if all users can read the existing file.
+# MODE 600 marks a snapshot: its other hard links are older backups and keep their content, and a file that all users can read causes a warning.
 
 write_file() {
   local file status=0
@@ -33,12 +33,13 @@ put_in_place() { # NAME MODE FILE
   fi
   [[ $2 != 600 || $(stat -c %a -- "$3") != *[4-7] ]] ||
     echo "Warning: $1 contains secrets, and every user can read it; restrict it with \"chmod o-r\"" >&2
-  replace_file "$3" 2>/dev/null || overwrite_file "$3"
+  replace_file "$3" "$2" 2>/dev/null || overwrite_file "$3"
 }
 
 # Replaces the file atomically. Fails for a file that has hard links or is mounted, or whose owner this user cannot assign.
-replace_file() { # FILE
-  local identity='%d %h %u %g %a'
+replace_file() { # FILE MODE
+  local identity='%d %u %g %a'
+  [[ $2 == 600 ]] || identity+=' %h'
   # Only GNU cp has these options, which also copy ACLs and SELinux labels.
   cp --attributes-only --preserve=all --no-preserve=timestamps -- "$1" "$unfinished_file" ||
     { chown "$(stat -c %u:%g -- "$1")" -- "$unfinished_file" && chmod "$(stat -c %a -- "$1")" -- "$unfinished_file"; }

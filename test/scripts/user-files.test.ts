@@ -93,11 +93,19 @@ describe("the scripts that write a user's file", () => {
         if (title === 'another owner' && !isRoot) continue
         // The installer takes a link for another program.
         if (title === 'a symbolic link' && file === 'registry') continue
+        if (title === 'a hard link' && file === 'backup.snap') continue
         const after = write(writer, situation)
         assert.notEqual(after.content, content, `${title}: ${after.stderr}`)
       }
     })
   }
+
+  it('keep an older backup that is a hard link to the snapshot', () => {
+    const writer = writers.find(([, file]) => file === 'backup.snap')!
+    const [script, file, content, command] = writer
+    const after = write([script, file, content, `ln $file link; ${command}; ! cmp -s link $file && mv link $file`], ':')
+    assert.equal(after.content, content, after.stderr)
+  })
 
   it('keep the content if the disk is full', () => {
     for (const writer of writers) {
