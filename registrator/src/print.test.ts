@@ -14,12 +14,17 @@ describe('text from containers and engines', () => {
 
   it('is escaped and redacted in the log', () => {
     const lines: string[] = []
-    for (const format of ['text', 'json'] as const)
+    const log = (format: 'text' | 'json', text: string) =>
       createLog({ minLevel: 'info', format, now: () => 'now', write: (line) => lines.push(line) })('warn', text, {
         text,
       })
+    log('text', text.replace('Zb7pQ2', '***'))
     assert.equal(lines[0], `now [WARN] ${shown} | forged`)
-    assert.equal(JSON.parse(lines[1] ?? '').text, text.replace('Zb7pQ2', '***'))
+    // A text with a secret loses its terminal sequences, because they could separate the secret from its name.
+    log('text', text)
+    assert.equal(lines[1], 'now [WARN] http://mon:***@db \\u202e | forged')
+    log('json', text)
+    assert.equal(JSON.parse(lines[2] ?? '').text, 'http://mon:***@db \u202e\r\nforged')
     assert.doesNotMatch(lines.join(), /Zb7pQ2/)
   })
 })
