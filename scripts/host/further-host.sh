@@ -48,7 +48,7 @@ installation() {
     break
   done
   for folder in "${folders[@]}" ''; do [[ ! -f $folder/scripts/leave.sh ]] || break; done
-  [[ -n $folder ]] || fail "found no scripts/leave.sh in ${folders[*]}; if Rollcall is installed on that host, log in and run its scripts/leave.sh"
+  [[ -n $folder ]] || fail "could not find scripts/leave.sh in ${folders[*]}; if Rollcall is installed on that host, log in and run its scripts/leave.sh"
   for each; do
     grep -qe "$each" "$folder/scripts/leave.sh" || fail "the release on that host has no option $each; upgrade the host with scripts/join.sh, or omit the option"
   done

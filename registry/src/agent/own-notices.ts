@@ -1,6 +1,6 @@
 /**
- * The notices of an agent about itself: tokens of its own that do not exist, writes that the catalog refuses, auth methods
- * without keys, and a slow disk. Their words are in `diagnosis/problems/registration-problems.ts`, `login-problems.ts` and `disk-problems.ts`.
+ * The notices of an agent about itself: configured tokens that do not exist, rejected catalog writes, auth methods
+ * without keys, and a slow disk. Their messages are in `diagnosis/problems/registration-problems.ts`, `login-problems.ts` and `disk-problems.ts`.
  */
 
 import { type Condition, NoticeDebouncer } from '../api/notice-debouncer.ts'

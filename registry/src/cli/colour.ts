@@ -1,6 +1,6 @@
 /**
- * How output looks at a terminal. Health is a mark, a word and a colour, never a colour alone. A program that reads the output gets the
- * word by itself. Our colours are the only control sequences that reach the terminal.
+ * How output looks at a terminal. Health is a mark, a word and a colour, never a colour alone. A program that reads the output gets only
+ * the word. Rollcall's colours are the only control sequences that reach the terminal.
  */
 import { withoutUrlSecrets } from '../api/secrets.ts'
 import type { Environment } from '../client/node/connect-options.ts'

@@ -1,6 +1,6 @@
 /**
  * Templates write empty strings and zeros for variables that are not set, and `consul validate` accepts those for the options here.
- * Other empty values keep their meaning or their error: without its entry, `allow_write_http_from = [""]` would allow everybody.
+ * Empty values of other options are not ignored. For example, ignoring the entry of `allow_write_http_from = [""]` would allow all clients to write.
  */
 import type { OptionValues } from './option-values.ts'
 
