@@ -326,6 +326,7 @@ export class Agent implements AgentApi {
     })
     for (const each of [this.#deadlines, this.#clientDeadlines]) each.onAdded = (when) => this.schedule.request(when)
     this.#localState.onActivity = () => this.schedule.request(nextTick)
+    if (this.#server !== undefined) this.#server.replica.onTickNeeded = () => this.schedule.request(nextTick)
     for (const pool of [this.#pools.lan, this.#pools.wan]) pool?.reportDeadlinesTo(this.schedule)
     this.#antiEntropy.begin()
     this.#server?.leaderLoop.watchCatalog()

@@ -85,6 +85,12 @@ export type FrameReceiver = (
   proof?: PeerProof | undefined,
 ) => void
 
+/**
+ * `closed`: an agent had answered on the connection. `refused`: nothing listens at the address, or the connection ended before
+ * any answer, as with Docker's proxy for a stopped container. A firewall can cause both while the agent runs.
+ */
+export type DisconnectReceiver = (to: Address, kind: 'closed' | 'refused') => void
+
 /** The port that a datagram leaves from: the one that its channel listens at, or another one, at which nothing is received. */
 export type SourcePort = 'own' | 'spare'
 
@@ -109,6 +115,11 @@ export interface Network {
    * vanish without closing it, so callers need a timeout. One receiver per channel.
    */
   onLost(channel: Channel, lost: (to: Address, reason: Error) => void): void
+  /**
+   * Calls `disconnected` when the other side has ended or refused a connection made to that address, but not after a timeout.
+   * An empty frame tests the address again: an agent answers the frame without delivering it. One receiver per channel.
+   */
+  onDisconnect?(channel: Channel, disconnected: DisconnectReceiver): void
   /** The servers with which connections keep failing because one side refuses the TLS of the other, and for how long. */
   tlsRefusals?(): { address: string; reason: string; duration: Millis }[]
 }

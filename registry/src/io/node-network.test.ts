@@ -189,6 +189,34 @@ describe('the real network', () => {
     assert.deepEqual(await lost, address)
   })
 
+  const disconnect = (network: NodeNetwork) =>
+    new Promise<[Address, string]>((resolve) => network.onDisconnect('rpc', (...report) => resolve(report)))
+
+  it('tells a connection that an agent has closed from the refusal of the next connection', async () => {
+    const [a, b] = [await open(), await open()]
+    const address = at(b, 'rpc')
+    b.onFrame('rpc', (bytes, reply) => reply(bytes))
+    a.frame('rpc', address, Buffer.from('a question'))
+    await frames(a, 1)
+    const closed = disconnect(a)
+    await b.close()
+    assert.deepEqual(await closed, [address, 'closed'])
+    a.frame('rpc', address, new Uint8Array(0))
+    assert.deepEqual(await disconnect(a), [address, 'refused'])
+  })
+
+  for (const how of ['end', 'resetAndDestroy'] as const) {
+    it(`reports a refusal when a proxy accepts a connection and calls ${how}`, async () => {
+      const proxy = createServer((socket) => socket.resume()[how]()).listen(0, '127.0.0.1')
+      await once(proxy, 'listening')
+      opened.push({ close: async () => void proxy.close() })
+      const address = { host: '127.0.0.1', port: (proxy.address() as AddressInfo).port }
+      const a = await open()
+      a.frame('rpc', address, new Uint8Array(0))
+      assert.deepEqual(await disconnect(a), [address, 'refused'])
+    })
+  }
+
   it('reports only unsent frames for a connection that could not be made', async () => {
     const a = await open()
     const address = { host: '127.0.0.1', port: await freePort() }

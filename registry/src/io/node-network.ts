@@ -11,7 +11,17 @@ import { BadRequest } from '../errors.ts'
 import type { Address, Millis } from '../model.ts'
 import { addressText } from './address.ts'
 import { FrameDecoder, frameHeader } from './frames.ts'
-import type { ApparentSource, Channel, FrameReceiver, Log, Network, PeerProof, Reply, SourcePort } from './io.ts'
+import type {
+  ApparentSource,
+  Channel,
+  DisconnectReceiver,
+  FrameReceiver,
+  Log,
+  Network,
+  PeerProof,
+  Reply,
+  SourcePort,
+} from './io.ts'
 import { LogThrottle } from './log-throttle.ts'
 import { endedProofOf, type PeerTls, proofOf, secureConnection } from './node-peer-tls.ts'
 import { refuseConnection, TlsAcceptor } from './node-tls-acceptor.ts'
@@ -92,6 +102,9 @@ interface EarlyFrame {
 /** The code of the error for `onFailed` on a gossip channel when the other side never answered as an agent does. */
 const notAnAgentCode = 'ENOAGENT'
 
+/** The codes of errors with which the other side ends or refuses a connection. */
+const endedByPeerCodes = new Set<string | undefined>(['ECONNREFUSED', 'ECONNRESET', 'EPIPE'])
+
 /** The limit of callbacks per connection; beyond it they are not called, and callers have a timeout anyway. */
 const notAnAgentCallbacksMax = 64
 
@@ -118,6 +131,7 @@ export class NodeNetwork implements Network {
   readonly #earlyFrames = new Map<Channel, EarlyFrame[]>()
   readonly #datagramReceivers = new Map<Channel, DatagramReceiver>()
   readonly #lostReceivers = new Map<Channel, LostReceiver>()
+  readonly #disconnectReceivers = new Map<Channel, DisconnectReceiver>()
   /** The current TLS refusals, by server address. */
   readonly #tlsRefusals = new Map<string, TlsRefusal>()
   /** The newest credentials that a server has accepted or refused. */
@@ -225,6 +239,10 @@ export class NodeNetwork implements Network {
 
   onLost(channel: Channel, lost: LostReceiver): void {
     this.#lostReceivers.set(channel, lost)
+  }
+
+  onDisconnect(channel: Channel, disconnected: DisconnectReceiver): void {
+    this.#disconnectReceivers.set(channel, disconnected)
   }
 
   tlsRefusals(): { address: string; reason: string; duration: Millis }[] {
@@ -417,6 +435,7 @@ export class NodeNetwork implements Network {
       clearTimeout(timer)
       const reason = socket.errored as NodeJS.ErrnoException | null
       if (channel === 'rpc' && reason !== null) this.#noteTlsRefusal(addressText(to), connection, reason)
+      const kind = connection.onNotAnAgent === undefined ? 'closed' : 'refused'
       const message = reason?.code === notAnAgentCode ? reason.message : 'the connection was closed without a response'
       for (const failed of connection.onNotAnAgent ?? []) this.#fail(failed, notAnAgentError(message))
       connection.onNotAnAgent = undefined
@@ -427,6 +446,9 @@ export class NodeNetwork implements Network {
       if (connection.connected) {
         const lost = reason === null ? new Error('the connection was closed') : failureOf(connection, reason)
         this.#deliver(() => this.#lostReceivers.get(channel)?.(to, lost))
+      }
+      if (reason === null ? socket.readableEnded : endedByPeerCodes.has(reason.code)) {
+        this.#deliver(() => this.#disconnectReceivers.get(channel)?.(to, kind))
       }
     })
     return connection

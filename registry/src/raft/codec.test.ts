@@ -14,6 +14,7 @@ import {
 import type { Configuration, Entry, Message } from './message.ts'
 
 const number = fc.maxSafeNat()
+const round = fc.bigInt(0n, 2n ** 52n - 1n).map(Number)
 const text = fc.string({ unit: 'grapheme', maxLength: 20 })
 const configuration: fc.Arbitrary<Configuration> = fc.record({
   cluster: text,
@@ -37,15 +38,16 @@ const append = fc
     previousTerm: fc.nat(),
     steps: fc.array(fc.tuple(fc.nat(3), contents)),
     commit: number,
-    round: number,
+    round,
+    lease: fc.constantFrom({}, { hasShortLease: true as const }),
   })
-  .map(({ previousIndex, previousTerm, steps, commit, round }): Message => {
+  .map(({ previousIndex, previousTerm, steps, commit, round, lease }): Message => {
     let term = previousTerm
     const entries = steps.map(([step, content], at): Entry => {
       term += step
       return { index: previousIndex + 1 + at, term, ...content }
     })
-    return { type: 'append', term, previousIndex, previousTerm, entries, commit, round }
+    return { type: 'append', term, previousIndex, previousTerm, entries, commit, round, ...lease }
   })
 const message: fc.Arbitrary<Message> = fc.oneof(
   append,
@@ -68,7 +70,7 @@ const message: fc.Arbitrary<Message> = fc.oneof(
     type: fc.constant('appendReply' as const),
     term: number,
     success: fc.boolean(),
-    round: number,
+    round,
     match: number,
     refused: number,
     hintIndex: number,
@@ -91,6 +93,12 @@ describe('the codec', () => {
         assert.deepEqual(plain(received), plain({ from, message: sent }))
       }),
     )
+  })
+
+  it('reads the round from the reply of an older build, which repeats the bit of the short lease', () => {
+    const fields = { term: 4, success: true, match: 9, refused: 0, hintIndex: 9, hintTerm: 0 }
+    const bytes = encodeMessage('b', { type: 'appendReply', ...fields, round: 2 ** 52 + 37 })
+    assert.deepEqual(decodeMessage(bytes).message, { type: 'appendReply', ...fields, round: 37 })
   })
 
   it('brings entries, hard states, configurations and snapshot marks back as they were', () => {

@@ -22,6 +22,8 @@ const messageKinds = ['vote', 'voteReply', 'append', 'appendReply', 'snapshot', 
 const entryKinds: readonly EntryKind[] = ['command', 'configuration', 'empty']
 const entryHeaderLength = 8 + 8 + 1 + 4
 const serverLengthMin = 2 + 2 + 1
+/** `hasShortLease` is this bit of an append's round. Older builds take the bit for a part of the number, and repeat it in their replies. */
+const shortLeaseBit = 2 ** 52
 
 /** A message to another server, with the sender's id. */
 export function encodeMessage(from: ServerId, message: Message): Uint8Array {
@@ -56,7 +58,7 @@ export function writeMessage(writer: Writer, from: ServerId, message: Message): 
       writer.number(message.previousIndex)
       writer.number(message.previousTerm)
       writer.number(message.commit)
-      writer.number(message.round)
+      writer.number(message.hasShortLease ? message.round + shortLeaseBit : message.round)
       writer.word(message.entries.length)
       for (const entry of message.entries) writeEntry(writer, entry)
       break
@@ -139,14 +141,24 @@ function readFields(reader: Reader, type: Message['type'], term: Term): Message 
       const commit = reader.number('commit')
       const round = reader.number('round')
       const entries = readEntries(reader, { previousIndex, previousTerm, term })
-      return { type, term, previousIndex, previousTerm, entries, commit, round }
+      if (round < shortLeaseBit) return { type, term, previousIndex, previousTerm, entries, commit, round }
+      return {
+        type,
+        term,
+        previousIndex,
+        previousTerm,
+        entries,
+        commit,
+        round: round - shortLeaseBit,
+        hasShortLease: true,
+      }
     }
     case 'appendReply':
       return {
         type,
         term,
         success: reader.flag('success'),
-        round: reader.number('round'),
+        round: reader.number('round') % shortLeaseBit,
         match: reader.number('match'),
         refused: reader.number('refused'),
         hintIndex: reader.number('hint index'),

@@ -17,8 +17,8 @@
  *   special case.
  * - Heartbeats go out in numbered rounds. When a majority has answered a round, this server was certainly the leader at
  *   the start of that round. A consistent read waits for a round that began after the read arrived (read index). A
- *   default read relies on the last confirmed round for half an election timeout (lease): voters that have just heard a
- *   leader refuse to elect another one.
+ *   default read relies on the last confirmed round for a little more than a heartbeat interval (lease): voters that
+ *   have just heard a leader refuse to elect another one.
  * - To hand over leadership, the leader stops accepting writes, waits until its successor has the whole log, and asks
  *   it to start an election at once (`timeoutNow`).
  *
@@ -43,6 +43,7 @@ interface LeadershipOptions {
   id: ServerId
   electionTimeoutMin: Millis
   electionTimeoutMax: Millis
+  heartbeatInterval: Millis
   entriesBytesMax: number
   inflightBytesMax: number
   unsavedBytesMax: number
@@ -127,14 +128,17 @@ export class Leadership {
 
   /**
    * Until this time no other leader can be elected, as long as no clock runs more than twice as fast as another: a
-   * majority answered a round, and refuses votes for `electionTimeoutMin` after hearing from its leader. There is no
+   * majority answered a round, and refuses votes for at least twice `leaseDuration` after hearing from its leader. There is no
    * lease for the rest of the term once `timeoutNow` was sent, because voters make an exception for that election
    * (thesis §6.4.1, §3.10).
    */
   leaseEnd(configuration: Configuration): Millis | undefined {
     if (this.#timeoutNowSent) return undefined
     const at = this.rounds.confirmedRoundStart(this.majorityRound(configuration))
-    return at === undefined ? undefined : at + this.#options.electionTimeoutMin / 2
+    // A lone server begins rounds less often, and has no follower that could vote early.
+    const isAlone = configuration.servers.every(({ id }) => id === this.#options.id)
+    const duration = isAlone ? this.#options.electionTimeoutMin / 2 : leaseDuration(this.#options)
+    return at === undefined ? undefined : at + duration
   }
 
   requestRead(id: ReadId, commit: Index): void {
@@ -324,7 +328,16 @@ export class Leadership {
       progress.recordSent(previousIndex + entries.length, bytes)
     }
     const { term, rounds } = this
-    return { type: 'append', term, previousIndex, previousTerm, entries, commit, round: rounds.current }
+    return {
+      type: 'append',
+      term,
+      previousIndex,
+      previousTerm,
+      entries,
+      commit,
+      round: rounds.current,
+      hasShortLease: true,
+    }
   }
 
   /** Asks the successor to stand once it has the whole log. Repeated each round: the message may be lost. */
@@ -346,4 +359,12 @@ export class Leadership {
       (match >= removalIndex && sentCommit >= removalIndex) || now - lastContactAt > this.#options.electionTimeoutMax
     )
   }
+}
+
+/**
+ * How long a leader relies on a confirmed round: on a LAN, until the next round is confirmed. Followers wait twice as long
+ * before an early election, so a build with a longer lease must not send `hasShortLease`.
+ */
+export function leaseDuration(timing: Pick<LeadershipOptions, 'heartbeatInterval' | 'electionTimeoutMin'>): Millis {
+  return Math.min(1.2 * timing.heartbeatInterval, timing.electionTimeoutMin / 2)
 }

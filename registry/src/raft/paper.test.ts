@@ -631,14 +631,14 @@ describe('Raft §8 and thesis §6.4: reads', () => {
     assert.deepEqual(cluster.host('c').reads, [{ id: 2, index: undefined }], 'a follower does not answer')
   })
 
-  it('§6.4.1: the lease runs from when a round began, not from when it was answered, for half an election timeout', () => {
+  it('§6.4.1: the lease runs from when a round began, not from when it was answered, for 120 ms', () => {
     const cluster = Cluster.led(['a', 'b', 'c'])
     cluster.tick('a', heartbeatInterval)
     const began = cluster.now
-    cluster.now += 400
+    cluster.now += 90
     cluster.deliver()
-    assert.equal(cluster.raft('a').leaseIndex(began + electionTimeoutMin / 2 - 1), 2)
-    assert.equal(cluster.raft('a').leaseIndex(began + electionTimeoutMin / 2), undefined)
+    assert.equal(cluster.raft('a').leaseIndex(began + 119), 2)
+    assert.equal(cluster.raft('a').leaseIndex(began + 120), undefined)
   })
 
   it('§6.4.1: having acknowledged a leader binds over a crash', () => {

@@ -14,13 +14,16 @@
  * new servers could be needed and unable to elect (thesis §4.2.2). So non-voters and servers without any configuration
  * answer, too. This is safe because a candidate counts only the voters of its own configuration. Pre-vote stops removed
  * servers that ask for votes: servers that hear from a leader refuse.
+ *
+ * A follower whose connection the leader refuses waits only for the end of the leader's lease, instead of an election
+ * timeout (early election, decision 40). The refusal may be false: no promise depends on it.
  */
 import { assert, Refused } from '../errors.ts'
 import type { Random } from '../io/random.ts'
 import type { Index, Millis, Term } from '../model.ts'
 import { encodeConfiguration } from './codec.ts'
 import { checkBootstrap, configurationAfter } from './configurations.ts'
-import { Leadership } from './leadership.ts'
+import { Leadership, leaseDuration } from './leadership.ts'
 import type {
   Configuration,
   Entry,
@@ -90,6 +93,10 @@ export class Raft {
   /** The last other server that was known to lead, and whether it asked for the latest election. Decides nothing. */
   #predecessor: Predecessor | undefined
   #leaderHeardAt: Millis | undefined
+  /** The `hasShortLease` of the leader's latest message. */
+  #leaderHasShortLease = false
+  /** When the leader of a term last refused a connection. */
+  #connectionRefusal: { term: Term; at: Millis } | undefined
   /** A vote before this time would break a promise given to a leader. */
   #noVoteBefore: Millis
   #electionDeadline: Millis
@@ -280,6 +287,22 @@ export class Raft {
       default:
         message satisfies never
     }
+  }
+
+  /** The replica reports that the leader has refused a connection, so its process has probably ended. */
+  leaderRefusedConnection(now: Millis): void {
+    if (this.#role !== 'follower' || this.#leader === '') return
+    this.#connectionRefusal = { term: this.#term, at: now }
+    this.#advanceElection(now)
+  }
+
+  /** The leader has refused a connection and has been silent since, for less than an election timeout. */
+  expectsEarlyElection(now: Millis): boolean {
+    const refusal = this.#connectionRefusal
+    if (refusal?.term !== this.#term || !this.#leaderHasShortLease || this.#leaderHeardAt === undefined) return false
+    const { heartbeatInterval, electionTimeoutMin } = this.#options
+    // The leader's last messages use another connection, and may arrive after the refusal.
+    return this.#leaderHeardAt < refusal.at + heartbeatInterval && now < this.#leaderHeardAt + electionTimeoutMin
   }
 
   /** The replica reports that this Ready, and all before it, are on disk. */
@@ -565,6 +588,15 @@ export class Raft {
       : this.quorumContact(now) < this.#options.electionTimeoutMin
   }
 
+  /** Before an early election, waits only until the leader's lease has ended, even on a clock that runs half as fast. */
+  #advanceElection(now: Millis): void {
+    if (!this.expectsEarlyElection(now)) return
+    const leaseOver = (this.#leaderHeardAt as Millis) + 2 * leaseDuration(this.#options)
+    if (leaseOver >= this.#noVoteBefore) return
+    this.#noVoteBefore = leaseOver
+    this.#electionDeadline = leaseOver
+  }
+
   /**
    * Whether this server is a voter of the latest configuration, or of an earlier one while the latest is not known to
    * be committed. The entry that removes this server may exist only here, and then no other server can be elected
@@ -633,9 +665,20 @@ export class Raft {
 
   #onVote(from: ServerId, message: MessageOf<'vote'>, now: Millis): void {
     const { lastIndex, lastTerm } = this.#log.entries
-    const upToDate = message.lastTerm > lastTerm || (message.lastTerm === lastTerm && message.lastIndex >= lastIndex)
+    /** Positive: the candidate's log is ahead of this log. */
+    const lead = message.lastTerm - lastTerm || message.lastIndex - lastIndex
     const free = message.term > this.#term || this.#vote === from || (this.#vote === '' && this.#leader === '')
-    if (!upToDate || !free) {
+    if (message.pre && free && now >= this.#noVoteBefore && this.expectsEarlyElection(now) && this.#mayCampaign()) {
+      // All followers stand at nearly the same time. To avoid a split vote, the longer log goes first, then the smaller id.
+      if (lead < 0 || (lead === 0 && this.#role === 'preCandidate' && this.id < from)) {
+        this.#refuseVote(from, message, false)
+        this.#onElectionTimeout(now)
+        return
+      }
+      if (this.#role === 'preCandidate') this.#becomeFollower(this.#term, '', now)
+      this.#electionDeadline = now + 2 * this.#options.heartbeatInterval
+    }
+    if (lead < 0 || !free) {
       this.#refuseVote(from, message, false)
       return
     }
@@ -704,7 +747,7 @@ export class Raft {
   // --- the log, as a follower
 
   #onAppend(from: ServerId, message: MessageOf<'append'>, now: Millis): void {
-    this.#followLeader(from, now)
+    this.#followLeader(from, now, message.hasShortLease)
     const { round, previousIndex, previousTerm, entries } = message
     const verified = this.#log.merge(previousIndex, previousTerm, entries)
     if (verified === undefined) {
@@ -716,7 +759,7 @@ export class Raft {
     this.#acknowledge(from, message, verified)
   }
 
-  #followLeader(from: ServerId, now: Millis): void {
+  #followLeader(from: ServerId, now: Millis, hasShortLease = false): void {
     assert(this.#role !== 'leader', `${from} claims to lead in term ${this.#term}, and so do we`)
     assert(
       this.#leader === '' || this.#leader === from,
@@ -724,8 +767,10 @@ export class Raft {
     )
     if (this.#role !== 'follower' || this.#leader !== from) this.#becomeFollower(this.#term, from, now)
     this.#leaderHeardAt = now
+    this.#leaderHasShortLease = hasShortLease
     this.#noVoteBefore = now + this.#options.electionTimeoutMin
     this.#electionDeadline = now + this.#electionTimeout()
+    this.#advanceElection(now)
   }
 
   #acknowledge(to: ServerId, { round, entries }: { round: number; entries: readonly Entry[] }, verified: Index): void {

@@ -14,10 +14,10 @@
  * requests to the leader: `agent/` does.
  */
 import { Busy, LeadershipLost, NotLeader, Stopped } from '../errors.ts'
-import { parseAddress } from '../io/address.ts'
+import { addressText, parseAddress } from '../io/address.ts'
 import type { Io } from '../io/io.ts'
 import { LogThrottle } from '../io/log-throttle.ts'
-import type { Index, Millis, Term } from '../model.ts'
+import type { Address, Index, Millis, Term } from '../model.ts'
 import { Malformed } from '../raft/codec.ts'
 import type {
   Configuration,
@@ -62,6 +62,8 @@ export type { ReplicaStatus, ServerState } from './replica-status.ts'
 export class Replica {
   readonly status: ReplicaStatus
   readonly metrics = new ReplicaMetrics()
+  /** Called when an input has ended `isCalm`, so that no tick may be left out. */
+  onTickNeeded = () => {}
 
   readonly #io: Io
   readonly #machine: StateMachine
@@ -215,6 +217,7 @@ export class Replica {
       waiting: () => this.#pendingProposals.size + this.#proposals.size,
       addressOf: (id) => this.#addresses.text(id),
     })
+    io.network.onDisconnect?.('rpc', (to, kind) => this.#onDisconnect(to, kind))
     logFollower(io.log, options.address)
   }
 
@@ -426,13 +429,15 @@ export class Replica {
 
   /**
    * No timeout can end within 500 ms, so ticks may be left out for that long: this server leads alone, or has heard from its leader
-   * within half an election timeout.
+   * within half an election timeout and expects no early election.
    */
   get isCalm(): boolean {
     const raft = this.#raft
     if (this.#pendingProposals.size > 0 || this.#outcomesUntil !== undefined) return false
     if (raft.role === 'leader') return raft.configuration.servers.length === 1 && !raft.hasRemovedFollowers
-    return raft.leader !== '' && raft.quorumContact(this.#io.clock.now()) < this.#options.electionTimeoutMin / 2
+    const now = this.#io.clock.now()
+    if (raft.leader === '' || raft.expectsEarlyElection(now)) return false
+    return raft.quorumContact(now) < this.#options.electionTimeoutMin / 2
   }
 
   /** Call it about every 100 ms. */
@@ -638,6 +643,20 @@ export class Replica {
       cluster: this.#raft.configuration.cluster,
     }
     this.#io.network.frame('rpc', address, encodeFrame(header, frame))
+  }
+
+  /** A follower connects again at once when its leader closes the connection, and tells the core of a refusal. */
+  #onDisconnect(to: Address, kind: 'closed' | 'refused'): void {
+    const { role, leader } = this.#raft
+    if (this.#ended !== undefined || this.#stopping !== undefined || role !== 'follower' || leader === '') return
+    if (addressText(to) !== this.#addresses.text(leader)) return
+    if (kind === 'closed') {
+      this.#io.network.frame('rpc', to, new Uint8Array(0))
+      return
+    }
+    this.#io.log('debug', 'raft', `The leader at ${addressText(to)} refused a connection`)
+    this.#raft.leaderRefusedConnection(this.#io.clock.now())
+    this.onTickNeeded()
   }
 
   #measureContacts(now: Millis): void {

@@ -314,6 +314,7 @@ interface Open {
   _votes: Map<ServerId, boolean>
   _lastAcknowledgement: { term: number; round: number; match: number }
   _leaderHeardAt: number | undefined
+  _leaderHasShortLease: boolean
   _predecessor: unknown
   _log: { saves: { _ready: number } }
   _outbox: { _afterSave: Envelope[] }
@@ -325,7 +326,7 @@ interface Open {
  * - a leader's votes: it ignores further answers, and the next candidacy starts counting anew;
  * - the former leader, which only the words of an event have;
  * - acknowledgements of an older term: they are only compared with the present term;
- * - the time of the last contact with a leader: it only affects times;
+ * - the time of the last contact with a leader, and the length of its lease: they only affect times;
  * - unacknowledged messages to followers: the window is larger than all entries together, and nothing else reads them.
  */
 function forget(raft: Open): void {
@@ -333,6 +334,7 @@ function forget(raft: Open): void {
   if (raft._role === 'leader') raft._votes.clear()
   if (raft._lastAcknowledgement.term < raft._term) raft._lastAcknowledgement = { term: 0, round: 0, match: 0 }
   raft._leaderHeardAt = undefined
+  raft._leaderHasShortLease = false
   for (const progress of raft._leadership?._followers.values() ?? []) {
     progress._inflight = []
     progress._inflightBytes = 0

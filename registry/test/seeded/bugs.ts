@@ -145,9 +145,9 @@ export const bugs: readonly SeededBug[] = [
     edits: [
       {
         file: 'raft/leadership.ts',
-        find: 'return at === undefined ? undefined : at + this.#options.electionTimeoutMin / 2',
+        find: 'return at === undefined ? undefined : at + duration',
         replace:
-          'return at === undefined ? undefined : this.majorityContactAt(configuration, Number.POSITIVE_INFINITY) + this.#options.electionTimeoutMin / 2',
+          'return at === undefined ? undefined : this.majorityContactAt(configuration, Number.POSITIVE_INFINITY) + duration',
       },
     ],
   },
@@ -374,5 +374,11 @@ export const bugs: readonly SeededBug[] = [
     name: 'newer-record-in-an-older-segment',
     hunters: ['replicas'],
     edits: [{ file: 'replica/wal.ts', find: '(isLong || last.level < this.#level)', replace: 'isLong' }],
+  },
+  {
+    number: 30,
+    name: 'early-election-within-the-lease',
+    hunters: ['cores', 'replicas'],
+    edits: [{ file: 'raft/raft.ts', find: ' + 2 * leaseDuration(this.#options)', replace: '' }],
   },
 ]

@@ -194,8 +194,10 @@ export class AgentNemesis {
         const shuffled = random.shuffle(names)
         const size = random.between(1, names.length - 1)
         const groups = random.chance(0.5) ? [[victim], others] : [shuffled.slice(0, size), shuffled.slice(size)]
-        world.note(`partition: ${groups.map((group) => group.join(' ')).join(' | ')}`)
-        world.network.partition(groups)
+        // With refusals, a running leader looks like an ended process.
+        const rejects = this.faults % 2 === 0
+        world.note(`partition${rejects ? ' with refusals' : ''}: ${groups.map((group) => group.join(' ')).join(' | ')}`)
+        world.network.partition(groups, rejects)
         return
       }
       case 'turns':

@@ -76,6 +76,7 @@ export class CoreFaults implements Watching {
   readonly #doomed = new Map<ServerId, Doom>()
   readonly #bag: Misfortune[]
   #active = true
+  #separations = 0
 
   constructor(world: CoreWorld, plan: CorePlan) {
     this.#world = world
@@ -155,6 +156,19 @@ export class CoreFaults implements Watching {
   #separate(some: readonly ServerId[], others: readonly ServerId[]): void {
     for (const one of some) {
       for (const other of others) this.#world.cut.add(`${one}>${other}`).add(`${other}>${one}`)
+    }
+    if (this.#separations++ % 2 === 0) this.#refuseConnections()
+  }
+
+  /** A firewall refuses the connections of followers that are cut off, although their leader runs. */
+  #refuseConnections(): void {
+    const world = this.#world
+    for (const peer of world.peers.values()) {
+      if (!world.cut.has(`${peer.id}>${peer.raft.leader}`)) continue
+      world.schedule(
+        1,
+        world.atPeer(peer, () => peer.raft.leaderRefusedConnection(world.now(peer))),
+      )
     }
   }
 

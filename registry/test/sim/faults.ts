@@ -103,6 +103,7 @@ export class Nemesis<Machine extends StateMachine> {
   /** Nodes whose disk lost data, with the index that they must reach before another disk may lose any. */
   readonly #owed = new Map<string, Index>()
   #active = true
+  #partitions = 0
 
   constructor(world: World, cluster: Cluster<Machine>, random: Random, plan: Plan, disks: Disks) {
     this.#world = world
@@ -210,8 +211,7 @@ export class Nemesis<Machine extends StateMachine> {
         const shuffled = random.shuffle(names)
         const size = random.between(0, Math.floor(names.length / 2))
         const groups = random.chance(0.5) ? [[victim], others] : [shuffled.slice(0, size), shuffled.slice(size)]
-        this.#world.note(`partition: ${groups.map((group) => group.join(' ')).join(' | ')}`)
-        network.partition(groups)
+        this.#partition(groups, '')
         return true
       }
       case 'bridges': {
@@ -220,8 +220,7 @@ export class Nemesis<Machine extends StateMachine> {
         const [bridge, ...rest] = random.shuffle(names) as [string, ...string[]]
         const size = random.between(1, rest.length - 1)
         const groups = [rest.slice(0, size), rest.slice(size)]
-        this.#world.note(`partition: ${groups.map((group) => group.join(' ')).join(` | `)}, but ${bridge} reaches all`)
-        network.partition(groups)
+        this.#partition(groups, `, but ${bridge} reaches all`)
         return true
       }
       case 'oneWay': {
@@ -323,6 +322,14 @@ export class Nemesis<Machine extends StateMachine> {
       default:
         return kind satisfies never
     }
+  }
+
+  /** Every second partition refuses connections, so that a running leader looks like an ended process. */
+  #partition(groups: readonly string[][], remark: string): void {
+    const rejects = this.#partitions++ % 2 === 0
+    const sides = groups.map((group) => group.join(' ')).join(' | ')
+    this.#world.note(`partition${rejects ? ' with refusals' : ''}: ${sides}${remark}`)
+    this.#world.network.partition(groups, rejects)
   }
 
   /** Other files on those disks grow, and are removed some time later. */

@@ -2,9 +2,12 @@
  * A network in memory. Datagrams are lost, repeated, late and out of order. Frames keep their order on a connection. A
  * connection breaks when its ends are cut off, when a node crashes, and at random. Frames on the way are then lost, and
  * the sender may not learn of it. Links are cut in one direction at a time.
+ *
+ * When only a process ends, its host closes its connections and refuses new ones, which `onDisconnect` reports. A host that is
+ * down reports nothing. `reject` makes a running node look like an ended process.
  */
 import { addressText } from '../../src/io/address.ts'
-import type { Channel, Network, Reply } from '../../src/io/io.ts'
+import type { Channel, DisconnectReceiver, Network, Reply } from '../../src/io/io.ts'
 import type { Random } from '../../src/io/random.ts'
 import type { Address, Millis } from '../../src/model.ts'
 
@@ -38,9 +41,11 @@ interface Station {
   /** Counts the starts of the node. Connections from before the last start are broken. */
   life: number
   alive: boolean
+  isHostUp: boolean
   frames: Map<Channel, FrameReceiver>
   datagrams: Map<Channel, DatagramReceiver>
   lost: Map<Channel, LostReceiver>
+  disconnected: Map<Channel, DisconnectReceiver>
 }
 
 interface Connection {
@@ -73,6 +78,7 @@ export class SimulatedNetwork {
   readonly #owners = new Map<string, string>()
   readonly #connections = new Map<string, Connection>()
   readonly #cuts = new Set<string>()
+  readonly #rejections = new Set<string>()
   readonly #clogs = new Map<string, Millis>()
   /** Whether the frames of a node on a channel find no connection, as behind a firewall. */
   isBlocked: (from: string, channel: Channel) => boolean = () => false
@@ -90,10 +96,12 @@ export class SimulatedNetwork {
       node,
       life,
       alive: true,
+      isHostUp: true,
       routes: new Map(),
       frames: new Map(),
       datagrams: new Map(),
       lost: new Map(),
+      disconnected: new Map(),
     }
     this.#stations.set(node, station)
     // The node may have moved, and left nothing at its old address.
@@ -107,15 +115,25 @@ export class SimulatedNetwork {
       onDatagram: (channel, receive) => station.datagrams.set(channel, receive),
       onFrame: (channel, receive) => station.frames.set(channel, receive),
       onLost: (channel, lost) => station.lost.set(channel, lost),
+      onDisconnect: (channel, disconnected) => station.disconnected.set(channel, disconnected),
     }
   }
 
   /** The node is gone: messages to it are lost, and its connections break. */
-  close(node: string): void {
+  close(node: string, isHostUp = false): void {
     const station = this.#stations.get(node)
-    if (station !== undefined) station.alive = false
+    if (station !== undefined) Object.assign(station, { alive: false, isHostUp })
     for (const connection of this.#connections.values()) {
-      if (connection.from === node || connection.to === node) this.#break(connection)
+      if (connection.to === node && isHostUp) this.#reset(connection)
+      else if (connection.from === node || connection.to === node) this.#break(connection)
+    }
+  }
+
+  /** A firewall resets and refuses the connections that `from` makes to `to`, until `heal`. `to` notices nothing. */
+  reject(from: string, to: string): void {
+    this.#rejections.add(`${from} ${to}`)
+    for (const connection of this.#connections.values()) {
+      if (connection.from === from && connection.to === to) this.#reset(connection)
     }
   }
 
@@ -123,11 +141,14 @@ export class SimulatedNetwork {
     this.#cuts.add(`${from} ${to}`)
   }
 
-  /** Cuts all links between different groups, in both directions. */
-  partition(groups: readonly (readonly string[])[]): void {
+  /** Cuts all links between different groups, in both directions. `rejects`: a firewall also refuses their connections. */
+  partition(groups: readonly (readonly string[])[], rejects = false): void {
     for (const one of groups) {
-      for (const other of groups) {
-        if (one !== other) for (const a of one) for (const b of other) this.cut(a, b)
+      for (const b of groups.filter((other) => other !== one).flat()) {
+        for (const a of one) {
+          this.cut(a, b)
+          if (rejects) this.reject(a, b)
+        }
       }
     }
   }
@@ -139,6 +160,7 @@ export class SimulatedNetwork {
 
   heal(): void {
     this.#cuts.clear()
+    this.#rejections.clear()
     this.#clogs.clear()
   }
 
@@ -200,7 +222,10 @@ export class SimulatedNetwork {
         if (this.#isCurrent(from)) onFailed(error)
       })
     }
-    if (owner === undefined || target === undefined || !target.alive) {
+    const isRejected = this.#rejections.size > 0 && this.#rejections.has(`${from.node} ${owner}`)
+    if (owner === undefined || target === undefined || !target.alive || isRejected) {
+      if (target?.isHostUp)
+        this.#reportDisconnect({ from: from.node, to: target.node, channel, address: to }, 'refused')
       fail(`no connection to ${addressText(to)}: refused`, 'ECONNREFUSED')
       return
     }
@@ -268,7 +293,27 @@ export class SimulatedNetwork {
         if (connection.broken) return
         this.#carry(connection, way === 'there' ? 'back' : 'there', channel, copyOf(answer), () => {})
       }
-      station.frames.get(channel)?.(bytes, reply)
+      if (bytes.length > 0) station.frames.get(channel)?.(bytes, reply)
+    })
+  }
+
+  #reset(connection: Connection): void {
+    if (!connection.broken) this.#reportDisconnect(connection, 'closed')
+    this.#break(connection)
+  }
+
+  /** A close takes one way to arrive, and a refusal a round trip. Only a firewall's answer passes a cut link. */
+  #reportDisconnect(
+    { from, to, channel, address }: Pick<Connection, 'from' | 'to' | 'channel' | 'address'>,
+    kind: 'closed' | 'refused',
+  ): void {
+    const station = this.#stations.get(from)
+    const disconnected = station?.disconnected.get(channel)
+    if (station === undefined || disconnected === undefined) return
+    if ((this.isCut(from, to) || this.isCut(to, from)) && !this.#rejections.has(`${from} ${to}`)) return
+    const delay = (this.faults.delayMax + this.way(to, from)) * (kind === 'closed' ? 1 : 2)
+    this.#wires.at(this.#wires.now() + delay, () => {
+      if (this.#isCurrent(station)) disconnected(address, kind)
     })
   }
 

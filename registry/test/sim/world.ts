@@ -174,6 +174,7 @@ export class World {
       onDatagram: (channel, receive) => network.onDatagram(channel, (bytes) => later(() => receive(bytes))),
       onFrame: (channel, receive) => network.onFrame(channel, (bytes, reply) => later(() => receive(bytes, reply))),
       onLost: (channel, lost) => network.onLost(channel, (to, reason) => later(() => lost(to, reason))),
+      onDisconnect: (channel, ended) => network.onDisconnect?.(channel, (to, kind) => later(() => ended(to, kind))),
     }
   }
 
@@ -182,7 +183,7 @@ export class World {
     const place = this.#place(name)
     place.alive = false
     place.disk.crash(keepCache)
-    this.network.close(name)
+    this.network.close(name, keepCache)
   }
 
   /** Schedules a call, unless the process ends before. During a pause it waits for the end of the pause. */
