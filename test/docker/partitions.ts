@@ -11,7 +11,7 @@ import type { Observation, Read, State, Write } from './cluster-observer.ts'
 import { addresses, type HostName, type Hosts, names, patience, root } from './hosts.ts'
 
 /**
- * A leader's lease is shorter than half the shortest election timeout, 500 ms. So a host that was cut off longer ago than this must
+ * A leader's lease lasts 120 ms. So a host that was cut off longer ago than this must
  * not answer default or consistent reads.
  */
 const leaseOver = 1_000
