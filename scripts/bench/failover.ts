@@ -1,79 +1,98 @@
 /**
- * Measures how long writes fail after the leader is killed: three servers as processes, SIGKILL, and the time until another server
- * acknowledges a write. Runs the same with the real Consul 1.8.7; both use their own defaults.
- *
- *   node scripts/bench/failover.ts [runs of ours] [runs of Consul]
+ * Faults for `comparison.ts`. Each function prepares a new cluster of three servers and returns the measurement, so that the caller can
+ * start all clusters before it measures any cluster. A fault happens after a random delay, and thus at any phase of the servers' timers.
  */
-import { type ChildProcess, execFileSync, spawn } from 'node:child_process'
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { Resolver } from 'node:dns/promises'
+import { setTimeout as pause } from 'node:timers/promises'
+import { askEtcd, type Cluster, type Roles } from './clusters.ts'
+import { secondsUntil } from './single-server.ts'
 
-const [ourRuns = 20, consulRuns = 5] = process.argv.slice(2).map(Number)
-const root = join(import.meta.dirname, '../..')
+/** Causes the fault. @returns seconds until the cluster has recovered */
+export type Fault = () => Promise<number>
 
-async function text(url: string, init: RequestInit = {}): Promise<string> {
-  const response = await fetch(url, { signal: AbortSignal.timeout(10_000), ...init })
-  const body = await response.text()
-  if (!response.ok) throw new Error(`${response.status} ${body}`)
-  return body
-}
+/** Timeout of one write or DNS query, in milliseconds. */
+const attemptTimeout = 200
+const randomDelay = () => 2000 + Math.random() * 5000
 
-async function until<T>(probe: () => Promise<T | undefined | false>): Promise<T> {
-  const deadline = performance.now() + 90_000
-  for (;;) {
-    const found = await probe().catch(() => undefined)
-    if (found !== undefined && found !== false) return found
-    if (performance.now() > deadline) throw new Error('not so within 90 s')
-    await new Promise((again) => setTimeout(again, 5))
-  }
-}
-
-/** Milliseconds from the kill to the next acknowledged write. */
-async function once(command: string, network: string): Promise<number> {
-  const folder = mkdtempSync(join(tmpdir(), 'rollcall-failover-'))
-  const hosts = [1, 2, 3].map((at) => `127.0.${network}.${at}`)
-  const agents = hosts.map((host, at): ChildProcess => {
-    const words = ['agent', '-server', '-bootstrap-expect=3', `-node=n${at}`, `-data-dir=${join(folder, String(at))}`]
-    const addresses = [`-bind=${host}`, `-client=${host}`, `-retry-join=${hosts[0]}`, '-retry-interval=1s']
-    return spawn(command, [...words, ...addresses], { stdio: 'ignore' })
-  })
-  try {
-    const leader = await until(async () => {
-      const said = await Promise.all(hosts.map((host) => text(`http://${host}:8500/v1/status/leader`)))
-      return said[0] !== '""' && said.every((each) => each === said[0]) && (JSON.parse(said[0] ?? '') as string)
+/** Time from SIGSTOP of a server until its instance has left the DNS responses of both other servers. */
+export async function prepareFreeze(cluster: Cluster, role: keyof Roles): Promise<Fault> {
+  const { name, hosts } = cluster
+  await cluster.roles()
+  for (const host of hosts) await askAgent(host, 'agent/service/register', '{"Name":"web","Port":80}', 30_000)
+  for (const host of hosts) {
+    await secondsUntil(`${name} lists all instances at ${host}`, async () => {
+      return (await instances(host)).length === hosts.length && (await nodesIn('passing', host)) === hosts.length
     })
-    const lost = hosts.findIndex((host) => `${host}:8300` === leader)
-    const other = hosts[(lost + 1) % 3]
-    const put = () => text(`http://${other}:8500/v1/kv/k`, { method: 'PUT', body: 'x' })
-    await until(put)
-    agents[lost]?.kill('SIGKILL')
-    const killed = performance.now()
-    await until(put)
-    return performance.now() - killed
-  } finally {
-    for (const agent of agents) agent.kill('SIGKILL')
-    await Promise.all(
-      agents.map((agent) => agent.exitCode ?? agent.signalCode ?? new Promise((ended) => agent.once('close', ended))),
-    )
-    rmSync(folder, { recursive: true, force: true })
+  }
+  return async () => {
+    await pause(randomDelay())
+    const frozen = (await cluster.roles())[role]
+    const others = hosts.filter((host) => host !== frozen)
+    const start = signal(cluster, frozen, 'SIGSTOP')
+    const ends = await Promise.all(others.map((host) => timeOfRemoval(host, frozen, others)))
+    return (Math.max(...ends) - start) / 1000
   }
 }
 
-async function measure(name: string, command: string, network: string, runs: number): Promise<number> {
-  const took: number[] = []
-  for (let run = 0; run < runs; run++) took.push(await once(command, network))
-  const sorted = took.toSorted((a, b) => a - b).map((each) => each / 1000)
-  const median = sorted[Math.floor(sorted.length / 2)] ?? Number.NaN
-  const range = `${sorted[0]?.toFixed(2)} to ${sorted.at(-1)?.toFixed(2)}`
-  console.log(`| ${name} | ${median.toFixed(2)} s | ${range} s | ${runs} |`)
-  return median
+/** Polls until the catalog shows the failure, so that an instance that leaves DNS and returns counts from its last removal. */
+async function timeOfRemoval(host: string, frozen: string, others: readonly string[]): Promise<number> {
+  let removed: number | undefined
+  await secondsUntil(`${frozen} leaves DNS and fails at ${host}`, async () => {
+    await pause(15)
+    const addresses = await instances(host)
+    if (addresses.includes(frozen)) removed = undefined
+    else if (others.every((other) => addresses.includes(other))) removed ??= performance.now()
+    return removed !== undefined && (await nodesIn('critical', host)) > 0
+  })
+  return removed ?? Number.NaN
 }
 
-const consul = execFileSync(join(root, 'scripts/peer-consul.sh'), { encoding: 'utf8' }).trim().split('\n').at(-1) ?? ''
-console.log('| | median | range | runs |\n|---|---|---|---|')
-const ours = await measure('Rollcall', join(root, 'registry/bin/registry'), '80', ourRuns)
-if (consulRuns > 0) {
-  const theirs = await measure('Consul 1.8.7', consul, '81', consulRuns)
-  console.log(`\nratio ${(ours / theirs).toFixed(2)}`)
+/** Time from SIGKILL of the leader until a client that writes through a follower receives the next acknowledgement. */
+export async function prepareKill(cluster: Cluster, api: 'consul' | 'etcd'): Promise<Fault> {
+  const write = async (host: string): Promise<boolean> => {
+    const value = String(performance.now())
+    if (api === 'consul') return (await askAgent(host, 'kv/failover', value)) === true
+    await askEtcd(host, 'kv/put', { key: btoa('failover'), value: btoa(value) }, attemptTimeout)
+    return true
+  }
+  const nextWrite = (host: string) => secondsUntil(`${cluster.name} accepts a write at ${host}`, () => write(host))
+  await nextWrite((await cluster.roles()).follower)
+  return async () => {
+    for (;;) {
+      const { leader, follower } = await cluster.roles()
+      for (const end = performance.now() + randomDelay(); performance.now() < end; await pause(50)) {
+        await nextWrite(follower)
+      }
+      if ((await cluster.roles()).leader !== leader) continue
+      await pause(Math.random() * 50)
+      signal(cluster, leader, 'SIGKILL')
+      return nextWrite(follower)
+    }
+  }
+}
+
+/** @returns the time of the signal */
+function signal({ name, hosts, processes }: Cluster, host: string, signal: NodeJS.Signals): number {
+  if (!processes[hosts.indexOf(host)]?.kill(signal)) throw new Error(`could not send ${signal} to ${name} at ${host}`)
+  return performance.now()
+}
+
+function instances(host: string): Promise<string[]> {
+  const resolver = new Resolver({ timeout: attemptTimeout, tries: 1 })
+  resolver.setServers([`${host}:8600`])
+  return resolver.resolve4('web.service.consul')
+}
+
+/** Counts `serfHealth` checks, which are the only checks in these clusters. */
+async function nodesIn(state: 'passing' | 'critical', host: string): Promise<number> {
+  return ((await askAgent(host, `health/state/${state}?stale`)) as unknown[]).length
+}
+
+/** Sends a PUT if there is a body, and otherwise a GET. */
+async function askAgent(host: string, path: string, body?: string, timeout = attemptTimeout): Promise<unknown> {
+  const request = body === undefined ? {} : { method: 'PUT', body }
+  const response = await fetch(`http://${host}:8500/v1/${path}`, { ...request, signal: AbortSignal.timeout(timeout) })
+  const text = await response.text()
+  if (!response.ok) throw new Error(`/v1/${path} at ${host}: ${response.status} ${text}`)
+  return text === '' ? undefined : JSON.parse(text)
 }

@@ -9,11 +9,12 @@
  * `--only`: cases whose name holds the word. Parked queries need `ulimit -n` above twice their number in one shell. `--peers no`:
  * without Consul, for comparing two commits. `--peers access`: beside this agent with access control, asked with a token that may
  * do everything; run it with BENCH_TOKEN=$(uuidgen).
+ *
+ * The last table (`comparison.ts`) also needs etcd, from Debian's `etcd-server`. `--only comparison` prints only that table, and
+ * `--only failover`, `idle`, `writes` or `command` prints a part of it. `--peers no` and `--peers access` leave the table out.
  */
-import { type ChildProcess, execFileSync, spawn } from 'node:child_process'
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { Agent } from 'node:http'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import {
@@ -21,11 +22,22 @@ import {
   issueCertificate,
   newPrivateKey,
 } from '../../registry/src/certificates/certificate-authority.ts'
+import {
+  folder,
+  killOnExit,
+  type Roles,
+  type Cluster as Servers,
+  startAgents,
+  stopClusters,
+  unusedHosts,
+} from './clusters.ts'
+import { comparisonParts, printComparison } from './comparison.ts'
 import { type DnsType, dnsGenerator, manyName, questions, registerMany, startEcho } from './dns-load.ts'
 import { largeCatalog } from './large-catalog.ts'
 import { gets, httpGenerator, isInstalled, type Measured, puts, secureGets, securePuts, send } from './load.ts'
 import { median } from './median.ts'
 import { parkedOnMany, parkedOnOne } from './parked-queries.ts'
+import { peerConsul, root, secondsUntil } from './single-server.ts'
 import type { Stall } from './stalls.ts'
 
 const { values: options } = parseArgs({
@@ -41,10 +53,9 @@ const { values: options } = parseArgs({
 })
 const rounds = Number(options.rounds)
 const seconds = Number(options.seconds)
-/** Different addresses for each run, so that parallel runs do not collide. */
-const network = 1 + (process.pid % 250)
-const root = join(import.meta.dirname, '../..')
-const folder = mkdtempSync(join(tmpdir(), 'rollcall-bench-'))
+if (!(Number.isInteger(rounds) && rounds > 0 && seconds > 0)) {
+  throw new Error(`--rounds ${options.rounds} --seconds ${options.seconds}: expected positive numbers, such as 5 and 3`)
+}
 const agent = new Agent({ keepAlive: true })
 const unlimited = join(folder, 'unlimited.json')
 writeFileSync(unlimited, '{"limits":{"http_max_conns_per_client":0}}')
@@ -61,14 +72,7 @@ const watched = 'large catalog'.includes(options.only) && {
   NODE_OPTIONS: `${process.env.NODE_OPTIONS ?? ''} --import ${join(root, 'scripts/bench/stalls.ts')}`,
 }
 
-/** A cluster of one program's servers; with a single server, `follower` is the leader. */
-interface Cluster {
-  name: string
-  hosts: string[]
-  processes: ChildProcess[]
-  leader: string
-  follower: string
-}
+type Cluster = Omit<Servers, 'roles'> & Roles
 
 interface Case {
   name: string
@@ -139,43 +143,20 @@ const cases: Record<number, Case[]> = {
 
 const echo = ask('DNS: a bare echo in Node instead of Rollcall', 'web.service.consul', 'A')
 
-async function start(name: string, command: string, hosts: string[]): Promise<Cluster> {
-  const processes = hosts.map((host) => {
-    const words = ['agent', '-server', `-node=${name}-${host}`, `-data-dir=${join(folder, `${name}-${host}`)}`]
-    const addresses = [`-bind=${host}`, `-client=${host}`, `-advertise=${host}`]
-    const company =
-      hosts.length === 1
-        ? ['-bootstrap']
-        : [`-bootstrap-expect=${hosts.length}`, ...hosts.map((other) => `-retry-join=${other}`)]
-    const env = { ...process.env, ...(name === 'ours' && watched) }
-    const files = [unlimited, tls, ...(name === 'guarded' ? [access] : [])].map((file) => `-config-file=${file}`)
-    return spawn(command, [...words, ...addresses, ...company, ...files], { stdio: 'ignore', env })
-  })
-  const cluster = { name, hosts, processes, leader: '', follower: '' }
-  running.push(cluster)
+async function start(name: string, command: string, count: number): Promise<Cluster> {
+  const args = [unlimited, tls, ...(name === 'guarded' ? [access] : [])].map((file) => `-config-file=${file}`)
+  const servers = startAgents(name, command, count, { args, env: { ...(name === 'ours' && watched) } })
+  const cluster = { ...servers, ...(await servers.roles()) }
   await prepare(cluster)
   return cluster
 }
 
-/** Waits until all servers know the leader, and registers ten instances of a service. */
+/** Registers the services and writes the keys that the cases read. */
 async function prepare(cluster: Cluster): Promise<void> {
-  const { hosts, name } = cluster
-  for (let attempt = 0; ; attempt++) {
-    const told = await Promise.all(
-      hosts.map((host) => send(agent, host, 'GET', '/v1/status/leader').catch(() => ({ text: '""' }))),
-    )
-    const leaders = new Set(told.map(({ text }) => text.replace(/^"(.*):\d+"$/, '$1')))
-    const [leader = ''] = leaders
-    // The leader makes the token of `--peers access` after its election.
-    const answers = async () => (await send(agent, leader, 'GET', '/v1/catalog/nodes')).status === 200
-    if (leaders.size === 1 && hosts.includes(leader) && (await answers())) {
-      cluster.leader = leader
-      cluster.follower = hosts.find((host) => host !== leader) ?? leader
-      break
-    }
-    if (attempt > 600) throw new Error(`${name} elected no leader`)
-    await new Promise((again) => setTimeout(again, 100))
-  }
+  const { hosts, name, leader } = cluster
+  // The leader makes the token of `--peers access` after its election.
+  const answers = async () => (await send(agent, leader, 'GET', '/v1/catalog/nodes')).status === 200
+  await secondsUntil(`${name} lists its nodes`, answers)
   await register(cluster, 'node', 'web', 10)
   if (hosts.length === 1) await register(cluster, 'wide', 'wide', 100)
   await puts(cluster.leader, 1)
@@ -315,15 +296,12 @@ async function compare({ name, prepare, run }: Case, clusters: readonly Cluster[
 
 /** Upper limit for the DNS rows with one thread of Node. */
 async function measureEcho(): Promise<string> {
-  const host = '127.0.79.31'
-  const cluster = { name: 'echo', hosts: [host], processes: [await startEcho(host)], leader: host, follower: host }
-  running.push(cluster)
-  return compare(echo, [cluster])
-}
-
-const running: Cluster[] = []
-function end(): void {
-  for (const { processes } of running.splice(0)) for (const process of processes) process.kill('SIGKILL')
+  const [host = ''] = unusedHosts(1)
+  const processes = [killOnExit(await startEcho(host))]
+  const cluster = { name: 'echo', hosts: [host], processes, leader: host, follower: host }
+  const row = await compare(echo, [cluster])
+  await stopClusters([cluster])
+  return row
 }
 
 const beside = options.peers !== 'no'
@@ -331,35 +309,32 @@ const isGuarded = options.peers === 'access'
 if (isGuarded && process.env.BENCH_TOKEN === undefined) throw new Error('expected a UUID in BENCH_TOKEN')
 const peer = isGuarded ? 'with access control' : 'Consul 1.8.7'
 const ours = join(root, 'registry/bin/registry')
-const consul =
-  beside && !isGuarded
-    ? (execFileSync(join(root, 'scripts/peer-consul.sh'), { encoding: 'utf8' }).trim().split('\n').at(-1) ?? '')
-    : ''
-console.log(`${rounds} rounds of ${seconds} s, 64 connections; HTTP by ${httpGenerator}, DNS by ${dnsGenerator}`)
-try {
-  for (const count of options.servers.split(',').map(Number)) {
-    const chosen = (cases[count] ?? []).filter(({ name }) => name.includes(options.only))
-    const special = (word: string) => count === 1 && word.includes(options.only)
-    const [parked, catalog] = [special('parked queries'), special('large catalog')]
-    if (chosen.length === 0 && !parked && !catalog) continue
-    const hosts = (first: number) => Array.from({ length: count }, (_, at) => `127.${network}.79.${first + at}`)
-    const clusters = [await start('ours', ours, hosts(1))]
-    if (beside)
-      clusters.push(await (isGuarded ? start('guarded', ours, hosts(11)) : start('consul', consul, hosts(11))))
-    const columns = beside
-      ? ['Rollcall /s', `${peer} /s`, 'ratio', 'p99 ms', `${peer} p99 ms`, 'µs each', `${peer} µs each`]
-      : ['/s', 'p99 ms', 'µs each']
-    const servers = count === 1 ? 'one server' : `${count} servers`
-    if (chosen.length > 0)
-      console.log(`\n| ${servers} | ${columns.join(' | ')} |\n|${'---|'.repeat(columns.length + 1)}`)
-    for (const each of chosen) console.log(await compare(each, clusters))
-    if (count === 1 && echo.name.includes(options.only)) console.log(await measureEcho())
-    if (parked) await compareParked(clusters, Number(options.parked))
-    if (catalog) await compareCatalogs(clusters, Number(options.services))
-    end()
-  }
-} finally {
-  end()
-  agent.destroy()
-  rmSync(folder, { recursive: true, force: true })
+const counts = options.servers.split(',').map(Number)
+if (!['comparison', ...Object.keys(comparisonParts)].includes(options.only))
+  console.log(`${rounds} rounds of ${seconds} s, 64 connections; HTTP by ${httpGenerator}, DNS by ${dnsGenerator}`)
+for (const count of counts) {
+  const chosen = (cases[count] ?? []).filter(({ name }) => name.includes(options.only))
+  const special = (word: string) => count === 1 && word.includes(options.only)
+  const [parked, catalog] = [special('parked queries'), special('large catalog')]
+  if (chosen.length === 0 && !parked && !catalog) continue
+  const clusters = [await start('ours', ours, count)]
+  if (beside) clusters.push(await (isGuarded ? start('guarded', ours, count) : start('consul', peerConsul(), count)))
+  const columns = beside
+    ? ['Rollcall /s', `${peer} /s`, 'ratio', 'p99 ms', `${peer} p99 ms`, 'µs each', `${peer} µs each`]
+    : ['/s', 'p99 ms', 'µs each']
+  const servers = count === 1 ? 'one server' : `${count} servers`
+  if (chosen.length > 0) console.log(`\n| ${servers} | ${columns.join(' | ')} |\n|${'---|'.repeat(columns.length + 1)}`)
+  for (const each of chosen) console.log(await compare(each, clusters))
+  if (count === 1 && echo.name.includes(options.only)) console.log(await measureEcho())
+  if (parked) await compareParked(clusters, Number(options.parked))
+  if (catalog) await compareCatalogs(clusters, Number(options.services))
+  await stopClusters(clusters)
+}
+agent.destroy()
+const parts = Object.entries(comparisonParts)
+  .filter(([part, servers]) => ['', 'comparison', part].includes(options.only) && counts.includes(servers))
+  .map(([part]) => part)
+if (parts.length > 0 && beside && !isGuarded) await printComparison(parts, rounds, seconds)
+else if (parts.length > 0 && options.only !== '') {
+  throw new Error(`--only ${options.only} compares Rollcall with Consul and etcd; remove --peers ${options.peers}`)
 }

@@ -62,7 +62,7 @@ export async function leads(host: string): Promise<boolean> {
 }
 
 /** Processor time of all threads so far, in seconds. Linux counts nanoseconds here and only hundredths of a second in `stat`. */
-export function processorSeconds({ process: { pid } }: BenchServer): number {
+export function processorSeconds({ process: { pid } }: Pick<BenchServer, 'process'>): number {
   const folder = `/proc/${pid}/task`
   const nanoseconds = readdirSync(folder).map((thread) =>
     Number(readFileSync(join(folder, thread, 'schedstat'), 'utf8').split(' ')[0]),
