@@ -378,7 +378,7 @@ export const bugs: readonly SeededBug[] = [
   {
     number: 30,
     name: 'early-election-within-the-lease',
-    hunters: ['cores', 'replicas'],
+    hunters: ['cores'],
     edits: [{ file: 'raft/raft.ts', find: ' + 2 * leaseDuration(this.#options)', replace: '' }],
   },
 ]

@@ -27,6 +27,7 @@ const firstSeed: Readonly<Record<number, number>> = {
   27: 131,
   28: 347,
   29: 10_013,
+  30: 7,
 }
 /** The limits for simulations of agents are far above what is needed; those of the others take ten seconds at most. */
 const seedsMax = {

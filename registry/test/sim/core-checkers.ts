@@ -44,6 +44,14 @@ export class CoreCheckers {
     return { elected, commits }
   }
 
+  /** When a server is elected, the leases of earlier terms have ended, each by its holder's clock. */
+  succeeds({ id, raft }: Peer, clockOf: (peer: Peer) => Millis): void {
+    for (const other of this.#peers.values()) {
+      if (!other.up || other.raft.term >= raft.term) continue
+      assert(other.raft.leaseIndex(clockOf(other)) === undefined, `${id} is elected while ${other.id} has a lease`)
+    }
+  }
+
   #leads({ id, raft }: Peer): boolean {
     const leader = this.#leaders.get(raft.term)
     assert.equal(leader ?? id, id, `two leaders in term ${raft.term}`)

@@ -220,6 +220,7 @@ export class CoreWorld {
   turn(peer: Peer): void {
     while (peer.up) {
       const { elected, commits } = this.checkers.turned(peer, this.now(peer))
+      if (elected) this.checkers.succeeds(peer, (other) => this.now(other))
       if (elected) this.watching?.elected(peer)
       if (commits) this.watching?.commits(peer)
       if (!peer.up) return
