@@ -88,6 +88,12 @@ export class ReferenceAgent {
       this.#eventWaits++
       return wait(...given)
     }
+    const { suspects } = this.#node.api
+    const waitForSuspects = suspects.waitForChange.bind(suspects)
+    suspects.waitForChange = (...given) => {
+      this.#eventWaits++
+      return waitForSuspects(...given)
+    }
   }
 
   static async start(): Promise<ReferenceAgent> {

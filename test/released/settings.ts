@@ -194,6 +194,7 @@ export const settings: Readonly<Record<string, unknown>> = {
   'ui_config.host_names': ['rollcall.example'],
   'ui_config.dashboard_url_templates': { service: 'https://grafana.example/{{Service.Name}}' },
   'dns_config.resolv_files': ['/resolv.conf'],
+  'dns_config.avoid_suspected_hosts': false,
   server_name: 'server.example',
   enable_agent_tls_for_checks: true,
   'limits.https_handshake_timeout': '47s',

@@ -114,6 +114,16 @@ export interface StateApi {
   wholeCatalog(): CatalogView
 }
 
+/** The hosts that this agent suspects of having failed. */
+export interface SuspectsApi {
+  /** The node names. A change replaces the set. */
+  readonly hosts: ReadonlySet<NodeName>
+  /** Changes with `hosts`. Local to this agent, and unrelated to the indexes of the log. */
+  readonly index: Index
+  /** Resolves when `hosts` has changed, after `wait`, or when `signal` is aborted. @throws Stopped */
+  waitForChange(wait: Millis, signal?: AbortSignal): Promise<void>
+}
+
 /** The agents of the cluster, as this one knows them, and which of them are servers. */
 export interface MembersApi {
   members(pool: Pool): Member[]
@@ -197,6 +207,7 @@ export interface AgentApi extends SelfApi, StateApi, MembersApi {
   /** The formats that the cluster uses, and the builds of its agents. */
   readonly levels: FormatVersionsApi
   readonly events: EventsApi
+  readonly suspects: SuspectsApi
   /** The permissions of a request's sender. */
   readonly acl: AclApi
   readonly logins: LoginsApi

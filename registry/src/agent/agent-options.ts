@@ -70,6 +70,8 @@ export interface AgentOptions {
   autopilot?: AutopilotConfiguration
   /** How long a change of a check's output alone may wait until it is written to the catalog. */
   checkUpdateInterval: Millis
+  /** False: this agent suspects no host, but as a server still reports silent servers to other agents. Default: true. */
+  avoidSuspectedHosts?: boolean
   /** Services and checks that the configuration defines. */
   definitions?: Definitions
   /** Which checks may run programs. Default: none. */

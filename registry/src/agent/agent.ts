@@ -82,6 +82,7 @@ import { ForcedLeaves } from './members/forced-leaves.ts'
 import { LivenessCheck } from './members/liveness-check.ts'
 import { poolState } from './members/pool-state.ts'
 import { Pools } from './members/pools.ts'
+import { SuspectedHosts } from './members/suspected-hosts.ts'
 import { agentMetrics } from './metrics/agent-metrics.ts'
 import { MemberCounts } from './metrics/member-counts.ts'
 import { statistics } from './metrics/statistics.ts'
@@ -140,6 +141,7 @@ export class Agent implements AgentApi {
   readonly operator: Operator
   readonly levels: FormatVersions
   readonly events: Events
+  readonly suspects: SuspectedHosts
   readonly acl: AccessControl
   readonly logins: Logins
   readonly #protection: ClusterSecuritySetup | undefined
@@ -150,9 +152,9 @@ export class Agent implements AgentApi {
   readonly coordinates: Coordinates
   readonly queries: Queries
   readonly snapshots: Snapshots
+  readonly #departure = Promise.withResolvers<void>()
   /** Resolves when this agent has left its pools; the process ends then. */
-  readonly departed: Promise<void>
-  #resolveDeparted = () => {}
+  readonly departed: Promise<void> = this.#departure.promise
   readonly #restart = Promise.withResolvers<void>()
   /** Resolves when this agent has to be stopped and started again, if `canRestart` is set. */
   readonly restartDue: Promise<void> = this.#restart.promise
@@ -202,9 +204,6 @@ export class Agent implements AgentApi {
     this.#nodeFile = nodeFile
     this.#store = store
     this.#localState = localState
-    this.departed = new Promise((resolve) => {
-      this.#resolveDeparted = resolve
-    })
 
     const rpc = new RpcChannel(io, deadlines)
     this.#rpc = rpc
@@ -301,7 +300,22 @@ export class Agent implements AgentApi {
     const parts = { io, expectServer, rpc, forward, replication, store, pools, keyrings, acl }
     this.#protection = openClusterSecurity(options, parts)
     this.security = this.#protection ?? unprotected()
+    this.suspects = this.#openSuspectedHosts()
     this.dns = new DnsAccess(this, io.log)
+  }
+
+  #openSuspectedHosts(): SuspectedHosts {
+    const suspects = new SuspectedHosts({
+      clock: this.#io.clock,
+      deadlines: this.#clientDeadlines,
+      agent: this.#options,
+      view: this.#store,
+      member: (name) => this.#pools.lan.gossip.get(name),
+      silentServers: () => this.#server?.silentServers.names ?? this.#observer?.silentServers ?? [],
+    })
+    const source = this.#server?.silentServers ?? this.#observer
+    source?.subscribe(() => suspects.update())
+    return suspects
   }
 
   #start(): void {
@@ -358,6 +372,7 @@ export class Agent implements AgentApi {
     this.containerReport.tick(now)
     this.#server?.tick(now)
     this.coordinates.tick(now)
+    this.suspects.update()
     this.dns.tick(now)
     this.#protection?.tick(now)
     this.lastContactAtTick = this.lastContact
@@ -528,7 +543,7 @@ export class Agent implements AgentApi {
     await this.#pools.leave()
     await this.#server?.drainAndRemove()
     await this.#nodeFile.saveLeft()
-    this.#resolveDeparted()
+    this.#departure.resolve()
   }
 
   /** The leader removes this host's row and devices after the host has left (`leader/network-departures.ts`). */
@@ -661,6 +676,7 @@ export class Agent implements AgentApi {
   #onGossip(pool: Pool, event: GossipEvent): void {
     this.schedule.noteChange()
     this.#memberCounts.record(pool, event, this.#io.clock.now())
+    if (pool === 'lan') this.suspects.onGossip(event)
     if (pool === 'lan' && event.type === 'userEvent') this.events.receive(event.event)
     if (event.type === 'stays') this.#forcedLeaves.stays(event.name)
     if (pool === 'lan' && 'member' in event) this.#server?.onMember(event)

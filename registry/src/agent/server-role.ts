@@ -30,6 +30,7 @@ import { Bootstrap, BootstrapPromise, serverOf } from './servers/bootstrap.ts'
 import { ClusterMerge } from './servers/cluster-merge.ts'
 import { OutageRecorder } from './servers/outage-recorder.ts'
 import { requestRemoval } from './servers/server-removal.ts'
+import { SilentServers } from './servers/silent-servers.ts'
 import type { NodeFile } from './storage/node-file.ts'
 
 interface ServerRoleOptions {
@@ -72,6 +73,7 @@ export class ServerRole {
   readonly aclBootstrap: AclBootstrap
   readonly aclReplication: AclReplication
   readonly leaderLoop: LeaderLoop
+  readonly silentServers: SilentServers
   readonly #takeover: LeadershipTakeover
   readonly #outages: OutageRecorder
   /** The bootstrap job; undefined: this server waits until another one adds it to a cluster. */
@@ -96,9 +98,11 @@ export class ServerRole {
     this.aclReplication = openAclReplication(options)
     this.#takeover = new LeadershipTakeover({ self, replica, members: () => options.pools.members('lan') })
     this.#outages = new OutageRecorder(options)
+    this.silentServers = new SilentServers({ ...options, self })
     registerServerMethods({
       ...options,
       self,
+      silentServers: this.silentServers,
       lostLog: () => (nodeFile.damagedId === '' ? undefined : nodeFile),
       sessions: this.sessions,
       aclBootstrap: this.aclBootstrap,
@@ -133,6 +137,7 @@ export class ServerRole {
     this.sessions.tick(now)
     this.#takeover.tick(now)
     this.#outages.tick(now)
+    this.silentServers.tick(now)
     this.leaderLoop.tick(now)
     this.aclReplication.tick(now)
   }

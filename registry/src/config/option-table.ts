@@ -721,6 +721,13 @@ export const optionGroups = [
         default: false,
         help: 'Exclude instances with warning status from DNS responses. Critical instances are always excluded.',
       },
+      {
+        key: 'dns_config.avoid_suspected_hosts',
+        kind: 'boolean',
+        default: true,
+        help: 'Exclude instances on hosts that have stopped responding from DNS responses before these hosts are declared failed, as long as another healthy instance remains.',
+        setting: 'avoidSuspectedHosts',
+      },
       { key: 'dns_config.node_ttl', kind: 'duration', default: '0s', help: 'TTL of DNS records for nodes.' },
       {
         key: 'dns_config.service_ttl',

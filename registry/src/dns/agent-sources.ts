@@ -1,6 +1,6 @@
 /** The sources of DNS answers, at the port and on the web page: store, prepared queries, other datacenters, recursors. */
 
-import type { AgentApi, DatacentersApi, NamesApi, QueriesApi } from '../agent/agent-api.ts'
+import type { AgentApi, DatacentersApi, NamesApi, QueriesApi, SuspectsApi } from '../agent/agent-api.ts'
 import type { Io } from '../io/io.ts'
 import type { DnsSettings } from './dns-options.ts'
 import { PreparedQueries } from './prepared-queries.ts'
@@ -16,6 +16,7 @@ export interface AnsweringAgent extends Pick<AgentApi, 'view'>, Partial<LeaderCo
   readonly datacenters?: Pick<DatacentersApi, 'knows' | 'lookUp' | 'executeQuery'>
   readonly queries?: Omit<QueriesApi, 'execute' | 'restrictedTo'>
   readonly names?: NamesApi
+  readonly suspects?: Pick<SuspectsApi, 'hosts'> | undefined
   readonly unconfirmed?: UnconfirmedFilter | undefined
   /** The token that DNS uses does not exist. */
   readonly lacksToken?: boolean
@@ -34,6 +35,7 @@ export function agentSources(
     view: () => agent.view,
     lacksToken: () => agent.lacksToken === true,
     names: agent.names,
+    suspects: agent.suspects,
     unconfirmed: () => agent.unconfirmed,
     random: io.random,
     settings,

@@ -18,6 +18,7 @@ import {
   record,
   types,
 } from '../formats/dns/message.ts'
+import { preferredInstances } from '../health/preferred-instances.ts'
 import { isHealthy } from '../health/worst-status.ts'
 import type { Random } from '../io/random.ts'
 import { formatIp, parseIp } from '../lib/ip.ts'
@@ -442,9 +443,17 @@ class Lookup {
 
   #instances(found: readonly Instance[], ttl: number): Resolution {
     const isSrv = this.#question.type === types.SRV
-    const instances = this.#settings.privateNetwork ? found.map(instanceInPrivateNetwork) : found
+    const instances = this.#preferred(this.#settings.privateNetwork ? found.map(instanceInPrivateNetwork) : found)
     const result = isSrv ? this.#srvRecords(instances, ttl) : this.#addressRecords(instances, ttl)
     return result.answers.length === 0 ? this.#noData() : result
+  }
+
+  /** Only an instance with an address of the requested family can replace an instance on a suspected host. */
+  #preferred(instances: readonly Instance[]): readonly Instance[] {
+    const { suspectedHosts } = this.#view
+    if (suspectedHosts === undefined || suspectedHosts.size === 0) return instances
+    const addressed = instances.filter((instance) => this.#instanceAddress(instance) !== undefined)
+    return preferredInstances(addressed, suspectedHosts)
   }
 
   /** Whether a name without records has others below it: tags may have dots, `port` stands behind ports and `_tcp` behind services. */

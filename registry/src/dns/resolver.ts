@@ -2,7 +2,7 @@
  * Finds the records that answer a question, wherever they are: in this node's store (`answer.ts`), by a prepared query, in another
  * datacenter, or, for aliases that lead out of our domain, from a recursor. Returns no promise when the store is enough.
  */
-import type { NamesApi } from '../agent/agent-api.ts'
+import type { NamesApi, SuspectsApi } from '../agent/agent-api.ts'
 import { classes, type EdnsOption, type Question, type ResourceRecord, rcodes, types } from '../formats/dns/message.ts'
 import type { Random } from '../io/random.ts'
 import type { StoreView, Topic } from '../store/view.ts'
@@ -33,6 +33,8 @@ export interface ResolverOptions {
   /** Marks unconfirmed instances after a start: the store may have container addresses from before a reboot. */
   unconfirmed?: () => UnconfirmedFilter | undefined
   names?: NamesApi | undefined
+  /** Undefined: no host is ever suspected. */
+  suspects?: Pick<SuspectsApi, 'hosts'> | undefined
   random: Random
   settings: DnsSettings
   /** Undefined: names outside our domain are refused. */
@@ -64,7 +66,7 @@ export class Resolver {
     const { question } = query
     const store = view()
     const unconfirmed = this.#options.unconfirmed?.()
-    const catalog = new TrackedCatalog(store, unconfirmed)
+    const catalog = new TrackedCatalog(store, unconfirmed, this.#options.suspects?.hosts)
     const resolution = this.#answer(question, catalog)
     const isNoted = this.#noteFormerNames(catalog.topics, query)
     const { remote, belowDatacenter, preparedQuery } = resolution
@@ -137,12 +139,18 @@ export class Resolver {
   #queryAnswer(question: Question, unknown: Resolution, outcome: PreparedQueryOutcome): Resolution {
     if (outcome === 'unknown') return unknown
     if (outcome === undefined) return emptyResolution(rcodes.SERVFAIL)
-    const { view, random, settings } = this.#options
+    const { view, random, settings, suspects } = this.#options
     const unconfirmed = outcome.datacenter === settings.datacenter ? this.#options.unconfirmed?.() : undefined
     const found = unconfirmed
       ? { ...outcome, instances: outcome.instances.filter((each) => !unconfirmed(each)) }
       : outcome
-    return answerPreparedQuery(question, found, new TrackedCatalog(view(), unconfirmed), random, settings)
+    return answerPreparedQuery(
+      question,
+      found,
+      new TrackedCatalog(view(), unconfirmed, suspects?.hosts),
+      random,
+      settings,
+    )
   }
 
   /** @param depth how many more names, each leading to the next, may be looked up */

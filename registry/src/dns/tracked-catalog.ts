@@ -1,14 +1,17 @@
 /** A view of the store that records which topics were read: an answer made from it is valid until one of them changes. */
 
 import { unconfirmedOutput } from '../api/container-meta.ts'
-import type { Check, Instance } from '../model.ts'
+import type { Check, Instance, NodeName } from '../model.ts'
 import type { StoreView, Topic } from '../store/view.ts'
 
 /** The part of a store's view that DNS reads. */
 export type CatalogReader = Pick<
   StoreView,
   'index' | 'node' | 'nodes' | 'hasNodeBelow' | 'nodeByAddress' | 'serviceByAddress' | 'instances'
->
+> & {
+  /** The hosts whose instances are avoided; absent: none. */
+  readonly suspectedHosts?: ReadonlySet<NodeName> | undefined
+}
 
 /** Whether the address of an instance may be another container's by now (`agent/local/container-guard.ts`). */
 export type UnconfirmedFilter = (instance: Instance) => boolean
@@ -23,8 +26,11 @@ export class TrackedCatalog implements CatalogReader {
   readonly #view: CatalogReader
   readonly #unconfirmed: UnconfirmedFilter | undefined
   readonly topics: Topic[] = []
+  /** Not a topic: a change clears the whole cache (`stages/answering-stage.ts`). */
+  readonly suspectedHosts: ReadonlySet<NodeName> | undefined
 
-  constructor(view: CatalogReader, unconfirmedFilter?: UnconfirmedFilter) {
+  constructor(view: CatalogReader, unconfirmedFilter?: UnconfirmedFilter, suspectedHosts?: ReadonlySet<NodeName>) {
+    this.suspectedHosts = suspectedHosts
     this.#view = view
     this.#unconfirmed = unconfirmedFilter
   }

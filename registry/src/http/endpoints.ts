@@ -41,6 +41,7 @@ import { noticeEndpoints } from './endpoints/rollcall/notices.ts'
 import { notificationEndpoints } from './endpoints/rollcall/notifications.ts'
 import { projectEndpoints } from './endpoints/rollcall/projects.ts'
 import { securityEndpoints } from './endpoints/rollcall/security.ts'
+import { suspectedHostEndpoints } from './endpoints/rollcall/suspected-hosts.ts'
 import { sessionEndpoints } from './endpoints/sessions.ts'
 import { snapshotEndpoints, snapshotPartEndpoints } from './endpoints/snapshot/snapshot.ts'
 import { statusEndpoints } from './endpoints/status.ts'
@@ -108,6 +109,7 @@ export const endpointSections: readonly EndpointSection[] = [
     endpoints: [
       clusterStatusEndpoints,
       nameResolutionEndpoints,
+      suspectedHostEndpoints,
       projectEndpoints,
       networkPeerEndpoints,
       clusterEventEndpoints,

@@ -37,7 +37,7 @@ interface DnsInstance {
   where: string
   answered: boolean
   /** `question`: it asks for another tag or kind of address. `address`: it is none. `room`: the answer has enough without it. */
-  leftOutBy?: 'check' | 'question' | 'address' | 'room'
+  leftOutBy?: 'check' | 'question' | 'address' | 'suspicion' | 'room'
   why: string
 }
 

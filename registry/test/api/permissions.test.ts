@@ -223,6 +223,7 @@ const others: Row[] = [
   { ...guarded('GET /v1/rollcall/container-report', '', '200'), needs: ['agent:write', 'service:write'] },
   everyone('GET /v1/rollcall/projects', '200'),
   everyone('GET /v1/rollcall/network/peers', '200'),
+  everyone('GET /v1/rollcall/suspected-hosts', '200'),
   guarded('PUT /v1/rollcall/network/host/nas', 'node:write', '200', { PublicKey: wireGuardKey(1), Port: 51820 }),
   guarded('DELETE /v1/rollcall/network/host/nas', 'node:write'),
   guarded('PUT /v1/rollcall/network/device/laptop', 'operator:write', '500', {

@@ -29,6 +29,7 @@ import { Keyring } from '../../src/agent/encryption/keyring.ts'
 import { Events } from '../../src/agent/events/events.ts'
 import { LocalState } from '../../src/agent/local/local-state.ts'
 import { emptyPoolState } from '../../src/agent/members/pool-state.ts'
+import { SuspectedHosts } from '../../src/agent/members/suspected-hosts.ts'
 import { NoticeBoard } from '../../src/agent/notice-board.ts'
 import { Queries } from '../../src/agent/queries/queries.ts'
 import { unprotected } from '../../src/agent/security/unprotected.ts'
@@ -140,6 +141,8 @@ export class SingleNode {
   readonly #key: string | undefined
   #timers: { at: Millis; fire: () => void }[] = []
   readonly events: Events
+  readonly #suspects: SuspectedHosts
+  #silentServers: string[] = []
   readonly api: AgentApi
   readonly acl: AccessControl
   /** Other datacenters use it too. */
@@ -180,6 +183,7 @@ export class SingleNode {
       ...options,
     }
     this.events = this.#userEvents()
+    this.#suspects = this.#suspectedHosts()
     const elsewhere: DatacentersApi = {
       knows: () => false,
       names: async () => [datacenter],
@@ -263,9 +267,24 @@ export class SingleNode {
     return { status: response.status, headers: response.headers, text, json: () => JSON.parse(text) }
   }
 
-  /** In a gossip pool of one member, which receives its own events at once. */
-  #userEvents(): Events {
-    const { clock, random, log } = this.options
+  /** From now on, the agent suspects these hosts of having failed. */
+  suspect(...hosts: string[]): void {
+    this.#silentServers = hosts
+    this.#suspects.update()
+  }
+
+  #suspectedHosts(): SuspectedHosts {
+    return new SuspectedHosts({
+      clock: this.options.clock,
+      deadlines: this.#deadlines(),
+      agent: this.#identity,
+      view: this.store,
+      member: () => undefined,
+      silentServers: () => this.#silentServers,
+    })
+  }
+
+  #deadlines(): Deadlines {
     const deadlines = new Deadlines()
     deadlines.at = (when, fire) => {
       const timer = { at: when, fire }
@@ -274,6 +293,13 @@ export class SingleNode {
         this.#timers = this.#timers.filter((other) => other !== timer)
       }
     }
+    return deadlines
+  }
+
+  /** In a gossip pool of one member, which receives its own events at once. */
+  #userEvents(): Events {
+    const { clock, random, log } = this.options
+    const deadlines = this.#deadlines()
     const self = { name: 'golden', address: { host: '127.0.0.1', port: 18301 }, tags: {} }
     const gossip = new Gossip({ ...self, config: lanConfig, random }, this.now)
     const events: Events = new Events({
@@ -330,6 +356,7 @@ export class SingleNode {
       },
       local: this.#local(),
       events: this.events,
+      suspects: this.#suspects,
       acl: this.acl,
       logins: this.#logins(),
       security: unprotected(),

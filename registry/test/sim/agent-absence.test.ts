@@ -6,6 +6,7 @@ import { hostAddress } from '../../src/diagnosis/links.ts'
 import { plainText } from '../../src/diagnosis/plain-text.ts'
 import { clusterProblems } from '../../src/diagnosis/problems/problems.ts'
 import { openScene } from './agent-scene.ts'
+import { instancesIn } from './agent-services.ts'
 
 /** Three servers and some other agents, each with an instance of `web`. */
 async function cluster(clients = ['c1']) {
@@ -43,7 +44,8 @@ describe('after a power cut of all hosts', () => {
   it('those that stay off leave DNS within seconds, stay known as failed, and come back by themselves', async () => {
     const { agents, world, until, agent, inDns, problems, powerCut } = await cluster()
     await powerCut(['s1', 's2'])
-    await until('the hosts that run, alone', () => inDns('s1') === 's1 s2' && inDns('s2') === 's1 s2', 6000)
+    const hasOnlyRunningHosts = (at: string) => inDns(at) === 's1 s2' && instancesIn(agent(at).view, 'web').length === 2
+    await until('the hosts that run, alone', () => ['s1', 's2'].every(hasOnlyRunningHosts), 6000)
     const expectFailed = () => {
       for (const at of ['s1', 's2']) {
         const members = agent(at).members('lan')

@@ -4,6 +4,7 @@ import { matchSnapshot } from '../../../test/snapshot.ts'
 import type { AutopilotStateShape, ClusterStatusShape } from '../../src/api/shapes.ts'
 import type { WhatIfShape } from '../../src/api/what-if-shape.ts'
 import { openScene, type SceneOptions } from './agent-scene.ts'
+import { instancesIn } from './agent-services.ts'
 import { type NewStation, votersOf } from './agents.ts'
 
 const voter = (expect = 0): NewStation => ({ server: true, expect })
@@ -68,7 +69,8 @@ async function vpsAndHome(options: SceneOptions = {}) {
   await world.runFor(15_000)
   const cutHome = async () => {
     world.network.partition([['vps'], ['nas', 'mini']])
-    await until('only the instance on vps', () => inDns('vps') === 'vps', 20_000)
+    const haveFailed = () => instancesIn(scene.life('vps').store, 'web').length === 1
+    await until('only the instance on vps', () => inDns('vps') === 'vps' && haveFailed(), 20_000)
   }
   const healHome = async () => {
     world.network.heal()
@@ -84,7 +86,7 @@ describe('read replicas whose connection is down', () => {
     const { world, put, has, inDns, servers, restart, cutHome, healHome, until } = await vpsAndHome()
     await cutHome()
     await put('during', 'vps')
-    assert.equal(inDns('nas'), 'mini nas vps')
+    assert.equal(inDns('nas'), 'mini nas')
     await restart('nas')
     await restart('vps')
     await world.runFor(180_000)

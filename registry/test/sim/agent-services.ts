@@ -3,7 +3,7 @@
  * checks that pass or not. Others register external nodes in the catalog, and others query DNS.
  */
 import { textOf } from '../../src/dns/name.ts'
-import type { Millis, ServiceId } from '../../src/model.ts'
+import type { Instance, Millis, ServiceId } from '../../src/model.ts'
 import type { StoreView } from '../../src/store/view.ts'
 import { brief, type ClientsOptions, expectKnownOutcome, isNotProposed, randomAgent } from './agent-client-options.ts'
 import { Violation } from './agent-ledger.ts'
@@ -164,7 +164,7 @@ export class ServiceUsers {
     }
   }
 
-  /** DNS must answer at once, with the contents of its agent's store. */
+  /** DNS must answer at once, with the contents of its agent's store. It avoids suspected hosts if another instance remains. */
   askDns(): void {
     const { agents, random } = this.#options
     const at = randomAgent(this.#options)
@@ -177,7 +177,7 @@ export class ServiceUsers {
     const named = reply.answers.flatMap(({ data }) =>
       data.type === 'SRV' ? [{ port: data.port, target: textOf(data.target) }] : [],
     )
-    const expected = instancesIn(life.store, name)
+    const expected = instancesIn(life.store, name, life.agent.suspects.hosts)
     const texts = named.map(({ port, target }) => `${target.split('.')[0]}:${port}`).sort()
     if (texts.join() !== expected.join()) {
       throw new Violation(`DNS of ${at} names ${texts.join(' ')} for ${name}, its store holds ${expected.join(' ')}`)
@@ -190,10 +190,12 @@ export class ServiceUsers {
 }
 
 /** `node:port` of every instance that DNS may return. */
-export function instancesIn(view: StoreView, name: string): string[] {
-  return view
-    .instances(name)
-    .value.filter(({ checks }) => checks.every(({ status }) => status !== 'critical'))
-    .map(({ node, service }) => `${node.name}:${service.port}`)
-    .sort()
+export function instancesIn(view: StoreView, name: string, suspected: ReadonlySet<string> = new Set()): string[] {
+  const has = ({ checks }: Instance, status: string) => checks.some((check) => check.status === status)
+  const healthy = view.instances(name).value.filter((instance) => !has(instance, 'critical'))
+  const passing = healthy.filter((instance) => !has(instance, 'warning'))
+  const isTrusted = ({ node }: Instance) => !suspected.has(node.name)
+  const isReplaced = (passing.length > 0 ? passing : healthy).some(isTrusted)
+  const answered = isReplaced ? healthy.filter(isTrusted) : healthy
+  return answered.map(({ node, service }) => `${node.name}:${service.port}`).sort()
 }

@@ -72,7 +72,7 @@ export interface AgentsOptions {
   /** The gossip keys at each start. Default: none. */
   encrypt?: (name: string) => AgentOptions['encrypt']
   /** Access control, the tokens of the agents, how they protect themselves, and their gossip settings. Default: none. */
-  access?: (name: string) => Pick<AgentOptions, 'acl' | 'tokens' | 'protection' | 'gossip'>
+  access?: (name: string) => Pick<AgentOptions, 'acl' | 'tokens' | 'protection' | 'gossip' | 'avoidSuspectedHosts'>
   /** Default: agents do not look whether their hosts have rebooted. */
   bootId?: (name: string) => string
   gossip?: AgentOptions['gossip']
@@ -193,6 +193,7 @@ export class Agents {
             view: () => agent.view,
             unconfirmed: () => agent.containers.unconfirmed,
             names: agent.names,
+            suspects: agent.suspects,
             random: new Random(this.#options.random.word()),
             settings: dnsSettings({ ...dnsDefaults, datacenter: this.#place.datacenter }),
             remoteDatacenters: new RemoteDatacenters(agent.datacenters, io.log),

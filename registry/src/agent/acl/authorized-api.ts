@@ -76,6 +76,7 @@ export function authorizedApi(agent: AgentApi, access: TokenAccess): AgentApi {
       },
       waitForEvent: (wait, signal) => agent.events.waitForEvent(wait, signal),
     },
+    suspects: restrictedSuspects(agent, rows),
     logins: restrictedLogins(agent.logins, rows, expect),
     bootstrapAcl: (token) => agent.bootstrapAcl(token),
     aclReplication: () => agent.aclReplication(),
@@ -168,6 +169,18 @@ function restrictedWrite(agent: AgentApi, view: RestrictedView, access: TokenAcc
     return agent.write(signed(command), access.key)
   }
   return (command) => write(command)
+}
+
+function restrictedSuspects(agent: AgentApi, rows: RowAccess): AgentApi['suspects'] {
+  return {
+    get hosts() {
+      return new Set([...agent.suspects.hosts].filter((name) => rows.may('node', name)))
+    },
+    get index() {
+      return agent.suspects.index
+    },
+    waitForChange: (wait, signal) => agent.suspects.waitForChange(wait, signal),
+  }
 }
 
 /** A token that can read no host causes no pings. */

@@ -81,6 +81,10 @@ export class DnsAccess {
     return this.#agent.containers.unconfirmed
   }
 
+  get suspects() {
+    return this.#agent.suspects
+  }
+
   get view(): StoreView {
     return this.#agent.acl.enabled ? this.#current.api.view : this.#agent.view
   }

@@ -24,7 +24,7 @@ import { addressText, parseAddress } from '../../io/address.ts'
 import type { Io } from '../../io/io.ts'
 import { LogThrottle } from '../../io/log-throttle.ts'
 import { TimeSlice } from '../../io/time-slice.ts'
-import type { Address, Index, Millis, NodeId, Term } from '../../model.ts'
+import type { Address, Index, Millis, NodeId, NodeName, Term } from '../../model.ts'
 import type { DefaultPolicy } from '../acl/access-control.ts'
 import type { Deadlines } from '../deadlines.ts'
 import type { Replication } from './replication.ts'
@@ -51,6 +51,8 @@ export interface FollowReply {
   entries: { index: Index; term: Term; data: Uint8Array | undefined }[] | undefined
   /** The default policy of the server's access control; absent: it has none. */
   accessPolicy?: DefaultPolicy
+  /** The servers that have stopped taking part in Raft's heartbeats (`servers/silent-servers.ts`); absent: none. */
+  silent?: readonly NodeName[]
 }
 
 /** Asks for the next chunk of a snapshot. `token` identifies the transfer; 0 starts one. */
@@ -80,6 +82,8 @@ interface ObserverOptions {
   beginRestore(): { add(chunk: Uint8Array): void; finish(): void }
 }
 
+/** How long an agent believes a list of silent servers that is not repeated. */
+export const silenceReportTtl: Millis = 3_000
 /** The wait time of a poll: a server without new entries replies after this, and up to one tick. */
 const pollWait: Millis = 300
 /** After this time without a reply, another server is polled as well. */
@@ -116,6 +120,7 @@ export class Observer implements Replication {
   accessPolicy: DefaultPolicy | undefined
   /** When this store was last known to be as new as the leader's. A source without a leader may be far behind. */
   #leaderContactAt: Millis = Number.NEGATIVE_INFINITY
+  #silenceReport: { names: readonly NodeName[]; until: Millis } | undefined
   /** The server that replied last. */
   #source: Address | undefined
   /** The last source that was dropped; it is polled after the others. */
@@ -138,6 +143,12 @@ export class Observer implements Replication {
 
   get lastContact(): Millis {
     return this.#options.io.clock.now() - this.#leaderContactAt
+  }
+
+  /** The silent servers according to the source's last reply. */
+  get silentServers(): readonly NodeName[] {
+    const report = this.#silenceReport
+    return report !== undefined && this.#options.io.clock.now() < report.until ? report.names : []
   }
 
   /** The level that requests state for this agent. The first level is left out. */
@@ -201,6 +212,10 @@ export class Observer implements Replication {
     if (this.#stopped) return
     this.#pollTimeout = pollTimeoutMin
     this.#foreignServers.clear()
+    const names = reply.silent
+    this.#silenceReport = Array.isArray(names)
+      ? { names, until: this.#options.io.clock.now() + silenceReportTtl }
+      : undefined
     this.#updateLeader(reply)
     // A source without a leader may be partitioned; another server may not be.
     if (reply.leader === '') this.#dropSource()

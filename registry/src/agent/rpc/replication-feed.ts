@@ -7,7 +7,7 @@ import { Busy, NoLeader, Refused, Stopped } from '../../errors.ts'
 import { type FormatVersion, firstFormat } from '../../format-versions.ts'
 import { inBatches } from '../../io/batches.ts'
 import type { Io } from '../../io/io.ts'
-import type { Index, Millis, NodeId } from '../../model.ts'
+import type { Index, Millis, NodeId, NodeName } from '../../model.ts'
 import type { Replica } from '../../replica/replica.ts'
 import { aclFormat } from '../../store/acl/acl-commands.ts'
 import { canHaveSecrets, commandWithoutSecrets } from '../../store/secrets.ts'
@@ -29,6 +29,8 @@ export interface ReplicationFeedOptions {
   replication: Replication
   forward: Pick<Forward, 'waitUntilFresh'>
   acl: Pick<AccessControl, 'enabled' | 'defaultPolicy'>
+  /** The servers that this server takes for silent. A change replaces `names`. Absent: none. */
+  silentServers?: { readonly names: readonly NodeName[]; subscribe(onChange: () => void): void }
 }
 
 /** Most bytes of entries in a reply; a single entry may be longer. Each observer that reads slowly costs this much memory. */
@@ -63,6 +65,10 @@ export class ReplicationFeed {
   constructor(options: ReplicationFeedOptions) {
     this.#options = options
     options.replication.subscribe(() => this.#onReplicationChange())
+    options.silentServers?.subscribe(() => {
+      this.#cachedReply = undefined
+      this.#scheduleWake()
+    })
   }
 
   /** How many polls are waiting. */
@@ -71,13 +77,14 @@ export class ReplicationFeed {
   }
 
   /**
-   * Resolves to a packed `FollowReply` as soon as there are entries after the observer's index or another leader, at the latest
-   * after `request.wait`. @throws NoLeader, Busy when another server should be asked; Refused when the observer could not read
-   * the entries; Stopped
+   * Resolves to a packed `FollowReply` as soon as there are entries after the observer's index, another leader or other silent
+   * servers, at the latest after `request.wait`. @throws NoLeader, Busy when another server should be asked; Refused when the
+   * observer could not read the entries; Stopped
    */
   async poll(request: FollowRequest): Promise<PackedReply> {
-    const { io, deadlines, replica, replication, store } = this.#options
+    const { io, deadlines, replica, replication, store, silentServers } = this.#options
     const { cluster, index } = request
+    const silent = silentServers?.names
     const until = io.clock.now() + Math.min(request.wait, waitMax)
     for (;;) {
       if (deadlines.stopped) throw new Stopped()
@@ -94,7 +101,7 @@ export class ReplicationFeed {
           continue
         }
       } else {
-        const reply = this.#replyTo(request, isOver)
+        const reply = this.#replyTo(request, isOver || silentServers?.names !== silent)
         if (reply !== undefined) return reply
       }
       await this.#waitForChanges(until)
@@ -102,13 +109,13 @@ export class ReplicationFeed {
   }
 
   /** The reply to a poll; undefined: there is nothing new yet. */
-  #replyTo({ index, term, leader }: FollowRequest, isOver: boolean): PackedReply | undefined {
+  #replyTo({ index, term, leader }: FollowRequest, isDue: boolean): PackedReply | undefined {
     const { io, replica, replication } = this.#options
     const key = `${index} ${term} ${replica.status.applied} ${replication.leader} ${replication.cluster}`
     const now = io.clock.now()
     // The loss of the leader is not reported until the poll is over: usually there is another one in a moment, and
     // until then the observer is no better off without the former.
-    const hasChanged = isOver || (replication.leader !== leader && replication.leader !== '')
+    const hasChanged = isDue || (replication.leader !== leader && replication.leader !== '')
     if (this.#cachedReply?.key === key && now - this.#cachedReply.at <= cacheTtl) {
       if (index < replica.status.applied || hasChanged) return this.#cachedReply.reply
     }
@@ -139,10 +146,11 @@ export class ReplicationFeed {
 
   /** @param entries undefined: the observer has to fetch a snapshot */
   #pack(entries: FollowReply['entries']): PackedReply {
-    const { replication, replica, rpc, acl } = this.#options
+    const { replication, replica, rpc, acl, silentServers } = this.#options
     const { cluster, leader, lastContact } = replication
     const { leaderAddress } = replica.status
     const reply: FollowReply = { cluster, leader, leaderAddress, peers: replication.peers, lastContact, entries }
+    if (silentServers !== undefined && silentServers.names.length > 0) reply.silent = silentServers.names
     return rpc.pack(acl.enabled ? { ...reply, accessPolicy: acl.defaultPolicy } : reply)
   }
 
@@ -177,6 +185,10 @@ export class ReplicationFeed {
     const seen = this.#lastSeen
     if (applied === seen.applied && leader === seen.leader && cluster === seen.cluster) return
     this.#lastSeen = { applied, leader, cluster }
+    this.#scheduleWake()
+  }
+
+  #scheduleWake(): void {
     if (this.#wakeScheduled || this.#waiters.size === 0) return
     this.#wakeScheduled = true
     void this.#wakeWaiters()

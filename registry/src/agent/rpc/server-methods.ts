@@ -19,7 +19,7 @@ import type { Forward, ReadReply, ReadRequest, WriteReply, WriteRequest } from '
 import type { FollowRequest } from './observer.ts'
 import { parseFields } from './parse-fields.ts'
 import type { Replication } from './replication.ts'
-import { ReplicationFeed } from './replication-feed.ts'
+import { ReplicationFeed, type ReplicationFeedOptions } from './replication-feed.ts'
 import type { RpcChannel } from './rpc-channel.ts'
 import { registerStateTransfer } from './state-transfer.ts'
 
@@ -27,7 +27,7 @@ interface LeaveRequest {
   id: NodeId
 }
 
-export interface ServerMethodsOptions {
+export interface ServerMethodsOptions extends Pick<ReplicationFeedOptions, 'silentServers'> {
   io: Io
   self: NodeId
   /** Set while this server has no log in place of a damaged one: the cluster of that log, '' when it is not known. */

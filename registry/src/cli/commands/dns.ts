@@ -2,7 +2,7 @@
 import { env } from 'node:process'
 import { type DnsFacts, dnsFacts } from '../../agent/dns-facts.ts'
 import { containerPortService } from '../../api/port-names.ts'
-import type { Client } from '../../client/client.ts'
+import { type Client, UnexpectedAnswer } from '../../client/client.ts'
 import { agentAddress } from '../../client/node/connect.ts'
 import { connectOptions } from '../../client/node/connection-flags.ts'
 import { thereAre } from '../../diagnosis/missing-names.ts'
@@ -104,6 +104,16 @@ async function listMissingNames(call: FormatInvocation): Promise<number> {
 /** NODATA: the name exists, without records of that type. */
 const isEmpty = ({ rcode, answers }: Message) => rcode === rcodes.NOERROR && answers.length === 0
 
+/** Consul and older agents do not have the endpoint, and suspect no host. */
+async function suspectedHostsOf(client: Client): Promise<Set<string>> {
+  try {
+    return new Set((await client.suspectedHosts()).value)
+  } catch (error) {
+    if (error instanceof UnexpectedAnswer && [403, 404].includes(error.status)) return new Set()
+    throw error
+  }
+}
+
 interface Explanation {
   notes: string[]
   instances: InstanceReason[]
@@ -123,7 +133,12 @@ async function explanation(
       const options = { stale: true, ...(datacenter === undefined ? {} : { datacenter }) }
       const entries = (await client.health.service(service, options)).value
       if (entries.length === 0) return { notes: await missingNotes(client, subject, domain), instances: [] }
-      const instances = instanceReasons(entries.map(reasonedInstance), { type, tag, onlyPassing }, message)
+      const suspectedHosts = datacenter === undefined ? await suspectedHostsOf(client) : undefined
+      const instances = instanceReasons(
+        entries.map(reasonedInstance),
+        { type, tag, onlyPassing, suspectedHosts },
+        message,
+      )
       const answered = instances.filter(({ answered }) => answered).length
       const notes = [`Service "${service}": ${answered} of ${entries.length} instances are in the response`]
       const other = answered === 0 ? containerPortService(service, tag) : undefined

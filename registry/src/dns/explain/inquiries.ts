@@ -120,7 +120,8 @@ export class Inquiries {
     if (about.kind !== 'service' || about.datacenter !== undefined) return []
     const { agent, settings } = this.#options
     const instances = agent.view.instances(about.service).value
-    return instanceReasons(instances, { type, tag: about.tag, onlyPassing: settings.onlyPassing }, message)
+    const facts = { type, tag: about.tag, onlyPassing: settings.onlyPassing, suspectedHosts: agent.suspects?.hosts }
+    return instanceReasons(instances, facts, message)
   }
 }
 

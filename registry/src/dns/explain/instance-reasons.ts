@@ -4,6 +4,7 @@ import { askedPort, isAskedFor, portNameIn, portsText } from '../../api/port-nam
 import { shownText } from '../../api/secrets.ts'
 import { type Message, type ResourceRecord, types } from '../../formats/dns/message.ts'
 import { hostMistake, isHost } from '../../formats/typed-values.ts'
+import { preferredInstances } from '../../health/preferred-instances.ts'
 import { isMaintenance } from '../../health/worst-status.ts'
 import { parseIp } from '../../lib/ip.ts'
 import type { Check, Node, Service } from '../../model.ts'
@@ -22,6 +23,8 @@ interface QueryFacts {
   tag: string | undefined
   /** `dns_config.only_passing` of the agent. */
   onlyPassing: boolean
+  /** The hosts that the agent suspects of having failed; absent: none. */
+  suspectedHosts?: ReadonlySet<string> | undefined
 }
 
 export interface InstanceReason {
@@ -31,7 +34,7 @@ export interface InstanceReason {
   where: string
   answered: boolean
   /** `question`: it asks for another tag or address family. `address`: not a valid one. `room`: the answer is full. */
-  leftOutBy?: 'check' | 'question' | 'address' | 'room'
+  leftOutBy?: 'check' | 'question' | 'address' | 'suspicion' | 'room'
   why: string
 }
 
@@ -45,6 +48,7 @@ export function instanceReasons(
   const crowded = message.truncated
     ? 'healthy, but the response was truncated: query over TCP'
     : 'healthy, but not in this response: each response contains a different subset'
+  const avoided = avoidedInstances(instances, asked)
   return instances.map((instance) => {
     const { node, service } = instance
     const address = service.address || node.address
@@ -58,10 +62,26 @@ export function instanceReasons(
     if (other !== undefined) return { ...reason, leftOutBy: 'question', why: `excluded: ${other}` }
     if (!isHost(address))
       return { ...reason, leftOutBy: 'address', why: `unreachable: its address ${hostMistake(address)}` }
-    return isNamed(records, message, address, asked.type, port)
+    const isInResponse = isNamed(records, message, address, asked.type, port)
+    // The response decides, unless the address is a host name, which the response need not show.
+    if (avoided.has(instance) && (!isInResponse || parseIp(address) === undefined))
+      return { ...reason, leftOutBy: 'suspicion', why: `excluded: node ${node.name} is suspected of having failed` }
+    return isInResponse
       ? { ...reason, answered: true, why: 'in the response' }
       : { ...reason, leftOutBy: 'room', why: crowded }
   })
+}
+
+/** The healthy instances that DNS leaves out because their hosts are suspected. */
+function avoidedInstances(instances: readonly ReasonedInstance[], asked: QueryFacts): Set<ReasonedInstance> {
+  const candidates = instances.filter((instance) => {
+    const address = instance.service.address || instance.node.address
+    return (
+      (withoutTag(instance, asked) ?? decidingCheck(instance, asked) ?? ofOtherFamily(address, asked)) === undefined
+    )
+  })
+  const preferred = new Set(preferredInstances(candidates, asked.suspectedHosts ?? new Set()))
+  return new Set(candidates.filter((instance) => !preferred.has(instance)))
 }
 
 export function withoutTag({ service }: ReasonedInstance, { tag }: Pick<QueryFacts, 'tag'>): string | undefined {

@@ -11,6 +11,7 @@ import type { LeaderContact } from '../stages/staleness-stage.ts'
 /** An agent with all sources of DNS answers. */
 export type CompleteAgent = Pick<AgentApi, 'view' | 'identity'> &
   Required<Pick<AnsweringAgent, 'datacenters' | 'queries'>> &
+  Pick<AnsweringAgent, 'suspects'> &
   Partial<LeaderContact>
 
 export class LocalOnlyAgent implements AnsweringAgent {
@@ -32,6 +33,10 @@ export class LocalOnlyAgent implements AnsweringAgent {
 
   get identity() {
     return this.#agent.identity
+  }
+
+  get suspects() {
+    return this.#agent.suspects
   }
 
   get lastContactAtTick() {

@@ -104,6 +104,10 @@ export class ReplyCache {
     return this.#replies.get(key)?.packet()
   }
 
+  clear(): void {
+    this.#replies.clear()
+  }
+
   /**
    * To be called in the same turn in which the store was read.
    * @param topics all topics that the reply was made from

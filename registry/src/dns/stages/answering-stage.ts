@@ -20,6 +20,9 @@ export class AnsweringStage implements Stage {
   readonly #resolver: Resolver
   readonly #replies = new ReplyCache()
   readonly #negatives: NegativeCache
+  readonly #suspects: ResolverOptions['suspects']
+  /** The suspected hosts with which the cached replies were made. */
+  #suspectedHosts: ReadonlySet<string> | undefined
 
   constructor(options: ResolverOptions) {
     this.#view = options.view
@@ -27,12 +30,18 @@ export class AnsweringStage implements Stage {
     this.#random = options.random
     this.#settings = options.settings
     this.#hasRecursors = options.recursors !== undefined
+    this.#suspects = options.suspects
     this.#resolver = new Resolver(options)
     this.#negatives = new NegativeCache(options.settings)
   }
 
   respond(packet: Uint8Array, transport: Transport, client: string): StageReply | Promise<StageReply> {
     const view = this.#view()
+    if (this.#suspects?.hosts !== this.#suspectedHosts) {
+      // The negative cache stays: a suspicion never removes a name.
+      this.#suspectedHosts = this.#suspects?.hosts
+      this.#replies.clear()
+    }
     const text = queryText(packet)
     const key = transport + text
     const cached = this.#replies.find(key, view) ?? this.#negatives.find(text, packet, view)
