@@ -115,6 +115,7 @@ export function host(containers: InspectedContainer[], files: Record<string, str
   const world = {
     now: 60_000,
     dead: new Set<string>(),
+    suspected: new Set<string>(),
     pause: (_time: number) => new Promise<void>(() => {}),
     askPeer: async (
       _address: string,
@@ -140,6 +141,7 @@ export function host(containers: InspectedContainer[], files: Record<string, str
     ...{ observer, dns: { address: '172.17.0.1', port: 8654 }, hasProjects: true, now: () => world.now },
     askPeer: (...args) => world.askPeer(...args),
     isAlive: (name) => !world.dead.has(name),
+    isSuspected: (name) => world.suspected.has(name),
     isPeerInSync: (address, digest) => world.isPeerInSync(address, digest),
     pause: (time) => world.pause(time),
   })

@@ -3,6 +3,7 @@ import { DeployCluster } from './deploy/cluster.ts'
 import { differentialTests } from './deploy/differential.ts'
 import { forwardingTests } from './deploy/forwarding.ts'
 import { sentinelTests } from './deploy/sentinel.ts'
+import { suspectedHostTests } from './deploy/suspected-host.ts'
 import { skipAfterFailure } from './hosts.ts'
 
 describe('docker rollcall and networks', () => {
@@ -14,4 +15,5 @@ describe('docker rollcall and networks', () => {
   describe('a generated Compose project', () => differentialTests(cluster))
   describe('an address that clients resolved once', () => forwardingTests(cluster))
   describe('Redis Sentinel', () => sentinelTests(cluster))
+  describe('a suspected host', () => suspectedHostTests(cluster))
 })

@@ -20,6 +20,7 @@ import { ContainerNames, type Lookup } from './names/container-names.ts'
 import { ListenerProbe } from './names/listener-probe.ts'
 import { NameListener } from './names/name-listener.ts'
 import { askPeer, isPeerInSync } from './names/peer-query.ts'
+import { SuspectedHosts } from './names/suspected-hosts.ts'
 import { hasToken, type NetworkOptions } from './network-command.ts'
 import { PathMonitor } from './paths/path-monitor.ts'
 import { PrivateNetwork } from './private-network.ts'
@@ -67,7 +68,13 @@ export async function runNetwork(options: NetworkOptions, client: Client, log: L
     ...{ clock: () => performance.now(), wallClock: Date.now },
   })
   const onLookup = (lookup: Lookup) => reporter.noteLookup(lookup)
-  const containers: ContainerParts = containerParts({ ...options, projects }, context, health, { onChange, onLookup })
+  const suspectedHosts = new SuspectedHosts()
+  const containers: ContainerParts = containerParts({ ...options, projects }, context, {
+    health,
+    suspectedHosts,
+    onChange,
+    onLookup,
+  })
   const network = new PrivateNetwork({ ...context, containers }, health)
   const stopped = new AbortController()
   for (const signal of ['SIGTERM', 'SIGINT'] as const) process.on(signal, () => stopped.abort())
@@ -86,6 +93,7 @@ export async function runNetwork(options: NetworkOptions, client: Client, log: L
     pause: () => pauseUnlessStopped(retryMax),
   })
   void network.peers.watch({ signal: stopped.signal, pause: pauseUnlessStopped })
+  void suspectedHosts.watch(client, { signal: stopped.signal, pause: pauseUnlessStopped })
   let last = ''
   for (let failures = 0; !stopped.signal.aborted; ) {
     try {
@@ -143,11 +151,17 @@ async function stop({ lease, listener }: ContainerParts, tools: HostTools): Prom
   tools.stop()
 }
 
+interface ContainerWiring {
+  health: HealthMonitor
+  suspectedHosts: SuspectedHosts
+  onChange: () => void
+  onLookup: (lookup: Lookup) => void
+}
+
 function containerParts(
   { projects, dns, key, listenerPort }: NetworkOptions,
   { docker, tools, log, now, wake }: NetworkContext,
-  health: HealthMonitor,
-  { onChange, onLookup }: { onChange: () => void; onLookup: (lookup: Lookup) => void },
+  { health, suspectedHosts, onChange, onLookup }: ContainerWiring,
 ): ContainerParts {
   const [address = '', port] = (dns ?? '').split(':')
   const observer = new ContainerObserver({
@@ -160,6 +174,7 @@ function containerParts(
     dns: { address, port: Number(port) },
     hasProjects: projects.length > 0,
     isAlive: (host) => health.isAlive(host),
+    isSuspected: (host) => suspectedHosts.has(host),
   })
   const listener = dns === undefined ? undefined : new NameListener(names, { address, port: listenerPort, log })
   const attempt = async () => listener?.bound && docker.reachesListener(listener.bound)

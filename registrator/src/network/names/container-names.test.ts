@@ -53,6 +53,48 @@ describe('the names of containers on other hosts', () => {
   })
 })
 
+describe('a name with containers on a suspected host', () => {
+  const [second, third] = ['10.212.4.1', '10.212.6.7']
+  const replicas = (address = third) => [...databases, databaseHost(3, ['blog', address])]
+
+  it('leaves out these containers until the suspicion ends, and changes no rule', async () => {
+    const { apply, answer, world } = host([web])
+    await apply(replicas())
+    const before = await apply(replicas())
+    world.suspected.add('host2')
+    assert.deepEqual(await answer('172.20.0.2', 'db'), [third])
+    assert.deepEqual((await apply(replicas())).commands, before.commands)
+    assert.deepEqual(await answer('172.20.0.2', 'blog-db-2'), [second])
+    assert.equal(await answer('172.20.0.2', reverse(second)), 'blog-db-2.blog_default')
+    world.suspected.clear()
+    assert.deepEqual(await answer('172.20.0.2', 'db'), [second, third])
+  })
+
+  for (const [title, address, dead, suspected, expected] of [
+    ['is suspected', third, [], ['host2', 'host3'], [second, third]],
+    ['has failed', third, ['host3'], ['host2'], [second]],
+    ['has a stopped container', '', [], ['host2'], [second]],
+  ] as const)
+    it(`keeps these containers if the other host ${title}`, async () => {
+      const { apply, answer, world } = host([web])
+      Object.assign(world, { dead: new Set(dead), suspected: new Set(suspected) })
+      await apply(replicas(address))
+      assert.deepEqual(await answer('172.20.0.2', 'db'), expected)
+    })
+
+  it('makes a new client wait for that host only if no other host has the name', async () => {
+    const { apply, answer, world } = host([web])
+    const reply = Promise.withResolvers<boolean>()
+    const isPeerInSync = async (address: string) => address !== '10.210.2.1' || reply.promise
+    Object.assign(world, { now: 0, suspected: new Set(['host2']), isPeerInSync })
+    await apply(replicas())
+    const queries = ['db', 'blog-db-2', 'cache'].map((name) => answer('172.20.0.2', name))
+    assert.deepEqual(await Promise.all(queries.map(isPending)), [false, true, true])
+    reply.resolve(true)
+    assert.deepEqual(await Promise.all(queries), [[third], [second], undefined])
+  })
+})
+
 describe('the first query of a container', () => {
   it('waits for Docker only if the answer depends on who asks', async () => {
     const { apply, answer, run } = host([])

@@ -13,7 +13,7 @@ import type { PeerDigest } from '../containers/container-plan.ts'
 import { type AttachedContainer, Neighbourhood } from '../containers/neighbourhood.ts'
 import { projectPool } from '../containers/tunnel-addresses.ts'
 import type { SpanningContainer } from '../spanning/local-parts.ts'
-import { addressOfReverseName, type PeerLookups, SpanningNames } from '../spanning/spanning-names.ts'
+import { addressOfReverseName, isResponsive, type PeerLookups, SpanningNames } from '../spanning/spanning-names.ts'
 import type { SpanningPlan } from '../spanning/spanning-plan.ts'
 import type { Endpoint, NameSource, Resolution } from './name-listener.ts'
 
@@ -49,6 +49,12 @@ interface ContainerNamesOptions extends PeerLookups {
   now: () => Millis
 }
 
+/** Ends when this host and the other host have applied each other's containers, or when the query has waited too long. */
+interface HostSync {
+  host: string
+  done: Promise<unknown>
+}
+
 /** The longest that a query waits. Docker gives up after 4 s. */
 const waitMax: Millis = 3_000
 /** Time for the event of a starting container to arrive. It limits the wait of build steps, which Docker never reports. */
@@ -64,7 +70,7 @@ export class ContainerNames implements NameSource {
   /** Clients that Docker did not report in time, such as build steps. Valid until Docker's next event. */
   readonly #unknownClients = new Set<string>()
   /** The waits for other hosts, by container name. */
-  readonly #syncs = new Map<string, { startedAt: number; done: Promise<unknown> }>()
+  readonly #syncs = new Map<string, { startedAt: number; hosts: HostSync[] }>()
   readonly #spanning: SpanningNames
   #served: ServedNames
   #nextUpdate = Promise.withResolvers<void>()
@@ -107,7 +113,7 @@ export class ContainerNames implements NameSource {
     const address = addressOfReverseName(name)
     const isSingleLabel = name !== '' && !name.includes('.')
     // Until its first plan, the process does not know the names of remote containers.
-    if (this.#served.revision === 0) await this.#untilReady(client, false)
+    if (this.#served.revision === 0) await this.#untilReady(client, undefined)
     const { neighbourhood } = this.#served
     const mayBeNeighbour =
       this.#options.hasProjects &&
@@ -119,7 +125,7 @@ export class ContainerNames implements NameSource {
       contains(pool, address) ||
       neighbourhood.membersNamed(name).length > 0
     if (mayBeNeighbour || (mayBeMember && !contains(pool, client)) || this.#spanning.isInSlice(client))
-      await this.#untilReady(client, mayBeNeighbour)
+      await this.#untilReady(client, mayBeNeighbour ? name : undefined)
     const container = this.#spanning.clientAt(client)
     if (container !== undefined) return this.#spanningResolution(container, client, name, address)
     // An unknown container may be in an internal network.
@@ -187,13 +193,15 @@ export class ContainerNames implements NameSource {
     return { upstreams: name.endsWith('.rollcall') ? [] : upstreams, answer: { addresses: this.#addressesOf(members) } }
   }
 
-  /** Prefers the hosts that are alive. */
+  /** Prefers the hosts that are alive, and among them the hosts that are not suspected. Never leaves out all containers. */
   #addressesOf(containers: readonly { host: string; address: string }[]): string[] {
     const alive = containers.filter(({ host }) => host === '' || this.#options.isAlive(host))
-    return (alive.length > 0 ? alive : containers).map(({ address }) => address)
+    const responsive = alive.filter(({ host }) => isResponsive(this.#options, host))
+    return ([responsive, alive].find(({ length }) => length > 0) ?? containers).map(({ address }) => address)
   }
 
-  async #untilReady(client: string, needsPeers: boolean): Promise<void> {
+  /** @param neighbourName the name in the query, if it may lead to another host of the client's project */
+  async #untilReady(client: string, neighbourName: string | undefined): Promise<void> {
     let timeout: Promise<'expired'> | undefined
     const expiry = () => {
       timeout ??= this.#options.pause(waitMax).then(() => 'expired' as const)
@@ -206,11 +214,16 @@ export class ContainerNames implements NameSource {
       if ((await Promise.race(waits)) === 'expired') this.#unknownClients.add(client)
     }
     const container = this.#served.neighbourhood.clients.get(client)
-    if (!needsPeers || container === undefined || !this.#isNew(container.startedAt)) return
+    if (neighbourName === undefined || container === undefined || !this.#isNew(container.startedAt)) return
     const { name, startedAt } = container
     if (this.#syncs.get(name)?.startedAt !== startedAt)
-      this.#syncs.set(name, { startedAt, done: this.#sync(container, expiry()) })
-    await this.#syncs.get(name)?.done
+      this.#syncs.set(name, { startedAt, hosts: this.#sync(container, expiry()) })
+    const hosts = this.#syncs.get(name)?.hosts ?? []
+    await Promise.all(hosts.map(({ host, done }) => (this.#options.isSuspected(host) ? undefined : done)))
+    // A suspected host matters only if the answer leads to that host. A host that has recovered meanwhile is in the answer again.
+    const { containers = [] } = this.#served.neighbourhood.destination(client, neighbourName) ?? {}
+    const hasAnswer = containers.some(({ host, address }) => address !== '' && isResponsive(this.#options, host))
+    await Promise.all(hosts.map(({ host, done }) => (hasAnswer && this.#options.isSuspected(host) ? undefined : done)))
   }
 
   async #untilQuiet(): Promise<'expired' | undefined> {
@@ -219,8 +232,8 @@ export class ContainerNames implements NameSource {
     return observer.isAheadOf(this.#served.revision) ? undefined : 'expired'
   }
 
-  /** Waits until this host and the other hosts of the container's project have applied each other's containers. */
-  #sync({ project }: AttachedContainer, expiry: Promise<unknown>): Promise<unknown> {
+  /** Starts the waits for the other hosts of the container's project. */
+  #sync({ project }: AttachedContainer, expiry: Promise<unknown>): HostSync[] {
     const { isAlive, isPeerInSync, pause } = this.#options
     let isExpired = false
     const untilInSync = async ({ host, address }: PeerDigest) => {
@@ -228,9 +241,10 @@ export class ContainerNames implements NameSource {
       while (!isExpired && (await isPeerInSync(address, digest())) === false) await pause(syncInterval)
     }
     const peers = this.#served.digests.filter(({ host, projects }) => projects.includes(project) && isAlive(host))
-    return Promise.race([Promise.all(peers.map(untilInSync)), expiry]).then(() => {
+    const expired = expiry.then(() => {
       isExpired = true
     })
+    return peers.map((peer) => ({ host: peer.host, done: Promise.race([untilInSync(peer), expired]) }))
   }
 
   /** An address passes to another container only after an event of the container that had it. */

@@ -18,6 +18,8 @@ export interface PeerLookups {
   /** The endpoints of another host that have this name. Undefined if the host does not reply. */
   askPeer: (address: string, networks: readonly string[], name: string) => Promise<NetworkEndpoint[] | undefined>
   isAlive: (host: string) => boolean
+  /** Whether the agent suspects that the host has failed, which the cluster has not confirmed yet. */
+  isSuspected: (host: string) => boolean
   now: () => Millis
 }
 
@@ -95,12 +97,13 @@ export class SpanningNames {
     return this.#endpoints.get(`${id} ${name}`)?.map(({ endpoint }) => endpoint) ?? []
   }
 
-  /** Replaces the endpoints of each host that replies. */
+  /** Replaces the endpoints of each host that replies. Waits for suspected hosts only if no other host runs a container with the name. */
   async #updated(known: FoundEndpoint[], networks: SpanningNetwork[], name: string): Promise<FoundEndpoint[]> {
-    const { askPeer, isAlive, now } = this.#peers
+    const { askPeer, isAlive, isSuspected, now } = this.#peers
     const parts = networks.flatMap((network) => network.remotes.map((remote) => ({ ...remote, network })))
-    const replies = [...Map.groupBy(parts, ({ host }) => host)].map(async ([host, shared]) => {
-      const before = known.filter((each) => each.host === host)
+    const knownOn = (host: string) => known.filter((each) => each.host === host)
+    const ask = async (host: string, shared: typeof parts) => {
+      const before = knownOn(host)
       if (!isAlive(host) || Math.abs(now() - (this.#silentSince.get(host) ?? -Infinity)) < silentFor) return before
       const ids = shared.map(({ network }) => network.id)
       const reply = await askPeer((shared[0] as RemotePart).hostAddress, ids, name)
@@ -109,9 +112,21 @@ export class SpanningNames {
       return shared.flatMap(({ network, slice }) =>
         endpointsIn(network.id, slice, reply).map((each) => ({ ...each, host, networkName: network.name })),
       )
-    })
-    return [...known.filter(({ host }) => host === ''), ...(await Promise.all(replies)).flat()]
+    }
+    const requests = [...Map.groupBy(parts, ({ host }) => host)].map(([host, shared]) => ({
+      host,
+      reply: ask(host, shared),
+    }))
+    const early = await Promise.all(requests.map(({ host, reply }) => (isSuspected(host) ? knownOn(host) : reply)))
+    const found = [...knownOn(''), ...early.flat()]
+    if (found.some(({ host, address }) => address !== '' && isResponsive(this.#peers, host))) return found
+    return [...knownOn(''), ...(await Promise.all(requests.map(({ reply }) => reply))).flat()]
   }
+}
+
+/** Whether the host is this host (''), or is alive and not suspected. */
+export function isResponsive({ isAlive, isSuspected }: PeerLookups, host: string): boolean {
+  return host === '' || (isAlive(host) && !isSuspected(host))
 }
 
 function namesOf(endpoint: FoundEndpoint): string[] {

@@ -199,6 +199,29 @@ describe('names in networks that span hosts', () => {
     assert.deepEqual(await one.answer(web, 'api'), [api])
   })
 
+  it('leave out the replicas on a suspected host, but never the only container', async () => {
+    const { one } = await pair()
+    one.world.suspected.add('host2')
+    assert.deepEqual([await one.answer(web, 'api'), await one.answer(web, 'db')], [[api], [db]])
+    one.world.suspected.clear()
+    assert.deepEqual(await one.answer(web, 'api'), [api, remoteApi])
+  })
+
+  it('wait for a suspected host only if no other host runs a container with the name', async () => {
+    const { one, two, remote, applyTwo } = await pair()
+    two.run(...remote, inspected('shop', 'cache', { shop_default: '10.216.0.140' }))
+    await applyTwo()
+    const { askPeer } = one.world
+    const delay = Promise.withResolvers<void>()
+    one.world.askPeer = (...args) => delay.promise.then(() => askPeer(...args))
+    Object.assign(one.world, { now: 0, suspected: new Set(['host2']) })
+    const queries = ['api', 'db', 'cache'].map((name) => one.answer(web, name))
+    const early = await Promise.all(queries.map((query) => Promise.race([query, nextTurn('pending')])))
+    assert.deepEqual(early, [[api], 'pending', 'pending'])
+    delay.resolve()
+    assert.deepEqual(await Promise.all(queries), [[api], [db], ['10.216.0.140']])
+  })
+
   it('follow links', async () => {
     const NetworkSettings = { Networks: { shop_default: { IPAddress: web, Links: ['shop-db-1:Database'] } } }
     const { one } = await pair([{ ...inspected('shop', 'web', {}), NetworkSettings }])
