@@ -281,8 +281,10 @@ function furtherBookTests(): void {
       })
       const { status, text } = put(cut, 'test/cut', 'never', 20_000)
       assert.deepEqual({ status, text }, { status: 500, text: 'No cluster leader' })
-      assert.deepEqual(hosts.dig(cut, 'distributed_app.service.consul'), [addresses.host2, addresses.host1].sort())
-      assert.equal(hosts.dig(cut, 'consul.service.consul').length, 3)
+      // The host suspects the other two hosts. It prefers local instances, and keeps the only instance of a service.
+      for (const name of ['distributed_app.service.consul', 'consul.service.consul'])
+        await until(`${name} leads only to ${cut}`, () => hosts.dig(cut, name).join() === addresses[cut])
+      assert.deepEqual(hosts.dig(cut, 'redis.service.consul'), [addresses.host3])
       await until('a write on the others', () => put('host1', 'test/others', 'written').text === 'true')
     } finally {
       hosts.hosts('heal', cut)
