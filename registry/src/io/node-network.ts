@@ -658,14 +658,17 @@ function notConnectedError(message: string): Error {
   return Object.assign(new Error(message), { code: 'ERR_SOCKET_CLOSED_BEFORE_CONNECTION' })
 }
 
+/** Up to this size, copying a body behind its header costs less than a second write to the stream. */
+const copiedBodyMax = 1024
+
 /** Sends header and body, and everything else written to this socket in the same turn, in one system call. */
 function writeFrame(socket: Socket, header: Uint8Array, body: Uint8Array, done?: (error?: Error | null) => void): void {
   if (socket.writableCorked === 0) {
     socket.cork()
     setImmediate(() => socket.uncork())
   }
-  if (body.length === 0) {
-    socket.write(header, done)
+  if (body.length <= copiedBodyMax) {
+    socket.write(Buffer.concat([header, body]), done)
     return
   }
   socket.write(header)

@@ -11,6 +11,7 @@ import type { Channel, Io, Network, PeerProof, Reply } from '../../io/io.ts'
 import { LogThrottle } from '../../io/log-throttle.ts'
 import { codeText } from '../../lib/message-codes.ts'
 import type { Address, Millis } from '../../model.ts'
+import { Writer } from '../../raft/bytes.ts'
 import type { Deadlines } from '../deadlines.ts'
 
 /** The first byte of every frame on the rpc channel. No gossip packet begins with one of them. */
@@ -268,10 +269,10 @@ export class RpcChannel {
 
   #pack(kind: number, id: number, body: unknown): Uint8Array {
     const packed = body instanceof PackedReply ? body.bytes : this.#packr.pack(body)
-    const frame = new Uint8Array(5 + packed.length)
-    frame[0] = kind
-    new DataView(frame.buffer).setUint32(1, id)
-    frame.set(packed, 5)
-    return frame
+    const writer = new Writer(5 + packed.length)
+    writer.byte(kind)
+    writer.word(id)
+    writer.raw(packed)
+    return writer.done()
   }
 }
