@@ -111,6 +111,7 @@ export class ReferenceAgent {
     // The policy of the token has the same id.
     for (const name of ['accessor', 'policy']) agent.#names.set(name, agent.#accessor)
     await agent.#ask('PUT /v1/event/fire/deploy')
+    agent.#node.suspect('n')
     return agent
   }
 

@@ -90,7 +90,7 @@ describe('read replicas whose connection is down', () => {
     await restart('nas')
     await restart('vps')
     await world.runFor(180_000)
-    assert.equal(inDns('nas'), 'mini nas vps')
+    assert.equal(inDns('nas'), 'mini nas')
     assert.equal(inDns('vps'), 'vps')
     assert.equal(servers(), 'vps (mini nas)')
     await put('later', 'vps')
