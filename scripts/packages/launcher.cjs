@@ -4,7 +4,6 @@
  */
 const { existsSync } = require('fs')
 const { basename, join } = require('path')
-const { pathToFileURL } = require('url')
 
 /** The options of Node for a program, as in a clone and in the images: `registry/bin/registry` and `compose/image/registrator` explain them. */
 function optionsFor(name, words, major) {
@@ -50,5 +49,5 @@ module.exports = function launch(name) {
   }
   // Programs start themselves again by this path. Without options a second start of Node would only take time.
   process.argv[1] = program
-  import(pathToFileURL(program).href)
+  require(program)
 }

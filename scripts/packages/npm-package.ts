@@ -10,11 +10,12 @@ import { execFileSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { dirname, join, resolve } from 'node:path'
-import { brotliCompressSync, gunzipSync } from 'node:zlib'
+import { basename, dirname, join, resolve } from 'node:path'
+import { gunzipSync } from 'node:zlib'
 import zopfli from '@gfx/zopfli'
 import { bundle, programs, root } from './bundling.ts'
-import { bundleParts, writeProgram } from './parts.ts'
+import { compressParts } from './compressed-parts.ts'
+import { bundleParts } from './parts.ts'
 import { thirdPartyLicenses } from './third-party-licenses.ts'
 
 const library = 'registry/src/client/node/client-library.ts'
@@ -46,14 +47,15 @@ async function build(folder: string): Promise<void> {
   mkdirSync(folder, { recursive: true })
   const commands = Object.keys(programs)
   const metafile = await bundleParts(programs, join(folder, 'parts'))
-  compressParts(join(folder, 'parts'))
+  compressParts(join(folder, 'parts'), metafile)
   const parts = nameByContent(join(folder, 'parts'))
-  for (const name of commands) await writeProgram(join(folder, 'programs', `${name}.js`), name, parts)
+  for (const name of commands) await writePackagedProgram(join(folder, 'programs', `${name}.js`), name, parts)
   // Readable, since people debug their programs with it. It contains no other package.
   await bundle({ entryPoints: { client: library }, outdir: folder })
   writeTypes(folder)
   const put = (name: string, text: string) => writeFileSync(join(folder, name), text)
   put('package.json', `${JSON.stringify(manifest(commands), null, 2)}\n`)
+  put('programs/package.json', '{ "type": "commonjs" }\n')
   put('THIRD-PARTY-LICENSES', thirdPartyLicenses(metafile))
   const copies = {
     LICENSE: 'LICENSE',
@@ -67,24 +69,11 @@ async function build(folder: string): Promise<void> {
   for (const [name, from] of Object.entries(copies)) cpSync(join(root, from), join(folder, name), { recursive: true })
 }
 
-/**
- * Replaces the parts with one file, which `part-loader.ts` reads: a line of JSON with the offsets of each part, and then the parts.
- * Brotli makes the parts a fifth smaller than the archive's gzip does, if it can use the text that they have in common.
- */
-function compressParts(folder: string): void {
-  const offsets: Record<string, [start: number, end: number]> = {}
-  let length = 0
-  const scripts = readdirSync(folder)
-    .sort((one, other) => one.localeCompare(other, 'en', { numeric: true }))
-    .map((name) => {
-      const script = readFileSync(join(folder, name))
-      rmSync(join(folder, name))
-      offsets[name] = [length, length + script.length]
-      length += script.length
-      return script
-    })
-  const all = Buffer.concat([Buffer.from(`${JSON.stringify(offsets)}\n`), ...scripts])
-  writeFileSync(join(folder, 'parts.br'), brotliCompressSync(all))
+/** Writes the file that Node is given. It is CommonJS, because Node takes several milliseconds to start its loader of ES modules. */
+async function writePackagedProgram(outfile: string, name: string, parts: string): Promise<void> {
+  const contents = `import { runPackaged } from './scripts/packages/package-loader.ts'
+    runPackaged('${name}', process.getBuiltinModule('node:path').join(__dirname, '../${basename(parts)}'))`
+  await bundle({ stdin: { contents, resolveDir: root }, outfile, format: 'cjs', banner: { js: "'use strict'" } })
 }
 
 /** Renames the folder, so that an agent which runs on after `npm update` fails to load a part rather than load one of another build. */

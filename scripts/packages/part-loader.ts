@@ -10,17 +10,20 @@ interface PartFiles {
   folder: string
   read(name: string): Buffer
   has(name: string): boolean
+  onCompiled?: ((name: string, source: Buffer, script: InstanceType<typeof Script>) => void) | undefined
 }
 
 /** Uses the code cache `PART.cache` where there is one. V8 ignores the cache of another version, or of other options. */
-export function runParts(first: string, { folder, read, has }: PartFiles): void {
+export function runParts(first: string, { folder, read, has, onCompiled }: PartFiles): void {
   const loaded = new Map<string, unknown>()
   function load(path: string): unknown {
     if (!path.startsWith('./')) return builtIn(path)
     const name = path.slice(2)
     if (!loaded.has(name)) {
       const cachedData = has(`${name}.cache`) ? read(`${name}.cache`) : undefined
-      const script = new Script(read(name).toString(), { filename: `${folder}/${name}`, cachedData })
+      const source = read(name)
+      const script = new Script(source.toString(), { filename: `${folder}/${name}`, cachedData })
+      onCompiled?.(name, source, script)
       const module = { exports: Object.defineProperty({}, '__esModule', { value: true }) }
       // Getters, since an export is a variable that may change.
       script.runInThisContext()(load, module, folder, (getters: Record<string, () => unknown>) => {
@@ -36,21 +39,7 @@ export function runParts(first: string, { folder, read, has }: PartFiles): void 
 export function runFolder(first: string, folder: string): void {
   const { existsSync, readFileSync } = process.getBuiltinModule('node:fs')
   const has = (name: string) => existsSync(`${folder}/${name}`)
-  const readFile = (name: string) => readFileSync(`${folder}/${name}`)
-  // Only the npm package has compressed parts.
-  const unpacked = has('parts.br') ? unpack(readFile('parts.br')) : undefined
-  // After an update has removed the folder, the first part of a feature fails to load, where the agent expects the failure.
-  const read = (name: string) => (unpacked !== undefined && existsSync(folder) ? unpacked(name) : readFile(name))
-  runParts(first, { folder, read, has })
-}
-
-/** Reads the file that `compressParts` in `npm-package.ts` writes. */
-function unpack(compressed: Buffer): (name: string) => Buffer {
-  // One chunk for all parts avoids a copy.
-  const all = process.getBuiltinModule('node:zlib').brotliDecompressSync(compressed, { chunkSize: 4 << 20 })
-  const start = all.indexOf('\n') + 1
-  const offsets: Record<string, [number, number]> = JSON.parse(all.toString('utf8', 0, start))
-  return (name) => all.subarray(start).subarray(...(offsets[name] as [number, number]))
+  runParts(first, { folder, read: (name) => readFileSync(`${folder}/${name}`), has })
 }
 
 /** Packages try optional modules, and catch the error. */

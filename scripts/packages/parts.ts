@@ -35,7 +35,7 @@ export async function bundleParts(
     writeFileSync(join(folder, numbered(basename(file))), script)
   }
   await Promise.all(files.map(convert))
-  return metafile
+  return { ...metafile, outputs: JSON.parse(numbered(JSON.stringify(metafile.outputs))) }
 }
 
 /** Writes the ES module that Node is given, which runs the program of this name from the folder of its parts. */

@@ -6,6 +6,8 @@
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 import {
+  chmodSync,
+  chownSync,
   cpSync,
   existsSync,
   mkdirSync,
@@ -33,6 +35,8 @@ const environment = {
   ...(Object.fromEntries(inherited) as Record<string, string>),
   PATH: `${dirname(process.execPath)}:${process.env.PATH}`,
   npm_config_prefer_offline: 'true',
+  // Only the tests of the cache use one, in their own directories.
+  NODE_DISABLE_COMPILE_CACHE: '1',
 }
 
 function run(folder: string, command: string, ...words: string[]): string {
@@ -93,6 +97,96 @@ describe('the npm package', () => {
     assert.ok(commandLine.includes('--max-semi-space-size=32') && commandLine.includes(program), commandLine.join(' '))
     run(installed, command('registry'), 'kv', 'put', `-http-addr=${url}`, 'color', 'blue')
     assert.equal(await (await fetch(`${url}/v1/kv/color?raw`)).text(), 'blue')
+  })
+
+  describe('the start of a command', () => {
+    let home = ''
+    let cache = ''
+    beforeEach(() => {
+      home = mkdtempSync(join(folder, 'home '))
+      cache = join(home, '.cache/rollcall/registry.cache')
+    })
+
+    /** Runs `kv get`. The numbers are bytes of the program's text. */
+    function kvGet(variables: NodeJS.ProcessEnv = {}, ...options: string[]) {
+      const { NODE_DISABLE_COMPILE_CACHE: _, ...rest } = environment
+      const env = { ...rest, HOME: home, XDG_CACHE_HOME: undefined, CONSUL_HTTP_ADDR: url, ...variables }
+      const words = [...options, '--require', join(import.meta.dirname, 'start-report.cjs'), command('registry')]
+      const { status, stdout, stderr } = spawnSync(process.execPath, [...words, 'kv', 'get', 'color'], {
+        cwd: home,
+        env,
+        encoding: 'utf8',
+      })
+      assert.deepEqual({ status, stdout }, { status: 0, stdout: 'blue\n' }, stderr)
+      return JSON.parse(stderr) as { loaded: number; compiled: number; decompressed: number; modules: string[] }
+    }
+
+    it('loads a small share of the program, and no large module of Node', () => {
+      const { loaded, decompressed, modules } = kvGet()
+      assert.ok(loaded > 0 && loaded < 140_000, `${loaded} bytes loaded`)
+      assert.ok(decompressed >= loaded && decompressed < 1_300_000, `${decompressed} bytes decompressed`)
+      assert.ok(modules.includes('NativeModule http'))
+      const large = / (tls|https|crypto|child_process|perf_hooks|.*undici|.*esm\/(module_job|initialize_import_meta))$/
+      const bare = run(home, process.execPath, '-p', 'JSON.stringify(process.moduleLoadList)')
+      assert.deepEqual(
+        modules.filter((name) => large.test(name) && !bare.includes(`"${name}"`)),
+        [],
+      )
+    })
+
+    it('decompresses and compiles nothing the second time, and leaves the cache unchanged', () => {
+      kvGet()
+      const { ino, mode } = statSync(cache)
+      const { compiled, decompressed } = kvGet()
+      assert.deepEqual({ compiled, decompressed }, { compiled: 0, decompressed: 0 })
+      assert.equal(statSync(cache).ino, ino)
+      assert.equal(mode & 0o777, 0o600)
+    })
+
+    it('replaces a cache that is incomplete, of another build or Node, or that others can write', () => {
+      const rewrite = (change: (text: string) => string) =>
+        writeFileSync(cache, change(readFileSync(cache, 'latin1')), 'latin1')
+      const changes = [
+        () => rewrite(() => ''),
+        () => rewrite((text) => text.slice(0, -1)),
+        () => rewrite((text) => text.replace(/parts-\w{8}/, 'parts-00000000')),
+        () => rewrite((text) => text.replace(process.version, 'v20.1.0')),
+        () => kvGet({}, '--optimize-for-size'),
+        () => chmodSync(cache, 0o620),
+        ...(process.geteuid?.() === 0 ? [() => chownSync(cache, 4321, 4321)] : []),
+      ]
+      kvGet()
+      for (const change of changes) {
+        change()
+        writeFileSync(`${cache}.killed.tmp`, '')
+        const { loaded, compiled } = kvGet()
+        assert.equal(compiled, loaded, `${change}`)
+        assert.equal(kvGet().compiled, 0, `${change}`)
+        assert.deepEqual(readdirSync(dirname(cache)), ['registry.cache'])
+      }
+    })
+
+    it('writes nothing without a private home, or if caches are turned off', () => {
+      for (const HOME of [undefined, '', '.', join(home, 'missing'), '/dev/null']) kvGet({ HOME })
+      kvGet({ NODE_DISABLE_COMPILE_CACHE: '1' })
+      chmodSync(home, 0o1777)
+      kvGet()
+      if (process.geteuid?.() === 0) {
+        chmodSync(home, 0o755)
+        chownSync(home, 4321, 4321)
+        kvGet()
+      }
+      assert.deepEqual(readdirSync(home), [])
+    })
+
+    it('uses XDG_CACHE_HOME, but no directory that others can write', () => {
+      kvGet({ XDG_CACHE_HOME: home })
+      assert.deepEqual(readdirSync(home), ['rollcall'])
+      assert.equal(kvGet({ XDG_CACHE_HOME: home }).compiled, 0)
+      chmodSync(join(home, 'rollcall'), 0o777)
+      const { loaded, compiled } = kvGet({ XDG_CACHE_HOME: home })
+      assert.equal(compiled, loaded)
+    })
   })
 
   it('the agent goes on when its files are replaced, and says that it has to be restarted', async () => {
@@ -173,10 +267,7 @@ describe('the npm package', () => {
   it('names the Node that it needs, to each older one', async () => {
     for (const name of ['launcher.cjs', 'bin/registry.cjs']) {
       const text = readFileSync(join(root, 'scripts/packages', name), 'utf8')
-      const supported = { 'dynamic-import': true }
-      const [old, present] = await Promise.all(
-        ['node12', 'esnext'].map((target) => transform(text, { target, supported })),
-      )
+      const [old, present] = await Promise.all(['node12', 'esnext'].map((target) => transform(text, { target })))
       assert.equal(old?.code, present?.code, `${name}: Node 12 has to understand it`)
     }
     const system = '/usr/bin/node'

@@ -39,7 +39,8 @@ export interface Ticker {
 }
 
 const systemTicker: Ticker = {
-  now: () => performance.now(),
+  // `performance.now` would load nine modules of Node for each command.
+  now: () => process.uptime() * 1_000,
   every(interval, tick) {
     const timer = setInterval(tick, interval).unref()
     return () => clearInterval(timer)

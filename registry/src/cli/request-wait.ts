@@ -41,7 +41,8 @@ export function attended(fetch: Fetch, { progress, pause, isMajorityAway }: Requ
       const first = await Promise.race([answer, untilVain()])
       if (first !== undefined) return first
     } finally {
-      answered.abort()
+      // Without a reason, Node would take a millisecond to create a DOMException.
+      answered.abort('answered')
     }
     answer.catch(() => {})
     vain.abort()

@@ -28,6 +28,8 @@ export function fitsInPath(name: string): boolean {
 
 /** The first character that agents refuse in a path: `U+00A0`. */
 export function unprintableIn(name: string): string | undefined {
+  // V8 takes milliseconds to compile the Unicode classes.
+  if (/^[ -~]*$/.test(name)) return undefined
   const code = /[^\p{L}\p{M}\p{N}\p{P}\p{S} ]/u.exec(name)?.[0].codePointAt(0)
   return code === undefined ? undefined : `U+${code.toString(16).toUpperCase().padStart(4, '0')}`
 }

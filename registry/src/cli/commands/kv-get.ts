@@ -10,7 +10,6 @@ import { shellWord } from '../../lib/shell-word.ts'
 import { defineCommand, type Invocation, RemediableError, tooManyArguments, WrongUsage } from '../command.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'
 import { shownData, shownName } from '../shown-data.ts'
-import { watchKeys } from './shared/key-watch.ts'
 import { keyNamedBy, keyNames, keyTree, transactOnKey } from './shared/unaddressable-keys.ts'
 
 export const kvGet = defineCommand({
@@ -58,6 +57,7 @@ export const kvGet = defineCommand({
       return Buffer.concat([Buffer.from(`${shownName(call, pair.Key)}:`), value, Buffer.from('\n')])
     }
     if (flags.watch && (flags.recurse || key !== '')) {
+      const { watchKeys } = await import('./shared/key-watch.ts')
       return watchKeys(call, key, (pair) => {
         if (flags.format === 'json')
           return Buffer.from(`${withEscapedControls(jsonText(isTextInJson ? withText(pair) : pair))}\n`)
