@@ -10,15 +10,17 @@ import { secondsUntil } from './single-server.ts'
 /** Causes the fault. @returns seconds until the cluster has recovered */
 export type Fault = () => Promise<number>
 
-/** Timeout of one write or DNS query, in milliseconds. */
+/** Timeout of a measured write or DNS query, in milliseconds. */
 const attemptTimeout = 200
+/** Timeout of the other requests, which may be sent while many servers start. */
+const setupTimeout = 30_000
 const randomDelay = () => 2000 + Math.random() * 5000
 
 /** Time from SIGSTOP of a server until its instance has left the DNS responses of both other servers. */
 export async function prepareFreeze(cluster: Cluster, role: keyof Roles): Promise<Fault> {
   const { name, hosts } = cluster
   await cluster.roles()
-  for (const host of hosts) await askAgent(host, 'agent/service/register', '{"Name":"web","Port":80}', 30_000)
+  for (const host of hosts) await askAgent(host, 'agent/service/register', '{"Name":"web","Port":80}')
   for (const host of hosts) {
     await secondsUntil(`${name} lists all instances at ${host}`, async () => {
       return (await instances(host)).length === hosts.length && (await nodesIn('passing', host)) === hosts.length
@@ -49,13 +51,14 @@ async function timeOfRemoval(host: string, frozen: string, others: readonly stri
 
 /** Time from SIGKILL of the leader until a client that writes through a follower receives the next acknowledgement. */
 export async function prepareKill(cluster: Cluster, api: 'consul' | 'etcd'): Promise<Fault> {
-  const write = async (host: string): Promise<boolean> => {
+  const write = async (host: string, timeout: number): Promise<boolean> => {
     const value = String(performance.now())
-    if (api === 'consul') return (await askAgent(host, 'kv/failover', value)) === true
-    await askEtcd(host, 'kv/put', { key: btoa('failover'), value: btoa(value) }, attemptTimeout)
+    if (api === 'consul') return (await askAgent(host, 'kv/failover', value, timeout)) === true
+    await askEtcd(host, 'kv/put', { key: btoa('failover'), value: btoa(value) }, timeout)
     return true
   }
-  const nextWrite = (host: string) => secondsUntil(`${cluster.name} accepts a write at ${host}`, () => write(host))
+  const nextWrite = (host: string, timeout = setupTimeout) =>
+    secondsUntil(`${cluster.name} accepts a write at ${host}`, () => write(host, timeout))
   await nextWrite((await cluster.roles()).follower)
   return async () => {
     for (;;) {
@@ -66,7 +69,7 @@ export async function prepareKill(cluster: Cluster, api: 'consul' | 'etcd'): Pro
       if ((await cluster.roles()).leader !== leader) continue
       await pause(Math.random() * 50)
       signal(cluster, leader, 'SIGKILL')
-      return nextWrite(follower)
+      return nextWrite(follower, attemptTimeout)
     }
   }
 }
@@ -89,7 +92,7 @@ async function nodesIn(state: 'passing' | 'critical', host: string): Promise<num
 }
 
 /** Sends a PUT if there is a body, and otherwise a GET. */
-async function askAgent(host: string, path: string, body?: string, timeout = attemptTimeout): Promise<unknown> {
+async function askAgent(host: string, path: string, body?: string, timeout = setupTimeout): Promise<unknown> {
   const request = body === undefined ? {} : { method: 'PUT', body }
   const response = await fetch(`http://${host}:8500/v1/${path}`, { ...request, signal: AbortSignal.timeout(timeout) })
   const text = await response.text()
