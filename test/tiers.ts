@@ -162,6 +162,7 @@ export const pathRows: readonly PathRow[] = [
   ['scripts/{node.sh,peer-compose.sh,tools/debian.sh,tools/peer-docker.sh}', 'install'],
   ['scripts/peer-consul.sh', 'consul'],
   ['scripts/{packages/**,bundle.ts,release.sh}', 'packages'],
+  ['test/packages/start-report.cjs', 'packages'],
   ['{package-lock.json,package.json,*/package.json,.npmrc}', 'packages'],
   ['scripts/{bench/*,reference/*,soak/**,test/*,tools/*,soak.sh,test.sh,README.md}'],
   ['{README.md,docs/*.md}', 'manual'],
