@@ -169,7 +169,10 @@ export async function runAgents(seed: number, options: AgentRunOptions = {}): Pr
     const end = world.now + duration
     await during(() => world.now < end, duration, 100)
     world.note('all is well again')
+    const wasFounded = ledger.terms > 0
     nemesis.heal()
+    // A first server waits for silent addresses before it creates a cluster.
+    if (!wasFounded) await during(() => ledger.terms === 0, 2 * silenceTimeout, 250)
     await upgrades?.finish()
     const healed = world.now
     await nemesis.end()
@@ -178,6 +181,8 @@ export async function runAgents(seed: number, options: AgentRunOptions = {}): Pr
     convergence = world.now - healed
     expectNone(failure, missing(), `${Math.round(convergence)} ms after all healed`)
 
+    // If early faults prevented the first election, the clients have not had a cluster to use yet.
+    if (!wasFounded) await during(() => true, duration, 100)
     clients.end()
     await during(() => !clients.idle, 20_000, 250)
     await during(() => missing() !== undefined, healWithin, 250)
