@@ -11,6 +11,7 @@
 #   scripts/soak.sh fuzz-http [N]      N connections with malformed requests, 2.5 on each (default 400,000)
 #   scripts/soak.sh fuzz-dns [N]       N DNS packets, and a tenth as many messages read by another codec, too (default 10,000,000)
 #   scripts/soak.sh dns-saturation [SECONDS]  three servers asked by dnsperf for as much as they can answer: no vote, no suspicion (default 600)
+#   scripts/soak.sh busy-cores [SECONDS [RELEASE]]  three servers on fully loaded cores: no more elections, lost sessions or empty DNS responses than that release (default 600 and 8212a65c)
 #   scripts/soak.sh dns-changes [N]    N changes of health under load, and no answer older than what HTTP showed (default 1,000)
 #   scripts/soak.sh idle [N]           N idle connections to one agent, both ends in one process (default 9,900)
 #   scripts/soak.sh clients [N]        N idle clients, a tenth as many that send a byte a second, and as many that never read (default 10,000)
@@ -69,6 +70,7 @@ soak() {
       AGREE=$((${count:-10000000} / 10)) mocha registry/src/formats/dns/codec.test.ts --grep dns-packet
       ;;
     dns-saturation) node scripts/soak/dns-saturation.ts "${count:-600}" ;;
+    busy-cores) node scripts/soak/busy-cores.ts "${@:2}" ;;
     dns-changes) CHANGES=${count:-1000} mocha registry/test/processes/dns-changes.test.ts ;;
     idle)
       # Both ends are in one process.
@@ -173,7 +175,7 @@ soak() {
       ;;
     all) for each in raft sim agents gossip processes faults properties; do soak "$each"; done ;;
     *)
-      echo "scripts/soak.sh: expected raft, sim, agents, gossip, swarm, fuzz-gossip, fuzz-rpc, fuzz-http, fuzz-dns, dns-saturation, dns-changes, idle, clients, peer, waits, go-library, processes, slow-disk, upgrades, faults, cuts, chaos, network, nat, nat-speed, kernel-relay, names, projects, differential, deploy-speed, updates, move-speed, five-commands, registrator, explore, seeded, properties or all, received \"$name\"" >&2
+      echo "scripts/soak.sh: expected raft, sim, agents, gossip, swarm, fuzz-gossip, fuzz-rpc, fuzz-http, fuzz-dns, dns-saturation, busy-cores, dns-changes, idle, clients, peer, waits, go-library, processes, slow-disk, upgrades, faults, cuts, chaos, network, nat, nat-speed, kernel-relay, names, projects, differential, deploy-speed, updates, move-speed, five-commands, registrator, explore, seeded, properties or all, received \"$name\"" >&2
       exit 2
       ;;
   esac

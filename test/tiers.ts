@@ -118,6 +118,7 @@ export const testRows: readonly TestRow[] = [
     'agents',
     12,
   ],
+  ['registry/test/sim/false-alarms', 'all', 'consensus', 40],
   ['registry/test/{explore,linearizability,seeded}/*', 'all', 'consensus', 40],
   ['registry/test/peer/*', 'all', 'consul', 15],
   ['registry/test/doctor/*', 'all', 'doctor', 60],
