@@ -94,9 +94,9 @@ async function compareWrites({ rounds, seconds, registry }: Setup, etcdName: str
     const ourRate = async () => rollcallWriteRate((await rollcall.roles())[role], seconds)
     const etcdRate = async (connections: number) => etcdWriteRate((await etcd.roles())[role], seconds, connections)
     // The warm-up also finds the number of connections with which etcd is fastest.
-    await ourRate()
     let best = { connections: 1, rate: 0 }
     for (const connections of [16, 4, 1]) {
+      await ourRate()
       const rate = await etcdRate(connections)
       if (rate > best.rate) best = { connections, rate }
     }
