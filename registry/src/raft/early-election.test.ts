@@ -21,7 +21,7 @@ function tickAfter(cluster: Cluster, delay: Millis, ids: ServerId[]): void {
 }
 
 describe('an early election', () => {
-  it("waits for twice the lease, because the refusal may be false and the leader's clock slow", () => {
+  it('waits for twice the lease, because the refusal may be false and clocks may drift', () => {
     const cluster = led(['b', 'c'])
     const heardAt = cluster.now
     const leaseOnSlowClock = () => cluster.raft('a').leaseIndex(heardAt + (cluster.now - heardAt) / 2)
