@@ -118,9 +118,11 @@ async function compareCommands({ rounds, registry, consul }: Setup): Promise<voi
   for (const host of [ourHost, consulHost]) await send(globalAgent, host, 'PUT', '/v1/kv/greeting', 'hello')
   const script = join(folder, 'bare-request.cjs')
   writeFileSync(script, bareRequest)
+  // The warm-up fills the command's code cache. Extra certificates would add the same delay to each start of Node.
+  const env = { XDG_CACHE_HOME: folder, NODE_DISABLE_COMPILE_CACHE: undefined, NODE_EXTRA_CA_CERTS: undefined }
   const milliseconds = async (host: string, command: string, args: string[]) => {
     const start = performance.now()
-    const value = await output(command, args, { CONSUL_HTTP_ADDR: `${host}:8500` })
+    const value = await output(command, args, { ...env, CONSUL_HTTP_ADDR: `${host}:8500` })
     if (value !== 'hello') throw new Error(`expected "hello" from ${command} ${args.join(' ')}, received "${value}"`)
     return performance.now() - start
   }

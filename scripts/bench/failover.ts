@@ -20,7 +20,12 @@ const randomDelay = () => 2000 + Math.random() * 5000
 export async function prepareFreeze(cluster: Cluster, role: keyof Roles): Promise<Fault> {
   const { name, hosts } = cluster
   await cluster.roles()
-  for (const host of hosts) await askAgent(host, 'agent/service/register', '{"Name":"web","Port":80}')
+  for (const host of hosts) {
+    await secondsUntil(`${name} registers a service at ${host}`, async () => {
+      await askAgent(host, 'agent/service/register', '{"Name":"web","Port":80}')
+      return true
+    })
+  }
   for (const host of hosts) {
     await secondsUntil(`${name} lists all instances at ${host}`, async () => {
       return (await instances(host)).length === hosts.length && (await nodesIn('passing', host)) === hosts.length
