@@ -11,7 +11,12 @@ const server = { role: 'server', datacenter: 'lab' } as PeerProof
 
 /** The server b, which follows a, in a cluster whose certificates name the servers. */
 function follower() {
-  const status = { role: 'follower', leader: 'a', lastContact: 0, configuration: { servers: ids.map((id) => ({ id })) } }
+  const status = {
+    role: 'follower',
+    leader: 'a',
+    lastContact: 0,
+    configuration: { servers: ids.map((id) => ({ id })) },
+  }
   const members = ids.map((id) => ({ name: `host-${id}`, tags: { id, role: 'consul' } }))
   const methods = new Map<string, RpcMethod>()
   let now = 0
