@@ -18,12 +18,12 @@ const worlds: readonly [title: string, faults: Fault[], baseline?: Baseline][] =
   ['5 % packet loss', [packetLoss]],
   ['150 ms latency', [latency]],
   ['one-way partitions between two hosts', [oneWayLinks]],
-  ['short one-way partitions of a whole host', [oneWayHosts], { runs: 16, mean: 4.06, deviation: 1.82 }],
-  ['pauses of one second', [pauses], { runs: 15, mean: 0.8, deviation: 0.83 }],
+  ['short one-way partitions of a whole host', [oneWayHosts], { runs: 20, mean: 4.35, deviation: 1.8 }],
+  ['pauses of one second', [pauses], { runs: 19, mean: 0.74, deviation: 0.78 }],
   [
     'loss, latency, one-way partitions and pauses together',
     [packetLoss, latency, oneWayLinks, pauses],
-    { runs: 15, mean: 1.67, deviation: 1.01 },
+    { runs: 19, mean: 1.53, deviation: 1.09 },
   ],
 ]
 
