@@ -36,7 +36,7 @@ function agent(...registrations: Registration[]) {
   const suspects = { hosts: new Set(['nas']) }
   const responder = responderOf(store, { privateNetwork: true }, { suspects, preparedQueries, remoteDatacenters })
   const ask = async (name: string, type: number): Promise<Message> =>
-    decode((await responder.respond(dnsQuestion(name, 1, type), 'udp')) as Uint8Array)
+    decode((await responder.respond(dnsQuestion(name, 1, type), 'udp')) as Uint8Array)!
   return {
     suspects,
     async addresses(name = 'web.service.consul', type: number = types.A): Promise<string[]> {
