@@ -448,12 +448,15 @@ class Lookup {
     return result.answers.length === 0 ? this.#noData() : result
   }
 
-  /** Only an instance with an address of the requested family can replace an instance on a suspected host. */
+  /** Only an instance that the answer would include can replace an instance on a suspected host. */
   #preferred(instances: readonly Instance[]): readonly Instance[] {
     const { suspectedHosts } = this.#view
     if (suspectedHosts === undefined || suspectedHosts.size === 0) return instances
     const addressed = instances.filter((instance) => this.#instanceAddress(instance) !== undefined)
-    return preferredInstances(addressed, suspectedHosts)
+    // An answer with addresses has no CNAME.
+    const withIp = addressed.filter((instance) => this.#instanceAddress(instance)?.kind === 'address')
+    const isIpAnswer = this.#question.type !== types.SRV && withIp.length > 0
+    return preferredInstances(isIpAnswer ? withIp : addressed, suspectedHosts)
   }
 
   /** Whether a name without records has others below it: tags may have dots, `port` stands behind ports and `_tcp` behind services. */

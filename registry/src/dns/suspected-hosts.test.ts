@@ -79,6 +79,10 @@ describe('an instance on a suspected host', () => {
     assert.deepEqual(await mixed.addresses('web.service.consul', types.SRV), ['fd00::9'])
   })
 
+  it('stays if the other instances have only host names, which may not resolve', async () => {
+    assert.deepEqual(await agent(nas, instance('vps', 'vps.example.org')).addresses(), [nas.Address])
+  })
+
   it('stays if all hosts are suspected', async () => {
     const { addresses, suspects } = agent(nas, vps)
     suspects.hosts = new Set(['nas', 'vps'])
