@@ -99,7 +99,10 @@ describe('hosts that differ', () => {
     hosts.type('host3', 'docker exec rollcall-registry-1 registry snapshot save /data/saved.snap')
     for (const host of names) serve(host, 'first')
     await allIsRight('at first')
-    assert.equal(hosts.type('host2', 'dig +short @127.0.0.1 cache.service.consul | wc -l'), '3')
+    await until(
+      'dnsmasq returns three addresses',
+      () => hosts.type('host2', 'dig +short @127.0.0.1 cache.service.consul | wc -l') === '3',
+    )
   })
 
   it('go on when Docker is restarted', async () => {
