@@ -360,7 +360,7 @@ export const optionGroups = [
         key: 'performance.raft_multiplier',
         kind: 'number',
         default: 1,
-        help: 'Multiplier for the Raft election timeouts, from 1 to 10.',
+        help: 'Multiplier for the Raft election timeouts, from 1 to 10. Use the same value on all servers.',
       },
       {
         key: 'performance.rpc_hold_timeout',
