@@ -3,7 +3,7 @@
  * read, with the same effect. Rules that Consul stores silently and ignores, such as a misspelled kind, get a warning here.
  */
 import { BadRequest } from '../errors.ts'
-import { type HclObject, type HclValue, parseHcl, unclosedBlock } from '../formats/hcl.ts'
+import { type HclObject, type HclValue, type LabelledBlock, parseHcl, unclosedBlock } from '../formats/hcl.ts'
 import { lineAt } from '../lib/text-file.ts'
 import { type Access, type Resource, resources } from './access.ts'
 import { parsePolicyJson } from './policy-json.ts'
@@ -27,11 +27,23 @@ export function policyRules(text: string, source: string, language?: PolicyLangu
 
 /** @param source the origin of the rules, for messages @throws BadRequest in Consul's words */
 export function readPolicy(text: string, source: string, language: PolicyLanguage = 'current'): PolicyText {
-  const { members, warnings, ignoredText } = parsePolicy(text)
+  const { members, warnings, ignoredText } = parsePolicy(text, undefined, (name, body) => new NamedRule(name, body))
   const reader = new PolicyReader(text, source, language)
   for (const [kind, value] of Object.entries(members)) reader.add(kind, value)
   const ignoredDenial = /"deny"/i.test(ignoredText) ? warnings[0] : reader.ignoredDenial
   return { rules: reader.rules, warnings: [...warnings, ...reader.warnings], ignoredDenial }
+}
+
+/** A rule such as `key "a" { … }`. Names as the keys of objects would take V8 a third of the time for a large policy. */
+class NamedRule {
+  [key: string]: HclValue
+  readonly name: string
+  readonly body: HclObject
+
+  constructor(name: string, body: HclObject) {
+    this.name = name
+    this.body = body
+  }
 }
 
 interface ParsedPolicy {
@@ -43,11 +55,15 @@ interface ParsedPolicy {
 }
 
 /** @param failure the beginning of messages @throws BadRequest */
-export function parsePolicy(text: string, failure = 'Failed to parse ACL rules'): ParsedPolicy {
+export function parsePolicy(
+  text: string,
+  failure = 'Failed to parse ACL rules',
+  labelled?: LabelledBlock,
+): ParsedPolicy {
   try {
     // Blanks, and so a byte-order mark, may precede the bracket.
     if (!/^\s*\{/.test(text))
-      return { members: parseHcl(text.replace(/^\ufeff+/, '')), isJson: false, warnings: [], ignoredText: '' }
+      return { members: parseHcl(text.replace(/^\ufeff+/, ''), labelled), isJson: false, warnings: [], ignoredText: '' }
     const { value, fault: problem, ignoredText } = parsePolicyJson(text)
     const warning = `${problem}. The JSON is invalid, so everything after this point is ignored`
     return { members: value, isJson: true, warnings: problem === undefined ? [] : [warning], ignoredText }
@@ -127,6 +143,10 @@ class PolicyReader {
         )
     } else {
       for (const block of blocksOf(value, kind.word)) {
+        if (block instanceof NamedRule) {
+          this.#addNamed(kind, block.name, block.body)
+          continue
+        }
         for (const [name, bodies] of Object.entries(block)) {
           // `key { policy = "read" }` is a rule for the key "policy".
           for (const body of isBlocks(bodies) ? bodies : [{ [name]: bodies }]) this.#addNamed(kind, name, body)
@@ -138,7 +158,10 @@ class PolicyReader {
   #addNamed(kind: Kind, name: string, body: HclObject): void {
     const { resource, word } = kind
     const fields = new Map(Object.entries(body).map(([field, value]) => [field.toLowerCase(), value]))
-    const field = (of: string) => textOf(fields.get(of) ?? '', `${word} ${JSON.stringify(name)}: ${of}`)
+    const field = (of: string) => {
+      const value = fields.get(of) ?? ''
+      return typeof value === 'string' ? value : textOf(value, `${word} ${JSON.stringify(name)}: ${of}`)
+    }
     const policy = field('policy')
     const intentions = resource === 'service' ? field('intentions') : ''
     const known = resource === 'service' ? ['policy', 'intentions'] : ['policy']
@@ -189,6 +212,7 @@ class PolicyReader {
 }
 
 function denies(value: HclValue): boolean {
+  if (value instanceof NamedRule) return denies(value.body)
   return typeof value === 'object' ? Object.values(value).some(denies) : /^deny$/i.test(String(value))
 }
 

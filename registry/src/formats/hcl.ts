@@ -14,10 +14,13 @@ export class HclError extends Error {
   override name = 'HclError'
 }
 
+/** Makes the value of a top-level block with one label, such as `service "web" { … }`, in place of `{ web: [body] }`. */
+export type LabelledBlock = (label: string, body: HclObject) => HclObject
+
 /** @throws HclError with line and column, from 1 */
-export function parseHcl(text: string): HclObject {
+export function parseHcl(text: string, labelled?: LabelledBlock): HclObject {
   // Old Mac files end lines with CR alone; a comment would extend to the end of the file.
-  return new Reader(text.replaceAll(/\r(?!\n)/g, '\n')).members('the end')
+  return new Reader(text.replaceAll(/\r(?!\n)/g, '\n'), labelled).members('the end')
 }
 
 const blank = /(?:\s+|#[^\n]*|\/\/[^\n]*|\/\*.*?\*\/)+/sy
@@ -36,11 +39,13 @@ export const hclDepthMax = 64
 
 class Reader {
   readonly #text: string
+  readonly #labelled: LabelledBlock | undefined
   #at = 0
   #depth = 0
 
-  constructor(text: string) {
+  constructor(text: string, labelled: LabelledBlock | undefined) {
     this.#text = text
+    this.#labelled = labelled
   }
 
   /** Reads to the end, including `}`. */
@@ -76,8 +81,10 @@ class Reader {
     }
     // `service "web" { … }` is `service { web { … } }`.
     let value = this.#value()
-    for (const key of keys.slice(1).reverse()) value = { [key]: [value] }
-    putHclMember(found, keys[0]!, value)
+    const isLabelled = this.#depth === 0 && keys.length === 2
+    const block = isLabelled ? this.#labelled?.(keys[1]!, value as HclObject) : undefined
+    if (block === undefined) for (const key of keys.slice(1).reverse()) value = { [key]: [value] }
+    putHclMember(found, keys[0]!, block ?? value)
   }
 
   #key(): string {
@@ -189,6 +196,9 @@ class Reader {
   }
 
   #skip(): void {
+    // Neither a blank nor a comment begins with an ASCII character after `/`, or with a quotation mark.
+    const next = this.#text.charCodeAt(this.#at)
+    if ((next > 0x2f && next < 0x7f) || next === 0x22) return
     this.#match(blank)
     if (this.#text.startsWith('/*', this.#at)) throw this.#error('unterminated comment: expected "*/"')
   }
