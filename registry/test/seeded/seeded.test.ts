@@ -8,16 +8,17 @@ import { apply, Patches } from './patched.ts'
 /** For each bug's number, a seed shortly before one that finds it. After other changes it may take some more seeds. */
 const firstSeed: Readonly<Record<number, number>> = {
   1: 20,
-  2: 18,
+  2: 43,
   3: 10_003,
   6: 20_035,
+  7: 17,
   9: 10_045,
   10: 20_008,
-  12: 40_009,
+  12: 40_067,
   13: 89,
-  14: 11,
+  14: 76,
   15: 30_007,
-  16: 20_008,
+  16: 20_021,
   17: 10_004,
   18: 30_006,
   19: 10_005,
@@ -25,8 +26,8 @@ const firstSeed: Readonly<Record<number, number>> = {
   25: 19,
   26: 22,
   27: 131,
-  28: 347,
-  29: 10_013,
+  28: 366,
+  29: 10_027,
   30: 7,
 }
 /** The limits for simulations of agents are far above what is needed; those of the others take ten seconds at most. */
