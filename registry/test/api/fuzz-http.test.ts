@@ -48,8 +48,9 @@ async function ownRefusals(): Promise<string[]> {
   const answers = [
     await node.request('PUT', '/v1/rollcall/notify/test'),
     await node.request('PUT', '/v1/rollcall/security/join-token'),
+    await node.request('GET', '/v1/rollcall/resolution?service=web'),
   ]
-  assert.deepEqual([answers.map(({ status }) => status), node.logged], [[500, 500], []])
+  assert.deepEqual([answers.map(({ status }) => status), node.logged], [[500, 500, 500], []])
   return answers.map(({ text }) => text)
 }
 
