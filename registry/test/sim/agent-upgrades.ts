@@ -240,9 +240,10 @@ export class Upgrades {
     return isTrue ? levels : undefined
   }
 
-  /** The level is the first, and no request that was not answered can raise it any more. */
+  /** The level is the first, and no request that was not answered can raise it any more. Nor can a leader that takes the cluster for new. */
   async #mayPutBack(name: string): Promise<boolean> {
     const { world, agents } = this.#options
+    if (agents.station(name).life?.store.autopilot() === undefined) return false
     if (this.#unansweredUntil !== undefined) {
       if (world.now < this.#unansweredUntil) return false
       // Whatever was in a log before this write is applied before it, or never.
