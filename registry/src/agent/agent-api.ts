@@ -118,6 +118,8 @@ export interface StateApi {
 export interface SuspectsApi {
   /** The node names. A change replaces the set. */
   readonly hosts: ReadonlySet<NodeName>
+  /** Whether `hosts` lacks a node that the token may not read. */
+  readonly leftOut?: boolean
   /** Changes with `hosts`. Local to this agent, and unrelated to the indexes of the log. */
   readonly index: Index
   /** Resolves when `hosts` has changed, after `wait`, or when `signal` is aborted. @throws Stopped */

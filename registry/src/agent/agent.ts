@@ -307,6 +307,7 @@ export class Agent implements AgentApi {
   #openSuspectedHosts(): SuspectedHosts {
     const suspects = new SuspectedHosts({
       clock: this.#io.clock,
+      log: this.#io.log,
       deadlines: this.#clientDeadlines,
       agent: this.#options,
       view: this.#store,

@@ -242,7 +242,7 @@ export function indexHeaders(index: Index, fresh: ReadResult, read: ReadOptions)
 }
 
 /** The header of Consul 1.11 and later: an empty list may mean that there is nothing, or nothing for this token. */
-export function leftOutHeader({ leftOut }: Pick<Indexed<unknown>, 'leftOut'>): Record<string, string> {
+export function leftOutHeader({ leftOut }: { readonly leftOut?: boolean }): Record<string, string> {
   return leftOut === true ? { 'X-Consul-Results-Filtered-By-Acls': 'true' } : {}
 }
 

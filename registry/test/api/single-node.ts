@@ -275,6 +275,7 @@ export class SingleNode {
 
   #suspectedHosts(): SuspectedHosts {
     return new SuspectedHosts({
+      log: this.options.log,
       clock: this.options.clock,
       deadlines: this.#deadlines(),
       agent: this.#identity,

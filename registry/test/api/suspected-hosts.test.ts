@@ -31,7 +31,26 @@ describe('the list of suspected hosts', () => {
     const secret = 'b7c1d2a4-0000-4000-8000-000000000007'
     addToken(node, secret, 'node "nas" { policy = "read" }')
     node.suspect('nas', 'vps')
-    assert.deepEqual((await node.request('GET', path, undefined, { 'X-Consul-Token': secret })).json(), ['nas'])
-    assert.deepEqual((await node.request('GET', path)).json(), [])
+    const list = async (headers = {}) => {
+      const response = await node.request('GET', path, undefined, headers)
+      return [response.json(), response.headers.get('X-Consul-Results-Filtered-By-ACLs') === 'true']
+    }
+    assert.deepEqual(await list({ 'X-Consul-Token': secret }), [['nas'], true])
+    assert.deepEqual(await list(), [[], true])
+    node.suspect('nas')
+    assert.deepEqual(await list({ 'X-Consul-Token': secret }), [['nas'], false])
+  })
+
+  it('logs when a suspicion begins and ends', () => {
+    const node = new SingleNode()
+    for (const hosts of [['nas'], ['nas', 'vps'], ['vps']]) node.suspect(...hosts)
+    assert.deepEqual(
+      node.logged.map(({ message }) => message),
+      [
+        'Suspecting nas of having failed; DNS prefers instances on other hosts',
+        'Suspecting vps of having failed; DNS prefers instances on other hosts',
+        'Stopped suspecting nas',
+      ],
+    )
   })
 })

@@ -176,6 +176,9 @@ function restrictedSuspects(agent: AgentApi, rows: RowAccess): AgentApi['suspect
     get hosts() {
       return new Set([...agent.suspects.hosts].filter((name) => rows.may('node', name)))
     },
+    get leftOut() {
+      return [...agent.suspects.hosts].some((name) => !rows.may('node', name))
+    },
     get index() {
       return agent.suspects.index
     },

@@ -29,7 +29,7 @@ const readable: Partial<Record<string, string[]>> = {
   ],
   'local.': ['services', 'checks', 'healthChecks'],
   'events.': ['list'],
-  'suspects.': ['hosts', 'index'],
+  'suspects.': ['hosts', 'leftOut', 'index'],
   'coordinates.': ['own'],
   'queries.': ['resolve', 'executeLocally', 'hasFailover', 'restrictedTo'],
   'datacenters.': ['knows'],

@@ -6,7 +6,7 @@
  */
 import { Stopped } from '../../errors.ts'
 import type { GossipEvent } from '../../gossip/gossip.ts'
-import type { Clock } from '../../io/io.ts'
+import type { Clock, Log } from '../../io/io.ts'
 import { type Index, type Member, type Millis, type NodeName, serfHealthId } from '../../model.ts'
 import type { StoreView } from '../../store/view.ts'
 import type { SuspectsApi } from '../agent-api.ts'
@@ -15,6 +15,7 @@ import type { Deadlines } from '../deadlines.ts'
 
 interface SuspectedHostsOptions {
   clock: Clock
+  log: Log
   /** The deadlines of blocking queries. */
   deadlines: Deadlines
   agent: Pick<AgentOptions, 'name' | 'avoidSuspectedHosts'>
@@ -59,6 +60,7 @@ export class SuspectedHosts implements SuspectsApi {
     const names = new Set([...silent, ...this.#reported.keys()])
     names.delete(agent.name)
     if (names.size === this.hosts.size && [...names].every((name) => this.hosts.has(name))) return
+    this.#logChanges(names)
     this.hosts = names
     this.index++
     for (const wake of [...this.#waiters]) wake()
@@ -72,6 +74,13 @@ export class SuspectedHosts implements SuspectsApi {
       return () => this.#waiters.delete(onChange)
     }
     return deadlines.untilEvent(clock.now() + wait, subscribe, signal)
+  }
+
+  #logChanges(next: ReadonlySet<NodeName>): void {
+    const { log } = this.#options
+    for (const name of [...next].filter((each) => !this.hosts.has(each)))
+      log('info', 'agent', `Suspecting ${name} of having failed; DNS prefers instances on other hosts`)
+    for (const name of this.hosts) if (!next.has(name)) log('info', 'agent', `Stopped suspecting ${name}`)
   }
 
   /** Drops the members that are alive again, that have left, or whose failure is in the catalog. */

@@ -2,7 +2,7 @@
 import type { Millis, NodeName } from '../../../model.ts'
 import type { EndpointCall, Endpoints } from '../../endpoint.ts'
 import { type HttpResponse, json } from '../../response.ts'
-import { parseReadOptions, waitForChange } from '../../store-reads.ts'
+import { leftOutHeader, parseReadOptions, waitForChange } from '../../store-reads.ts'
 
 export const suspectedHostEndpoints: Endpoints = {
   'GET /v1/rollcall/suspected-hosts': {
@@ -22,5 +22,8 @@ async function list(call: EndpointCall): Promise<HttpResponse<NodeName[]>> {
     waitForChange: (_: unknown, wait: Millis, signal?: AbortSignal) => suspects.waitForChange(wait, signal),
   }
   await waitForChange({ ...call, api }, read.wait, [], (isOver) => isOver || suspects.index !== read.index || undefined)
-  return json(call, [...suspects.hosts].sort(), { 'X-Consul-Index': String(suspects.index) })
+  return json(call, [...suspects.hosts].sort(), {
+    'X-Consul-Index': String(suspects.index),
+    ...leftOutHeader(suspects),
+  })
 }
