@@ -7,6 +7,7 @@ import type { ClusterState, HostState } from '../cluster-state.ts'
 import { voterNoun } from '../labels.ts'
 import { isCutOffSoleVoter, syncRemedies } from './host-problems.ts'
 import type { Problem } from './problem.ts'
+import { hostsWithoutReport } from './project-problems.ts'
 
 const seeServers = { address: 'cluster', label: 'View servers' }
 
@@ -93,15 +94,14 @@ function ownCause(own: HostState, state: ClusterState, detail: string): Partial<
   }
 }
 
-export function serverProblems({
-  hasLeader,
-  isolation,
-  servers: { voters, answering, spare, nonVoting },
-  hosts,
-}: ClusterState): Problem[] {
+export function serverProblems(state: ClusterState): Problem[] {
+  const { hasLeader, isolation, hosts } = state
+  const { voters, answering, spare, away, nonVoting } = state.servers
   if (!hasLeader || isolation?.isHeard || voters < 2 || spare > 0) return []
   // The problem of the silent host covers this.
   if (answering < voters && hosts.some(({ isSilent, role }) => isSilent && role !== 'agent')) return []
+  // After a power cut, the missing report of a server's containers is a problem before the server counts as silent.
+  if (hostsWithoutReport(state).some((host) => away.includes(host))) return []
   const noun = voterNoun(nonVoting)
   const title = `The cluster cannot tolerate a ${noun} failure`
   const detail =

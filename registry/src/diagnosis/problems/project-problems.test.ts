@@ -256,6 +256,19 @@ describe('a multi-host project', () => {
     assert.deepEqual([status().Problems[0]?.Service, ids()], ['my_shop-db', ['silent/hosts/host3']])
   })
 
+  it('has one problem for a server that is missing after a power cut, before the catalog marks the server as failed', () => {
+    const { reader, report, status } = shop()
+    reader.register({ name: 'host3', services: [{ id: 'consul', name: 'consul', port: 8300 }] })
+    report('host3', false)
+    reader.setServers({ golden: 'alive', host2: 'alive' })
+    const peers = [...reader.api.peers(), '10.0.0.9:8300']
+    Object.assign(reader.api, { peers: () => peers })
+    assert.deepEqual(
+      status().Problems.map(({ ID }) => ID),
+      ['unreported/hosts/host3'],
+    )
+  })
+
   it('notes that only one host lists it, unless hosts are hidden from the reader', () => {
     const reader = new PageReader()
     reader.register({
