@@ -284,10 +284,10 @@ async function compare({ name, prepare, run }: Case, clusters: readonly Cluster[
     return { rate: middle(({ rate }) => rate), p99: middle(({ p99 }) => p99), micros: middle(({ micros }) => micros) }
   })
   const shown = (value = Number.NaN, decimals = 0) => (Number.isNaN(value) ? '' : value.toFixed(decimals))
-  const both = (value: (one: typeof ours) => string) => (beside ? [value(ours), value(theirs)] : [value(ours)])
+  const both = (value: (one: typeof ours) => string) => (hasPeer ? [value(ours), value(theirs)] : [value(ours)])
   const cells = [
     ...both((each) => shown(each?.rate)),
-    ...(beside ? [shown((ours?.rate ?? 0) / (theirs?.rate ?? Number.NaN), 2)] : []),
+    ...(hasPeer ? [shown((ours?.rate ?? 0) / (theirs?.rate ?? Number.NaN), 2)] : []),
     ...both((each) => shown(each?.p99, 1)),
     ...both((each) => shown(each?.micros, 1)),
   ]
@@ -304,7 +304,7 @@ async function measureEcho(): Promise<string> {
   return row
 }
 
-const beside = options.peers !== 'no'
+const hasPeer = options.peers !== 'no'
 const isGuarded = options.peers === 'access'
 if (isGuarded && process.env.BENCH_TOKEN === undefined) throw new Error('expected a UUID in BENCH_TOKEN')
 const peer = isGuarded ? 'with access control' : 'Consul 1.8.7'
@@ -318,8 +318,8 @@ for (const count of counts) {
   const [parked, catalog] = [special('parked queries'), special('large catalog')]
   if (chosen.length === 0 && !parked && !catalog) continue
   const clusters = [await start('ours', ours, count)]
-  if (beside) clusters.push(await (isGuarded ? start('guarded', ours, count) : start('consul', peerConsul(), count)))
-  const columns = beside
+  if (hasPeer) clusters.push(await (isGuarded ? start('guarded', ours, count) : start('consul', peerConsul(), count)))
+  const columns = hasPeer
     ? ['Rollcall /s', `${peer} /s`, 'ratio', 'p99 ms', `${peer} p99 ms`, 'µs each', `${peer} µs each`]
     : ['/s', 'p99 ms', 'µs each']
   const servers = count === 1 ? 'one server' : `${count} servers`
@@ -334,7 +334,7 @@ agent.destroy()
 const parts = Object.entries(comparisonParts)
   .filter(([part, servers]) => ['', 'comparison', part].includes(options.only) && counts.includes(servers))
   .map(([part]) => part)
-if (parts.length > 0 && beside && !isGuarded) await printComparison(parts, rounds, seconds)
+if (parts.length > 0 && hasPeer && !isGuarded) await printComparison(parts, rounds, seconds)
 else if (parts.length > 0 && options.only !== '') {
   throw new Error(`--only ${options.only} compares Rollcall with Consul and etcd; remove --peers ${options.peers}`)
 }

@@ -147,7 +147,7 @@ export class Client {
   /** Configuration entries and intentions. */
   readonly mesh: MeshClient
 
-  /** The names of the nodes that the agent suspects of having failed. The index is local to the agent. Older agents answer 404. */
+  /** The names of the nodes that the agent suspects of having failed. The index is local to the agent. Older agents return 404. */
   suspectedHosts(options: QueryOptions = {}): Promise<ReadResult<string[]>> {
     return this.#read('/v1/rollcall/suspected-hosts', {}, options)
   }

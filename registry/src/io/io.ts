@@ -117,7 +117,7 @@ export interface Network {
   onLost(channel: Channel, lost: (to: Address, reason: Error) => void): void
   /**
    * Calls `disconnected` when the other side has ended or refused a connection made to that address, but not after a timeout.
-   * An empty frame tests the address again: an agent answers the frame without delivering it. One receiver per channel.
+   * An empty frame tests the address again: an agent acknowledges the frame without delivering it. One receiver per channel.
    */
   onDisconnect?(channel: Channel, disconnected: DisconnectReceiver): void
   /** The servers with which connections keep failing because one side refuses the TLS of the other, and for how long. */

@@ -6,7 +6,7 @@
  * - A follower watches its leader, and believes the leader's last report for a limited time.
  * - Observers get the list of the server that they replicate from, with each poll (`rpc/replication-feed.ts`).
  *
- * Time during which this process was paused does not count as silence.
+ * A pause of this process is excluded from the measured silence.
  */
 import { BadRequest } from '../../errors.ts'
 import type { Io } from '../../io/io.ts'
