@@ -115,6 +115,33 @@ describe('names and tags', () => {
     assert.equal(wire.gossip.get('renamed')?.status, 'alive')
   })
 
+  const refusalOfCopy = (holderName: string, copyName: string) => {
+    const pool = new Pool(3)
+    const holder = pool.start(holderName)
+    const copy = pool.start(copyName, { tags: { ...holder.gossip.self.tags } })
+    pool.join(copy, holder)
+    pool.run(1_000)
+    const event = eventsOf(copy, 'joinFailed')[0]?.event
+    assert.ok(event?.type === 'joinFailed')
+    return { reason: event.reason, code: `[duplicate-node-id ${addressText(holder.address)}]` }
+  }
+
+  it('a refusal arrives complete if the hosts have long names', () => {
+    const names = [
+      'ip-172-31-20-15.eu-central-1.compute.internal',
+      'ip-172-31-20-16.eu-central-1.compute.internal',
+    ] as const
+    const { reason, code } = refusalOfCopy(names[0], names[1])
+    assertMentions(reason, ...names, `check for a copied data directory ${code}`)
+    assertReleasedWording(reason, 'duplicate-node-id')
+  })
+
+  it('a refusal that exceeds the limit of a text field arrives with its code', () => {
+    const { reason, code } = refusalOfCopy('東'.repeat(85), '京'.repeat(85))
+    assert.ok(reason.endsWith(` ${code}`), reason)
+    assert.doesNotMatch(reason, /\ufffd/)
+  })
+
   it('the second takes the name over when the first dies', () => {
     const pool = new Pool(3)
     const [a, b, c] = pool.startJoined(4)

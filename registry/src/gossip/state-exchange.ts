@@ -13,6 +13,7 @@ import type { Address, Millis } from '../model.ts'
 import { type GossipConfig, pushPullScaled } from './config.ts'
 import { type Digest, xorDigests } from './digest.ts'
 import type { EventQueue } from './event-queue.ts'
+import { textLengthMax } from './fields.ts'
 import { isLive, sameAddress } from './members.ts'
 import type { Arrival, Membership } from './membership.ts'
 import { encodeMessage, type Message, packet, type StateRecord } from './message.ts'
@@ -294,7 +295,8 @@ export class StateExchange {
       return
     }
     this.#events.warn(`rejected ${state.from}: ${reason}`, now)
-    const refusal: Message = { type: 'refusal', sequence: state.sequence, reason: truncateKeepingCode(reason, 160) }
+    const text = truncateKeepingCode(reason, textLengthMax)
+    const refusal: Message = { type: 'refusal', sequence: state.sequence, reason: text }
     this.#outbox.answer(replyTo, packet([encodeMessage(refusal)]))
   }
 

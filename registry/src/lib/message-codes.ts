@@ -33,8 +33,12 @@ export function findCode(message: string, code: MessageCode): { value: string; r
 
 export const hasCode = (message: string, code: MessageCode): boolean => findCode(message, code) !== undefined
 
-/** Cuts a message to `length` characters, and keeps a code at its end. */
-export function truncateKeepingCode(message: string, length: number): string {
+/** Cuts a message to `maxBytes` bytes of UTF-8, and keeps a code at its end. */
+export function truncateKeepingCode(message: string, maxBytes: number): string {
   const [code = ''] = / \[[a-z-]+(?: \S+)?\]$/.exec(message) ?? []
-  return message.length <= length ? message : message.slice(0, length - code.length) + code
+  const encoder = new TextEncoder()
+  if (encoder.encode(message).length <= maxBytes) return message
+  const room = Math.max(0, maxBytes - encoder.encode(code).length)
+  const { read } = encoder.encodeInto(message, new Uint8Array(room))
+  return message.slice(0, read) + code
 }
