@@ -49,7 +49,10 @@ export function pathTests(cluster: TunnelCluster): void {
       await until('the capture has the direct request', () => text().includes('direct-text'))
     })
     assert.match(packets, /\.52\d{3}: UDP, length \d{4}/)
-    assert.ok(!packets.includes('relayed-secret') && !packets.includes(await peerAddress('pi')), packets)
+    // The relay's own probes go to 10.210.N.254, which starts with the container's address, 10.210.N.2.
+    const secrets = new RegExp(`relayed-secret|\\b${(await peerAddress('pi')).replaceAll('.', '\\.')}\\b`)
+    const readableLines = packets.split('\n').filter((line) => secrets.test(line))
+    assert.deepEqual(readableLines, [])
   })
 
   it('does not let the relay send with the address of a relayed container', async () => {
