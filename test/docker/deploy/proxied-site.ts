@@ -117,7 +117,7 @@ export async function withoutFailedRequests(
     console.log(`      ${urls[at]}: ${failures.length} of ${responses(load).length} requests failed`)
     const nginxLog = () =>
       cluster.hosts.type('host1', 'docker ps -q --filter ancestor=nginx | xargs -rn1 docker logs --tail 10 2>&1')
-    if (failures.length > 0) assert.fail([...failures, nginxLog()].join('\n'))
+    if (failures.length > 0) assert.fail([nginxLog(), ...failures].join('\n'))
     return [...new Set(responses(load).map((line) => line.slice('200 '.length)))]
   })
 }
