@@ -18,8 +18,11 @@ const respond = ({ url }, response) => {
 if (VERSION === 'deaf') setInterval(() => {}, 1000)
 else setTimeout(() => http.createServer(respond).listen(8000), 1000)`
 
-/** nginx resolves the name only when it starts, and must not hide a failure by trying another replica. */
-const nginxConfiguration = (name: string) => `daemon off; pid /nginx.pid; error_log stderr; events {}
+/**
+ * nginx resolves the name only when it starts, and must not hide a failure by trying another replica.
+ * When it runs short of connections and closes some, it logs only a warning.
+ */
+const nginxConfiguration = (name: string) => `daemon off; pid /nginx.pid; error_log stderr warn; events {}
 http { access_log off; proxy_connect_timeout 20s; proxy_read_timeout 20s;
   server { listen 80; location / { proxy_pass http://${name}:8000; proxy_next_upstream off; }
     location /pooled/ { proxy_pass http://pool/; proxy_http_version 1.1; proxy_set_header Connection ''; } }
