@@ -20,7 +20,7 @@ else setTimeout(() => http.createServer(respond).listen(8000), 1000)`
 
 /**
  * nginx resolves the name only when it starts, and must not hide a failure by trying another replica.
- * When it runs short of connections and closes some, it logs only a warning.
+ * The log level `warn` shows when nginx closes idle connections to stay within `worker_connections`.
  */
 const nginxConfiguration = (name: string) => `daemon off; pid /nginx.pid; error_log stderr warn; events {}
 http { access_log off; proxy_connect_timeout 20s; proxy_read_timeout 20s;
