@@ -240,7 +240,7 @@ export class Upgrades {
     return isTrue ? levels : undefined
   }
 
-  /** The level is the first, and no request that was not answered can raise it any more. Nor can a leader that takes the cluster for new. */
+  /** Whether the format level is the initial level, and neither a pending request nor the leader of a new cluster can raise it. */
   async #mayPutBack(name: string): Promise<boolean> {
     const { world, agents } = this.#options
     if (agents.station(name).life?.store.autopilot() === undefined) return false
