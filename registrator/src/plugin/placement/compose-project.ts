@@ -34,6 +34,7 @@ export interface ComposeService {
   secrets?: { source: string; target?: string }[]
   networks?: Record<string, { ipv4_address?: string; ipv6_address?: string; mac_address?: string } | null>
   mac_address?: string
+  pre_start?: unknown[]
   post_start?: unknown[]
   pre_stop?: unknown[]
   network_mode?: string

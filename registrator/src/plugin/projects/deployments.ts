@@ -3,6 +3,7 @@
  * project has not been changed for a few seconds. `docker rollcall compose` knows the command, and announces it.
  */
 import { statSync } from 'node:fs'
+import { typedTruth } from 'registry/typed-values'
 import type { ComposeIdentity } from '../engines/labels.ts'
 import { messageOf, Refusal } from '../errors.ts'
 import { SerialQueues } from '../serial-queues.ts'
@@ -10,6 +11,7 @@ import { Deployment } from './deployment.ts'
 import { readProject } from './docker-cli.ts'
 import type { ProjectModel } from './project-planner.ts'
 import type { Resources } from './resources.ts'
+import { composeVariable } from './variables.ts'
 
 const idleTimeout = 5000
 
@@ -104,6 +106,11 @@ export class Deployments {
       )
     models?.set(key, model)
     return model
+  }
+
+  /** Whether ROLLCALL_ROLLING is set for a container's project. */
+  async asksForRolling({ directory, environmentFiles }: ComposeIdentity): Promise<boolean> {
+    return typedTruth(composeVariable('ROLLCALL_ROLLING', directory, environmentFiles)).value === true
   }
 
   /** The directory from which a container's files are refreshed, if this machine has the project. */

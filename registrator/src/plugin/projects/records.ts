@@ -14,6 +14,12 @@ export interface ServiceRecord {
   volumes: string[]
   /** The hosts on which a container of the service has run with each data path, by `DataItem.key`. */
   paths: Record<string, string[]>
+  /** The project directory from which the service was last deployed, on the user's machine. Used only for comparisons and messages. */
+  directory?: string | undefined
+  /** The ID of that directory, which a rename keeps. */
+  checkout?: string | undefined
+  /** The fixed ports that the service last published, such as `8081/tcp`. */
+  ports?: string[] | undefined
 }
 
 export type RecordedContainer = Pick<ContainerSummary, 'Id' | 'Names' | 'Image' | 'Created' | 'Labels'> & {

@@ -1,22 +1,16 @@
-/** `POST /containers/create`: chooses the host, and gives the host what the container needs. */
-
-import { posix } from 'node:path'
-import { typedTruth } from 'registry/typed-values'
 import type { ContainerRequest, ContainerSummary } from '../engines/docker-shapes.ts'
 import type { Host } from '../engines/hosts.ts'
-import { type ComposeIdentity, composeIdentity, mountsLabel, pathsLabel } from '../engines/labels.ts'
+import { type ComposeIdentity, composeIdentity } from '../engines/labels.ts'
 import { PluginError, Refusal } from '../errors.ts'
-import { pathOnHost } from '../files/project-files.ts'
 import type { NewContainer } from '../networks/networks.ts'
 import { replicaCountOf } from '../placement/groups.ts'
-import { dataOf, noDirectory, projectMountsOf } from '../placement/project-data.ts'
+import { noDirectory } from '../placement/project-data.ts'
 import type { Deployment } from '../projects/deployment.ts'
-import { isAnonymousVolume, serviceRecordIn, union } from '../projects/observed-record.ts'
+import { isAnonymousVolume, serviceRecordIn } from '../projects/observed-record.ts'
 import type { ProjectModel } from '../projects/project-planner.ts'
-import { requestedMounts, requestedProject, requestedVolume, sharedContainers } from '../projects/requested-project.ts'
-import { composeVariable } from '../projects/variables.ts'
-import { notesLabelOf } from '../relocation/service-notes.ts'
+import { requestedMounts, requestedProject, sharedContainers } from '../projects/requested-project.ts'
 import type { ProxyContext } from './call.ts'
+import { provideMounts, warnOfChangedPaths } from './container-mounts.ts'
 
 /** Compose prints the warnings. */
 type Created = { Id: string; Warnings?: string[] | null }
@@ -99,10 +93,10 @@ async function create(
     )
   }
   const created = await createOn(context, deployment, host, path, container)
-  const wantsRolling = () =>
+  const wantsRolling = async (): Promise<boolean> =>
     project.services[service]?.deploy?.update_config?.order === 'start-first' ||
-    typedTruth(composeVariable('ROLLCALL_ROLLING', directory, identity.environmentFiles)).value
-  if (rollout === undefined && predecessor?.State === 'running' && wantsRolling())
+    context.deployments.asksForRolling(identity)
+  if (rollout === undefined && predecessor?.State === 'running' && (await wantsRolling()))
     created.Warnings = [...(created.Warnings ?? []), 'Only "docker rollcall compose up -d" updates without downtime']
   return created
 }
@@ -154,53 +148,5 @@ async function requireCompanions(
     const copies = type === 'volume' && isAnonymousVolume(source) ? await hosts.collect(`/volumes/${source}`) : []
     if (copies[0] && !copies.some((copy) => copy.host === host))
       refuse(`its anonymous volume at ${target}`, copies[0].host)
-  }
-}
-
-/** Records the placement, creates the volumes, copies the files, and points the request at the copies. */
-async function provideMounts(
-  { volumes }: ProxyContext,
-  deployment: Deployment,
-  host: Host,
-  { project, directory }: ProjectModel,
-  service: string,
-  request: ContainerRequest,
-): Promise<void> {
-  const data = dataOf(project, directory).filter(({ services }) => services.includes(service))
-  const names = data.filter(({ kind }) => kind === 'volume').map(({ name }) => name)
-  const files = projectMountsOf(project, directory, service)
-  const record = serviceRecordIn(deployment.state.record, service)
-  record.volumes = union(record.volumes, names)
-  await deployment.save()
-  const isPerHost = request.Labels['rollcall.data'] === 'per-host'
-  for (const name of names) await volumes.provide(host, requestedVolume(request, name), isPerHost)
-  if (files.length > 0) await deployment.copyFiles(host, directory, files)
-  deployment.planner.settle(
-    data.map(({ key }) => key),
-    host.name,
-  )
-  const adoptedDirectory = deployment.state.record.adoptedDirectories[host.name]
-  for (const { type, source, redirect } of requestedMounts(request)) {
-    const file = files.find(({ path }) => type === 'bind' && path === (posix.relative(directory, source) || '.'))
-    if (file !== undefined) redirect(pathOnHost({ project: project.name, adoptedDirectory }, file))
-  }
-  if (project.name === '') return
-  Object.assign(request.Labels, notesLabelOf(project, service))
-  request.Labels[mountsLabel] = JSON.stringify(files)
-  request.Labels[pathsLabel] = JSON.stringify(data.filter(({ kind }) => kind !== 'volume').map(({ key }) => key))
-}
-
-/** A path such as `../data` or `${DATA}` can differ between two users of the same file. */
-function warnOfChangedPaths(
-  deployment: Deployment,
-  service: string,
-  { Mounts }: ContainerSummary,
-  request: ContainerRequest,
-): void {
-  for (const { type, source, target, read_only } of requestedMounts(request)) {
-    const before = Mounts?.find(({ Type, Destination, RW }) => Type === 'bind' && RW && Destination === target)
-    if (type === 'bind' && !read_only && before !== undefined && posix.relative(before.Source, source) !== '') {
-      deployment.warn(`${service} now mounts ${source} at ${target}. Its former data stays in ${before.Source}.`)
-    }
   }
 }

@@ -10,6 +10,7 @@ import { SerialQueues } from '../serial-queues.ts'
 import { Call, type ProxyContext, splitPath } from './call.ts'
 import { ContainerDirectory } from './container-directory.ts'
 import { containerRoutes } from './container-routes.ts'
+import { imageRoutes } from './image-routes.ts'
 import { resourceRoutes } from './resource-routes.ts'
 import { refusedRoutes, systemRoutes } from './system-routes.ts'
 
@@ -21,7 +22,7 @@ export interface DockerProxy {
   close(): Promise<void>
 }
 
-const routes = [...refusedRoutes, ...containerRoutes, ...resourceRoutes, ...systemRoutes]
+const routes = [...refusedRoutes, ...containerRoutes, ...resourceRoutes, ...imageRoutes, ...systemRoutes]
 
 export function createProxy(cluster: Cluster): DockerProxy {
   const resources = resourcesOf(cluster)

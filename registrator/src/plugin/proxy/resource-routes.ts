@@ -1,10 +1,9 @@
-/** The routes of networks, volumes and images. */
+/** The routes of networks and volumes. */
 
 import type { EndpointSettings, Labels, NetworkRequest, Volume } from '../engines/docker-shapes.ts'
 import type { Host } from '../engines/hosts.ts'
 import { projectLabel } from '../engines/labels.ts'
 import { PluginError, Refusal } from '../errors.ts'
-import { parseImageName } from '../images/image-name.ts'
 import type { ComposeService } from '../placement/compose-project.ts'
 import type { Deployment } from '../projects/deployment.ts'
 import type { Call, ProxyContext, Route } from './call.ts'
@@ -51,25 +50,6 @@ export const resourceRoutes: Route[] = [
       call.send(204)
     },
   ],
-
-  [/^GET \/images\/json$/, async ({ images }, call) => call.send(200, await images.list(call.query))],
-  [
-    /^GET \/images\/(.+)\/json$/,
-    async (context, call, name = '') => call.send(200, (await findImage(context, name)).value),
-  ],
-  [
-    /^DELETE \/images\/(.+)$/,
-    async ({ images }, call, name = '') => call.send(200, await images.remove(name, call.query)),
-  ],
-  [/^POST \/images\/create$/, pull],
-  [
-    /^\w+ \/images\/(.+)\/(?:tag|push|history|get)$/,
-    async (context, call, name = '') => call.forward((await findImage(context, name)).host),
-  ],
-  [
-    /^GET \/images\/get$/,
-    async (context, call) => call.forward((await findImage(context, call.parameter('names'))).host),
-  ],
 ]
 
 /** Runs a change under the lock of the project that the labels name, if any. */
@@ -92,7 +72,7 @@ function inProject<T>(
 }
 
 /** The planned hosts of some services of the announced command. Undefined if there are none. */
-function announcedHosts(
+export function announcedHosts(
   { deployments, hosts }: ProxyContext,
   isWanted: (service: ComposeService) => boolean,
 ): Host[] | undefined {
@@ -131,24 +111,4 @@ async function inspectVolume({ volumes }: ProxyContext, name: string): Promise<V
   const volume = await volumes.inspect(name)
   if (volume === undefined) throw new PluginError(404, `get ${name}: no such volume`)
   return volume
-}
-
-async function findImage({ images }: ProxyContext, name: string): Promise<{ host: Host; value: unknown }> {
-  const image = await images.inspect(name)
-  if (image === undefined) throw new PluginError(404, `No such image: ${name}`)
-  return image
-}
-
-async function pull(context: ProxyContext, call: Call): Promise<void> {
-  const image = call.parameter('fromImage')
-  const primary = await context.hosts.primary()
-  // `docker import` uses the same route.
-  if (image === '') return call.forward(primary)
-  const { repository } = parseImageName(image)
-  const hosts = announcedHosts(context, (service) => parseImageName(service.image ?? '').repository === repository)
-  const auth = call.request.headers['x-registry-auth']?.toString()
-  call.response.setHeader('content-type', 'application/json')
-  for await (const line of context.images.pull(hosts ?? [primary], call.query, auth))
-    call.response.write(`${line.trimEnd()}\n`)
-  call.response.end()
 }
