@@ -169,6 +169,8 @@ prepare_programs() {
   if [[ ${files[*]} == *test/docker/* ]] && ! docker_requirements "$install" "$journal"; then
     if [[ -n ${CI:-} ]]; then failed=$((failed + 1)); else skipped=$((skipped + 1)); fi
     plan=$(grep -v ' test/docker/' <<<"$plan")
+  elif [[ ${files[*]} =~ $deployment_tests ]]; then
+    deployment_requirements "$journal"
   fi
 }
 

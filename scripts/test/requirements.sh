@@ -4,10 +4,13 @@
 #   program_requirements INSTALL FILE...    programs from Debian's packages, and the Consul to compare with. Fails if CI is set and
 #                                           one is missing
 #   docker_requirements INSTALL JOURNAL     the engines for test/docker. Fails if these tests cannot run
+#   deployment_requirements JOURNAL         Compose and Buildx for the tests of `docker rollcall`. Notes their versions
 #
 # INSTALL is yes or no. Debian's packages are installed only with yes and as root; otherwise the functions name what is missing.
 
 source scripts/tools/debian.sh
+
+deployment_tests='test/docker/(deploy|protected-cluster|nat)'
 
 node_requirements() {
   local install=$1
@@ -31,6 +34,7 @@ program_requirements() {
   local needed=(curl:curl jq:jq dig:bind9-dnsutils kdig:knot-dnsutils redis-server:redis-server git:git python3:python3 zsh:zsh fish:fish shellcheck:shellcheck)
   if ((EUID == 0)); then needed+=(iptables:iptables wget:wget); fi
   if [[ $files == *test/web/* ]]; then needed+=("${CHROMIUM:-chromium-headless-shell}:chromium-headless-shell"); fi
+  if [[ $files =~ $deployment_tests ]]; then needed+=(docker-registry:docker-registry openssl:openssl); fi
   if [[ $files == *test/examples/* ]]; then
     needed+=(haproxy:haproxy promtool:prometheus caddy:caddy pg_lsclusters:postgresql patroni:'patroni python3-consul')
     docker compose version >/dev/null 2>&1 || needed+=(docker-compose:docker-compose)
@@ -68,4 +72,14 @@ docker_requirements() {
   fi
   [[ -z $lacking ]] || echo "NOTE: skipped the Docker tests: $lacking" | tee -a "$journal" >&2
   [[ -z $lacking ]]
+}
+
+# A failed download is only noted: an upload to Debian or conda-forge must not stop a change of ours.
+deployment_requirements() {
+  local journal=$1 buildx='no Buildx'
+  ROLLCALL_TEST_COMPOSE=${ROLLCALL_TEST_COMPOSE:-$(scripts/peer-compose.sh newest || scripts/peer-compose.sh 2)}
+  ROLLCALL_TEST_BUILDX=${ROLLCALL_TEST_BUILDX:-$(scripts/tools/peer-buildx.sh || echo none)}
+  export ROLLCALL_TEST_COMPOSE ROLLCALL_TEST_BUILDX
+  [[ $ROLLCALL_TEST_BUILDX == none ]] || buildx="Buildx $("$ROLLCALL_TEST_BUILDX" version | cut -d ' ' -f 2)"
+  echo "NOTE: the deployment tests default to Compose $("$ROLLCALL_TEST_COMPOSE" version --short) and $buildx" >>"$journal"
 }

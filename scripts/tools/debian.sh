@@ -8,6 +8,7 @@
 #
 #   debian_mirror                           prints the base address of this machine's own Debian mirror
 #   debian_unpack PACKAGE SUITE FOLDER      unpacks one package of that release, and only it, into FOLDER
+#   debian_unpack_pinned PATH SHA256 STAGE  unpacks the amd64 package at that path of the pool into STAGE/root, and writes STAGE/log
 #   debian_rootfs FOLDER CACHE PACKAGE...   unpacks packages of this release with all they depend on into FOLDER
 #
 # apt does the downloading, so its configuration (mirror, proxy) and its signature checks hold.
@@ -137,6 +138,18 @@ debian_unpack() {
   rm -rf "$folder"
   mv -T "$stage/root" "$folder"
   rm -rf "$stage"
+}
+
+# A mirror drops a version when the next version comes. Debian's archive of snapshots keeps all versions.
+debian_unpack_pinned() {
+  local path=$1 hash=$2 stage=$3 archive
+  for archive in $(debian_mirror) http://snapshot.debian.org/archive/debian/20261225T000000Z/; do
+    /usr/lib/apt/apt-helper -qq -o APT::Sandbox::User=root -o Acquire::http::Timeout=30 \
+      download-file "${archive%/}/pool/main/${path}_amd64.deb" "$stage/${path##*/}.deb" "SHA256:$hash" >>"$stage/log" 2>&1 || continue
+    dpkg-deb -x "$stage/${path##*/}.deb" "$stage/root"
+    return
+  done
+  return 1
 }
 
 # debian_rootfs only unpacks files, without running the packages' scripts. That is enough for programs, not for a bootable system.

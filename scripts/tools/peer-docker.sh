@@ -9,7 +9,6 @@ root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 source "$root/scripts/tools/debian.sh"
 peers=${ROLLCALL_PEERS:-$root/.peers}
 folder=$peers/docker-28.5.2
-snapshot=http://snapshot.debian.org/archive/debian/20261225T000000Z/
 declare -A packages=(
   [d/docker.io/docker.io_28.5.2+dfsg4-5]=69a59cc77a1fb8ee9ad6859abc2e6de5d76b70887405595c2b1307818fecf682
   [d/docker.io/docker-cli_28.5.2+dfsg4-5]=8ea2428acdda666f41263f5a0d3a85681a696491361574eb7bd721a1194939b9
@@ -21,22 +20,15 @@ fail() {
   exit 1
 }
 
-download() { # ARCHIVE PACKAGE
-  /usr/lib/apt/apt-helper -qq -o APT::Sandbox::User=root -o Acquire::http::Timeout=30 \
-    download-file "${1%/}/pool/main/$2_amd64.deb" "$stage/${2##*/}.deb" "SHA256:${packages[$2]}" >>"$stage/log" 2>&1
-}
-
 unpack() {
-  local mirror package
+  local package
   [[ $(dpkg --print-architecture) == amd64 ]] || fail 'Docker 28.5 is pinned for amd64 alone'
-  mirror=$(debian_mirror)
   stage=$(mktemp -d "$folder.XXXXXX")
   trap 'rm -rf "$stage"' EXIT
   echo "fetching Debian's packages of Docker 28.5" >&2
   for package in "${!packages[@]}"; do
-    download "$mirror" "$package" || download "$snapshot" "$package" ||
+    debian_unpack_pinned "$package" "${packages[$package]}" "$stage" ||
       fail "could not fetch ${package##*/}: $(grep -m1 '^E:' "$stage/log"). Where Debian has replaced it, pin the version that it has now in this script"
-    dpkg-deb -x "$stage/${package##*/}.deb" "$stage/root"
   done
   mkdir "$stage/bin"
   find "$stage/root/usr" -type f \( -name docker -o -name dockerd -o -name docker-proxy -o -name 'containerd*' \) -perm -u+x -exec mv -t "$stage/bin" {} +

@@ -8,6 +8,8 @@ import { fileURLToPath } from 'node:url'
 
 export const root = dirname(dirname(dirname(fileURLToPath(import.meta.url))))
 export type HostName = 'host1' | 'host2' | 'host3'
+/** The values of ROLLCALL_ENGINE in scripts/hosts.sh. */
+export type EngineKind = 'system' | 'newest' | 'newest-containerd'
 export const names: HostName[] = ['host1', 'host2', 'host3']
 export const addresses: Record<HostName, string> = { host1: '10.0.77.22', host2: '10.0.77.16', host3: '10.0.77.17' }
 
@@ -19,8 +21,8 @@ export function copyHostFiles(folder: string): void {
   assert.equal(status, 0, stderr)
 }
 
-/** Absolute path of that release of Docker Compose: 1 is 1.29. */
-export function composeProgram(release: 1 | 2): string {
+/** Absolute path of that release of Docker Compose: 1 is 1.29, 2 is 2.26, and `newest` is 5.5 where micromamba exists. */
+export function composeProgram(release: 1 | 2 | 'newest'): string {
   const { status, stdout, stderr } = spawnSync('scripts/peer-compose.sh', [`${release}`], {
     cwd: root,
     encoding: 'utf8',
@@ -78,7 +80,7 @@ export class Hosts {
    * @param purpose must differ between test files that run in parallel
    * @param engine unless `scripts/test.sh --engine` says otherwise
    */
-  constructor(purpose: string, engine: 'system' | 'newest' = 'system') {
+  constructor(purpose: string, engine: EngineKind = 'system') {
     this.set = `${purpose}-${createHash('sha256').update(root).digest('hex').slice(0, 6)}`
     const { DOCKER_HOST: _, ...rest } = process.env
     this.environment = {

@@ -5,7 +5,16 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
-import { addresses, type CommandResult, copyHostFiles, type HostName, Hosts, names, root } from './hosts.ts'
+import {
+  addresses,
+  type CommandResult,
+  copyHostFiles,
+  type EngineKind,
+  type HostName,
+  Hosts,
+  names,
+  root,
+} from './hosts.ts'
 
 export class PrivateHosts {
   readonly hosts: Hosts
@@ -14,8 +23,8 @@ export class PrivateHosts {
   managementToken = ''
 
   /** @param purpose must differ between programs that run in parallel */
-  constructor(purpose: string) {
-    this.hosts = new Hosts(purpose, 'newest')
+  constructor(purpose: string, engine: EngineKind = 'newest') {
+    this.hosts = new Hosts(purpose, engine)
     this.#folder = join(tmpdir(), `rollcall-${this.hosts.set}`)
   }
 

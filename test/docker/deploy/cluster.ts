@@ -1,13 +1,14 @@
 /**
  * Three hosts for the tests of `docker rollcall`. The user works on host1, and reaches host2 and host3 with ssh.
- * ROLLCALL_TEST_COMPOSE names another Compose program for the user.
+ * By default the hosts have containerd's image store, and the user has the current Compose and Buildx.
  */
 import assert from 'node:assert/strict'
 import { type ChildProcess, type ChildProcessByStdio, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { join } from 'node:path'
 import type { Readable } from 'node:stream'
-import { type CommandResult, composeProgram, type HostName, type Hosts, names, root, until } from '../hosts.ts'
+import { installCliPlugins, type Toolset } from '../cli-plugins.ts'
+import { type CommandResult, type HostName, type Hosts, names, root, until } from '../hosts.ts'
 import { PrivateHosts } from '../private-hosts.ts'
 import { startPublicResolver } from '../public-resolver.ts'
 import { startSshServer, startSshServers } from '../ssh-servers.ts'
@@ -24,13 +25,16 @@ const dockerConfig = '/var/local/docker-config'
 export class DeployCluster {
   readonly network: PrivateHosts
   readonly hosts: Hosts
+  readonly toolset: Toolset
   readonly sshFolder: string
   /** More variables for the user's commands, as `NAME=VALUE` words. */
   variables = ''
   #resolver: ChildProcess | undefined
 
-  constructor(network: PrivateHosts | string) {
-    this.network = typeof network === 'string' ? new PrivateHosts(network) : network
+  constructor(network: PrivateHosts | string, toolset: Toolset = 'current') {
+    const engine = toolset === 'current' ? 'newest-containerd' : 'system'
+    this.toolset = toolset
+    this.network = typeof network === 'string' ? new PrivateHosts(network, engine) : network
     this.hosts = this.network.hosts
     this.sshFolder = this.network.script('host1', '../ssh')
   }
@@ -45,11 +49,7 @@ export class DeployCluster {
 
   /** Gives the user a configuration directory of their own, because the plugin saves its settings there. */
   installCompose(): void {
-    const compose = process.env.ROLLCALL_TEST_COMPOSE ?? composeProgram(2)
-    this.hosts.type(
-      'host1',
-      `mkdir -p ${dockerConfig}/cli-plugins; ln -sf ${compose} ${dockerConfig}/cli-plugins/docker-compose`,
-    )
+    installCliPlugins(this.pathOn('host1', dockerConfig), this.toolset)
   }
 
   /** @param joinOptions more options of join.sh */

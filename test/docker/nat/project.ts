@@ -4,8 +4,9 @@
  */
 import assert from 'node:assert/strict'
 import type { ChildProcess } from 'node:child_process'
-import { copyFileSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
-import { composeProgram, root, until } from '../hosts.ts'
+import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { installCliPlugins } from '../cli-plugins.ts'
+import { root, until } from '../hosts.ts'
 import { startSshServer, writeSshFiles } from '../ssh-servers.ts'
 import { peerService, type TunnelCluster } from './cluster.ts'
 import { type DockerMachine, publicAddresses } from './internet.ts'
@@ -61,7 +62,7 @@ export function projectTests(cluster: TunnelCluster): void {
     writeSshFiles(hosts, `${home}/ssh`, { vps: publicAddresses.vps })
     for (const machine of cluster.members) startSshServer(hosts, `${home}/ssh`, cluster.id(machine))
     for (const folder of ['docker/cli-plugins', project]) mkdirSync(`${home}/${folder}`, { recursive: true })
-    symlinkSync(process.env.ROLLCALL_TEST_COMPOSE ?? composeProgram(2), `${home}/docker/cli-plugins/docker-compose`)
+    installCliPlugins(`${home}/docker`)
     // The laptop runs the plugin that join.sh has installed on the VPS.
     const installed = `${hosts.disk('host1')}/disk/usr/local/lib/docker`
     const launcher = readFileSync(`${installed}/cli-plugins/docker-rollcall`, 'utf8')
