@@ -1,5 +1,7 @@
 /** An agent without access control: commands, Rollcall's own routes, the library, and the Consul routes that `conversation.ts` lacks. */
 import { connect as connectByFlags } from 'registry/connection'
+import { tunnelHost, wireGuardKey } from '../../registry/test/store/network-samples.ts'
+import { blog } from '../../registry/test/web/sample-projects.ts'
 import { connect, InvalidConnection, lock, watch } from './library.ts'
 import { command, type Json, request, type Scenario, type Step, send, verbatim, waitFor } from './scenario.ts'
 import { shapeOf } from './stable-values.ts'
@@ -222,6 +224,28 @@ const mesh: Step[] = [
   request('DELETE /v1/connect/intentions/$intention'),
 ]
 
+const projects: Step[] = [
+  request('PUT /v1/rollcall/container-report', { body: { projects: ['blog'], containers: blog().host3.slice(0, 1) } }),
+  request('GET /v1/rollcall/container-report'),
+  waitFor('/v1/rollcall/projects', /"postgres:15"/),
+  request('GET /v1/rollcall/projects'),
+  command('projects -format=json blog'),
+  request('GET /v1/rollcall/resolution?service=web'),
+  request('GET /v1/rollcall/suspected-hosts'),
+]
+
+const tunnel: Step[] = [
+  request('PUT /v1/rollcall/network/host/host1', { body: tunnelHost(1, { Endpoint: '192.0.2.7:51820' }) }),
+  request('PUT /v1/rollcall/network/device/phone', { body: { PublicKey: wireGuardKey(2), Host: 'host1' } }),
+  request('GET /v1/rollcall/network/peers'),
+  command('network add-device laptop', {
+    pick: (file) => file.match(/^(?!PrivateKey)\w+ = .*/gm).map(verbatim),
+  }),
+  command('network remove-device laptop'),
+  request('DELETE /v1/rollcall/network/device/phone'),
+  request('DELETE /v1/rollcall/network/host/host1'),
+]
+
 const end: Step[] = [
   command('snapshot restore -yes backup.snap'),
   command('reload'),
@@ -237,5 +261,16 @@ const end: Step[] = [
 export const openScenario: Scenario = {
   flags: ['-log-json', '-notify-url-file=receiver'],
   files: { receiver: '$receiver', 'good.hcl': 'data_dir = "data"\nbind_addr = "127.0.0.1"', 'bad.hcl': 'nonsense = 1' },
-  steps: [...withoutAgent, ...keys, ...healthy, ...library, ...failing, ...containers, ...mesh, ...end],
+  steps: [
+    ...withoutAgent,
+    ...keys,
+    ...healthy,
+    ...library,
+    ...failing,
+    ...containers,
+    ...mesh,
+    ...projects,
+    ...tunnel,
+    ...end,
+  ],
 }

@@ -1,5 +1,6 @@
 /** An open agent that `registry secure` protects: the lines that the manual parses, join tokens and gossip keys. */
 import { generateKeyPairSync } from 'node:crypto'
+import { tunnelHost } from '../../registry/test/store/network-samples.ts'
 import { command, type Json, request, type Scenario } from './scenario.ts'
 import { shapeOf } from './stable-values.ts'
 
@@ -49,6 +50,12 @@ export const secureScenario: Scenario = {
     request('POST /v1/rollcall/security/join', {
       when: 'a valid secret',
       body: { Secret: '$secret', ...newHost },
+      token: '',
+      pick: shapeOf,
+    }),
+    request('PUT /v1/rollcall/network/host/host1', { body: tunnelHost(1, { Endpoint: '192.0.2.7:51820' }) }),
+    request('POST /v1/rollcall/security/join-tunnel', {
+      body: { Secret: '$secret', ...newHost, Node: 'nas', Tunnel: tunnelHost(2) },
       token: '',
       pick: shapeOf,
     }),

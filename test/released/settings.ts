@@ -3,6 +3,8 @@ export const settings: Readonly<Record<string, unknown>> = {
   server: false,
   bootstrap: true,
   bootstrap_expect: 3,
+  read_replica: true,
+  non_voting_server: true,
   node_name: 'db7',
   node_id: '6b0f2c3e-1111-4222-8333-444455556666',
   node_meta: { rack: 'r1' },

@@ -7,6 +7,7 @@ import { join } from 'node:path'
 import { usage as appUsage } from '../../distributed_app/src/options.ts'
 import { usage as clientUsage } from '../../distributed_client/src/options.ts'
 import { usage as registratorUsage } from '../../registrator/src/options.ts'
+import { type Command, usageOf } from '../../registrator/src/plugin/command-line.ts'
 import { commands } from '../../registry/src/cli/command-table.ts'
 import { connectionFlags } from '../../registry/src/client/node/agent-connection.ts'
 import { agentFlags } from '../../registry/src/config/configure.ts'
@@ -45,6 +46,7 @@ export async function surfaceOf(): Promise<Surface> {
       distributed_app: optionsIn(appUsage),
       distributed_client: optionsIn(clientUsage),
     },
+    plugin: plugin(),
     scripts: scripts(),
     environment: environment(),
     compose: compose(),
@@ -87,6 +89,17 @@ function codeIn(folder: string): string {
 const all = (pattern: RegExp, text: string): string[] => [
   ...new Set([...text.matchAll(pattern)].map((match) => match.slice(1).find(Boolean) as string)),
 ]
+
+/** The commands of `docker rollcall` with their options, and the plugin's own variables and labels. */
+function plugin(): Record<string, unknown> {
+  const code = codeIn('registrator/src/plugin')
+  const names = all(/^ {2}([a-z-]+) /gm, usageOf(undefined)) as Command[]
+  return {
+    commands: Object.fromEntries(names.map((name) => [name, all(/\[(--[a-z-]+)/g, usageOf(name))])),
+    variables: all(/(?:[.']|\{ )(ROLLCALL_[A-Z_]+)/g, code).sort(),
+    labels: all(/'(rollcall\.[a-z.-]+)'/g, code).sort(),
+  }
+}
 
 /** The subcommands and options that the comment at the head of each script names. An option also needs a branch in the code. */
 function scripts(): Record<string, string[]> {
