@@ -4,14 +4,14 @@ import type { Dependency, ReportedContainer } from '../src/api/container-reports
 
 export type Changes = Partial<ReportedContainer>
 
-/** A healthy container of the project `my_shop`. */
+/** A healthy container of the project `my_shop`. The fields have the order in which an agent stores them. */
 export function reported(service: string, changes: Changes = {}): ReportedContainer {
   const { project = 'my_shop', name = `${project}-${service}-1` } = changes
   return {
     ...{ id: createHash('sha256').update(name).digest('hex').slice(0, 12), name, project, service },
     ...{ image: `${service}:1`, state: 'running', health: 'healthy', end: '', phase: '', exitCode: 0, restarts: 0 },
-    ...{ since: 1_000, isOneOff: false, hasDataPerHost: false, mounts: [], ports: [], dependencies: [], urls: [] },
-    isJob: false,
+    ...{ since: 1_000, isOneOff: false, isJob: false, hasDataPerHost: false },
+    ...{ mounts: [], ports: [], dependencies: [], urls: [] },
     ...changes,
   }
 }
