@@ -53,7 +53,7 @@ Warnings about ports on a public address do not change the exit status.
     const { client, out, err, style, screenHeight = Number.POSITIVE_INFINITY } = call
     const found = await upgradeAdvice(client.operator.status()).catch((error) => {
       const reason = unservedReason(error)
-      if (reason === undefined || call.isGiven('datacenter')) throw error
+      if (reason === undefined) throw error
       return reason
     })
     if (typeof found === 'string') {
