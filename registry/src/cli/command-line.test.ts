@@ -23,6 +23,14 @@ describe('a line of the command line', () => {
     return { code, output }
   }
 
+  it('lists the subcommands in the help of a command that has some', async () => {
+    const subcommands = async (name: string) =>
+      /^Subcommands:\n(.+\n)+/m.exec((await type(name, '-help')).output)?.[0].match(/(?<=^ {4})\S+/gm)
+    assert.deepEqual(await subcommands('network'), ['add-device', 'remove-device'])
+    assert.deepEqual(await subcommands('secure'), ['init', 'join', 'join-token'])
+    assert.equal(await subcommands('status'), undefined)
+  })
+
   it('that names no agent that could be asked ends with the reason', async () => {
     const scheme = await type('members', '-http-addr=ftp://a')
     assert.equal(scheme.code, 1)

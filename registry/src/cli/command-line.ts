@@ -116,7 +116,7 @@ async function call(
     if (flags.some(({ name, value }) => name === given.name && value === 'path')) given.value = homePath(given.value)
   }
   if (asksForHelp(parsed)) {
-    out(commandHelp(row, command, calledAs))
+    out(commandHelp(row, command, commandTable, calledAs))
     return 0
   }
   if (parsed.errors.length > 0) {

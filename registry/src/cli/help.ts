@@ -5,12 +5,14 @@ import type { Command } from './command.ts'
 import type { CommandEntry, CommandTable } from './command-table.ts'
 
 export function commandHelp(
-  { summary }: CommandEntry,
+  { name, summary }: CommandEntry,
   { usage, help, flags, offline }: Command,
+  table: CommandTable,
   calledAs: string,
 ): string {
   const parts = [`Usage: ${calledAs} ${usage}`, indented(`${summary}.`)]
   if (help !== undefined) parts.push(indented(help.replaceAll('$ registry ', `$ ${calledAs} `)))
+  if (subcommandsOf(name, table).length > 0) parts.push(subcommandList(name, table))
   if (flags.length > 0) parts.push(`Options:\n${flagsHelp(ownFirst(flags))}`)
   if (!offline) parts.push(`Connection options:\n${flagsHelp(connectionFlags)}`)
   return parts.join('\n\n')
@@ -49,16 +51,20 @@ export function commandsIn([typed, purpose]: readonly [string, string]): string[
 /** @param group `kv`, `operator raft`; '' is the whole command line */
 export function groupHelp(group: string, table: CommandTable, calledAs: string): string {
   if (group === '') return overview(table, calledAs)
-  const members = subcommandsOf(group, table)
-  const width = Math.max(...members.map(({ word }) => word.length)) + 4
-  const lines = members.map(({ word, summary }) => `    ${word.padEnd(width)}${summary}`)
   const { summary = '', help } = table.groups.find(({ name }) => name === group) ?? {}
   return [
     `Usage: ${calledAs} ${group} <subcommand> [options] [arguments]`,
     indented(`${summary}.`),
     ...(help === undefined ? [] : [indented(help.replaceAll('$ registry ', `$ ${calledAs} `))]),
-    ['Subcommands:', ...lines].join('\n'),
+    subcommandList(group, table),
   ].join('\n\n')
+}
+
+function subcommandList(group: string, table: CommandTable): string {
+  const members = subcommandsOf(group, table)
+  const width = Math.max(...members.map(({ word }) => word.length)) + 4
+  const lines = members.map(({ word, summary }) => `    ${word.padEnd(width)}${summary}`)
+  return ['Subcommands:', ...lines].join('\n')
 }
 
 /** The command that words begin with. */
