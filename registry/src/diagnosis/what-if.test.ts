@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { assertMentions } from '../../../test/mentions.ts'
 import { matchSnapshot } from '../../../test/snapshot.ts'
 import { PageReader } from '../../test/web/page-reader.ts'
+import { notAnsweredYetOutput } from '../api/container-meta.ts'
 import { networksMeta } from '../api/spanning-networks.ts'
 import type { WhatIfShape } from '../api/what-if-shape.ts'
 import { privateNetworkService } from '../model.ts'
@@ -37,6 +38,19 @@ describe('the cluster without some hosts', () => {
     const checks = [{ id: '_node_maintenance', status: 'critical' }]
     reader.register({ name: 'host3', checks, services: [{ name: 'db' }] })
     assert.deepEqual(without('host2').Services[0], { Name: 'db', Elsewhere: [] })
+  })
+
+  it('does not count on an instance until its port has answered', () => {
+    const elsewhere = (output: string) => {
+      reader.register({
+        name: 'host1',
+        services: [{ name: 'db', checks: [{ id: 'port', status: 'passing', output }] }],
+      })
+      return without('host2').Services[0]?.Elsewhere
+    }
+    assert.deepEqual(elsewhere(notAnsweredYetOutput), [])
+    matchSnapshot(words('host2'))
+    assert.deepEqual(elsewhere('connected'), ['host1'])
   })
 
   it('does not count on a host that is away, and loses its vote once', () => {

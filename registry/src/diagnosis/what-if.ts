@@ -2,6 +2,7 @@
  * The effect of losing some hosts on services, writes and locks. Made from what this agent knows, so it also answers
  * without a leader. Hosts that have failed or do not respond count as down already.
  */
+import { containerPhase } from '../api/container-meta.ts'
 import { catalogSpelling } from '../api/container-reports.ts'
 import { readNetworks } from '../api/spanning-networks.ts'
 import type { WhatIfShape } from '../api/what-if-shape.ts'
@@ -18,6 +19,7 @@ import {
   type HostState,
   hidesHosts,
   hidesRows,
+  type InstanceState,
   membersByRpcAddress,
 } from './cluster-state.ts'
 import { voterNoun } from './labels.ts'
@@ -61,6 +63,7 @@ export function* whatIfSteps(
   const consequences = [
     ...unreachableText(state, gone),
     ...serviceText(Services),
+    ...unansweredText(state, gone, Services),
     writeText(Servers, losesLeader, state.servers.nonVoting, hasCopy),
     ...lockText(Locks),
     ...gone.flatMap(deploymentText),
@@ -93,8 +96,8 @@ function servicesWithout({ hosts, projects }: ClusterState, gone: readonly HostS
   elsewhere.delete(privateNetworkService)
   for (const host of hosts) {
     if (host.isSilent || gone.includes(host)) continue
-    for (const { service, isLeftOut } of host.instances) {
-      if (!isLeftOut) elsewhere.get(service.name)?.add(host.node.name)
+    for (const instance of host.instances) {
+      if (!instance.isLeftOut && !awaitsAnswer(instance)) elsewhere.get(instance.service.name)?.add(host.node.name)
     }
   }
   const remaining = hosts.filter((host) => !host.isSilent && !gone.includes(host)).map(({ node }) => node.name)
@@ -111,6 +114,10 @@ function servicesWithout({ hosts, projects }: ClusterState, gone: readonly HostS
     .map(([Name, others]) => ({ Name, Elsewhere: [...others] }))
     .sort((one, other) => byName(one.Name, other.Name))
 }
+
+/** Such an instance is in DNS, but nothing shows that the instance can serve. */
+const awaitsAnswer = ({ checks }: InstanceState): boolean =>
+  checks.some((check) => containerPhase(check) === 'unanswered')
 
 function serversWithout(api: ClusterApi, lan: readonly Member[], { servers }: ClusterState, gone: readonly string[]) {
   const members = membersByRpcAddress(lan)
@@ -145,6 +152,25 @@ function serviceText(services: WhatIfShape['Services']): Consequence[] {
     words.push({ Topic, Status: 'passing', Text })
   }
   return words
+}
+
+/** Explains why a service counts as lost although DNS has another instance. */
+function unansweredText(
+  { hosts }: ClusterState,
+  gone: readonly HostState[],
+  services: WhatIfShape['Services'],
+): Consequence[] {
+  const lost = new Set(services.filter(({ Elsewhere }) => Elsewhere.length === 0).map(({ Name }) => Name))
+  const names = hosts
+    .filter((host) => !host.isSilent && !gone.includes(host))
+    .flatMap(({ node, instances }) =>
+      instances
+        .filter((instance) => lost.has(instance.service.name) && !instance.isLeftOut && awaitsAnswer(instance))
+        .map(({ service }) => `${service.name} on ${node.name}`),
+    )
+  if (names.length === 0) return []
+  const Text = `Instances do not count until their port has accepted a connection from the agent: ${shortened([...new Set(names)], namedMax)}.`
+  return [{ Topic: 'services', Status: 'warning', Text }]
 }
 
 /** @param hasCopy a non-voting server would remain */
