@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { applicationDigest } from 'registry/application-digest'
 import { container, namesOf, projectRules } from '../../test/compose-containers.ts'
 import { desiredServices } from './desired-services.ts'
 import type { NameClaims } from './service-names.ts'
@@ -102,6 +103,13 @@ describe('two applications that want one name', () => {
     }
     const [first, second] = namesOf([container('a/b-c', 'x', '80'), container('a-b/c', 'x', '80', { name: 'later' })])
     assert.deepEqual([first, second === first], ['a-b-c:80', false])
+  })
+
+  it('get the same names if only the digest of the first is known', () => {
+    const containers = [mine, container('cache', 'redis', '6379')]
+    const after = (application: string) => namesOf(containers, claims({ holdersOf: () => [{ application }] }))
+    for (const application of ['me/shop port 80 of app/web', 'nginx port 80 of app/web', 'bitnami/redis port 6379'])
+      assert.deepEqual(after(applicationDigest(application)), after(application))
   })
 
   it('do not swap while the first one restarts, and a container does not yield to its own former registration', () => {

@@ -6,6 +6,7 @@
  * `both` a port has both names. Where two applications want one name, the first keeps it, and the other one is set apart.
  */
 import { crc32 } from 'node:zlib'
+import { applicationDigest, isComposeApplication } from 'registry/application-digest'
 import type { NamingScheme } from 'registry/container-marks'
 import { composeServiceOf } from '../docker/compose-labels.ts'
 import type { Container } from '../docker/container.ts'
@@ -171,7 +172,10 @@ function setApart(claimants: readonly Claimant[], claims: NameClaims): Set<Claim
     const free = rivals.filter(({ container }) => !claims.isApart(container.id))
     const holder = holders[0] ?? free.find((rival) => !isOfCompose(rival)) ?? free[0]
     for (const rival of rivals) {
-      const isSame = rival.application === holder?.application || isSameService(rival.container, holder?.container)
+      const isSame =
+        rival.application === holder?.application ||
+        applicationDigest(rival.application) === holder?.application ||
+        isSameService(rival.container, holder?.container)
       // Containers without Compose share the name of their image, which is all that their users can guess.
       const sharesName = holder !== undefined && !isOfCompose(holder) && !isOfCompose(rival)
       if (!isSame && !sharesName) apart.add(rival)
@@ -180,7 +184,7 @@ function setApart(claimants: readonly Claimant[], claims: NameClaims): Set<Claim
   return apart
 }
 
-const isOfCompose = ({ application }: Pick<Claimant, 'application'>) => application.includes(' of ')
+const isOfCompose = ({ application }: Pick<Claimant, 'application'>) => isComposeApplication(application)
 
 /** The old and the new container of a deployment without a pause may differ in image and port. */
 function isSameService(one: Container, other: Container | undefined): boolean {

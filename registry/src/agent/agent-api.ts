@@ -155,12 +155,15 @@ export interface MembersApi {
 /** The use of a name by containers. */
 export interface NameClaim {
   /** Applications whose containers got this name by default, oldest first. `serviceId`: '' on other nodes. */
-  holders: { application: string; serviceId: ServiceId; isAlive: boolean }[]
+  holders: { application: string; serviceId: ServiceId; isAlive: boolean; isDigest: boolean }[]
   /** An instance has the name from its image, and loses it with the scheme `project`. */
   isFormer: boolean
   /** An instance has tags with which Traefik serves it. */
   isRouted: boolean
 }
+
+/** How a claim shows the applications on a node. */
+export type ClaimVisibility = (node: NodeName) => 'name' | 'digest' | 'hidden'
 
 /** How the cluster names the services of containers. */
 export interface NamesApi {
@@ -168,8 +171,7 @@ export interface NamesApi {
   readonly scheme: NamingScheme | undefined
   /** A registrator says that its registrations are those of the containers as they run now. */
   noteContainersSeen(): void
-  /** Needs only the permission to read the service: tokens of registrators need none for nodes. */
-  claimOf(service: ServiceName): NameClaim
+  claimOf(service: ServiceName, visibility?: ClaimVisibility): NameClaim
   /** Whether the scheme is `both`, and the name ends with it. Answers about such names are not cached. */
   isFormer(service: ServiceName): boolean
   /** A program has asked for a former name. @param client its address, and how it asked */

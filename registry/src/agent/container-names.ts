@@ -1,5 +1,6 @@
 /** The cluster's naming of containers as this agent knows it, which application has a name, and the agent's reports of programs that still ask for former names. */
 
+import { applicationDigest } from '../api/application-digest.ts'
 import { markOf, type NamingScheme } from '../api/container-meta.ts'
 import type { Io } from '../io/io.ts'
 import type { Millis, NodeName, ServiceName } from '../model.ts'
@@ -8,7 +9,7 @@ import { isSameUse, usesMax } from '../store/naming.ts'
 import { caseFolded } from '../store/table.ts'
 import type { StoreView } from '../store/view.ts'
 import type { AccessControl } from './acl/access-control.ts'
-import type { NameClaim, NamesApi } from './agent-api.ts'
+import type { ClaimVisibility, NameClaim, NamesApi } from './agent-api.ts'
 import type { AntiEntropy } from './local/anti-entropy.ts'
 import type { ContainerGuard } from './local/container-guard.ts'
 import type { GossipPool } from './members/gossip-pool.ts'
@@ -52,16 +53,21 @@ export class ContainerNames implements NamesApi {
     this.#options.guard.onContainersSeen()
   }
 
-  claimOf(name: ServiceName): NameClaim {
+  claimOf(name: ServiceName, visibility: ClaimVisibility = () => 'name'): NameClaim {
     const { view, node, lan } = this.#options
-    const services = view.instances(name).value.map(({ service }) => service)
+    const services = view
+      .instances(name)
+      .value.map(({ service }) => service)
+      .filter((service) => visibility(service.node) !== 'hidden')
     const holders = new Map<string, NameClaim['holders'][number]>()
     for (const service of services.sort((one, other) => one.createIndex - other.createIndex)) {
       const application = markOf(service, 'application')
       if (application === undefined || markOf(service, 'newName') !== undefined) continue
       const serviceId = caseFolded(service.node) === caseFolded(node) ? service.id : ''
       const isAlive = serviceId !== '' || lan.isLive(service.node)
-      holders.set(`${serviceId} ${isAlive} ${application}`, { application, serviceId, isAlive })
+      const isDigest = visibility(service.node) === 'digest'
+      const shown = isDigest ? applicationDigest(application) : application
+      holders.set(`${serviceId} ${isAlive} ${shown}`, { application: shown, serviceId, isAlive, isDigest })
     }
     const isRouting = (tag: string) => /^traefik\./i.test(tag) && !/^traefik\.enable=(false|f|0)$/i.test(tag)
     const isFormer = services.some((service) => markOf(service, 'newName') !== undefined)

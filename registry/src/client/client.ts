@@ -257,8 +257,13 @@ export class Client {
     leave: (): Promise<void> => this.#put('/v1/agent/leave'),
     /** The scheme of names, and the applications that have these names. @param hasSeen the caller's services are up to date */
     nameClaims: async (names: readonly string[], hasSeen = false): Promise<NameClaimsShape> =>
-      (await this.#read<NameClaimsShape>('/v1/rollcall/names/claims', { name: names, seen: hasSeen ? 1 : undefined }))
-        .value,
+      (
+        await this.#read<NameClaimsShape>('/v1/rollcall/names/claims', {
+          name: names,
+          digests: 1,
+          seen: hasSeen ? 1 : undefined,
+        })
+      ).value,
     /** Replaces this program's notices, for five minutes. @throws UnexpectedAnswer 404 from an older agent */
     tellNotices: (program: string, notices: readonly Notice[]): Promise<void> =>
       this.#put(`/v1/rollcall/notices/${program}`, {}, JSON.stringify(notices.map(noticeShape))),

@@ -245,8 +245,12 @@ function restrictedNames(names: NamesApi, rows: RowAccess): NamesApi {
       return names.scheme
     },
     noteContainersSeen: () => void (rows.readsAll('service') && names.noteContainersSeen()),
-    claimOf: (service) =>
-      rows.may('service', service) ? names.claimOf(service) : { holders: [], isFormer: false, isRouted: false },
+    claimOf(service) {
+      if (!rows.may('service', service)) return { holders: [], isFormer: false, isRouted: false }
+      // A registrator needs no permission for nodes, but must learn that a name is taken.
+      const unreadable = rows.may('service', service, 'write') ? 'digest' : 'hidden'
+      return names.claimOf(service, (node) => (rows.may('node', node) ? 'name' : unreadable))
+    },
     isFormer: (service) => names.isFormer(service) && rows.may('service', service),
     noteQuery: (service, client) => names.noteQuery(service, client),
   }

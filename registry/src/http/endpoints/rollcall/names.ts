@@ -26,7 +26,8 @@ export const namingEndpoints: Endpoints = {
   'GET /v1/rollcall/names/claims': {
     summary:
       'Used by registrators. Returns the naming scheme and the applications that use each ' +
-      "`?name=`. `?seen=1` reports that the registrator's services are up to date.",
+      "`?name=`. `?seen=1` reports that the registrator's services are up to date. " +
+      'With `?digests=1`, a token that can write the service gets digests of the applications on nodes that the token cannot read.',
     permission: 'rows',
     datacenter: 'agent',
     answer: claims,
@@ -77,7 +78,8 @@ function claims(call: EndpointCall): HttpResponse<NameClaimsShape> {
   if (call.query.get('seen') === '1') names.noteContainersSeen()
   const Claims = [...new Set(call.query.getAll('name'))].map((Name) => {
     const { holders, isFormer, isRouted } = names.claimOf(Name)
-    const Holders = holders.map(({ application, serviceId, isAlive }) => ({
+    const shown = holders.filter(({ isDigest }) => !isDigest || call.query.get('digests') === '1')
+    const Holders = shown.map(({ application, serviceId, isAlive }) => ({
       Application: application,
       ServiceID: serviceId,
       IsAlive: isAlive,
