@@ -6,10 +6,11 @@ import { type ChildProcess, spawn } from 'node:child_process'
 import { Resolver } from 'node:dns/promises'
 import { once } from 'node:events'
 import { existsSync } from 'node:fs'
-import { mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises'
+import { mkdir, open, readFile, rename, rm, writeFile } from 'node:fs/promises'
 import { networkInterfaces } from 'node:os'
 import { dirname } from 'node:path'
 import { text } from 'node:stream/consumers'
+import { isWireGuardKey } from 'registry/network-peers'
 import type { Log } from '../log.ts'
 import { isOwnChain } from './firewall/main-chains.ts'
 import {
@@ -177,11 +178,17 @@ export class HostTools {
   /** The tunnel's public key. The first call makes the private one, which never leaves this host. */
   async publicKey(privateKeyFile: string): Promise<string> {
     if (this.#publicKey !== undefined) return this.#publicKey
-    let key = await this.read(privateKeyFile).catch(() => '')
-    if (key.trim() === '') {
-      key = await run('wg', ['genkey'])
-      await this.write(privateKeyFile, key)
-    }
+    const key = await this.read(privateKeyFile).catch(async (error: NodeJS.ErrnoException) => {
+      // Other hosts know this host by its key, so a new key could lock this host out.
+      if (error.code !== 'ENOENT') throw error
+      const generated = await run('wg', ['genkey'])
+      await this.write(privateKeyFile, generated)
+      return generated
+    })
+    if (!isWireGuardKey(key.trim()))
+      throw new Error(
+        `${privateKeyFile} in the volume network-data is damaged; expected a WireGuard key. Restore the file, or delete the file to get a new key. With a new key, a host inside the tunnel must run "scripts/join.sh --tunnel" with a new join token`,
+      )
     this.#publicKey = (await run('wg', ['pubkey'], key)).trim()
     return this.#publicKey
   }
@@ -190,11 +197,13 @@ export class HostTools {
     return readFile(file, 'utf8')
   }
 
-  /** Replaces the file atomically. Only this user may read it. */
+  /** Replaces the file atomically, and flushes it to disk. Only this user may read it. */
   async write(file: string, content: string): Promise<void> {
     await mkdir(dirname(file), { recursive: true, mode: 0o700 })
     await writeFile(`${file}.new`, content, { mode: 0o600 })
+    await flush(`${file}.new`)
     await rename(`${file}.new`, file)
+    await flush(dirname(file))
   }
 
   remove(file: string): Promise<void> {
@@ -233,6 +242,11 @@ export class HostTools {
     }
     return name.replace('iptables', `iptables-${this.#iptables ?? 'nft'}`)
   }
+}
+
+async function flush(path: string): Promise<void> {
+  const handle = await open(path)
+  await handle.sync().finally(() => handle.close())
 }
 
 async function currentPeer(publicKey: string): Promise<TunnelPeer | undefined> {

@@ -44,7 +44,7 @@ function lonelyHost(
     publicKey: async () => key('a'),
     largestPacket: async () => undefined,
     queryDns: async () => (answersDns ? 'found' : 'silent'),
-    read: async (file: string) => files[file] ?? assert.fail('no such file'),
+    read: async (file: string) => files[file] ?? Promise.reject({ code: 'ENOENT' }),
     write: async (file: string, text: string) => Object.assign(files, { [file]: text }),
     remove: async (file: string) => delete files[file],
   }

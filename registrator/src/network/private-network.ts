@@ -23,7 +23,8 @@ import { guardPlan, removalPlan } from './network-plan.ts'
 import { type KernelSnapshot, Reconciler } from './reconciler.ts'
 import { hostsFileOf, readSavedCatalog, type SavedCatalog } from './saved-catalog.ts'
 import { deviceActivity } from './tunnel/device-activity.ts'
-import { listingMeta, mergedHosts, tableFileOf } from './tunnel/peer-table.ts'
+import { tableFileOf } from './tunnel/peer-file.ts'
+import { listingMeta, mergedHosts } from './tunnel/peer-table.ts'
 import { TableCopy } from './tunnel/table-copy.ts'
 
 /** Timeouts of the blocking query that starts a round; `stable` while all hosts answer. */

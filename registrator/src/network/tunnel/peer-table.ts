@@ -28,18 +28,6 @@ export interface PeerTable extends NetworkPeersShape {
 
 export const emptyTable: PeerTable = { Hosts: [], Devices: [] }
 
-export const tableFileOf = (privateKeyFile: string): string => `${privateKeyFile}.peers`
-
-/** A damaged file counts as an empty table. */
-export function readPeerTable(text: string): PeerTable {
-  try {
-    const table = JSON.parse(text) as PeerTable
-    return { ...table, Hosts: table.Hosts.filter((row) => !rowFault(row)), Devices: table.Devices.filter(isDevice) }
-  } catch {
-    return emptyTable
-  }
-}
-
 /** Whether a copy that no leader has confirmed may replace the saved table. A new agent's copy is empty, and a lagging agent's copy is old. */
 export function isNewer(index: number, saved: PeerTable): boolean {
   return saved.Index === undefined ? saved.Hosts.length === 0 : index > saved.Index
@@ -120,5 +108,5 @@ export function rowFault({ Name, PublicKey, Subnet, Port, Endpoint }: TunnelHost
   return undefined
 }
 
-const isDevice = ({ PublicKey, Address }: DeviceShape): boolean =>
+export const isDevice = ({ PublicKey, Address }: DeviceShape): boolean =>
   isWireGuardKey(PublicKey) && /^10\.210\.0\.\d+$/.test(Address) && parseIp(Address) !== undefined

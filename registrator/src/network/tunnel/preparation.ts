@@ -6,7 +6,8 @@ import type { NetworkContext } from '../context.ts'
 import { foreignRoutes, noSubnetText } from '../foreign-routes.ts'
 import { registrationOf } from '../host-entries.ts'
 import { hostsFileOf, readSavedCatalog, type SavedCatalog } from '../saved-catalog.ts'
-import { mergedHosts, type PeerTable, readPeerTable, rowFault, tableFileOf } from './peer-table.ts'
+import { loadPeerTable, savePeerTable } from './peer-file.ts'
+import { mergedHosts, type PeerTable, rowFault } from './peer-table.ts'
 
 interface PreparationInput {
   Host: string
@@ -24,7 +25,7 @@ export async function prepare(context: NetworkContext, text: string): Promise<st
   const input = parseInput(text)
   const before = {
     catalog: (await readSavedCatalog(context)) ?? { host: input.Host, instances: [] },
-    table: readPeerTable(await tools.read(tableFileOf(privateKeyFile)).catch(() => '')),
+    table: await loadPeerTable(context),
   }
   const { catalog, table } = input.Hosts ? admitted(input, input.Hosts, before) : await moved(input, before, context)
   const own = table.Hosts.find(({ Name }) => Name === input.Host)
@@ -34,7 +35,7 @@ export async function prepare(context: NetworkContext, text: string): Promise<st
       `standard input: expected a row for ${input.Host} with this host's key ${publicKey}, received ${own?.PublicKey ?? 'none'}. Join again with a new token`,
     )
   await docker.ensure(parseSubnet(own.Subnet) as Subnet, mtu)
-  await tools.write(tableFileOf(privateKeyFile), JSON.stringify(table))
+  await savePeerTable(context, table)
   await tools.write(hostsFileOf(privateKeyFile), JSON.stringify(catalog))
   return tunnelAddressOf(own)
 }

@@ -5,16 +5,8 @@ import type { Millis } from 'registry/model'
 import type { NetworkPeersShape, TunnelHostShape } from 'registry/network-peers'
 import type { NetworkContext } from '../context.ts'
 import type { HostEntry } from '../host-entries.ts'
-import {
-  emptyTable,
-  isNewer,
-  listingKey,
-  type PeerTable,
-  readPeerTable,
-  tableFileOf,
-  updatedTable,
-  wasRemoved,
-} from './peer-table.ts'
+import { loadPeerTable, savePeerTable } from './peer-file.ts'
+import { emptyTable, isNewer, listingKey, type PeerTable, updatedTable, wasRemoved } from './peer-table.ts'
 
 interface WatchOptions {
   signal: AbortSignal
@@ -43,8 +35,7 @@ export class TableCopy {
   }
 
   async load(): Promise<void> {
-    const { tools, privateKeyFile } = this.#context
-    this.#table = readPeerTable(await tools.read(tableFileOf(privateKeyFile)).catch(() => ''))
+    this.#table = await loadPeerTable(this.#context)
   }
 
   /** Follows the local agent's copy, which needs no leader. Runs until the signal fires. */
@@ -110,7 +101,7 @@ export class TableCopy {
   }
 
   #accept(result: ReadResult<NetworkPeersShape>, isWanted: () => boolean): Promise<void> {
-    const { client, tools, log, privateKeyFile, tunnel } = this.#context
+    const { client, log, tunnel } = this.#context
     const done = this.#queue.then(async () => {
       const host = tunnel && (await client.agent.self()).value.Config.NodeName
       if (!isWanted()) return
@@ -120,9 +111,9 @@ export class TableCopy {
       // A cluster without the tunnel and without devices needs no file.
       if ([before, table].every(({ Hosts, Devices }) => Hosts.length + Devices.length === 0)) return
       this.#onChange()
-      await tools
-        .write(tableFileOf(privateKeyFile), JSON.stringify(table))
-        .catch((error: Error) => log('warn', `cannot save the table of peers for the next boot: ${error.message}`))
+      await savePeerTable(this.#context, table).catch((error: Error) =>
+        log('warn', `cannot save the table of peers for the next boot: ${error.message}`),
+      )
     })
     this.#queue = done.catch(() => {})
     return done

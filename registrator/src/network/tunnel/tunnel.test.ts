@@ -8,7 +8,8 @@ import { type Subnet, subnetText } from '../../subnet.ts'
 import type { NetworkContext } from '../context.ts'
 import { endpointOf, type HostEntry, readHostEntries } from '../host-entries.ts'
 import { deviceActivity } from './device-activity.ts'
-import { mergedHosts, type PeerTable, readPeerTable } from './peer-table.ts'
+import { readPeerTable } from './peer-file.ts'
+import { mergedHosts, type PeerTable } from './peer-table.ts'
 import { awaitPeers } from './peer-wait.ts'
 import { prepare } from './preparation.ts'
 import { TableCopy } from './table-copy.ts'
@@ -104,6 +105,7 @@ function tunnelHost(files: Record<string, string> = {}, isInside = true) {
   const world = {
     leader: undefined as PeerTable | undefined,
     writes: [] as string[],
+    warnings: [] as string[],
     network: undefined as Subnet | undefined,
     routes: routesOf(),
   }
@@ -130,8 +132,9 @@ function tunnelHost(files: Record<string, string> = {}, isInside = true) {
   const context = {
     client: { network, agent: { self: async () => ({ value: { Config: { NodeName: 'nas' } } }) } },
     docker: { subnet: async () => world.network, ensure: async (network: Subnet) => Object.assign(world, { network }) },
+    log: (_level: string, text: string) => world.warnings.push(text),
     tools: {
-      read: async (file: string) => files[file] ?? assert.fail('no such file'),
+      read: async (file: string) => files[file] ?? Promise.reject({ code: 'ENOENT' }),
       write: async (file: string, text: string) => Object.assign(files, { [file]: text }),
       publicKey: async () => nas.PublicKey,
       routing: async () => world,
@@ -328,5 +331,39 @@ describe('the activity of a device', () => {
       return Object.values(activity.get('phone')).join(' ')
     })
     assert.deepEqual(states, ['false 0', 'true 1000', 'true 1000', 'false 1120', 'false 1120'])
+  })
+})
+
+describe('the file with the table of peers', () => {
+  async function load(text?: string): Promise<[PeerTable, string[]]> {
+    const { copy, world } = tunnelHost(text === undefined ? {} : { '/key.peers': text })
+    await copy.load()
+    return [copy.table, world.warnings]
+  }
+
+  it('has a format beside the fields that release 0.6.0 reads', async () => {
+    const files = saved(tableOf(3, nas))
+    await tunnelHost(files).watch(tableOf(4, nas, vps))
+    assert.deepEqual(JSON.parse(files['/key.peers']), { Format: 1, ...tableOf(4, nas, vps), ListedAt: 4 })
+  })
+
+  it('may be missing, or lack the format', async () => {
+    const table = { ...tableOf(3, nas), ListedAt: 2, IsUnlisted: true }
+    assert.deepEqual(await load(JSON.stringify(table)), [table, []])
+    assert.deepEqual(await load(), [{ Hosts: [], Devices: [] }, []])
+  })
+
+  it('causes a warning if it is empty or has a newer format', async () => {
+    for (const text of ['', JSON.stringify({ Format: 2, ...tableOf(3, nas) })]) {
+      const [{ Hosts }, warnings] = await load(text)
+      assert.deepEqual([Hosts, warnings.length], [[], 1])
+      matchSnapshot(warnings[0])
+    }
+  })
+
+  it('keeps its valid rows if other parts are invalid', async () => {
+    const [table, [warning]] = await load(JSON.stringify({ Hosts: [null, vps], Devices: 7, Index: '9' }))
+    assert.deepEqual(table, { Hosts: [vps], Devices: [] })
+    assertMentions(warning, 'Hosts[0]', 'Devices', 'Index')
   })
 })
