@@ -3,7 +3,7 @@
 #
 #   daemon_settings add|remove RECURSOR    runs daemon-json.ts, which sets `answer`. Prints the reason for a refusal
 #   copy_daemon_file FILE COMMAND...       writes a variant of daemon.json, which gets the same mode
-#   warn_about_restart
+#   warn_about_restart SUBJECT             says what SUBJECT, which restarts Docker, does to the containers
 #   change_daemon_file CHECK COMMAND...    writes the command's output, restarts Docker, and starts the containers that were running.
 #                                          If Docker does not start or CHECK fails, restores the file, sets `failure` and fails
 
@@ -36,10 +36,12 @@ lost_containers() {
   docker ps -q | xargs -r docker inspect --format '{{if .HostConfig.AutoRemove}}{{.Name}}{{end}}' | sed -n '/^\/rollcall-/d; s|^/||p' | paste -sd' ' -
 }
 
-warn_about_restart() {
+warn_about_restart() { say "warning: $1 $(restart_effects)"; }
+
+restart_effects() {
   local lost
   lost=$(lost_containers)
-  say "warning: this restarts all containers on this host${lost:+, and removes the containers that were started with --rm: $lost}"
+  echo "restarts all containers on this host${lost:+, and removes the containers that were started with --rm: $lost}"
 }
 
 restart_command() { if command -v systemctl >/dev/null; then echo systemctl restart docker; else echo service docker restart; fi; }

@@ -49,12 +49,12 @@ docker_asks_registry() {
 agrees_to_docker_dns() {
   local reply
   say "containers in the private network cannot resolve names yet. To fix this, the agent ($dns_bind) must be set as the DNS server in $daemon_file, and Docker must be restarted. Projects that you deploy with \"docker rollcall\" do not need this"
-  warn_about_restart
   if [[ -t 0 && -t 1 ]] && ((EUID == 0)); then
+    warn_about_restart 'answering yes'
     read -rp 'join: change the file and restart Docker now? [y/N] ' reply || reply=''
     [[ ${reply,,} != y && ${reply,,} != yes ]] || return 0
   fi
-  say "to do this later, run \"scripts/join.sh --docker-dns\" as root. Until then, start containers with --dns $dns_bind"
+  say "Docker was not changed. To make the change later, run \"scripts/join.sh --docker-dns\" as root, which $(restart_effects). Until then, start containers with --dns $dns_bind"
   return 1
 }
 

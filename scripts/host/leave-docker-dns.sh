@@ -11,7 +11,7 @@ announce_docker_dns() {
   local lost
   if [[ -n $restore_dns && -e $daemon_backup ]] && daemon_file_has_agent; then
     say "the agent will be removed from \"dns\" in $daemon_file, and Docker will be restarted"
-    warn_about_restart
+    warn_about_restart this
     lost=$(lost_containers)
     [[ -z $lost ]] || confirm 'Remove these containers?' "restarting Docker would remove $lost"
   elif [[ $(tr -d ' \t\r\n' 2>/dev/null <"$daemon_file") == *"\"dns\":[\"$dns_bind\"]"* ]]; then
@@ -23,7 +23,7 @@ agrees_to_restart() {
   local reply
   [[ -z $yes && -t 0 ]] || return 1
   say "Docker still uses the agent as a DNS server. This script can undo that setting in $daemon_file, and keep your other settings"
-  warn_about_restart
+  warn_about_restart 'answering yes'
   read -rp 'Change the file and restart Docker now? [y/N] ' reply && [[ ${reply,,} == y || ${reply,,} == yes ]]
 }
 

@@ -13,6 +13,7 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { dirname } from 'node:path'
+import { root } from '../architecture/source.ts'
 import { assertMentions } from '../mentions.ts'
 import { matchSnapshot } from '../snapshot.ts'
 import { type JoinOptions, JoinStandIn, linesWith, settings } from './join-stand-in.ts'
@@ -49,6 +50,15 @@ describe('scripts/join.sh --docker-dns', () => {
     )
     assert.equal(code, 0, output)
     assert.deepEqual(JSON.parse(readFileSync(daemonFile(), 'utf8')), { dns: ['172.17.0.1', '10.1.1.1'], mtu: 1400 })
+  })
+
+  it('is suggested without a warning by a run that does not restart Docker', () => {
+    const script =
+      'say() { echo "$*"; }; docker() { :; }; source "$root/scripts/host/docker-dns.sh"; ! agrees_to_docker_dns'
+    const env = { PATH: process.env.PATH, root, dns_bind: '172.17.0.1' }
+    const output = execFileSync('bash', ['--norc', '-c', script], { env, encoding: 'utf8' })
+    assert.doesNotMatch(output, /warning/)
+    matchSnapshot(output)
   })
 
   it('keeps the backup of a run that was interrupted before the restart', () => {

@@ -1,3 +1,7 @@
+scripts/join.sh --docker-dns is suggested without a warning by a run that does not restart Docker:
+  - |
+    containers in the private network cannot resolve names yet. To fix this, the agent (172.17.0.1) must be set as the DNS server in /etc/docker/daemon.json, and Docker must be restarted. Projects that you deploy with "docker rollcall" do not need this
+    Docker was not changed. To make the change later, run "scripts/join.sh --docker-dns" as root, which restarts all containers on this host. Until then, start containers with --dns 172.17.0.1
 scripts/join.sh --docker-dns leaves a file as it was that is no JSON:
   - |
     /etc/docker/daemon.json: the file is not valid JSON (line 1 column 16); check it for comments and trailing commas
