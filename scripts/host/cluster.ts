@@ -391,7 +391,7 @@ const commands: Record<string, (...args: string[]) => Promise<Result>> = {
         token = (await send<AclTokenShape>('PUT', '/v1/acl/token', request)).body
       }
       if (token?.SecretID?.length !== 36) return [no]
-      writeFileSync(`${deployTokenFile}.new`, `${token.SecretID}\n`, { mode: 0o600 })
+      writeFileSync(`${deployTokenFile}.new`, `${token.SecretID}\n`, { mode: 0o600, flush: true })
       renameSync(`${deployTokenFile}.new`, deployTokenFile)
       return [yes]
     }),

@@ -43,7 +43,7 @@ copy_plugin() { # IMAGE DIRECTORY
     -C /usr/local/lib/rollcall docker-rollcall.mjs docker-rollcall-parts $(for file in $(ldd "$node" | grep -o "/[^ ]*"); do echo "-C ${file%/*} ${file##*/}"; done)'
   rm -rf "$new" && mkdir "$new" &&
     docker run --rm --network none --no-healthcheck --log-driver none --entrypoint sh "$1" -c "$pack" | tar -xoC "$new" &&
-    echo "$1" >"$new/image" && rm -rf "$2" && mv "$new" "$2"
+    echo "$1" >"$new/image" && find "$new" -exec sync -- {} + && rm -rf "$2" && mv "$new" "$2"
 }
 
 write_plugin_launcher() { # DIRECTORY FILE

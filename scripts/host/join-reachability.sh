@@ -65,7 +65,7 @@ undo_installation() {
   docker volume ls -q --filter "label=com.docker.compose.project=$project" | sed -n '/-credentials$/p' | xargs -r docker volume rm >/dev/null || true
   remove_commands
   remove_plugin
-  if [[ -z $former_settings ]]; then rm -f "$env_file"; else printf %s "${former_settings%.}" >"$env_file"; fi
+  if [[ -z $former_settings ]]; then rm -f "$env_file"; else printf %s "${former_settings%.}" >"$env_file" && sync -- "$env_file"; fi
 }
 
 # Prints the MTU of the interface of `public_ip` if that is a point-to-point interface with a private address, as with WireGuard,

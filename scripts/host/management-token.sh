@@ -18,7 +18,7 @@ read_saved_token() { in_agent cat "$saved_token_file" 2>/dev/null || true; }
 
 secure_and_save_token() {
   in_agent sh -c 'umask 077; output=$(registry secure 2>&1); status=$?
-    printf "%s\n" "$output" | sed -n "s/^Management token.*: //p" >>"$0"; printf "%s\n" "$output"; exit $status' "$saved_token_file" 2>&1
+    printf "%s\n" "$output" | sed -n "s/^Management token.*: //p" >>"$0"; sync "$0" "${0%/*}"; printf "%s\n" "$output"; exit $status' "$saved_token_file" 2>&1
 }
 
 show_saved_token() {

@@ -160,7 +160,8 @@ store_token() { # SERVICE COMMAND...
     "${project_name}_$volume" >/dev/null || fail "could not create the volume $volume"
   "${@:2}" cat "/data/security/tokens/$1" </dev/null |
     docker run --rm -i --network none $users --user 0 -v "${project_name}_$volume:/credentials" --entrypoint sh rollcall/registry -c \
-      'umask 077 && cat >/credentials/new && [ -s /credentials/new ] && chown -R "$1:$1" /credentials && mv /credentials/new /credentials/token' sh "$owner" ||
+      'umask 077 && cat >/credentials/new && [ -s /credentials/new ] && chown -R "$1:$1" /credentials && sync /credentials/new &&
+       mv /credentials/new /credentials/token && sync /credentials' sh "$owner" ||
     fail "could not store the ACL token for $1"
 }
 

@@ -99,7 +99,7 @@ request_admission() { # SUBNET
     [[ -z $was_running ]] || docker start "$registry_container" >/dev/null
     fail "$output"
   fi
-  in_data none sh -c 'cat >"$0"' "$admission_mark" <<<"$mark"
+  in_data none sh -c 'cat >"$0" && sync "$0" "${0%/*}"' "$admission_mark" <<<"$mark"
   say "${contact%:*} accepted the join token for $name"
   use_admission
 }

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Writes the files that a user may have created or changed. scripts/host/host-commands.sh copies this file into the `registry` command.
 #
-#   write_file FILE MODE COMMAND...    stores the output of the command in the file
+#   write_file FILE MODE COMMAND...    stores the output of the command in the file, and flushes the file to disk
 #
 # An existing file keeps its mode, owner and links, and also its content if the command or the write fails. A new file gets MODE.
 # MODE 600 marks a snapshot: its other hard links are older backups and keep their content, and a file that all users can read causes a warning.
@@ -19,6 +19,8 @@ write_file() {
   fi || return 1
   "${@:3}" >"$unfinished_file" && put_in_place "$1" "$2" "$file" || status=$?
   rm -f -- "$unfinished_file"
+  # Flushing a directory requires permission to read it.
+  sync -- "$(dirname -- "$file")" 2>/dev/null || true
   return "$status"
 }
 
@@ -28,7 +30,7 @@ put_in_place() { # NAME MODE FILE
   # Opening the file by its name lets the kernel refuse a file or link that another user has placed in a directory such as /tmp.
   if [[ -z $is_new || -L $1 ]]; then (umask 077 && : >>"$1") || return; fi
   if [[ -n $is_new ]]; then
-    chmod "$2" -- "$unfinished_file" && mv -f -- "$unfinished_file" "$3"
+    sync -- "$unfinished_file" && chmod "$2" -- "$unfinished_file" && mv -f -- "$unfinished_file" "$3"
     return
   fi
   [[ $2 != 600 || $(stat -c %a -- "$3") != *[4-7] ]] ||
@@ -48,7 +50,7 @@ replace_file() { # FILE MODE
 }
 
 # Truncates only after the write, so that restoring the previous content needs no free space.
-copy_content() { cat -- "$1" 1<>"$2" && truncate -s "$(stat -c %s -- "$1")" -- "$2"; } # SOURCE FILE
+copy_content() { cat -- "$1" 1<>"$2" && truncate -s "$(stat -c %s -- "$1")" -- "$2" && sync -- "$2"; } # SOURCE FILE
 
 overwrite_file() { # FILE
   local previous=$unfinished_file.previous status=0

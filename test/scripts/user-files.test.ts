@@ -121,6 +121,15 @@ describe("the scripts that write a user's file", () => {
     assert.match(after.stderr, /No space left/)
   })
 
+  it('flush a new file before it gets its name, an overwritten file, and the directory', () => {
+    const flushed = (name: string) => {
+      const sync = 'exec 3>&2; sync() { echo "$(stat -c %F "$2"): $(cat $name 2>/dev/null)" >&3; }'
+      return write(['', 'file', 'old', `name=${name}; ${sync}; write_file $name 644 echo new`], 'ln $file link').stderr
+    }
+    assert.equal(flushed('fresh'), 'regular file: \ndirectory: new\n')
+    assert.equal(flushed('file'), 'regular file: new\ndirectory: new\n')
+  })
+
   it('are all listed above', () => {
     const callers = ['', 'host/']
       .flatMap((prefix) => readdirSync(join(root, 'scripts', prefix)).map((name) => prefix + name))

@@ -24,7 +24,7 @@ export function writeCertificate(
 
 function write(path: string, text: string, mode: number): void {
   try {
-    writeFileSync(path, text, { mode, flag: 'wx' })
+    writeFileSync(path, text, { mode, flag: 'wx', flush: true })
   } catch (error) {
     throw new Error(`cannot write ${path}: ${(error as Error).message}`, { cause: error })
   }
