@@ -15,9 +15,13 @@ describe('the credentials for an image', () => {
   const auth = btoa('ann:p:ss>>>???')
   const stored = { username: 'ann', password: 'p:ss>>>???' }
 
-  async function credentialsFor(image: string, config: object | string): Promise<object | undefined> {
+  async function credentialsFor(image: string, config: object | string, variables = {}): Promise<object | undefined> {
     writeFileSync(join(directory, 'config.json'), typeof config === 'string' ? config : JSON.stringify(config))
-    const header = await registryAuth(parseImageName(image).registry, { DOCKER_CONFIG: directory, PATH: directory })
+    const header = await registryAuth(parseImageName(image).registry, {
+      DOCKER_CONFIG: directory,
+      PATH: directory,
+      ...variables,
+    })
     if (header === undefined) return undefined
     assert.match(header, /^([\w=-]{4})+$/)
     return JSON.parse(Buffer.from(header, 'base64url').toString())
@@ -48,6 +52,20 @@ describe('the credentials for an image', () => {
     })
     assert.deepEqual(await credentialsFor('b.io/x', config), { identitytoken: 'get-b.io', serveraddress: 'b.io' })
     assert.equal(await credentialsFor('c.io/x', config), undefined)
+  })
+
+  it('come from DOCKER_AUTH_CONFIG first, unless Docker ignores the variable', async () => {
+    const config = { auths: { 'a.io': { auth }, 'b.io': { auth } } }
+    const auths = { 'a.io': { auth: btoa('ci:job') } }
+    const find = (image: string, DOCKER_AUTH_CONFIG: string) => credentialsFor(image, config, { DOCKER_AUTH_CONFIG })
+    assert.deepEqual(await find('a.io/x', JSON.stringify({ auths })), {
+      username: 'ci',
+      password: 'job',
+      serveraddress: 'a.io',
+    })
+    assert.deepEqual(await find('b.io/x', JSON.stringify({ auths })), { ...stored, serveraddress: 'b.io' })
+    for (const text of ['', '{', 'null', JSON.stringify({ auths, credsStore: 'a' }), '{"auths":{"a.io":{"auth":""}}}'])
+      assert.deepEqual(await find('a.io/x', text), { ...stored, serveraddress: 'a.io' })
   })
 
   it('are read from a file with a byte order mark, and not quoted from a damaged file', async () => {

@@ -3,6 +3,7 @@ import { execFile } from 'node:child_process'
 import { readFile } from 'node:fs/promises'
 import { homedir } from 'node:os'
 import { join } from 'node:path'
+import * as z from 'zod/mini'
 import { PluginError } from '../errors.ts'
 
 interface DockerConfig {
@@ -20,11 +21,27 @@ export async function registryAuth(registry: string, environment: NodeJS.Process
   const serveraddress = registry === 'docker.io' ? dockerHub : registry
   const config = await readConfig(join(environment.DOCKER_CONFIG || join(homedir(), '.docker'), 'config.json'))
   const helper = config.credHelpers?.[serveraddress] ?? config.credsStore
-  const credentials = (helper && (await askHelper(helper, serveraddress, environment))) || stored(config, serveraddress)
+  const credentials =
+    stored(configInVariable(environment), serveraddress) ||
+    (helper && (await askHelper(helper, serveraddress, environment))) ||
+    stored(config, serveraddress)
   if (credentials === undefined) return undefined
   // Docker requires the padding, which Node's base64url omits.
   const base64 = Buffer.from(JSON.stringify({ ...credentials, serveraddress })).toString('base64')
   return base64.replaceAll('+', '-').replaceAll('/', '_')
+}
+
+const variableSchema = z.strictObject({
+  auths: z.record(z.string(), z.strictObject({ auth: z.string().check(z.minLength(1)) })),
+})
+
+/** Docker warns about an invalid DOCKER_AUTH_CONFIG, and ignores the whole variable. */
+function configInVariable({ DOCKER_AUTH_CONFIG = '' }: NodeJS.ProcessEnv): DockerConfig {
+  try {
+    return variableSchema.parse(JSON.parse(DOCKER_AUTH_CONFIG))
+  } catch {
+    return {}
+  }
 }
 
 async function readConfig(file: string): Promise<DockerConfig> {
