@@ -8,6 +8,7 @@ import type { Socket } from 'node:net'
 import { type Duplex, Readable } from 'node:stream'
 import { text } from 'node:stream/consumers'
 import { HostUnreachable, PluginError } from '../errors.ts'
+import { timeoutAdvice } from './host-timeout.ts'
 
 interface EngineRequest {
   method: string
@@ -22,11 +23,16 @@ interface EngineRequest {
 /** Opens a connection to the engine's socket. The connection must allow half-closing. */
 export type Dial = () => Promise<Duplex>
 
+/** The API of Docker 20.10, the oldest supported engine. */
+const oldestSupportedApi = '1.41'
+
 export class Engine {
   readonly host: string
   readonly #dial: Dial
   readonly #sockets = new Set<Duplex & Partial<Pick<Socket, 'bytesRead' | 'bytesWritten'>>>()
   readonly #agent = new http.Agent({ keepAlive: true })
+  #apiVersion = ''
+  #apiVersionMin: string | undefined
 
   constructor(host: string, dial: Dial) {
     this.host = host
@@ -44,6 +50,20 @@ export class Engine {
     }
   }
 
+  /** The newest version of the API that the engine supports. Empty before its first response. */
+  get apiVersion(): string {
+    return this.#apiVersion
+  }
+
+  /** Raises the API version in a path to the engine's minimum. Docker 29.0 to 29.2 have no version in common with Docker 20.10. */
+  async acceptedPath(path: string): Promise<string> {
+    const version = /^\/v([\d.]+)\//.exec(path)?.[1] ?? ''
+    if (compareApiVersions(version, oldestSupportedApi) < 0 || compareApiVersions(version, this.#apiVersion) >= 0)
+      return path
+    this.#apiVersionMin ??= (await this.find<{ MinAPIVersion?: string }>('/version'))?.MinAPIVersion ?? ''
+    return compareApiVersions(version, this.#apiVersionMin) < 0 ? path.replace(version, this.#apiVersionMin) : path
+  }
+
   /** A raw connection, for attach, exec and BuildKit. @throws HostUnreachable */
   async connect(): Promise<Duplex> {
     try {
@@ -59,20 +79,27 @@ export class Engine {
     const request = http.request({
       agent: this.#agent,
       method,
-      path,
+      // Only clients name a version. The plugin's own streams get their error handler without delay.
+      path: path.startsWith('/v1.') ? await this.acceptedPath(path) : path,
       headers: { ...(isJson && { 'content-type': 'application/json' }), ...headers },
       ...(signal && { signal }),
     })
     // After the headers, the response reports errors.
     request.on('error', () => {})
     if (body instanceof Readable) body.on('error', (error) => request.destroy(error)).pipe(request)
-    else request.end(isJson ? JSON.stringify(body) : undefined)
+    else request.end(isJson ? dockerJson(body) : undefined)
     try {
       // A request that still waits for its connection does not report the signal.
       const [response] = await once(request, 'response', { signal })
+      const { 'api-version': apiVersion = this.#apiVersion } = response.headers
+      if (apiVersion !== this.#apiVersion) this.#apiVersionMin = undefined
+      this.#apiVersion = apiVersion
       return response
     } catch (error) {
-      throw new HostUnreachable(this.host, signal?.reason?.name === 'TimeoutError' ? 'no response in time' : error)
+      throw new HostUnreachable(
+        this.host,
+        signal?.reason?.name === 'TimeoutError' ? `no response in time. ${timeoutAdvice}` : error,
+      )
     }
   }
 
@@ -119,4 +146,13 @@ export class Engine {
       throw new HostUnreachable(this.host, error)
     }
   }
+}
+
+/** All versions have the form 1.N. */
+export const compareApiVersions = (a: string, b: string): number => Number(a.slice(2)) - Number(b.slice(2))
+
+/** JavaScript rounds the largest 64-bit integer, a common value for "unlimited", up to a number that Docker rejects. */
+export function dockerJson(value: unknown): string {
+  const { rawJSON } = JSON as unknown as { rawJSON(text: string): unknown }
+  return JSON.stringify(value, (_key, each) => (each === 2 ** 63 ? rawJSON('9223372036854775807') : each))
 }

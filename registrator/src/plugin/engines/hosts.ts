@@ -1,6 +1,7 @@
 /** The hosts of the cluster, and which of them are reachable. */
 import { HostUnreachable, PluginError } from '../errors.ts'
 import type { Engine } from './engine.ts'
+import { hostTimeout } from './host-timeout.ts'
 
 export interface Host {
   /** The node name in the registry. */
@@ -10,8 +11,6 @@ export interface Host {
   engine: Engine
 }
 
-/** Includes the ssh login. */
-const pingTimeout = 15_000
 const pingInterval = 3000
 const busyTraffic = 100_000
 
@@ -20,7 +19,6 @@ export class Hosts {
   readonly all: readonly Host[]
   readonly #failures = new Map<Host, HostUnreachable>()
   readonly #pings = new Map<Host, Promise<void>>()
-  readonly #apiVersions = new Map<Host, string>()
   #firstPings: Promise<unknown> | undefined
   #timer: NodeJS.Timeout | undefined
 
@@ -54,7 +52,7 @@ export class Hosts {
 
   /** The newest version of Docker's API that a reachable host supports. */
   apiVersionOf(host: Host): string {
-    return this.#apiVersions.get(host) ?? ''
+    return host.engine.apiVersion
   }
 
   /** Sends a GET request to each reachable host. Leaves out the hosts that respond with 404 or that have just become unreachable. */
@@ -90,11 +88,10 @@ export class Hosts {
       const response = await host.engine.stream({
         method: 'GET',
         path: '/_ping',
-        signal: AbortSignal.timeout(pingTimeout),
+        signal: AbortSignal.timeout(hostTimeout()),
       })
       response.on('error', () => {}).resume()
       this.#failures.delete(host)
-      this.#apiVersions.set(host, String(response.headers['api-version']))
     } catch (error) {
       // On a slow link, the ping waits behind the copy of an image.
       if (host.engine.traffic - trafficBefore > busyTraffic) return

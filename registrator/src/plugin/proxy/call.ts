@@ -2,6 +2,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { text } from 'node:stream/consumers'
 import { pipeline } from 'node:stream/promises'
+import { dockerJson } from '../engines/engine.ts'
 import type { Host } from '../engines/hosts.ts'
 import { PluginError } from '../errors.ts'
 import type { Deployments } from '../projects/deployments.ts'
@@ -67,7 +68,7 @@ export class Call {
   }
 
   send(status: number, value?: unknown): void {
-    this.response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(value))
+    this.response.writeHead(status, { 'content-type': 'application/json' }).end(dockerJson(value))
   }
 
   /** Sends the client's request to the host. */

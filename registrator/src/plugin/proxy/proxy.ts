@@ -32,9 +32,10 @@ export function createProxy(cluster: Cluster): DockerProxy {
     containers: new ContainerDirectory(resources),
     queues: new SerialQueues(),
   }
-  // Builds and copies take as long as they take.
-  const server = http.createServer({ requestTimeout: 0, keepAliveTimeout: 0 }, (request, response) =>
-    answer(context, request, response),
+  // Builds and copies take as long as they take. A build has its arguments and all credentials in its headers, for which Docker allows 1 MB.
+  const server = http.createServer(
+    { requestTimeout: 0, keepAliveTimeout: 0, maxHeaderSize: 2 ** 20 },
+    (request, response) => answer(context, request, response),
   )
   server.on('upgrade', (request, client, head) => hijack(context, request, client, head))
   return { server, context, close: () => context.deployments.close() }
@@ -60,22 +61,40 @@ async function answer(context: ProxyContext, request: IncomingMessage, response:
 async function hijack(context: ProxyContext, request: IncomingMessage, client: Duplex, head: Buffer): Promise<void> {
   client.on('error', () => {})
   try {
-    const engine = await (await hijackedHost(context, splitPath(request.url).route)).engine.connect()
+    const host = await hijackedHost(context, splitPath(request.url).route)
+    const path = await host.engine.acceptedPath(request.url ?? '/')
+    const engine = await host.engine.connect()
+    if (client.destroyed) return void engine.destroy()
     const headers = request.rawHeaders.map((word, at) => word + (at % 2 === 0 ? ': ' : '\r\n')).join('')
-    engine.write(`${request.method} ${request.url} HTTP/1.1\r\n${headers}\r\n`, 'latin1')
-    engine.write(head)
+    engine.write(`${request.method} ${path} HTTP/1.1\r\n${headers}\r\n`, 'latin1')
     // The end of the standard input closes only one direction.
     engine
       .on('error', () => client.destroy())
       .on('close', () => engine.readableEnded || client.destroy())
       .pipe(client)
       .on('finish', () => client.destroy())
-    client.on('close', () => engine.destroy()).pipe(engine)
+    client.on('close', () => engine.destroy())
+    if (parsesUpgradeBodies) await copyBody(request, engine)
+    engine.write(head)
+    client.pipe(engine)
   } catch (error) {
     const body = JSON.stringify({ message: messageOf(error) })
     const headers = `Content-Type: application/json\r\nContent-Length: ${Buffer.byteLength(body)}`
     client.end(`HTTP/1.1 ${statusOf(error)} Error\r\n${headers}\r\n\r\n${body}`)
   }
+}
+
+/** Earlier versions of Node.js leave the body of an upgrade request in the raw stream. */
+const parsesUpgradeBodies = Number.parseInt(process.versions.node, 10) >= 26
+
+async function copyBody(request: IncomingMessage, engine: Duplex): Promise<void> {
+  const isChunked = request.headers['transfer-encoding'] !== undefined
+  for await (const chunk of request) {
+    if (isChunked) engine.write(`${chunk.length.toString(16)}\r\n`)
+    engine.write(chunk)
+    if (isChunked) engine.write('\r\n')
+  }
+  if (isChunked) engine.write('0\r\n\r\n')
 }
 
 async function hijackedHost({ containers, hosts }: ProxyContext, route: string): Promise<Host> {

@@ -1,7 +1,9 @@
 /** The routes that concern a whole engine. A request that no route names is refused, because the proxy cannot know which host is meant. */
+import type { IncomingHttpHeaders, IncomingMessage } from 'node:http'
 import { createInterface } from 'node:readline'
 import { text } from 'node:stream/consumers'
 import type { Labels } from '../engines/docker-shapes.ts'
+import { compareApiVersions } from '../engines/engine.ts'
 import type { Host } from '../engines/hosts.ts'
 import { PluginError } from '../errors.ts'
 import type { Call, ProxyContext, Route } from './call.ts'
@@ -51,11 +53,11 @@ export const systemRoutes: Route[] = [
   ],
 ]
 
-/** Clients must speak a version of the API that every host understands. */
+/** Clients must not use features that a host lacks. `Engine` adapts their requests for a host that refuses so old a version. */
 async function oldestApiVersion({ hosts }: ProxyContext): Promise<string> {
   await hosts.primary()
   const versions = (await hosts.reachable()).map((host) => hosts.apiVersionOf(host))
-  return versions.sort((a, b) => a.localeCompare(b, 'en', { numeric: true }))[0] ?? ''
+  return versions.sort(compareApiVersions)[0] ?? ''
 }
 
 async function ping(context: ProxyContext, call: Call): Promise<void> {
@@ -68,25 +70,46 @@ async function ping(context: ProxyContext, call: Call): Promise<void> {
 
 async function version(context: ProxyContext, call: Call): Promise<void> {
   const reply = await call.open(await context.hosts.primary())
-  call.send(reply.statusCode ?? 500, { ...JSON.parse(await text(reply)), ApiVersion: await oldestApiVersion(context) })
+  if (reply.statusCode !== 200) return call.relay(reply)
+  const details = JSON.parse(await text(reply))
+  const ApiVersion = await oldestApiVersion(context)
+  const [MinAPIVersion] = [details.MinAPIVersion, ApiVersion].sort(compareApiVersions)
+  call.response.writeHead(200, { ...headersForNewBody(reply), 'api-version': ApiVersion })
+  call.response.end(JSON.stringify({ ...details, ApiVersion, MinAPIVersion }))
 }
 
-/** Merges the streams of the reachable hosts. The stream continues when a host fails. */
+function headersForNewBody(reply: IncomingMessage | undefined): IncomingHttpHeaders {
+  const { 'content-length': _length, 'transfer-encoding': _encoding, ...headers } = reply?.headers ?? {}
+  return headers
+}
+
+/** Merges the streams of the reachable hosts. The stream continues until the last host fails. */
 async function events({ hosts, inventory }: ProxyContext, call: Call): Promise<void> {
+  const isPast = Number.parseFloat(call.parameter('until')) * 1000 <= Date.now()
+  const pastEvents: { timeNano: number; line: string }[] = []
   const copy = async (host: Host, input: NodeJS.ReadableStream): Promise<void> => {
     // The stream can fail after the loop has ended with another error.
     for await (const line of createInterface({ input }).on('error', () => {})) {
-      const Labels: Labels = JSON.parse(line.slice(line.indexOf('{'))).Actor?.Attributes ?? {}
-      if (!(await inventory.isOwn(host, { Labels, Image: Labels.image ?? '' }))) call.response.write(`${line}\n`)
+      const { Actor, timeNano } = JSON.parse(line.slice(line.indexOf('{')))
+      const Labels: Labels = Actor?.Attributes ?? {}
+      if (await inventory.isOwn(host, { Labels, Image: Labels.image ?? '' })) continue
+      if (isPast) pastEvents.push({ timeNano, line })
+      else call.response.write(`${line}\n`)
     }
   }
   await hosts.primary()
   const streams = await Promise.all(
     (await hosts.reachable()).map(async (host) => ({ host, reply: await call.open(host) })),
   )
-  const failed = streams.find(({ reply }) => reply.statusCode !== 200)
-  if (failed !== undefined) return call.relay(failed.reply)
-  call.response.writeHead(200, { 'content-type': streams[0]?.reply.headers['content-type'] }).flushHeaders()
-  await Promise.allSettled(streams.map(({ host, reply }) => copy(host, reply)))
-  call.response.end()
+  try {
+    const failed = streams.find(({ reply }) => reply.statusCode !== 200)
+    if (failed !== undefined) return await call.relay(failed.reply)
+    call.response.writeHead(200, headersForNewBody(streams[0]?.reply)).flushHeaders()
+    const results = await Promise.allSettled(streams.map(({ host, reply }) => copy(host, reply)))
+    if (results.every(({ status }) => status === 'rejected')) return void call.response.destroy()
+    for (const { line } of pastEvents.sort((a, b) => a.timeNano - b.timeNano)) call.response.write(`${line}\n`)
+    call.response.end()
+  } finally {
+    for (const { reply } of streams) reply.destroy()
+  }
 }
