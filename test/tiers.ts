@@ -91,6 +91,7 @@ export const testRows: readonly TestRow[] = [
   ['test/docker/deploy-{data,faults}', 'all', 'deploy', 550],
   ['test/docker/deploy{,-oldest}', 'all', 'deploy', 200],
   ['test/docker/deploy-network', 'all', 'deploy', 350],
+  ['registrator/test/plugin/slow/ssh-waits', 'all', 'deploy', 70],
   ['test/docker/deploy-drain', 'all', 'deploy', 300],
   ['test/docker/deploy-transfers', 'all', 'deploy', 120],
   ['test/docker/deploy-move', 'all', 'deploy', 480],

@@ -14,10 +14,13 @@ import { hosts } from './commands/hosts.ts'
 import { move } from './commands/move.ts'
 import { plan } from './commands/plan.ts'
 import { readmit } from './commands/readmit.ts'
+import { hostTimeout } from './engines/host-timeout.ts'
 import { Hosts } from './engines/hosts.ts'
 
 export async function runCommand(command: Exclude<Command, 'version'>, args: string[]): Promise<number> {
   const { env } = process
+  // Reports an invalid value once, instead of as a failure of each host.
+  hostTimeout()
   // ssh prompts on the terminal, whatever standard input is.
   const logins = new Logins(process.stderr.isTTY)
   if (command === 'connect') return connect(env, logins, args)

@@ -20,6 +20,8 @@ export interface MachineDouble {
   name: string
   address: string
   isDown?: boolean
+  /** Accepts connections, but does not respond. */
+  isSilent?: boolean
   hasLeader?: boolean
   hasDeployToken?: boolean
 }
@@ -40,6 +42,7 @@ export class ClusterDouble {
   readonly tunnelHosts: TunnelHostShape[] = []
   isSecured = false
   readonly logins: string[] = []
+  readonly receivedTokens = new Set<unknown>()
   readonly writes: { host: string; path: string; body: unknown }[] = []
   readonly #path = process.env.PATH
   readonly #servers: http.Server[] = []
@@ -99,6 +102,8 @@ export class ClusterDouble {
     const { pathname: path, searchParams } = new URL(request.url ?? '', 'http://host')
     const send = (body: unknown, status = 200) => void response.writeHead(status).end(JSON.stringify(body))
     const token = request.headers['x-consul-token']
+    this.receivedTokens.add(token)
+    if (machine.isSilent) return
     if (path.endsWith('/archive')) {
       const saved =
         searchParams.get('path') === '/data/deploy-token' ? machine.hasDeployToken && tokens.deploy : tokens.host

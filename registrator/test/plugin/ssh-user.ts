@@ -1,7 +1,9 @@
-/** For ssh.test.ts: opens a stream to the URL in its argument, and another one on each SIGINT. */
-import { accessTo } from '../../src/plugin/access/host-access.ts'
+/** For the tests of ssh: opens a stream to the URL in its argument, and another one on each SIGINT. With `once`, only logs in. */
+import { Logins } from '../../src/plugin/access/logins.ts'
 
-const access = accessTo(process.argv[2] as string)
+const logins = new Logins(process.stderr.isTTY)
+const access = logins.to(process.argv[2] as string)
+await logins.prompt()
 async function openStream(): Promise<void> {
   const socket = await access.docker()
   socket.write('wait')
@@ -9,3 +11,4 @@ async function openStream(): Promise<void> {
 }
 process.on('SIGINT', openStream)
 await openStream()
+if (process.argv[3] === 'once') process.exit()

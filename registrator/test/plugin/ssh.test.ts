@@ -1,81 +1,33 @@
-/** Real ssh against a real sshd. The sshd runs as ssh's ProxyCommand in its own mount namespace, so only a jump's destination needs a port. */
 import assert from 'node:assert/strict'
-import { execFileSync, spawn, spawnSync } from 'node:child_process'
-import { once } from 'node:events'
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import net from 'node:net'
-import { tmpdir } from 'node:os'
+import { execFile, spawn, spawnSync } from 'node:child_process'
+import { appendFileSync, existsSync, writeFileSync } from 'node:fs'
+import type net from 'node:net'
 import { dirname, join } from 'node:path'
-import { text } from 'node:stream/consumers'
-import { mentioning } from '../../../test/mentions.ts'
+import { promisify } from 'node:util'
+import { assertMentions, mentioning } from '../../../test/mentions.ts'
 import { until } from '../../../test/until.ts'
 import { accessTo, type HostAccess } from '../../src/plugin/access/host-access.ts'
-
-const isRoot = process.getuid?.() === 0
+import { Logins } from '../../src/plugin/access/logins.ts'
+import { echo as echoThrough, type SshBench, useSsh } from './ssh-bench.ts'
 
 describe('access over ssh', () => {
-  const path = process.env.PATH
-  let directory = ''
-  let engine: net.Server
+  let bench: SshBench
   let access: HostAccess
-  const file = (name: string) => join(directory, name)
-  const url = () => `ssh://server${file('docker.sock')}`
-  const lines = (name: string) => readFileSync(file(name), 'utf8').trim().split('\n')
+  const user = join(import.meta.dirname, 'ssh-user.ts')
+  const file = (name: string) => bench.file(name)
+  const url = () => bench.url()
+  const lines = (name: string) => bench.lines(name)
+  const configure = (...options: string[]) => bench.configure(...options)
+  const echo = () => echoThrough(access)
   const logins = () => lines('log').filter((line) => line.startsWith('Accepted')).length
   /** The process ID and the arguments of the last ssh that logged in. */
   const master = () => (lines('calls').findLast((line) => line.includes(' -MN ')) ?? '').split(' ')
   const isRunning = (pid: string) => /^[^Z]/.test(spawnSync('ps', ['-o', 'stat=', '-p', pid]).stdout.toString())
 
-  function configure(...options: string[]): void {
-    const settings = [`AuthorizedKeysFile=${file('user.pub')}`, 'StrictModes=no', `UsePAM=${isRoot ? 'yes' : 'no'}`]
-    const words = [...options, ...settings, `SetEnv=PATH=${directory}:/usr/bin:/bin`].map((each) => `-o ${each}`)
-    const sshd = `exec setsid -w /usr/sbin/sshd -i -f /dev/null -E ${file('log')} -h ${file('host')} ${words.join(' ')}`
-    const script = isRoot ? `exec unshare -m sh -c 'mount -t tmpfs run /run && mkdir /run/sshd && ${sshd}'` : sshd
-    writeFileSync(file('sshd'), `#!/bin/sh\n${script}`, { mode: 0o755 })
-  }
-
-  async function echo(): Promise<string> {
-    const socket = await access.docker()
-    socket.end('input')
-    return text(socket)
-  }
-
-  before(function () {
-    const works = (...command: [string, ...string[]]) => spawnSync(command[0], command.slice(1)).status === 0
-    if (!existsSync('/usr/sbin/sshd') || !works('ssh', '-V') || (isRoot && !works('unshare', '-m', 'true'))) this.skip()
-  })
-
-  beforeEach(() => {
-    directory = mkdtempSync(join(tmpdir(), 'rollcall-ssh-'))
-    for (const key of ['user', 'host']) execFileSync('ssh-keygen', ['-q', '-t', 'ed25519', '-N', '', '-f', file(key)])
-    writeFileSync(file('known'), `* ${lines('host.pub')}`)
-    const settings = `ProxyCommand ${file('sshd')}\nIdentityFile ${file('user')}\nIdentitiesOnly yes\nIdentityAgent none
-      UserKnownHostsFile ${file('known')}\nLocalForward ${file('own.sock')} ${file('docker.sock')}`
-    writeFileSync(file('config'), settings)
-    const ssh = `#!/bin/sh\necho $$ "$@" >>${file('calls')}\nexec /usr/bin/ssh -F ${file('config')} "$@"`
-    writeFileSync(file('ssh'), ssh, { mode: 0o755 })
-    const dialStdio = `process.stdin.pipe(require("net").connect("${file('docker.sock')}")).pipe(process.stdout)`
-    writeFileSync(file('docker'), `#!/bin/sh\nexec ${process.execPath} -e '${dialStdio}'`, { mode: 0o755 })
-    configure()
-    process.env.PATH = `${directory}:${path}`
-    // Responds to `input` only after the end of the input, and keeps the connection open after `wait`.
-    engine = net.createServer({ allowHalfOpen: true }, (socket) => {
-      socket.on('error', () => {})
-      socket.once('data', (data) => {
-        if (`${data}`.startsWith('GET')) socket.end('HTTP/1.1 200 OK\r\n\r\n')
-        else if (`${data}` === 'wait') socket.write('waiting')
-        else socket.once('end', () => socket.end(`${data} ended`))
-      })
-    })
-    engine.listen(file('docker.sock'))
+  afterEach(() => access.close())
+  useSsh((next) => {
+    bench = next
     access = accessTo(url())
-  })
-
-  afterEach(() => {
-    access.close()
-    engine.close()
-    process.env.PATH = path
-    rmSync(directory, { recursive: true })
   })
 
   for (const forwarding of ['no', 'yes'])
@@ -106,25 +58,62 @@ describe('access over ssh', () => {
   })
 
   it('fails with the message of the remote docker command', async () => {
-    engine.close()
+    bench.engine.close()
     writeFileSync(file('docker'), '#!/bin/sh\necho Is the docker daemon running? >&2; exit 1')
     await assert.rejects(echo(), mentioning('Is the docker daemon running?'))
   })
 
   it('survives Ctrl-C, and ends with a killed plugin although a stream is open', () => interrupt(url(), 1))
 
+  it('asks on the terminal to touch a security key', async function () {
+    if (!existsSync('/usr/bin/script')) this.skip()
+    bench.addSecurityKey()
+    const command = `${process.execPath} ${user} ${url()} once`
+    const { stdout } = await promisify(execFile)('script', ['-qec', command, '/dev/null'], {
+      env: { ...process.env, SSH_SK_HELPER: '/bin/false' },
+    })
+    assertMentions(stdout, 'Confirm user presence')
+  })
+
   describe('through a jump host', () => {
     let inner: net.Server
     let target = ''
     beforeEach(async () => {
-      inner = net.createServer({ pauseOnConnect: true }, (socket) => {
-        spawn(file('sshd'), { stdio: [socket, socket, 'ignore'] }).once('spawn', () => socket.destroy())
-      })
-      await once(inner.listen(0, '127.0.0.1'), 'listening')
-      target = `ssh://127.0.0.1:${(inner.address() as net.AddressInfo).port}${file('docker.sock')}?jump=server:2222`
+      inner = await bench.listen()
+      target = `${bench.url(inner)}?jump=server:2222`
       access = accessTo(target)
     })
-    afterEach(() => inner.close())
+
+    for (const source of ['the URL', 'ProxyJump'])
+      it(`tries the jump host from ${source} once, and reaches all hosts through one login`, async () => {
+        if (source === 'ProxyJump') appendFileSync(file('config'), 'Host 127.0.0.1\nProxyJump server')
+        const query = source === 'ProxyJump' ? '' : '?jump=server'
+        const urls = [bench.url(inner) + query, bench.url(await bench.listen()) + query, url()]
+        configure('PubkeyAuthentication=no', 'PasswordAuthentication=no', 'KbdInteractiveAuthentication=no')
+        const all = new Logins(true)
+        try {
+          await Promise.allSettled(urls.map((each) => all.to(each).login()))
+          assert.equal(lines('connections').length, 1)
+          configure()
+          await all.prompt()
+          for (const each of urls) assert.equal(await echoThrough(all.to(each)), 'input ended')
+          assert.equal(logins(), 3)
+        } finally {
+          all.close()
+        }
+      })
+
+    it("uses the user's open connection to the jump host", async () => {
+      appendFileSync(file('config'), `ControlPath ${file('control')}`)
+      const own = spawn('ssh', ['-MN', 'server'])
+      try {
+        await until('the control socket', () => existsSync(file('control')))
+        assert.equal(await echo(), 'input ended')
+        assert.equal(logins(), 2)
+      } finally {
+        own.kill()
+      }
+    })
 
     it("logs in to both hosts with the user's configuration", async () => {
       assert.deepEqual(await Promise.all([echo(), echo()]), Array(2).fill('input ended'))
@@ -160,10 +149,11 @@ describe('access over ssh', () => {
   })
 
   async function interrupt(target: string, loginCount: number): Promise<void> {
-    const plugin = spawn(process.execPath, [join(import.meta.dirname, 'ssh-user.ts'), target], { detached: true })
-    await once(plugin.stdout, 'data')
+    const plugin = spawn(process.execPath, [user, target], { detached: true })
+    const output = plugin.stdout[Symbol.asyncIterator]()
+    assert.equal(`${(await output.next()).value}`, 'waiting')
     process.kill(-plugin.pid!, 'SIGINT')
-    await once(plugin.stdout, 'data')
+    assert.equal(`${(await output.next()).value}`, 'waiting')
     assert.equal(logins(), loginCount)
     const words = master()
     const [proxy] =

@@ -14,7 +14,7 @@ import { parseSshUrl } from './host-access.ts'
 import type { Logins } from './logins.ts'
 import { openCluster } from './open-cluster.ts'
 import { engineUrl, parseHosts, pluginDirectory, readSettings, type Settings } from './settings.ts'
-import { sshConfiguration } from './ssh-login.ts'
+import { sshConfiguration } from './ssh-configuration.ts'
 
 export async function connect(variables: NodeJS.ProcessEnv, logins: Logins, args: string[]): Promise<number> {
   const environment = { ...variables, ROLLCALL_ENGINES: '' }
@@ -52,7 +52,8 @@ export async function disconnect(environment: NodeJS.ProcessEnv): Promise<number
   return 0
 }
 
-async function choicesOf(environment: NodeJS.ProcessEnv, logins: Logins, words: string[]): Promise<Settings> {
+/** The settings that the arguments ask for. Only a host of the former settings receives their token. */
+export async function choicesOf(environment: NodeJS.ProcessEnv, logins: Logins, words: string[]): Promise<Settings> {
   const { destination, hosts } = parseArguments(words)
   let former: Settings | undefined
   try {
@@ -60,21 +61,33 @@ async function choicesOf(environment: NodeJS.ProcessEnv, logins: Logins, words: 
   } catch {
     // Replaces a damaged file.
   }
+  const withToken = async ({ token: _token, ...choices }: Settings): Promise<Settings> => {
+    if (!former?.token) return choices
+    const known = await Promise.all(former.hosts.map(({ url }) => endpointOf(url)))
+    return known.includes(await endpointOf(choices.entry)) ? { ...choices, token: former.token } : choices
+  }
   const local = localUrl(environment)
   const hasLocalAgent = () => findAgent(logins.engine('', local)).catch(() => undefined)
   let entry = destination
   if (entry && (await isThisMachine(entry)) && (await hasLocalAgent())) {
-    const template = entry
-    return { entry: local, template, hosts, ...(former?.token && { token: former.token }) }
+    return withToken({ entry: local, template: entry, hosts })
   }
   if (!entry && former) {
     const [first] = former.hosts
     const kept = former.hosts.filter((host) => !host.memberAddress && !hosts.some(({ name }) => name === host.name))
     const replaced = hosts.find(({ name, url }) => name === first?.name && url !== 'none')
-    return { ...former, entry: replaced?.url ?? former.entry, hosts: [...kept, ...hosts] }
+    return withToken({ ...former, entry: replaced?.url ?? former.entry, hosts: [...kept, ...hosts] })
   }
   if (!entry && !(await hasLocalAgent())) entry = hosts.find(({ url }) => url !== 'none')?.url
-  return { entry: entry ?? local, hosts, ...(former?.token && { token: former.token }) }
+  return withToken({ entry: entry ?? local, hosts })
+}
+
+/** Equal for URLs that differ only in the user or in an alias. Member names prove nothing, because two clusters can have the same names. */
+async function endpointOf(url: string): Promise<string> {
+  if (!url.startsWith('ssh://')) return url
+  const { destination, jump } = parseSshUrl(url)
+  const { hostname = destination, port, hostkeyalias, proxyjump, proxycommand } = await sshConfiguration(destination)
+  return JSON.stringify([hostname, port, hostkeyalias, jump || proxyjump || proxycommand])
 }
 
 function parseArguments(words: string[]): { destination: string | undefined; hosts: Settings['hosts'] } {

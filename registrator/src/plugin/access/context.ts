@@ -2,10 +2,11 @@
 
 import { execFile } from 'node:child_process'
 import { createHash } from 'node:crypto'
-import { existsSync, lstatSync, mkdirSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { existsSync, lstatSync, mkdirSync, realpathSync, rmSync, symlinkSync } from 'node:fs'
 import { homedir, userInfo } from 'node:os'
 import { dirname, join } from 'node:path'
 import { promisify } from 'node:util'
+import { writeUserFile } from 'registry/user-file'
 import { print } from '../../print.ts'
 import { messageOf } from '../errors.ts'
 import { dockerDirectory, pluginDirectory } from './settings.ts'
@@ -89,7 +90,8 @@ async function activateSocket(environment: NodeJS.ProcessEnv): Promise<void> {
   const { systemctl, name, path } = systemdOf(environment)
   await systemctl('show-environment')
   mkdirSync(dirname(path), { recursive: true })
-  for (const [type, text] of Object.entries(systemdUnits(environment))) writeFileSync(`${path}.${type}`, text)
+  for (const [type, text] of Object.entries(systemdUnits(environment)))
+    await writeUserFile(`${path}.${type}`, text, { mode: 0o644 })
   rmSync(sshAgentLink(environment), { force: true })
   if (environment.SSH_AUTH_SOCK) symlinkSync(environment.SSH_AUTH_SOCK, sshAgentLink(environment))
   await systemctl('daemon-reload')
@@ -102,8 +104,13 @@ async function activateSocket(environment: NodeJS.ProcessEnv): Promise<void> {
 export function systemdUnits(environment: NodeJS.ProcessEnv): { socket: string; service: string } {
   const escaped = (text: string) => text.replaceAll('%', '%%')
   const quoted = (text: string) => escaped(JSON.stringify(text))
-  const { PATH, HOME } = environment
-  const variables = Object.entries({ PATH, HOME, DOCKER_CONFIG: dockerDirectory(environment) })
+  const { PATH, HOME, ROLLCALL_TIMEOUT_SECONDS } = environment
+  const variables = Object.entries({
+    PATH,
+    HOME,
+    DOCKER_CONFIG: dockerDirectory(environment),
+    ROLLCALL_TIMEOUT_SECONDS,
+  })
   const unit = '# Written by "docker rollcall connect".\n[Unit]\nDescription=Docker context "rollcall"\n'
   return {
     socket: `${unit}

@@ -8,7 +8,7 @@ import { findAgent } from './agent-container.ts'
 import { defaultSocket, parseSshUrl } from './host-access.ts'
 import { isTunnelAddress, type Member } from './members.ts'
 import { type KnownHost, pluginDirectory, type Settings } from './settings.ts'
-import { sshConfiguration } from './ssh-login.ts'
+import { sshConfiguration } from './ssh-configuration.ts'
 
 /** This machine's engine. */
 export function localUrl(environment: NodeJS.ProcessEnv): string {

@@ -3,8 +3,10 @@ import { once } from 'node:events'
 import net, { type NetConnectOpts, type Socket } from 'node:net'
 import { setTimeout as pause } from 'node:timers/promises'
 import type { Dial } from '../engines/engine.ts'
+import { hostTimeout, timeoutAdvice } from '../engines/host-timeout.ts'
 import { messageOf } from '../errors.ts'
-import { isSilence, SshLogin, type SshTarget } from './ssh-login.ts'
+import { PromptRequired, SshConnections } from './ssh-connections.ts'
+import type { SshLogin, SshTarget } from './ssh-login.ts'
 
 interface Dials {
   docker: Dial
@@ -16,22 +18,29 @@ export interface HostAccess extends Dials {
   login(): Promise<unknown>
   /** Repeats a login that failed for lack of a passphrase, password or host key, and lets ssh prompt. */
   prompt(): Promise<unknown>
+  /** Also closes the accesses that share the ssh connections. */
   close(): void
 }
 
 /** An agent in the host's network has no port 8400. */
 const agentPorts = [8400, 8500]
-const agentProbe = '/v1/status/leader'
-/** How long a failed login counts, so that the steps of one command wait only once for a dead host. */
-const failureLifetime = 3000
+
+/** The first request to a server. */
+interface Probe {
+  path: string
+  timeout(): number
+}
+const agentProbe: Probe = { path: '/v1/status/leader', timeout: hostTimeout }
+/** Shorter, because every command waits for all engines, but only for one agent. */
+const dockerProbe: Probe = { path: '/_ping', timeout: () => Math.max(15_000, Math.ceil(hostTimeout() / 4)) }
 export const defaultSocket = '/var/run/docker.sock'
 
 /** @param url `unix://PATH`, or `ssh://[USER@]HOST[:PORT][/PATH][?jump=[USER@]HOST[:PORT]]` */
-export function accessTo(url: string): HostAccess {
-  if (url.startsWith('ssh://')) return sshAccess(url)
+export function accessTo(url: string, connections = new SshConnections(false)): HostAccess {
+  if (url.startsWith('ssh://')) return sshAccess(url, connections)
   const nothing = async () => {}
   return {
-    docker: () => dial({ path: url.slice('unix://'.length) }),
+    docker: firstWorking(dockerProbe, [() => dial({ path: url.slice('unix://'.length) })]),
     agent: firstWorking(
       agentProbe,
       agentPorts.map((port) => () => dial({ host: '127.0.0.1', port })),
@@ -59,76 +68,45 @@ export function parseSshUrl(text: string): SshUrl {
   return { destination: port ? `ssh://${prefix}${host}:${port}` : prefix + bare, jump, user, host: bare, port, path }
 }
 
-function sshAccess(url: string): HostAccess {
+function sshAccess(url: string, connections: SshConnections): HostAccess {
   const { destination, jump, path } = parseSshUrl(url)
-  const forwards = [path || defaultSocket, ...agentPorts.map((port) => `127.0.0.1:${port}`)]
-  let login: SshLogin | undefined
-  let dials: Promise<Dials> | undefined
-  let isRefused = false
-  let isClosed = false
+  const connection = connections.to(destination, jump)
+  let current: { login: SshLogin; dials: Promise<Dials> } | undefined
 
-  const forget = () => {
-    dials = undefined
-  }
-  function onEnded(message: string): void {
-    if (!isSilence(message)) return void forget()
-    dials = Promise.reject(new Error(message))
-    dials.catch(() => setTimeout(forget, failureLifetime).unref())
+  async function connected(): Promise<Dials> {
+    const login = await connection.login().catch((error) => {
+      if (!(error instanceof PromptRequired)) throw error
+      throw new Error(`${error.message} Check that "ssh ${jump && `-J ${jump} `}${destination}" works without a prompt`)
+    })
+    if (current?.login !== login) current = { login, dials: dialsThrough(login, path) }
+    return current.dials
   }
 
-  function start(mayPrompt: boolean): Promise<Dials> {
-    if (isClosed) return Promise.reject(new Error('the connection is closed'))
-    const started = new SshLogin({ destination, jump }, forwards, mayPrompt)
-    login = started
-    dials = started.ready.then(
-      () => {
-        started.ended.then(onEnded)
-        return dialsThrough(started, path)
-      },
-      (error) => {
-        // A refused login is not repeated, because servers ban clients that keep failing.
-        isRefused = /Permission denied|Host key verification|authentication failures/.test(error.message)
-        if (!isRefused) setTimeout(forget, failureLifetime).unref()
-        else if (!mayPrompt)
-          error.message += ` Check that "ssh ${jump && `-J ${jump} `}${destination}" works without a prompt`
-        throw error
-      },
-    )
-    return dials
-  }
-
-  const connected = () => dials ?? start(false)
   const dialTo = (server: keyof Dials) => async () => {
-    const used = connected()
-    const open = (await used)[server]
+    const used = await connected()
     try {
-      return await open()
+      return await used[server]()
     } catch (error) {
       // ssh closes its sockets a moment before it exits.
-      await Promise.race([login?.ended, pause(300)])
-      if (dials === used) throw error
-      return (await connected())[server]()
+      await Promise.race([current?.login.ended, pause(300)])
+      const renewed = await connected()
+      if (renewed === used) throw error
+      return renewed[server]()
     }
   }
   return {
     docker: dialTo('docker'),
     agent: dialTo('agent'),
     login: connected,
-    prompt: async () => {
-      if (!isRefused) return
-      isRefused = false
-      await start(true)
-    },
-    close: () => {
-      isClosed = true
-      login?.close()
-    },
+    prompt: () => connection.prompt(),
+    close: () => connections.close(),
   }
 }
 
 /** Remote commands take over where the server forbids forwarding, or where Docker's socket has another path. */
-function dialsThrough(login: SshLogin, path: string): Dials {
-  const forwarded = (index: number) => async () => login.watch(await dial({ path: login.socketOf(index) }))
+async function dialsThrough(login: SshLogin, path: string): Promise<Dials> {
+  const sockets = await login.forward([path || defaultSocket, ...agentPorts.map((port) => `127.0.0.1:${port}`)])
+  const forwarded = (index: number) => async () => login.watch(await dial({ path: sockets[index] as string }))
   const command = (text: string) => async () => {
     const { socket, ended } = login.run(text)
     return Object.assign(socket, { ended })
@@ -136,7 +114,10 @@ function dialsThrough(login: SshLogin, path: string): Dials {
   const relay = (port: number) =>
     command(`bash -c 'exec 3<>/dev/tcp/127.0.0.1/${port} || exit; cat <&0 >&3 2>&- & cat <&3; kill $! 2>&-'`)
   return {
-    docker: firstWorking('/_ping', [forwarded(0), command(`docker ${path && `-H unix://${path} `}system dial-stdio`)]),
+    docker: firstWorking(dockerProbe, [
+      forwarded(0),
+      command(`docker ${path && `-H unix://${path} `}system dial-stdio`),
+    ]),
     agent: firstWorking(agentProbe, [forwarded(1), forwarded(2), ...agentPorts.map(relay)]),
   }
 }
@@ -151,16 +132,18 @@ async function dial(options: NetConnectOpts): Promise<Socket> {
 type Route = () => Promise<Socket & { ended?: Promise<string> }>
 
 /** Uses the first route on which an HTTP server responds. ssh accepts a connection even if the server then refuses to forward it. */
-function firstWorking(path: string, routes: readonly Route[]): Dial {
+function firstWorking(request: Probe, routes: readonly Route[]): Dial {
   let chosen: Promise<Route> | undefined
   async function choose(): Promise<Route> {
     let failure: unknown
     for (const route of routes) {
       try {
-        await probe(await route(), path)
+        await probe(await route(), request)
         return route
       } catch (error) {
         failure = error
+        // The other routes lead to the same server.
+        if (error instanceof NoResponse) break
       }
     }
     chosen = undefined
@@ -172,10 +155,16 @@ function firstWorking(path: string, routes: readonly Route[]): Dial {
   }
 }
 
-async function probe(socket: Awaited<ReturnType<Route>>, path: string): Promise<void> {
-  socket.setTimeout(8000).write(`GET ${path} HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n`)
-  const reply = await new Promise((resolve) => {
-    for (const event of ['data', 'end', 'error', 'timeout']) socket.once(event, resolve)
+class NoResponse extends Error {}
+
+async function probe(socket: Awaited<ReturnType<Route>>, { path, timeout }: Probe): Promise<void> {
+  socket.setTimeout(timeout()).write(`GET ${path} HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n`)
+  const reply = await new Promise((resolve, reject) => {
+    for (const event of ['data', 'end', 'error']) socket.once(event, resolve)
+    socket.once('timeout', () => {
+      socket.destroy()
+      reject(new NoResponse(`no response in time. ${timeoutAdvice}`))
+    })
   })
   const isHttp = String(reply).startsWith('HTTP/')
   // A remote command that has closed its output is about to exit with a message.

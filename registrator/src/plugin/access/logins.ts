@@ -1,24 +1,25 @@
 /** The logins of one command: one for each URL. */
 import { Engine } from '../engines/engine.ts'
 import { accessTo, type HostAccess } from './host-access.ts'
+import { SshConnections } from './ssh-connections.ts'
 
 export class Logins {
   readonly #accesses = new Map<string, HostAccess>()
   /** The logins that have not had their turn to prompt. */
   readonly #firstAttempts: Promise<HostAccess>[] = []
-  readonly #mayPrompt: boolean
+  readonly #connections: SshConnections
   readonly #open: typeof accessTo
 
   constructor(mayPrompt: boolean, open = accessTo) {
     this.#open = open
-    this.#mayPrompt = mayPrompt
+    this.#connections = new SshConnections(mayPrompt)
   }
 
   /** Starts the login in the background. */
   to(url: string): HostAccess {
     const known = this.#accesses.get(url)
     if (known) return known
-    const access = this.#open(url)
+    const access = this.#open(url, this.#connections)
     this.#accesses.set(url, access)
     const done = () => access
     this.#firstAttempts.push(access.login().then(done, done))
@@ -31,7 +32,7 @@ export class Logins {
 
   /** On a terminal, lets the refused logins prompt, one after the other. */
   async prompt(): Promise<void> {
-    if (!this.#mayPrompt) return
+    if (!this.#connections.mayPrompt) return
     for (const attempt of this.#firstAttempts.splice(0)) await (await attempt).prompt().catch(() => {})
   }
 

@@ -4,6 +4,7 @@ import { text } from 'node:stream/consumers'
 import type { Client, Fetch } from 'registry/client'
 import { asProgram, connect } from 'registry/connect'
 import { Engine } from '../engines/engine.ts'
+import { hostTimeout } from '../engines/host-timeout.ts'
 import { messageOf, PluginError } from '../errors.ts'
 import type { HostAccess } from './host-access.ts'
 
@@ -12,14 +13,26 @@ export interface AgentHost {
   access: HostAccess
 }
 
+/** How long an agent may be late before another agent is preferred. Short enough to renew a project's lock in time. */
+const preferenceTime = 3000
+/** How long to look for an agent with a leader after an agent without a leader has responded. */
+const leaderSearchTime = 12_000
+
 /**
- * Prefers the first agent that has a leader, and changes the agent when it fails. Never repeats a request that may have arrived.
+ * Prefers the first agent that has a leader, and changes the agent when it fails or is late. Never repeats a request that may have arrived.
  * @param hosts may grow later
  */
 export function registryThrough(hosts: readonly AgentHost[], environment: NodeJS.ProcessEnv): Client {
   let chosen: Promise<AgentHost> | undefined
+  let isChoosing = false
+  const choose = (): Promise<AgentHost> => {
+    isChoosing = true
+    return chooseAgent(hosts).finally(() => {
+      isChoosing = false
+    })
+  }
   const dial = async () => {
-    chosen ??= chooseAgent(hosts)
+    chosen ??= choose()
     try {
       return await (await chosen).access.agent()
     } catch (error) {
@@ -29,8 +42,11 @@ export function registryThrough(hosts: readonly AgentHost[], environment: NodeJS
   }
   const agent = new Engine('the registry', () => (chosen ? dial().catch(dial) : dial()))
   const fetch: Fetch = async (url, { method, headers, body, signal }) => {
-    const { pathname, search } = new URL(url)
+    const { pathname, search, searchParams } = new URL(url)
     const bytes = Buffer.from((body as string | undefined) ?? '')
+    const lateness = setTimeout(() => {
+      if (!isChoosing && !searchParams.has('index')) chosen = undefined
+    }, preferenceTime)
     const response = await agent
       .open({
         method,
@@ -44,19 +60,22 @@ export function registryThrough(hosts: readonly AgentHost[], environment: NodeJS
         chosen = undefined
         throw error.cause
       })
+      .finally(() => clearTimeout(lateness))
     const status = response.statusCode ?? 0
     if (status >= 500) chosen = undefined
     const get = (name: string) => response.headers[name.toLowerCase()]?.toString() ?? null
     return { status, headers: { get }, text: () => text(response) }
   }
   const { CONSUL_HTTP_TOKEN, CONSUL_HTTP_TOKEN_FILE } = environment
-  return connect({ address: 'registry' }, { CONSUL_HTTP_TOKEN, CONSUL_HTTP_TOKEN_FILE }, () => asPlugin(fetch))
+  // The choice of an agent times out first, because its error names the hosts.
+  const timeout = hostTimeout() + preferenceTime
+  return connect({ address: 'registry', timeout }, { CONSUL_HTTP_TOKEN, CONSUL_HTTP_TOKEN_FILE }, () => asPlugin(fetch))
 }
 
 /** The agent that CONSUL_HTTP_ADDR names. */
 export function registryAt(environment: NodeJS.ProcessEnv): Client {
   try {
-    return connect({}, environment, asPlugin)
+    return connect({ timeout: hostTimeout() }, environment, asPlugin)
   } catch (error) {
     throw new PluginError(400, messageOf(error))
   }
@@ -72,23 +91,31 @@ const asPlugin = (fetch: Fetch): Fetch =>
     return { ...response, status: 403, text: async () => 'the token may not read all nodes' }
   })
 
-async function chooseAgent(hosts: readonly AgentHost[]): Promise<AgentHost> {
+function chooseAgent(hosts: readonly AgentHost[]): Promise<AgentHost> {
+  const { promise, resolve, reject } = Promise.withResolvers<AgentHost>()
   const failures: string[] = []
-  let leaderless: AgentHost | undefined
-  const leaders = hosts.map(async ({ name, access }) => {
+  const states = hosts.map((): 'pending' | 'failed' | 'leaderless' | 'ready' => 'pending')
+  const decide = (): void => {
+    const host = hosts[states.indexOf('ready')] ?? hosts[states.indexOf('leaderless')]
+    if (host) resolve(host)
+    else reject(new Error(`no agent responds: ${failures.join('; ')}`))
+  }
+  const probes = hosts.map(async ({ name, access }, index) => {
     const request = { method: 'GET', path: '/v1/status/leader', headers: { connection: 'close' } }
     try {
-      return await text(await new Engine(name, access.agent).open({ ...request, signal: AbortSignal.timeout(12_000) }))
+      const reply = await new Engine(name, access.agent).open({
+        ...request,
+        signal: AbortSignal.timeout(hostTimeout()),
+      })
+      const hasLeader = (await text(reply)).includes(':')
+      states[index] = hasLeader ? 'ready' : 'leaderless'
+      setTimeout(decide, hasLeader ? preferenceTime : leaderSearchTime).unref()
     } catch (error) {
+      states[index] = 'failed'
       failures.push(messageOf(error))
-      return undefined
     }
+    if (states.find((state) => state === 'pending' || state === 'ready') === 'ready') decide()
   })
-  for (const [index, host] of hosts.entries()) {
-    const leader = await leaders[index]
-    if (leader?.includes(':')) return host
-    if (leader !== undefined) leaderless ??= host
-  }
-  if (leaderless) return leaderless
-  throw new Error(`no agent responds: ${failures.join('; ')}`)
+  void Promise.all(probes).then(decide)
+  return promise
 }

@@ -7,23 +7,39 @@ import { type ChildProcess, execFile, spawn } from 'node:child_process'
 import { mkdtempSync } from 'node:fs'
 import type { Socket } from 'node:net'
 import { promisify } from 'node:util'
+import { printError } from '../../print.ts'
+import { hostTimeout, timeoutAdvice } from '../engines/host-timeout.ts'
 
 /**
  * Becomes ssh. File descriptor 3 closes however the plugin ends, and the subshell then ends ssh, unless the plugin has reported its exit.
  * `$0` is the directory to remove, or empty.
+ *
+ * ssh asks to touch a security key only if its standard error is a terminal. With a terminal on descriptor 5, its log takes a named pipe.
  */
 const supervisor = `trap '' INT QUIT
-(trap '' HUP TERM; read -r _ <&3 || kill $$; [ -z "$0" ] || rm -rf "$0") >/dev/null 2>&1 4>&- &
+(trap '' HUP TERM; read -r _ <&3 || kill $$; [ -z "$0" ] || { true <>"$0/log"; rm -rf "$0"; }) >/dev/null 2>&1 4>&- 5>&- &
+if [ -t 5 ] && mkfifo "$0/log"; then
+  cat "$0/log" >&2 3>&- 4>&- 5>&- &
+  exec ssh -E "$0/log" "$@" <&4 >&4 2>&5
+fi
 exec ssh "$@" <&4 >&4`
+
+/**
+ * Runs the relay through a jump host as a child in another process group. A client of a shared login cannot ignore Ctrl-C, or the SIGHUP of
+ * an ssh that gives up. If that client exits while the jump host is still connecting, the shared login fails. macOS has Perl, but no setsid.
+ */
+const withoutSignals = `/bin/sh -c 'if command -v setsid >/dev/null; then setsid "$@"; else perl -e "setpgrp; exec @ARGV" "$@"; fi; exit' relay`
 
 const optionsOf = (...settings: string[]): string[] => settings.flatMap((setting) => ['-o', setting])
 const commonOptions = [
   '-Tax',
   ...optionsOf('ClearAllForwardings=yes', 'RemoteCommand=none', 'ControlPersist=no', 'LogLevel=INFO'),
-  ...optionsOf('ServerAliveInterval=2', 'ServerAliveCountMax=3'),
 ]
 
-const connectTimeout = 'ConnectTimeout=7'
+/** In seconds. */
+const keepAliveInterval = 2
+/** A login that takes longer may be waiting for the user, who then needs to see the server's messages. */
+const quietTime = 3000
 
 /** Arguments for ssh. `jump` is empty, or the host that relays the connection. */
 export interface SshTarget {
@@ -31,17 +47,28 @@ export interface SshTarget {
   jump: string
 }
 
-/** Unlike `-J`, a ProxyCommand passes our options to the login on the jump host. `engineUrl` allows no quote in `jump`. */
-function connectionOptions({ jump }: SshTarget, mayPrompt: boolean): string[] {
-  const prompts = mayPrompt ? [] : ['BatchMode=yes']
-  if (!jump) return optionsOf(connectTimeout, ...prompts)
-  const options = [
+interface SshRoute extends SshTarget {
+  /** Undefined if the user's own ControlMaster is logged in to the jump host. */
+  jumpLogin: SshLogin | undefined
+  /** Seconds until the server's greeting. */
+  connectTimeout: number
+}
+
+function connectionOptions({ jump, jumpLogin, connectTimeout }: SshRoute, mayPrompt: boolean): string[] {
+  // `SshConnections` allows no quote in `jump`.
+  const relay = [
     ...commonOptions,
-    ...optionsOf(connectTimeout, 'ControlMaster=no', 'PermitLocalCommand=no', ...prompts),
+    ...optionsOf('ControlMaster=no', 'PermitLocalCommand=no', 'BatchMode=yes', `ConnectTimeout=${connectTimeout}`),
+    ...(jumpLogin?.control ?? []),
   ]
-  const proxy = `ProxyCommand=ssh ${options.join(' ')} -W '[%h]:%p' -- '${jump}'`
-  // The timeout also runs while the user answers the jump host's prompts.
-  return optionsOf(proxy, mayPrompt ? 'ConnectTimeout=120' : connectTimeout, ...prompts)
+  return optionsOf(
+    `ConnectTimeout=${connectTimeout}`,
+    // These options also limit each step of the authentication.
+    `ServerAliveInterval=${keepAliveInterval}`,
+    `ServerAliveCountMax=${Math.ceil(hostTimeout() / 1000 / keepAliveInterval)}`,
+    ...(mayPrompt ? [] : ['BatchMode=yes']),
+    ...(jump ? [`ProxyCommand=${withoutSignals} ssh ${relay.join(' ')} -W '[%h]:%p' -- '${jump}'`] : []),
+  )
 }
 
 /** A running ssh. */
@@ -59,42 +86,51 @@ export class SshLogin {
   readonly ended: Promise<string>
   /** Not in TMPDIR, which on macOS is too long for the path of a socket. */
   readonly #directory = mkdtempSync('/tmp/rollcall-login-')
-  readonly #target: SshTarget
+  /** The arguments with which another ssh uses this login. */
+  readonly control: readonly string[] = ['-S', `${this.#directory}/control`]
+  readonly #target: SshRoute
   readonly #child: ChildProcess
   readonly #sockets = new Set<Socket>()
+  #forwardCount = 0
+  /** Why the host last failed to open a connection. ssh does not tell the relay. */
+  #openFailure = ''
 
-  /** @param forwards the remote socket paths or HOST:PORT pairs for `socketOf` */
-  constructor(target: SshTarget, forwards: readonly string[], mayPrompt: boolean) {
+  constructor(target: SshRoute, mayPrompt: boolean) {
     this.#target = target
-    const control = ['-S', `${this.#directory}/control`]
     // ssh runs the local command when the login has succeeded.
     const options = [
       ...optionsOf('PermitLocalCommand=yes', 'LocalCommand=echo'),
       ...connectionOptions(target, mayPrompt),
     ]
     const { socket, ended, child } = startSsh(
-      [...control, '-MN', ...options, '--', target.destination],
+      [...this.control, '-MN', ...options, '--', target.destination],
       this.#directory,
+      mayPrompt && process.stderr.isTTY,
     )
     this.#child = child
     this.ended = ended
     child.stderr?.on('data', (message: string) => {
-      if (isSilence(message)) for (const each of this.#sockets) each.destroy(new Error(message.trim()))
+      this.#openFailure = /open failed: (.+)/.exec(message)?.[1] ?? this.#openFailure
+      if (isSilence(message)) for (const each of this.#sockets) each.destroy(new Error(withAdvice(message.trim())))
     })
-    this.ready = new Promise((resolve, reject) => {
-      socket.once('data', resolve)
-      ended.then((message) => reject(new Error(message)))
-    }).then(async () => {
-      // A separate request, because ClearAllForwardings, which keeps the ports in the user's configuration closed, also clears -L.
-      const pairs = forwards.flatMap((remote, index) => ['-L', `${this.socketOf(index)}:${remote}`])
-      await promisify(execFile)('ssh', ['-F', '/dev/null', ...control, '-O', 'forward', ...pairs, 'host']).catch(
-        () => {},
-      )
-    })
+    this.ready = new Promise<void>((resolve, reject) => {
+      socket.once('data', () => resolve())
+      ended.then((message) => {
+        const reason = target.jumpLogin ? target.jumpLogin.#openFailure : ''
+        reject(new Error(reason && relayFailure.test(message) ? jumpFailure(reason) : message))
+      })
+    }).finally(showMessages(child, target.destination, mayPrompt ? 0 : quietTime))
   }
 
-  socketOf(forward: number): string {
-    return `${this.#directory}/${forward}`
+  /** Returns a local socket path for each remote socket path or HOST:PORT pair. */
+  async forward(remotes: readonly string[]): Promise<string[]> {
+    const paths = remotes.map(() => `${this.#directory}/${this.#forwardCount++}`)
+    // A separate request, because ClearAllForwardings, which keeps the ports in the user's configuration closed, also clears -L.
+    const pairs = remotes.flatMap((remote, index) => ['-L', `${paths[index]}:${remote}`])
+    await promisify(execFile)('ssh', ['-F', '/dev/null', ...this.control, '-O', 'forward', ...pairs, 'host']).catch(
+      () => {},
+    )
+    return paths
   }
 
   /** Fails the socket with ssh's message if the host stops responding. */
@@ -109,10 +145,7 @@ export class SshLogin {
       ...optionsOf('ControlMaster=no', 'PermitLocalCommand=no'),
       ...connectionOptions(this.#target, false),
     ]
-    const started = startSsh(
-      ['-S', `${this.#directory}/control`, ...options, '--', this.#target.destination, command],
-      '',
-    )
+    const started = startSsh([...this.control, ...options, '--', this.#target.destination, command], '')
     started.socket.once('close', () => started.child.kill())
     this.watch(started.socket)
     return started
@@ -123,9 +156,36 @@ export class SshLogin {
   }
 }
 
-function startSsh(args: string[], directory: string): SshProcess {
+/** After the delay, shows what ssh has printed and prints. Returns the function that stops the display. */
+function showMessages({ stderr }: ChildProcess, destination: string, delay: number): () => void {
+  let pendingText = ''
+  let isDue = false
+  const show = (text: string): void => {
+    pendingText += text
+    if (!isDue) return
+    const lines = pendingText.split(/[\r\n]+/)
+    pendingText = lines.pop() ?? ''
+    for (const line of lines) if (line && !connectionFailure.test(line)) printError(`${destination}: ${line}`)
+  }
+  const timer = setTimeout(() => {
+    isDue = true
+    show('')
+  }, delay)
+  stderr?.on('data', show)
+  return () => {
+    clearTimeout(timer)
+    stderr?.off('data', show)
+  }
+}
+
+/** ssh's lines about a host that is down, which the command reports itself. */
+const connectionFailure = /^(ssh: |Connection |kex_exchange_identification: |channel \d+: |Stdio forwarding )/
+
+function startSsh(args: string[], directory: string, hasTerminal = false): SshProcess {
   const child = spawn('/bin/sh', ['-c', supervisor, directory, ...commonOptions, ...args], {
-    stdio: ['ignore', 'ignore', 'pipe', 'pipe', 'pipe'],
+    stdio: ['ignore', 'ignore', 'pipe', 'pipe', 'pipe', hasTerminal ? 2 : 'ignore'],
+    // A remote command never prompts, and cannot ignore Ctrl-C.
+    detached: !directory,
   })
   const [lifeline, socket] = child.stdio.slice(3) as [Socket, Socket]
   for (const each of [lifeline, socket]) each.on('error', () => {})
@@ -136,7 +196,7 @@ function startSsh(args: string[], directory: string): SshProcess {
   })
   const ended = new Promise<string>((resolve) => {
     const report = (status: number | null) =>
-      resolve(jumpFailure(output) || lastLines(output) || `ssh exited with status ${status}`)
+      resolve(withAdvice(lastLines(output)) || `ssh exited with status ${status}`)
     child.once('error', (error) => resolve(error.message))
     child.once('exit', (status) => {
       lifeline.end('\n')
@@ -155,10 +215,18 @@ function startSsh(args: string[], directory: string): SshProcess {
 /** Whether ssh gave up on an established connection because the host stopped responding. */
 export const isSilence = (message: string): boolean => message.includes('not responding')
 
-/** Why a jump host could not connect to the destination. ssh's last lines only say that the connection was closed. */
-function jumpFailure(output: string): string | undefined {
-  const reason = /open failed: (.+)\s+stdio forwarding failed/.exec(output)?.[1]
-  if (reason === undefined) return undefined
+function withAdvice(message: string): string {
+  const sentence = message.replace(/\.?$/, '.')
+  if (message.includes('timed out during banner'))
+    return `${sentence} To wait longer, set ConnectTimeout in your SSH configuration`
+  return isSilence(message) || /port \d+ timed out/.test(message) ? `${sentence} ${timeoutAdvice}` : message
+}
+
+/** The relay's message, or ssh's own message if the relay has written to the terminal. */
+const relayFailure = /Stdio forwarding request failed|^kex_exchange_identification: Connection closed/
+
+/** Why a jump host could not connect to the destination. */
+function jumpFailure(reason: string): string {
   return reason.includes('prohibited')
     ? 'the jump host forbids forwarding. Check AllowTcpForwarding and PermitOpen in its sshd_config, and the options of your key'
     : `the jump host cannot connect to the SSH port (${reason.replace('connect failed: ', '')})`
@@ -174,9 +242,3 @@ const lastLines = (output: string): string =>
     )
     .slice(-2)
     .join(' ')
-
-/** The user's ssh configuration for a destination, by lowercase keyword. Empty if ssh fails. */
-export async function sshConfiguration(destination: string): Promise<Record<string, string | undefined>> {
-  const { stdout } = await promisify(execFile)('ssh', ['-G', '--', destination]).catch(() => ({ stdout: '' }))
-  return Object.fromEntries(stdout.split('\n').map((line) => line.split(/ (.*)/, 2)))
-}
