@@ -1,13 +1,14 @@
 import assert from 'node:assert/strict'
-import { statSync } from 'node:fs'
+import { readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { deployRules as installerRules } from '../../../scripts/host/cluster.ts'
 import { assertMentions, mentioning } from '../../../test/mentions.ts'
+import { choicesOf } from '../../src/plugin/access/connect.ts'
 import { tunnelUrl } from '../../src/plugin/access/discovery.ts'
 import { enroll } from '../../src/plugin/access/enrollment.ts'
 import { parseSshUrl } from '../../src/plugin/access/host-access.ts'
 import { type OpenedCluster, openCluster } from '../../src/plugin/access/open-cluster.ts'
-import { engineUrl, parseHosts, readSettings } from '../../src/plugin/access/settings.ts'
+import { engineUrl, parseHosts, readSettings, writeSettings } from '../../src/plugin/access/settings.ts'
 import { ClusterDouble, type MachineDouble, tokens } from './cluster-double.ts'
 
 describe("the plugin's access to a cluster", () => {
@@ -133,6 +134,26 @@ describe("the plugin's access to a cluster", () => {
       await assert.rejects(open({ ROLLCALL_ENGINES: pairs }), mentioning('expected'))
   })
 
+  it('reads settings without a format, and refuses invalid or newer settings without quoting the token', async () => {
+    await connect()
+    const file = join(double.directory, 'rollcall/settings.json')
+    const { format, ...released } = JSON.parse(readFileSync(file, 'utf8'))
+    const read = (changes: object | string) => {
+      writeFileSync(file, typeof changes === 'string' ? changes : JSON.stringify({ ...released, ...changes }))
+      return readSettings(double.environment)
+    }
+    assert.deepEqual(read({ added: 1 }), { ...released, added: 1 })
+    assert.throws(() => read({ format: 2 }), mentioning(file, 'format 2', 'Upgrade'))
+    assert.throws(() => read({ hosts: [{ url: 'none' }] }), mentioning(file, 'hosts.0.name'))
+    assert.throws(() => read({ template: 'ssh://-oProxyCommand=a' }), mentioning('template'))
+    assert.throws(() => read({ entry: 'host1' }), mentioning('entry'))
+    assert.throws(
+      () => read('{"token": secret}'),
+      ({ message }: Error) => !message.includes('secret'),
+    )
+    assert.equal(format, 1)
+  })
+
   describe('with hosts inside the tunnel', () => {
     let nas: MachineDouble
     beforeEach(() => {
@@ -218,6 +239,25 @@ describe("the plugin's access to a cluster", () => {
     it("exchanges the management token for a token with the installer's policy", async () => {
       assert.equal((await connect({ CONSUL_HTTP_TOKEN: tokens.management })).token, tokens.deploy)
       assert.equal((double.writes[0]!.body as { Rules: string }).Rules, installerRules)
+    })
+
+    const reconnect = async (saved: string, token: string, ...words: string[]) => {
+      await writeSettings(double.environment, { entry: saved, hosts: [{ name: 'host2', url: saved }], token })
+      const logins = double.newLogins()
+      return enroll(double.environment, logins, await choicesOf(double.environment, logins, words))
+    }
+
+    for (const word of ['admin@192.0.2.2', 'host2=admin@192.0.2.2'])
+      it(`does not receive the token of another cluster from "connect ${word}"`, async () => {
+        host1.hasDeployToken = true
+        assert.equal((await reconnect('ssh://198.51.100.1', 'foreign', word)).token, tokens.deploy)
+        assert.equal(double.receivedTokens.has('foreign'), false)
+      })
+
+    it('keeps the token for a known host, also under another user or alias', async () => {
+      double.alias('two', '192.0.2.2', host2)
+      for (const words of [[], ['ann@192.0.2.2'], ['two']])
+        assert.equal((await reconnect('ssh://admin@192.0.2.2', tokens.deploy, ...words)).token, tokens.deploy)
     })
 
     it('asks for the management token if no host has a token, and saves nothing', async () => {

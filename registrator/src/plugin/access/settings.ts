@@ -3,6 +3,7 @@ import { mkdirSync, readFileSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { writeUserFile } from 'registry/user-file'
+import * as z from 'zod/mini'
 import { messageOf, PluginError } from '../errors.ts'
 
 export interface KnownHost {
@@ -33,21 +34,42 @@ export const pluginDirectory = (environment: NodeJS.ProcessEnv): string =>
 
 const settingsFile = (environment: NodeJS.ProcessEnv): string => join(pluginDirectory(environment), 'settings.json')
 
+const format = 1
+const urlSchema = z.string().check(z.refine((url) => urlPattern.test(url)))
+const optionalText = z.exactOptional(z.string())
+/** Keeps the fields that a later release adds. */
+const settingsSchema = z.looseObject({
+  format: z.exactOptional(z.literal(format)),
+  entry: urlSchema,
+  template: z.exactOptional(urlSchema),
+  hosts: z.array(
+    z.looseObject({ name: z.string(), url: urlSchema, memberAddress: optionalText, publicAddress: optionalText }),
+  ),
+  token: optionalText,
+})
+
 export function readSettings(environment: NodeJS.ProcessEnv): Settings | undefined {
   const file = settingsFile(environment)
+  const unreadable = (reason: string, advice = 'Run "docker rollcall connect USER@HOST" again'): PluginError =>
+    new PluginError(500, `cannot read ${file}: ${reason}. ${advice}`)
+  let value: { format?: unknown } | null
   try {
-    const settings: Settings = JSON.parse(readFileSync(file, 'utf8'))
-    for (const url of [settings.entry, ...settings.hosts.map((host) => host.url)]) engineUrl(url)
-    return settings
+    value = JSON.parse(readFileSync(file, 'utf8').trim())
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined
-    throw new PluginError(500, `cannot read ${file}: ${messageOf(error)}. Run "docker rollcall connect" again`)
+    // The parser's message could quote the token.
+    throw unreadable(error instanceof SyntaxError ? 'the file is not valid JSON in UTF-8' : messageOf(error))
   }
+  if (typeof value?.format === 'number' && value.format > format)
+    throw unreadable(`expected format ${format}, found format ${value.format}`, 'Upgrade the plugin')
+  const { data, error } = settingsSchema.safeParse(value)
+  if (error) throw unreadable(`${error.issues[0]?.path.join('.') || 'the content'} is missing or invalid`)
+  return data
 }
 
 export async function writeSettings(environment: NodeJS.ProcessEnv, settings: Settings): Promise<void> {
   mkdirSync(pluginDirectory(environment), { recursive: true, mode: 0o700 })
-  await writeUserFile(settingsFile(environment), `${JSON.stringify(settings, null, 2)}\n`)
+  await writeUserFile(settingsFile(environment), `${JSON.stringify({ format, ...settings }, null, 2)}\n`)
 }
 
 const sshHost = String.raw`(\w[\w.@-]*@)?(\w[\w.-]*|\[[\da-f:.]+\])(:\d+)?`
