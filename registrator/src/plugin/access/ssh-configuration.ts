@@ -5,7 +5,7 @@ import { userInfo } from 'node:os'
 import { promisify } from 'node:util'
 
 /** By lowercase keyword. `identityfile` has one line for each file. */
-export type SshConfiguration = Record<string, string | undefined>
+type SshConfiguration = Record<string, string | undefined>
 
 /** Empty if ssh fails. */
 export async function sshConfiguration(destination: string): Promise<SshConfiguration> {
