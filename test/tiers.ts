@@ -94,6 +94,7 @@ export const testRows: readonly TestRow[] = [
   ['registrator/test/plugin/slow/ssh-waits', 'all', 'deploy', 70],
   ['test/docker/deploy-drain', 'all', 'deploy', 300],
   ['test/docker/deploy-transfers', 'all', 'deploy', 120],
+  ['test/docker/deploy-images', 'all', 'deploy', 300],
   ['test/docker/deploy-move', 'all', 'deploy', 480],
   ['test/docker/deploy-update', 'all', 'deploy', 400],
   ['test/docker/nat{,-outages}', 'all', 'nat', 500],

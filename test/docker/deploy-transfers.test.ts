@@ -12,6 +12,7 @@ import { Hosts as EngineHosts, type Host } from '../../registrator/src/plugin/en
 import { createHelper } from '../../registrator/src/plugin/files/helper-container.ts'
 import { ProjectFiles, pathOnHost } from '../../registrator/src/plugin/files/project-files.ts'
 import { Images } from '../../registrator/src/plugin/images/images.ts'
+import { memoryKeys } from '../../registrator/test/plugin/memory-keys.ts'
 import { matchSnapshot } from '../snapshot.ts'
 import { addresses, type HostName, Hosts, names, root, until } from './hosts.ts'
 
@@ -22,7 +23,11 @@ describe('images and files on different engines', () => {
   const lab = new Hosts('deploy-transfers', 'newest')
   const hosts = Object.fromEntries(names.map((name) => [name, hostNamed(name)])) as Record<HostName, Host>
   const log: string[] = []
-  const cluster = { hosts: new EngineHosts(Object.values(hosts)), log: (line) => void log.push(line) } as Cluster
+  const cluster = {
+    hosts: new EngineHosts(Object.values(hosts)),
+    registry: memoryKeys(),
+    log: (line) => void log.push(line),
+  } as Cluster
   const images = new Images(cluster, { write() {} })
   const files = new ProjectFiles(cluster)
   let directory: string
@@ -43,7 +48,7 @@ describe('images and files on different engines', () => {
   }
 
   async function providedVersion(host: HostName, name: string): Promise<string> {
-    await images.provide(hosts[host], name)
+    await images.provide(hosts[host], name, { project: 'blog' })
     return lab.type(host, `docker run --rm --pull never --network none ${name} cat /version`)
   }
 
@@ -105,8 +110,8 @@ describe('images and files on different engines', () => {
     }
     const pull = async (password: string) => {
       const auth = btoa(JSON.stringify({ username: 'ann', password }))
-      for await (const line of images.pull([hosts.host3], `?fromImage=${name}&tag=latest`, auth))
-        assert.equal(JSON.parse(line).error, undefined)
+      const request = { path: `/images/create?fromImage=${name}&tag=latest`, headers: { 'x-registry-auth': auth } }
+      await images.delivery.pull([hosts.host3], name, request, () => {})
     }
     publish('4')
     await assert.rejects(pull('wrong'), /host3: .*unauthorized/i)

@@ -1,6 +1,7 @@
 /** `docker rollcall plan [COMPOSE OPTIONS] [SERVICE...]`: shows where each service would run and why. Changes nothing. */
 import { print } from '../../print.ts'
 import type { Cluster } from '../engines/cluster.ts'
+import { disagreementOf, imagesOfService, type PlannedProject, plannedVersion } from '../images/project-images.ts'
 import type { Placement } from '../placement/placement.ts'
 import { unsupportedKeys } from '../placement/unsupported.ts'
 import { ProjectPlanner } from '../projects/project-planner.ts'
@@ -50,7 +51,21 @@ export async function previewProject(
   ]
   const policies = selected(updatePolicies({ ...local, anonymousVolumes }))
   const tables = [planTable(selected(services)), ...(Object.keys(policies).length > 0 ? [updateTable(policies)] : [])]
-  return { table: tables.join('\n\n'), warnings, errors }
+  const hosts = Object.entries(selected(services)).map(([name, { host, replicas }]) => [
+    name,
+    [host, ...Object.values(replicas)],
+  ])
+  const versions = await versionWarnings(resources, { project: local.project, hosts: Object.fromEntries(hosts) })
+  return { table: tables.join('\n\n'), warnings: [...warnings, ...versions], errors }
+}
+
+async function versionWarnings({ images, records }: Resources, planned: PlannedProject): Promise<string[]> {
+  const names = new Set(Object.keys(planned.hosts).flatMap((service) => imagesOfService(planned.project, service)))
+  const warnings = [...names].map(async (name) => {
+    const facts = await images.versions.facts(name)
+    return disagreementOf(facts, await plannedVersion(records, facts, planned)) ?? []
+  })
+  return (await Promise.all(warnings)).flat()
 }
 
 export async function planProject(

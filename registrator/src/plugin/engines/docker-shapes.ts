@@ -55,6 +55,8 @@ export interface ContainerSummary {
   Names: string[]
   Image: string
   ImageID: string
+  /** Only in the containerd store. */
+  ImageManifestDescriptor?: { digest: string; platform?: { architecture: string } }
   Created: number
   State: string
   Status: string

@@ -1,217 +1,311 @@
 import assert from 'node:assert/strict'
-import { createServer, type IncomingMessage, type ServerResponse } from 'node:http'
-import { duplexPair } from 'node:stream'
 import { text } from 'node:stream/consumers'
 import { matchSnapshot } from '../../../../test/snapshot.ts'
-import type { Cluster } from '../engines/cluster.ts'
-import { Engine } from '../engines/engine.ts'
-import { type Host, Hosts } from '../engines/hosts.ts'
+import { engineFor, ImageHost, image } from '../../../test/plugin/image-host.ts'
+import { memoryKeys } from '../../../test/plugin/memory-keys.ts'
+import type { Engine } from '../engines/engine.ts'
+import { Hosts } from '../engines/hosts.ts'
+import { emptyProjectRecord, type Records } from '../projects/records.ts'
+import { createProxy } from '../proxy/proxy.ts'
 import { CopyProgress } from './copy-progress.ts'
+import { composeImageLabel, type ImageUse } from './image-uses.ts'
 import { Images } from './images.ts'
+import { disagreementOf, plannedVersion } from './project-images.ts'
 import type { ImageDetails } from './versions.ts'
 
-const timeAt = (hour: number) => new Date(Date.UTC(2020, 0, 1, hour)).toISOString()
-
-/** @param tagged undefined for an engine that has recorded no time */
-function image(content: string, created: number, tagged?: number, rest: Partial<ImageDetails> = {}): ImageDetails {
-  const Metadata = { LastTagTime: tagged === undefined ? '0001-01-01T00:00:00Z' : timeAt(tagged) }
-  const details = { Architecture: 'amd64', Size: 1e6, RootFS: { Layers: [content] }, Config: { Cmd: ['run'] } }
-  return { Id: `sha256:${content}`, RepoTags: ['app:latest'], Created: timeAt(created), Metadata, ...details, ...rest }
-}
-
-/** An engine with at most one tagged image. */
-class FakeHost implements Host {
-  readonly name: string
-  readonly address = ''
-  readonly engine: Engine
-  image: ImageDetails | undefined
-  untagged: ImageDetails[] = []
-  architecture = 'amd64'
-  hoursAhead = 0
-  /** The image ID in the label of a Compose container. */
-  usedId = 'none'
-  /** Replaces the response to a pull or a load. */
-  failure: [status: number, body: object] | undefined
-  readonly changes: string[] = []
-
-  constructor(name: string, image: ImageDetails | undefined) {
-    this.name = name
-    this.image = image
-    const server = createServer((request, response) => this.#respond(request, response))
-    this.engine = new Engine(name, async () => {
-      const socketMethods = { setKeepAlive() {}, setTimeout() {}, ref() {}, unref() {} }
-      const [near, far] = duplexPair().map((side) => Object.assign(side, socketMethods))
-      server.emit('connection', far)
-      return near as NonNullable<typeof near>
-    })
-  }
-
-  async #respond(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    const call = `${request.method} ${decodeURIComponent(request.url ?? '')}`
-    const body = await text(request)
-    const send = (status: number, value: unknown) => void response.writeHead(status).end(`${JSON.stringify(value)}\n`)
-    const all = [...this.untagged, ...(this.image ? [this.image] : [])]
-    if (request.method !== 'GET') this.changes.push(`${call} ${request.headers['x-registry-auth'] ?? ''}`.trim())
-    if (this.failure && call.startsWith('POST /images/create')) return send(...this.failure)
-    if (call.startsWith('POST /images/load')) {
-      if (this.failure?.[0] === 200) return send(...this.failure)
-      this.image = JSON.parse(body)
-    }
-    if (request.method !== 'GET') return send(200, request.method === 'DELETE' ? [{}] : { id: 'layer' })
-    if (call.startsWith('GET /containers/')) return send(200, call.includes(this.usedId) ? [{}] : [])
-    if (call === 'GET /images/json')
-      return send(
-        200,
-        all.map((each) => ({ ...each, Created: Date.parse(each.Created ?? '') / 1000 })),
-      )
-    if (!call.startsWith('GET /images/'))
-      return send(200, { Arch: this.architecture, SystemTime: new Date(Date.now() + this.hoursAhead * 3.6e6) })
-    const found = all.find(({ Id }) => call.includes(Id)) ?? this.image
-    send(found ? 200 : 404, found ?? { message: 'No such image' })
-  }
-}
-
 describe('images of a cluster', () => {
+  let host1: ImageHost, host2: ImageHost, host3: ImageHost
   let hosts: Hosts
+  let images: Images
+  let client: Engine
   let log: string[]
-  afterEach(() => hosts.close())
-
-  function clusterWith(...contents: (ImageDetails | undefined)[]): [Images, FakeHost, FakeHost, FakeHost] {
-    const all = [0, 1, 2].map((at) => new FakeHost(`host${at + 1}`, contents[at])) as [FakeHost, FakeHost, FakeHost]
-    hosts = new Hosts(all)
-    log = []
-    return [new Images({ hosts, log: (line) => void log.push(line) } as Cluster, { write() {} }), ...all]
-  }
-  const currentId = async (images: Images) => (await images.inspect('app'))?.value.Id.slice('sha256:'.length)
-  const pulled = { RepoDigests: ['app@sha256:d1'] }
+  let keys: Map<string, string>
+  const key = 'rollcall/deploy/images/app:latest'
   const auth = btoa('{"username":"ann","password":"secret"}')
+  const pulled = (version: number) => image(version, { RepoDigests: [`app@sha256:d${version}`] })
 
-  const histories: [string, ImageDetails | undefined, ImageDetails, ImageDetails | undefined, string][] = [
-    ['a build on another host', image('v1', 1, 1), image('v2', 2, 2), undefined, 'v2'],
-    ['a rebuild from an older cache', image('v1', 1, 5), image('v2', 2, 3), image('v2', 2), 'v1'],
-    ['a build, after an older image was copied', image('v2', 2, 2), image('v1', 1), image('v1', 1, 9), 'v2'],
-    ['the later of two pulls', undefined, image('v2', 2, 3), image('v1', 1, 4), 'v1'],
-    ['the later of two builds without a time of creation', image('v1', 0, 1), image('v2', 0, 2), undefined, 'v2'],
-  ]
-  for (const [title, first, second, third, expected] of histories) {
-    it(`take as current ${title}`, async () => {
-      assert.equal(await currentId(clusterWith(first, second, third)[0]), expected)
+  beforeEach(() => {
+    ;[host1, host2, host3] = [new ImageHost('host1'), new ImageHost('host2'), new ImageHost('host3')]
+    hosts = new Hosts([host1, host2, host3])
+    log = []
+    keys = new Map()
+    const cluster = { hosts, registry: memoryKeys(keys), log: (line: string) => void log.push(line), close() {} }
+    const { server, context } = createProxy(cluster)
+    images = context.images = new Images(cluster, { write() {} })
+    client = engineFor('proxy', server)
+  })
+  afterEach(() => {
+    client.disconnect()
+    hosts.close()
+  })
+
+  const post = async (path: string, body?: object) =>
+    text(await client.stream({ method: 'POST', path, body, headers: { 'x-registry-auth': auth } }))
+
+  /** Returns the version that the new container runs. */
+  async function up(host: ImageHost, project = 'shop'): Promise<number> {
+    await images.versions.recordProject(project)
+    await images.provide(host, 'app', { project, hosts: [host.name] })
+    host.run(project)
+    return Number(host.find()?.RootFS.Layers?.[0])
+  }
+
+  function runPlain(host: ImageHost, details: ImageDetails, project = 'shop'): void {
+    host.store(details)
+    host.run(project)
+  }
+
+  async function planned(record = emptyProjectRecord()) {
+    const records = { projects: async () => new Map([['shop', record]]) } as Records
+    const facts = await images.versions.facts('app')
+    const project = { name: 'shop', services: { db: { image: 'app' } } }
+    return disagreementOf(facts, await plannedVersion(records, facts, { project, hosts: { db: ['host2'] } }))
+  }
+
+  it('keep their version on adoption, and after a pull on an unrelated host', async () => {
+    runPlain(host2, pulled(15))
+    host1.store(pulled(15))
+    assert.equal(await planned(), undefined)
+    host3.store(pulled(17))
+    matchSnapshot(await planned())
+    assert.equal(await up(host2), 15)
+    host1.store(pulled(18))
+    assert.equal(await up(host2), 15)
+  })
+
+  it('are missing if only a leftover remains after down and a prune', async () => {
+    runPlain(host2, image(2))
+    host1.store(image(1))
+    await images.versions.recordProject('shop')
+    Object.assign(host2, { containers: [], images: [] })
+    assert.equal(await images.inspect('app'), undefined)
+    await assert.rejects(up(host2), matchSnapshot)
+  })
+
+  it('are not taken from another host for a project that went down without a record of its version', async () => {
+    host1.store(pulled(1))
+    assert.equal(await planned(), undefined)
+    matchSnapshot(
+      await planned({
+        ...emptyProjectRecord(),
+        services: { db: { replicas: { 1: 'host2' }, volumes: [], paths: {} } },
+      }),
+    )
+  })
+
+  for (const isRecorded of [true, false]) {
+    it(`follow an update on one of the project's hosts, ${isRecorded ? 'with' : 'without'} a record`, async () => {
+      for (const host of [host2, host3]) runPlain(host, image(2))
+      if (isRecorded) await images.versions.recordProject('shop')
+      runPlain(host2, image(1))
+      assert.deepEqual([await up(host3), await up(host2)], [1, 1])
     })
   }
 
-  it("allow for the hosts' clocks", async () => {
-    const [images, , host2] = clusterWith(image('v1', 1, 5), image('v2', 2, 6))
-    host2.hoursAhead = 3
-    assert.equal(await currentId(images), 'v1')
-  })
-
-  it('recognize a rebuild from an older cache on an engine that records no time', async () => {
-    const [images, host1] = clusterWith(image('v1', 1), image('v2', 2))
-    assert.equal(await currentId(images), 'v2')
-    host1.untagged = [image('v2', 2, undefined, { RepoTags: [] })]
-    assert.equal(await currentId(images), 'v1')
-  })
-
-  it('keep the ID that containers use, and are not copied between stores again', async () => {
-    const other = image('v1', 1, 9, { Id: 'sha256:index', Config: { Cmd: ['run'], Env: null, User: '', Image: 'x' } })
-    const [images, host1, host2] = clusterWith(image('v1', 1, 1), other)
-    assert.equal(await currentId(images), 'v1')
-    host2.usedId = other.Id
-    assert.equal(await currentId(images), 'index')
-    for (const host of [host1, host2]) await images.provide(host, 'app')
-    assert.deepEqual([...host1.changes, ...host2.changes], [])
-  })
-
-  it('differ if only their configuration differs, or if the engines cannot describe them', async () => {
-    const blank = { Architecture: '', RootFS: {}, Config: {} }
-    for (const [first, second] of [
-      [{}, { Id: 'sha256:v2', Config: { Cmd: ['other'] } }],
-      [blank, { ...blank, Id: 'sha256:v2' }],
-    ]) {
-      assert.equal(await currentId(clusterWith(image('v1', 1, 1, first), image('v1', 1, 2, second))[0]), 'v2')
-      hosts.close()
+  it('follow a build on the connected host', async () => {
+    for (const version of [1, 2, 1]) {
+      host1.store(image(version))
+      assert.equal(await up(host2), version)
     }
   })
+
+  for (const path of [
+    '/build?t=app',
+    '/images/create?fromImage=app&tag=latest',
+    '/images/sha256:v1/tag?repo=app&tag=latest',
+    '/images/load',
+  ]) {
+    it(`return to an older version after ${path}`, async () => {
+      host1.store(image(1))
+      runPlain(host2, image(2))
+      await post(path, path.endsWith('load') ? host1.find() : undefined)
+      assert.equal(await up(host2), 1)
+    })
+  }
+
+  it('keep their version after a failed build', async () => {
+    host1.store(image(1))
+    runPlain(host2, image(2))
+    host1.failure = [200, { error: 'syntax error' }]
+    assert.match(await post('/build?t=app'), /syntax error/)
+    assert.equal(await up(host2), 2)
+  })
+
+  it("keep a project's version when another project brings another version to its host", async () => {
+    runPlain(host2, image(15))
+    runPlain(host3, image(17), 'wiki')
+    await images.versions.recordProject('shop')
+    host2.containers = []
+    host3.store(image(18))
+    await images.versions.assign('app', [host3], 'wiki')
+    assert.deepEqual([await up(host2, 'wiki'), await up(host2), await up(host2, 'wiki')], [18, 15, 18])
+  })
+
+  it("move in the container's version while an update is pending", async () => {
+    runPlain(host2, image(2))
+    await post('/build?t=app')
+    const { name } = await images.provideVersion(host3, (await images.versions.facts('app')).uses[0] as ImageUse)
+    assert.deepEqual([host3.find(name)?.Id, await up(host3)], ['sha256:v2', 1])
+  })
+
+  it('are not replaced by another image that a record names', async () => {
+    runPlain(host2, pulled(1))
+    host2.store(image(9), 'other')
+    await up(host2)
+    const record = JSON.parse(keys.get(key) ?? '')
+    record.projects[0].version = ['sha256:v9']
+    keys.set(key, JSON.stringify(record))
+    await assert.rejects(up(host2), { status: 404 })
+    assert.deepEqual(host2.changes, [])
+  })
+
+  it('refuse a damaged or newer record', async () => {
+    for (const stored of ['{"format":1,"projects":[{}],"hosts":[]}', '{"format":2}']) {
+      keys.set(key, stored)
+      await assert.rejects(images.inspect('app'), matchSnapshot)
+    }
+  })
+
+  for (const release of ['2.26.1', 'v5.5.1']) {
+    it(`make Compose ${release} recreate only outdated containers, whatever their IDs`, async () => {
+      const headers = { 'user-agent': `compose/${release}` }
+      const call = {
+        isFromCompose: true,
+        query: '?filters={"label":["com.docker.compose.project=shop"]}',
+        request: { headers },
+      }
+      const label = () => images.composeLabels.present(call, host2.containers)[0]?.Labels[composeImageLabel]
+      const recreates = async () => {
+        const earlyLabel = release === '2.26.1' ? label() : undefined
+        const path = `/v1.51/images/app/json?future=1${earlyLabel ? '' : '&manifests=1'}`
+        const { Id, Manifests } = JSON.parse(await text(await client.stream({ method: 'GET', path, headers })))
+        assert.ok([...host1.paths, ...host2.paths].includes(path))
+        return (Manifests?.[0].ID ?? Id) !== (earlyLabel ?? label())
+      }
+      const Manifests = [{ ID: 'sha256:manifest', Available: true, ImageData: { Platform: { architecture: 'amd64' } } }]
+      host1.store(
+        image(2, { Id: 'sha256:index', Manifests, Config: { Cmd: ['run'], Env: null, User: '', Image: 'x' } }),
+      )
+      runPlain(host2, image(2))
+      for (const id of ['sha256:index', 'sha256:v2', 'sha256:lost', 'sha256:v1']) {
+        Object.assign(host2.containers[0]?.Labels ?? {}, { [composeImageLabel]: id })
+        assert.equal(await recreates(), false, id)
+      }
+      await post('/build?t=app')
+      assert.equal(await recreates(), true)
+    })
+  }
+
+  const blank = { Architecture: '', RootFS: {}, Config: {} }
+  for (const [reason, first, second] of [
+    ['only their configuration differs', {}, { Config: { Cmd: ['other'] } }],
+    ['the engines cannot describe them', blank, blank],
+  ] as const) {
+    it(`differ if ${reason}`, async () => {
+      host1.store(image(1, first))
+      runPlain(host2, image(1, { ...second, Id: 'sha256:other' }))
+      assert.equal((await images.inspect('app'))?.host, host2)
+    })
+  }
 
   it('are one version in several architectures', async () => {
-    const arm = image('arm', 1, 5, { ...pulled, Architecture: 'arm64' })
-    const [images, host1] = clusterWith(image('v1', 1), arm, image('v1', 1, 2, pulled))
-    await images.provide(host1, 'app')
-    assert.deepEqual([await currentId(images), host1.changes], ['v1', []])
+    host1.store(image(1))
+    runPlain(host2, { ...pulled(1), Id: 'sha256:arm', Architecture: 'arm64' })
+    host3.store(pulled(1))
+    await up(host1)
+    assert.deepEqual(host1.changes, [])
   })
 
   it('are listed once, in the current version', async () => {
-    const [images] = clusterWith(image('v2', 2, 2), image('v1', 1), image('v2', 2))
+    for (const host of [host1, host2, host3]) host.store(image(host === host2 ? 1 : 2))
     assert.deepEqual(
-      ((await images.list('')) as ImageDetails[]).map(({ Id }) => Id),
+      (await client.call<ImageDetails[]>('GET', '/images/json')).map(({ Id }) => Id),
       ['sha256:v2'],
     )
   })
 
   it('are copied once for concurrent and later calls', async () => {
-    const [images, , host2] = clusterWith(image('v2', 2, 2), image('v1', 1))
+    // The containerd store lists a digest for a built image.
+    host1.store(image(2, { RepoDigests: ['app@sha256:v2'] }))
+    host2.store(image(1))
     await Promise.all(['app', 'app:latest'].map((name) => images.provide(host2, name)))
     await images.provide(host2, 'app')
-    assert.deepEqual([host2.image?.Id, host2.changes.length], ['sha256:v2', 1])
+    assert.deepEqual(host2.changes, ['POST /images/load?quiet=1', 'POST /images/sha256:v2/tag?repo=app&tag=latest'])
     matchSnapshot(log)
   })
 
   it('report a load that fails, and try again', async () => {
-    const [images, , host2] = clusterWith(image('v1', 1, 1))
+    host1.store(image(1))
     host2.failure = [200, { errorDetail: { message: 'no space' } }]
-    await assert.rejects(images.provide(host2, 'app'), /host2: no space/)
+    await assert.rejects(up(host2), /host2: no space/)
     host2.failure = undefined
-    await images.provide(host2, 'app')
-    assert.equal(host2.image?.Id, 'sha256:v1')
+    assert.equal(await up(host2), 1)
   })
 
   it('are not copied to another architecture', async () => {
-    const [images, , host2] = clusterWith(image('v1', 1, 1))
+    host1.store(image(1))
     host2.architecture = 'arm64'
     await assert.rejects(images.provide(host2, 'app'), matchSnapshot)
     assert.deepEqual([host2.changes, await images.architecturesOf('app')], [[], ['amd64']])
   })
 
   it("are pulled in the same version with the client's credentials, and copied if that fails", async () => {
-    const [images, host1, host2, host3] = clusterWith(image('v1', 1, 1, pulled))
-    for await (const _ of images.pull([host1], '?fromImage=docker.io/library/app&tag=latest', auth));
+    host1.next = host2.next = pulled(1)
+    await post('/images/create?fromImage=docker.io/library/app&tag=latest')
     await images.provide(host2, 'app')
     assert.deepEqual(host2.changes, [
       `POST /images/create?fromImage=app@sha256:d1&platform= ${auth}`,
       'POST /images/app@sha256:d1/tag?repo=app&tag=latest',
     ])
     host3.failure = [500, { message: 'no route to the registry' }]
-    await images.provide(host3, 'app')
-    assert.equal(host3.image?.Id, 'sha256:v1')
+    for (const name of ['app@sha256:d1', 'app'])
+      assert.equal(host3.find((await images.provide(host3, name)).name)?.Id, 'sha256:v1')
     matchSnapshot(log)
   })
 
   it('report the progress and the failure of a pull by host', async () => {
-    const [images, , host2, host3] = clusterWith()
-    const pull = async () => {
-      const messages: { id?: string; error?: string }[] = []
-      for await (const line of images.pull([host2, host3], '?fromImage=app&tag=1', auth))
-        messages.push(JSON.parse(line))
-      return messages
-    }
-    assert.deepEqual((await pull()).map(({ id }) => id).sort(), ['host2 layer', 'host3 layer'])
+    const ids: unknown[] = []
+    const request = { path: '/images/create?fromImage=app', headers: {} }
+    const pull = () => images.delivery.pull([host2, host3], 'app', request, ({ id }) => ids.push(id))
+    await pull()
+    assert.deepEqual(ids.sort(), ['host2 layer', 'host3 layer'])
     host3.failure = [200, { error: 'no space' }]
-    assert.equal((await pull()).at(-1)?.error, 'host3: no space')
+    await assert.rejects(pull(), { message: 'host3: no space' })
     host3.failure = [404, { message: 'access denied' }]
     await assert.rejects(pull(), { status: 404, message: 'host3: access denied' })
   })
 
   it("are removed from each host, unless they are Rollcall's own", async () => {
-    const own = image('abc', 1, 1, { RepoTags: ['app:latest', 'rollcall/registry:latest'] })
-    const [images, ...all] = clusterWith(own, undefined, own)
-    await assert.rejects(images.remove('sha256:ab', '?force=1'), matchSnapshot)
-    for (const name of ['ab', 'docker.io/rollcall/registry'])
-      await assert.rejects(images.remove(name, ''), { status: 409 })
-    await images.remove('app', '')
+    for (const host of [host1, host3]) for (const name of ['app', 'rollcall/registry']) host.store(image(1), name)
+    await assert.rejects(images.remove('sha256:v', '', { project: '' }), matchSnapshot)
+    for (const name of ['v1', 'docker.io/rollcall/registry'])
+      await assert.rejects(client.call('DELETE', `/images/${name}`), { status: 409 })
+    await client.call('DELETE', '/images/app')
     assert.deepEqual(
-      all.map(({ changes }) => changes),
-      [['DELETE /images/app'], [], ['DELETE /images/app']],
+      [host1.changes, host2.changes, host3.changes, keys.has(key)],
+      [['DELETE /images/app'], [], ['DELETE /images/app'], false],
     )
+  })
+
+  it('are removed nowhere while in use, and never in an unrelated version', async () => {
+    host1.store(image(1))
+    runPlain(host2, image(1))
+    host3.store(image(2))
+    await up(host2)
+    await assert.rejects(client.call('DELETE', '/images/app'), { status: 409 })
+    assert.deepEqual(host1.changes, [])
+    host2.containers = []
+    await client.call('DELETE', '/images/app')
+    assert.deepEqual([host1.find(), host2.find(), host3.changes], [undefined, undefined, []])
+    matchSnapshot(log)
+  })
+
+  it("are removed for a project only from that project's hosts", async () => {
+    for (const host of [host1, host2]) host.store(image(1))
+    await up(host2)
+    host2.containers = []
+    await images.remove('app', '/images/app', { project: 'shop' })
+    assert.deepEqual([host1.changes, host2.find()], [[], undefined])
   })
 })
 

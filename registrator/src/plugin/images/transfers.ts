@@ -1,32 +1,28 @@
 /** The two ways in which an image reaches a host: a pull, and a copy from another host. */
-import type { IncomingMessage } from 'node:http'
+import type { IncomingMessage, OutgoingHttpHeaders } from 'node:http'
 import { Transform } from 'node:stream'
 import type { Host } from '../engines/hosts.ts'
 import { HostUnreachable, PluginError } from '../errors.ts'
 import { parseImageName } from './image-name.ts'
 
-interface ProgressMessage {
+export interface ProgressMessage {
+  stream?: string
   id?: string
   error?: string
   errorDetail?: { message?: string }
 }
 
-export function startPull({ engine }: Host, query: string, auth: string | undefined): Promise<IncomingMessage> {
-  return engine.stream({
-    method: 'POST',
-    path: `/images/create${query}`,
-    headers: auth ? { 'x-registry-auth': auth } : {},
-  })
+export function startPull({ engine }: Host, path: string, headers: OutgoingHttpHeaders): Promise<IncomingMessage> {
+  return engine.stream({ method: 'POST', path, headers })
 }
 
-/** Also records the time, if the image has this name already. */
 export async function tag({ engine }: Host, image: string, name: string): Promise<void> {
   const { repository, version } = parseImageName(name)
   await engine.call('POST', `/images/${image}/tag?${new URLSearchParams({ repo: repository, tag: version })}`)
 }
 
-/** Streams the image's archive through this process, at the speed of the slower host. */
-export async function copy(from: Host, to: Host, name: string, advance: (bytes: number) => void): Promise<void> {
+/** Streams the image's archive through this process, at the speed of the slower host. Returns the name or ID of the copy. */
+export async function copy(from: Host, to: Host, name: string, advance: (bytes: number) => void): Promise<string> {
   const archive = await from.engine.stream({ method: 'GET', path: `/images/${name}/get` })
   const body = new Transform({
     transform(chunk: Buffer, _encoding, done) {
@@ -42,7 +38,8 @@ export async function copy(from: Host, to: Host, name: string, advance: (bytes: 
   })
   try {
     const headers = { 'content-type': 'application/x-tar' }
-    await untilComplete(to, await to.engine.stream({ method: 'POST', path: '/images/load?quiet=1', headers, body }))
+    const response = await to.engine.stream({ method: 'POST', path: '/images/load?quiet=1', headers, body })
+    return /^Loaded image ID: (\S+)/m.exec(await untilComplete(to, response))?.[1] ?? name
   } catch (error) {
     throw sourceFailure ?? error
   } finally {
@@ -50,12 +47,15 @@ export async function copy(from: Host, to: Host, name: string, advance: (bytes: 
   }
 }
 
-/** An engine that has sent status 200 reports a failure as a message. */
-export async function untilComplete(host: Host, response: IncomingMessage): Promise<void> {
+/** Returns the output. An engine that has sent status 200 reports a failure as a message. */
+export async function untilComplete(host: Host, response: IncomingMessage): Promise<string> {
+  let output = ''
   for await (const message of messagesOf(host, response)) {
     const failure = failureIn(message)
     if (failure) throw new PluginError(500, `${host.name}: ${failure}`)
+    output += message.stream ?? ''
   }
+  return output
 }
 
 export const failureIn = ({ error, errorDetail }: ProgressMessage): string | undefined => errorDetail?.message ?? error

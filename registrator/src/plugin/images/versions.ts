@@ -1,5 +1,13 @@
-/** Compares the images that several hosts have under one name. Pure. */
+/** Recognizes one version of an image on different hosts. Pure. */
+import { hash } from 'node:crypto'
 import type { Labels } from '../engines/docker-shapes.ts'
+import { parseImageName } from './image-name.ts'
+
+/**
+ * The digests by which a version is known: of its content, in registries, and in image stores. The classic store and the containerd store
+ * give different IDs to the same content, and the variants for different architectures share only the digest of their index.
+ */
+export type Version = string[]
 
 /** The response to `GET /images/NAME/json`. */
 export interface ImageDetails {
@@ -12,63 +20,51 @@ export interface ImageDetails {
   Size: number
   Config?: ({ Labels?: Labels | null } & Record<string, unknown>) | null
   RootFS: { Layers?: string[] }
-  Metadata?: { LastTagTime?: string }
-  /** Only in the containerd store. */
-  Manifests?: { Available: boolean; ImageData?: { Platform: { architecture: string } } }[]
-}
-
-interface Candidate {
-  value: ImageDetails
-  /** Whether the image is on the host that builds, tags and loads images. */
-  isPrimary: boolean
-  /** How many milliseconds the host's clock is ahead. */
-  clockOffset: number
+  /** Only in the containerd store, with `?manifests=1`. Attestations have no `ImageData`. */
+  Manifests?: { ID: string; Available: boolean; ImageData?: { Platform: { architecture: string } } }[]
+  /** Only in the containerd store of recent engines. */
+  Identity?: { Pull?: unknown[]; Build?: unknown[] }
 }
 
 /** Engines add further keys with default values, depending on their version and store. */
 const configKeys = 'Cmd Entrypoint Env ExposedPorts Healthcheck Labels Shell StopSignal User Volumes WorkingDir'
 
-function contentOf({ Id, Architecture, RootFS, Config }: ImageDetails): string {
-  if (Architecture === '') return Id
-  const config = configKeys.split(' ').map((key) => Config?.[key] ?? '')
-  return JSON.stringify([Architecture, RootFS.Layers, config.map((value) => (Object.keys(value).length ? value : ''))])
+/** The digest of the content comes first. Records and labels store that digest, so its computation must not change. */
+export function versionOf(image: ImageDetails): Version {
+  const { Architecture, RootFS, Config, RepoDigests } = image
+  const config = configKeys.split(' ').map((key) => (Object.keys(Config?.[key] ?? '').length ? Config?.[key] : ''))
+  const content = Architecture
+    ? [`sha256:${hash('sha256', JSON.stringify([Architecture, RootFS.Layers, config]))}`]
+    : []
+  return [...new Set([...content, ...idsOf(image), ...(RepoDigests ?? []).map((each) => parseImageName(each).version)])]
 }
 
-/**
- * The classic store and the containerd store give different IDs to the same content. The variants of an image for different architectures
- * have different content, but share the digest of their index.
- */
-export const isSameVersion = (a: ImageDetails, b: ImageDetails): boolean =>
-  contentOf(a) === contentOf(b) || (a.RepoDigests ?? []).some((digest) => b.RepoDigests?.includes(digest))
+export const isSameVersion = (a: Version | undefined, b: Version | undefined): boolean =>
+  a?.some((digest) => b?.includes(digest)) ?? false
 
-export const createdAt = ({ Created }: ImageDetails): number => Date.parse(Created ?? '') || 0
+export const platformManifestsOf = ({ Manifests }: ImageDetails): NonNullable<ImageDetails['Manifests']> =>
+  (Manifests ?? []).filter(({ Available, ImageData }) => Available && ImageData)
 
-/** 0 if unknown. The classic store records no time for a pull or a load, and Docker 20.10 records none for BuildKit. */
-export const taggedAt = ({ Metadata }: ImageDetails): number =>
-  Math.max(Date.parse(Metadata?.LastTagTime ?? '') || 0, 0)
+/** The values that Compose may write into a container's labels for this image. */
+export const idsOf = (image: ImageDetails): string[] => [image.Id, ...platformManifestsOf(image).map(({ ID }) => ID)]
 
-/**
- * The image that got the name last. The containerd store also counts the arrival of a copy as tagging, so an image that was created before
- * the primary host's image never replaces that image.
- */
-export function newestOf<T extends Candidate>(candidates: readonly T[]): T | undefined {
-  const primary = candidates.find(({ isPrimary }) => isPrimary)
-  const time = ({ value, clockOffset }: T) => (taggedAt(value) ? taggedAt(value) - clockOffset : createdAt(value))
-  return candidates
-    .filter(({ value }) => primary === undefined || createdAt(value) >= createdAt(primary.value))
-    .sort((a, b) => time(b) - time(a))[0]
+/** The references by which a host can pull this version. Empty for an image that was built or loaded. */
+export function digestsOf({ Id, RepoDigests, Config, Manifests, Identity, Architecture }: ImageDetails): string[] {
+  // The containerd store lists a digest for every image, which is its ID. A pull leaves out the other platforms.
+  const isPulled = Identity?.Pull?.length || Architecture === '' || Manifests?.some(({ Available }) => !Available)
+  const isBuilt = Identity?.Build?.length || Config?.Labels?.['com.docker.compose.service'] !== undefined
+  return (RepoDigests ?? []).filter((digest) => !digest.endsWith(Id) || isPulled || (!isBuilt && digest.includes('/')))
 }
 
-/** The references by which a host can pull this version. Empty for an image that was built. */
-export function digestsOf({ Id, RepoDigests, Config }: ImageDetails): string[] {
-  // The containerd store lists a digest for every image, which is its ID. Compose labels the images that it builds.
-  const isBuilt = Config?.Labels?.['com.docker.compose.service'] !== undefined
-  return (RepoDigests ?? []).filter((digest) => !(isBuilt && digest.endsWith(Id)))
+export function architecturesIn(image: ImageDetails): string[] {
+  const others = platformManifestsOf(image).map(({ ImageData }) => ImageData?.Platform.architecture ?? '')
+  return [...new Set([image.Architecture, ...others])].filter(Boolean)
 }
 
-export function architecturesIn({ Architecture, Manifests = [] }: ImageDetails): string[] {
-  const others = Manifests.flatMap(({ Available, ImageData }) =>
-    Available && ImageData ? [ImageData.Platform.architecture] : [],
-  )
-  return [...new Set([Architecture, ...others])].filter(Boolean)
+/** A tag for a version that cannot have the name itself. The registrator names a service after its image's repository. */
+export function spareNameOf(name: string, version: Version): string {
+  const { repository, reference } = parseImageName(name)
+  return `${repository}:rollcall-${hash('sha256', `${reference} ${version[0]}`).slice(0, 12)}`
 }
+
+export const isSpareName = (name: string): boolean => /:rollcall-[0-9a-f]{12}$/.test(name)

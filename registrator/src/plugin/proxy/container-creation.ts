@@ -1,7 +1,10 @@
 import type { ContainerRequest, ContainerSummary } from '../engines/docker-shapes.ts'
 import type { Host } from '../engines/hosts.ts'
-import { type ComposeIdentity, composeIdentity } from '../engines/labels.ts'
-import { PluginError, Refusal } from '../errors.ts'
+import { type ComposeIdentity, composeIdentity, projectLabel } from '../engines/labels.ts'
+import { Refusal } from '../errors.ts'
+import { noSuchImage } from '../images/images.ts'
+import { plannedHosts } from '../images/project-images.ts'
+import { redirectImages } from '../images/requested-images.ts'
 import type { NewContainer } from '../networks/networks.ts'
 import { replicaCountOf } from '../placement/groups.ts'
 import { noDirectory } from '../placement/project-data.ts'
@@ -9,7 +12,7 @@ import type { Deployment } from '../projects/deployment.ts'
 import { isAnonymousVolume, serviceRecordIn } from '../projects/observed-record.ts'
 import type { ProjectModel } from '../projects/project-planner.ts'
 import { requestedMounts, requestedProject, sharedContainers } from '../projects/requested-project.ts'
-import type { ProxyContext } from './call.ts'
+import { type ProxyContext, splitPath } from './call.ts'
 import { provideMounts, warnOfChangedPaths } from './container-mounts.ts'
 
 /** Compose prints the warnings. */
@@ -27,14 +30,14 @@ export async function createContainer(context: ProxyContext, creation: Creation)
   const { name, request } = creation
   request.Labels ??= {}
   request.HostConfig ??= {}
-  // Docker's command line pulls the image when it gets this error.
-  const imageId = (await images.inspect(request.Image))?.value.Id
-  if (imageId === undefined) throw new PluginError(404, `No such image: ${request.Image}`)
-  await containers.requireFreeName(name)
+  const owner = await adoptHook(context, request)
   const identity = composeIdentity(request.Labels)
+  // Docker's command line pulls the image when it gets this error.
+  if (identity === undefined && !(await images.inspect(request.Image))) throw noSuchImage(request.Image)
+  await containers.requireFreeName(name)
   if (identity !== undefined) {
     return deployments.changeByCompose(identity.project, async (deployment) =>
-      create(context, deployment, { ...creation, imageId }, identity, await deployments.modelOf(identity)),
+      create(context, deployment, { ...creation, requiredHost: owner }, identity, await deployments.modelOf(identity)),
     )
   }
   const single = {
@@ -46,15 +49,13 @@ export async function createContainer(context: ProxyContext, creation: Creation)
     files: [],
     environmentFiles: [],
   }
-  return deployments.change('', (deployment) =>
-    create(context, deployment, { ...creation, imageId }, single, undefined),
-  )
+  return deployments.change('', (deployment) => create(context, deployment, creation, single, undefined))
 }
 
 async function create(
   context: ProxyContext,
   deployment: Deployment,
-  { path, name, request, imageId }: Creation & { imageId: string },
+  { path, name, request, requiredHost }: Creation & { requiredHost?: Host | undefined },
   identity: ComposeIdentity,
   read: ProjectModel | undefined,
 ): Promise<Created> {
@@ -62,21 +63,22 @@ async function create(
   const project = requestedProject(read?.project ?? { name: identity.project, services: {} }, identity, request)
   const model = { project, directory }
   const placement = (await deployment.place(model, [service]))[service]
-  const host = deployment.reachableHost((!isOneOff && placement?.replicas[number]) || placement?.host || '', service)
+  const plannedHost = (!isOneOff && placement?.replicas[number]) || placement?.host || ''
+  const host = deployment.reachableHost(requiredHost?.name ?? plannedHost, service)
   const predecessor = isOneOff ? undefined : predecessorOf(deployment, identity)
   const previous = predecessor && { host: (await context.containers.find(predecessor.Id)).host, id: predecessor.Id }
   if (predecessor !== undefined) {
-    const isKept = previous?.host === host && context.rollout?.view?.keeps(service, predecessor, request.Labels)
+    const shown = { ...predecessor, Labels: context.images.composeLabels.labelsOf(predecessor) }
+    const isKept = previous?.host === host && context.rollout?.view?.keeps(service, shown, request)
     context.rollout?.view?.noteRecreation(service)
     if (isKept) return { Id: predecessor.Id, Warnings: ['is unchanged, and keeps running'] }
   }
   await requireCompanions(context, host, service, request)
+  const { Image: imageName } = request
+  const imageId = await provideImages(context, host, identity.project, path, request)
   if (!isOneOff) serviceRecordIn(deployment.state.record, service).replicas[number] = host.name
-  if (!isOneOff) await deployment.history.attempt(service, request.Image, imageId, host.name)
-  await Promise.all([
-    context.images.provide(host, request.Image),
-    provideMounts(context, deployment, host, model, service, request),
-  ])
+  if (!isOneOff) await deployment.history.attempt(service, imageName, imageId, host.name)
+  await provideMounts(context, deployment, host, model, service, request)
   if (predecessor !== undefined) warnOfChangedPaths(deployment, service, predecessor, request)
   const hasReplicas = !isOneOff && replicaCountOf(project.services[service]) > 1
   const finalName = predecessor === undefined ? name : name.replace(/^[0-9a-f]{12}_/, '')
@@ -99,6 +101,36 @@ async function create(
   if (rollout === undefined && predecessor?.State === 'running' && (await wantsRolling()))
     created.Warnings = [...(created.Warnings ?? []), 'Only "docker rollcall compose up -d" updates without downtime']
   return created
+}
+
+/**
+ * The container of a `pre_start` hook has the volumes of a container of its service. With that container's project labels, the hook counts
+ * as a one-off container. Returns that container's host, or undefined for other requests.
+ */
+async function adoptHook(
+  { containers }: ProxyContext,
+  { Labels, HostConfig }: ContainerRequest,
+): Promise<Host | undefined> {
+  const reference = HostConfig.VolumesFrom?.at(-1)
+  if (!Labels['com.docker.compose.hook'] || reference === undefined) return undefined
+  const { host, labels } = await containers.find(reference)
+  for (const [name, value] of Object.entries(labels)) if (name.startsWith(`${projectLabel}.`)) Labels[name] ??= value
+  return host
+}
+
+/** Returns the ID of the container's own image. */
+function provideImages(
+  { images, deployments: { announcement } }: ProxyContext,
+  host: Host,
+  project: string,
+  path: string,
+  request: ContainerRequest,
+): Promise<string> {
+  const platform = new URLSearchParams(splitPath(path).query).get('platform') ?? ''
+  return redirectImages(request, async (name, target) => {
+    const hosts = project === '' ? [] : [host.name, ...(announcement ? plannedHosts(announcement, name) : [])]
+    return [name, await images.provide(host, name, { project, hosts }, target === '' ? platform : '')]
+  })
 }
 
 /** One at a time, so that no two containers get the same address. */

@@ -5,6 +5,8 @@ import type { Host } from '../engines/hosts.ts'
 import { mountsInLabels, mountsLabel, pathsLabel } from '../engines/labels.ts'
 import { Refusal } from '../errors.ts'
 import { pathOnHost } from '../files/project-files.ts'
+import { namedUsesOf, withVersion } from '../images/image-uses.ts'
+import { redirectImages } from '../images/requested-images.ts'
 import { contains } from '../placement/project-data.ts'
 import type { Deployment } from '../projects/deployment.ts'
 import { dataPathsOf, serviceRecordIn, union } from '../projects/observed-record.ts'
@@ -35,10 +37,10 @@ export async function prepareCopy(
   original: Original,
   target: Host,
 ): Promise<void> {
-  const { host, details, projectMounts } = original
+  const { host, projectMounts } = original
   const { state } = deployment
   await requireHostPaths(files, state, original, target)
-  await images.provideVersion(target, details.Config.Image, host, details.Image)
+  await provideImages(images, original, target, copyRequest(original))
   if (projectMounts.length === 0) return
   state.record.fileHosts = union(state.record.fileHosts, [target.name])
   await deployment.save()
@@ -61,10 +63,10 @@ export async function createCopy(
   target: Host,
   { name = original.name, overlapsPredecessor = false, companions, edit }: CopyOptions = {},
 ): Promise<ContainerOnHost> {
-  const { host, details, summary, identity, projectMounts } = original
+  const { summary, identity, projectMounts } = original
   const { state } = deployment
   const request = copyRequest(original, companions)
-  request.Image = await images.provideVersion(target, details.Config.Image, host, details.Image)
+  await provideImages(images, original, target, request)
   const place = { project: state.name, adoptedDirectory: state.record.adoptedDirectories[target.name] }
   for (const { type, source, redirect } of requestedMounts(request)) {
     const mount = projectMounts.find((each) => type === 'bind' && each.source === posix.resolve(source))
@@ -99,6 +101,26 @@ export async function createCopy(
     throw error
   }
   return { host: target, id }
+}
+
+/** Gives the target the versions of the image and the image volumes that the original has. */
+async function provideImages(
+  images: Resources['images'],
+  { host, summary, identity }: Original,
+  targetHost: Host,
+  request: ContainerRequest,
+): Promise<void> {
+  const uses = await namedUsesOf(host, summary)
+  await redirectImages(request, async (name, target) => {
+    const use = uses.find((each) => each.target === target) ?? {
+      host,
+      container: summary,
+      project: identity.project,
+      target,
+      name,
+    }
+    return [use.name, await images.provideVersion(targetHost, await withVersion(use))]
+  })
 }
 
 /** Docker would replace a missing path with an empty directory. */

@@ -3,14 +3,17 @@
  * starts them in the order of their dependencies. The previous containers must keep running through the first step, so Compose's requests
  * to stop and remove them do not reach the hosts. Other clients see the containers as they are.
  */
+import { posix } from 'node:path'
 import { splitPhase } from 'registry/replacements'
-import type { ContainerSummary, Labels } from '../engines/docker-shapes.ts'
+import type { ContainerRequest, ContainerSummary } from '../engines/docker-shapes.ts'
 import type { Host } from '../engines/hosts.ts'
 import type { ComposeProject } from '../placement/compose-project.ts'
 import { referencesOf } from '../placement/requirements.ts'
+import { requestedMounts } from '../projects/requested-project.ts'
 import type { ContainerOnHost } from './sockets.ts'
 
-const versionLabels = ['com.docker.compose.config-hash', 'com.docker.compose.image']
+/** Compose's labels that differ between two equal containers. Any other label of Compose may be its reason for a recreation. */
+const incidentalLabel = /^com\.docker\.compose\.(project\..*|replace|version|depends_on|image\.builder)$/
 
 export class ComposeView {
   readonly #project: ComposeProject
@@ -34,12 +37,14 @@ export class ComposeView {
    * Call when Compose recreates a container on its host. Some releases of Compose recreate all dependents of a recreated service, which
    * would interrupt the reverse proxy. @returns whether the container keeps running instead
    */
-  keeps(service: string, container: ContainerSummary, newLabels: Labels): boolean {
+  keeps(service: string, container: ContainerSummary, request: ContainerRequest): boolean {
     const definition = this.#project.services[service] ?? {}
+    // With an older API, the request has only the first network.
+    const networks = Object.keys(definition.networks ?? {}).flatMap((key) => this.#project.networks?.[key]?.name ?? [])
     const isKept =
       !this.#forcesRecreation &&
       this.isRunning(container) &&
-      versionLabels.every((label) => newLabels[label] === container.Labels[label]) &&
+      isUnchanged(container, request, networks) &&
       Object.keys(definition.depends_on ?? {}).some((dependency) => this.#recreatedServices.has(dependency)) &&
       referencesOf(definition).length === 0
     if (isKept) this.#roles.set(container.Id, 'kept')
@@ -91,4 +96,23 @@ export class ComposeView {
     if (stop && isWanted && this.isRunning(container) && this.#roles.get(container.Id) !== 'predecessor')
       await stop.host.engine.call('POST', `/containers/${container.Id}/restart${stop.query}`)
   }
+}
+
+/** The hash in Compose's labels does not cover the names of volumes and networks. */
+function isUnchanged(
+  { Labels, Mounts, NetworkSettings }: ContainerSummary,
+  request: ContainerRequest,
+  networks: string[],
+): boolean {
+  const labels = Object.keys(request.Labels).filter(
+    (name) => name.startsWith('com.docker.compose.') && !incidentalLabel.test(name),
+  )
+  const volumes = requestedMounts(request).filter(({ type }) => type === 'volume')
+  return (
+    labels.every((name) => request.Labels[name] === Labels[name]) &&
+    volumes.every(({ source, target }) =>
+      Mounts?.some(({ Name, Destination }) => Name === source && Destination === posix.resolve(target)),
+    ) &&
+    networks.every((name) => NetworkSettings?.Networks?.[name] !== undefined)
+  )
 }
