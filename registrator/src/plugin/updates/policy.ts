@@ -42,7 +42,8 @@ export function updatePolicies(input: PolicyInput): Record<string, UpdatePolicy>
       )
     const written = mounts.find((mount) => mount.service === name && mount.isWritable)
     const data = written ? describeData(written) : anonymousVolumes.includes(name) ? 'an anonymous volume' : undefined
-    const entanglement = entanglementOf(project, name, mounts)
+    const hook = data && service.pre_start?.length ? `shares ${data} with its pre_start hook` : undefined
+    const entanglement = entanglementOf(project, name, mounts) ?? hook
     const exclusion = data ? `writes to ${data}` : order === 'stop-first' ? 'asks for that' : exclusionOf(service)
     const policy: UpdatePolicy = {
       order: entanglement ? 'recreate' : exclusion ? 'stop-first' : 'start-first',
