@@ -15,7 +15,7 @@ const mayParse = [
   // These files handle the parser's error themselves, and do not walk the value.
   /^registry\/src\/(acl\/(jwt-claims|policy-json)|agent\/acl\/issuer-keys|api\/deployments|cli\/commands\/shared\/key-text)\.ts$/,
   /^registry\/src\/(daemon\/remote-execution|notifications\/notification-state|web\/pages\/keys\/draft-warnings)\.ts$/,
-  /^registrator\/src\/plugin\/(access\/settings|engines\/filters|images\/credentials|projects\/(project-lock|records)|proxy\/call)\.ts$/,
+  /^registrator\/src\/plugin\/(access\/settings|engines\/filters|images\/credentials|proxy\/call)\.ts$/,
 ]
 
 describe('JSON from users', () => {

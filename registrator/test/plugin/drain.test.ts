@@ -180,6 +180,24 @@ describe("the plugin's commands for hosts", () => {
       })
     }
 
+    it('does not list a project that is down', async () => {
+      await bench.down()
+      host(2).isDown = true
+      await run('abandon', '--yes', 'host2')
+      assertMentions(bench.log, 'Services on host2: none', '/srv/uploads')
+      assert.doesNotMatch(bench.log.join(), /compose up/)
+    })
+
+    it('keeps a container of plain Compose at readmit, unless another host has replaced the container', async () => {
+      await start('web', { host: 'host1' })
+      host(2).isDown = true
+      await run('abandon', '--yes', 'host2')
+      host(2).isDown = false
+      for (const name of ['web', 'other']) host(2).create(`${project}-${name}-1`, composeRequest(name, {}))
+      await run('readmit', '--yes', 'host2')
+      assert.deepEqual([bench.hostsOf('web'), bench.hostsOf('other')], [['host1'], ['host2']])
+    })
+
     it('adopts nothing from the host when it returns, and keeps the new data after readmit', async () => {
       host(2).isDown = true
       await run('abandon', '--yes', 'host2')

@@ -79,7 +79,8 @@ export class EngineDouble {
         ExitCode: 1,
         Health: 'Healthcheck' in Config ? { Status: 'healthy' } : null,
       }
-      return c.json({ ...found, Name: found.Names[0], Image: found.ImageID, Config, HostConfig, State })
+      const Created = new Date(found.Created * 1000)
+      return c.json({ ...found, Created, Name: found.Names[0], Image: found.ImageID, Config, HostConfig, State })
     })
     app.post('/containers/:id/rename', (c) => {
       find(c.req.param('id'))!.Names = [`/${c.req.query('name')}`]

@@ -6,7 +6,7 @@ import { drain } from '../../src/plugin/commands/drain.ts'
 import { forget } from '../../src/plugin/commands/forget.ts'
 import { move } from '../../src/plugin/commands/move.ts'
 import { HostDisk } from '../../src/plugin/moves/host-disk.ts'
-import { type MovedItem, moveLabel } from '../../src/plugin/moves/move-record.ts'
+import { type MovedItem, type MoveRecord, moveLabel } from '../../src/plugin/moves/move-record.ts'
 import type { Step } from '../../src/plugin/moves/steps.ts'
 import { notesLabelOf } from '../../src/plugin/relocation/service-notes.ts'
 import { composeRequest, type ProxyBench, project, useBench } from './proxy-bench.ts'
@@ -15,10 +15,17 @@ describe('move', () => {
   const name = `${project}-db-1`
   const binds = ['rows:/data:rw', '/srv/files:/files:rw']
   const config = { Healthcheck: { Test: ['CMD', 'true'] } }
+  const id = `${project}-20260101T000000`
+  const aside = `.rollcall-moved-${id}`
+  const itemAt = (path: string, number: number): MovedItem => ({
+    ...{ title: `the path ${path}`, from: path, to: path, existing: path, isFile: false, inner: [] },
+    staging: path.replace(/\w+$/, `.rollcall-move-${id}-${number}`),
+    oldCopy: path + aside,
+  })
   const items = [
-    { title: 'the volume rows', volume: 'rows', from: '/volumes/rows', oldCopy: '/volumes/rows.old/_data' },
-    { title: 'the path /srv/files', from: '/srv/files', oldCopy: '/srv/files.old' },
-  ] as MovedItem[]
+    { ...itemAt('/volumes/rows', 0), title: 'the volume rows', volume: 'rows', oldCopy: `/volumes${aside}/_data` },
+    itemAt('/srv/files', 1),
+  ]
   const { of } = HostDisk
   let bench: ProxyBench
   const host = (number: 1 | 2 | 3) => bench.engines[number - 1]!
@@ -47,6 +54,7 @@ describe('move', () => {
           mountPoint: '/',
           mountsBelow: [],
         })),
+      discard: ({ to }: MovedItem) => void paths.delete(`${to}/empty`),
       measure: () => ({ bytes: 0, inodes: 0 }),
       setAside: ({ from, oldCopy }: MovedItem) => !paths.delete(from) || paths.add(oldCopy!),
     }
@@ -54,17 +62,17 @@ describe('move', () => {
   }
 
   /** Leaves what a killed move from host2 leaves. */
-  function interruptAt(step: Step, target = 'host3'): Promise<void> {
+  function interruptAt(step: Step, target = 'host3', forged: Partial<MoveRecord> = {}): Promise<void> {
     if (step !== 'preparing') host(2).containers[0]!.State = 'exited'
     const container = { id: host(2).containers[0]!.Id, name, service: 'db', number: 1, wasRunning: true }
     const containers = [{ ...container, restartPolicy: {}, ports: [] }]
-    const record = { id: 'ID', service: 'db', source: 'host2', target, step, containers }
+    const record = { id, service: 'db', source: 'host2', target, step, containers }
     return bench.command((_client, { deployments }) =>
       deployments.change(project, async ({ state }) => {
         state.record.services.db!.replicas[1] = target
-        state.record.move = { ...record, items, volumes: ['rows'], paths: ['path:/srv/files'] }
+        state.record.move = { ...record, items, volumes: ['rows'], paths: ['path:/srv/files'], ...forged }
         if (target === 'host3')
-          host(3).create(name, composeRequest('db', { binds, config, labels: { [moveLabel]: 'ID' } }))
+          host(3).create(name, composeRequest('db', { binds, config, labels: { [moveLabel]: id } }))
         if (step === 'retiring') host(3).start(host(3).containers[0]!)
       }),
     )
@@ -196,11 +204,52 @@ describe('move', () => {
     })
   }
 
+  describe('with a forged record', () => {
+    const resume = () => run(move, 'db', 'host3')
+
+    it('refuses a staging directory that does not follow from the ID', async () => {
+      await interruptAt('discarding', 'host3', { items: [{ ...itemAt('/srv/files', 0), staging: '/srv/other' }] })
+      await assert.rejects(resume(), mentioning('damaged', '/srv/other'))
+    })
+
+    it('keeps the paths and volumes that the service does not mount', async () => {
+      host(2)
+        .paths.add('/srv/other')
+        .add(host(2).createVolume({ Name: 'other' }).Mountpoint)
+      const volume = { ...itemAt('/volumes/absent', 1), volume: 'other', oldCopy: `/volumes${aside}/_data` }
+      await interruptAt('retiring', 'host3', { items: [itemAt('/srv/other', 0), volume] })
+      await resume()
+      assert.deepEqual([host(2).paths.has('/srv/other'), host(2).volumes.has('other')], [true, true])
+    })
+
+    it('discards neither an unrelated path nor the volume that an earlier move has filled', async () => {
+      const { Mountpoint } = host(3).createVolume({ Name: 'rows', Labels: { [moveLabel]: id } })
+      host(3).paths.add(Mountpoint).add('/srv/other').add('/srv/other/empty')
+      await interruptAt('discarding', 'host3', { items: [itemAt('/srv/other', 0)] })
+      await assert.rejects(resume(), mentioning('cannot move'))
+      assert.deepEqual([...host(3).paths], [Mountpoint, '/srv/other', '/srv/other/empty'])
+    })
+
+    it("keeps another project's container", async () => {
+      await interruptAt('retiring')
+      host(2).containers[0]!.Labels['com.docker.compose.project'] = 'other'
+      await assert.rejects(resume(), mentioning(name, 'host2', 'does not belong'))
+      assert.equal(host(2).containers.length, 1)
+    })
+
+    it('keeps a service that has no copy on the target', async () => {
+      await interruptAt('retiring')
+      host(3).containers = []
+      await assert.rejects(resume(), mentioning(name, 'host3'))
+      assert.deepEqual([bench.hostsOf('db'), [...host(2).paths]], [['host2'], ['/volumes/rows', '/srv/files']])
+    })
+  })
+
   it('ends although the old copy cannot be set aside', async () => {
     await interruptAt('retiring')
     host(2).failing = /^POST \/volumes/
     assert.equal(await run(move, 'db', 'host3'), 0)
-    assertMentions(bench.log, 'read-only', 'the volume rows', 'rm -r /srv/files.old')
+    assertMentions(bench.log, 'read-only', 'the volume rows', `rm -r /srv/files${aside}`)
     await bench.down()
     await assert.rejects(bench.up('db', { host: 'host2', binds }), mentioning('rows', 'host3'))
   })

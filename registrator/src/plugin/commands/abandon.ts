@@ -8,6 +8,7 @@ import { nextIndex } from 'registry/client'
 import { print } from '../../print.ts'
 import type { Cluster } from '../engines/cluster.ts'
 import { Hosts } from '../engines/hosts.ts'
+import { composeIdentity } from '../engines/labels.ts'
 import { messageOf, Refusal } from '../errors.ts'
 import { concludeIn, movedVolume } from '../moves/concluded-record.ts'
 import { type MoveRecord, mayHaveStarted, moveCommand } from '../moves/move-record.ts'
@@ -31,10 +32,16 @@ export async function abandon(cluster: Cluster, args: string[], open = resources
   const hosts = new Hosts(cluster.hosts.all.filter((each) => each.name !== name && !abandoned.has(each.name)))
   const resources = open({ ...cluster, hosts })
   const [records, volumes] = await Promise.all([resources.records.projects(), resources.records.volumes('consistent')])
+  for (const { message } of [...records.faults.values(), ...volumes.faults.values()])
+    log(`Warning: ${message} Then run this command again, because the record may name ${name}.`)
   const isInMove = ({ move }: ProjectRecord): boolean => move?.source === name || move?.target === name
   const projects = [...records].filter(([, record]) => mentionsHost(record, name) || isInMove(record))
   const recordedVolumes = [...volumes].flatMap(([volume, { hosts }]) => (hosts[name] ? volume : []))
   const moves = projects.flatMap(([project, { move }]): [string, MoveRecord][] => (move ? [[project, move]] : []))
+  // The record keeps the hosts of services after `down`.
+  const deployed = projects.flatMap(([project, { containers }]) =>
+    containers.map(({ Labels }) => `${project}/${composeIdentity(Labels)?.service}`),
+  )
   // The lists show the services and their data where the unfinished moves will leave them.
   for (const [project, move] of moves) {
     const isCommitted = move.step === 'publishing' || mayHaveStarted(move)
@@ -52,11 +59,15 @@ export async function abandon(cluster: Cluster, args: string[], open = resources
     if (projects.length + lost.length === 0) hostNamed(cluster, name)
     await requireGone(cluster, name)
   }
-  const services = projects.flatMap(([project, { services }]) =>
-    Object.entries(services).flatMap(([service, { replicas }]) =>
-      Object.values(replicas).includes(name) ? [`${project}/${service}`] : [],
-    ),
-  )
+  // Any command drops the recorded containers of a host that has left the cluster.
+  const isMember = cluster.hosts.all.some((each) => each.name === name)
+  const services = projects.flatMap(([project, { services, containers }]) => {
+    const mayRun = !isMember && (containers.length > 0 || lost.some((each) => each.project === project))
+    return Object.entries(services)
+      .filter(([, { replicas }]) => Object.values(replicas).includes(name))
+      .map(([service]) => `${project}/${service}`)
+      .filter((service) => mayRun || deployed.includes(service))
+  })
   log(`Services on ${name}: ${services.join(', ') || 'none'}`)
   const rows = lost.map(({ project, service = '-', data }) => [project || '-', service, data])
   log(
@@ -92,10 +103,9 @@ export async function abandon(cluster: Cluster, args: string[], open = resources
   }
   print(`${name} is abandoned. If it returns, its services stay out of DNS and the private network.`)
   for (const [project, move] of moves) print(`To end the unfinished move, run "${moveCommand(project, move)}".`)
-  if (projects.length > 0)
-    print(`Run "docker rollcall compose up -d" for: ${projects.map(([project]) => project).join(', ')}`)
-  if (cluster.hosts.all.some((each) => each.name === name))
-    print(`To remove its vote from the cluster, run "scripts/leave.sh ${name}" on another host.`)
+  const affected = new Set([...services.map((service) => service.split('/')[0]), ...moves.map(([project]) => project)])
+  if (affected.size > 0) print(`Run "docker rollcall compose up -d" for: ${[...affected].join(', ')}`)
+  if (isMember) print(`To remove its vote from the cluster, run "scripts/leave.sh ${name}" on another host.`)
   return 0
 }
 

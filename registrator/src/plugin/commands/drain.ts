@@ -43,7 +43,8 @@ export async function drain(cluster: Cluster, args: string[], resources = resour
     const { project = '', isOneOff = true } = composeIdentity(Labels) ?? {}
     const subject = Names[0]?.slice(1) ?? ''
     const hasData = Mounts?.some(({ Type }) => Type === 'volume') || dataPathsOf(container, '').length > 0
-    if (records.get(project)?.outdatedContainers?.[Id])
+    if (records.faults.has(project)) deployed.add(project)
+    else if (records.get(project)?.outdatedContainers?.[Id])
       outcome.leftovers.push({
         subject,
         reason: 'a move could not remove it',
@@ -64,7 +65,10 @@ export async function drain(cluster: Cluster, args: string[], resources = resour
       cluster.log(`Error: cannot drain project ${project}: ${messageOf(error)}`)
     })
   }
-  for (const { project, service, data } of dataOnHost(records, await resources.records.volumes('stale'), name)) {
+  const volumes = await resources.records.volumes('stale')
+  for (const [subject, { message: advice }] of [...records.faults, ...volumes.faults])
+    outcome.leftovers.push({ subject, reason: 'its record is unreadable, and may name data on this host', advice })
+  for (const { project, service, data } of dataOnHost(records, volumes, name)) {
     if (service === undefined) {
       const advice = `Copy the data that you need, and then run: docker --context rollcall ${data.replace(' ', ' rm ')}`
       outcome.leftovers.push({ subject: data, reason: 'no service mounts it', advice })

@@ -7,7 +7,7 @@ import type { Cluster } from '../engines/cluster.ts'
 import { composeIdentity } from '../engines/labels.ts'
 import { PluginError } from '../errors.ts'
 import { Deployment } from '../projects/deployment.ts'
-import { projectPathsOn } from '../projects/observed-record.ts'
+import { projectPathsOn, union } from '../projects/observed-record.ts'
 import type { ProjectRecord } from '../projects/records.ts'
 import { type Resources, resourcesOf } from '../projects/resources.ts'
 
@@ -16,11 +16,11 @@ export async function forget(
   [project = '', ...named]: string[],
   resources = resourcesOf(cluster),
 ): Promise<number> {
-  const projects = [...(await resources.records.projects()).keys()]
-  if (!projects.includes(project)) {
+  const projects = await resources.records.projects()
+  if (projects.get(project) === undefined) {
     const problem =
       project === '' ? 'expected the name of a project' : `there is no record of a project ${JSON.stringify(project)}`
-    throw new PluginError(400, `${problem}. Recorded projects: ${projects.join(', ') || 'none'}`)
+    throw new PluginError(400, `${problem}. Recorded projects: ${[...projects.keys()].join(', ') || 'none'}`)
   }
   const deployment = await Deployment.begin(resources, project)
   try {
@@ -37,7 +37,11 @@ export async function forget(
     for (const name of named.length > 0 ? named : known) {
       const { volumes = [], paths = {} } = record.services[name] ?? {}
       for (const volume of volumes)
-        await resources.records.changeVolume(volume, (stored) => stored && { ...stored, hosts: {} })
+        await resources.records.changeVolume(
+          volume,
+          (stored) =>
+            stored && { ...stored, hosts: {}, forgottenHosts: union(stored.forgottenHosts, Object.keys(stored.hosts)) },
+        )
       // Other services may share the data.
       for (const key of Object.keys(paths)) for (const other of Object.values(record.services)) delete other.paths[key]
       delete record.services[name]

@@ -3,6 +3,7 @@
 import { nameserversLabel } from 'registry/spanning-networks'
 import { print } from '../../print.ts'
 import type { Cluster } from '../engines/cluster.ts'
+import type { ContainerSummary } from '../engines/docker-shapes.ts'
 import { composeIdentity } from '../engines/labels.ts'
 import { Refusal } from '../errors.ts'
 import { markedHosts, unmarkHost } from '../projects/host-records.ts'
@@ -20,9 +21,15 @@ export async function readmit(cluster: Cluster, args: string[], resources = reso
   const [all, records] = await Promise.all([resources.inventory.containers(), resources.records.projects()])
   const failure = cluster.hosts.failureOf(host)
   if (failure !== undefined) throw new Refusal(`cannot look for old containers: ${failure.message}`)
-  const old = all
+  const projects = [...records.keys(), ...records.faults.keys()]
+  const stopped = all
     .flatMap((each) => (each.host === host ? [each.value] : []))
-    .filter(({ Labels }) => nameserversLabel in Labels || records.has(composeIdentity(Labels)?.project ?? ''))
+    .filter(({ Labels }) => nameserversLabel in Labels || projects.includes(composeIdentity(Labels)?.project ?? ''))
+  // A container of plain Compose may belong to a separate installation.
+  const isReplaced = ({ Names: [own = ''] }: ContainerSummary): boolean =>
+    all.some((each) => each.host !== host && nameserversLabel in each.value.Labels && each.value.Names.includes(own))
+  const old = stopped.filter((container) => nameserversLabel in container.Labels || isReplaced(container))
+  const kept = stopped.filter((container) => !old.includes(container)).map(({ Names }) => Names[0]?.slice(1))
   const data = old.flatMap(({ Mounts }) =>
     (Mounts ?? []).flatMap(({ Type, Name, Source, RW }) =>
       Type === 'volume' ? [`volume ${Name}`] : Type === 'bind' && RW ? [Source] : [],
@@ -36,15 +43,15 @@ export async function readmit(cluster: Cluster, args: string[], resources = reso
       'A service that has new data on another host keeps the new data. For any other service, "up" finds the old data again.',
     )
   }
-  if (old.length > 0) await confirm(`Readmit ${name}?`, isConfirmed)
+  if (kept.length > 0)
+    log(
+      `These containers on ${name} will only be stopped, because docker rollcall has neither created nor replaced them: ${kept.join(', ')}`,
+    )
+  if (stopped.length > 0) await confirm(`Readmit ${name}?`, isConfirmed)
+  await Promise.all(stopped.map(({ Id }) => host.engine.call('POST', `/containers/${Id}/stop`)))
   for (const project of union(old.flatMap(({ Labels }) => composeIdentity(Labels)?.project ?? [])))
     await resources.files.cleanUp(host, project)
-  await Promise.all(
-    old.map(async ({ Id }) => {
-      await host.engine.call('POST', `/containers/${Id}/stop`)
-      await host.engine.call('DELETE', `/containers/${Id}?force=1`)
-    }),
-  )
+  await Promise.all(old.map(({ Id }) => host.engine.call('DELETE', `/containers/${Id}?force=1`)))
   await unmarkHost(registry, name, 'abandoned')
   print(`${name} takes new containers.`)
   return 0

@@ -12,6 +12,16 @@ export function parseFilters(query: string): Partial<Record<string, string[]>> {
   }
 }
 
+/** Replaces the filters of a query, and keeps its other parameters. */
+export function withFilters(query: string, filters: Partial<Record<string, string[]>>): string {
+  const parameters = new URLSearchParams(query)
+  parameters.set('filters', JSON.stringify(filters))
+  return `?${parameters}`
+}
+
+/** Whether Docker takes the value of a query parameter for true. */
+export const isEnabled = (value: string): boolean => !/^(|0|no|false|none)$/i.test(value.trim())
+
 /** A query parameter for a list request. */
 export const filterQuery = (filters: Partial<Record<string, string[]>>): string =>
   `filters=${encodeURIComponent(JSON.stringify(filters))}`

@@ -29,9 +29,14 @@ export class Inventory {
     return this.#withoutOwn(lists)
   }
 
-  async volumes(query = ''): Promise<Located<Volume>[]> {
-    const lists = await this.#hosts.collect<{ Volumes: Volume[] | null }>(`/volumes${query}`)
-    return this.#withoutOwn(lists.map(({ host, value }) => ({ host, value: value.Volumes ?? [] })))
+  async volumes(query = ''): Promise<{ found: Located<Volume>[]; warnings: string[] }> {
+    const lists = await this.#hosts.collect<{ Volumes: Volume[] | null; Warnings?: string[] | null }>(
+      `/volumes${query}`,
+    )
+    return {
+      found: await this.#withoutOwn(lists.map(({ host, value }) => ({ host, value: value.Volumes ?? [] }))),
+      warnings: lists.flatMap(({ host, value }) => value.Warnings?.map((warning) => `${host.name}: ${warning}`) ?? []),
+    }
   }
 
   /** Whether a container, volume or network of this host belongs to Rollcall. */

@@ -1,4 +1,5 @@
 /** The labels by which Compose and the plugin recognize their containers. */
+import * as z from 'zod/mini'
 import type { ProjectMount } from '../placement/project-data.ts'
 import { jsonLabel } from '../stored-json.ts'
 import type { Labels } from './docker-shapes.ts'
@@ -24,17 +25,21 @@ export interface ComposeIdentity {
 export function composeIdentity(labels: Labels | null): ComposeIdentity | undefined {
   const label = (name: string): string => labels?.[`com.docker.compose.${name}`] ?? ''
   const list = (name: string): string[] => label(name).split(',').filter(Boolean)
-  if (!label('project') || !label('service') || !label('oneoff')) return undefined
+  // Compose gives the container of a hook no directory. The plugin adds that label.
+  const isHook = label('hook') !== '' && label('project.working_dir') !== ''
+  if (!label('project') || !label('service') || !(label('oneoff') || isHook)) return undefined
   return {
     project: label('project'),
     service: label('service'),
     number: Number(label('container-number')) || 1,
-    isOneOff: label('oneoff').toLowerCase() === 'true',
+    isOneOff: isHook || label('oneoff').toLowerCase() === 'true',
     directory: label('project.working_dir'),
     files: list('project.config_files'),
     environmentFiles: list('project.environment_file'),
   }
 }
 
+const mountsSchema = z.array(z.object({ path: z.string(), isData: z.boolean(), isSecret: z.optional(z.boolean()) }))
+
 export const mountsInLabels = (labels: Labels | null): ProjectMount[] =>
-  jsonLabel<ProjectMount[]>(labels, mountsLabel) ?? []
+  jsonLabel<ProjectMount[]>(labels, mountsLabel, mountsSchema) ?? []

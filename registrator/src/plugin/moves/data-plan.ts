@@ -4,6 +4,7 @@ import type { Volume } from '../engines/docker-shapes.ts'
 import { contains, isNeverData } from '../placement/project-data.ts'
 import { isAnonymousVolume } from '../projects/observed-record.ts'
 import type { Content, Place } from './host/survey.ts'
+import { oldCopyPath, stagingPath } from './move-paths.ts'
 import type { MovedItem } from './move-record.ts'
 
 export type InspectedVolume = Volume & { Mountpoint: string; Options?: Record<string, string> | null }
@@ -166,17 +167,13 @@ const plainVolumeOf = ({ volume }: SurveyedMount): string | undefined =>
 function itemOf({ id }: DataPlanInput, mount: SurveyedMount, number: number): MovedItem {
   const { title, from, to, manifests, adopted } = mount
   const volume = plainVolumeOf(mount)
-  const aside = `.rollcall-moved-${id}`
-  const oldCopy = volume
-    ? `${posix.dirname(from.path)}${aside}/_data`
-    : `${from.path}${from.mountPoint === from.path ? '/' : ''}${aside}`
+  const oldCopy = oldCopyPath(from.path, from.mountPoint === from.path, id, volume)
   return {
     title,
     from: from.path,
     to: to.path,
     isFile: from.type === 'file',
-    // A rename cannot cross a mount point.
-    staging: posix.join(to.path, to.mountPoint === to.path ? '' : '..', `.rollcall-move-${id}-${number}`),
+    staging: stagingPath(to.path, to.mountPoint === to.path, id, number),
     existing: volume ? to.path : to.existing,
     inner: [],
     ...(adopted !== 'directory' && !sharedWithHost.test(from.path) && { oldCopy }),

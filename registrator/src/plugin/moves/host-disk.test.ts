@@ -100,7 +100,7 @@ class Machine {
     assert.equal(source.sh('ls -A data; cat data/*/rows'), 'db.rollcall-moved-ID\nrow')
   })
 
-  it('keeps extended attributes and ACLs', async function () {
+  it('keeps extended attributes and ACLs, and inherits no ACL on the target', async function () {
     // A default ACL: owner rwx, user 70 r, group r, mask r, others nothing.
     const acl = '0200000001000700ffffffff020004004600000004000400ffffffff10000400ffffffff20000000ffffffff'
     const python = (machine: Machine, code: string) => machine.sh(`cd data/db; python3 -c 'import os; ${code}'`)
@@ -113,9 +113,23 @@ class Machine {
     } catch {
       return this.skip()
     }
+    target.sh(`python3 -c 'import os; os.setxattr(".", "system.posix_acl_default", bytes.fromhex("${acl}"))'`)
     const before = python(source, read)
     await move()
     assert.equal(python(target, read), before)
+  })
+
+  it('moves special files with several names, which tar separates', async () => {
+    source.sh('cd data/db; mkfifo a; ln a b')
+    await move()
+    assert.equal(target.sh('stat -c %F data/db/a data/db/b'), 'fifo\nfifo')
+  })
+
+  it('removes no other directory in place of a staging directory', async () => {
+    const item = await reserve()
+    target.sh('mkdir data/other; echo precious >data/other/rows')
+    await assert.rejects(target.disk.call('discard', { ...item, staging: '/data/other' }), /data.other/)
+    assert.equal(target.sh('cat data/other/rows'), 'precious')
   })
 
   it('moves a single file, and what a link leads to', async () => {

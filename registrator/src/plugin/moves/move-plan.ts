@@ -174,7 +174,7 @@ async function mountsOf(
 
 /** Containers that stay behind would lose the data or the namespace, and containers on the target would see the data appear. */
 async function otherUsers(
-  { records }: Resources,
+  { records, log }: Resources,
   state: ProjectState,
   { source, target, originals }: MoveRequest,
   copied: readonly (SurveyedMount & UnsurveyedMount)[],
@@ -192,7 +192,10 @@ async function otherUsers(
       (each) =>
         contains(each, path) || (contains(path, each) && !isSystemPath(path) && !/\/docker(\/volumes)?$/.test(path)),
     )
-  const projects = [...(await records.projects())].filter(([name]) => name !== state.name)
+  const recorded = await records.projects()
+  for (const [name, { message }] of recorded.faults)
+    log(`Warning: cannot tell whether project ${name} shares the data: ${message}`)
+  const projects = [...recorded].filter(([name]) => name !== state.name)
   const conflicts = copied.flatMap(({ title, volume, source: path, destination, from, to }) => {
     const paths = { [source.name]: [path, from.path], [target.name]: [destination, to.path] }
     const containers = others.filter(

@@ -2,6 +2,7 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import type { ContainerDetails, ContainerRequest, Volume } from '../engines/docker-shapes.ts'
 import type { Host } from '../engines/hosts.ts'
+import { projectLabel } from '../engines/labels.ts'
 import { HostUnreachable, messageOf, PluginError, Refusal } from '../errors.ts'
 import { containerRootOf } from '../files/project-files.ts'
 import { CopyProgress } from '../images/copy-progress.ts'
@@ -15,8 +16,9 @@ import { requestFor } from '../projects/volumes.ts'
 import { createCopy, prepareCopy } from '../relocation/container-copy.ts'
 import { listeningPorts, untilReady } from '../updates/readiness.ts'
 import { concludeIn, movedVolume } from './concluded-record.ts'
-import { oldVolumeOf, quoted, restoreAdvice } from './data-plan.ts'
+import { type InspectedVolume, oldVolumeOf, quoted, restoreAdvice } from './data-plan.ts'
 import type { HostDisk } from './host-disk.ts'
+import { mountedItems } from './mounted-items.ts'
 import type { MovePlan } from './move-plan.ts'
 import { type MovedContainer, type MovedItem, type MoveRecord, mayHaveStarted, moveLabel } from './move-record.ts'
 import { type MoveActions, type Outcome, resumeMove, type Step } from './steps.ts'
@@ -29,7 +31,7 @@ export interface MoveContext {
   signal: AbortSignal
 }
 
-type Inspection = ContainerDetails & { State: { Running: boolean; StartedAt: string } }
+type Inspection = ContainerDetails & { State: { Running: boolean; Status: string; StartedAt: string } }
 
 /** Long enough for the election that follows the loss of a host. */
 const recordAttempts = 8
@@ -78,7 +80,7 @@ export class Mover implements MoveActions {
         lines.push(`  - ${restoreAdvice(item, old?.isEmpty === false)}`)
       }
       for (const { id, restartPolicy } of containers)
-        if (await source.engine.find(`/containers/${id}/json`))
+        if (await this.#original(source, id))
           await source.engine.call('POST', `/containers/${id}/update`, { RestartPolicy: restartPolicy })
     }
     await this.conclude('undone')
@@ -164,7 +166,9 @@ export class Mover implements MoveActions {
     const { resources, diskOf } = this.#context
     const target = this.#host('target')
     resources.log(`Switching to ${this.#move.target}`)
-    return target !== undefined && diskOf(target).call('publish', this.#move.items)
+    const { items } = this.#move
+    if (target === undefined || (await this.#provenItems(target, 'to')).length < items.length) return false
+    return diskOf(target).call('publish', items)
   }
 
   async start(): Promise<void> {
@@ -181,6 +185,7 @@ export class Mover implements MoveActions {
       const copy = await this.#copyOf(target, container)
       try {
         if (copy === undefined) throw new Refusal(`${container.name} has been removed from ${target.name}`)
+        if (starts && !this.#plan) await resources.networks.restoreParts(target, copy)
         if (starts) await target.engine.call('POST', `/containers/${copy.Id}/start`)
         await untilReady(resources, { host: target, id: copy.Id }, container.ports)
         await resources.networks.untilForwarded(target, copy.Id)
@@ -195,9 +200,16 @@ export class Mover implements MoveActions {
     const source = this.#isRetired ? undefined : this.#host('source')
     if (source === undefined) return
     this.#leftContainers.clear()
-    for (const { id, name } of this.#move.containers.toReversed()) {
-      const container = await source.engine.find<Inspection>(`/containers/${id}/json`)
+    for (const moved of this.#move.containers.toReversed()) {
+      const { id, name } = moved
+      const container = await this.#original(source, id)
       if (container === undefined) continue
+      if (!this.#plan && !(await this.#copyOf(this.#host('target') as Host, moved))) {
+        const problem = `${this.#move.target} has no copy of ${name}, so the old container stays on ${source.name}`
+        if (container.State.Running) throw new Refusal(`${problem}. Stop the container there.`)
+        this.#leftContainers.set(id, `${problem}.`)
+        continue
+      }
       if (container.State.Running) {
         this.#context.deployment.warn(
           `another program has started ${name} on ${source.name}. What it wrote since is only in the old copy.`,
@@ -242,7 +254,7 @@ export class Mover implements MoveActions {
     if (source === undefined) return
     for (const { id, name, wasRunning, restartPolicy } of this.#move.containers) {
       const path = `/containers/${id}`
-      if ((await source.engine.find(`${path}/json`)) === undefined) {
+      if ((await this.#original(source, id)) === undefined) {
         deployment.warn(
           `${name} has been removed from ${source.name}. Run \`docker rollcall compose up\` to create it again.`,
         )
@@ -266,9 +278,18 @@ export class Mover implements MoveActions {
     const { id, items, volumes, containers, source } = this.#move
     const target = this.#host('target')
     if (target === undefined) return
+    const proven = await this.#provenItems(target, 'to')
+    const originals = this.#plan ? [] : await this.#reachableOriginals()
     for (const container of containers.toReversed()) {
       const copy = await this.#copyOf(target, container)
-      if (copy !== undefined) await target.engine.call('DELETE', `/containers/${copy.Id}?force=1`)
+      if (copy === undefined) continue
+      // The containers of a finished move keep its label.
+      if (this.#plan || copy.State.Status === 'created' || originals.some(({ Name }) => Name === copy.Name))
+        await target.engine.call('DELETE', `/containers/${copy.Id}?force=1`)
+      else
+        throw new Refusal(
+          `${container.name} has run on ${target.name}, and its original is not available. If you do not need the container, remove it there.`,
+        )
     }
     if (!resources.hosts.all.some(({ name }) => name === source)) {
       const places = items.map(({ staging }) => staging).join(', ')
@@ -278,6 +299,13 @@ export class Mover implements MoveActions {
     }
     const kept: (string | undefined)[] = []
     for (const item of items) {
+      if (!proven.includes(item)) {
+        await diskOf(target).call('removeStaging', item)
+        const [place] = await diskOf(target).call('places', [item.to])
+        if (!place?.isEmpty)
+          deployment.warn(`no container of the move mounts ${item.to}, so the path stays on ${target.name}.`)
+        continue
+      }
       if (await diskOf(target).call('discard', item)) continue
       deployment.warn(`another program has written to ${item.title} on ${target.name}, so it stays there.`)
       kept.push(item.volume)
@@ -313,20 +341,56 @@ export class Mover implements MoveActions {
     if (oldCopy === undefined) return
     if (this.#leftContainers.size > 0) throw new Refusal('an old container still mounts it')
     const [place] = await disk.call('places', [item.from])
-    // Without Compose's labels, `down --volumes` leaves this volume alone.
-    if (volume && !place?.isEmpty) await source.engine.call('POST', '/volumes/create', { Name: oldVolumeOf(item) })
-    if (!(await disk.call('setAside', item)))
-      this.#context.deployment.warn(
-        `another program has written to ${item.title} on ${source.name}, so it stays there.`,
-      )
-    else if (volume) await this.#removeVolume(source, volume)
+    if ((await this.#provenItems(source, 'from')).includes(item)) {
+      // Without Compose's labels, `down --volumes` leaves this volume alone.
+      if (volume && !place?.isEmpty) await source.engine.call('POST', '/volumes/create', { Name: oldVolumeOf(item) })
+      if (!(await disk.call('setAside', item)))
+        this.#context.deployment.warn(
+          `another program has written to ${item.title} on ${source.name}, so it stays there.`,
+        )
+      else if (volume) await this.#removeVolume(source, volume)
+    } else if (!place?.isEmpty) {
+      this.#leftItems.set(item, `no container of the move mounts ${item.from}, so the path stays on ${source.name}.`)
+    }
     const [old] = await disk.call('places', [oldCopy])
     if (old?.type !== 'missing')
       this.removals.add(volume ? `docker volume rm ${oldVolumeOf(item)}` : `rm -r ${quoted(oldCopy)}`)
   }
 
-  /** Only for an empty volume. */
-  async #removeVolume({ engine }: Host, name: string): Promise<void> {
+  /** The items that may be changed on the host. Data on the source counts only if a container on the target has taken its place. */
+  async #provenItems(host: Host, side: 'from' | 'to'): Promise<MovedItem[]> {
+    const { items, containers } = this.#move
+    if (this.#plan !== undefined) return items
+    const copies = await Promise.all(containers.map((each) => this.#copyOf(this.#host('target') as Host, each)))
+    const originals = side === 'to' ? await this.#reachableOriginals() : []
+    return mountedItems(this.#context, host, side, items, [...originals, ...copies.flatMap((each) => each ?? [])])
+  }
+
+  async #reachableOriginals(): Promise<Inspection[]> {
+    const source = (await this.#context.resources.hosts.reachable()).find(({ name }) => name === this.#move.source)
+    const found = await Promise.all(this.#move.containers.map(({ id }) => source && this.#original(source, id)))
+    return found.flatMap((each) => each ?? [])
+  }
+
+  /** @throws Refusal if the record gives the ID of another container */
+  async #original(source: Host, id: string): Promise<Inspection | undefined> {
+    const found = await source.engine.find<Inspection>(`/containers/${id}/json`)
+    if (found === undefined || this.#plan !== undefined) return found
+    const project = this.#context.deployment.state.name
+    const hasName = this.#move.containers.every((each) => each.id !== id || found.Name === `/${each.name}`)
+    if (hasName && found.Config.Labels?.[projectLabel] === project) return found
+    throw new Refusal(
+      `container ${found.Name.slice(1)} on ${source.name} does not belong to the recorded move. If you have renamed the container, restore its name. Otherwise restore the record of project ${project}.`,
+    )
+  }
+
+  /** Keeps a volume that has content. */
+  async #removeVolume(host: Host, name: string): Promise<void> {
+    const { engine } = host
+    const volume = await engine.find<InspectedVolume>(`/volumes/${name}`)
+    if (volume?.Driver !== 'local') return
+    const [place] = await this.#context.diskOf(host).call('places', [volume.Mountpoint])
+    if (!place?.isEmpty) return
     await engine.call('DELETE', `/volumes/${name}`).catch((error) => {
       if (!(error instanceof PluginError && [404, 409].includes(error.status))) throw error
     })

@@ -11,7 +11,9 @@ import type { Cluster } from '../engines/cluster.ts'
 import type { ContainerSummary, NetworkDetails, NetworkRequest } from '../engines/docker-shapes.ts'
 import { filterQuery } from '../engines/filters.ts'
 import type { Host } from '../engines/hosts.ts'
+import { projectLabel } from '../engines/labels.ts'
 import { PluginError, Refusal } from '../errors.ts'
+import { listOf } from '../placement/wording.ts'
 import { SerialQueues } from '../serial-queues.ts'
 import type { Announcements, NetworkRegistry } from './network-registry.ts'
 import {
@@ -27,6 +29,11 @@ import {
   requestOf,
 } from './parts.ts'
 import { type Allocation, allocate, rangeOf, type SubnetEntry } from './subnet-table.ts'
+
+export interface CreatedNetwork {
+  Id: string
+  Warning?: string
+}
 
 export class ClusterNetworks {
   readonly #cluster: Cluster
@@ -52,16 +59,15 @@ export class ClusterNetworks {
   }
 
   /** The network with the running containers of each part. */
-  async withContainers(network: Network): Promise<Network> {
+  async withContainers(network: Network, query = ''): Promise<Network> {
     const parts = network.parts.map(async (part) => ({
       ...part,
-      details: (await part.host.engine.find<NetworkDetails>(`/networks/${part.details.Id}`)) ?? part.details,
+      details: (await part.host.engine.find<NetworkDetails>(`/networks/${part.details.Id}${query}`)) ?? part.details,
     }))
     return { ...network, parts: (await Promise.all(parts)) as Network['parts'] }
   }
 
-  /** @returns the network's ID */
-  create(request: NetworkRequest, planned: readonly Host[] | undefined): Promise<string> {
+  create(request: NetworkRequest, planned: readonly Host[] | undefined, query = ''): Promise<CreatedNetwork> {
     return this.#queues.run('changes', async () => {
       const { hosts } = this.#cluster
       const [parts, announcements] = await Promise.all([this.parts(), this.#registry.announcements()])
@@ -70,9 +76,10 @@ export class ClusterNetworks {
       const targets = (await hosts.reachable()).filter((host) => planned?.includes(host) ?? true)
       const fallback = planned !== undefined && targets.length > 0 ? targets : [await hosts.primary()]
       const joining = (targets.length > 0 ? targets : fallback).filter(({ name }) => announcements.get(name)?.networks)
-      if (canSpan(request) && joining.length > 0) return this.#span(request, undefined, joining, parts, announcements)
-      await Promise.all(fallback.map((host) => createOn(host, request)))
-      return ordinaryId(request.Name)
+      if (canSpan(request) && joining.length > 0)
+        return this.#span(request, undefined, joining, parts, announcements, query)
+      const [created] = await Promise.all(fallback.map((host) => createOn(host, request, query)))
+      return { ...created, Id: ordinaryId(request.Name) }
     })
   }
 
@@ -104,7 +111,7 @@ export class ClusterNetworks {
     })
   }
 
-  remove(reference: string): Promise<void> {
+  remove(reference: string, query = ''): Promise<void> {
     return this.#queues.run('changes', async () => {
       const all = await this.parts()
       const found = findNetwork(await this.all(all), reference)
@@ -127,18 +134,19 @@ export class ClusterNetworks {
           403,
           `error while removing network: network ${name} has active endpoints on ${users.join(' and ')}`,
         )
-      await this.#removeParts(network)
+      if (!isSpanning && found.parts.length > 1) await requireOneOwner(found)
+      await this.#removeParts(network, query)
     })
   }
 
   /** Records the removal first, so that nothing changes without a quorum. A part that remains revives the entry when it is extended. */
-  async #removeParts({ name, id, isSpanning, parts }: Network): Promise<void> {
+  async #removeParts({ name, id, isSpanning, parts }: Network, query = ''): Promise<void> {
     if (isSpanning)
       await this.#registry.update(name, (table) => {
         const entry = table.find((each) => each.id === id)
         return entry && { ...entry, isRemoved: true }
       })
-    await Promise.all(parts.map(removePart))
+    await Promise.all(parts.map((part) => removePart(part, query)))
   }
 
   async #span(
@@ -147,7 +155,8 @@ export class ClusterNetworks {
     hosts: readonly Host[],
     parts: readonly Part[],
     announcements: Announcements,
-  ): Promise<string> {
+    query = '',
+  ): Promise<CreatedNetwork> {
     const { Name: name, Internal: isInternal = false } = request
     const pool = await this.#registry.pool()
     const allocation: Allocation = {
@@ -156,23 +165,26 @@ export class ClusterNetworks {
       members: this.#cluster.hosts.all.map((host) => host.name),
       occupied: occupiedRanges(parts, announcements, pool),
     }
-    const entry = (await this.#registry.update(name, (table) => allocate(table, allocation))) as SubnetEntry
+    const entry = (await this.#registry.update(name, (table, unreadable) =>
+      allocate(table, { ...allocation, occupied: [...allocation.occupied, ...unreadable.map((range) => ({ range }))] }),
+    )) as SubnetEntry
     const mtu = Math.min(...[...announcements.values()].flatMap(({ networks }) => networks?.mtu ?? []))
     const creations = hosts.map(async (host) => {
       const isInTheWay = ({ details, slice }: Part) =>
         details.Name === name || (slice && overlaps(slice, rangeOf(entry.subnet)))
       for (const part of parts.filter((each) => each.host === host && isInTheWay(each))) {
         const { Name, Containers } = await host.engine.call<NetworkDetails>('GET', `/networks/${part.details.Id}`)
-        if (part.slice === undefined || Object.keys(Containers ?? {}).length > 0)
+        const isNeeded = Name !== name && (await containersIn(host, Name)).length > 0
+        if (part.slice === undefined || isNeeded || Object.keys(Containers ?? {}).length > 0)
           throw new Refusal(
             `the network ${name} cannot extend to ${host.name}, which has a separate network ${Name}. On ${host.name}, remove its containers and run "docker network rm ${Name}"`,
           )
         await removePart(part)
       }
-      await createOn(host, partRequest(request, entry, host.name, mtu))
+      return createOn(host, partRequest(request, entry, host.name, mtu), query)
     })
     for (const result of await Promise.allSettled(creations)) if (result.status === 'rejected') throw result.reason
-    return entry.id
+    return { ...(await creations[0]), Id: entry.id }
   }
 }
 
@@ -192,12 +204,25 @@ export function containersIn({ engine }: Host, name: string): Promise<ContainerS
   return engine.call('GET', `/containers/json?all=1&${filterQuery({ network: [name] })}`)
 }
 
-/** Engines before 25 allow duplicate names unless they are asked to check. */
-const createOn = ({ engine }: Host, request: NetworkRequest): Promise<unknown> =>
-  engine.call('POST', '/networks/create', { ...request, CheckDuplicate: true })
+/** Ordinary networks of one name may belong to separate installations, whose stopped containers cannot start without their network. */
+async function requireOneOwner({ name, parts }: Network): Promise<void> {
+  const users = await Promise.all(parts.map(({ host }) => containersIn(host, name)))
+  const projects = new Set(parts.map(({ details }) => details.Labels?.[projectLabel]))
+  if (projects.size === 1 && users.flat().length === 0) return
+  const hosts = listOf(parts.map(({ host }) => host.name))
+  const reason = projects.size > 1 ? 'belong to different projects' : 'still have stopped containers'
+  throw new PluginError(
+    403,
+    `${hosts} have separate networks named ${name}, which ${reason}. Run "docker network rm ${name}" on the host that you mean`,
+  )
+}
 
-async function removePart({ host, details }: Part): Promise<void> {
-  await host.engine.call('DELETE', `/networks/${details.Id}`).catch((error) => {
+/** Engines before 25 allow duplicate names unless they are asked to check. */
+const createOn = ({ engine }: Host, request: NetworkRequest, query = ''): Promise<CreatedNetwork> =>
+  engine.call('POST', `/networks/create${query}`, { ...request, CheckDuplicate: true })
+
+async function removePart({ host, details }: Part, query = ''): Promise<void> {
+  await host.engine.call('DELETE', `/networks/${details.Id}${query}`).catch((error) => {
     if (error.status !== 404) throw error
   })
 }

@@ -1,5 +1,6 @@
 /** What the plugin keeps and learns in the registry about networks: the table of subnets, and the announcements of the hosts. */
 
+import { isDeepStrictEqual } from 'node:util'
 import { type Client, nextIndex, textOf } from 'registry/client'
 import { type Millis, privateNetworkService } from 'registry/model'
 import { readProjects } from 'registry/projects'
@@ -14,8 +15,8 @@ import {
 } from 'registry/spanning-networks'
 import { type Subnet, subnetText } from '../../subnet.ts'
 import { messageOf, PluginError } from '../errors.ts'
-import { storedJson } from '../stored-json.ts'
 import type { Network, Part } from './parts.ts'
+import { parseTable } from './stored-table.ts'
 import { parsePool, poolKey, type SubnetEntry, type SubnetTable, tableKey, withEntry } from './subnet-table.ts'
 
 interface Announcement {
@@ -46,7 +47,7 @@ export class NetworkRegistry {
 
   /** Needs no leader. */
   async table(): Promise<SubnetTable> {
-    return parseTable((await this.#client.kv.text(tableKey, { stale: true })) ?? '[]')
+    return parseTable(await this.#client.kv.text(tableKey, { stale: true })).table
   }
 
   async pool(): Promise<Subnet> {
@@ -56,15 +57,19 @@ export class NetworkRegistry {
   /** Stores the entry that `change` returns. Calls `change` again if another client has changed the table in the meantime. */
   async update(
     name: string,
-    change: (table: SubnetTable) => SubnetEntry | undefined,
+    change: (table: SubnetTable, unreadableRanges: Subnet[]) => SubnetEntry | undefined,
   ): Promise<SubnetEntry | undefined> {
     try {
       for (;;) {
         const { value: pair } = await this.#client.kv.get(tableKey)
-        const table: SubnetTable = pair === undefined ? [] : parseTable(textOf(pair))
-        const entry = change(table)
-        if (entry === undefined || table.some((each) => JSON.stringify(each) === JSON.stringify(entry))) return entry
-        const text = JSON.stringify(withEntry(table, entry))
+        const { table, unreadable } = parseTable(pair && textOf(pair))
+        for (const each of unreadable) if (each.name === name) throw each.fault
+        const entry = change(
+          table,
+          unreadable.flatMap(({ range }) => range ?? []),
+        )
+        if (entry === undefined || table.some((each) => isDeepStrictEqual(each, entry))) return entry
+        const text = JSON.stringify([...unreadable.map(({ value }) => value), ...withEntry(table, entry)])
         if (await this.#client.kv.put(tableKey, text, { cas: pair?.ModifyIndex ?? 0 })) return entry
       }
     } catch (error) {
@@ -155,6 +160,3 @@ function hostsWithoutRoutes(host: string, { parts }: Network, announcements: Ann
   )
   return (unknown.length > 0 ? unknown : late).map((part) => part.host.name)
 }
-
-const parseTable = (text: string): SubnetTable =>
-  storedJson(text, `the key ${tableKey}`, `Correct the key with "registry kv edit ${tableKey}".`)

@@ -21,7 +21,6 @@ import { Networks, type NewContainer } from './networks.ts'
 class FakeHost {
   readonly name: string
   networks: NetworkDetails[] = []
-  /** They all run. */
   containers: ContainerSummary[] = []
   connections: { EndpointConfig: EndpointSettings }[] = []
   isDown = false
@@ -52,7 +51,9 @@ class FakeHost {
     const found = this.networks.find(({ Id, Name }) => [Id, Name].includes(reference))
     if (found === undefined) throw new PluginError(404, 'not found')
     if (method === 'DELETE') this.networks = this.networks.filter((each) => each !== found)
-    const users = this.containers.filter(({ NetworkSettings }) => NetworkSettings?.Networks?.[found.Name])
+    const users = this.containers.filter(
+      ({ State, NetworkSettings }) => State !== 'exited' && NetworkSettings?.Networks?.[found.Name],
+    )
     return { ...found, Containers: Object.fromEntries(users.map(({ Id }) => [Id, {}])) }
   }
 }
@@ -136,6 +137,52 @@ describe('networks in the plugin', () => {
     assert.deepEqual((await networks().survey()).networks, { blog: { hosts: ['host1', 'host3'], spansHosts: true } })
     const byId = (id: string) => networks().list(`?filters={"id":{"${id}":true}}`)
     assert.deepEqual([(await byId(Id)).map(({ Id }) => Id), await byId('x')], [[Id], []])
+  })
+
+  it('restores a pruned part, and reconnects a stopped container with its address', async () => {
+    const { all, create, run, slices, networks } = bench()
+    await create('blog')
+    const [container, before] = [await run(all[1], 'blog'), slices()]
+    container.NetworkSettings!.Networks!.blog!.NetworkID = all[1].networks.pop()!.Id
+    await networks().untilRouted(all[1] as never, container)
+    assert.deepEqual(slices(), before)
+    const EndpointConfig = { Aliases: ['web'], IPAMConfig: { IPv4Address: addressOf(container) } }
+    assert.partialDeepStrictEqual(all[1].connections, [{ EndpointConfig }])
+  })
+
+  it("does not remove a stopped installation's network of the same name", async () => {
+    const { all, run, networks } = bench()
+    for (const host of all) host.networks.push({ Id: host.name, Name: 'blog' })
+    Object.assign(await run(all[2], 'blog'), { State: 'exited' })
+    await assert.rejects(networks().remove('blog'), matchSnapshot)
+    assert.equal(all.flatMap((host) => host.networks).length, 3)
+  })
+
+  it('does not span a bridge without an address', async () => {
+    const { create, slices } = bench()
+    await create('a', undefined, { Options: { 'com.docker.network.bridge.gateway_mode_ipv4': 'isolated' } })
+    await create('b', undefined, { Options: { 'com.docker.network.bridge.inhibit_ipv4': '1' } })
+    assert.deepEqual(slices(), ['', '', ''])
+  })
+
+  it('gives unknown settings to a later part', async () => {
+    const { all, create, run } = bench()
+    const settings = { Future: true, IPAM: { Options: { a: 'b' } } }
+    await create('blog', [all[0]], settings)
+    await run(all[1], 'blog')
+    assert.partialDeepStrictEqual(all[1].networks, [settings])
+  })
+
+  it('keeps unreadable entries of the table and their subnets, and refuses only their networks', async () => {
+    const { all, create, run, slices, state } = bench()
+    const entries = [null, { format: 2, name: 'wiki', subnet: '10.216.0.0/21' }]
+    state.table = JSON.stringify(entries)
+    await create('blog', [all[0]])
+    assert.deepEqual(slices(), ['10.216.8.0/25', '', ''])
+    state.table = state.table.replace('"name":"blog"', '"later":1,$&')
+    await run(all[1], 'blog')
+    assert.partialDeepStrictEqual(JSON.parse(state.table), [...entries, { later: 1, hosts: ['host1', 'host2'] }])
+    await assert.rejects(create('wiki'), /wiki.*format 2/)
   })
 
   it('gives networks that two clients create at once different subnets', async () => {

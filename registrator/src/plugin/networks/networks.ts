@@ -15,12 +15,12 @@ import type {
   NetworkDetails,
   NetworkRequest,
 } from '../engines/docker-shapes.ts'
-import { filterQuery, parseFilters } from '../engines/filters.ts'
+import { filterQuery, parseFilters, withFilters } from '../engines/filters.ts'
 import type { Host } from '../engines/hosts.ts'
 import { projectLabel } from '../engines/labels.ts'
 import { messageOf, PluginError, Refusal } from '../errors.ts'
 import { fixedAddress, gatewayOf } from './addresses.ts'
-import { ClusterNetworks, containersIn, findNetwork } from './cluster-networks.ts'
+import { ClusterNetworks, type CreatedNetwork, containersIn, findNetwork } from './cluster-networks.ts'
 import { successorLabels, withoutSuccessorLabels } from './inheritance.ts'
 import { NetworkRegistry } from './network-registry.ts'
 import { clientDetails, type Network, type Part, predefinedNames } from './parts.ts'
@@ -88,7 +88,7 @@ export class Networks {
   /** @param query the client's query string, with its `?` */
   async list(query: string): Promise<NetworkDetails[]> {
     const { id, dangling, ...filters } = parseFilters(query)
-    const matching = (filters: Partial<Record<string, string[]>>) => this.#networks.parts(`?${filterQuery(filters)}`)
+    const matching = (filters: Partial<Record<string, string[]>>) => this.#networks.parts(withFilters(query, filters))
     const [parts, unused] = await Promise.all([matching(filters), dangling && matching({ dangling })])
     const passes = (part: Part) => unused?.some(({ details }) => details.Id === part.details.Id)
     // A network is dangling only if all its parts are.
@@ -100,17 +100,21 @@ export class Networks {
   }
 
   /** @param reference a name, an ID or the start of an ID. @throws PluginError 404 */
-  async inspect(reference: string): Promise<NetworkDetails> {
-    return clientDetails(await this.#networks.withContainers(findNetwork(await this.#networks.all(), reference)))
+  async inspect(reference: string, query = ''): Promise<NetworkDetails> {
+    const scope = new URLSearchParams(query).get('scope')
+    const parts = await this.#networks.parts(scope ? withFilters('', { scope: [scope] }) : '')
+    return clientDetails(
+      await this.#networks.withContainers(findNetwork(await this.#networks.all(parts), reference), query),
+    )
   }
 
   /** @param hosts where the network is needed first. Undefined if that is not known */
-  async create(request: NetworkRequest, hosts: readonly Host[] | undefined): Promise<{ Id: string }> {
-    return { Id: await this.#networks.create(request, hosts) }
+  create(request: NetworkRequest, hosts: readonly Host[] | undefined, query = ''): Promise<CreatedNetwork> {
+    return this.#networks.create(request, hosts, query)
   }
 
-  remove(reference: string): Promise<void> {
-    return this.#networks.remove(reference)
+  remove(reference: string, query = ''): Promise<void> {
+    return this.#networks.remove(reference, query)
   }
 
   /** Extends the container's networks to its host, and sets their names, the addresses and the name servers in `request`. */
@@ -180,10 +184,11 @@ export class Networks {
     reference: string,
     action: 'connect' | 'disconnect',
     body: { Container: string; EndpointConfig?: EndpointSettings | null },
+    query = '',
   ): Promise<void> {
     const network = findNetwork(await this.#networks.all(), reference)
     const send = (body: unknown) =>
-      host.engine.call<void>('POST', `/networks/${encodeURIComponent(network.name)}/${action}`, body)
+      host.engine.call<void>('POST', `/networks/${encodeURIComponent(network.name)}/${action}${query}`, body)
     if (action === 'disconnect') return send(body)
     const { Name, Config, State } = await inspect(host, body.Container)
     const labels = Config.Labels ?? {}
@@ -196,8 +201,24 @@ export class Networks {
   }
 
   /** Resolves when the container may start: each reachable host of its networks has the routes to this host. */
-  untilRouted(host: Host, container: ContainerDetails): Promise<void> {
-    return this.#untilRouted(host, Object.keys(container.NetworkSettings?.Networks ?? {}))
+  async untilRouted(host: Host, container: ContainerDetails): Promise<void> {
+    await this.restoreParts(host, container)
+    await this.#untilRouted(host, Object.keys(container.NetworkSettings?.Networks ?? {}))
+  }
+
+  /** A prune removes a host's part while its containers are stopped, although other hosts use the network. Docker then cannot start them. */
+  async restoreParts(host: Host, { Id, Config, NetworkSettings }: ContainerDetails): Promise<void> {
+    for (const [name, endpoint] of Object.entries(NetworkSettings?.Networks ?? {})) {
+      if (predefinedNames.includes(name) || endpoint.IPAddress) continue
+      const local = await host.engine.call<NetworkDetails[]>('GET', '/networks')
+      if (local.some((each) => (endpoint.NetworkID ? each.Id === endpoint.NetworkID : each.Name === name))) continue
+      const network = (await this.#networks.all()).find((each) => each.name === name && each.isSpanning)
+      if (network === undefined) continue
+      const { details } = await this.#partOn(host, network, Config.Labels ?? {})
+      // For a stopped container, this replaces the endpoint, so no interruption leaves the container disconnected.
+      const EndpointConfig = { ...endpoint, NetworkID: details.Id }
+      await host.engine.call('POST', `/networks/${encodeURIComponent(name)}/connect`, { Container: Id, EndpointConfig })
+    }
   }
 
   /** Resolves when each reachable host sends new connections where the current phase of this container demands. */

@@ -24,6 +24,20 @@ export interface Network {
   parts: [Part, ...Part[]]
 }
 
+interface AddressSettings {
+  EnableIPv4?: boolean
+  ConfigOnly?: boolean
+  ConfigFrom?: { Network?: string } | null
+}
+
+/** The fields of an inspection that are not settings. */
+const stateFields = ['Id', 'Created', 'Scope', 'Containers', 'Peers', 'Services', 'Status']
+const isolatingOptions = {
+  'com.docker.network.bridge.enable_icc': /^(0|f|false)$/i,
+  'com.docker.network.bridge.inhibit_ipv4': /^(1|t|true)$/i,
+  'com.docker.network.bridge.gateway_mode_ipv4': /^isolated$/,
+}
+
 export const predefinedNames = ['bridge', 'host', 'none']
 const mtuOption = 'com.docker.network.driver.mtu'
 
@@ -56,18 +70,25 @@ export function entryOf({ name, id, parts }: Network): SubnetEntry {
 }
 
 /** Whether the plugin may choose the addresses of this network, and connect its containers across hosts. */
-export function canSpan({ Driver, EnableIPv6, IPAM, Options }: NetworkRequest): boolean {
+export function canSpan(request: NetworkRequest & AddressSettings): boolean {
+  const { Driver, EnableIPv4, EnableIPv6, ConfigOnly, ConfigFrom, IPAM, Options } = request
+  if (EnableIPv4 === false || ConfigOnly || ConfigFrom?.Network) return false
   const hasOwnAddresses =
     (IPAM?.Driver || 'default') !== 'default' || IPAM?.Config?.some((each) => Object.values(each).some(Boolean))
-  const isIsolating = Options?.['com.docker.network.bridge.enable_icc'] === 'false'
+  const isIsolating = isolatingOptionOf(Options) !== undefined
   return (Driver || 'bridge') === 'bridge' && !EnableIPv6 && !hasOwnAddresses && !isIsolating
 }
+
+/** The option that separates a bridge's containers, or that leaves the bridge without the address through which hosts route. */
+export const isolatingOptionOf = (options: Record<string, unknown> | null | undefined): string | undefined =>
+  Object.entries(isolatingOptions).find(([name, pattern]) => pattern.test(`${options?.[name]}`))?.[0]
 
 export function partRequest(request: NetworkRequest, entry: SubnetEntry, host: string, mtu: number): NetworkRequest {
   const slice = sliceOf(entry, host)
   return {
     ...request,
     IPAM: {
+      ...request.IPAM,
       Driver: 'default',
       Config: [{ Subnet: entry.subnet, IPRange: dynamicRangeOf(slice), Gateway: gatewayOf(slice) }],
     },
@@ -78,11 +99,15 @@ export function partRequest(request: NetworkRequest, entry: SubnetEntry, host: s
 
 /** The request that creates this network on another host. */
 export function requestOf({ parts: [{ details, slice }] }: Network): NetworkRequest {
-  const { Name, Driver, Internal, Attachable, EnableIPv6, IPAM, Options } = details as NetworkDetails & {
-    Attachable?: boolean
-  }
+  // Docker rejects settings beside `ConfigFrom`, and the inspection includes the settings that `ConfigFrom` has supplied.
+  const settings = Object.entries(details).filter(([field]) => ![...stateFields, 'ConfigFrom'].includes(field))
   const { [partLabels.id]: _id, [partLabels.slice]: _slice, ...Labels } = details.Labels ?? {}
-  return { Name, Driver, Internal, Attachable, EnableIPv6, Options, Labels, ...(!slice && { IPAM }) } as NetworkRequest
+  return {
+    ...Object.fromEntries(settings),
+    Name: details.Name,
+    Labels,
+    ...(slice && { IPAM: { ...details.IPAM, Config: [] } }),
+  }
 }
 
 export function clientDetails(network: Network): NetworkDetails {

@@ -74,7 +74,8 @@ export function allocate(table: SubnetTable, wanted: Allocation): SubnetEntry {
       )
     hosts[free] = host
   }
-  return { name, id, subnet, isInternal, hosts }
+  const { isRemoved: _, ...kept } = current ?? {}
+  return { ...kept, name, id, subnet, isInternal, hosts }
 }
 
 /** Also marks other networks of the same name as removed. */

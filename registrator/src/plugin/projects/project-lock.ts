@@ -1,24 +1,29 @@
 /** The lock that lets one command at a time change a project. The lock expires if its holder dies or loses the registry. */
+
 import { readlinkSync } from 'node:fs'
 import { hostname, uptime } from 'node:os'
 import { textOf } from 'registry/client'
+import * as z from 'zod/mini'
 import type { Cluster } from '../engines/cluster.ts'
 import { Refusal } from '../errors.ts'
+import { storedFormat, storedJson } from '../stored-json.ts'
 import { inRegistry, lockKey } from './records.ts'
 import { userName } from './user-name.ts'
 
 /** The registry ends a session between one and two TTLs after its last renewal. */
-const sessionTtl = 15_000
+const sessionTtl = 30_000
 const renewalInterval = 3000
 const waitLimit = 120_000
 
-interface Holder {
-  user: string
-  machine: string
+const holderSchema = z.object({
+  user: z.string(),
+  machine: z.string(),
   /** Process IDs are comparable only where this text is equal. */
-  processSpace: string
-  pid: number
-}
+  processSpace: z.string(),
+  pid: z.number(),
+})
+
+type Holder = z.infer<typeof holderSchema>
 
 export interface ProjectLock {
   session: string
@@ -71,7 +76,7 @@ async function acquire(
   const self = thisProcess()
   const deadline = Date.now() + waitLimit
   let announced = ''
-  while (!(await registry.kv.put(key, JSON.stringify(self), { acquire: session }))) {
+  while (!(await registry.kv.put(key, JSON.stringify({ format: storedFormat, ...self }), { acquire: session }))) {
     const { index, value: pair } = await registry.kv.get(key)
     const holder = holderIn(pair && textOf(pair))
     if (pair?.Session && holder.processSpace === self.processSpace && !isRunning(holder.pid ?? self.pid)) {
@@ -102,7 +107,7 @@ function thisProcess(): Holder {
 
 function holderIn(text: string | undefined): Partial<Holder> {
   try {
-    return { ...JSON.parse(text ?? '') }
+    return storedJson(text ?? '', holderSchema, 'the lock', '')
   } catch {
     return {}
   }

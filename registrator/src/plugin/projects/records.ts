@@ -1,12 +1,16 @@
 /**
  * What the registry remembers about deployments, as JSON in keys below `rollcall/deploy/`. The records outlive containers, and tell where
- * data is while its host is down. Field names are stored; never rename them.
+ * data is while its host is down. Field names are stored; never rename them. Anyone with the deploy token can write these keys, so a record
+ * alone must never choose what a host deletes or mounts.
  */
 import { type Client, type KvOperation, textOf, UnexpectedAnswer } from 'registry/client'
 import type { ContainerSummary, Volume } from '../engines/docker-shapes.ts'
 import { messageOf, PluginError, Refusal } from '../errors.ts'
 import type { MoveRecord } from '../moves/move-record.ts'
 import type { ReplicaHosts } from '../placement/placement.ts'
+import { storedFormat, storedJson } from '../stored-json.ts'
+import { projectSchema, volumeSchema } from './record-schemas.ts'
+import { recordedRequest } from './volume-options.ts'
 
 export interface ServiceRecord {
   replicas: ReplicaHosts
@@ -42,14 +46,19 @@ export interface ProjectRecord {
 }
 
 export interface VolumeRecord {
-  /** How to create the volume. */
+  /** The name and the labels. `VolumeOptions` has the driver and the options with which the volume is created. */
   request: Volume
   /** `planned` reserves the host, and `created` means that the volume must exist there. Empty until a container uses the volume. */
   hosts: Record<string, 'planned' | 'created'>
+  /** The hosts on which only containers that the plugin did not create have mounted the volume. */
+  adoptedHosts?: string[] | undefined
+  /** The hosts before `forget`. They apply to a removal while `hosts` is empty. */
+  forgottenHosts?: string[] | undefined
+  /** Whether the hosts have separate data on purpose. */
+  isPerHost?: boolean | undefined
 }
 
 const prefix = 'rollcall/deploy/'
-const recordFormat = 1
 
 export const lockKey = (project: string): string => `${prefix}locks/${project}`
 
@@ -74,6 +83,17 @@ export async function inRegistry<T>(requests: () => Promise<T>): Promise<T> {
   }
 }
 
+/** Records by name. Iteration leaves out damaged and newer records, so that they block only the commands that ask for them. */
+class RecordMap<T> extends Map<string, T> {
+  readonly faults = new Map<string, Refusal>()
+
+  /** @throws Refusal if the record is unreadable */
+  override get(name: string): T | undefined {
+    if (this.faults.has(name)) throw this.faults.get(name)
+    return super.get(name)
+  }
+}
+
 export class Records {
   readonly #registry: Client
 
@@ -84,22 +104,26 @@ export class Records {
   /** Needs a quorum. */
   async project(name: string): Promise<ProjectRecord> {
     const text = await inRegistry(() => this.#registry.kv.text(`${prefix}projects/${name}`, { consistent: true }))
-    return text === undefined ? emptyProjectRecord() : parse(`project ${name}`, text)
+    return text === undefined ? emptyProjectRecord() : parse('project', name, text)
   }
 
   /** Works without a quorum, and may be outdated. */
-  projects(): Promise<Map<string, ProjectRecord>> {
-    return this.#list('projects/', { stale: true })
+  projects(): Promise<RecordMap<ProjectRecord>> {
+    return this.#list('project', { stale: true })
   }
 
-  volumes(freshness: 'stale' | 'consistent'): Promise<Map<string, VolumeRecord>> {
-    return this.#list('volumes/', { [freshness]: true })
+  /** With `consistent`, also removes the options that release 0.6.0 has stored. */
+  async volumes(freshness: 'stale' | 'consistent'): Promise<RecordMap<VolumeRecord>> {
+    const records = await this.#list<VolumeRecord>('volume', { [freshness]: true })
+    for (const [name, { request }] of freshness === 'consistent' ? records : [])
+      if (recordedRequest(request) !== request) await this.changeVolume(name, (record) => record)
+    return records
   }
 
   /** Fails unless the session still holds the project's lock. */
   async saveProject(name: string, record: ProjectRecord, session: string): Promise<void> {
     const Key = `${prefix}projects/${name}`
-    const isEmpty = Object.values(record).every((field) => Object.keys(field).length === 0)
+    const isEmpty = Object.values(record).every((field) => ['{}', '[]', undefined].includes(JSON.stringify(field)))
     const write: KvOperation = isEmpty
       ? { Verb: 'delete', Key }
       : { Verb: 'set', Key, Value: Buffer.from(format(record)).toString('base64') }
@@ -118,8 +142,8 @@ export class Records {
       for (;;) {
         const { value: pair } = await kv.get(key, { consistent: true })
         const before = pair && textOf(pair)
-        const record = change(before === undefined ? undefined : parse(`volume ${name}`, before))
-        const after = record && format(record)
+        const record = change(before === undefined ? undefined : parse('volume', name, before))
+        const after = record && format({ ...record, request: recordedRequest(record.request) })
         const cas = pair?.ModifyIndex ?? 0
         if (after === before) return
         if (await (after === undefined ? kv.delete(key, { cas }) : kv.put(key, after, { cas }))) return
@@ -127,26 +151,29 @@ export class Records {
     })
   }
 
-  async #list<T>(folder: string, options: { stale?: boolean; consistent?: boolean }): Promise<Map<string, T>> {
-    const { value: pairs } = await inRegistry(() => this.#registry.kv.list(prefix + folder, options))
-    return new Map(pairs.map((pair) => [pair.Key.slice((prefix + folder).length), parse(pair.Key, textOf(pair))]))
+  async #list<T>(kind: RecordKind, options: { stale?: boolean; consistent?: boolean }): Promise<RecordMap<T>> {
+    const folder = `${prefix}${kind}s/`
+    const records = new RecordMap<T>()
+    for (const pair of (await inRegistry(() => this.#registry.kv.list(folder, options))).value) {
+      const name = pair.Key.slice(folder.length)
+      try {
+        records.set(name, parse(kind, name, textOf(pair)))
+      } catch (error) {
+        if (!(error instanceof Refusal)) throw error
+        records.faults.set(name, error)
+      }
+    }
+    return records
   }
 }
 
-const format = (record: object): string => JSON.stringify({ format: recordFormat, ...record })
+type RecordKind = 'project' | 'volume'
 
-function parse<T>(subject: string, text: string): T {
-  let stored: { format?: unknown } | null = null
-  try {
-    stored = JSON.parse(text)
-  } catch {
-    // Reported below.
-  }
-  const { format, ...record } = stored ?? {}
-  if (format === recordFormat) return record as T
-  throw new Refusal(
-    typeof format === 'number'
-      ? `the record of ${subject} has format ${format}, and this plugin reads format ${recordFormat}. Upgrade docker-rollcall.`
-      : `the record of ${subject} is damaged. Restore or delete its key below ${prefix} with \`registry kv\`.`,
-  )
+const format = (record: object): string => JSON.stringify({ format: storedFormat, ...record })
+
+function parse<T>(kind: RecordKind, name: string, text: string): T {
+  const schema = kind === 'project' ? projectSchema(name) : volumeSchema(name)
+  const advice = `Restore or delete the key ${prefix}${kind}s/${name} with \`registry kv\`.`
+  const { format: _, ...record } = storedJson<{ format: number }>(text, schema, `the record of ${kind} ${name}`, advice)
+  return record as T
 }

@@ -19,7 +19,7 @@ export interface Resources extends Cluster {
 export function resourcesOf(cluster: Cluster): Resources {
   const inventory = new Inventory(cluster.hosts)
   const records = new Records(cluster.registry)
-  const volumes = new Volumes(cluster.hosts, inventory, records)
   const [networks, images, files] = [new Networks(cluster), new Images(cluster), new ProjectFiles(cluster)]
+  const volumes = new Volumes(cluster, inventory, records, files)
   return { ...cluster, inventory, records, volumes, networks, images, files }
 }

@@ -1,9 +1,10 @@
 /** Knows which host has which container. For an unreachable host, the records of the projects stand in, with an unknown state. */
 import { isIPv4 } from 'node:net'
 import type { ContainerDetails, ContainerSummary, Labels } from '../engines/docker-shapes.ts'
-import { parseFilters } from '../engines/filters.ts'
+import { parseFilters, withFilters } from '../engines/filters.ts'
 import type { Host } from '../engines/hosts.ts'
 import type { Located } from '../engines/inventory.ts'
+import { projectLabel } from '../engines/labels.ts'
 import { messageOf, PluginError, Refusal } from '../errors.ts'
 import { matchesFilters } from '../projects/list-filters.ts'
 import type { RecordedContainer } from '../projects/records.ts'
@@ -30,19 +31,29 @@ export class ContainerDirectory {
     this.#owners.set(id, { host, labels })
   }
 
-  async list(query: string): Promise<ContainerSummary[]> {
+  async list(clientQuery: string): Promise<ContainerSummary[]> {
+    // Only one host knows the container that these filters name, and hidden containers must not count towards the limit.
+    const { before = [], since = [], ...filters } = parseFilters(clientQuery)
+    const parameters = new URLSearchParams(withFilters(clientQuery, filters))
+    const limit = Number(parameters.get('limit'))
+    if (limit > 0) {
+      parameters.delete('limit')
+      parameters.set('all', '1')
+    }
+    const query = `?${parameters}`
     const found = await this.#withoutOutdated(
       await this.#resources.inventory.containers(await this.#withNetworkNames(query)),
+      ({ Labels }) => Labels,
     )
     for (const { host, value } of found) this.remember(value.Id, host, value.Labels)
     await this.#resources.networks.present(found.map(({ value }) => value))
     const unknown = (await this.#recorded())
       .filter(({ value: { Id, Names, Labels } }) => matchesFilters(query, { id: Id, names: Names, labels: Labels }))
       .map(({ value }) => unknownSummary(value))
-    const limit = Number(new URLSearchParams(query).get('limit'))
-    return [...found.map(withHost), ...unknown]
-      .sort((a, b) => b.Created - a.Created)
-      .slice(0, limit > 0 ? limit : undefined)
+    let all = [...found.map(withHost), ...unknown].sort((a, b) => b.Created - a.Created)
+    for (const reference of before) all = await this.#createdRelativeTo(reference, -1, all)
+    for (const reference of since) all = await this.#createdRelativeTo(reference, 1, all)
+    return all.slice(0, limit > 0 ? limit : undefined)
   }
 
   /** @param reference a name, an ID or the start of an ID */
@@ -82,6 +93,23 @@ export class ContainerDirectory {
     )
   }
 
+  /** @param sign -1 for the older containers, and 1 for the newer containers */
+  async #createdRelativeTo(reference: string, sign: -1 | 1, all: ContainerSummary[]): Promise<ContainerSummary[]> {
+    const timeOf = async (reference: string): Promise<number> => {
+      const { host, recorded } = await this.find(reference)
+      return (
+        recorded?.Created ??
+        Date.parse((await host.engine.call<{ Created: string }>('GET', `/containers/${reference}/json`)).Created) / 1000
+      )
+    }
+    const bound = await timeOf(encodeURIComponent(reference))
+    // Lists have only whole seconds.
+    const times = await Promise.all(
+      all.map(({ Id, Created }) => (Created === Math.floor(bound) ? timeOf(Id) : Created)),
+    )
+    return all.filter((_, at) => Math.sign((times[at] as number) - bound) === sign)
+  }
+
   /** The hosts do not know the cluster-wide IDs of networks. */
   async #withNetworkNames(query: string): Promise<string> {
     const { network: references, ...filters } = parseFilters(query)
@@ -91,15 +119,14 @@ export class ContainerDirectory {
         ({ Name }) => Name,
         () => reference,
       )
-    const parameters = new URLSearchParams(query)
-    parameters.set('filters', JSON.stringify({ ...filters, network: await Promise.all(references.map(nameOf)) }))
-    return `?${parameters}`
+    return withFilters(query, { ...filters, network: await Promise.all(references.map(nameOf)) })
   }
 
   async #search(reference: string): Promise<{ owners: (Owner & { name: string })[]; hasOwn: boolean }> {
     const { hosts, inventory } = this.#resources
     const found = await this.#withoutOutdated(
       await hosts.collect<ContainerDetails & { Config: { Image: string } }>(`/containers/${reference}/json`),
+      ({ Config }) => Config.Labels,
     )
     const owners: (Owner & { name: string })[] = []
     for (const { host, value } of found) {
@@ -118,10 +145,15 @@ export class ContainerDirectory {
   }
 
   /** Compose must not find an old container that a move could not remove. Without the registry, no project can change. */
-  async #withoutOutdated<T extends { Id: string }>(found: Located<T>[]): Promise<Located<T>[]> {
+  async #withoutOutdated<T extends { Id: string }>(
+    found: Located<T>[],
+    labelsOf: (container: T) => Labels | null,
+  ): Promise<Located<T>[]> {
     if (found.length === 0) return found
-    const projects = [...(await this.#resources.records.projects().catch(() => [])).values()]
-    return found.filter(({ value }) => !projects.some(({ outdatedContainers }) => outdatedContainers?.[value.Id]))
+    const projects = new Map(await this.#resources.records.projects().catch(() => []))
+    return found.filter(
+      ({ value }) => !projects.get(labelsOf(value)?.[projectLabel] ?? '')?.outdatedContainers?.[value.Id],
+    )
   }
 
   /** The recorded containers of the unreachable hosts. */
@@ -135,7 +167,10 @@ export class ContainerDirectory {
       this.#warn('', `the containers of unreachable hosts are not listed: ${messageOf(error)}`)
       return []
     })
-    const containers = [...projects.values()].flatMap((project) => project.containers)
+    // A record must not pass off a container of another host as part of its project.
+    const containers = [...projects.values()]
+      .flatMap((project) => project.containers)
+      .filter(({ Id, host }) => (this.#owners.get(Id)?.host.name ?? host) === host)
     return unreachable.flatMap((host) =>
       containers.filter((each) => each.host === host.name).map((value) => ({ host, value })),
     )

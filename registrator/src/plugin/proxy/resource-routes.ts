@@ -1,10 +1,12 @@
 /** The routes of networks and volumes. */
 
 import type { EndpointSettings, Labels, NetworkRequest, Volume } from '../engines/docker-shapes.ts'
+import { isEnabled } from '../engines/filters.ts'
 import type { Host } from '../engines/hosts.ts'
 import { projectLabel } from '../engines/labels.ts'
 import { PluginError, Refusal } from '../errors.ts'
 import type { ComposeService } from '../placement/compose-project.ts'
+import { dataOf } from '../placement/project-data.ts'
 import type { Deployment } from '../projects/deployment.ts'
 import type { Call, ProxyContext, Route } from './call.ts'
 import { changeUnlessIntercepted } from './container-routes.ts'
@@ -14,7 +16,8 @@ export const resourceRoutes: Route[] = [
   [/^POST \/networks\/create$/, createNetwork],
   [
     /^GET \/networks\/([^/]+)$/,
-    async ({ networks }, call, reference = '') => call.send(200, await networks.inspect(reference)),
+    async ({ networks }, call, reference = '') =>
+      call.send(200, await networks.inspect(decodeURIComponent(reference), call.query)),
   ],
   [/^DELETE \/networks\/([^/]+)$/, removeNetwork],
   [
@@ -23,17 +26,20 @@ export const resourceRoutes: Route[] = [
       const body = await call.body<{ Container: string; EndpointConfig?: EndpointSettings | null }>()
       await changeUnlessIntercepted(context, call, body.Container, action, ({ host }) =>
         context.queues.run(host, () =>
-          context.networks.changeConnection(host, reference, action as 'connect' | 'disconnect', body),
+          context.networks.changeConnection(
+            host,
+            decodeURIComponent(reference),
+            action as 'connect' | 'disconnect',
+            body,
+            call.query,
+          ),
         ),
       )
       call.send(200)
     },
   ],
 
-  [
-    /^GET \/volumes\/?$/,
-    async ({ volumes }, call) => call.send(200, { Volumes: await volumes.list(call.query), Warnings: [] }),
-  ],
+  [/^GET \/volumes\/?$/, async ({ volumes }, call) => call.send(200, await volumes.list(call.query))],
   [
     /^POST \/volumes\/create$/,
     async (context, call) => {
@@ -41,15 +47,8 @@ export const resourceRoutes: Route[] = [
       call.send(201, await inProject(context, call, request.Labels, () => context.volumes.create(request)))
     },
   ],
-  [/^GET \/volumes\/([^/]+)$/, async (context, call, name = '') => call.send(200, await inspectVolume(context, name))],
-  [
-    /^DELETE \/volumes\/([^/]+)$/,
-    async (context, call, name = '') => {
-      const { Labels } = await inspectVolume(context, name)
-      await inProject(context, call, Labels, () => context.volumes.remove(name, call.query))
-      call.send(204)
-    },
-  ],
+  [/^GET \/volumes\/([^/]+)$/, inspectVolume],
+  [/^DELETE \/volumes\/([^/]+)$/, removeVolume],
 ]
 
 /** Runs a change under the lock of the project that the labels name, if any. */
@@ -91,24 +90,55 @@ async function createNetwork(context: ProxyContext, call: Call): Promise<void> {
   const created = await inProject(context, call, request.Labels, async (deployment) => {
     // Placement must not take the new network for a network that binds the project to a host.
     await deployment?.planner.survey()
-    return context.networks.create(request, hosts)
+    return context.networks.create(request, hosts, call.query)
   })
   call.send(201, { Warning: '', ...created })
 }
 
 async function removeNetwork(context: ProxyContext, call: Call, reference = ''): Promise<void> {
-  const network = await context.networks.inspect(reference)
+  const network = await context.networks.inspect(decodeURIComponent(reference))
   for (const host of await context.hosts.reachable()) {
     if (network.Name === 'rollcall' || (await context.inventory.isOwn(host, network))) {
       throw new Refusal(`network ${network.Name} belongs to Rollcall, and cannot be removed`)
     }
   }
-  await inProject(context, call, network.Labels, () => context.networks.remove(reference))
+  await inProject(context, call, network.Labels, () => context.networks.remove(network.Id, call.query))
   call.send(204)
 }
 
-async function inspectVolume({ volumes }: ProxyContext, name: string): Promise<Volume> {
-  const volume = await volumes.inspect(name)
-  if (volume === undefined) throw new PluginError(404, `get ${name}: no such volume`)
-  return volume
+const noSuchVolume = (name: string): PluginError => new PluginError(404, `get ${name}: no such volume`)
+
+async function inspectVolume({ volumes }: ProxyContext, call: Call, name = ''): Promise<void> {
+  const volume = await volumes.inspect(name, call.query)
+  if (volume === undefined) throw noSuchVolume(name)
+  call.send(200, volume)
+}
+
+async function removeVolume(context: ProxyContext, call: Call, name = ''): Promise<void> {
+  const volume = await context.volumes.inspect(name)
+  if (volume === undefined && !isEnabled(call.parameter('force'))) throw noSuchVolume(name)
+  await inProject(context, call, volume?.Labels, (deployment) =>
+    context.volumes.remove(name, call.query, {
+      isNamed: !call.isFromCompose,
+      isPerHost: isPerHostVolume(context, deployment, name),
+    }),
+  )
+  call.send(204)
+}
+
+/** The records of release 0.6.0 do not tell. */
+export function isPerHostVolume(
+  { deployments: { announcement } }: ProxyContext,
+  deployment: Deployment | undefined,
+  name: string,
+): boolean {
+  const item =
+    announcement && dataOf(announcement.project, announcement.directory).find(({ key }) => key === `volume:${name}`)
+  const users = deployment?.state.containers.filter(({ container }) =>
+    container.Mounts?.some(({ Name }) => Name === name),
+  )
+  const labels =
+    item?.services.map((service) => announcement?.project.services[service]?.labels) ??
+    users?.map(({ container }) => container.Labels)
+  return labels?.some((each) => each?.['rollcall.data'] === 'per-host') ?? false
 }

@@ -1,5 +1,7 @@
 /** What a copy of a container needs, and only the Compose file knows. The plugin keeps the notes in a label. Field names are stored. Pure. */
+
 import { posix } from 'node:path'
+import * as z from 'zod/mini'
 import type { Labels } from '../engines/docker-shapes.ts'
 import type { ComposeProject, ComposeService } from '../placement/compose-project.ts'
 import { jsonLabel } from '../stored-json.ts'
@@ -18,10 +20,20 @@ interface ServiceNotes {
 }
 
 const notesLabel = 'rollcall.deploy.service'
+const notesSchema = z.partial(
+  z.object({
+    platform: z.string(),
+    placement: z.object({ constraints: z.optional(z.array(z.string())) }),
+    injectedPaths: z.array(z.string()),
+    addresses: z.array(z.string()),
+    hasHooks: z.boolean(),
+    stopsFirst: z.boolean(),
+  }),
+)
 
 /** Undefined for a container that plain Compose has created. */
 export const notesIn = (labels: Labels): ServiceNotes | undefined =>
-  jsonLabel<ServiceNotes>(labels, notesLabel) ?? undefined
+  jsonLabel<ServiceNotes>(labels, notesLabel, notesSchema)
 
 /** Why a running container cannot be replaced by a copy that starts first. */
 export function obstacleToOverlap(labels: Labels, service: string): string | undefined {

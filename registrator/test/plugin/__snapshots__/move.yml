@@ -6,8 +6,8 @@ move tells how to restore the old copy if the target is lost, and starts no empt
   - |-
     PluginError: db was not moved: host3 has left the cluster with the current data.
     The old copy on host2 is the only copy, and lacks whatever was written on host3. On host2:
-      - the volume rows is in /volumes/rows.old/_data. To restore it, run as root: docker volume create rows && cp -a /volumes/rows.old/_data/. /volumes/rows
-      - the path /srv/files is in /srv/files.old. To restore it, run as root: mv -T /srv/files.old /srv/files
+      - the volume rows is in /volumes.rollcall-moved-web-shop_2-20260101T000000/_data. To restore it, run as root: docker volume create rows && cp -a /volumes.rollcall-moved-web-shop_2-20260101T000000/_data/. /volumes/rows
+      - the path /srv/files is in /srv/files.rollcall-moved-web-shop_2-20260101T000000. To restore it, run as root: mv -T /srv/files.rollcall-moved-web-shop_2-20260101T000000 /srv/files
     When all data is in place, run `docker rollcall compose up -d`.
 move ends on the target after the source is abandoned, whose other services start elsewhere:
   - |-

@@ -1,5 +1,5 @@
 /** Copies an item with GNU tar. The archive travels in frames: a line with a size, and that many bytes. A `Trailer` follows the last frame. */
-import { execFile, spawn } from 'node:child_process'
+import { execFile, execFileSync, spawn } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { once } from 'node:events'
 import fs from 'node:fs'
@@ -54,6 +54,7 @@ export async function sendArchive(
 export async function receiveArchive(channel: Channel, root: string, item: MovedItem): Promise<void> {
   const staging = root + item.staging
   fs.mkdirSync(staging, 0o700)
+  removeAcls(staging)
   fs.mkdirSync(`${staging}/data`)
   const tar = startTar(`${staging}/data`, ['--extract', '--same-owner', '--same-permissions'])
   const input = new Channel(tar.stdout, tar.stdin)
@@ -92,6 +93,13 @@ export async function receiveArchive(channel: Channel, root: string, item: Moved
     fs.rmSync(staging, { recursive: true, force: true })
     throw error
   }
+}
+
+/** Extracted files would inherit a default ACL. The helper has no setfacl, but `tar --acls` removes the ACLs that an archive lacks. */
+export function removeAcls(cwd: string): void {
+  const input = execFileSync('tar', ['--create', '--file=-', '--numeric-owner', '--no-recursion', '.'], { cwd })
+  // A file system without ACLs causes only a warning.
+  execFileSync('tar', ['--extract', '--file=-', '--acls', '--same-permissions'], { cwd, input, stdio: 'pipe' })
 }
 
 export const stagedPathOf = ({ staging, from, isFile }: MovedItem): string =>

@@ -8,7 +8,7 @@ import { posix } from 'node:path'
 import { hasEntries } from '../../files/host/examine.ts'
 import { isWithin, toBuffer, toBytes } from '../../files/protocol.ts'
 import type { MovedItem } from '../move-record.ts'
-import { stagedPathOf, tarOptions } from './archive.ts'
+import { removeAcls, stagedPathOf, tarOptions } from './archive.ts'
 import { addManifestPart } from './manifest-part.ts'
 import { placeOf } from './survey.ts'
 
@@ -46,10 +46,16 @@ export function publish(root: string, items: readonly MovedItem[]): boolean {
         execFileSync('tar', [...tarOptions, `--file=${staging}/attributes`, ...args], { cwd })
       if (!fs.statSync(`${staging}/attributes`, { throwIfNoEntry: false })?.size)
         tar(staged, '--create', '--format=posix', '--no-recursion', '.')
+      flush(`${staging}/attributes`, staging)
       renameEntries(staged, to)
+      removeAcls(to)
       tar(to, '--extract', '--same-owner', '--same-permissions')
     } else fs.renameSync(staged, to)
-    flush(isMountPoint ? to : posix.dirname(to))
+  }
+  // Includes the renames of an interrupted attempt.
+  for (const { to, staging, manifests } of items) {
+    flush(root + posix.dirname(staging), root + staging, `${root}${staging}/data`, root + to)
+    if (manifests) flush(root + posix.dirname(manifests.to.file), root + posix.join(manifests.to.file, '../..'))
   }
   return true
 }
@@ -74,7 +80,11 @@ export function discard(root: string, item: MovedItem): boolean {
 export function setAside(root: string, item: MovedItem): boolean {
   const [from, oldCopy] = [root + item.from, root + (item.oldCopy as string)]
   const holdsData = (path: string) => fs.existsSync(path) && (item.isFile || hasEntries(path))
-  if (!holdsData(from)) return true
+  const flushRenames = (): true => {
+    flush(oldCopy, posix.dirname(oldCopy), posix.join(oldCopy, item.volume ? '../..' : '..'), posix.dirname(from))
+    return true
+  }
+  if (!holdsData(from)) return flushRenames()
   if (isWithin(oldCopy, from)) {
     fs.mkdirSync(oldCopy, { recursive: true, mode: 0o700 })
     renameEntries(from, oldCopy, ['lost+found', posix.basename(oldCopy)])
@@ -84,8 +94,7 @@ export function setAside(root: string, item: MovedItem): boolean {
     // Docker expects the directory of a volume.
     if (item.volume) fs.mkdirSync(from)
   }
-  flush(posix.dirname(oldCopy))
-  return true
+  return flushRenames()
 }
 
 /** Removes the placeholders, and the mount points that Docker has created in them, or else nothing. Keeps a directory `to` itself. */
@@ -116,8 +125,10 @@ function renameEntries(from: string, to: string, except: string[] = []): void {
   }
 }
 
-function flush(directory: string): void {
-  const descriptor = fs.openSync(directory, 'r')
-  fs.fsyncSync(descriptor)
-  fs.closeSync(descriptor)
+function flush(...paths: string[]): void {
+  for (const path of new Set(paths.filter((each) => fs.existsSync(each)))) {
+    const descriptor = fs.openSync(path, 'r')
+    fs.fsyncSync(descriptor)
+    fs.closeSync(descriptor)
+  }
 }

@@ -2,6 +2,7 @@
 import { type Channel, ChannelClosed } from '../../files/channel.ts'
 import { contentOf, type LocalMount, listFiles, type Owner } from '../../files/local-files.ts'
 import { toBytes } from '../../files/protocol.ts'
+import { checkedItem } from '../move-paths.ts'
 import type { MovedItem } from '../move-record.ts'
 import { receiveArchive, sendArchive } from './archive.ts'
 import { PeerLink } from './peer-link.ts'
@@ -51,10 +52,10 @@ const operationsOf = (channel: Channel, root: string, peer: PeerLink) => ({
       await link.send({ result })
     }),
   receiveFromPeer: (item: MovedItem) => peer.use(0, (link) => receiveArchive(link, root, item)),
-  publish: (items: readonly MovedItem[]) => publish(root, items),
-  removeStaging: (item: MovedItem) => removeStaging(root, item),
-  discard: (item: MovedItem) => discard(root, item),
-  setAside: (item: MovedItem) => setAside(root, item),
+  publish: (items: readonly MovedItem[]) => publish(root, items.map(checkedItem)),
+  removeStaging: (item: MovedItem) => removeStaging(root, checkedItem(item)),
+  discard: (item: MovedItem) => discard(root, checkedItem(item)),
+  setAside: (item: MovedItem) => setAside(root, checkedItem(item)),
   /** With `read`, lets this host take the place of the user's machine in an upload. */
   list: async (mounts: readonly LocalMount[], owner: Owner) => {
     const below = mounts.map((mount) => ({ ...mount, source: toBytes(root) + mount.source }))

@@ -75,7 +75,8 @@ export function contentAt(top: string): Content {
       if (stats.isSocket()) return
       const { mode, uid, gid, mtimeNs, size, rdev, ino, nlink, blocks } = stats
       const firstName = firstNames.get(ino)
-      if (nlink > 1 && !stats.isDirectory()) firstNames.set(ino, firstName ?? path)
+      // tar gives each name of a device or a pipe its own inode.
+      if (nlink > 1 && (stats.isFile() || stats.isSymbolicLink())) firstNames.set(ino, firstName ?? path)
       const detail = stats.isSymbolicLink() ? fs.readlinkSync(file, 'latin1') : stats.isFile() ? size : rdev
       hash.update(`${[path, mode, uid, gid, mtimeNs / 1_000_000_000n, detail, firstName].join('\0')}\0`)
       if (firstName !== undefined) return

@@ -1,3 +1,5 @@
+networks in the plugin does not remove a stopped installation's network of the same name:
+  - 'PluginError: host1, host2 and host3 have separate networks named blog, which still have stopped containers. Run "docker network rm blog" on the host that you mean'
 networks in the plugin removes no part while a host has a container in the network, or without a quorum:
   - "PluginError: error while removing network: network blog has active endpoints on host3"
   - "PluginError: cannot record the network blog in the registry: No cluster leader"

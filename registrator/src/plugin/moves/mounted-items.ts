@@ -1,0 +1,45 @@
+/** Checks the items of a resumed move against containers, which a token for the registry cannot forge. Changes nothing. */
+import { posix } from 'node:path'
+import type { ContainerDetails } from '../engines/docker-shapes.ts'
+import type { Host } from '../engines/hosts.ts'
+import { composeIdentity, mountsInLabels, mountsLabel } from '../engines/labels.ts'
+import { pathOnHost } from '../files/project-files.ts'
+import { contains } from '../placement/project-data.ts'
+import { deviceOf, type InspectedVolume, isSystemPath } from './data-plan.ts'
+import type { MovedItem } from './move-record.ts'
+import type { MoveContext } from './mover.ts'
+
+/** The items whose place on this host corresponds to a mount of the containers, which may be on either host of the move. */
+export async function mountedItems(
+  { deployment, diskOf }: MoveContext,
+  host: Host,
+  side: 'from' | 'to',
+  items: readonly MovedItem[],
+  containers: readonly ContainerDetails[],
+): Promise<MovedItem[]> {
+  if (items.length === 0) return []
+  const { name: project, record } = deployment.state
+  const onHost = (path: string): string =>
+    pathOnHost({ project, adoptedDirectory: record.adoptedDirectories[host.name] }, { path, isData: true })
+  const mounts: { path: string; volume?: string }[] = []
+  for (const { Config, Mounts } of containers) {
+    const directory = Config.Labels?.[mountsLabel] ? undefined : composeIdentity(Config.Labels)?.directory
+    for (const { path, isData } of mountsInLabels(Config.Labels)) if (isData) mounts.push({ path: onHost(path) })
+    const written = containers.flatMap((each) => each.Mounts ?? []).filter(({ Type, RW }) => Type === 'bind' && RW)
+    for (const { Type, Name, Source } of Mounts ?? []) {
+      const volume = Type === 'volume' ? await host.engine.find<InspectedVolume>(`/volumes/${Name}`) : undefined
+      const device = volume && deviceOf(volume)
+      if (volume) mounts.push(device ? { path: device } : { path: volume.Mountpoint, volume: volume.Name })
+      if (Type !== 'bind' || !written.some((each) => contains(Source, each.Source))) continue
+      if (!isSystemPath(Source)) mounts.push({ path: Source })
+      if (directory && contains(directory, Source)) mounts.push({ path: onHost(posix.relative(directory, Source)) })
+    }
+  }
+  const places = await diskOf(host).call(
+    'places',
+    mounts.map(({ path }) => path),
+  )
+  return items.filter((item) =>
+    mounts.some(({ volume }, at) => volume === item.volume && places[at]?.path === item[side]),
+  )
+}

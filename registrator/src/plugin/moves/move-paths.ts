@@ -1,0 +1,31 @@
+/** The paths that a move creates. They follow from the move's ID, so a record cannot substitute another directory. Pure. */
+import { posix } from 'node:path'
+import type { MovedItem } from './move-record.ts'
+
+/** A rename cannot cross a mount point. */
+export const stagingPath = (to: string, isMountPoint: boolean, id: string, number: number): string =>
+  posix.join(to, isMountPoint ? '' : '..', `.rollcall-move-${id}-${number}`)
+
+export function oldCopyPath(from: string, isMountPoint: boolean, id: string, volume: string | undefined): string {
+  const aside = `.rollcall-moved-${id}`
+  return volume ? `${posix.dirname(from)}${aside}/_data` : `${from}${isMountPoint ? '/' : ''}${aside}`
+}
+
+export function hasDerivedPaths(
+  { from, to, staging, oldCopy, volume }: MovedItem,
+  id: string,
+  number: number,
+): boolean {
+  const stagings = [true, false].map((isMountPoint) => stagingPath(to, isMountPoint, id, number))
+  const oldCopies = [true, false].map((isMountPoint) => oldCopyPath(from, isMountPoint, id, volume))
+  return stagings.includes(staging) && [undefined, ...oldCopies].includes(oldCopy)
+}
+
+/** For the host, because older plugins pass on whatever the record says. */
+export function checkedItem(item: MovedItem): MovedItem {
+  const [, id = '', number] = /\/\.rollcall-move-([\w.-]+)-(\d+)$/.exec(item.staging) ?? []
+  if (hasDerivedPaths(item, id, Number(number))) return item
+  throw new Error(
+    `the record of the move is damaged: the paths ${[item.staging, item.oldCopy ?? []].flat().join(' and ')} do not follow from the move's ID`,
+  )
+}
