@@ -82,6 +82,7 @@ export const testRows: readonly TestRow[] = [
   ['registry/test/processes/{tls,protected-cluster,command-line}', 'ci', 'agents', 20],
   ['registry/test/sim/{agents,durability}', 'ci', 'consensus', 60],
   ['registry/test/sim/agent-suspected-hosts', 'ci', 'agents'],
+  ['registrator/test/compose-model', 'ci', 'deploy', 20],
   ['registrator/test/{names,traefik}', 'ci', 'registrator'],
   ['test/packages/{npm-package,release}', 'ci', 'packages', 30],
   ['test/scripts/{join-*,env-file,counting-reporter,leave-*,user-files,standby-rules}', 'ci', 'install', 10],

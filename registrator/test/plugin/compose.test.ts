@@ -5,18 +5,20 @@ import { join } from 'node:path'
 import { Cluster } from '../../../registry/test/processes/cluster.ts'
 import { mentioning } from '../../../test/mentions.ts'
 import { compose } from '../../src/plugin/commands/compose.ts'
-import { ProxyBench, project } from './proxy-bench.ts'
+import { composeRequest, ProxyBench, project } from './proxy-bench.ts'
 
 describe('docker rollcall compose', () => {
   const agents = new Cluster(1)
   let bench: ProxyBench
   let folder: string
+  /** Further keys of each service. */
+  let keys: object
 
   /** Runs the command with a stand-in for Docker that knows the project and does nothing else. @returns the standard output */
   async function run(hostsByService: Record<string, string>, ...args: string[]): Promise<string> {
     const services = Object.entries(hostsByService).map(([name, host]) => [
       name,
-      { image: 'app', network_mode: 'none', labels: { 'rollcall.host': host } },
+      { ...keys, image: 'app', network_mode: 'none', labels: { 'rollcall.host': host } },
     ])
     const model = JSON.stringify({ name: project, services: Object.fromEntries(services) })
     writeFileSync(join(folder, 'docker.json'), model)
@@ -38,13 +40,12 @@ describe('docker rollcall compose', () => {
   beforeEach(async () => {
     await agents.host(1).http('DELETE', '/v1/kv/rollcall/deploy/?recurse')
     bench = new ProxyBench(`${agents.host(1).address}:8500`)
+    keys = {}
     folder = mkdtempSync(join(tmpdir(), 'compose-test-'))
     const docker = join(folder, 'docker')
-    writeFileSync(
-      docker,
-      '#!/bin/sh\ncase "$*" in *config*) cat "$0.json" ;; *--dryrun*) echo unknown flag >&2; exit 1 ;; esac\n',
-      { mode: 0o755 },
-    )
+    writeFileSync(docker, '#!/bin/sh\ncase "$*" in *config*) cat "$0.json" ;; *--dryrun*) exit 16 ;; esac\n', {
+      mode: 0o755,
+    })
     process.env.DOCKER_CLI_PLUGIN_ORIGINAL_CLI_COMMAND = docker
   })
   afterEach(() => {
@@ -56,8 +57,25 @@ describe('docker rollcall compose', () => {
   it('refuses a dry run of a project that cannot be placed', () =>
     assert.rejects(run({ web: 'hots2' }, '--dry-run', 'up', '-d'), mentioning('web', 'hots2')))
 
-  it('lets Compose reject a mistyped option before anything is prepared', () =>
-    assert.rejects(run({ web: 'host2' }, 'up', '-d', '--dryrun'), mentioning('unknown flag')))
+  it('copies no file if Compose fails before it changes a container', async () => {
+    keys = { volumes: [{ type: 'bind', source: join(process.cwd(), 'conf'), target: '/conf', read_only: true }] }
+    await assert.rejects(run({ web: 'host2' }, 'up', '-d', '--dryrun'), { actual: 16 })
+    assert.deepEqual(bench.engines[1].changes, [])
+  })
+
+  for (const command of ['down -v', 'rm -sf db', 'stop', 'up -d --no-deps --remove-orphans web'])
+    it(`refuses "${command}" if two hosts have separate installations`, async () => {
+      for (const engine of [bench.engines[0], bench.engines[2]]) engine.create('shop-db-1', composeRequest('db', {}))
+      await assert.rejects(run({ db: 'host1', web: 'host1' }, ...command.split(' ')), mentioning('host1', 'host3'))
+    })
+
+  it('gives a port to the selected service, although another service of the file has the same port', async () => {
+    keys = { ports: [{ target: 80, published: '80' }] }
+    assert.match(
+      await run({ blue: 'host2', green: 'host2' }, '--dry-run', 'up', '--no-deps', 'green'),
+      /^green +host2 /m,
+    )
+  })
 
   it('ends a dry run of up with the plan', async () => {
     assert.match(await run({ web: 'host2' }, 'up', '-d', '--dry-run'), /^web +host2 /m)
@@ -66,6 +84,6 @@ describe('docker rollcall compose', () => {
   it('lists the services of an unreachable host as unknown after up', async () => {
     await bench.up('db', { host: 'host2' })
     bench.engines[1].isDown = true
-    assert.match(await run({ db: 'host2', web: 'host1' }, 'up', '-d', 'web'), /^db +host2 +unknown$/m)
+    assert.match(await run({ db: 'host2', web: 'host1' }, 'up', '-d', '--no-deps', 'web'), /^db +host2 +unknown$/m)
   })
 })

@@ -114,6 +114,9 @@ export class ProxyBench {
         const existing = this.engines.find(({ name }) => name === host.name)!.paths
         return paths.map((path) => ({ exists: existing.has(path), hasData: existing.has(path), isLocal: false }))
       },
+      adoptedPaths: async () => [],
+      createDirectory: async (host: Host, path: string) =>
+        this.engines.find(({ name }) => name === host.name)!.paths.add(path),
       synchronize: async ({ name }: Host, { mounts }: FileSet) =>
         this.fileCalls.push(`copy to ${name}: ${mounts.map(({ path }) => path)}`),
       copyMounts: async (from: Host, to: Host, _project: string, mounts: { source: string }[]) =>

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { affectedServices, isSet, parseComposeArguments, requestedScales } from './compose-arguments.ts'
+import { isSet, parseComposeArguments, requestedScales } from './compose-arguments.ts'
 
 const parse = (line: string) => parseComposeArguments(line.split(' '))
 
@@ -34,28 +34,4 @@ describe("Compose's command line", () => {
     ])
     assert.deepEqual(requestedScales(parse('scale web=2')), [['web', 2]])
   })
-
-  const services = {
-    db: {},
-    web: { depends_on: { db: {} } },
-    front: { depends_on: { web: { restart: true } } },
-    debug: { profiles: ['tools'] },
-  }
-  for (const [line, expected] of Object.entries({
-    'up -d': 'db front web',
-    '--profile tools up': 'db debug front web',
-    'up front': 'db front web',
-    'up --no-deps -t 3 front': 'front',
-    'run debug db': 'debug',
-    'scale web=3': 'db web',
-    'restart web': 'front web',
-    'restart --no-deps web': 'web',
-    'restart db': 'db',
-    'stop web': 'web',
-    'down web': 'front web',
-  })) {
-    it(`"${line}" may change ${expected}`, () => {
-      assert.equal(affectedServices(parse(line), { name: 'shop', services }, []).sort().join(' '), expected)
-    })
-  }
 })

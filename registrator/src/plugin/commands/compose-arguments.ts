@@ -1,6 +1,3 @@
-/** Reads from Compose's command line what the command will change. Compose itself validates the words. Pure. */
-import type { ComposeProject, ComposeService } from '../placement/compose-project.ts'
-
 export interface ComposeArguments {
   /** The options before the command that select the project, ready for `docker compose config`. */
   projectOptions: string[]
@@ -15,7 +12,14 @@ export interface ComposeArguments {
 }
 
 const globalNames: Record<string, string> = { f: 'file', p: 'project-name', h: 'help' }
-const commandNames: Record<string, string> = { d: 'detach', t: 'timeout', s: 'signal', h: 'help' }
+const commandNames: Record<string, string> = {
+  d: 'detach',
+  t: 'timeout',
+  s: 'signal',
+  m: 'memory',
+  w: 'watch',
+  h: 'help',
+}
 const runNames: Record<string, string> = {
   d: 'detach',
   e: 'env',
@@ -29,7 +33,8 @@ const projectOptionNames = ['file', 'project-name', 'project-directory', 'env-fi
 const optionsWithValue = new Set(
   `file project-name project-directory env-file profile ansi parallel progress
    attach no-attach exit-code-from pull scale timeout wait-timeout rmi signal policy
-   cap-add cap-drop entrypoint env env-from-file label name publish user volume workdir`.split(/\s+/),
+   cap-add cap-drop entrypoint env env-from-file label name publish user volume workdir
+   build-arg builder memory provenance sbom ssh`.split(/\s+/),
 )
 
 export function parseComposeArguments(args: readonly string[]): ComposeArguments {
@@ -82,32 +87,4 @@ export function requestedScales({ command, options, operands }: ComposeArguments
     const [, service, count] = /^(.+)=(\d+)$/.exec(word) ?? []
     return service === undefined ? [] : [[service, Number(count)]]
   })
-}
-
-/** The services that the command may change. @param profiles the profiles that the environment enables */
-export function affectedServices(
-  parsed: ComposeArguments,
-  { services }: ComposeProject,
-  profiles: readonly string[],
-): string[] {
-  const enabled = parsed.options.get('profile') ?? profiles
-  const isEnabled = ({ profiles = [] }: ComposeService): boolean =>
-    profiles.length === 0 || profiles.some((profile) => enabled.includes(profile) || enabled.includes('*'))
-  const named = parsed.operands.map((word) => word.replace(/=.*/, ''))
-  const affected = new Set(
-    named.length > 0 ? named : Object.keys(services).filter((name) => isEnabled(services[name] ?? {})),
-  )
-  const startsDependencies =
-    ['up', 'create', 'run', 'start', 'scale', 'watch'].includes(parsed.command) && !isSet(parsed, 'no-deps')
-  for (const name of affected) {
-    if (startsDependencies)
-      for (const dependency of Object.keys(services[name]?.depends_on ?? {})) affected.add(dependency)
-    // `down db` also removes the services that depend on db, and `restart db` restarts those with `restart: true`.
-    for (const [other, { depends_on = {} }] of Object.entries(services)) {
-      const dependency = depends_on[name] as { restart?: boolean } | undefined
-      const restarts = parsed.command === 'restart' && dependency?.restart && !isSet(parsed, 'no-deps')
-      if (restarts || (dependency && parsed.command === 'down')) affected.add(other)
-    }
-  }
-  return [...affected].filter((name) => name in services)
 }

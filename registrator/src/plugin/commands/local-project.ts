@@ -3,18 +3,17 @@ import { existsSync, realpathSync } from 'node:fs'
 import { delimiter, dirname, join, resolve } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { typedTruth } from 'registry/typed-values'
-import { Refusal } from '../errors.ts'
-import { readProject } from '../projects/docker-cli.ts'
+import type { ComposeProject } from '../placement/compose-project.ts'
+import { lenientConfig, readProject } from '../projects/docker-cli.ts'
 import type { ProjectModel } from '../projects/project-planner.ts'
 import { setReplicaCount } from '../projects/requested-project.ts'
-import { composeVariable } from '../projects/variables.ts'
-import { affectedServices, type ComposeArguments, requestedScales } from './compose-arguments.ts'
+import { modelWith, readVariables } from '../projects/variables.ts'
+import { type ComposeArguments, isSet, requestedScales } from './compose-arguments.ts'
 
 export interface LocalProject extends ProjectModel {
-  /** The services that the command may change. */
   services: string[]
-  /** ROLLCALL_ROLLING is set. */
   isRolling: boolean
+  removesOrphans: boolean
 }
 
 const fileNames = ['compose.yaml', 'compose.yml', 'docker-compose.yaml', 'docker-compose.yml']
@@ -28,22 +27,58 @@ export async function readLocalProject(parsed: ComposeArguments, input: string |
   const { PWD = '' } = process.env
   const current = existsSync(PWD) && realpathSync(PWD) === process.cwd() ? PWD : process.cwd()
   const environmentFiles = parsed.options.get('env-file')?.map((file) => resolve(current, file)) ?? []
-  const variable = (directory: string, name: string): string => composeVariable(name, directory, environmentFiles)
+  const givenFiles = parsed.options.get('file')
+  const givenDirectory = parsed.options.get('project-directory')?.at(-1)
+  const start = resolve(current, givenDirectory ?? '')
+  const first = givenFiles ? undefined : await readVariables(start, environmentFiles)
   // `docker compose config` does not print the directory.
-  const files = parsed.options.get('file') ?? variable(current, 'COMPOSE_FILE').split(delimiter).filter(Boolean)
+  const files = givenFiles ?? first?.COMPOSE_FILE?.split(first.COMPOSE_PATH_SEPARATOR ?? delimiter) ?? []
   const file = files.find((each) => each !== '-')
   const implied = files.length === 0 ? directoryWithFile(current) : file && dirname(file)
-  const directory = resolve(current, parsed.options.get('project-directory')?.at(-1) ?? implied ?? '')
-  const project = await readProject(parsed.projectOptions, directory, input)
+  const directory = resolve(current, givenDirectory ?? implied ?? '')
+  const named = parsed.operands.map((word) => word.replace(/=.*/, ''))
+  const [project, second] = await Promise.all([
+    readProject(parsed.projectOptions, directory, input, named),
+    first && directory === start ? first : readVariables(directory, environmentFiles),
+  ])
+  const variables = { ...second, ...first }
   for (const [name, count] of requestedScales(parsed)) {
     const service = project.services[name]
     if (service !== undefined) setReplicaCount(service, count)
   }
-  const profiles = variable(directory, 'COMPOSE_PROFILES').split(',')
-  const rolling = variable(directory, 'ROLLCALL_ROLLING')
-  const isRolling = rolling === '' ? false : typedTruth(rolling).value
-  if (isRolling === undefined) throw new Refusal(`ROLLCALL_ROLLING is ${JSON.stringify(rolling)}; expected 1 or 0`)
-  return { project, directory, services: affectedServices(parsed, project, profiles), isRolling }
+  return {
+    ...modelWith(project, directory, variables),
+    services: await affectedServices(parsed, project, named, input),
+    removesOrphans:
+      isSet(parsed, 'remove-orphans') || typedTruth(variables.COMPOSE_REMOVE_ORPHANS ?? '0').value === true,
+  }
+}
+
+async function affectedServices(
+  parsed: ComposeArguments,
+  { services }: ComposeProject,
+  named: string[],
+  input: string | undefined,
+): Promise<string[]> {
+  const { command, projectOptions } = parsed
+  // Compose reports an unknown name.
+  const known = named.filter((name) => name in services)
+  if (named.length > 0 && (known.length < named.length || isSet(parsed, 'no-deps'))) return known
+  if (named.length === 0 && Object.values(services).every(({ profiles }) => !profiles)) return Object.keys(services)
+  const takesDependencies =
+    ['up', 'create', 'run', 'start', 'scale', 'watch'].includes(command) ||
+    isSet(parsed, 'include-deps') ||
+    isSet(parsed, 'with-dependencies')
+  if (named.length === 0 || takesDependencies)
+    return Object.keys((await lenientConfig(projectOptions, named, input)).services)
+  // `config` cannot print the dependents, which `down` removes and `restart` may restart. The list only decides which hosts must be up.
+  const affected = new Set(named)
+  for (const name of affected)
+    for (const [other, { depends_on }] of Object.entries(services)) {
+      const dependency = depends_on?.[name] as { restart?: boolean } | undefined
+      if (command === 'down' ? dependency : command === 'restart' && dependency?.restart) affected.add(other)
+    }
+  return [...affected]
 }
 
 function directoryWithFile(directory: string): string | undefined {

@@ -9,7 +9,7 @@ import type { MountRequest } from '../engines/docker-shapes.ts'
 import type { Host } from '../engines/hosts.ts'
 import { HostUnreachable, PluginError, Refusal } from '../errors.ts'
 import { Channel, ChannelClosed } from './channel.ts'
-import { protocolVersion } from './protocol.ts'
+import { filesFlag } from './protocol.ts'
 
 export interface HelperContainer {
   /** Containers of the same name run one after the other. */
@@ -30,11 +30,15 @@ export interface HelperContainer {
 
 export interface Helper {
   channel: Channel
+  /** The program's greeting. */
+  version?: unknown
   /** Removes the container if `work` fails, and explains a closed channel. */
   converse<T>(work: (channel: Channel) => Promise<T>): Promise<T>
   /** Waits until the container is gone. */
   close(): Promise<void>
 }
+
+export type Conversation<T> = (channel: Channel, version: number) => Promise<T>
 
 const image = 'rollcall/registrator'
 /** A container that is not running after this many milliseconds was left by a plugin that was killed before it could start it. */
@@ -49,7 +53,7 @@ export async function createHelper(
   const request = {
     Image: image,
     // Older versions reject the flag and exit.
-    ...(program ? { Entrypoint: program } : { Cmd: ['files', `-protocol=${protocolVersion}`] }),
+    ...(program ? { Entrypoint: program } : { Cmd: ['files', filesFlag] }),
     User: '0:0',
     Env: ['SERVICE_IGNORE=1'],
     // An image that Compose has built passes the labels of its project on to its containers.
@@ -98,9 +102,9 @@ async function awaitPredecessor({ engine }: Host, name: string, endsIt: boolean)
 }
 
 /** Starts the container, runs the conversation with its program, and waits until the container is gone. */
-export async function runHelper<T>(host: Host, id: string, converse: (channel: Channel) => Promise<T>): Promise<T> {
+export async function runHelper<T>(host: Host, id: string, converse: Conversation<T>): Promise<T> {
   const helper = await startHelper(host, id)
-  const result = await helper.converse(converse)
+  const result = await helper.converse((channel) => converse(channel, Number(helper.version)))
   await helper.close()
   return result
 }
@@ -145,7 +149,7 @@ export async function startHelper(host: Host, id: string): Promise<Helper> {
     await removal
     socket.destroy()
   }
-  return { channel, converse, close }
+  return { channel, version, converse, close }
 }
 
 export const tooOld = ({ name }: Host): Refusal =>

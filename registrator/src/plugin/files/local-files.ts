@@ -2,22 +2,25 @@
 import { createHash } from 'node:crypto'
 import { type BigIntStats, createReadStream } from 'node:fs'
 import { lstat, readdir, readlink, stat } from 'node:fs/promises'
-import { isWithin, type LocalEntry, type Mount, parentOf, stampOf, toBuffer } from './protocol.ts'
+import { isWithin, type LocalEntry, type Mount, type Owner, parentOf, stampOf, toBuffer } from './protocol.ts'
 
 export interface LocalMount extends Mount {
   /** The absolute path on the user's machine, as bytes. */
   source: string
 }
 
-export interface Owner {
-  uid: number
-  gid: number
-}
+export type { Owner }
 
 /** A file that has changed within this many milliseconds can change again without getting a new timestamp. */
 const timestampResolution = 2000
 /** The number of IDs that userns-remap gives to containers. */
-const remappedIds = 65536n
+const remappedIds = 65536
+
+/** The owner on the host for a local owner. @param root the host's user and group that a container sees as root */
+export function ownerOnHost(local: Owner | BigIntStats, root: Owner): Owner {
+  const shifted = (key: keyof Owner): number => Number(local[key]) + (local[key] < remappedIds ? root[key] : 0)
+  return { uid: shifted('uid'), gid: shifted('gid') }
+}
 
 /** @param root the host's user and group that a container sees as root */
 export async function listFiles(
@@ -27,12 +30,10 @@ export async function listFiles(
 ): Promise<Map<string, LocalEntry>> {
   const entries = new Map<string, LocalEntry>()
   const placeholder: LocalEntry = { ...root, type: 'directory', content: '', size: 0, mode: 0o755, modifiedAt: 0 }
-  const shifted = (id: bigint, offset: number) => Number(id) + (id < remappedIds ? offset : 0)
   const entryOf = (stats: BigIntStats): LocalEntry => ({
     ...placeholder,
     mode: Number(stats.mode) & 0o7777,
-    uid: shifted(stats.uid, root.uid),
-    gid: shifted(stats.gid, root.gid),
+    ...ownerOnHost(stats, root),
     modifiedAt: Number(stats.mtimeMs) / 1000,
   })
 

@@ -8,17 +8,23 @@ import { HostDisk } from '../moves/host-disk.ts'
 import type { ManifestEntry } from '../moves/move-record.ts'
 import type { ProjectMount } from '../placement/project-data.ts'
 import type { Channel } from './channel.ts'
-import { createHelper, type HelperContainer, runHelper, tooOld } from './helper-container.ts'
+import { checkoutOf } from './checkout.ts'
+import { type Conversation, createHelper, type HelperContainer, runHelper, tooOld } from './helper-container.ts'
 import type { LocalMount, Owner } from './local-files.ts'
-import { type HostPath, identityOf, type Request, toBytes } from './protocol.ts'
+import { type HostPath, identityOf, projectsDirectory, type Request, type TreeName, toBytes } from './protocol.ts'
+import { describeReport, describeTransfer } from './report.ts'
 import { type Origin, upload } from './upload.ts'
 
 export interface FileSet {
   project: string
   /** The project directory on the user's machine. */
   directory: string
-  /** Everything that the project's containers on this host mount. */
+  /** The mounts to refresh. */
   mounts: readonly ProjectMount[]
+  /** What the project's containers on this host mount. */
+  mountsInUse?: readonly ProjectMount[]
+  /** ROLLCALL_REMOVE_FILES is set. */
+  removesFiles?: boolean | undefined
   /** The host's directory in which an adopted project has its data mounts. Without it, the data is below Rollcall's directory. */
   adoptedDirectory: string | undefined
 }
@@ -31,8 +37,7 @@ export interface PathFacts {
   isLocal: boolean
 }
 
-const projectsDirectory = '/var/lib/rollcall-projects'
-const shownPathsMax = 5
+const examiner: HelperContainer = { name: 'rollcall-examine', Binds: ['/:/host:ro'] }
 
 /** The path on the host that a container mounts instead of the user's path. Pure. */
 export function pathOnHost(
@@ -53,6 +58,17 @@ export function manifestEntryOf(
   const [tree, base] = mount.isData && place.adoptedDirectory ? ['adopted', '/'] : ['project', directory]
   return { file: `${directory}/${tree}-manifest.json`, path: toBytes(posix.relative(base, pathOnHost(place, mount))) }
 }
+
+const localMountOf = (
+  place: Pick<FileSet, 'project' | 'adoptedDirectory'>,
+  mount: ProjectMount,
+  source: string,
+): LocalMount => ({
+  ...mount,
+  path: manifestEntryOf(place, mount).path,
+  source: toBytes(source),
+  isProject: splitPath(mount.path).rest.length === 0,
+})
 
 /** Separates the leading `..` from the other parts. */
 function splitPath(path: string): { levels: number; rest: string[] } {
@@ -76,22 +92,37 @@ export class ProjectFiles {
   /** Looks at absolute paths of the host. Changes nothing. */
   async examine(host: Host, paths: readonly string[]): Promise<PathFacts[]> {
     if (paths.length === 0) return []
-    const container = { name: 'rollcall-examine', Binds: ['/:/host:ro'] }
-    return run(host, container, (channel) => examine(channel, 'host', paths, paths))
+    return run(host, examiner, (channel) => examine(channel, 'host', paths, paths))
   }
 
-  /** Copies and refreshes the files, and removes copies that are no longer mounted. Never overwrites or removes what a container wrote. */
-  async synchronize(host: Host, files: FileSet): Promise<void> {
-    const { project, directory, mounts, adoptedDirectory = '' } = files
-    if (mounts.length === 0) return this.cleanUp(host, project)
-    const adopted = mounts.filter(({ isData }) => isData && adoptedDirectory)
-    const copied = mounts.filter((mount) => !adopted.includes(mount))
-    const below = (base: string) => (mount: ProjectMount) => ({
-      path: toBytes(posix.relative(base, pathOnHost(files, mount))),
-      source: toBytes(posix.resolve(directory, mount.path)),
-      isData: mount.isData,
-      isProject: splitPath(mount.path).rest.length === 0,
+  /** The paths in an adopted directory that have received files of the project. */
+  adoptedPaths(host: Host, project: string): Promise<string[]> {
+    return run(host, examiner, async (channel, version) => {
+      if (version < 2) return []
+      await channel.send({ action: 'list-adopted', project } satisfies Request)
+      return channel.receive<string[]>()
     })
+  }
+
+  /** Creates a directory and its parents, and flushes them. */
+  createDirectory(host: Host, path: string): Promise<void> {
+    return run(host, { name: 'rollcall-mkdir', Binds: [`${path}:/project`] }, async (channel, version) => {
+      if (version < 2) return
+      await channel.send({ action: 'flush' } satisfies Request)
+      await channel.receive()
+    })
+  }
+
+  /** Copies and refreshes the mounts, and lists the changes. Never overwrites or removes what a container wrote. */
+  async synchronize(host: Host, files: FileSet): Promise<void> {
+    const { project, directory, mounts, mountsInUse = [], removesFiles = false, adoptedDirectory = '' } = files
+    if (mounts.length === 0) return
+    const treeOf = ({ isData }: ProjectMount): TreeName => (isData && adoptedDirectory ? 'adopted' : 'project')
+    const mountsIn = (tree: TreeName, all: readonly ProjectMount[]): LocalMount[] =>
+      all
+        .filter((mount) => treeOf(mount) === tree)
+        .map((mount) => localMountOf(files, mount, posix.resolve(directory, mount.path)))
+    const adopted = mounts.filter((mount) => treeOf(mount) === 'adopted')
     const levels = Math.max(0, ...adopted.map(({ path }) => splitPath(path).levels))
     const Source = posix.resolve(adoptedDirectory, '../'.repeat(levels))
     const container = {
@@ -100,20 +131,30 @@ export class ProjectFiles {
       Mounts: adopted.length === 0 ? [] : [{ Type: 'bind', Source, Target: posix.join('/adopted', Source) }],
     }
     const root = await containerRootOf(host)
-    const skipped = await run(host, container, async (channel) => {
-      const copies: LocalMount[] = copied.map(below(directoryOf(project)))
-      const paths = await upload(channel, 'project', copies, root)
-      if (adopted.length === 0) return paths
+    const show = (lines: string[]): void => {
+      for (const line of lines) this.#cluster.log(line)
+    }
+    await run(host, container, async (channel, version) => {
+      const refresh = async (tree: TreeName): Promise<void> => {
+        const listed = mountsIn(tree, mounts)
+        const report = await upload(channel, tree, listed, root, {
+          version,
+          isPartial: true,
+          otherMounts: mountsIn(tree, mountsInUse).map(({ path }) => path),
+          checkout: { ...(await checkoutOf(directory, listed, root)), removesFiles },
+          onTransfer: (count, bytes) => show(describeTransfer(host.name, count, bytes)),
+        })
+        show(describeReport(host.name, files, report))
+      }
+      if (version < 2)
+        show([
+          `Warning: ${host.name} runs an older Rollcall, so changed files are not listed, get their local owner, and are never removed. Run scripts/upgrade.sh on ${host.name}.`,
+        ])
+      await refresh('project')
+      if (adopted.length === 0) return
       const [facts] = await examine(channel, 'adopted', [adoptedDirectory], [directory])
-      return facts?.isLocal ? paths : [...paths, ...(await upload(channel, 'adopted', adopted.map(below('/')), root))]
+      if (!facts?.isLocal) await refresh('adopted')
     })
-    if (skipped.length === 0) return
-    const names = skipped.slice(0, shownPathsMax).map((path) => posix.relative(directory, path) || '.')
-    const others = skipped.length > names.length ? ` and ${skipped.length - names.length} more` : ''
-    this.#cluster.log(
-      `Warning: ${host.name} keeps its own version of ${names.join(', ')}${others}, which changed there. ` +
-        'To overwrite a file with your local version, use docker rollcall compose cp',
-    )
   }
 
   /** Gives `to` the copies of files that `from` has at each `source`, and keeps its other copies. The caller holds the project's lock. */
@@ -127,29 +168,27 @@ export class ProjectFiles {
     const origin: Origin = {
       listFiles: async (listed, owner) => new Map(await disk.call('list', listed, owner)),
       contentOf: (source, size) => disk.read(source, size),
-      isPartial: true,
     }
     try {
       const places = await disk.call(
         'places',
         mounts.map(({ source }) => source),
       )
-      const copies = mounts.map((mount, at) => ({
-        path: manifestEntryOf({ project, adoptedDirectory: undefined }, mount).path,
-        source: toBytes(places[at]?.path as string),
-        isData: false,
-        isProject: splitPath(mount.path).rest.length === 0,
-      }))
+      const copies = mounts.map((mount, at) =>
+        localMountOf({ project, adoptedDirectory: undefined }, { ...mount, isData: false }, places[at]?.path as string),
+      )
       const root = await containerRootOf(to)
       const container = { name: `rollcall-files-${project}`, Binds: [`${directoryOf(project)}:/project`] }
-      await run(to, container, (channel) => upload(channel, 'project', copies, root, origin))
+      await run(to, container, (channel, version) =>
+        upload(channel, 'project', copies, root, { version, origin, isPartial: true }),
+      )
     } finally {
       await disk.close()
     }
   }
 
-  /** Removes the copies of the project's files, including its secrets. Keeps data. */
-  async cleanUp(host: Host, project: string): Promise<void> {
+  /** Removes the copies of the project's files, including its secrets. Keeps data, and the mounts that are in use. */
+  async cleanUp(host: Host, project: string, mountsInUse: readonly ProjectMount[] = []): Promise<void> {
     // For a project without files, this request fails and remains the only one.
     const id = await createHelper(host, {
       name: `rollcall-files-${project}`,
@@ -162,15 +201,18 @@ export class ProjectFiles {
     })
     if (id === undefined) return
     const root = await containerRootOf(host)
-    await runHelper(host, id, async (channel) => {
-      await upload(channel, 'project', [], root)
+    await runHelper(host, id, async (channel, version) => {
+      const otherMounts = mountsInUse.map(
+        (mount) => manifestEntryOf({ project, adoptedDirectory: undefined }, mount).path,
+      )
+      await upload(channel, 'project', [], root, { version, otherMounts })
       await channel.send({ action: 'remove-if-empty', project } satisfies Request)
       await channel.receive()
     })
   }
 }
 
-async function run<T>(host: Host, container: HelperContainer, converse: (channel: Channel) => Promise<T>): Promise<T> {
+async function run<T>(host: Host, container: HelperContainer, converse: Conversation<T>): Promise<T> {
   const id = await createHelper(host, container).catch((error) => {
     throw error.status === 404 ? tooOld(host) : error
   })

@@ -9,7 +9,11 @@
 import type { BigIntStats } from 'node:fs'
 import { readFileSync } from 'node:fs'
 
-export const protocolVersion = 1
+/** A new version only adds fields and requests, so that any plugin works with any host. Version 2 adds checkouts and reports. */
+export const protocolVersion = 2
+/** Names the oldest version that the plugin can use. */
+export const filesFlag = '-protocol=1'
+export const projectsDirectory = '/var/lib/rollcall-projects'
 /** Selects the protocol of `moves/host/serve-move.ts` instead, and names its version. */
 export const moveFlag = '-move=1'
 
@@ -20,6 +24,10 @@ export type Request =
   | { action: 'examine'; root: 'host' | 'adopted'; paths: readonly string[] }
   | { action: 'synchronize'; tree: TreeName; rootGroup: number }
   | { action: 'remove-if-empty'; project: string }
+  /** Since version 2. The host answers with the absolute paths of the data mounts in the project's adopted directory. */
+  | { action: 'list-adopted'; project: string }
+  /** Since version 2. */
+  | { action: 'flush' }
 
 export interface HostPath {
   exists: boolean
@@ -27,10 +35,13 @@ export interface HostPath {
   identity?: string | undefined
 }
 
-export interface Attributes {
-  mode: number
+export interface Owner {
   uid: number
   gid: number
+}
+
+export interface Attributes extends Owner {
+  mode: number
 }
 
 export interface Entry extends Attributes {
@@ -55,6 +66,19 @@ export interface Mount {
   isData: boolean
   /** Whether the source is the project directory, or a directory above it. */
   isProject: boolean
+  /** Whether the mount is a secret or a config. */
+  isSecret?: boolean | undefined
+}
+
+/** The project directory from which the files come. */
+export interface Checkout {
+  id: string
+  /** The owners that a file has there unless someone has chosen another owner. */
+  owners?: Owner[]
+  /** The mounted paths that are in Git's current commit. Undefined outside of a repository. */
+  trackedPaths?: string[] | undefined
+  /** The user has asked to remove the copies that this checkout lacks. */
+  removesFiles?: boolean
 }
 
 export type Hashes = [stamp: string, hash: string][]
@@ -64,13 +88,27 @@ export interface Listing {
   entries: [path: string, entry: LocalEntry][]
   /** Whether the host has further mounts, whose copies must stay. */
   isPartial?: boolean
+  /** The further mounts that containers use. Their copies stay, also without `isPartial`. */
+  otherMounts?: string[]
+  checkout?: Checkout
 }
 
-export type Progress =
-  | { wanted: string[] }
-  /** Done. The local changes of these paths were not applied. */
-  | { skipped: string[] }
-  | { failure: 'unreadable' | 'changed'; path: string }
+/** The paths that a synchronization has changed or has left alone. Version 1 reports only `skipped`. */
+export interface Report {
+  /** The local changes of these paths were not applied. */
+  skipped: string[]
+  added?: string[]
+  updated?: string[]
+  removed?: string[]
+  /** Mounts whose source is missing, and whose copy stays. */
+  missing?: string[]
+  /** Files of read-only mounts that came from another checkout. */
+  kept?: string[]
+  /** Files of writable mounts that the checkout lacks. */
+  keptData?: string[]
+}
+
+export type Progress = { wanted: string[] } | Report | { failure: 'unreadable' | 'changed'; path: string }
 
 export const toBytes = (path: string): string => Buffer.from(path).toString('latin1')
 export const toBuffer = (bytes: string): Buffer => Buffer.from(bytes, 'latin1')

@@ -1,102 +1,10 @@
 import assert from 'node:assert/strict'
 import fs from 'node:fs'
-import { tmpdir } from 'node:os'
-import { dirname, join } from 'node:path'
-import { PassThrough, Transform } from 'node:stream'
+import { join } from 'node:path'
 import fc from 'fast-check'
 import { byEffort } from '../../../../test/effort.ts'
 import { assertMentions } from '../../../../test/mentions.ts'
-import { Channel } from './channel.ts'
-import { serve } from './host/serve.ts'
-import { type TreeName, toBytes } from './protocol.ts'
-import { upload } from './upload.ts'
-
-/** Content by path. A path that ends with `/` is an empty directory, a content that starts with `->` is a link, and null removes. */
-type Files = Record<string, string | null>
-
-function put(root: string, files: Files): void {
-  for (const [path, content] of Object.entries(files)) {
-    const file = join(root, path)
-    if (content === null) fs.rmSync(file, { recursive: true, force: true })
-    else {
-      fs.mkdirSync(path.endsWith('/') ? file : dirname(file), { recursive: true })
-      if (content.startsWith('->')) fs.symlinkSync(content.slice(2), file)
-      else if (!path.endsWith('/')) fs.writeFileSync(file, content)
-    }
-  }
-}
-
-function read(root: string, prefix = ''): Files {
-  const entries = fs.existsSync(root) ? fs.readdirSync(root, { withFileTypes: true }) : []
-  if (entries.length === 0 && prefix !== '') return { [prefix]: '' }
-  const files = entries.map((entry) => {
-    const [file, path] = [join(root, entry.name), prefix + entry.name]
-    if (entry.isDirectory()) return read(file, `${path}/`)
-    return { [path]: entry.isSymbolicLink() ? `->${fs.readlinkSync(file)}` : fs.readFileSync(file, 'utf8') }
-  })
-  return Object.assign({}, ...files)
-}
-
-const directories: string[] = []
-
-/** A project directory, and a host whose side of the protocol runs in this process. */
-class Site {
-  readonly base = fs.mkdtempSync(join(tmpdir(), 'files-'))
-  readonly local = join(this.base, 'local')
-  readonly host: string
-  readonly #tree: TreeName
-  sentBytes = 0
-  /** Runs before each chunk reaches the host. Returning false cuts the connection. */
-  onChunk: (text: string) => unknown = () => {}
-
-  constructor(files: Files, tree: TreeName = 'project') {
-    directories.push(this.base)
-    this.#tree = tree
-    this.host = join(this.base, tree, 'files')
-    put(this.base, { 'local/': '', 'project/': '', 'adopted/': '' })
-    put(this.local, files)
-  }
-
-  /** @param paths read-only if they end with `:ro` @returns the paths of the warning */
-  async up(...paths: string[]): Promise<string[]> {
-    const mounts = paths.map((each) => {
-      const [path = '', option] = each.split(':')
-      const source = toBytes(join(this.local, path))
-      return { path: toBytes(join('files', path)), source, isData: option !== 'ro', isProject: path === '.' }
-    })
-    const toPlugin = new PassThrough()
-    const toHost = new Transform({
-      transform: (chunk: Buffer, _encoding, done) => {
-        this.sentBytes += chunk.length
-        done(this.onChunk(chunk.toString()) === false ? new Error('cut') : null, chunk)
-      },
-    }).on('error', () => {})
-    this.sentBytes = 0
-    const served = serve(new Channel(toHost, toPlugin), this.base, () => {}).finally(() => toPlugin.end())
-    const channel = new Channel(toPlugin, toHost)
-    const uploaded = channel
-      .receive()
-      .then(() => upload(channel, this.#tree, mounts, { uid: 0, gid: 0 }))
-      .finally(() => toHost.end())
-    await Promise.allSettled([served, uploaded])
-    await served
-    return (await uploaded).map((path) => path.slice(this.local.length + 1)).sort()
-  }
-
-  down(): Promise<string[]> {
-    return this.up()
-  }
-
-  assertHost(files: Files): void {
-    assert.deepEqual(read(this.host), files)
-  }
-}
-
-async function deployed(files: Files, ...mounts: string[]): Promise<Site> {
-  const site = new Site(files)
-  assert.deepEqual(await site.up(...mounts), [])
-  return site
-}
+import { deployed, put, read, removeSites, Site } from '../../../test/plugin/file-site.ts'
 
 /** Lets `count` changes of the file system succeed, and no further change. A write that fails leaves half of its bytes. */
 async function isKilledAfter(count: number, action: () => Promise<unknown>): Promise<boolean> {
@@ -131,9 +39,7 @@ const postgres = (at: string) => ({
 })
 
 describe('mounted files', () => {
-  afterEach(() => {
-    for (const directory of directories.splice(0)) fs.rmSync(directory, { recursive: true })
-  })
+  afterEach(removeSites)
 
   describe('that are read-only', () => {
     it('arrive with their modes and times, in a private directory', async () => {
@@ -218,8 +124,9 @@ describe('mounted files', () => {
       put(site.host, { ...written, 'gone.py': null })
       const edits = { 'app.py': '2', 'static/logo.png': '2', 'lib/new.py': '2', LICENSE: '2' }
       put(site.local, { ...edits, 'both.py': '2', 'gone.py': '2', 'new.json': '2', 'old.py': null, 'kept.py': null })
-      assert.deepEqual(await site.up('.'), ['both.py', 'gone.py', 'kept.py', 'new.json'])
-      site.assertHost({ ...written, ...edits })
+      assert.deepEqual(await site.up('.'), ['both.py', 'gone.py', 'new.json'])
+      assert.deepEqual(site.report.keptData, ['kept.py', 'old.py'])
+      site.assertHost({ ...written, ...edits, 'old.py': '1' })
     })
 
     it('get edits again once the local file equals the file on the host', async () => {
@@ -255,10 +162,10 @@ describe('mounted files', () => {
       assert.deepEqual(read(join(site.base, 'outside')), outside)
     })
 
-    it('lose code and secrets at down, keep data, and do not bring deleted files back', async () => {
-      const data = { ...postgres('pg'), 'app.db': 'seed', 'uploads/a.png': 'seed' }
-      const copies = { 'app.js': '1', '.env': 'KEY=1', 'key.pem': 'k', 'secrets/password': 'p' }
-      const mounts = ['.', 'uploads', 'secrets/password']
+    it('lose only secrets at down, and do not bring deleted files back', async () => {
+      const data = { ...postgres('pg'), 'app.db': 'seed', 'uploads/a.png': 'seed', 'app.js': '1', '.env': 'KEY=1' }
+      const copies = { 'secrets/password': 'p' }
+      const mounts = ['.', 'uploads', 'secrets/password:secret']
       const site = await deployed({ ...data, ...copies, 'installer.php': '1' }, ...mounts)
       put(site.host, { 'installer.php': null, 'report.txt': 'H' })
       await site.down()
@@ -281,9 +188,12 @@ describe('mounted files', () => {
       })
     }
 
-    it('follow the local files while no container has written', async () => {
+    it('follow the local files completely or not at all while no container has written', async () => {
       const site = await deployed(postgres('data'), 'data')
       put(site.local, { 'data/base/1/100': null, 'data/base/1/101': 'rows' })
+      assert.deepEqual(await site.up('data'), ['data'])
+      site.assertHost(postgres('data'))
+      site.checkout.removesFiles = true
       assert.deepEqual(await site.up('data'), [])
       site.assertHost(read(site.local))
     })
@@ -409,11 +319,13 @@ describe('mounted files', () => {
         const site = await deployed({ 'a.js': '1', 'b.js': '1', 'c.js': '1', 'd/e.js': '1', one: '1111' }, '.', 'one')
         put(site.local, { 'a.js': '2', 'b.js': null, d: null, 'n/n.js': '2', one: '2222' })
         put(site.local, { d: '2' })
+        site.checkout.removesFiles = true
         isKilled = await isKilledAfter(count, () => site.up('.', 'one'))
         assert.ok(isKilled || count > 10)
         put(site.local, { 'a.js': '3', 'b.js': '3', 'n/n.js': '3', one: '3333' })
-        put(site.host, { 'c.js': 'H' })
         assert.deepEqual(await site.up('.', 'one'), [], `after ${count} changes`)
+        put(site.host, { 'c.js': 'H' })
+        await site.up('.', 'one')
         site.assertHost({ ...read(site.local), 'c.js': 'H' })
       }
     })
@@ -446,6 +358,7 @@ describe('mounted files', () => {
       fc.boolean(),
       async (events, hasWrites) => {
         const site = await deployed({}, '.')
+        site.checkout.removesFiles = true
         const written = () => Object.entries(read(site.host)).filter(([, content]) => content === 'H')
         for (const event of events) {
           if ('mounts' in event) {

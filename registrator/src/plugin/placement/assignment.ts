@@ -260,7 +260,8 @@ function reasonOf(input: PlacementInput, group: Group, name: string, hosts: read
   const vacated = previous.find((host) => isDrained(input, host) && !hosts.includes(host))
   if (vacated !== undefined) return `${vacated} is drained`
   if (hosts.length > 1) return 'its replicas are spread over the hosts'
-  if (input.localData?.[name] === hosts[0]) return because('its data is in the project directory there')
+  const preference = input.preferences?.[name]
+  if (preference && input.previous[name]?.[1] === hosts[0]) return because(preference)
   if (previous.includes(hosts[0] as string))
     return because(
       previousHostsOf(input, [name]).includes(hosts[0] as string)

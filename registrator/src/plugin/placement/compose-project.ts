@@ -4,7 +4,7 @@ export interface ComposeProject {
   name: string
   services: Record<string, ComposeService>
   networks?: Record<string, ComposeNetwork>
-  volumes?: Record<string, { name?: string; external?: boolean; driver_opts?: Record<string, string> }>
+  volumes?: Record<string, { name?: string; external?: boolean; driver?: string; driver_opts?: Record<string, string> }>
   configs?: Record<string, { file?: string; external?: boolean }>
   secrets?: Record<string, { file?: string; external?: boolean }>
   /** Not from Compose: the bind mounts that the file writes as `../PATH`, as absolute paths. See `parentPathsOf`. */
@@ -28,7 +28,13 @@ export interface ComposeService {
     resources?: { reservations?: { devices?: unknown[] } }
   }
   ports?: { target: number; published?: string; protocol?: string; host_ip?: string }[]
-  volumes?: { type: string; source?: string; target: string; read_only?: boolean }[]
+  volumes?: {
+    type: string
+    source?: string
+    target: string
+    read_only?: boolean
+    bind?: { create_host_path?: boolean }
+  }[]
   volumes_from?: string[]
   configs?: { source: string; target?: string }[]
   secrets?: { source: string; target?: string }[]

@@ -35,8 +35,8 @@ export interface PlacementInput {
   hosts: HostFacts[]
   /** Where each service runs, or ran before `down`. May name hosts that have left the cluster. */
   previous: Record<string, ReplicaHosts>
-  /** For each service that is in `previous` only because the project directory on a host has its data, that host. */
-  localData?: Record<string, string>
+  /** For each service that is in `previous` without having run there, the reason. Follows "because". */
+  preferences?: Record<string, string>
   /** The containers that exist. Such a container stays on a drained host, because only `drain` moves it. */
   existing?: Record<string, ReplicaHosts>
   /** The hosts that hold each data item, by `DataItem.key`. New data has no entry. */

@@ -55,7 +55,7 @@ describe('the project mounts of a service', () => {
   it('are the paths in the project directory and the files of configs and secrets', () => {
     assert.deepEqual(projectMountsOf(project, '/srv/shop', 'db'), [
       { path: 'dumps', isData: true },
-      { path: '../shop2/password', isData: false },
+      { path: '../shop2/password', isData: false, isSecret: true },
     ])
     assert.deepEqual(projectMountsOf(project, '/srv/shop', 'web'), [
       { path: 'dumps/latest', isData: true },

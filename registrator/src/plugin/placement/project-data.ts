@@ -17,6 +17,8 @@ export interface ProjectMount {
   path: string
   /** Whether a container of the project may write at, above or below this path. */
   isData: boolean
+  /** Set for the file of a secret or config. */
+  isSecret?: boolean | undefined
 }
 
 export interface Mount extends Omit<DataItem, 'services'> {
@@ -24,14 +26,16 @@ export interface Mount extends Omit<DataItem, 'services'> {
   /** The absolute path as Compose sees it. Undefined if the mount cannot overlap with a path. */
   source: string | undefined
   isWritable: boolean
+  isSecret?: boolean
 }
 
 /** The project directory of a container that has none. No path is below it, so all mounts are paths of the host. */
 export const noDirectory = '/\0'
 
+/** Some distributions mount external disks below /run. */
 const systemPaths = [
   /^\/(etc|usr\/src|var\/lib\/docker(\/containers|\/volumes)?)?$/,
-  /^\/(dev|proc|sys|(var\/)?run|(usr\/)?lib\/modules|usr\/share\/zoneinfo|tmp\/\.X11-unix)(\/|$)/,
+  /^\/(dev|proc|sys|(var\/)?run(?!\/(media|mount|mnt)\/)|(usr\/)?lib\/modules|usr\/share\/zoneinfo|tmp\/\.X11-unix)(\/|$)/,
   /^\/etc\/(localtime|timezone|hosts|hostname|resolv\.conf|machine-id|os-release|passwd|group)$/,
   /\.sock(et)?$/,
 ]
@@ -60,7 +64,9 @@ export function projectMountsOf(project: ComposeProject, directory: string, serv
     else if (project.parentPaths?.includes(source) && !isData(mount, all))
       paths.set(posix.relative(directory, source), false)
   }
-  return [...paths].map(([path, isData]) => ({ path, isData }))
+  const isSecret = (path: string): boolean =>
+    all.some((mount) => mount.isSecret && mount.service === service && mount.name === path)
+  return [...paths].map(([path, isData]) => ({ path, isData, ...(isSecret(path) && { isSecret: true }) }))
 }
 
 /**
@@ -89,7 +95,8 @@ const isData = (mount: Mount, all: Mount[]): boolean => all.some((other) => shar
 
 export const contains = (parent: string, path: string): boolean => !/^\.\.(\/|$)/.test(posix.relative(parent, path))
 
-function mountsOf(project: ComposeProject, directory: string): Mount[] {
+/** Without the system paths. */
+export function mountsOf(project: ComposeProject, directory: string): Mount[] {
   const mounts: Mount[] = []
   for (const [service, { volumes, configs, secrets }] of Object.entries(project.services)) {
     const add = (kind: Mount['kind'], name: string, source: string | undefined, isWritable: boolean) =>
@@ -114,9 +121,18 @@ function mountsOf(project: ComposeProject, directory: string): Mount[] {
     ]
     for (const file of files.filter((file) => file !== undefined)) {
       const source = posix.resolve(directory, file)
-      if (contains(directory, source)) addPath(source, false, true)
+      const name = posix.relative(directory, source) || '.'
       // The copy of a file outside of the project is private, so it overlaps with no path of the host.
-      else add('project', posix.relative(directory, source), undefined, false)
+      const shared = contains(directory, source) ? source : undefined
+      mounts.push({
+        key: `project:${name}`,
+        kind: 'project',
+        name,
+        service,
+        source: shared,
+        isWritable: false,
+        isSecret: true,
+      })
     }
   }
   return mounts

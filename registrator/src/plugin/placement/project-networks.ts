@@ -33,5 +33,7 @@ function localKeyOf({ driver = 'bridge', driver_opts, ipam, enable_ipv6 }: Compo
   if (driver !== 'bridge') return `driver: ${driver}`
   if (ipam?.config?.length || (ipam?.driver ?? 'default') !== 'default') return 'ipam'
   if (driver_opts?.['com.docker.network.bridge.enable_icc'] === 'false') return 'enable_icc: false'
+  if (driver_opts?.['com.docker.network.bridge.gateway_mode_ipv4'] === 'isolated') return 'gateway_mode_ipv4: isolated'
+  if (/^(1|t|true)$/i.test(driver_opts?.['com.docker.network.bridge.inhibit_ipv4'] ?? '')) return 'inhibit_ipv4'
   return enable_ipv6 ? 'enable_ipv6' : undefined
 }

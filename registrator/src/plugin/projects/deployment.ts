@@ -4,15 +4,17 @@
  */
 import type { ContainerSummary, Volume } from '../engines/docker-shapes.ts'
 import type { Host } from '../engines/hosts.ts'
-import { composeIdentity, mountsInLabels, projectLabel } from '../engines/labels.ts'
+import { composeIdentity, projectLabel } from '../engines/labels.ts'
 import { messageOf, Refusal } from '../errors.ts'
 import { unfinishedMove } from '../moves/move-record.ts'
 import type { ServicePlacement } from '../placement/placement.ts'
-import type { DataItem, ProjectMount } from '../placement/project-data.ts'
+import type { DataItem } from '../placement/project-data.ts'
 import { unsupportedKeys } from '../placement/unsupported.ts'
 import { abandonAdvice } from '../placement/wording.ts'
 import { SerialQueues } from '../serial-queues.ts'
 import { recoverReplacements } from '../updates/recovery.ts'
+import { Adoptions } from './adoptions.ts'
+import { DeployedFiles } from './deployed-files.ts'
 import { History } from './history.ts'
 import { requireCurrentHosts } from './host-records.ts'
 import { dataPathsOf, namedVolumesOf, union } from './observed-record.ts'
@@ -22,17 +24,15 @@ import { observeProject, type ProjectState, refreshProject } from './project-sta
 import { emptyProjectRecord, type ProjectRecord } from './records.ts'
 import type { Resources } from './resources.ts'
 
-const mountKey = ({ path, isData }: ProjectMount): string => `${isData} ${path}`
-
 export class Deployment {
   readonly state: ProjectState
   readonly planner: ProjectPlanner
   readonly history: History
+  readonly files: DeployedFiles
+  readonly adoptions: Adoptions
   readonly #resources: Resources
   readonly #lock: ProjectLock | undefined
   readonly #queues = new SerialQueues()
-  /** What has been copied to each host, and from which directory. */
-  readonly #copied = new Map<string, { directory: string; mounts: Map<string, ProjectMount> }>()
   readonly #shownWarnings = new Set<string>()
   #savedRecord: string
 
@@ -42,6 +42,8 @@ export class Deployment {
     this.state = state
     this.planner = new ProjectPlanner(resources, state)
     this.history = new History(resources, state)
+    this.files = new DeployedFiles(resources, this)
+    this.adoptions = new Adoptions(resources, state)
     this.#savedRecord = JSON.stringify(saved)
   }
 
@@ -63,7 +65,7 @@ export class Deployment {
       if (saved.move) return new Deployment(resources, lock, state, saved)
       if (lock && (await recoverReplacements(resources, state))) await refreshProject(resources, state)
       const deployment = new Deployment(resources, lock, state, saved)
-      await Promise.all([deployment.save(), deployment.#adoptVolumes()])
+      await Promise.all([deployment.save(), deployment.#adoptVolumes(), resources.images.versions.recordProject(name)])
       return deployment
     } catch (error) {
       await lock?.release()
@@ -105,6 +107,14 @@ export class Deployment {
       )
       for (const host of used) if (hosts.all.some((each) => each.name === host)) this.reachableHost(host, name, advice)
     }
+  }
+
+  /** @param services undefined for all. @throws Refusal if a container of the services may belong to a separate installation */
+  requireUnambiguous(services: readonly string[] | undefined): void {
+    const conflicts = this.planner
+      .ambiguities()
+      .filter((each) => each.services.some((name) => services?.includes(name) ?? true))
+    if (conflicts.length > 0) throw new Refusal(conflicts.map(({ message }) => message).join('\n'))
   }
 
   /** @throws Refusal that names the service */
@@ -167,22 +177,6 @@ export class Deployment {
     this.#shownWarnings.add(warning)
   }
 
-  /** Makes sure that the host has current copies of these mounts, and of the mounts of its existing containers. */
-  copyFiles(host: Host, directory: string, added: readonly ProjectMount[]): Promise<void> {
-    return this.#queues.run(host, async () => {
-      const copied = this.#copied.get(host.name)
-      const all = [...this.#mountsInUse(host), ...(copied?.mounts.values() ?? []), ...added]
-      const mounts = new Map(all.map((mount) => [mountKey(mount), mount]))
-      if (mounts.size === 0 || (copied?.directory === directory && mounts.size === copied.mounts.size)) return
-      const { record } = this.state
-      record.fileHosts = union(record.fileHosts, [host.name])
-      if (this.planner.usesDirectoryInPlace(host.name)) record.adoptedDirectories[host.name] ??= directory
-      await this.save()
-      await this.#synchronize(host, directory, [...mounts.values()])
-      this.#copied.set(host.name, { directory, mounts })
-    })
-  }
-
   /** Reads the containers again and records them. */
   async observe(): Promise<void> {
     await this.#queues.run('observation', () => refreshProject(this.#resources, this.state))
@@ -194,38 +188,16 @@ export class Deployment {
     if (this.#lock === undefined) return
     try {
       await this.observe()
-      await Promise.all((await this.#resources.hosts.reachable()).map((host) => this.#removeUnusedFiles(host)))
+      const observed = (await this.#resources.hosts.reachable()).filter(
+        ({ name }) => !this.state.unobservedHosts.includes(name),
+      )
+      await Promise.all(observed.flatMap((host) => [this.adoptions.leaveMarker(host), this.files.removeUnused(host)]))
       await this.save()
     } catch (error) {
       this.warn(`cannot update the record of project ${this.state.name}: ${messageOf(error)}`)
     }
     await this.history.save()
     await this.#lock.release()
-  }
-
-  async #removeUnusedFiles(host: Host): Promise<void> {
-    const { record, name } = this.state
-    if (record.move || !record.fileHosts.includes(host.name) || this.state.unobservedHosts.includes(host.name)) return
-    const mounts = this.#mountsInUse(host)
-    const copied = this.#copied.get(host.name)
-    if (mounts.length === 0) {
-      await this.#resources.files.cleanUp(host, name)
-      record.fileHosts = record.fileHosts.filter((each) => each !== host.name)
-    } else if (copied !== undefined && new Set(mounts.map(mountKey)).size < copied.mounts.size) {
-      await this.#synchronize(host, copied.directory, mounts)
-    }
-  }
-
-  #synchronize(host: Host, directory: string, mounts: readonly ProjectMount[]): Promise<void> {
-    const { name: project, record } = this.state
-    const adoptedDirectory = record.adoptedDirectories[host.name]
-    return this.#resources.files.synchronize(host, { project, directory, mounts, adoptedDirectory })
-  }
-
-  #mountsInUse(host: Host): ProjectMount[] {
-    return this.state.containers.flatMap((each) =>
-      each.host === host.name ? mountsInLabels(each.container.Labels) : [],
-    )
   }
 
   async #adoptVolumes(): Promise<void> {

@@ -3,15 +3,15 @@
  * project has not been changed for a few seconds. `docker rollcall compose` knows the command, and announces it.
  */
 import { statSync } from 'node:fs'
-import { typedTruth } from 'registry/typed-values'
 import type { ComposeIdentity } from '../engines/labels.ts'
-import { messageOf, Refusal } from '../errors.ts'
+import { messageOf } from '../errors.ts'
 import { SerialQueues } from '../serial-queues.ts'
+import type { FileSource } from './deployed-files.ts'
 import { Deployment } from './deployment.ts'
 import { readProject } from './docker-cli.ts'
 import type { ProjectModel } from './project-planner.ts'
 import type { Resources } from './resources.ts'
-import { composeVariable } from './variables.ts'
+import { modelWith, readVariables } from './variables.ts'
 
 const idleTimeout = 5000
 
@@ -19,6 +19,8 @@ const idleTimeout = 5000
 interface Announcement extends ProjectModel {
   /** The hosts of each service's containers, if the command creates containers or pulls images. */
   hosts: Record<string, string[]>
+  /** Runs before each change to a container. */
+  prepare?(): Promise<void>
 }
 
 interface OpenDeployment {
@@ -69,8 +71,7 @@ export class Deployments {
       const advice = 'To change only other services, use `docker rollcall compose` with their names.'
       if (this.announcement?.project.name !== project) {
         await deployment.requireHostsOf(undefined, advice)
-        const [ambiguity] = deployment.planner.ambiguities()
-        if (ambiguity !== undefined) throw new Refusal(ambiguity.message)
+        deployment.requireUnambiguous(undefined)
       }
       return work(deployment)
     })
@@ -80,7 +81,7 @@ export class Deployments {
   modelOf(identity: ComposeIdentity): Promise<ProjectModel | undefined> {
     const { project, directory, files, environmentFiles } = identity
     const { announcement } = this
-    if (announcement?.project.name === project) return Promise.resolve({ project: announcement.project, directory })
+    if (announcement?.project.name === project) return Promise.resolve({ ...announcement, directory })
     const key = JSON.stringify(
       [...files, ...environmentFiles, `${directory}/.env`].map((file) => [file, modificationTime(file)]),
     )
@@ -95,8 +96,8 @@ export class Deployments {
     ]
     const model =
       models?.get(key) ??
-      readProject(options, directory).then(
-        (read) => ({ project: read, directory }),
+      Promise.all([readProject(options, directory), readVariables(directory, environmentFiles)]).then(
+        ([read, variables]) => modelWith(read, directory, variables),
         (error) => {
           this.#resources.log(
             `Warning: cannot read project ${project}, so its containers are placed one by one: ${messageOf(error)}`,
@@ -109,14 +110,17 @@ export class Deployments {
   }
 
   /** Whether ROLLCALL_ROLLING is set for a container's project. */
-  async asksForRolling({ directory, environmentFiles }: ComposeIdentity): Promise<boolean> {
-    return typedTruth(composeVariable('ROLLCALL_ROLLING', directory, environmentFiles)).value === true
+  async asksForRolling(identity: ComposeIdentity): Promise<boolean> {
+    return (await this.modelOf(identity))?.isRolling === true
   }
 
-  /** The directory from which a container's files are refreshed, if this machine has the project. */
-  localDirectoryOf({ project, directory, files }: ComposeIdentity): string | undefined {
-    if (this.announcement?.project.name === project) return this.announcement.directory
-    return files.length > 0 && files.every((file) => modificationTime(file) !== undefined) ? directory : undefined
+  /** The directories of this machine that have a container's project: that of the command, and that in the container's labels. */
+  localSourcesOf({ project, directory, files }: ComposeIdentity): FileSource[] {
+    const exists = files.length > 0 && files.every((file) => modificationTime(file) !== undefined)
+    return [
+      ...(this.announcement?.project.name === project ? [this.announcement] : []),
+      ...(exists ? [{ directory }] : []),
+    ]
   }
 
   /** A client that connects may be the next command, for which earlier plans and copies are outdated. */

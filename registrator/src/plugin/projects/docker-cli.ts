@@ -48,8 +48,16 @@ export async function runDocker(socket: string, args: readonly string[], input?:
   }
 }
 
-/** Runs Compose without an engine. @throws PluginError with Compose's message */
-export async function composeOutput(args: readonly string[], input = ''): Promise<string> {
+/**
+ * Runs `docker compose OPTIONS config WORDS` without an engine.
+ * @throws PluginError with Compose's message
+ */
+export async function composeConfig(
+  options: readonly string[],
+  words: readonly string[],
+  input = '',
+): Promise<ComposeProject> {
+  const args = [...options, 'config', '--format=json', ...words]
   const child = spawn(docker(), ['compose', ...args], { env: environmentFor('/dev/null') })
   child.stdin.on('error', () => {}).end(input)
   const [output, errors, [status]] = await Promise.all([
@@ -58,22 +66,36 @@ export async function composeOutput(args: readonly string[], input = ''): Promis
     once(child, 'exit').catch(cannotRun),
   ])
   if (status !== 0) throw new PluginError(400, errors.trim())
-  return output
+  // The output is a Compose file again, so it escapes each dollar sign.
+  return { services: {}, ...JSON.parse(output.replaceAll('$$', '$')) }
 }
+
+/** `config` checks all services, whereas other commands check only the services that they select. Older releases lack the flag that helps. */
+export const lenientConfig: typeof composeConfig = (options, words, input) =>
+  composeConfig(options, words, input).catch((error) =>
+    composeConfig(options, ['--no-consistency', '--no-env-resolution', ...words], input).catch(() =>
+      Promise.reject(error),
+    ),
+  )
 
 /**
  * Lets Compose resolve a project, with the services of all profiles where they are valid.
  * @param options Compose's options before the command, such as `-f`
+ * @param named the services that the command names, which enable their profiles
  * @throws PluginError with Compose's message
  */
-export async function readProject(options: readonly string[], directory: string, input = ''): Promise<ComposeProject> {
-  const read = async (profiles: readonly string[], ...flags: string[]): Promise<ComposeProject> => {
-    const output = await composeOutput([...options, ...profiles, 'config', '--format', 'json', ...flags], input)
-    // The output is a Compose file again, so it escapes each dollar sign.
-    return { services: {}, ...JSON.parse(output.replaceAll('$$', '$')) }
-  }
+export async function readProject(
+  options: readonly string[],
+  directory: string,
+  input = '',
+  named: readonly string[] = [],
+): Promise<ComposeProject> {
   const readAll = (...flags: string[]): Promise<ComposeProject> =>
-    read(['--profile', '*'], ...flags).catch(() => read([], ...flags))
+    lenientConfig([...options, '--profile=*'], flags, input).catch(async () => {
+      const enabled = await lenientConfig(options, flags, input).catch(() => undefined)
+      if (enabled && named.every((name) => name in enabled.services)) return enabled
+      return lenientConfig(options, [...flags, ...Object.keys(enabled?.services ?? {}), ...named], input)
+    })
   const project = await readAll()
   const mayHaveParentPaths = Object.values(project.services)
     .flatMap(({ volumes = [] }) => volumes)

@@ -54,6 +54,9 @@ export function observedRecord(
       }
     }
     if (identity.isOneOff) continue
+    service.directory ??= identity.directory
+    const ports = (container.Ports ?? []).flatMap(({ PublicPort, Type }) => (PublicPort ? `${PublicPort}/${Type}` : []))
+    if (ports.length > 0) service.ports = union(ports).sort()
     if (ambiguityOf({ host, container }, containers, previous) === undefined) {
       observed.set(identity.service, { ...observed.get(identity.service), [identity.number]: host })
     }

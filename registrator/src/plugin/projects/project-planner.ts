@@ -3,6 +3,8 @@
 import type { ContainerSummary } from '../engines/docker-shapes.ts'
 import type { Located } from '../engines/inventory.ts'
 import { composeIdentity } from '../engines/labels.ts'
+import { checkoutIdOf, hasLocalData } from '../files/checkout.ts'
+import { checkSources } from '../files/sources.ts'
 import type { NetworkSurvey } from '../networks/networks.ts'
 import type { ComposeProject } from '../placement/compose-project.ts'
 import { architectureOf } from '../placement/constraints.ts'
@@ -14,18 +16,26 @@ import {
   placeProject,
   type ReplicaHosts,
 } from '../placement/placement.ts'
+import { clashOf, fixedPortsOf } from '../placement/ports.ts'
 import { type DataItem, dataOf } from '../placement/project-data.ts'
+import { checkOwnership } from './data-ownership.ts'
 import { type DataLocation, searchData } from './data-search.ts'
 import { markedHosts } from './host-records.ts'
 import { ambiguityOf, isAnonymousVolume } from './observed-record.ts'
 import type { ProjectState } from './project-state.ts'
-import { inRegistry } from './records.ts'
+import { inRegistry, type ProjectRecord, type VolumeRecord } from './records.ts'
 import type { Resources } from './resources.ts'
 
 /** A project and the directory that its relative paths refer to. */
 export interface ProjectModel {
   project: ComposeProject
   directory: string
+  /** The services that the command may change, if the command is known. */
+  services?: string[] | undefined
+  /** ROLLCALL_ROLLING is set. */
+  isRolling?: boolean
+  /** ROLLCALL_REMOVE_FILES is set. */
+  removesFiles?: boolean | undefined
 }
 
 export class ProjectPlanner {
@@ -36,6 +46,8 @@ export class ProjectPlanner {
   /** Earlier results, so that the containers of one command agree with each other. */
   readonly #planned: Record<string, ReplicaHosts> = {}
   #survey: Promise<{ hosts: HostFacts[]; networks: NetworkSurvey['networks'] }> | undefined
+  #records: Promise<[Map<string, ProjectRecord>, Map<string, VolumeRecord>]> | undefined
+  #selectedServices: string[] | undefined
 
   constructor(resources: Resources, state: ProjectState) {
     this.#resources = resources
@@ -44,10 +56,16 @@ export class ProjectPlanner {
 
   /** Calls must not overlap. Data that is missing or cannot be looked for counts as a conflict. */
   async place(model: ProjectModel): Promise<Placement> {
-    const { faults, ...input } = await this.inputOf(model)
+    this.#selectedServices = model.services ?? this.#selectedServices
+    const { faults, ...input } = await this.inputOf({ ...model, project: this.#withoutIdlePorts(model.project) })
     const placement = placeProject(input)
     for (const [name, { replicas }] of Object.entries(placement.services)) this.#planned[name] = replicas
-    return { ...placement, conflicts: [...this.ambiguities(), ...faults, ...placement.conflicts] }
+    const mounts = await this.#checkMounts(model, placement.services)
+    return {
+      services: placement.services,
+      conflicts: [...this.ambiguities(), ...faults, ...mounts.conflicts, ...placement.conflicts],
+      warnings: [...mounts.warnings, ...placement.warnings],
+    }
   }
 
   /** Calls must not overlap. */
@@ -58,19 +76,25 @@ export class ProjectPlanner {
       namesOtherContainers(project) ? this.#resources.inventory.containers() : [],
     ])
     const previous: PlacementInput['previous'] = {}
-    const localData: Record<string, string> = {}
+    const preferences: Record<string, string> = {}
     for (const [name, service] of Object.entries(project.services)) {
       const localHost = located.find(({ services, localHost }) => localHost && services.includes(name))?.localHost
       const isPlaced =
         service.labels?.['rollcall.host'] !== undefined || service.deploy?.placement?.constraints !== undefined
+      // Plain Compose may have run the service with this data.
+      const preference =
+        isPlaced || this.#state.record.services[name]?.replicas[1]
+          ? undefined
+          : localHost && replicaCountOf(service) === 1
+            ? { replicas: { 1: localHost }, reason: 'its data is in the project directory there' }
+            : this.#formerPublisherOf(project, name, hosts)
       const replicas = {
-        // Plain Compose may have run the service with this data.
-        ...(localHost && !isPlaced && replicaCountOf(service) === 1 && { 1: localHost }),
+        ...preference?.replicas,
         ...this.#state.record.services[name]?.replicas,
         ...this.#planned[name],
       }
       if (Object.keys(replicas).length > 0) previous[name] = replicas
-      if (localHost && replicas[1] === localHost && !this.#state.record.services[name]) localData[name] = localHost
+      if (preference && preference.replicas[1] === replicas[1]) preferences[name] = preference.reason
     }
     const existing: PlacementInput['previous'] = {}
     for (const { host, Labels } of this.#state.record.containers) {
@@ -83,7 +107,7 @@ export class ProjectPlanner {
       hosts,
       networks,
       previous,
-      localData,
+      preferences,
       existing,
       data: Object.fromEntries(located.filter(({ hosts }) => hosts.length > 0).map(({ key, hosts }) => [key, hosts])),
       anonymousVolumes: this.servicesWithAnonymousVolumes(),
@@ -137,6 +161,71 @@ export class ProjectPlanner {
     return !hasCopy && locations.some(({ inPlaceOn }) => inPlaceOn?.includes(host))
   }
 
+  async #checkMounts(
+    { project, directory }: ProjectModel,
+    placed: Placement['services'],
+  ): Promise<Omit<Placement, 'services'>> {
+    const { records } = this.#resources
+    const state = this.#state
+    if (state.name === '') return { conflicts: [], warnings: [] }
+    this.#records ??= Promise.all([records.projects(), records.volumes('stale')])
+    const [projects, volumes] = await this.#records.catch((error) => {
+      this.#records = undefined
+      throw error
+    })
+    const services = this.#selectedServices ?? Object.keys(project.services)
+    const existingData = [...this.#data].flatMap(([key, { hosts }]) => (hosts.length > 0 ? key : []))
+    const checkout = checkoutIdOf(directory)
+    const result = checkOwnership({
+      project,
+      directory,
+      services,
+      state,
+      placed,
+      projects,
+      volumes,
+      checkout,
+      existingData,
+      hasLocalData,
+    })
+    for (const name of services) {
+      const { faults, warnings } = checkSources(project, directory, name, existingData)
+      result.conflicts.push(...faults.map((message) => ({ services: [name], message })))
+      result.warnings.push(...warnings)
+    }
+    return result
+  }
+
+  /** A service that the command does not start must not take the port of a service that the command starts. */
+  #withoutIdlePorts(project: ComposeProject): ComposeProject {
+    const selected = this.#selectedServices ?? []
+    const wanted = selected.flatMap((name) => fixedPortsOf(project.services[name], name))
+    const running = this.#state.containers.flatMap(
+      ({ container }) => (container.State === 'running' && composeIdentity(container.Labels)?.service) || [],
+    )
+    const services = Object.entries(project.services).map(([name, service]) => {
+      const isIdle = !selected.includes(name) && !running.includes(name)
+      return [name, isIdle && clashOf(wanted, fixedPortsOf(service, name)) ? { ...service, ports: [] } : service]
+    })
+    return { ...project, services: Object.fromEntries(services) }
+  }
+
+  /** DNS records point to the hosts on which another service has published a port that this service takes over. */
+  #formerPublisherOf(
+    { services }: ComposeProject,
+    name: string,
+    hosts: readonly HostFacts[],
+  ): { replicas: ReplicaHosts; reason: string } | undefined {
+    const portsOf = (service: string): string[] =>
+      fixedPortsOf(services[service], service).map(({ port, protocol }) => `${port}/${protocol}`)
+    for (const [other, { ports = [], replicas }] of Object.entries(this.#state.record.services).reverse()) {
+      const port = portsOf(name).find((each) => ports.includes(each) && !portsOf(other).includes(each))
+      const isReachable = hosts.some((host) => host.name === replicas[1] && host.isReachable)
+      if (port && isReachable) return { replicas, reason: `${other} published port ${port} there` }
+    }
+    return undefined
+  }
+
   async #takeSurvey(): Promise<{ hosts: HostFacts[]; networks: NetworkSurvey['networks'] }> {
     const { hosts, networks, registry } = this.#resources
     const [survey, engines, { value: nodes }, drained] = await Promise.all([
@@ -179,7 +268,8 @@ export class ProjectPlanner {
     if (builder === undefined || others.every((each) => each === builder)) return {}
     const entries = Object.entries(project.services).map(async ([name, { image, build, platform }]) => {
       if (build !== undefined || image === undefined) return platform ? [] : [[name, [builder]]]
-      if (!this.#architectures.has(image)) this.#architectures.set(image, this.#resources.images.architecturesOf(image))
+      if (!this.#architectures.has(image))
+        this.#architectures.set(image, this.#resources.images.architecturesOf(image, project.name))
       const architectures = await this.#architectures.get(image)
       return architectures ? [[name, architectures]] : []
     })

@@ -13,6 +13,8 @@ interface RequestedMount {
   source: string
   target: string
   read_only: boolean
+  /** Set if Docker rejects a missing source. */
+  mustExist?: boolean
   /** Changes the source in the request. */
   redirect(source: string): void
 }
@@ -35,8 +37,16 @@ export function requestedMounts({ HostConfig }: ContainerRequest): RequestedMoun
   const mounts = (HostConfig.Mounts ?? []).flatMap((mount): RequestedMount[] => {
     const { Type: type, Source: source, Target: target, ReadOnly = false } = mount
     if (!source || (type !== 'bind' && type !== 'volume')) return []
+    const mustExist = !(mount as { BindOptions?: { CreateMountpoint?: boolean } }).BindOptions?.CreateMountpoint
     return [
-      { type, source, target, read_only: ReadOnly, redirect: (path) => void Object.assign(mount, { Source: path }) },
+      {
+        type,
+        source,
+        target,
+        mustExist,
+        read_only: ReadOnly,
+        redirect: (path) => void Object.assign(mount, { Source: path }),
+      },
     ]
   })
   return [...binds, ...mounts]
@@ -74,8 +84,8 @@ export function requestedProject(
   if (number > replicaCountOf(service)) setReplicaCount(service, number)
   service.volumes = requestedMounts(request)
     .filter(({ type, source }) => type === 'bind' || !isAnonymousVolume(source))
-    .map(({ type, source, target, read_only }) => {
-      if (type === 'bind') return { type, source, target, read_only }
+    .map(({ type, source, target, read_only, mustExist }) => {
+      if (type === 'bind') return { type, source, target, read_only, bind: { create_host_path: !mustExist } }
       project.volumes ??= {}
       const key = Object.entries(project.volumes).find(([, volume]) => volume.name === source)?.[0] ?? `=${source}`
       project.volumes[key] ??= { name: source, external: true }

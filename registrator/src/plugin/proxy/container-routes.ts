@@ -1,25 +1,27 @@
 /** The routes of containers and exec instances. */
 import { text } from 'node:stream/consumers'
 import { splitPhase } from 'registry/replacements'
-import type { ContainerDetails } from '../engines/docker-shapes.ts'
-import { composeIdentity, mountsInLabels, pathsLabel } from '../engines/labels.ts'
+import type { ContainerDetails, ContainerRequest } from '../engines/docker-shapes.ts'
+import { composeIdentity, pathsLabel } from '../engines/labels.ts'
 import type { Deployment } from '../projects/deployment.ts'
 import type { Call, ProxyContext, Route } from './call.ts'
 import { createContainer } from './container-creation.ts'
 import { type Owner, unknownDetails } from './container-directory.ts'
+import { refreshMounts } from './container-mounts.ts'
 
 export const containerRoutes: Route[] = [
   [
     /^GET \/containers\/json$/,
-    async ({ containers, rollout }, call) => {
-      const list = await containers.list(call.query)
+    async ({ containers, images, rollout }, call) => {
+      const list = images.composeLabels.present(call, await containers.list(call.query))
       call.send(200, rollout?.view?.present(list) ?? list)
     },
   ],
   [
     /^POST \/containers\/create$/,
     async (context, call) => {
-      const creation = { path: call.path, name: call.parameter('name'), request: await call.body<never>() }
+      const creation = { path: call.path, name: call.parameter('name'), request: await call.body<ContainerRequest>() }
+      if (composeIdentity(creation.request.Labels)) await context.deployments.announcement?.prepare?.()
       call.send(201, await createContainer(context, creation))
     },
   ],
@@ -61,10 +63,6 @@ export const containerRoutes: Route[] = [
     },
   ],
   [/^\w+ \/exec\/([^/]+)\//, async ({ containers }, call, id = '') => call.forward(await containers.findExec(id))],
-  [
-    /^POST \/commit$/,
-    async ({ containers }, call) => call.forward((await containers.find(call.parameter('container'))).host),
-  ],
 ]
 
 async function inspect({ containers, networks, rollout }: ProxyContext, call: Call, reference = ''): Promise<void> {
@@ -80,12 +78,9 @@ async function inspect({ containers, networks, rollout }: ProxyContext, call: Ca
 
 function start(context: ProxyContext, call: Call, reference = ''): Promise<void> {
   return changeUnlessIntercepted(context, call, reference, 'start', async ({ host, labels }, deployment) => {
-    const identity = composeIdentity(labels)
-    const directory = identity && call.isFromCompose ? context.deployments.localDirectoryOf(identity) : undefined
-    const mounts = mountsInLabels(labels)
     const details = await host.engine.call<ContainerDetails>('GET', `/containers/${reference}/json`)
     await deployment?.requireDataOf(({ Id }) => Id === details.Id)
-    if (directory !== undefined && mounts.length > 0) await deployment?.copyFiles(host, directory, mounts)
+    if (deployment && call.isFromCompose) await refreshMounts(context, deployment, host, labels)
     if (await context.rollout?.start({ host, id: details.Id })) return call.send(204)
     await context.networks.untilRouted(host, details)
     const reply = await call.open(host)
@@ -120,6 +115,7 @@ async function change(
   const identity = composeIdentity(owner.labels)
   const failure = hosts.failureOf(owner.host)
   if (identity === undefined) return failure ? Promise.reject(failure) : work(owner)
+  await deployments.announcement?.prepare?.()
   const checkedWork = (deployment: Deployment): Promise<void> => {
     deployment.reachableHost(owner.host.name, identity.service)
     return work(owner, deployment)

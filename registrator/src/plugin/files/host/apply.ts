@@ -27,10 +27,7 @@ export function applySteps(
   const children = Map.groupBy(changes, ({ path }) => parentOf(path))
   const removed = new Set<string>()
   const skipped: string[] = []
-  // Read-only copies need no flush, because the next run repairs them.
-  const flushData = () => {
-    if (steps.some(({ path }) => dataMounts.some((mount) => isWithin(path, mount.path)))) flush()
-  }
+  const changesData = steps.some(({ path }) => dataMounts.some((mount) => isWithin(path, mount.path)))
 
   function build({ path, entry, attributes }: Change, file: Buffer): void {
     if (entry.type === 'link') fs.symlinkSync(toBuffer(entry.content), file)
@@ -80,12 +77,13 @@ export function applySteps(
   manifest.dataMounts = dataMounts
   manifest.pending = new Map(steps.map((step) => [step.path, step.action === 'remove' ? null : copyOf(step.entry)]))
   manifest.save()
-  flushData()
+  // Docker restarts containers after a power cut, before any command could repair a copy.
+  if (written.size > 0) flush()
   for (const step of steps) {
     if (step.action !== 'remove' && written.has(parentOf(step.path))) continue
     if (!(isAsPlanned(step.path) && carryOut(step))) skipped.push(step.path)
   }
-  flushData()
+  if (changes.length > 0 || changesData) flush()
   manifest.pending.clear()
   manifest.save()
   return skipped

@@ -1,6 +1,7 @@
 /**
  * Tells code from data in a writable mount, by file names. Code is refreshed file by file. The files of a database are valid only together,
- * so they form a group that is refreshed completely or not at all. An unknown file counts as data. Pure.
+ * so they form a group that is refreshed completely or not at all. An unknown file counts as data. A group only holds
+ * back additions and edits, and never decides what is deleted. Pure.
  */
 import { isWithin, type Mount, nameOf, parentOf } from '../protocol.ts'
 

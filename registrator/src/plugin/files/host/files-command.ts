@@ -5,7 +5,7 @@ import { printError } from '../../../print.ts'
 import { messageOf } from '../../errors.ts'
 import { serveMove } from '../../moves/host/serve-move.ts'
 import { Channel } from '../channel.ts'
-import { moveFlag, protocolVersion, type TreeName } from '../protocol.ts'
+import { filesFlag, moveFlag, type TreeName } from '../protocol.ts'
 import { serve } from './serve.ts'
 
 /** Ends the container if the user's machine has lost its connection without closing it. */
@@ -13,7 +13,7 @@ const idleTimeout = 120_000
 
 export async function runFilesCommand(args: readonly string[]): Promise<void> {
   const isMove = args.join(' ') === moveFlag
-  if (!isMove && args.join(' ') !== `-protocol=${protocolVersion}`) {
+  if (!isMove && args.join(' ') !== filesFlag) {
     printError('registrator: the command files is internal, and needs the same version of docker-rollcall')
     process.exit(2)
   }

@@ -1,8 +1,19 @@
 /**
- * Decides what to change in a tree, from the local files, the manifest and the tree itself. A read-only mount mirrors its source. In a data
- * mount, a local change is applied only where the host still has what Rollcall put there.
+ * Decides what to change in a tree, from the local files, the manifest and the tree itself. A read-only mount follows its source. In a data
+ * mount, a local change is applied only where the host still has what Rollcall put there. A path that the checkout lacks is removed only
+ * if someone has deleted the path on purpose.
  */
-import { type Attributes, type Entry, isWithin, type LocalEntry, type Mount, parentOf } from '../protocol.ts'
+import {
+  type Attributes,
+  type Checkout,
+  type Entry,
+  isWithin,
+  type LocalEntry,
+  type Mount,
+  parentOf,
+  type Report,
+} from '../protocol.ts'
+import { attributesInData, attributesInMirror, isSameAttributes, originOf, wasDeleted } from './checkouts.ts'
 import { FileGroups, type Group, isHandwritten, isSource, stemOf } from './file-groups.ts'
 import type { Copy, Manifest } from './manifest.ts'
 import type { HostEntry, Tree } from './tree.ts'
@@ -13,7 +24,9 @@ interface PlanInput {
   mounts: readonly Mount[]
   local: ReadonlyMap<string, LocalEntry>
   isAdopted: boolean
-  isPartial?: boolean
+  isPartial: boolean
+  otherMounts: readonly string[]
+  checkout: Checkout
 }
 
 export type Step =
@@ -26,8 +39,7 @@ export interface Plan {
   /** The content of the manifest before the steps. */
   copies: Map<string, Copy>
   dataMounts: Mount[]
-  /** The files and groups whose local changes are not applied. */
-  skipped: string[]
+  report: Required<Pick<Report, 'skipped' | 'missing' | 'kept' | 'keptData'>>
   /** A local path that the containers need and that the user cannot read. */
   unreadable: string | undefined
 }
@@ -43,13 +55,22 @@ interface Versions {
 /** Attributes mean that the host gets the local entry, with these attributes. */
 type Outcome = 'done' | 'skip' | Attributes
 
-const databaseFile = /\.(db|sqlite3?|rdb|aof)(-\w+)?$/
-
-const isSameOwner = (a: Attributes, b: Attributes): boolean => a.uid === b.uid && a.gid === b.gid
-const isSameAttributes = (a: Attributes, b: Attributes): boolean => a.mode === b.mode && isSameOwner(a, b)
-
-export function copyOf({ type, content, size, mode, uid, gid }: Entry, stamp?: string): Copy {
-  return { type, content, size, mode, uid, gid, stamp: type === 'file' ? stamp : undefined }
+export function copyOf(
+  { type, content, size, mode, uid, gid, checkouts, isTracked, isSecret }: Copy,
+  stamp?: string,
+): Copy {
+  return {
+    type,
+    content,
+    size,
+    mode,
+    uid,
+    gid,
+    checkouts,
+    isTracked,
+    isSecret,
+    stamp: type === 'file' ? stamp : undefined,
+  }
 }
 
 export const planSteps = (input: PlanInput): Plan => new Planner(input).plan()
@@ -60,8 +81,13 @@ class Planner {
   readonly #copiesByParent: Map<string, string[]>
   readonly #dataMounts: Mount[]
   readonly #groups: FileGroups
-  /** Paths whose local content is unknown: unreadable paths, and data mounts that this machine lacks. */
+  /** Paths whose local content is unknown: unreadable paths, and mounts that this machine lacks. */
   readonly #unknown: string[]
+  /** The mounts of other services that lie within a listed mount, and that came from another checkout. */
+  readonly #foreign: string[]
+  readonly #tracked: ReadonlySet<string> | undefined
+  readonly #kept: string[] = []
+  readonly #keptData: string[] = []
   readonly #changedGroups = new Map<string, boolean>()
   readonly #removed = new Set<string>()
   /** The directories that exist after the steps. */
@@ -70,7 +96,7 @@ class Planner {
   readonly #skipped = new Set<string>()
 
   constructor(input: PlanInput) {
-    const { tree, manifest, mounts, local } = input
+    const { tree, manifest, mounts, otherMounts, local, checkout } = input
     this.#input = input
     const all = [...manifest.dataMounts, ...mounts]
     const nested = all.filter((mount) => all.some(({ path, isData }) => isData && isWithin(mount.path, path)))
@@ -84,9 +110,13 @@ class Planner {
     const entries = new Map<string, Entry>([...this.#copies, ...local])
     const directories = [...this.#copies, ...local].filter(([, { type }]) => type === 'directory').map(([path]) => path)
     this.#groups = new FileGroups(this.#dataMounts, entries.keys(), new Set(directories))
-    this.#unknown = [...local]
-      .filter(([path, entry]) => entry.isUnreadable || (entry.isPlaceholder && data.has(path) && this.#isMounted(path)))
-      .map(([path]) => path)
+    this.#tracked = checkout.trackedPaths && new Set(checkout.trackedPaths)
+    const inner = otherMounts.filter((path) => this.#isMounted(path))
+    this.#foreign = inner.filter((path) => this.#copies.get(path)?.checkouts?.[0] !== checkout.id)
+    this.#unknown = [
+      ...[...local].filter(([, entry]) => entry.isUnreadable).map(([path]) => path),
+      ...new Set([...mounts.map(({ path }) => path), ...inner].filter((path) => this.#isMissing(path))),
+    ]
   }
 
   plan(): Plan {
@@ -99,7 +129,12 @@ class Planner {
       steps: [...[...this.#removed].map((path) => ({ action: 'remove' as const, path })), ...this.#writes],
       copies: this.#copies,
       dataMounts: this.#dataMounts,
-      skipped: [...this.#skipped],
+      report: {
+        skipped: [...this.#skipped],
+        missing: this.#unknown.filter((path) => !local.get(path)?.isUnreadable && this.#hasCopiedContent(path)),
+        kept: this.#kept,
+        keptData: this.#keptData,
+      },
       unreadable: this.#unknown.find(
         (path) => local.get(path)?.isUnreadable && !(this.#groups.mountOf(path) && isOnHost(path)),
       ),
@@ -107,36 +142,41 @@ class Planner {
   }
 
   #planRemoval(path: string): void {
-    const { tree, local, isAdopted } = this.#input
+    const { tree, local, checkout } = this.#input
     const copy = this.#copies.get(path) as Copy
     if (local.get(path)?.type === copy.type || this.#unknown.some((unknown) => isWithin(path, unknown))) return
-    const mount = this.#groups.mountOf(path)
+    const isData = this.#groups.mountOf(path) !== undefined
     const isMounted = this.#isMounted(path)
-    if (this.#input.isPartial && !isMounted) return
-    if (mount && (isMounted ? this.#isFrozen(path) : !this.#isDisposable(path, mount))) return
+    if (isMounted ? this.#isForeign(path) : !this.#isDisposable(path, copy)) return
+    const isDeleted = !isMounted || local.has(path) || wasDeleted(path, copy, checkout, this.#tracked)
     if (tree.entry(path) === undefined) {
       // The entry of a file that a container has deleted keeps the file from returning with the next `up`.
-      if (!mount || isMounted) this.#copies.delete(path)
-    } else if (mount && (isAdopted || copy.isFound || !tree.has(path, copy, copy))) {
-      if (!isMounted || isAdopted) return
-      if (copy.type !== 'directory') this.#skipped.add(path)
-      this.#copies.delete(path)
-    } else if (this.#isEmptied(path)) this.#removed.add(path)
+      if (!isData || isDeleted) this.#copies.delete(path)
+    } else if (isData && isMounted ? this.#mayRemoveData(path) : isDeleted) {
+      if (this.#isEmptied(path)) this.#removed.add(path)
+    } else if (copy.type !== 'directory') (isData ? this.#keptData : this.#kept).push(path)
   }
 
-  #planWrite(path: string, entry: LocalEntry): void {
-    const { tree, mounts, isAdopted } = this.#input
+  #planWrite(path: string, listed: LocalEntry): void {
+    const { tree, mounts, isAdopted, checkout } = this.#input
     const isRemoved = this.#removed.has(path)
     const host = isRemoved ? undefined : tree.entry(path)
     const copy = isRemoved ? undefined : this.#copies.get(path)
     const isData = isAdopted || this.#groups.mountOf(path) !== undefined
+    const isSecret = copy?.isSecret || mounts.find((mount) => mount.path === path)?.isSecret || undefined
+    const origin = { ...originOf(path, copy, checkout, this.#tracked), isSecret }
+    const entry = { ...listed, ...origin }
     if (host?.type === 'directory' && entry.type === 'directory') this.#directories.add(path)
-    if (entry.isUnreadable || (entry.isPlaceholder && host)) return
-    if (isData && copy?.type === entry.type && copy.content === entry.content && isSameAttributes(copy, entry)) return
+    if (entry.isUnreadable || (host && (entry.isPlaceholder || this.#unknown.includes(path)))) return
+    const isForeign = this.#isForeign(path)
+    if (isData && copy?.type === entry.type && copy.content === entry.content && isSameAttributes(copy, entry)) {
+      if (!isForeign) this.#copies.set(path, { ...copy, ...origin })
+      return
+    }
     const versions = { path, entry, host, copy }
     const isEqual = () => tree.has(path, entry, copy)
     const hasParent = this.#directories.has(parentOf(path))
-    const outcome = !hasParent ? 'skip' : isData ? this.#merge(versions) : this.#mirror(versions)
+    const outcome = !hasParent || isForeign ? 'skip' : isData ? this.#merge(versions) : this.#mirror(versions)
     if (outcome === 'skip') {
       const group = this.#groups.groupOf(path)
       const shown = group?.kind === 'directory' ? group.path : path
@@ -150,13 +190,14 @@ class Planner {
   }
 
   #mirror({ path, entry, host, copy }: Versions): Outcome {
+    const attributes = host?.type === entry.type ? attributesInMirror(entry, host, copy, this.#input.checkout) : entry
     if (host && this.#input.tree.has(path, entry, copy)) {
       this.#copies.set(path, copyOf(entry, host.stamp))
-      return isSameAttributes(host, entry) ? 'done' : entry
+      return isSameAttributes(host, attributes) ? 'done' : attributes
     }
     if (!this.#isEmptied(path)) return 'skip'
     if (host && host.type !== entry.type) this.#removed.add(path)
-    return entry
+    return attributes
   }
 
   #merge({ path, entry, host, copy }: Versions): Outcome {
@@ -165,36 +206,61 @@ class Planner {
     const standsAlone = leadsToMount || (entry.type === 'file' && isHandwritten(path))
     if (!standsAlone && this.#isFrozen(path)) return 'skip'
     if (!host) return copy ? 'skip' : entry
-    if (copy?.type === entry.type && tree.has(path, copy, copy)) {
-      // Many images change the owner or the mode of their files when they start.
-      const { uid, gid } = isSameOwner(host, copy) ? entry : host
-      return { uid, gid, mode: (host.mode === copy.mode ? entry : host).mode }
-    }
+    if (copy?.type === entry.type && tree.has(path, copy, copy))
+      return attributesInData(entry, host, copy, this.#input.checkout)
     if (!tree.has(path, entry, copy)) return 'skip'
     this.#copies.set(path, { ...copyOf(entry), isFound: true })
     return 'done'
   }
 
-  /** Whether a path in a data mount is merely a copy once nothing mounts it: the project's code, or a secret or config within a mount. */
-  #isDisposable(path: string, mount: Mount): boolean {
-    if (path !== mount.path)
-      return (
-        mount.isProject &&
-        this.#groups.groupOf(path)?.kind !== 'directory' &&
-        !databaseFile.test(path) &&
-        !this.#isFrozen(path)
-      )
-    return this.#copies.get(path)?.type === 'file' && this.#isNested(path, this.#dataMounts) && !databaseFile.test(path)
+  /** Whether the checkout lacks the source of a mount. Plain Compose leaves an empty directory in the place of a missing file. */
+  #isMissing(path: string): boolean {
+    const { tree, local } = this.#input
+    const entry = local.get(path)
+    if (entry === undefined || entry.isPlaceholder) return true
+    const replacesFile = entry.type === 'directory' && tree.entry(path)?.type === 'file'
+    return replacesFile && ![...local.keys()].some((each) => parentOf(each) === path)
+  }
+
+  #hasCopiedContent(path: string): boolean {
+    return [...this.#copies].some(([each, { type }]) => type !== 'directory' && isWithin(each, path))
+  }
+
+  #isForeign(path: string): boolean {
+    const isListedWithin = (other: string): boolean =>
+      this.#input.mounts.some((mount) => isWithin(path, mount.path) && isWithin(mount.path, other))
+    return this.#foreign.some((other) => isWithin(path, other) && !isListedWithin(other))
+  }
+
+  /** Whether a path outside of the listed mounts is an unused copy. Within data, that applies only to an unchanged secret or config. */
+  #isDisposable(path: string, copy: Copy): boolean {
+    const { tree, isPartial, isAdopted, otherMounts } = this.#input
+    if (isPartial || isAdopted || otherMounts.some((mount) => isWithin(path, mount))) return false
+    if (this.#groups.mountOf(path) === undefined) return true
+    const isCopy = copy.isSecret === true && !copy.isFound && this.#isNested(path, this.#dataMounts)
+    return isCopy && tree.has(path, copy, copy)
+  }
+
+  /** An unchanged file can belong to a database or be named in a database, so a mount that a container has changed loses nothing. */
+  #mayRemoveData(path: string): boolean {
+    const { checkout, isAdopted } = this.#input
+    const mount = this.#groups.mountOf(path)?.path
+    if (!checkout.removesFiles || isAdopted || mount === undefined) return false
+    return !this.#once(`mount ${mount}`, () => this.#hasDiverged(mount, false))
   }
 
   /** Whether the path belongs to a group that no local change may touch. */
   #isFrozen(path: string): boolean {
     const group = this.#groups.groupOf(path)
     if (group === undefined) return false
-    const key = `${group.kind} ${group.path}`
-    const isChanged = this.#changedGroups.get(key) ?? this.#membersOf(group).some((each) => this.#hasDiverged(each))
-    this.#changedGroups.set(key, isChanged)
-    return isChanged
+    return this.#once(`${group.kind} ${group.path}`, () =>
+      this.#membersOf(group).some((each) => this.#hasDiverged(each, !this.#mayRemoveData(each))),
+    )
+  }
+
+  #once(key: string, isChanged: () => boolean): boolean {
+    if (!this.#changedGroups.has(key)) this.#changedGroups.set(key, isChanged())
+    return this.#changedGroups.get(key) === true
   }
 
   #membersOf({ path, kind }: Group): string[] {
@@ -204,12 +270,13 @@ class Planner {
   }
 
   /** Whether something at or below the path keeps the host from becoming an exact copy. Docker creates empty directories as mount points. */
-  #hasDiverged(path: string): boolean {
-    const { tree, local, isAdopted } = this.#input
+  #hasDiverged(path: string, keepsAllFiles: boolean): boolean {
+    const { tree, local } = this.#input
     const copy = this.#copies.get(path)
     if (local.get(path)?.isUnreadable && tree.entry(path)) return true
-    if (copy && (!tree.has(path, copy, copy) || (isAdopted && !local.has(path)))) return true
-    if (tree.entry(path)?.type === 'directory') return this.#childrenOf(path).some((each) => this.#hasDiverged(each))
+    if (copy && (!tree.has(path, copy, copy) || (keepsAllFiles && !local.has(path)))) return true
+    if (tree.entry(path)?.type === 'directory')
+      return this.#childrenOf(path).some((each) => this.#hasDiverged(each, keepsAllFiles))
     return copy ? copy.isFound === true : tree.entry(path) !== undefined
   }
 

@@ -4,15 +4,19 @@ import { appendFileSync, chmodSync, closeSync, mkdirSync, openSync, readdirSync,
 import { type Channel, ChannelClosed } from '../channel.ts'
 import {
   type Hashes,
+  isWithin,
   type Listing,
   type LocalEntry,
   type Progress,
+  projectsDirectory,
   protocolVersion,
   type Request,
   type TreeName,
+  toBuffer,
 } from '../protocol.ts'
 import { applySteps, recover, setOwner } from './apply.ts'
-import { examinePath } from './examine.ts'
+import { changesOf } from './changes.ts'
+import { examinePath, resolveBelow } from './examine.ts'
 import { Manifest } from './manifest.ts'
 import { planSteps } from './plan.ts'
 import { Tree } from './tree.ts'
@@ -33,6 +37,13 @@ export async function serve(channel: Channel, base: string, flush: Flush): Promi
         setOwner(`${base}/project`, { uid: 0, gid: request.rootGroup })
         chmodSync(`${base}/project`, request.rootGroup === 0 ? 0o700 : 0o710)
         await channel.send(await synchronize(channel, base, request.tree, flush))
+      } else if (request.action === 'list-adopted') {
+        const file = resolveBelow(`${base}/host`, `${projectsDirectory}/${request.project}/adopted-manifest.json`)
+        const mounts = file.rest.length > 0 ? [] : new Manifest(`${base}/host${file.existing}`).dataMounts
+        await channel.send(mounts.map(({ path }) => `/${toBuffer(path)}`))
+      } else if (request.action === 'flush') {
+        flush('project')
+        await channel.send(true)
       } else {
         if (readdirSync(`${base}/project`).length === 0) rmdirSync(`${base}/projects/${request.project}`)
         await channel.send(true)
@@ -53,21 +64,32 @@ async function synchronize(channel: Channel, base: string, name: TreeName, flush
   rmSync(staging, { recursive: true, force: true })
   try {
     await channel.send(manifest.hashes satisfies Hashes)
-    const { mounts, entries, isPartial = false } = await channel.receive<Listing>()
+    const { mounts, entries, isPartial = false, otherMounts = [], checkout } = await channel.receive<Listing>()
     const local = new Map(entries)
-    manifest.hashes = entries.flatMap(([, { stamp, content }]) => (stamp ? [[stamp, content]] : []))
+    const unlisted = [...manifest.copies].filter(([path]) => otherMounts.some((mount) => isWithin(path, mount)))
+    const otherContents = new Set(unlisted.map(([, { content }]) => content))
+    for (const [, { content }] of entries) otherContents.delete(content)
+    manifest.hashes = [
+      ...manifest.hashes.filter(([, hash]) => otherContents.has(hash)),
+      ...entries.flatMap(([, { stamp, content }]): Hashes => (stamp ? [[stamp, content]] : [])),
+    ]
+    const listing = { mounts, local, isPartial, otherMounts, checkout: checkout ?? { id: '' } }
     const received = new Set<string>()
     // Containers keep writing during a transfer, so each transfer is followed by a new plan.
     for (;;) {
       const tree = new Tree(root)
-      const plan = planSteps({ tree, manifest, mounts, local, isPartial, isAdopted: name === 'adopted' })
+      const plan = planSteps({ tree, manifest, ...listing, isAdopted: name === 'adopted' })
       if (plan.unreadable !== undefined) return { failure: 'unreadable', path: plan.unreadable }
       const wanted = plan.steps
         .filter((step) => step.action === 'write' && step.entry.type === 'file' && !received.has(step.path))
         .map(({ path }) => path)
       if (wanted.length === 0) {
         const skipped = applySteps(tree, manifest, plan, stagedFile, () => flush(name))
-        return { skipped: [...plan.skipped, ...skipped] }
+        const { report } = plan
+        // A plugin of version 1 sends no checkout, and shows only the skipped paths.
+        const unshown = checkout === undefined ? [...report.kept, ...report.keptData] : []
+        const steps = plan.steps.filter(({ path }) => !skipped.includes(path))
+        return { ...report, ...changesOf(steps, tree, mounts), skipped: [...report.skipped, ...skipped, ...unshown] }
       }
       mkdirSync(staging, { recursive: true })
       await channel.send({ wanted } satisfies Progress)

@@ -1,0 +1,74 @@
+/** Describes the project directory on the user's machine, so that hosts can tell it from other checkouts of the project. */
+import { execFile } from 'node:child_process'
+import { createHash } from 'node:crypto'
+import { type BigIntStats, readdirSync, statSync } from 'node:fs'
+import { hostname } from 'node:os'
+import { posix } from 'node:path'
+import { type LocalMount, ownerOnHost } from './local-files.ts'
+import { type Checkout, isWithin, type Owner, toBytes } from './protocol.ts'
+
+/** @param root the host's user and group that a container sees as root */
+export async function checkoutOf(directory: string, mounts: readonly LocalMount[], root: Owner): Promise<Checkout> {
+  const user = { uid: process.getuid?.() ?? 0, gid: process.getgid?.() ?? 0 }
+  const tracked = await committedFiles(directory)
+  return {
+    id: checkoutIdOf(directory) ?? '',
+    owners: [user, localStats(directory) ?? user].map((owner) => ownerOnHost(owner, root)),
+    trackedPaths:
+      tracked &&
+      mounts.flatMap(({ path, source }) =>
+        tracked.filter((file) => isWithin(file, source)).map((file) => path + file.slice(source.length)),
+      ),
+  }
+}
+
+/** A renamed directory keeps its ID, and a new clone at the same path gets another ID. Undefined if the directory is missing. */
+export function checkoutIdOf(directory: string): string | undefined {
+  const stats = localStats(directory)
+  // Not every file system records the time of creation.
+  return (
+    stats &&
+    createHash('sha256')
+      .update(`${stats.ino} ${stats.birthtimeNs || hostname()}`)
+      .digest('hex')
+      .slice(0, 12)
+  )
+}
+
+/** Undefined if the user cannot see the path. */
+export function localStats(path: string): BigIntStats | undefined {
+  try {
+    return statSync(path, { bigint: true })
+  } catch {
+    return undefined
+  }
+}
+
+/** Whether the path is a file, or a directory with more than hidden files such as `.gitkeep`. */
+export function hasLocalData(path: string): boolean {
+  try {
+    return readdirSync(path).some((name) => !name.startsWith('.'))
+  } catch {
+    return localStats(path) !== undefined
+  }
+}
+
+/** The absolute paths of the current commit, as bytes. Undefined if Git has nothing of this directory. */
+async function committedFiles(directory: string): Promise<string[] | undefined> {
+  const git = (...args: string[]): Promise<string> =>
+    new Promise((resolve) => {
+      execFile('git', ['-C', directory, ...args], { encoding: 'latin1', maxBuffer: Infinity }, (error, output) =>
+        resolve(error ? '' : output),
+      )
+    })
+  const [top, names] = await Promise.all([
+    git('rev-parse', '--show-cdup'),
+    git('ls-tree', '-r', '-t', '-z', '--name-only', '--full-tree', 'HEAD'),
+  ])
+  const base = toBytes(directory)
+  const files = names
+    .split('\0')
+    .filter(Boolean)
+    .map((name) => posix.join(base, top.trim(), name))
+  return files.some((file) => isWithin(file, base)) ? files : undefined
+}

@@ -1,0 +1,108 @@
+/** Decides which mounted files one deployment copies to which host, and removes the copies that no container needs any more. */
+import { posix } from 'node:path'
+import type { Host } from '../engines/hosts.ts'
+import { mountsInLabels } from '../engines/labels.ts'
+import { Refusal } from '../errors.ts'
+import { checkoutIdOf, localStats } from '../files/checkout.ts'
+import { pathOnHost } from '../files/project-files.ts'
+import type { ProjectMount } from '../placement/project-data.ts'
+import { SerialQueues } from '../serial-queues.ts'
+import type { Deployment } from './deployment.ts'
+import { serviceRecordIn, union } from './observed-record.ts'
+import type { ProjectModel } from './project-planner.ts'
+import type { Resources } from './resources.ts'
+
+export type FileSource = Pick<ProjectModel, 'directory' | 'removesFiles'>
+
+const mountKey = ({ path, isData }: ProjectMount): string => `${isData} ${path}`
+
+export class DeployedFiles {
+  readonly #resources: Resources
+  readonly #deployment: Deployment
+  readonly #queues = new SerialQueues()
+  /** For each host, the mounts that containers had at the start or that have been copied since, with the directory of the copy. */
+  readonly #known = new Map<Host, Map<string, ProjectMount & { copiedFrom?: string }>>()
+
+  constructor(resources: Resources, deployment: Deployment) {
+    this.#resources = resources
+    this.#deployment = deployment
+    for (const host of resources.hosts.all)
+      this.#known.set(host, new Map(this.mountsInUse(host).map((mount) => [mountKey(mount), mount])))
+  }
+
+  /** Whether the service was last deployed from this directory, or has never been deployed. */
+  isDeployedFrom(service: string, directory: string): boolean {
+    const { directory: recorded = directory, checkout } = this.#deployment.state.record.services[service] ?? {}
+    return recorded === directory || (checkout !== undefined && checkout === checkoutIdOf(directory))
+  }
+
+  noteDirectory(service: string, directory: string): void {
+    Object.assign(serviceRecordIn(this.#deployment.state.record, service), {
+      directory,
+      checkout: checkoutIdOf(directory),
+    })
+  }
+
+  /** @throws Refusal if the host would get an empty directory for a missing source, while another host uses a copy of that source */
+  async requireCopyable(host: Host, directory: string, mounts: readonly ProjectMount[]): Promise<void> {
+    const { hosts, files } = this.#resources
+    for (const mount of mounts.filter(({ path, isData }) => !isData && !localStats(posix.resolve(directory, path)))) {
+      const users = hosts.all.filter((each) => this.mountsInUse(each).some(({ path }) => path === mount.path))
+      const copy = pathOnHost({ project: this.#deployment.state.name, adoptedDirectory: undefined }, mount)
+      if (users[0] === undefined || users.includes(host) || !(await files.examine(users[0], [copy]))[0]?.hasData)
+        continue
+      throw new Refusal(
+        `${posix.resolve(directory, mount.path)} does not exist, so ${host.name} would get an empty directory. Restore the path. Its deployed copy is ${copy} on ${users[0].name}.`,
+      )
+    }
+  }
+
+  /** Refreshes the host's copies of exactly these mounts, once in each deployment unless `again` is set. */
+  copy(
+    host: Host,
+    { directory, removesFiles }: FileSource,
+    wanted: readonly ProjectMount[],
+    again = false,
+  ): Promise<void> {
+    return this.#queues.run(host, async () => {
+      const { state, planner, adoptions } = this.#deployment
+      const known = this.#known.get(host) ?? new Map()
+      const mounts = wanted.filter((mount) => again || known.get(mountKey(mount))?.copiedFrom !== directory)
+      if (mounts.length === 0) return
+      state.record.fileHosts = union(state.record.fileHosts, [host.name])
+      if (planner.usesDirectoryInPlace(host.name)) state.record.adoptedDirectories[host.name] ??= directory
+      const data = mounts.filter(({ isData }) => isData)
+      if (data.length > 0) await adoptions.verify(host, directory, data)
+      await this.#deployment.save()
+      const adoptedDirectory = state.record.adoptedDirectories[host.name]
+      const mountsInUse = [...known.values()]
+      await this.#resources.files.synchronize(host, {
+        project: state.name,
+        directory,
+        mounts,
+        mountsInUse,
+        removesFiles,
+        adoptedDirectory,
+      })
+      for (const mount of mounts) known.set(mountKey(mount), { ...mount, copiedFrom: directory })
+    })
+  }
+
+  /** Call when the containers have been observed at the end of the deployment. */
+  async removeUnused(host: Host): Promise<void> {
+    const { record, name } = this.#deployment.state
+    if (record.move || !record.fileHosts.includes(host.name)) return
+    const mounts = this.mountsInUse(host)
+    const hasUnused = [...(this.#known.get(host)?.values() ?? [])].some(
+      ({ path }) => !mounts.some((mount) => mount.path === path),
+    )
+    if (mounts.length === 0 || hasUnused) await this.#resources.files.cleanUp(host, name, mounts)
+    if (mounts.length === 0) record.fileHosts = record.fileHosts.filter((each) => each !== host.name)
+  }
+
+  mountsInUse(host: Host): ProjectMount[] {
+    return this.#deployment.state.containers.flatMap((each) =>
+      each.host === host.name ? mountsInLabels(each.container.Labels) : [],
+    )
+  }
+}

@@ -1,0 +1,155 @@
+import assert from 'node:assert/strict'
+import { mkdtempSync, renameSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { assertMentions, mentioning } from '../../../test/mentions.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
+import { put } from './file-site.ts'
+import { composeRequest, type ProxyBench, project, type Service, useBench } from './proxy-bench.ts'
+
+describe('a project with several directories', () => {
+  const hostData = `/var/lib/rollcall-projects/${project}/files/data`
+  let bench: ProxyBench
+  let base: string
+  const agents = useBench((each) => {
+    bench = each
+  })
+  beforeEach(() => {
+    base = mkdtempSync(join(tmpdir(), 'checkouts-'))
+    put(base, { 'shop/pw.txt': 'secret', 'other/': '' })
+  })
+  afterEach(() => rmSync(base, { recursive: true }))
+
+  const shown = (text: unknown) => matchSnapshot(String(text).replaceAll(base, '/home'))
+  /** Deploys a service from a directory, with mounts that are relative to the directory. */
+  function up(
+    folder: string,
+    service: string,
+    mounts: string[],
+    { name = project, ...more }: Service & { name?: string } = {},
+  ) {
+    const directory = join(base, folder)
+    const labels = { 'com.docker.compose.project': name, ...more.labels }
+    const settings = { ...more, directory, labels, binds: mounts.map((mount) => join(directory, mount)) }
+    bench.log.length = bench.fileCalls.length = 0
+    return bench.command((client, { deployments }) => {
+      deployments.announcement = { project: { name, services: {} }, directory, hosts: {} }
+      return client.up(service, settings, `${name}-${service}-${folder}`)
+    })
+  }
+
+  it('refreshes only the files of the service that a command affects', async () => {
+    await up('shop', 'app', ['pw.txt:/pw:ro'])
+    await up('other', 'web', ['web.conf:/web.conf:ro'])
+    assert.deepEqual(bench.fileCalls, ['copy to host1: web.conf'])
+  })
+
+  for (const [folder, copies] of [
+    ['shop', ['copy to host1: pw.txt']],
+    ['other', []],
+  ] as const)
+    it(`makes ${copies.length} copies when a container of shop is started in the directory ${folder}`, async () => {
+      await up('shop', 'app', ['pw.txt:/pw:ro'])
+      bench.fileCalls.length = 0
+      await bench.command((client, { deployments }) => {
+        deployments.announcement!.directory = join(base, folder)
+        return client.call('POST', `/containers/${project}-app-shop/start`)
+      })
+      assert.deepEqual(bench.fileCalls, copies)
+    })
+
+  it('refuses a missing source that Docker would not create', async () => {
+    const Mounts = [{ Type: 'bind', Source: join(base, 'other/pw.txt'), Target: '/pw', ReadOnly: true }]
+    await assert.rejects(up('other', 'app', [], { hostConfig: { Mounts } }), shown)
+    assert.deepEqual([bench.fileCalls, bench.listing()], [[], []])
+  })
+
+  it('gives no host an empty directory for a missing source whose copy another host uses', async () => {
+    await up('shop', 'app', ['pw.txt:/pw:ro'])
+    bench.engines[0].paths.add(hostData.replace(/data$/, 'pw.txt'))
+    put(base, { 'shop/pw.txt': null })
+    await assert.rejects(up('shop', 'web', ['pw.txt:/pw:ro'], { host: 'host2' }), shown)
+    await up('shop', 'web', ['pw.txt:/pw:ro'], { host: 'host1' })
+  })
+
+  it('warns if only another host has a read-only path', async () => {
+    bench.engines[0].paths.add('/srv/ca.pem')
+    await bench.up('web', { host: 'host2', binds: ['/srv/ca.pem:/ca.pem:ro'] })
+    shown(bench.log)
+  })
+
+  it('says where a one-off container writes', async () => {
+    await up('shop', 'db', ['backup:/backup'], { host: 'host2', labels: { 'com.docker.compose.oneoff': 'True' } })
+    shown(bench.log)
+  })
+
+  describe('and ./data on host2', () => {
+    beforeEach(() => up('shop', 'db', ['data:/data'], { host: 'host2' }))
+
+    it('refuses to start empty after its directory was renamed, and starts under its old name', async () => {
+      await bench.down()
+      renameSync(join(base, 'shop'), join(base, 'store'))
+      await assert.rejects(up('store', 'db', ['data:/data'], { name: 'store' }), shown)
+      assert.deepEqual(bench.listing(), [])
+      await up('store', 'db', ['data:/data'])
+      assert.deepEqual([bench.hostsOf('db'), bench.log], [['host2'], []])
+    })
+
+    it('warns when it starts empty from a clone with another name', async () => {
+      await bench.down()
+      await up('other', 'db', ['data:/data'], { name: 'other' })
+      shown(bench.log)
+    })
+
+    it('does not warn about an unrelated project while its containers exist', async () => {
+      await up('other', 'db', ['data:/data'], { name: 'other' })
+      assert.deepEqual(bench.log, [])
+    })
+
+    it('warns when its directory is deployed under a second name', async () => {
+      await up('shop', 'db', ['data:/data'], { name: 'staging' })
+      assertMentions(bench.log.join(), hostData, 'host2')
+    })
+
+    it('lets another project mount the data only by its path on the host', async () => {
+      await assert.rejects(up('other', 'job', ['../shop/data:/data:ro'], { name: 'backup' }), shown)
+      await up('other', 'job', [`${'../'.repeat(20)}${hostData}:/data:ro`], { name: 'backup', host: 'host2' })
+      assert.deepEqual(bench.log, [])
+    })
+
+    it('does not share the data with another project of the same name', async () => {
+      await assert.rejects(up('other', 'wiki', ['data:/data']), shown)
+      assert.deepEqual(bench.fileCalls, [])
+    })
+
+    it('says where the data is when another directory deploys the same service', async () => {
+      await up('other', 'db', ['data:/data'])
+      shown(bench.log)
+    })
+
+    it('mounts no directory that only the record names', async () => {
+      await bench.down()
+      const key = `rollcall/deploy/projects/${project}`
+      const record = await agents.host(1).json<object>(`/v1/kv/${key}?raw`)
+      await agents.host(1).put(key, JSON.stringify({ ...record, adoptedDirectories: { host2: '/srv/other' } }))
+      bench.engines[1].paths.add('/srv/other/data')
+      await assert.rejects(up('shop', 'db', ['data:/data']), shown)
+      assert.deepEqual([bench.fileCalls, bench.listing()], [[], []])
+    })
+  })
+
+  it('keeps a database on an external disk on its host', async () => {
+    const binds = ['/run/media/ann/disk/pg:/data']
+    await bench.up('db', { binds, host: 'host2' })
+    await bench.down()
+    await assert.rejects(bench.up('db', { binds, host: 'host3' }), mentioning('/run/media/ann/disk/pg', 'host2'))
+  })
+
+  it('keeps the port of a renamed service on its host', async () => {
+    const web = bench.engines[1].create('web', composeRequest('web', {}))
+    web.Ports = [{ PrivatePort: 80, PublicPort: 8081, Type: 'tcp' }]
+    await bench.down()
+    await bench.up('proxy', { hostConfig: { PortBindings: { '80/tcp': [{ HostPort: '8081' }] } } })
+    assert.deepEqual(bench.hostsOf('proxy'), ['host2'])
+  })
+})
