@@ -77,8 +77,10 @@ function splitPath(path: string): { levels: number; rest: string[] } {
   return { levels: parts.filter((part) => part === '..').length, rest }
 }
 
+export const isProjectName = (name: string): boolean => /^\w[\w.-]*$/.test(name)
+
 function directoryOf(project: string): string {
-  if (/^\w[\w.-]*$/.test(project)) return `${projectsDirectory}/${project}`
+  if (isProjectName(project)) return `${projectsDirectory}/${project}`
   throw new PluginError(400, `invalid project name "${project}": use only letters, digits, hyphens and underscores`)
 }
 

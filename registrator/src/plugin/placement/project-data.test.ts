@@ -60,7 +60,7 @@ describe('the project mounts of a service', () => {
     assert.deepEqual(projectMountsOf(project, '/srv/shop', 'web'), [
       { path: 'dumps/latest', isData: true },
       { path: 'nginx.conf', isData: false },
-      { path: 'site.conf', isData: false },
+      { path: 'site.conf', isData: false, isSecret: true },
     ])
   })
 

@@ -4,6 +4,7 @@ import type { ContainerSummary } from '../engines/docker-shapes.ts'
 import type { Located } from '../engines/inventory.ts'
 import { composeIdentity } from '../engines/labels.ts'
 import { checkoutIdOf, hasLocalData } from '../files/checkout.ts'
+import { isProjectName } from '../files/project-files.ts'
 import { checkSources } from '../files/sources.ts'
 import type { NetworkSurvey } from '../networks/networks.ts'
 import type { ComposeProject } from '../placement/compose-project.ts'
@@ -182,8 +183,9 @@ export class ProjectPlanner {
       services,
       state,
       placed,
-      projects,
-      volumes,
+      // Copies leave out the unreadable records, which must not block this project.
+      projects: new Map([...projects].filter(([name]) => isProjectName(name))),
+      volumes: new Map(volumes),
       checkout,
       existingData,
       hasLocalData,
