@@ -42,6 +42,17 @@ describe('a project with several directories', () => {
     await up('shop', 'app', ['pw.txt:/pw:ro'])
     await up('other', 'web', ['web.conf:/web.conf:ro'])
     assert.deepEqual(bench.fileCalls, ['copy to host1: web.conf'])
+    assertMentions(bench.log.join(), 'web.conf', 'empty directory')
+  })
+
+  it('lists and removes a copy that the replacement of a container no longer mounts', async () => {
+    await up('shop', 'app', ['pw.txt:/pw:ro'])
+    await bench.command(async (client) => {
+      await client.up('app', {}, 'replacement')
+      await client.call('DELETE', `/containers/${project}-app-shop`)
+    })
+    assert.equal(bench.fileCalls.at(-1), 'clean host1')
+    assertMentions(bench.log.join(), 'removed', 'host1', 'pw.txt')
   })
 
   for (const [folder, copies] of [

@@ -16,6 +16,7 @@ import type { ProjectState } from '../projects/project-state.ts'
 import type { ProxyContext } from '../proxy/call.ts'
 import { unknownSummary } from '../proxy/container-directory.ts'
 import { createProxy, type DockerProxy } from '../proxy/proxy.ts'
+import { isPerHostVolume } from '../proxy/resource-routes.ts'
 import { type ComposeArguments, isSet, parseComposeArguments } from './compose-arguments.ts'
 import { type LocalProject, readInput, readLocalProject } from './local-project.ts'
 import { withoutPipes } from './piped-files.ts'
@@ -106,7 +107,7 @@ async function runCommand(
     deployments.announcement.hosts = hostsOf((await planProject(context, local)).services, local.services)
   if (!changes) return run()
   const outcome = await deployments.change(local.project.name, async (deployment) => {
-    await requireChangeable(deployment, local, parsed)
+    await requireChangeable(context, deployment, local, parsed)
     if (!creates) return run()
     const rolls = command === 'up' && !staysAttached(parsed) && !isSet(parsed, 'no-start')
     const rollout = rolls ? rolloutOf(context, deployment, local, parsed) : undefined
@@ -128,13 +129,21 @@ async function runCommand(
 }
 
 async function requireChangeable(
+  context: ProxyContext,
   deployment: Deployment,
   local: LocalProject,
-  { command, operands }: ComposeArguments,
+  parsed: ComposeArguments,
 ): Promise<void> {
+  const { command, operands } = parsed
   const services = local.removesOrphans || (command === 'down' && operands.length === 0) ? undefined : local.services
   await deployment.requireHostsOf(services)
   deployment.requireUnambiguous(services)
+  // Compose removes the volumes last.
+  const removesVolumes =
+    command === 'down' && services === undefined && (isSet(parsed, 'volumes') || isSet(parsed, 'v'))
+  for (const { name, external } of removesVolumes ? Object.values(local.project.volumes ?? {}) : [])
+    if (name && !external)
+      await context.volumes.planRemoval(name, { isNamed: false, isPerHost: isPerHostVolume(context, deployment, name) })
   if (['start', 'restart'].includes(command))
     await deployment.requireDataOf(({ Labels }) => {
       const identity = composeIdentity(Labels)

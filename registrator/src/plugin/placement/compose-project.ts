@@ -59,6 +59,7 @@ export interface ComposeNetwork {
   external?: boolean
   driver?: string
   driver_opts?: Record<string, string>
+  enable_ipv4?: boolean
   enable_ipv6?: boolean
   ipam?: { driver?: string; config?: object[] }
 }

@@ -1,4 +1,5 @@
 /** The networks that a project's services use, and whether each network can span hosts. Pure. */
+import { isolatingOptionOf } from '../networks/parts.ts'
 import type { ComposeNetwork } from './compose-project.ts'
 import type { PlacementInput } from './placement.ts'
 
@@ -29,11 +30,17 @@ export function networksOf({ project, networks }: PlacementInput): ProjectNetwor
   })
 }
 
-function localKeyOf({ driver = 'bridge', driver_opts, ipam, enable_ipv6 }: ComposeNetwork): string | undefined {
+function localKeyOf({
+  driver = 'bridge',
+  driver_opts,
+  ipam,
+  enable_ipv4,
+  enable_ipv6,
+}: ComposeNetwork): string | undefined {
   if (driver !== 'bridge') return `driver: ${driver}`
   if (ipam?.config?.length || (ipam?.driver ?? 'default') !== 'default') return 'ipam'
-  if (driver_opts?.['com.docker.network.bridge.enable_icc'] === 'false') return 'enable_icc: false'
-  if (driver_opts?.['com.docker.network.bridge.gateway_mode_ipv4'] === 'isolated') return 'gateway_mode_ipv4: isolated'
-  if (/^(1|t|true)$/i.test(driver_opts?.['com.docker.network.bridge.inhibit_ipv4'] ?? '')) return 'inhibit_ipv4'
+  const option = isolatingOptionOf(driver_opts)
+  if (option !== undefined) return `${option.replace(/.*\./, '')}: ${driver_opts?.[option]}`
+  if (enable_ipv4 === false) return 'enable_ipv4: false'
   return enable_ipv6 ? 'enable_ipv6' : undefined
 }

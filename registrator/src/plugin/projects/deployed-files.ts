@@ -5,7 +5,8 @@ import { mountsInLabels } from '../engines/labels.ts'
 import { Refusal } from '../errors.ts'
 import { checkoutIdOf, localStats } from '../files/checkout.ts'
 import { pathOnHost } from '../files/project-files.ts'
-import type { ProjectMount } from '../placement/project-data.ts'
+import { describeReport } from '../files/report.ts'
+import { contains, type ProjectMount } from '../placement/project-data.ts'
 import { SerialQueues } from '../serial-queues.ts'
 import type { Deployment } from './deployment.ts'
 import { serviceRecordIn, union } from './observed-record.ts'
@@ -22,6 +23,8 @@ export class DeployedFiles {
   readonly #queues = new SerialQueues()
   /** For each host, the mounts that containers had at the start or that have been copied since, with the directory of the copy. */
   readonly #known = new Map<Host, Map<string, ProjectMount & { copiedFrom?: string }>>()
+  /** The directory from which this deployment has deployed a service. */
+  #directory: string | undefined
 
   constructor(resources: Resources, deployment: Deployment) {
     this.#resources = resources
@@ -37,6 +40,7 @@ export class DeployedFiles {
   }
 
   noteDirectory(service: string, directory: string): void {
+    this.#directory = directory
     Object.assign(serviceRecordIn(this.#deployment.state.record, service), {
       directory,
       checkout: checkoutIdOf(directory),
@@ -48,6 +52,10 @@ export class DeployedFiles {
     const { hosts, files } = this.#resources
     for (const mount of mounts.filter(({ path, isData }) => !isData && !localStats(posix.resolve(directory, path)))) {
       const users = hosts.all.filter((each) => this.mountsInUse(each).some(({ path }) => path === mount.path))
+      if (users.length === 0)
+        this.#deployment.warn(
+          `${posix.resolve(directory, mount.path)} does not exist, so its mount is an empty directory.`,
+        )
       const copy = pathOnHost({ project: this.#deployment.state.name, adoptedDirectory: undefined }, mount)
       if (users[0] === undefined || users.includes(host) || !(await files.examine(users[0], [copy]))[0]?.hasData)
         continue
@@ -93,10 +101,19 @@ export class DeployedFiles {
     const { record, name } = this.#deployment.state
     if (record.move || !record.fileHosts.includes(host.name)) return
     const mounts = this.mountsInUse(host)
-    const hasUnused = [...(this.#known.get(host)?.values() ?? [])].some(
+    const unused = [...(this.#known.get(host)?.values() ?? [])].filter(
       ({ path }) => !mounts.some((mount) => mount.path === path),
     )
-    if (mounts.length === 0 || hasUnused) await this.#resources.files.cleanUp(host, name, mounts)
+    if (mounts.length === 0 || unused.length > 0) await this.#resources.files.cleanUp(host, name, mounts)
+    const directory = this.#directory
+    if (directory !== undefined) {
+      const paths = (all: ProjectMount[]): string[] => all.map(({ path }) => posix.resolve(directory, path))
+      const removed = paths(unused.filter(({ isData }) => !isData)).filter(
+        (path) => !paths(mounts).some((other) => contains(other, path)),
+      )
+      for (const line of describeReport(host.name, { directory, mounts: unused }, { removed, skipped: [] }))
+        this.#resources.log(line)
+    }
     if (mounts.length === 0) record.fileHosts = record.fileHosts.filter((each) => each !== host.name)
   }
 

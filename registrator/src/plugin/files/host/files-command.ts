@@ -4,15 +4,16 @@ import { execFileSync } from 'node:child_process'
 import { printError } from '../../../print.ts'
 import { messageOf } from '../../errors.ts'
 import { serveMove } from '../../moves/host/serve-move.ts'
+import { acceptsMoveFlag } from '../../moves/move-protocol.ts'
 import { Channel } from '../channel.ts'
-import { filesFlag, moveFlag, type TreeName } from '../protocol.ts'
+import { filesFlag, type TreeName } from '../protocol.ts'
 import { serve } from './serve.ts'
 
 /** Ends the container if the user's machine has lost its connection without closing it. */
 const idleTimeout = 120_000
 
 export async function runFilesCommand(args: readonly string[]): Promise<void> {
-  const isMove = args.join(' ') === moveFlag
+  const isMove = acceptsMoveFlag(args.join(' '))
   if (!isMove && args.join(' ') !== filesFlag) {
     printError('registrator: the command files is internal, and needs the same version of docker-rollcall')
     process.exit(2)
