@@ -14,6 +14,8 @@ import { chooseVersion, currentRecord, entryOf, type HostImage, type ImageFacts 
 import { type ImageDetails, isSameVersion, spareNameOf, type Version, versionOf } from './versions.ts'
 
 export class ImageVersions {
+  /** Grows with each pull, build, load and tag of this process. */
+  assignmentCount = 0
   readonly #cluster: Cluster
   readonly #records: ImageRecords
   readonly #queues = new SerialQueues()
@@ -61,6 +63,7 @@ export class ImageVersions {
       }
       return record
     })
+    this.assignmentCount++
   }
 
   /** Brings the record up to date, and lets `edit` change the result. Returns the facts with the written record. */

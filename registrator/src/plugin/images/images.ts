@@ -62,10 +62,11 @@ export class Images {
     const all = (await this.#cluster.hosts.collect<ImageSummary[]>(path)).flatMap(({ value }) => value)
     const namesOf = ({ RepoTags }: ImageSummary) => (RepoTags ?? []).filter((name) => name !== '<none>:<none>')
     const currentIds = new Map<string, string | undefined>()
-    for (const name of new Set(all.flatMap(namesOf))) {
+    const lookups = union(all.flatMap(namesOf)).map(async (name) => {
       const [id, ...others] = new Set(all.filter(({ RepoTags }) => RepoTags?.includes(name)).map(({ Id }) => Id))
       currentIds.set(name, others.length === 0 ? id : (await this.inspect(name))?.value.Id)
-    }
+    })
+    await Promise.all(lookups)
     return [...Map.groupBy(all, ({ Id }) => Id)]
       .flatMap(([id, copies]) => {
         const names = [...new Set(copies.flatMap(namesOf))]
@@ -98,13 +99,18 @@ export class Images {
    */
   provide(host: Host, name: string, scope: ImageScope = { project: '' }, platform = ''): Promise<ProvidedImage> {
     return this.#queues.run(`${host.name} ${parseImageName(name).reference}`, async () => {
+      if (scope.project === '') {
+        // `docker run` has nothing to record, and needs no quorum if its host has the image.
+        const known = await this.versions.facts(name)
+        const shared = chooseVersion(known, scope)
+        if (hasName(host, known, shared)) return this.#deliver(host, known, shared, name, platform)
+      }
       let choice!: VersionChoice
       const facts = await this.versions.update(name, (record, before) => {
         choice = chooseVersion(before, scope)
         const { version, sources } = choice
         if (sources.length === 0) throw before.tagged.length > 0 ? lostVersion(name) : noSuchImage(name)
-        if (!before.tagged.some((image) => image.host === host && sources.includes(image)))
-          expectVersion(record, host, version)
+        if (!hasName(host, before, choice)) expectVersion(record, host, version)
         const entry = entryOf(record.projects, scope.project)
         const use = { isAdopted: true, hosts: union(entry?.hosts, [host.name]) }
         if (entry !== undefined) Object.assign(entry, use)
@@ -172,6 +178,9 @@ export class Images {
     return named(name)
   }
 }
+
+const hasName = (host: Host, { tagged }: ImageFacts, { sources }: VersionChoice): boolean =>
+  tagged.some((image) => image.host === host && sources.includes(image))
 
 export const noSuchImage = (name: string): PluginError => new PluginError(404, `No such image: ${name}`)
 

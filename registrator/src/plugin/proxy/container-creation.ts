@@ -2,7 +2,7 @@ import type { ContainerRequest, ContainerSummary } from '../engines/docker-shape
 import type { Host } from '../engines/hosts.ts'
 import { type ComposeIdentity, composeIdentity, projectLabel } from '../engines/labels.ts'
 import { Refusal } from '../errors.ts'
-import { noSuchImage } from '../images/images.ts'
+import { noSuchImage, type ProvidedImage } from '../images/images.ts'
 import { plannedHosts } from '../images/project-images.ts'
 import { redirectImages } from '../images/requested-images.ts'
 import type { NewContainer } from '../networks/networks.ts'
@@ -75,7 +75,7 @@ async function create(
   }
   await requireCompanions(context, host, service, request)
   const { Image: imageName } = request
-  const imageId = await provideImages(context, host, identity.project, path, request)
+  const imageId = await provideImages(context, deployment, host, path, request)
   if (!isOneOff) serviceRecordIn(deployment.state.record, service).replicas[number] = host.name
   if (!isOneOff) await deployment.history.attempt(service, imageName, imageId, host.name)
   await provideMounts(context, deployment, host, model, service, request)
@@ -118,18 +118,29 @@ async function adoptHook(
   return host
 }
 
+/** A provision lists the containers of all hosts, so replicas share the result. */
+const imageProvisions = new WeakMap<Deployment, Map<string, Promise<ProvidedImage>>>()
+
 /** Returns the ID of the container's own image. */
 function provideImages(
   { images, deployments: { announcement } }: ProxyContext,
+  deployment: Deployment,
   host: Host,
-  project: string,
   path: string,
   request: ContainerRequest,
 ): Promise<string> {
   const platform = new URLSearchParams(splitPath(path).query).get('platform') ?? ''
+  const project = deployment.state.name
+  const provisions = imageProvisions.get(deployment) ?? new Map<string, Promise<ProvidedImage>>()
+  imageProvisions.set(deployment, provisions)
   return redirectImages(request, async (name, target) => {
     const hosts = project === '' ? [] : [host.name, ...(announcement ? plannedHosts(announcement, name) : [])]
-    return [name, await images.provide(host, name, { project, hosts }, target === '' ? platform : '')]
+    const ownPlatform = target === '' ? platform : ''
+    const key = [host.name, name, ownPlatform, images.versions.assignmentCount].join(' ')
+    const provision = provisions.get(key) ?? images.provide(host, name, { project, hosts }, ownPlatform)
+    provisions.set(key, provision)
+    provision.catch(() => provisions.delete(key))
+    return [name, await provision]
   })
 }
 

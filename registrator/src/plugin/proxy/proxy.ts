@@ -10,7 +10,7 @@ import { SerialQueues } from '../serial-queues.ts'
 import { Call, type ProxyContext, splitPath } from './call.ts'
 import { ContainerDirectory } from './container-directory.ts'
 import { containerRoutes } from './container-routes.ts'
-import { imageRoutes } from './image-routes.ts'
+import { imageRoutes, watchBuilds } from './image-routes.ts'
 import { resourceRoutes } from './resource-routes.ts'
 import { refusedRoutes, systemRoutes } from './system-routes.ts'
 
@@ -61,18 +61,17 @@ async function answer(context: ProxyContext, request: IncomingMessage, response:
 async function hijack(context: ProxyContext, request: IncomingMessage, client: Duplex, head: Buffer): Promise<void> {
   client.on('error', () => {})
   try {
-    const host = await hijackedHost(context, splitPath(request.url).route)
+    const { route } = splitPath(request.url)
+    const host = await hijackedHost(context, route)
     const path = await host.engine.acceptedPath(request.url ?? '/')
     const engine = await host.engine.connect()
     if (client.destroyed) return void engine.destroy()
     const headers = request.rawHeaders.map((word, at) => word + (at % 2 === 0 ? ': ' : '\r\n')).join('')
     engine.write(`${request.method} ${path} HTTP/1.1\r\n${headers}\r\n`, 'latin1')
     // The end of the standard input closes only one direction.
-    engine
-      .on('error', () => client.destroy())
-      .on('close', () => engine.readableEnded || client.destroy())
-      .pipe(client)
-      .on('finish', () => client.destroy())
+    engine.on('error', () => client.destroy()).on('close', () => engine.readableEnded || client.destroy())
+    const responses = route === '/grpc' ? engine.pipe(watchBuilds(context, host)) : engine
+    responses.pipe(client).on('finish', () => client.destroy())
     client.on('close', () => engine.destroy())
     if (parsesUpgradeBodies) await copyBody(request, engine)
     engine.write(head)

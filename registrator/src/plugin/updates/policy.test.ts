@@ -54,6 +54,12 @@ describe('the update policy', () => {
       assertMentions(web.reason, fact)
     })
 
+  it('stops a service before its pre_start hook only if the service has data', () => {
+    const { db, web } = policiesOf({ db: { volumes: [volume], pre_start: [{}] }, web: { pre_start: [{}] } })
+    assert.deepEqual([db?.order, web?.order], ['recreate', 'start-first'])
+    assertMentions(db?.reason, 'shop_data', 'pre_start')
+  })
+
   it('counts an anonymous volume as data', () => {
     const { db } = policiesOf({ db: {} }, true, ['db'])
     assert.deepEqual([db?.order, db?.hasData], ['stop-first', true])
