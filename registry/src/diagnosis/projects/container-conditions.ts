@@ -46,8 +46,9 @@ export const isActive = (container: ContainerState): boolean =>
 export const isEntryPoint = ({ ports, urls }: ReportedContainer): boolean =>
   urls.length > 0 || ports.some((port) => port.includes('->'))
 
-/** Sockets and the host's own directories are mounted to reach the host, not to store data. */
-const systemPath = /^\/(dev|proc|sys|run|var\/run)(\/|$)|^\/etc\/(localtime|timezone)$|\.sock(et)?$/
+/** Sockets and the host's own directories are mounted to reach the host, not to store data. Some systems mount external disks below /run. */
+const systemPath =
+  /^\/(dev|proc|sys|(var\/)?run(?!\/(media|mount|mnt)\/))(\/|$)|^\/etc\/(localtime|timezone)$|\.sock(et)?$/
 
 export const isData = ({ type, source, isWritable }: Mount): boolean =>
   isWritable && (type === 'volume' || (type === 'bind' && !systemPath.test(source)))
