@@ -6,7 +6,12 @@
 import assert from 'node:assert/strict'
 import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { ContainerSummary, Volume } from '../../registrator/src/plugin/engines/docker-shapes.ts'
+import type {
+  ContainerDetails,
+  ContainerSummary,
+  NetworkDetails,
+  Volume,
+} from '../../registrator/src/plugin/engines/docker-shapes.ts'
 import { DeployCluster } from '../docker/deploy/cluster.ts'
 import { ReleasedProject } from '../docker/deploy/released-project.ts'
 import { type HostName, names, root } from '../docker/hosts.ts'
@@ -23,9 +28,9 @@ export interface RecordedDeployment {
 }
 
 export interface RecordedHost {
-  containers: { summary: ContainerSummary; inspection: object }[]
+  containers: { summary: ContainerSummary; inspection: ContainerDetails }[]
   volumes: Volume[]
-  networks: object[]
+  networks: NetworkDetails[]
   /** The contents of /var/lib/rollcall-projects. */
   files: RecordedFile[]
 }

@@ -124,7 +124,10 @@ function scripts(): Record<string, string[]> {
 /** Variables by the folder whose code reads or sets them. A mention in a message does not count. */
 function environment(): Record<string, string[]> {
   const [name, own] = ['([A-Z][A-Z\\d_]+)', '((?:CONSUL|DOCKER|ROLLCALL)_[A-Z_]+)']
-  const use = new RegExp(`\\benv(?:ironment)?(?:\\.|\\['|: ')${name}|[.']${own}\\b|(?:\\{ |^ +|', )${own}: `, 'gm')
+  const use = new RegExp(
+    `\\b(?:env|environment|variables)(?:\\.|\\['|: ')${name}|[.']${own}\\b|(?:\\{ |^ +|', )${own}: `,
+    'gm',
+  )
   const usedIn = (folder: string) => {
     const code = codeIn(folder)
     // Destructured ones: `const { CONSUL_HTTP_AUTH: basic = '' } = environment`.
