@@ -31,6 +31,7 @@
 #   scripts/soak.sh names [MINUTES]    six projects on three Docker hosts that restart and lose their power: no answer from another one (default 20; as root)
 #   scripts/soak.sh projects [MINUTES]  ten projects split over three Docker hosts while all of it ends at random; then 200 containers (default 20; as root)
 #   scripts/soak.sh differential [SEEDS]  generated Compose projects on one engine and on two hosts, compared (default 1-10, or such as 3,20-25; as root)
+#   scripts/soak.sh sequences [SEEDS]  random commands from two checkouts, with plain Compose and with the plugin, compared (default 1-30, or such as 3,20-25; as root)
 #   scripts/soak.sh deploy-speed [ROUNDS]  `up` of ten services with the plugin over ssh, and on one engine with Docker's ssh:// (default 5; as root)
 #   scripts/soak.sh updates PROGRAM    ten updates, broken versions and a drain under load, behind nginx and that program of Traefik 3 (as root)
 #   scripts/soak.sh move-speed [MEGABYTES]  PostgreSQL moves while a client writes: its downtime against `tar | ssh` (default 1,000; as root)
@@ -147,6 +148,11 @@ soak() {
       scripts/hosts.sh install
       node scripts/soak/differential.ts --seeds "${count:-1-10}"
       ;;
+    sequences)
+      scripts/hosts.sh install
+      debian_need yes docker-registry:docker-registry openssl:openssl curl:curl
+      node scripts/soak/sequences.ts --seeds "${count:-1-30}" "${@:3}"
+      ;;
     deploy-speed)
       scripts/hosts.sh install
       node scripts/bench/deploy.ts --rounds "${count:-5}"
@@ -175,7 +181,7 @@ soak() {
       ;;
     all) for each in raft sim agents gossip processes faults properties; do soak "$each"; done ;;
     *)
-      echo "scripts/soak.sh: expected raft, sim, agents, gossip, swarm, fuzz-gossip, fuzz-rpc, fuzz-http, fuzz-dns, dns-saturation, busy-cores, dns-changes, idle, clients, peer, waits, go-library, processes, slow-disk, upgrades, faults, cuts, chaos, network, nat, nat-speed, kernel-relay, names, projects, differential, deploy-speed, updates, move-speed, five-commands, registrator, explore, seeded, properties or all, received \"$name\"" >&2
+      echo "scripts/soak.sh: expected raft, sim, agents, gossip, swarm, fuzz-gossip, fuzz-rpc, fuzz-http, fuzz-dns, dns-saturation, busy-cores, dns-changes, idle, clients, peer, waits, go-library, processes, slow-disk, upgrades, faults, cuts, chaos, network, nat, nat-speed, kernel-relay, names, projects, differential, sequences, deploy-speed, updates, move-speed, five-commands, registrator, explore, seeded, properties or all, received \"$name\"" >&2
       exit 2
       ;;
   esac

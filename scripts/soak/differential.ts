@@ -13,14 +13,10 @@ import { hostByHost, onOneEngine } from '../../test/docker/differential/deployme
 import { generateProject } from '../../test/docker/differential/project.ts'
 import { PrivateHosts } from '../../test/docker/private-hosts.ts'
 import { startPublicResolver } from '../../test/docker/public-resolver.ts'
+import { parseSeeds } from './seed-list.ts'
 
 const { values } = parseArgs({ options: { seeds: { type: 'string', default: '1-10' }, keep: { type: 'boolean' } } })
-const seeds = values.seeds.split(',').flatMap((range) => {
-  const [, from, to = from] = /^(\d+)(?:-(\d+))?$/.exec(range) ?? []
-  assert.ok(Number(from) <= Number(to), `--seeds: expected numbers and ranges such as 3,20-25, received "${range}"`)
-  return Array.from({ length: Number(to) - Number(from) + 1 }, (_, index) => Number(from) + index)
-})
-const projects = seeds.map(generateProject)
+const projects = parseSeeds(values.seeds).map(generateProject)
 const network = new PrivateHosts('differential')
 const splitHosts = ['host1', 'host2'] as const
 

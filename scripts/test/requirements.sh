@@ -81,5 +81,6 @@ deployment_requirements() {
   ROLLCALL_TEST_BUILDX=${ROLLCALL_TEST_BUILDX:-$(scripts/tools/peer-buildx.sh || echo none)}
   export ROLLCALL_TEST_COMPOSE ROLLCALL_TEST_BUILDX
   [[ $ROLLCALL_TEST_BUILDX == none ]] || buildx="Buildx $("$ROLLCALL_TEST_BUILDX" version | cut -d ' ' -f 2)"
-  echo "NOTE: the deployment tests default to Compose $("$ROLLCALL_TEST_COMPOSE" version --short) and $buildx" >>"$journal"
+  # The build of conda-forge reports its version as "dev", so the note has the path.
+  echo "NOTE: the deployment tests default to ${ROLLCALL_TEST_COMPOSE#"$PWD"/} and $buildx" >>"$journal"
 }

@@ -6,6 +6,8 @@ import { skipAfterFailure } from './hosts.ts'
 
 describe('docker rollcall move', () => {
   const cluster = new DeployCluster('deploy-move')
+  // Hosts fail during commands.
+  cluster.variables = 'ROLLCALL_TIMEOUT_SECONDS=20'
   skipAfterFailure()
   before(() => cluster.startConnected())
   after(() => cluster.stop())

@@ -7,6 +7,8 @@ import { skipAfterFailure } from './hosts.ts'
 
 describe('docker rollcall and updates', () => {
   const cluster = new DeployCluster('deploy-update')
+  // Hosts fail during commands.
+  cluster.variables = 'ROLLCALL_TIMEOUT_SECONDS=20'
   skipAfterFailure()
   before(async () => {
     await cluster.startConnected()

@@ -11,7 +11,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { until } from '../until.ts'
-import { root } from './hosts.ts'
+import { type EngineKind, root } from './hosts.ts'
 
 export const address = '10.0.79.10'
 
@@ -22,7 +22,7 @@ const init = `
   mkdir -p "$1/etc" /etc/docker && mount --bind "$1/etc" /etc/docker      # an engine's id is a file there
   ip link set lo up
   ip link add ens160 type bridge && ip address add "$3/24" dev ens160 && ip link set ens160 up
-  ip route add default via 10.0.79.1
+  ip route add default via "\${3%.*}.1"
   echo "$outer"
   # cat must not be the last command: the shell would replace itself with it, and no process would reap orphans.
   cat >/dev/null
@@ -51,7 +51,7 @@ export class DockerDaemon {
    * @param name the name of the host and of its control group
    * @param engine unless `scripts/test.sh --engine` says otherwise
    */
-  constructor(name: string, hostAddress = address, engine: 'system' | 'newest' = 'system') {
+  constructor(name: string, hostAddress = address, engine: EngineKind = 'system') {
     this.#kind = process.env.ROLLCALL_ENGINE ?? engine
     this.#name = name
     this.address = hostAddress
@@ -182,7 +182,7 @@ export class DockerDaemon {
       this.thaw()
       await ended
     }
-    await until('its processes are gone', () => !existsSync(`/proc/${this.#pid}`))
+    await until('its processes are gone', () => this.#pid === '' || !existsSync(`/proc/${this.#pid}`))
     rmSync(this.folder, { recursive: true, force: true })
     const words = ['/sys/fs/cgroup', '-depth', '-type', 'd', '-path', `*/${this.#name}*`, '-exec', 'rmdir', '{}', ';']
     spawnSync('find', words)

@@ -59,6 +59,12 @@ export class DeployCluster {
     await this.type('docker rollcall connect')
   }
 
+  /** Lets the plugin reach the engines without ssh and without `connect`. */
+  useEngineSockets(): void {
+    const engines = names.map((host) => `${host}=unix://${this.hosts.disk(host)}/run/docker.sock`)
+    this.variables = `ROLLCALL_ENGINES=${engines} CONSUL_HTTP_ADDR=127.0.0.1:8500 CONSUL_HTTP_TOKEN=${this.network.managementToken}`
+  }
+
   stop(): void {
     this.#resolver?.kill()
     this.network.down()

@@ -3,17 +3,16 @@ import assert from 'node:assert/strict'
 import { DeployCluster } from '../deploy/cluster.ts'
 import { Ledger } from '../deploy/ledger.ts'
 import { ProxiedSite } from '../deploy/proxied-site.ts'
+import { sequenceTests } from '../deploy/sequences.ts'
 import { uninterruptedTests } from '../deploy/uninterrupted.ts'
-import { names } from '../hosts.ts'
-import { hosts, network } from './cluster.ts'
+import { network } from './cluster.ts'
 
 export function pluginTests(): void {
   const cluster = new DeployCluster(network)
   before(() => {
     cluster.installCompose()
     ProxiedSite.importNginx(cluster)
-    const engines = names.map((host) => `${host}=unix://${hosts.disk(host)}/run/docker.sock`)
-    cluster.variables = `ROLLCALL_ENGINES=${engines} CONSUL_HTTP_ADDR=127.0.0.1:8500 CONSUL_HTTP_TOKEN=${network.managementToken}`
+    cluster.useEngineSockets()
   })
 
   it('deploys a project on three hosts, and removes it', async () => {
@@ -27,5 +26,6 @@ export function pluginTests(): void {
     assert.deepEqual([ledger.containers(), ledger.resources('volume'), ledger.resources('network')], [[], [], []])
   })
 
+  describe('a random sequence of commands', () => sequenceTests(cluster, [6]))
   describe('one replica behind nginx', () => uninterruptedTests(cluster, { replicas: 1, updates: 10 }))
 }
