@@ -230,6 +230,25 @@ describe('move', () => {
       assert.deepEqual([...host(3).paths], [Mountpoint, '/srv/other', '/srv/other/empty'])
     })
 
+    it('believes no adopted directory that its host does not confirm', async () => {
+      const adopt = (host: string) =>
+        bench.command((_client, { deployments }) =>
+          deployments.change(
+            project,
+            async ({ state }) => void Object.assign(state.record.adoptedDirectories, { [host]: '/srv/other' }),
+          ),
+        )
+      await bench.up('web', { host: 'host2', binds: ['/home/shop/uploads:/uploads:rw'] })
+      await adopt('host3')
+      await assert.rejects(run(move, 'web', 'host3'), mentioning('/srv/other', 'confirms'))
+      await adopt('host2')
+      host(2).paths.add('/srv/other/uploads')
+      await interruptAt('retiring', 'host3', { items: [itemAt('/srv/other/uploads', 0)] })
+      host(3).containers[0]!.Labels['rollcall.deploy.mounts'] = '[{"path":"uploads","isData":true}]'
+      await resume()
+      assert.ok(host(2).paths.has('/srv/other/uploads'))
+    })
+
     it("keeps another project's container", async () => {
       await interruptAt('retiring')
       host(2).containers[0]!.Labels['com.docker.compose.project'] = 'other'
@@ -243,6 +262,15 @@ describe('move', () => {
       await assert.rejects(resume(), mentioning(name, 'host3'))
       assert.deepEqual([bench.hostsOf('db'), [...host(2).paths]], [['host2'], ['/volumes/rows', '/srv/files']])
     })
+  })
+
+  it('sets a path of the project aside when it is resumed', async () => {
+    const path = `/var/lib/rollcall-projects/${project}/files/uploads`
+    host(2).paths.add(path)
+    await interruptAt('retiring', 'host3', { items: [itemAt(path, 0)] })
+    host(3).containers[0]!.Labels['rollcall.deploy.mounts'] = '[{"path":"uploads","isData":true}]'
+    await run(move, 'db', 'host3')
+    assert.deepEqual([host(2).paths.has(path), host(2).paths.has(path + aside)], [false, true])
   })
 
   it('ends although the old copy cannot be set aside', async () => {

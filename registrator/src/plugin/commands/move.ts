@@ -167,6 +167,9 @@ async function moveService(context: MoveContext, order: Order): Promise<void> {
       `cannot move ${service}: it has separate data on ${listOf(hosts.map(({ name }) => name))}, and a move cannot merge data.`,
     )
   await deployment.requireHostsOf(services, 'A move needs the host that runs the service.')
+  const dataMounts = originals.flatMap(({ projectMounts }) => projectMounts).filter(({ isData }) => isData)
+  if (dataMounts.length > 0)
+    for (const host of [source, target]) await deployment.adoptions.verify(host, undefined, dataMounts)
   const plan = await planMove(resources, state, { service, source, target, originals }, diskOf)
   if (hooked)
     notes.push(

@@ -3,6 +3,7 @@ import { posix } from 'node:path'
 import type { ContainerDetails } from '../engines/docker-shapes.ts'
 import type { Host } from '../engines/hosts.ts'
 import { composeIdentity, mountsInLabels, mountsLabel } from '../engines/labels.ts'
+import { Refusal } from '../errors.ts'
 import { pathOnHost } from '../files/project-files.ts'
 import { contains } from '../placement/project-data.ts'
 import { deviceOf, type InspectedVolume, isSystemPath } from './data-plan.ts'
@@ -19,13 +20,16 @@ export async function mountedItems(
 ): Promise<MovedItem[]> {
   if (items.length === 0) return []
   const { name: project, record } = deployment.state
-  const onHost = (path: string): string =>
-    pathOnHost({ project, adoptedDirectory: record.adoptedDirectories[host.name] }, { path, isData: true })
-  const mounts: { path: string; volume?: string }[] = []
+  const dataMounts = containers.flatMap(({ Config }) => mountsInLabels(Config.Labels)).filter(({ isData }) => isData)
+  const adoptedDirectory = await deployment.adoptions.verify(host, undefined, dataMounts).then(
+    () => record.adoptedDirectories[host.name],
+    (error) => (error instanceof Refusal ? undefined : Promise.reject(error)),
+  )
+  const onHost = (path: string): string => pathOnHost({ project, adoptedDirectory }, { path, isData: true })
+  const mounts: { path: string; volume?: string }[] = dataMounts.map(({ path }) => ({ path: onHost(path) }))
+  const written = containers.flatMap((each) => each.Mounts ?? []).filter(({ Type, RW }) => Type === 'bind' && RW)
   for (const { Config, Mounts } of containers) {
     const directory = Config.Labels?.[mountsLabel] ? undefined : composeIdentity(Config.Labels)?.directory
-    for (const { path, isData } of mountsInLabels(Config.Labels)) if (isData) mounts.push({ path: onHost(path) })
-    const written = containers.flatMap((each) => each.Mounts ?? []).filter(({ Type, RW }) => Type === 'bind' && RW)
     for (const { Type, Name, Source } of Mounts ?? []) {
       const volume = Type === 'volume' ? await host.engine.find<InspectedVolume>(`/volumes/${Name}`) : undefined
       const device = volume && deviceOf(volume)
