@@ -93,7 +93,7 @@ export class SshLogin {
   readonly #sockets = new Set<Socket>()
   #forwardCount = 0
   /** Why the host last failed to open a connection. ssh does not tell the relay. */
-  #openFailure = ''
+  #openFailure: { reason: string } | undefined
 
   constructor(target: SshRoute, mayPrompt: boolean) {
     this.#target = target
@@ -110,13 +110,16 @@ export class SshLogin {
     this.#child = child
     this.ended = ended
     child.stderr?.on('data', (message: string) => {
-      this.#openFailure = /open failed: (.+)/.exec(message)?.[1] ?? this.#openFailure
+      const reason = /open failed: (.+)/.exec(message)?.[1]
+      if (reason) this.#openFailure = { reason }
       if (isSilence(message)) for (const each of this.#sockets) each.destroy(new Error(withAdvice(message.trim())))
     })
+    const jumpHostFailure = () => (target.jumpLogin ? target.jumpLogin.#openFailure : undefined)
+    const earlierFailure = jumpHostFailure()
     this.ready = new Promise<void>((resolve, reject) => {
       socket.once('data', () => resolve())
       ended.then((message) => {
-        const reason = target.jumpLogin ? target.jumpLogin.#openFailure : ''
+        const reason = jumpHostFailure() !== earlierFailure && jumpHostFailure()?.reason
         reject(new Error(reason && relayFailure.test(message) ? jumpFailure(reason) : message))
       })
     }).finally(showMessages(child, target.destination, mayPrompt ? 0 : quietTime))
@@ -223,7 +226,7 @@ function withAdvice(message: string): string {
 }
 
 /** The relay's message, or ssh's own message if the relay has written to the terminal. */
-const relayFailure = /Stdio forwarding request failed|^kex_exchange_identification: Connection closed/
+const relayFailure = /Stdio forwarding request failed|^(kex_exchange_identification: )?Connection closed/
 
 /** Why a jump host could not connect to the destination. */
 function jumpFailure(reason: string): string {
