@@ -10,11 +10,12 @@ import { type Resources, resourcesOf } from '../projects/resources.ts'
 import { updatePolicies } from '../updates/policy.ts'
 import { parseComposeArguments } from './compose-arguments.ts'
 import { type LocalProject, readInput, readLocalProject } from './local-project.ts'
+import { withoutPipes } from './piped-files.ts'
 import { planTable, updateTable } from './tables.ts'
 
 /** Exits with status 1 if `up` would be refused. */
 export async function plan(cluster: Cluster, args: string[]): Promise<number> {
-  const given = parseComposeArguments(args)
+  const given = parseComposeArguments(await withoutPipes(args))
   const parsed = { ...given, command: 'up', operands: [given.command, ...given.operands].filter(Boolean) }
   const local = await readLocalProject(parsed, await readInput(parsed))
   const unknown = parsed.operands.find((name) => !(name in local.project.services))
