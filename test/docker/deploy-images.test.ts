@@ -1,5 +1,5 @@
 /**
- * Which version of an image a service runs, with real Compose, Buildx and an image registry. The engines are bare, and share one agent.
+ * Which version of an image a service runs, with real Compose, Buildx and an image registry. The engines are bare, and their agents run on loopback.
  * host2 has the classic image store, and the other hosts have the containerd store.
  */
 import assert from 'node:assert/strict'
@@ -20,7 +20,7 @@ const registry = `${addresses.host1}:5000`
 
 describe('versions of images on different engines', () => {
   const lab = new Hosts('deploy-images', 'newest')
-  const agents = new Cluster(1)
+  const agents = new Cluster(3)
   const urlOf = (host: HostName): string => `unix://${join(lab.disk(host), 'run/docker.sock')}`
   let directory: string
   let programs: string
@@ -34,6 +34,8 @@ describe('versions of images on different engines', () => {
     ...lab.environment,
     PATH: `${programs}:${process.env.PATH}`,
     DOCKER_CONFIG: join(directory, toolset),
+    // With attestations, Compose 2.26 recreates containers in every `up --build`, also on one engine.
+    ...(toolset === 'oldest' && { BUILDX_NO_DEFAULT_ATTESTATIONS: '1' }),
     CONSUL_HTTP_ADDR: `${agents.host(1).address}:8500`,
     ROLLCALL_ENGINES: [...new Set([connected, ...names])].map((host) => `${host}=${urlOf(host)}`).join(),
   })
@@ -79,6 +81,9 @@ describe('versions of images on different engines', () => {
     return image
   }
 
+  /** Moving a running container would need Rollcall's images on the hosts. */
+  const move = (service: string, host: HostName) =>
+    `rollcall compose stop; rollcall move --yes ${project} ${service} ${host}; ${host} start ${project}-${service}-1`
   const on = (host: HostName) => ({ labels: { 'rollcall.host': host } })
   const read = (host: HostName, service: string, file = '/version') =>
     type(`${host} exec ${project}-${service}-1 cat ${file}`)
@@ -103,8 +108,6 @@ describe('versions of images on different engines', () => {
       })
     lab.up()
     await agents.begin()
-    for (const Node of ['host2', 'host3'] as const)
-      await agents.host(1).http('PUT', '/v1/catalog/register', JSON.stringify({ Node, Address: addresses[Node] }))
     write(
       'registry.yml',
       JSON.stringify({
@@ -146,7 +149,7 @@ describe('versions of images on different engines', () => {
   it('pulls again instead of using a leftover of a move', async () => {
     const image = await publish('1')
     define({ db: { image } })
-    await type(`host2 compose up -d; rollcall move --yes ${project} db host3`)
+    await type(`host2 compose up -d; ${move('db', 'host3')}`)
     await assertKept('rollcall compose up -d')
     await publish('2')
     await type(
@@ -225,7 +228,7 @@ describe('versions of images on different engines', () => {
     setSource('1')
     await type('host1 compose up -d --build')
     await assertKept('rollcall compose up -d --build')
-    await type(`rollcall move --yes ${project} web host2`)
+    await type(move('web', 'host2'))
     assert.equal(await read('host2', 'web', '/assets/version'), 'assets')
     connected = 'host2'
     await assertKept(`host1 rmi ${volumes[0]?.source}; rollcall compose up -d`)
@@ -240,7 +243,7 @@ describe('versions of images on different engines', () => {
     define({ db: { image: `${name}@${digest}` } })
     await type('host2 compose up -d')
     lab.type('host1', `curl --noproxy '*' -fsX DELETE http://${registry}/v2/${project}/manifests/${digest}`)
-    assertMentions(await type(`rollcall move --yes ${project} db host3`), `docker login ${registry}`)
+    assertMentions(await type(move('db', 'host3')), `docker login ${registry}`)
     assert.equal(await read('host3', 'db'), '1')
     await assertKept('rollcall compose up -d')
   })
