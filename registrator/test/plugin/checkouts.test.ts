@@ -83,6 +83,15 @@ describe('a project with several directories', () => {
     await up('shop', 'web', ['pw.txt:/pw:ro'], { host: 'host1' })
   })
 
+  it('does not replace the files of an adopted container with a missing source', async () => {
+    bench.engines[1].create(
+      'app',
+      composeRequest('app', { directory: '/opt/shop', binds: ['/opt/shop/certs:/certs:ro'] }),
+    )
+    bench.engines[1].paths.add('/opt/shop/certs')
+    await assert.rejects(up('other', 'app', ['certs:/certs:ro']), mentioning('/opt/shop/certs', 'host2'))
+  })
+
   it('warns if only another host has a read-only path', async () => {
     bench.engines[0].paths.add('/srv/ca.pem')
     await bench.up('web', { host: 'host2', binds: ['/srv/ca.pem:/ca.pem:ro'] })
@@ -110,6 +119,12 @@ describe('a project with several directories', () => {
       await bench.down()
       await up('other', 'db', ['data:/data'], { name: 'other' })
       shown(bench.log)
+    })
+
+    it('warns when the same services run under another name from a directory that is gone', async () => {
+      put(base, { shop: null })
+      await up('other', 'db', ['data:/data'], { name: 'other' })
+      assertMentions(bench.log.join(), hostData, 'host2')
     })
 
     it('does not warn about an unrelated project while its containers exist', async () => {

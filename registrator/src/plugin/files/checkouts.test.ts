@@ -85,6 +85,14 @@ describe('the files of a project with several checkouts', () => {
       site.assertHost({ 'uploads/': '' })
     })
 
+  it('are still removed from a read-only mount after a backup has mounted the whole directory', async () => {
+    const site = await deployed({ 'c/a': '', 'c/b': '' }, '.', 'c')
+    put(site.host, { dump: 'H' })
+    put(site.local, { 'c/a': null })
+    await site.up('c:ro')
+    site.assertHost({ 'c/b': '', dump: 'H' })
+  })
+
   it('do not return after a container has deleted them and another checkout has lacked them', async () => {
     const files = { 'app.php': '', 'install.php': '' }
     const site = await deployed(files, '.')

@@ -70,9 +70,15 @@ function renamedProject(input: OwnershipInput, mount: Mount, foreign: readonly U
       name === (kind === 'volume' ? mount.name.replace(`${project.name}_`, () => `${other}_`) : mount.name),
   )
   const sameDirectory = alike.find((use) => checkout !== undefined && use.checkout === checkout)
-  const use =
-    sameDirectory ??
-    alike.find((use) => use.service === mount.service && projects.get(use.project)?.containers.length === 0)
+  const mayBeRenamed = (use: Use): boolean => {
+    const services =
+      projects.get(use.project)?.containers.map(({ Labels }) => composeIdentity(Labels)?.service ?? '') ?? []
+    return (
+      services.length === 0 ||
+      (services.every((name) => name in project.services) && !input.hasLocalData(use.directory ?? ''))
+    )
+  }
+  const use = sameDirectory ?? alike.find((use) => use.service === mount.service && mayBeRenamed(use))
   if (use === undefined) return undefined
   // On a host, the project directory itself can hold the data, which then follows a rename.
   const isInPlace =
@@ -149,25 +155,29 @@ function sharedName(input: OwnershipInput, mount: Mount, own: readonly Use[]): F
 }
 
 function dataUses(project: string, record: ProjectRecord, volumes: OwnershipInput['volumes']): Use[] {
-  return Object.entries(record.services).flatMap(([service, { directory, checkout, paths, volumes: names }]) => {
-    const items = [
-      ...Object.entries(paths),
-      ...names.map((name) => [`volume:${name}`, Object.keys(volumes.get(name)?.hosts ?? {})] as const),
-    ]
-    return items.flatMap(([key, hosts]) =>
-      hosts.map((host): Use => {
-        const [kind, name] = key.split(/:(.*)/s) as [Use['kind'], string]
-        const adoptedDirectory = record.adoptedDirectories[host]
-        const place =
-          kind === 'project'
-            ? pathOnHost({ project, adoptedDirectory }, { path: name, isData: true })
-            : kind === 'path'
-              ? name
-              : `the volume ${name}`
-        return { project, service, directory, checkout, kind, name, host, place }
-      }),
-    )
-  })
+  // Release 0.6.0 has the directory only in the labels of containers.
+  const labelled = composeIdentity(record.containers[0]?.Labels ?? null)?.directory
+  return Object.entries(record.services).flatMap(
+    ([service, { directory = labelled, checkout, paths, volumes: names }]) => {
+      const items = [
+        ...Object.entries(paths),
+        ...names.map((name) => [`volume:${name}`, Object.keys(volumes.get(name)?.hosts ?? {})] as const),
+      ]
+      return items.flatMap(([key, hosts]) =>
+        hosts.map((host): Use => {
+          const [kind, name] = key.split(/:(.*)/s) as [Use['kind'], string]
+          const adoptedDirectory = record.adoptedDirectories[host]
+          const place =
+            kind === 'project'
+              ? pathOnHost({ project, adoptedDirectory }, { path: name, isData: true })
+              : kind === 'path'
+                ? name
+                : `the volume ${name}`
+          return { project, service, directory, checkout, kind, name, host, place }
+        }),
+      )
+    },
+  )
 }
 
 /** The read-only copies, which exist as long as their containers. */

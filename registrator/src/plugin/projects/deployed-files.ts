@@ -1,7 +1,7 @@
 /** Decides which mounted files one deployment copies to which host, and removes the copies that no container needs any more. */
 import { posix } from 'node:path'
 import type { Host } from '../engines/hosts.ts'
-import { mountsInLabels } from '../engines/labels.ts'
+import { composeIdentity, mountsInLabels } from '../engines/labels.ts'
 import { Refusal } from '../errors.ts'
 import { checkoutIdOf, localStats } from '../files/checkout.ts'
 import { pathOnHost } from '../files/project-files.ts'
@@ -47,21 +47,25 @@ export class DeployedFiles {
     })
   }
 
-  /** @throws Refusal if the host would get an empty directory for a missing source, while another host uses a copy of that source */
+  /** @throws Refusal if the host would get an empty directory for a missing source, while a container uses that source from elsewhere */
   async requireCopyable(host: Host, directory: string, mounts: readonly ProjectMount[]): Promise<void> {
     const { hosts, files } = this.#resources
-    for (const mount of mounts.filter(({ path, isData }) => !isData && !localStats(posix.resolve(directory, path)))) {
-      const users = hosts.all.filter((each) => this.mountsInUse(each).some(({ path }) => path === mount.path))
-      if (users.length === 0)
-        this.#deployment.warn(
-          `${posix.resolve(directory, mount.path)} does not exist, so its mount is an empty directory.`,
-        )
-      const copy = pathOnHost({ project: this.#deployment.state.name, adoptedDirectory: undefined }, mount)
-      if (users[0] === undefined || users.includes(host) || !(await files.examine(users[0], [copy]))[0]?.hasData)
-        continue
-      throw new Refusal(
-        `${posix.resolve(directory, mount.path)} does not exist, so ${host.name} would get an empty directory. Restore the path. Its deployed copy is ${copy} on ${users[0].name}.`,
-      )
+    const { name: project, containers } = this.#deployment.state
+    for (const mount of mounts) {
+      const source = posix.resolve(directory, mount.path)
+      if (mount.isData || localStats(source) || this.mountsInUse(host).some(({ path }) => path === mount.path)) continue
+      const copy = pathOnHost({ project, adoptedDirectory: undefined }, mount)
+      for (const { host: name, container } of containers) {
+        // Plain Compose mounts the project directory on the host.
+        const paths = [copy, posix.resolve(composeIdentity(container.Labels)?.directory ?? '/', mount.path)]
+        const used = container.Mounts?.find(({ Source }) => paths.includes(Source))?.Source
+        const holder = hosts.all.find((each) => each.name === name)
+        if (used && holder && (await files.examine(holder, [used]))[0]?.hasData)
+          throw new Refusal(
+            `${source} does not exist, so ${host.name} would get an empty directory. Restore the path. Its deployed copy is ${used} on ${name}.`,
+          )
+      }
+      this.#deployment.warn(`${source} does not exist, so its mount is an empty directory.`)
     }
   }
 

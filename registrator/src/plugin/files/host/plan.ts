@@ -152,7 +152,7 @@ class Planner {
     if (tree.entry(path) === undefined) {
       // The entry of a file that a container has deleted keeps the file from returning with the next `up`.
       if (!isData || isDeleted) this.#copies.delete(path)
-    } else if (isData && isMounted ? this.#mayRemoveData(path) : isDeleted) {
+    } else if (isDeleted && (!isData || !isMounted || this.#mayRemoveData(path))) {
       if (this.#isEmptied(path)) this.#removed.add(path)
     } else if (copy.type !== 'directory') (isData ? this.#keptData : this.#kept).push(path)
   }
@@ -243,9 +243,10 @@ class Planner {
 
   /** An unchanged file can belong to a database or be named in a database, so a mount that a container has changed loses nothing. */
   #mayRemoveData(path: string): boolean {
-    const { checkout, isAdopted } = this.#input
+    const { checkout, isAdopted, mounts } = this.#input
     const mount = this.#groups.mountOf(path)?.path
-    if (!checkout.removesFiles || isAdopted || mount === undefined) return false
+    const isWritable = mounts.some((each) => each.isData && isWithin(path, each.path))
+    if ((isWritable && !checkout.removesFiles) || isAdopted || mount === undefined) return false
     return !this.#once(`mount ${mount}`, () => this.#hasDiverged(mount, false))
   }
 
