@@ -148,6 +148,17 @@ describe('images of a cluster', () => {
     assert.deepEqual([host3.find(name)?.Id, await up(host3)], ['sha256:v2', 1])
   })
 
+  it('drop a pending update if its only host returns to the running version', async () => {
+    runPlain(host2, image(1))
+    host2.store(image(2))
+    await images.versions.recordProject('shop')
+    host2.containers = []
+    host3.store(image(1), '')
+    host3.run('shop', 'sha256:v1')
+    host2.store(image(1))
+    assert.equal(await up(host3), 1)
+  })
+
   it('are not replaced by another image that a record names', async () => {
     runPlain(host2, pulled(1))
     host2.store(image(9), 'other')

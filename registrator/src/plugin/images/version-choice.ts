@@ -118,7 +118,7 @@ function projectVersion(facts: ImageFacts, project: string): Version | undefined
   }
   const known = union(choiceOf(facts, entry.version).version, entry.running)
   const replaced = uses.find(({ version }) => !isSameVersion(version, known))
-  return directChange(facts, entry.version, hosts) ?? replaced?.version ?? entry.version
+  return directChange(facts, entry.version, hosts, entry.running) ?? replaced?.version ?? entry.version
 }
 
 function sharedVersion(facts: ImageFacts): Version | undefined {
@@ -128,13 +128,20 @@ function sharedVersion(facts: ImageFacts): Version | undefined {
 }
 
 /** The version that has got the name without the plugin: on one of the hosts, or by a build or load on the connected host. */
-function directChange(facts: ImageFacts, recorded: Version, hosts: readonly string[]): Version | undefined {
+function directChange(
+  facts: ImageFacts,
+  recorded: Version,
+  hosts: readonly string[],
+  running: Version = [],
+): Version | undefined {
   const changes = facts.tagged.filter((image) => {
     const seen = entryOf(facts.record.hosts, image.host.name)?.seen
     if (seen === undefined || isSameVersion(seen, versionOf(image.value)) || isProvided(facts, image)) return false
     if (hosts.includes(image.host.name)) return true
-    const replacesRecorded = isSameVersion(seen, recorded) || choiceOf(facts, recorded).sources.length === 0
-    return image.host === facts.reachable[0] && replacesRecorded && digestsOf(image.value).length === 0
+    const [hadRecorded, isGone] = [isSameVersion(seen, recorded), choiceOf(facts, recorded).sources.length === 0]
+    // The only host with a pending update has withdrawn the update.
+    if (hadRecorded && isGone && isSameVersion(running, versionOf(image.value))) return true
+    return image.host === facts.reachable[0] && (hadRecorded || isGone) && digestsOf(image.value).length === 0
   })
   return newestOf(changes)
 }
