@@ -3,7 +3,7 @@
  * older image from the cache. The bytes are HTTP/2 frames (RFC 9113, section 4.1) with gRPC messages. Pure.
  */
 
-export interface BuildResult {
+interface BuildResult {
   /** Empty with Docker 20.10. */
   names: string[]
   /** The image's ID is among these digests if the build has stored the image in the engine. */

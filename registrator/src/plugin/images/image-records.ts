@@ -43,7 +43,7 @@ const recordSchema = z.looseObject({
 
 export type ImageRecord = z.infer<typeof recordSchema>
 
-export const emptyImageRecord = (): ImageRecord => ({ format: recordFormat, projects: [], hosts: [] })
+const emptyImageRecord = (): ImageRecord => ({ format: recordFormat, projects: [], hosts: [] })
 
 const keyOf = (reference: string): string => `rollcall/deploy/images/${reference}`
 
