@@ -71,7 +71,7 @@ function inProject<T>(
 }
 
 /** The planned hosts of some services of the announced command. Undefined if there are none. */
-export function announcedHosts(
+function announcedHosts(
   { deployments, hosts }: ProxyContext,
   isWanted: (service: ComposeService) => boolean,
 ): Host[] | undefined {
