@@ -98,6 +98,7 @@ export const testRows: readonly TestRow[] = [
   ['test/docker/deploy-images', 'all', 'deploy', 300],
   ['test/docker/deploy-move', 'all', 'deploy', 480],
   ['test/docker/deploy-update', 'all', 'deploy', 400],
+  ['test/docker/deploy-upgrade', 'all', 'deploy', 400],
   ['test/docker/nat{,-outages}', 'all', 'nat', 500],
   ['registrator/test/paths', 'all', 'nat', 120],
   ['test/docker/nat-{vpn,hosts,recovery}', 'all', 'nat', 400],
