@@ -73,7 +73,9 @@ export function checkoutTests(cluster: DeployCluster): void {
   })
 
   it('names the secret that another user replaces, and keeps the other files and their owners', async () => {
-    await cluster.type('chmod 600 clone/shop/pw.txt && chown -R 1001 clone')
+    await cluster.type(
+      'mv clone first-clone && cp -r first-clone clone && chmod 600 clone/shop/pw.txt && chown -R 1001 clone',
+    )
     const output = await clone.compose('--project-directory . -f <(cat compose.yml) up -d 2>&1')
     assertMentions(output, 'changed on host2: pw.txt', 'certs', 'uploads/a.jpg')
     assert.doesNotMatch(output, /marlin|swordfish/)
