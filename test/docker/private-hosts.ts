@@ -1,7 +1,7 @@
 /** The three Docker hosts of scripts/hosts.sh with their containers in one private network, for a test and for a long run. */
 import assert from 'node:assert/strict'
 import { execFile } from 'node:child_process'
-import { readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
@@ -30,6 +30,8 @@ export class PrivateHosts {
 
   /** Whether an earlier program has joined them. Those that it left off or cut off run again. */
   resume(): boolean {
+    // `scripts/hosts.sh down` leaves the token.
+    if (!existsSync(this.hosts.disk('host1'))) return false
     try {
       this.managementToken = readFileSync(this.#tokenFile, 'utf8')
     } catch {
