@@ -16,7 +16,7 @@ const names = [
 ] as const
 
 /** Lacks the variables that are unset or empty. */
-export type Variables = Partial<Record<(typeof names)[number], string>>
+type Variables = Partial<Record<(typeof names)[number], string>>
 
 /** @param files the `--env-file`s */
 export async function readVariables(directory: string, files: readonly string[]): Promise<Variables> {
