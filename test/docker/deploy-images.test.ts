@@ -158,13 +158,22 @@ describe('versions of images on different engines', () => {
     assert.equal(await read('host3', 'db'), '2')
   })
 
-  it("follows a pull on one of the project's hosts", async () => {
+  it("follows a pull on one of the project's hosts, even of an image that was built before the deployment", async () => {
     const image = await publish('1')
+    setSource('2')
+    await type(`DOCKER_BUILDKIT=0 host1 build -qt ${project}-tested .`)
     define({ app: { image, ...on('host2') }, worker: { image, ...on('host3') } })
     await type('rollcall compose up -d')
-    await publish('2')
+    await type(`host1 tag ${project}-tested ${image}; host1 push -q ${image}; host1 rmi ${image}`)
     await type(`host2 pull -q ${image}; rollcall compose up -d`)
     assert.deepEqual([await read('host2', 'app'), await read('host3', 'worker')], ['2', '2'])
+  })
+
+  it('runs the new build after up --build --pull always', async () => {
+    define({ web: { image: await publish('1'), build: '.', ...on('host3') } })
+    setSource('2')
+    await type('rollcall compose up -d --build --pull always')
+    assert.equal(await read('host3', 'web'), '2')
   })
 
   for (const tools of ['current', 'oldest'] as const) {
