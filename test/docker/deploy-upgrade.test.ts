@@ -50,6 +50,16 @@ describe('a project that f86eb943 has deployed', () => {
     assert.deepEqual(project.run('web', 'cat /site/*'), Array(3).fill('edited'))
   })
 
+  it('keeps the files that a second checkout lacks on the old hosts', async () => {
+    // With the same path, Compose keeps the release's containers, which the next test needs.
+    await cluster.type(`set -e; mv shop first; cp -r first shop; cd shop
+      rm site/index.html data/seed.txt; echo second | tee site/.marker data/.marker`)
+    await assertUpKeepsContainers()
+    assert.deepEqual(project.run('web', 'cat /site/.marker /site/index.html'), Array(3).fill('second\nedited'))
+    assert.deepEqual(project.run('db', 'cat /files/seed.txt'), ['seed'])
+    await cluster.type('rm -r shop && mv first shop')
+  })
+
   it('keeps its containers when the hosts are upgraded, and in the next up', async () => {
     const before = project.containers()
     for (const host of names) project.upgradeHost(host)
