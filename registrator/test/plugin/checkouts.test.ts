@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { assertMentions, mentioning } from '../../../test/mentions.ts'
 import { matchSnapshot } from '../../../test/snapshot.ts'
+import type { ComposeProject } from '../../src/plugin/placement/compose-project.ts'
 import { put } from './file-site.ts'
 import { composeRequest, type ProxyBench, project, type Service, useBench } from './proxy-bench.ts'
 
@@ -26,14 +27,14 @@ describe('a project with several directories', () => {
     folder: string,
     service: string,
     mounts: string[],
-    { name = project, ...more }: Service & { name?: string } = {},
+    { name = project, model, ...more }: Service & { name?: string; model?: Partial<ComposeProject> } = {},
   ) {
     const directory = join(base, folder)
     const labels = { 'com.docker.compose.project': name, ...more.labels }
     const settings = { ...more, directory, labels, binds: mounts.map((mount) => join(directory, mount)) }
     bench.log.length = bench.fileCalls.length = 0
     return bench.command((client, { deployments }) => {
-      deployments.announcement = { project: { name, services: {} }, directory, hosts: {} }
+      deployments.announcement = { project: { name, services: {}, ...model }, directory, hosts: {} }
       return client.up(service, settings, `${name}-${service}-${folder}`)
     })
   }
@@ -92,6 +93,52 @@ describe('a project with several directories', () => {
     await assert.rejects(up('other', 'app', ['certs:/certs:ro']), mentioning('/opt/shop/certs', 'host2'))
   })
 
+  it('warns about a read-only source that has only a hidden file', async () => {
+    put(base, { 'other/certs/.gitkeep': '' })
+    await up('other', 'app', ['certs:/certs:ro'])
+    shown(bench.log)
+  })
+
+  it('does not replace adopted data with an empty directory when its mount becomes read-only', async () => {
+    const engine = bench.engines[1]
+    engine.start(engine.create('db', composeRequest('db', { directory: '/opt/shop', binds: ['/opt/shop/data:/data'] })))
+    await bench.down()
+    await up('shop', 'db', ['data:/data'])
+    await assert.rejects(up('other', 'db', ['data:/data:ro']), mentioning('/opt/shop/data', 'host2'))
+  })
+
+  it('keeps a deployed secret when another checkout runs a job with that secret', async () => {
+    await up('shop', 'app', ['pw.txt:/pw:ro'])
+    put(base, { 'other/pw.txt': 'test' })
+    const model = {
+      services: { app: {}, job: { secrets: [{ source: 'pw' }] } },
+      secrets: { pw: { file: join(base, 'other/pw.txt') } },
+    }
+    await up('other', 'job', ['pw.txt:/pw:ro'], { model, labels: { 'com.docker.compose.oneoff': 'True' } })
+    assert.deepEqual(bench.fileCalls, [])
+  })
+
+  it("protects the mounts of other services, but not a service's own former mounts", async () => {
+    await up('shop', 'app', ['conf/app.yml:/app.yml:ro'])
+    await up('shop', 'web', ['conf/web.yml:/web.yml:ro'])
+    const protectedPaths: unknown[] = []
+    await bench.command((client, { files }) => {
+      files.synchronize = async (_host, { mountsInUse }) =>
+        void protectedPaths.push(mountsInUse?.map(({ path }) => path))
+      return client.up('app', { binds: ['/home/shop/conf:/conf:ro'] })
+    })
+    assert.deepEqual(protectedPaths, [['conf/web.yml']])
+  })
+
+  it('sends its warnings to a client of the context', async () => {
+    const request = composeRequest('app', { directory: base, binds: [`${base}/certs:/certs:ro`] })
+    const created = await bench.command(
+      (client) => client.call<{ Warnings: string[] }>('POST', '/containers/create', request),
+      { isAnnounced: false },
+    )
+    assertMentions(String(created.Warnings), `${base}/certs`)
+  })
+
   it('warns if only another host has a read-only path', async () => {
     bench.engines[0].paths.add('/srv/ca.pem')
     await bench.up('web', { host: 'host2', binds: ['/srv/ca.pem:/ca.pem:ro'] })
@@ -145,6 +192,10 @@ describe('a project with several directories', () => {
 
     it('does not share the data with another project of the same name', async () => {
       await assert.rejects(up('other', 'wiki', ['data:/data']), shown)
+      const model = {
+        services: { wiki: { volumes: [{ type: 'bind', source: join(base, 'other/data'), target: '/data' }] } },
+      }
+      await assert.rejects(up('other', 'cache', [], { model }), mentioning('wiki', hostData))
       assert.deepEqual(bench.fileCalls, [])
     })
 

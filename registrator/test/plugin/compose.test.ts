@@ -18,7 +18,7 @@ describe('docker rollcall compose', () => {
   async function run(hostsByService: Record<string, string>, ...args: string[]): Promise<string> {
     const services = Object.entries(hostsByService).map(([name, host]) => [
       name,
-      { ...keys, image: 'app', network_mode: 'none', labels: { 'rollcall.host': host } },
+      { image: 'app', network_mode: 'none', labels: { 'rollcall.host': host }, ...keys },
     ])
     const model = JSON.stringify({ name: project, services: Object.fromEntries(services) })
     writeFileSync(join(folder, 'docker.json'), model)
@@ -75,6 +75,16 @@ describe('docker rollcall compose', () => {
       await run({ blue: 'host2', green: 'host2' }, '--dry-run', 'up', '--no-deps', 'green'),
       /^green +host2 /m,
     )
+  })
+
+  it('stops a service while another host is down, although COMPOSE_REMOVE_ORPHANS is set', async () => {
+    await bench.up('db', { host: 'host2' })
+    bench.engines[1].isDown = true
+    keys = { labels: { COMPOSE_REMOVE_ORPHANS: '1' } }
+    // The plugin reads variables from the labels of this service.
+    const services = { variables: 'host1', web: 'host1' }
+    await assert.rejects(run(services, 'up', '-d', '--no-deps', 'web'), mentioning('host2'))
+    await run(services, 'stop', 'web')
   })
 
   it('ends a dry run of up with the plan', async () => {

@@ -135,7 +135,8 @@ async function requireChangeable(
   parsed: ComposeArguments,
 ): Promise<void> {
   const { command, operands } = parsed
-  const services = local.removesOrphans || (command === 'down' && operands.length === 0) ? undefined : local.services
+  const removesOrphans = local.removesOrphans && [...creatingCommands, 'down', 'kill'].includes(command)
+  const services = removesOrphans || (command === 'down' && operands.length === 0) ? undefined : local.services
   await deployment.requireHostsOf(services)
   deployment.requireUnambiguous(services)
   // Compose removes the volumes last.
@@ -158,7 +159,11 @@ function runAttached(
   run: RunCompose,
 ): Promise<number> {
   const refresh = (): void =>
-    void preparation.run({ withImages: false }).catch((error) => context.log(`Warning: ${messageOf(error)}`))
+    void preparation.run({ withImages: false }).catch((error) => {
+      context.log(`Warning: ${messageOf(error)}`)
+      // Ctrl-C must still stop the containers.
+      delete context.deployments.announcement?.prepare
+    })
   // Compose may change no container, and only follow the running containers.
   const onRequest = ({ url = '' }: IncomingMessage): unknown => /\/(attach|logs|events)\?/.test(url) && refresh()
   server.on('request', onRequest).on('upgrade', onRequest)

@@ -3,11 +3,13 @@
  * that an invalid project or a failed build changes no file, and no service is down while an image is copied.
  */
 import { type FSWatcher, watch } from 'node:fs'
-import { imagesOfService, plannedHosts } from '../images/project-images.ts'
 import { basename, dirname, resolve } from 'node:path'
+import type { Labels } from '../engines/docker-shapes.ts'
 import type { Host } from '../engines/hosts.ts'
+import { composeIdentity, mountsLabel } from '../engines/labels.ts'
 import { messageOf } from '../errors.ts'
 import { localStats } from '../files/checkout.ts'
+import { imagesOfService, plannedHosts } from '../images/project-images.ts'
 import { type ProjectMount, projectMountsOf } from '../placement/project-data.ts'
 import type { Deployment } from '../projects/deployment.ts'
 import type { ProxyContext } from '../proxy/call.ts'
@@ -37,7 +39,7 @@ export class Preparation {
   /** Changes nothing. @throws Refusal */
   async check({ files }: Deployment): Promise<void> {
     const { directory, services } = this.#local
-    await this.#onEachHost(services, (host, guests) => files.requireCopyable(host, directory, this.#mountsOf(guests)))
+    await this.#onEachHost(services, (host, names) => files.requireCopyable(host, directory, this.#mountsOf(names)))
   }
 
   /** Only the first call has an effect. */
@@ -49,9 +51,20 @@ export class Preparation {
       await deployment.place(this.#local, services)
       const keepsContainers = this.#parsed.command === 'run' || isSet(this.#parsed, 'no-recreate')
       if (withImages && !keepsContainers)
-        await this.#onEachHost(services, (host, guests) => this.#provideBuiltImages(host, guests))
-      const refreshed = services.filter((name) => !keepsContainers || files.isDeployedFrom(name, directory))
-      await this.#onEachHost(refreshed, (host, guests) => files.copy(host, this.#local, this.#mountsOf(guests)))
+        await this.#onEachHost(services, (host, names) => this.#provideBuiltImages(host, names))
+      const labelsOf = (name: string): Labels[] =>
+        deployment.state.containers
+          .map(({ container }) => container.Labels)
+          .filter((labels) => composeIdentity(labels)?.service === name)
+      const refreshed = services.filter(
+        (name) => !keepsContainers || (labelsOf(name).length > 0 && files.isDeployedFrom(name, directory)),
+      )
+      // A container of plain Compose mounts no read-only copies. Its replacement gets them when it is created.
+      const mountsOf = (name: string): ProjectMount[] =>
+        this.#mountsOf([name]).filter(({ isData }) => isData || labelsOf(name).every((labels) => mountsLabel in labels))
+      await this.#onEachHost(refreshed, (host, names) =>
+        files.copy(host, this.#local, names.flatMap(mountsOf), { services: names }),
+      )
       for (const name of refreshed) if (name in deployment.state.record.services) files.noteDirectory(name, directory)
     })
     return this.#result
@@ -63,7 +76,7 @@ export class Preparation {
     const readOnly = (names: string[]): ProjectMount[] => this.#mountsOf(names).filter(({ isData }) => !isData)
     const warn = (error: unknown): void => this.#context.log(`Warning: cannot copy edited files: ${messageOf(error)}`)
     const copy = ({ files }: Deployment): Promise<void> =>
-      this.#onEachHost(services, (host, guests) => files.copy(host, this.#local, readOnly(guests), true))
+      this.#onEachHost(services, (host, names) => files.copy(host, this.#local, readOnly(names), { again: true }))
     const onEdit = (): void => {
       clearTimeout(this.#timer)
       this.#timer = setTimeout(() => this.#context.deployments.change(project.name, copy).catch(warn), quietPeriod)
@@ -100,7 +113,7 @@ export class Preparation {
     return services.flatMap((name) => projectMountsOf(this.#local.project, this.#local.directory, name))
   }
 
-  async #onEachHost(services: string[], work: (host: Host, guests: string[]) => Promise<void>): Promise<void> {
+  async #onEachHost(services: string[], work: (host: Host, names: string[]) => Promise<void>): Promise<void> {
     const results = this.#context.hosts.all.map((host) =>
       work(
         host,

@@ -30,17 +30,17 @@ export function describeReport(
     ...line(
       report.kept,
       (names) =>
-        `Warning: ${host} keeps ${names}, which this checkout lacks and may never have had. To remove such files, set ROLLCALL_REMOVE_FILES=1.`,
+        `Warning: ${host} keeps ${names}, which this checkout lacks. Someone else may have deployed these files. If no service needs them, remove them with ROLLCALL_REMOVE_FILES=1.`,
     ),
     ...line(
       report.keptData,
       (names) =>
-        `Warning: ${host} keeps ${names}, which this checkout lacks, because the mount is writable. To remove a file, run: docker rollcall compose exec SERVICE rm PATH`,
+        `Warning: ${host} keeps ${names}, which this checkout lacks, because the mount is writable. Until a container writes to the mount, ROLLCALL_REMOVE_FILES=1 removes such files. Otherwise, run: docker rollcall compose exec SERVICE rm PATH`,
     ),
     ...line(
       report.skipped,
       (names) =>
-        `Warning: ${host} keeps its own version of ${names}, which changed there. To overwrite a file with your local version, use docker rollcall compose cp`,
+        `Warning: ${host} keeps its own version of ${names}, which containers there have changed or may still need. To overwrite a file with your local version, use docker rollcall compose cp`,
     ),
   ]
 }

@@ -34,7 +34,7 @@ export class Adoptions {
     const { name, record } = this.#state
     const directory = record.adoptedDirectories[host.name]
     if (directory === undefined || this.#confirmed.get(host.name) === directory) return
-    if (directory !== localDirectory && !(await this.#hasTraces(host, directory, mounts))) {
+    if (directory !== localDirectory && !(await this.#isConfirmedByHost(host, directory, mounts))) {
       throw new Refusal(
         `the record of project ${name} says that its data is in ${JSON.stringify(directory)} on ${host.name}, but nothing on that host confirms this. ` +
           `If the directory is right, run as root on ${host.name}: mkdir -p ${this.#markerOf(directory)}. ` +
@@ -53,7 +53,7 @@ export class Adoptions {
   }
 
   /** Version 0.6.0 leaves no marker, but its manifest names the paths that have received files. */
-  async #hasTraces(host: Host, directory: string, mounts: readonly ProjectMount[]): Promise<boolean> {
+  async #isConfirmedByHost(host: Host, directory: string, mounts: readonly ProjectMount[]): Promise<boolean> {
     const { files } = this.#resources
     if (this.#isInUse(host.name, directory)) return true
     const [marker] = await files.examine(host, [this.#markerOf(directory)])

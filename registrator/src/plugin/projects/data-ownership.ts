@@ -51,9 +51,12 @@ export function checkOwnership(input: OwnershipInput): Omit<Placement, 'services
     name === state.name ? [] : dataUses(name, record, volumes),
   )
   const result: Omit<Placement, 'services'> = { conflicts: [], warnings: [] }
-  for (const mount of mountsOf(project, directory).filter(({ service }) => services?.includes(service) ?? true)) {
-    const finding =
-      renamedProject(input, mount, foreign) ?? unseenData(input, mount, foreign) ?? sharedName(input, mount, own)
+  for (const mount of mountsOf(project, directory)) {
+    const shared = sharedName(input, mount, own)
+    // After any service has been deployed, the two projects would look like one project.
+    if (shared?.isCertain) result.conflicts.push({ services: Object.keys(project.services), message: shared.message })
+    if (shared?.isCertain || services?.includes(mount.service) === false) continue
+    const finding = renamedProject(input, mount, foreign) ?? unseenData(input, mount, foreign) ?? shared
     if (finding?.isCertain) result.conflicts.push({ services: [mount.service], message: finding.message })
     else if (finding) result.warnings.push(finding.message)
   }
@@ -150,7 +153,7 @@ function sharedName(input: OwnershipInput, mount: Mount, own: readonly Use[]): F
   const isCertain = isUnrelated && mount.kind === 'project'
   const message = isCertain
     ? `${mount.service} would use ${fact}, because both projects are named ${project.name}. ${advice} If you have renamed the service, run "docker rollcall compose down --remove-orphans" and "docker rollcall forget ${project.name} ${use.service}", which keep the data.`
-    : `${mount.service} uses ${fact}. ${advice}`
+    : `${mount.service} uses the existing ${mount.isWritable ? 'data' : 'files'} in ${whereIs(use)}, last deployed from ${use.directory}. If that directory holds a different application, give each application its own project name.`
   return { message, isCertain }
 }
 

@@ -3,7 +3,7 @@ import { posix } from 'node:path'
 import type { Host } from '../engines/hosts.ts'
 import { composeIdentity, mountsInLabels } from '../engines/labels.ts'
 import { Refusal } from '../errors.ts'
-import { checkoutIdOf, localStats } from '../files/checkout.ts'
+import { checkoutIdOf, hasLocalData, localStats } from '../files/checkout.ts'
 import { pathOnHost } from '../files/project-files.ts'
 import { describeReport } from '../files/report.ts'
 import { contains, type ProjectMount } from '../placement/project-data.ts'
@@ -47,34 +47,49 @@ export class DeployedFiles {
     })
   }
 
-  /** @throws Refusal if the host would get an empty directory for a missing source, while a container uses that source from elsewhere */
+  /**
+   * Warns about each read-only mount that the host would get empty.
+   * @throws Refusal if the source is missing, while a container uses that source from elsewhere
+   */
   async requireCopyable(host: Host, directory: string, mounts: readonly ProjectMount[]): Promise<void> {
     const { hosts, files } = this.#resources
-    const { name: project, containers } = this.#deployment.state
+    const { name: project, containers, record } = this.#deployment.state
     for (const mount of mounts) {
       const source = posix.resolve(directory, mount.path)
-      if (mount.isData || localStats(source) || this.mountsInUse(host).some(({ path }) => path === mount.path)) continue
+      if (mount.isData || hasLocalData(source)) continue
       const copy = pathOnHost({ project, adoptedDirectory: undefined }, mount)
-      for (const { host: name, container } of containers) {
-        // Plain Compose mounts the project directory on the host.
-        const paths = [copy, posix.resolve(composeIdentity(container.Labels)?.directory ?? '/', mount.path)]
-        const used = container.Mounts?.find(({ Source }) => paths.includes(Source))?.Source
-        const holder = hosts.all.find((each) => each.name === name)
-        if (used && holder && (await files.examine(holder, [used]))[0]?.hasData)
-          throw new Refusal(
-            `${source} does not exist, so ${host.name} would get an empty directory. Restore the path. Its deployed copy is ${used} on ${name}.`,
-          )
-      }
-      this.#deployment.warn(`${source} does not exist, so its mount is an empty directory.`)
+      const uses = containers.flatMap(({ host: name, container }) => {
+        // Plain Compose and adopted projects mount the project directory on the host.
+        const bases = [composeIdentity(container.Labels)?.directory, record.adoptedDirectories[name]]
+        const paths = [copy, ...bases.map((base) => base && posix.resolve(base, mount.path))]
+        const path = container.Mounts?.find(({ Source }) => paths.includes(Source))?.Source
+        return hosts.all.flatMap((each) => (path && each.name === name ? { host: each, path } : []))
+      })
+      if (uses.some((use) => use.host === host && use.path === copy)) continue
+      const [use] = uses
+      const isDeployed = use !== undefined && (await files.examine(use.host, [use.path]))[0]?.hasData
+      const location = isDeployed ? ` Its deployed copy is ${use.path} on ${use.host.name}.` : ''
+      if (localStats(source))
+        this.#deployment.warn(
+          `${source} has no visible files, so its mount on ${host.name} has none either.${location}`,
+        )
+      else if (!isDeployed) this.#deployment.warn(`${source} does not exist, so its mount is an empty directory.`)
+      else
+        throw new Refusal(
+          `${source} does not exist, so ${host.name} would get an empty directory. Restore the path.${location}`,
+        )
     }
   }
 
-  /** Refreshes the host's copies of exactly these mounts, once in each deployment unless `again` is set. */
+  /**
+   * Refreshes the host's copies of exactly these mounts, once in each deployment unless `again` is set.
+   * @param services the services that are being deployed. The mounts of all other services are protected
+   */
   copy(
     host: Host,
     { directory, removesFiles }: FileSource,
     wanted: readonly ProjectMount[],
-    again = false,
+    { services = [], again = false }: { services?: readonly string[]; again?: boolean } = {},
   ): Promise<void> {
     return this.#queues.run(host, async () => {
       const { state, planner, adoptions } = this.#deployment
@@ -87,7 +102,7 @@ export class DeployedFiles {
       if (data.length > 0) await adoptions.verify(host, directory, data)
       await this.#deployment.save()
       const adoptedDirectory = state.record.adoptedDirectories[host.name]
-      const mountsInUse = [...known.values()]
+      const mountsInUse = this.mountsInUse(host, (service) => !services.includes(service))
       await this.#resources.files.synchronize(host, {
         project: state.name,
         directory,
@@ -112,7 +127,7 @@ export class DeployedFiles {
     const directory = this.#directory
     if (directory !== undefined) {
       const paths = (all: ProjectMount[]): string[] => all.map(({ path }) => posix.resolve(directory, path))
-      const removed = paths(unused.filter(({ isData }) => !isData)).filter(
+      const removed = paths(unused.filter(({ isData, copiedFrom }) => !isData && !copiedFrom)).filter(
         (path) => !paths(mounts).some((other) => contains(other, path)),
       )
       for (const line of describeReport(host.name, { directory, mounts: unused }, { removed, skipped: [] }))
@@ -121,9 +136,11 @@ export class DeployedFiles {
     if (mounts.length === 0) record.fileHosts = record.fileHosts.filter((each) => each !== host.name)
   }
 
-  mountsInUse(host: Host): ProjectMount[] {
+  mountsInUse(host: Host, isWanted: (service: string) => boolean = () => true): ProjectMount[] {
     return this.#deployment.state.containers.flatMap((each) =>
-      each.host === host.name ? mountsInLabels(each.container.Labels) : [],
+      each.host === host.name && isWanted(composeIdentity(each.container.Labels)?.service ?? '')
+        ? mountsInLabels(each.container.Labels)
+        : [],
     )
   }
 }

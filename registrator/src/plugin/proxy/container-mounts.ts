@@ -39,7 +39,8 @@ export async function provideMounts(
     await context.volumes.provide(host, { ...requestedVolume(request, name), ...options }, isPerHost)
   }
   // A one-off container from another checkout must not replace the secrets of the deployed containers.
-  const deployed = deployment.files.isDeployedFrom(service, directory) ? [] : deployment.files.mountsInUse(host)
+  const isFromElsewhere = (name: string): boolean => !deployment.files.isDeployedFrom(name, directory)
+  const deployed = identity?.isOneOff ? deployment.files.mountsInUse(host, isFromElsewhere) : []
   const isKept = ({ path, isSecret }: ProjectMount): boolean =>
     isSecret === true && deployed.some((each) => each.path === path)
   if (files.some(({ isData }) => isData))
@@ -52,6 +53,7 @@ export async function provideMounts(
     host,
     { ...declared, directory },
     files.filter((file) => !isKept(file)),
+    { services: identity?.isOneOff ? [] : [service] },
   )
   deployment.planner.settle(
     data.map(({ key }) => key),
@@ -116,10 +118,10 @@ async function warnOfMissingPaths(
   const others = here.length === paths.length ? [] : (await hosts.reachable()).filter((each) => each !== host)
   const elsewhere = await Promise.all(others.map(present))
   for (const path of paths.filter((each) => !here.includes(each))) {
-    const holders = listOf(others.flatMap(({ name }, at) => (elsewhere[at]?.includes(path) ? name : [])))
-    if (holders)
+    const names = listOf(others.flatMap(({ name }, at) => (elsewhere[at]?.includes(path) ? name : [])))
+    if (names)
       deployment.warn(
-        `${service} mounts ${path}, which is on ${holders}, but missing or empty on ${host.name}. Copy the path to ${host.name}, or set the label rollcall.host.`,
+        `${service} mounts ${path}, which is on ${names}, but missing or empty on ${host.name}. Copy the path to ${host.name}, or set the label rollcall.host.`,
       )
   }
 }
@@ -131,9 +133,9 @@ export function warnOfChangedPaths(
   { Mounts }: ContainerSummary,
   request: ContainerRequest,
 ): void {
-  for (const { type, source, target, read_only } of requestedMounts(request)) {
+  for (const { type, source, target } of requestedMounts(request)) {
     const before = Mounts?.find(({ Type, Destination, RW }) => Type === 'bind' && RW && Destination === target)
-    if (type === 'bind' && !read_only && before !== undefined && posix.relative(before.Source, source) !== '') {
+    if (type === 'bind' && before !== undefined && posix.relative(before.Source, source) !== '') {
       deployment.warn(`${service} now mounts ${source} at ${target}. Its former data stays in ${before.Source}.`)
     }
   }

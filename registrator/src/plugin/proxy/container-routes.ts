@@ -5,6 +5,7 @@ import type { ContainerDetails, ContainerRequest } from '../engines/docker-shape
 import { composeIdentity, pathsLabel } from '../engines/labels.ts'
 import type { Deployment } from '../projects/deployment.ts'
 import type { Call, ProxyContext, Route } from './call.ts'
+import { withMessages } from './client-messages.ts'
 import { createContainer } from './container-creation.ts'
 import { type Owner, unknownDetails } from './container-directory.ts'
 import { refreshMounts } from './container-mounts.ts'
@@ -22,7 +23,8 @@ export const containerRoutes: Route[] = [
     async (context, call) => {
       const creation = { path: call.path, name: call.parameter('name'), request: await call.body<ContainerRequest>() }
       if (composeIdentity(creation.request.Labels)) await context.deployments.announcement?.prepare?.()
-      call.send(201, await createContainer(context, creation))
+      const create = (): ReturnType<typeof createContainer> => createContainer(context, creation)
+      call.send(201, await (context.deployments.announcement ? create() : withMessages(create)))
     },
   ],
   [/^GET \/containers\/([^/]+)\/json$/, inspect],

@@ -8,6 +8,7 @@ import { Deployments } from '../projects/deployments.ts'
 import { resourcesOf } from '../projects/resources.ts'
 import { SerialQueues } from '../serial-queues.ts'
 import { Call, type ProxyContext, splitPath } from './call.ts'
+import { noteMessage } from './client-messages.ts'
 import { ContainerDirectory } from './container-directory.ts'
 import { containerRoutes } from './container-routes.ts'
 import { imageRoutes, watchBuilds } from './image-routes.ts'
@@ -25,7 +26,11 @@ export interface DockerProxy {
 const routes = [...refusedRoutes, ...containerRoutes, ...resourceRoutes, ...imageRoutes, ...systemRoutes]
 
 export function createProxy(cluster: Cluster): DockerProxy {
-  const resources = resourcesOf(cluster)
+  const log = (line: string): void => {
+    noteMessage(line)
+    cluster.log(line)
+  }
+  const resources = resourcesOf({ ...cluster, log })
   const context: ProxyContext = {
     ...resources,
     deployments: new Deployments(resources),

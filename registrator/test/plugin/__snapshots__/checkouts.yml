@@ -2,6 +2,8 @@ a project with several directories refuses a missing source that Docker would no
   - 'Error: proxy: app needs /home/other/pw.txt, which does not exist on this machine. Restore the path. To use a file of the host instead, mount its absolute path under "volumes".'
 a project with several directories gives no host an empty directory for a missing source whose copy another host uses:
   - "Error: proxy: /home/shop/pw.txt does not exist, so host2 would get an empty directory. Restore the path. Its deployed copy is /var/lib/rollcall-projects/web-shop_2/files/pw.txt on host1."
+a project with several directories warns about a read-only source that has only a hidden file:
+  - "Warning: /home/other/certs has no visible files, so its mount on host1 has none either."
 a project with several directories warns if only another host has a read-only path:
   - "Warning: web mounts /srv/ca.pem, which is on host1, but missing or empty on host2. Copy the path to host2, or set the label rollcall.host."
 a project with several directories says where a one-off container writes:
@@ -15,6 +17,6 @@ a project with several directories and ./data on host2 lets another project moun
 a project with several directories and ./data on host2 does not share the data with another project of the same name:
   - 'Error: proxy: wiki would use /var/lib/rollcall-projects/web-shop_2/files/data on host2, which belongs to db from /home/shop, because both projects are named web-shop_2. If that directory is another project than /home/other, set another "name" in the Compose file. If you have renamed the service, run "docker rollcall compose down --remove-orphans" and "docker rollcall forget web-shop_2 db", which keep the data.'
 a project with several directories and ./data on host2 says where the data is when another directory deploys the same service:
-  - 'Warning: db uses /var/lib/rollcall-projects/web-shop_2/files/data on host2, which belongs to db from /home/shop. If that directory is another project than /home/other, set another "name" in the Compose file.'
+  - "Warning: db uses the existing data in /var/lib/rollcall-projects/web-shop_2/files/data on host2, last deployed from /home/shop. If that directory holds a different application, give each application its own project name."
 a project with several directories and ./data on host2 mounts no directory that only the record names:
   - 'Error: proxy: the record of project web-shop_2 says that its data is in "/srv/other" on host2, but nothing on that host confirms this. If the directory is right, run as root on host2: mkdir -p /var/lib/rollcall-projects/.adopted/e541c52f03c4bdc43407c9292bfa1127. Otherwise, run: registry kv delete rollcall/deploy/projects/web-shop_2'
