@@ -16,7 +16,7 @@ export function checkoutTests(cluster: DeployCluster): void {
     healthcheck: { disable: true },
     labels: { 'rollcall.host': 'host2' },
   }
-  const develop = { watch: [{ action: 'sync', path: './conf', target: '/tmp/conf' }] }
+  const develop = { watch: [{ action: 'sync', path: './uploads', target: '/tmp/uploads' }] }
   const file = {
     services: {
       app: { ...common, user: '1000', secrets: ['pw'], volumes: ['./certs:/certs:ro', './uploads:/uploads'] },
