@@ -19,12 +19,12 @@ export interface SequenceResult {
 }
 
 /** The error lists the differences and all steps up to them. */
-export async function compareSequence(lab: SequenceLab, seed: number): Promise<SequenceResult> {
+export async function compareSequence(lab: SequenceLab, seed: number, commandCount?: number): Promise<SequenceResult> {
   // The cluster keeps records, so each run needs a new project name.
   const name = `seed${seed}-${Date.now().toString(36)}`
   const run = new SequenceRun(lab, name)
   try {
-    for (const step of generateSequence(seed, name)) await run.apply(step)
+    for (const step of generateSequence(seed, name, commandCount)) await run.apply(step)
     const { comparedCommands, refusals, differences } = run
     assert.ok(refusals.length * 2 <= comparedCommands, 'the plugin refused more than a third of the commands')
     return { comparedCommands, refusals, usedRules: [...differences.usedRules] }

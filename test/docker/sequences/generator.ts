@@ -27,9 +27,6 @@ export type SequenceStep =
   | { kind: 'unrelated pull'; tag: string }
   | { kind: 'prune'; resource: 'images' | 'networks' | 'containers' }
 
-/** The least number of Compose commands in a sequence. */
-const commandCount = 9
-
 /** Spellings in `.env` that activate the profile. */
 const profileSettings = [
   'COMPOSE_PROFILES=jobs\r\n',
@@ -38,8 +35,11 @@ const profileSettings = [
   'COMPOSE_PROFILES: jobs',
 ]
 
-/** @param name the first name of the project directory, and the prefix of the tags */
-export function generateSequence(seed: number, name: string): SequenceStep[] {
+/**
+ * @param name the first name of the project directory, and the prefix of the tags
+ * @param commandCount the least number of Compose commands. A shorter sequence has the first episodes of a longer sequence
+ */
+export function generateSequence(seed: number, name: string, commandCount = 9): SequenceStep[] {
   const random = new Random(seed)
   const pick = <T>(...items: T[]): T => random.pick(items) as T
   const project = randomProject(random, name)
