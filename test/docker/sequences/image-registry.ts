@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict'
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process'
 import { createHash } from 'node:crypto'
-import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { gzipSync } from 'node:zlib'
 import { type Hosts, until } from '../hosts.ts'
@@ -39,16 +39,18 @@ export class ImageRegistry {
   constructor(hosts: Hosts, folder: string) {
     this.#hosts = hosts
     this.#folder = folder
-    this.#certificate = join(folder, 'certificate.pem')
+    // BuildKit caches the certificate, so the certificate lasts as long as the hosts.
+    this.#certificate = join(hosts.disk('host1'), 'image-registry.pem')
     this.#namespace = `--net=/run/netns/${hosts.set}-switch`
   }
 
   /** @param configDirectories /etc/docker of each engine that must trust the registry */
   async start(configDirectories: string[]): Promise<void> {
-    const [key, config] = [join(this.#folder, 'key.pem'), join(this.#folder, 'config.yml')]
+    const [key, config] = [`${this.#certificate}.key`, join(this.#folder, 'config.yml')]
     mkdirSync(this.#folder)
     const request = `openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=registry -addext subjectAltName=IP:${ip}`
-    this.#hosts.must([...request.split(' '), '-keyout', key, '-out', this.#certificate])
+    if (!existsSync(this.#certificate))
+      this.#hosts.must([...request.split(' '), '-keyout', key, '-out', this.#certificate])
     for (const directory of configDirectories) cpSync(this.#certificate, join(directory, 'certs.d', address, 'ca.crt'))
     const storage = { filesystem: { rootdirectory: this.#folder } }
     const http = { addr: address, tls: { certificate: this.#certificate, key } }
