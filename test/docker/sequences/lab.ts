@@ -1,4 +1,5 @@
 /** Adds to a running cluster what sequences need: an image registry, and a separate engine for plain Compose. */
+import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { installCliPlugins } from '../cli-plugins.ts'
@@ -42,6 +43,7 @@ export class SequenceLab {
     hosts.must(['bash', '-ec', cable, 'cable', this.#daemon.pid, `${hosts.set}-switch`])
     installCliPlugins(join(folder, 'config'), toolset)
     await this.registry.start([join(folder, 'etc'), ...names.map((host) => join(hosts.disk(host), 'etc-docker'))])
+    await this.#provideBaseImage()
   }
 
   async stop(): Promise<void> {
@@ -85,6 +87,7 @@ export class SequenceLab {
   async prune(resource: 'images' | 'networks' | 'containers'): Promise<void> {
     const filter = labelFilter(resource === 'images' ? { dangling: ['false'] } : {})
     await Promise.all(this.#engines.map((engine) => callEngine(engine, 'POST', `/${resource}/prune?${filter}`)))
+    if (resource === 'images') await this.#provideBaseImage()
   }
 
   /** Removes what a sequence has left on the engines, also after a failure. */
@@ -95,6 +98,14 @@ export class SequenceLab {
     }
     await this.prune('networks')
     await this.prune('images')
+  }
+
+  /** The BuildKit of Docker 20.10 does not trust the registry's certificate, so the engines that build pull the image beforehand. */
+  async #provideBaseImage(): Promise<void> {
+    if (this.#cluster.hosts.engineRelease() > 20) return
+    this.pull('host1', 'base')
+    const pull = this.#daemon.run('docker', ['pull', '-q', `${repository}:base`], {})
+    assert.equal(await pull.ended, 0, pull.output)
   }
 
   get #engines(): ObservedEngine[] {
