@@ -54,7 +54,6 @@ export class Site {
   /** Of the latest `up`, without empty lists. */
   report: Record<string, string[]> = {}
   onFlush: () => unknown = () => {}
-  helper = serve
   /** Runs before each chunk reaches the host. Returning false cuts the connection. */
   onChunk: (text: string) => unknown = () => {}
 
@@ -87,7 +86,7 @@ export class Site {
       },
     }).on('error', () => {})
     this.sentBytes = 0
-    const served = this.helper(new Channel(toHost, toPlugin), this.base, this.onFlush).finally(() => toPlugin.end())
+    const served = serve(new Channel(toHost, toPlugin), this.base, this.onFlush).finally(() => toPlugin.end())
     const channel = new Channel(toPlugin, toHost)
     const scope = { checkout: this.checkout, otherMounts: this.otherMounts.map((path) => `files/${path}`) }
     const uploaded = channel

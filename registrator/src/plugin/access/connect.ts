@@ -52,7 +52,7 @@ export async function disconnect(environment: NodeJS.ProcessEnv): Promise<number
   return 0
 }
 
-/** The settings that the arguments ask for. Only a host of the former settings receives their token. */
+/** The settings for these arguments. The saved token is sent only to a host in the saved settings. */
 export async function choicesOf(environment: NodeJS.ProcessEnv, logins: Logins, words: string[]): Promise<Settings> {
   const { destination, hosts } = parseArguments(words)
   let former: Settings | undefined

@@ -24,7 +24,7 @@ export type Request =
   | { action: 'examine'; root: 'host' | 'adopted'; paths: readonly string[] }
   | { action: 'synchronize'; tree: TreeName; rootGroup: number }
   | { action: 'remove-if-empty'; project: string }
-  /** Since version 2. The host answers with the absolute paths of the data mounts in the project's adopted directory. */
+  /** Since version 2. The response has the absolute paths of the data mounts in the project's adopted directory. */
   | { action: 'list-adopted'; project: string }
   /** Since version 2. */
   | { action: 'flush' }

@@ -357,7 +357,7 @@ export class Mover implements MoveActions {
       this.removals.add(volume ? `docker volume rm ${oldVolumeOf(item)}` : `rm -r ${quoted(oldCopy)}`)
   }
 
-  /** The items that may be changed on the host. Data on the source counts only if a container on the target has taken its place. */
+  /** The items that may be changed on the host. Data on the source counts only if its container has a replacement on the target. */
   async #provenItems(host: Host, side: 'from' | 'to'): Promise<MovedItem[]> {
     const { items, containers } = this.#move
     if (this.#plan !== undefined) return items

@@ -99,7 +99,7 @@ export function partRequest(request: NetworkRequest, entry: SubnetEntry, host: s
 
 /** The request that creates this network on another host. */
 export function requestOf({ parts: [{ details, slice }] }: Network): NetworkRequest {
-  // Docker rejects settings beside `ConfigFrom`, and the inspection includes the settings that `ConfigFrom` has supplied.
+  // Docker rejects other settings together with `ConfigFrom`, and the inspection includes the settings that `ConfigFrom` has supplied.
   const settings = Object.entries(details).filter(([field]) => ![...stateFields, 'ConfigFrom'].includes(field))
   const { [partLabels.id]: _id, [partLabels.slice]: _slice, ...Labels } = details.Labels ?? {}
   return {

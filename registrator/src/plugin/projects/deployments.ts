@@ -114,7 +114,7 @@ export class Deployments {
     return (await this.modelOf(identity))?.isRolling === true
   }
 
-  /** The directories of this machine that have a container's project: that of the command, and that in the container's labels. */
+  /** The local project directories for a container: the command's directory, and the directory in the container's labels. */
   localSourcesOf({ project, directory, files }: ComposeIdentity): FileSource[] {
     const exists = files.length > 0 && files.every((file) => modificationTime(file) !== undefined)
     return [

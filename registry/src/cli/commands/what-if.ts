@@ -18,7 +18,7 @@ export const whatIf = defineCommand({
   help: `Shows what would happen if the given hosts went down: which services would have no instances left, which would keep running
 on other hosts, whether writes would continue, and which locks could be released. HOST defaults to the agent's host. Changes nothing.
 The agent pings the other hosts first, and treats a host that does not respond within about a second as down.
-An instance does not count until its port has answered the default check.
+An instance does not count until the default check has connected to its port.
 Exits with status 2 if a service would have no instances left or writes would fail, or with status 1 if that cannot be determined.
 
     $ registry what-if host2 host3
