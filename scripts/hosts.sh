@@ -178,8 +178,7 @@ boot_script='
   engine_again() {
     dockerd --data-root "$folder/data" --exec-root "$folder/exec" --pidfile "$folder/dockerd.pid" \
       --config-file "$folder/etc-docker/daemon.json" -H unix:///run/docker.sock $features \
-      --cgroup-parent "/$cgroup" --exec-opt native.cgroupdriver=cgroupfs \
-      --containerd-namespace "$host" --containerd-plugins-namespace "$host-plugins" >>"$folder/dockerd.log" 2>&1 </dev/null &
+      --cgroup-parent "/$cgroup" --exec-opt native.cgroupdriver=cgroupfs >>"$folder/dockerd.log" 2>&1 </dev/null &
     engine=$! again=""
   }
   cgroup=$3 features=$4
