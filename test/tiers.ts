@@ -89,14 +89,11 @@ export const testRows: readonly TestRow[] = [
 
   // The rest: with --all, with their suite, and in rotation in CI.
   ['test/docker/day-two', 'all', 'network', 800],
-  ['test/docker/deploy-{data,faults}', 'all', 'deploy', 550],
-  ['test/docker/deploy{,-oldest}', 'all', 'deploy', 200],
-  ['test/docker/deploy-network', 'all', 'deploy', 350],
+  ['test/docker/deploy{,-data}', 'all', 'deploy', 1000],
+  ['test/docker/deploy-oldest', 'all', 'deploy', 200],
   ['registrator/test/plugin/slow/ssh-waits', 'all', 'deploy', 70],
-  ['test/docker/deploy-drain', 'all', 'deploy', 300],
   ['test/docker/deploy-transfers', 'all', 'deploy', 120],
   ['test/docker/deploy-images', 'all', 'deploy', 300],
-  ['test/docker/deploy-move', 'all', 'deploy', 480],
   ['test/docker/deploy-update', 'all', 'deploy', 400],
   ['test/docker/deploy-upgrade', 'all', 'deploy', 400],
   ['test/docker/nat{,-outages}', 'all', 'nat', 500],

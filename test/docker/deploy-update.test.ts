@@ -1,22 +1,22 @@
-/** Rolling updates. `scripts/soak.sh updates` runs more updates, and adds Traefik. */
+/** Clients lose no request in rolling updates. `scripts/soak.sh updates` runs more updates, and adds Traefik. */
 import { DeployCluster } from './deploy/cluster.ts'
+import { forwardingTests } from './deploy/forwarding.ts'
+import { groupsOn, shortTimeout } from './deploy/groups.ts'
 import { ProxiedSite } from './deploy/proxied-site.ts'
 import { uninterruptedTests } from './deploy/uninterrupted.ts'
 import { exclusiveServiceTests, paceTests } from './deploy/update-details.ts'
-import { skipAfterFailure } from './hosts.ts'
 
 describe('docker rollcall and updates', () => {
   const cluster = new DeployCluster('deploy-update')
-  // Hosts fail during commands.
-  cluster.variables = 'ROLLCALL_TIMEOUT_SECONDS=20'
-  skipAfterFailure()
+  const group = groupsOn(cluster)
   before(async () => {
     await cluster.startConnected()
     ProxiedSite.importNginx(cluster)
   })
   after(() => cluster.stop())
 
-  describe('a service with data and a fixed port', () => exclusiveServiceTests(cluster))
-  describe('the pace and interruptions', () => paceTests(cluster))
-  describe('three replicas behind nginx', () => uninterruptedTests(cluster, { replicas: 3, updates: 2 }))
+  group('a service with data and a fixed port', exclusiveServiceTests, shortTimeout)
+  group('the pace and interruptions', paceTests, shortTimeout)
+  group('three replicas behind nginx', () => uninterruptedTests(cluster, { replicas: 3, updates: 2 }))
+  group('an address that clients resolved once', forwardingTests)
 })

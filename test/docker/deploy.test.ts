@@ -1,18 +1,28 @@
-/** From three bare Docker hosts to HTTPS with three commands: join.sh, `docker rollcall connect` and `docker rollcall compose up`. */
+/**
+ * From three bare Docker hosts to HTTPS with three commands: join.sh, `docker rollcall connect` and `docker rollcall compose up`.
+ * Then the same cluster goes through faults, and loses a host.
+ */
 import assert from 'node:assert/strict'
 import { DeployCluster } from './deploy/cluster.ts'
 import { contextTests } from './deploy/context.ts'
+import { differentialTests } from './deploy/differential.ts'
+import { drainTests } from './deploy/drain.ts'
+import { groupsOn, shortTimeout } from './deploy/groups.ts'
+import { interruptionTests } from './deploy/interruptions.ts'
+import { rebootTests } from './deploy/reboot.ts'
+import { sentinelTests } from './deploy/sentinel.ts'
 import { siteTests } from './deploy/site.ts'
-import { names, skipAfterFailure } from './hosts.ts'
+import { suspectedHostTests } from './deploy/suspected-host.ts'
+import { names } from './hosts.ts'
 
 describe('docker rollcall', () => {
   const cluster = new DeployCluster('deploy')
   const { hosts, network } = cluster
-  skipAfterFailure()
-  before(() => cluster.startHosts())
+  const group = groupsOn(cluster)
   after(() => cluster.stop())
 
-  it('is installed by join.sh without a restart of Docker, and finds all hosts', async () => {
+  before('join.sh installs the plugin without a restart of Docker, and the plugin finds all hosts', async () => {
+    await cluster.startHosts()
     const engines = () =>
       names.map((host) => hosts.type(host, `cat ${hosts.disk(host)}/dockerd.pid /etc/docker/daemon.json`))
     const before = engines()
@@ -26,6 +36,12 @@ describe('docker rollcall', () => {
     assert.deepEqual((await cluster.type('docker rollcall connect')).match(/^host\d/gm), names)
   })
 
-  describe('a web site', () => siteTests(cluster))
-  describe('the context', () => contextTests(cluster))
+  group('a web site', siteTests)
+  group('the context', contextTests)
+  group('a generated Compose project', differentialTests)
+  group('Redis Sentinel', sentinelTests)
+  group('a suspected host', suspectedHostTests)
+  group('an interrupted up', interruptionTests, shortTimeout)
+  group('a power cut', rebootTests, shortTimeout)
+  group('the life of a host', drainTests)
 })

@@ -1,5 +1,6 @@
 /** Each host has a client that resolves `web` once. The bridges of host1 bypass iptables, and those of the other hosts do not. */
 import assert from 'node:assert/strict'
+import { assertMentions } from '../../mentions.ts'
 import { type HostName, names, root, until } from '../hosts.ts'
 import type { DeployCluster } from './cluster.ts'
 import type { Report } from './forwarding-peer.ts'
@@ -86,7 +87,7 @@ export function forwardingTests(cluster: DeployCluster): void {
   it('leads to the predecessor while a successor with the same address fails', async () => {
     await update('host1', 'v4')
     write('host1', 'broken', { healthcheck: { test: 'false', interval: '1s', retries: 2 } })
-    await project.refused('up -d web')
+    assertMentions(await project.refused('up -d web'), 'unhealthy', 'previous version: forwarding-web-1')
     await untilServedBy('v4')
   })
 

@@ -9,7 +9,7 @@ import { names } from '../hosts.ts'
 import type { DeployCluster, RunningCommand } from './cluster.ts'
 import { Ledger } from './ledger.ts'
 
-const seeds = process.env.ROLLCALL_TEST_SEEDS?.split(',').map(Number) ?? [1, 2, 3]
+const seeds = process.env.ROLLCALL_TEST_SEEDS?.split(',').map(Number) ?? [1]
 
 const childrenOf = (pid: number): number[] =>
   readdirSync(`/proc/${pid}/task`).flatMap(

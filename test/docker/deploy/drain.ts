@@ -1,13 +1,12 @@
 /** A host is drained, used again, lost for good, and comes back. The tests depend on their order. */
 import assert from 'node:assert/strict'
-import { assertMentions } from '../mentions.ts'
-import { DeployCluster } from './deploy/cluster.ts'
-import { Project } from './deploy/project.ts'
-import { type HostName, skipAfterFailure, until } from './hosts.ts'
-import { linesMentioning } from './matching-lines.ts'
+import { assertMentions } from '../../mentions.ts'
+import { type HostName, until } from '../hosts.ts'
+import { linesMentioning } from '../matching-lines.ts'
+import type { DeployCluster } from './cluster.ts'
+import { Project } from './project.ts'
 
-describe('docker rollcall and the life of a host', () => {
-  const cluster = new DeployCluster('deploy-drain')
+export function drainTests(cluster: DeployCluster): void {
   const { hosts } = cluster
   const shop = new Project(cluster, 'shop')
   const survivors = ['host1', 'host3'] as const
@@ -18,9 +17,7 @@ describe('docker rollcall and the life of a host', () => {
   const registeredOn = (host: HostName) =>
     cluster.network.registry('host1', `catalog services -node=${host}`).stdout.trim().split('\n')
 
-  skipAfterFailure()
   before(async () => {
-    await cluster.startConnected()
     hosts.type('host2', 'docker tag rollcall/redis app')
     const common = { restart: 'unless-stopped', init: true, labels: { 'rollcall.host': 'host2,host3' } }
     const redis = 'redis-server --protected-mode no'
@@ -56,7 +53,6 @@ describe('docker rollcall and the life of a host', () => {
     await cluster.type('docker rollcall undrain host3')
     assert.deepEqual(shop.layout(), { client: 'host1', db: 'host2', web: 'host2' })
   })
-  after(() => cluster.stop())
 
   it('suggests a drain in what-if', () =>
     until('the host has announced its project', () =>
@@ -153,4 +149,4 @@ describe('docker rollcall and the life of a host', () => {
     const [{ id } = assert.fail()] = shop.containers(['host2'])
     assert.equal(hosts.type('host2', `docker exec ${id} redis-cli -h db get owner`), 'new')
   })
-})
+}
