@@ -52,4 +52,17 @@ describe("the files of a host's network", () => {
     await new HostTools(() => {}).write(keyFile, 'text')
     assert.deepEqual(flushed, ['file before', 'directory after'])
   })
+
+  it('do not delay a hurried caller on a busy disk, and end with the newest content', async () => {
+    const handle = await open(directory)
+    await handle.close()
+    const disk = Promise.withResolvers<void>()
+    const sync = mock.method(Object.getPrototypeOf(handle), 'sync', () => disk.promise)
+    const tools = new HostTools(() => {})
+    for (const text of ['first', 'second', 'third']) await tools.write(keyFile, text, { isHurried: true })
+    assert.equal(existsSync(keyFile), false)
+    disk.resolve()
+    await tools.untilWritten()
+    assert.deepEqual([readFileSync(keyFile, 'utf8'), sync.mock.callCount()], ['third', 4])
+  })
 })

@@ -10,6 +10,8 @@ import { mkdir, open, readFile, rename, rm, writeFile } from 'node:fs/promises'
 import { networkInterfaces } from 'node:os'
 import { dirname } from 'node:path'
 import { text } from 'node:stream/consumers'
+import { setTimeout as pause } from 'node:timers/promises'
+import type { Millis } from 'registry/model'
 import { isWireGuardKey } from 'registry/network-peers'
 import type { Log } from '../log.ts'
 import { isOwnChain } from './firewall/main-chains.ts'
@@ -42,7 +44,11 @@ const showRoutes = 'ip -j -4 route show table all'
 /** Where `wg` asks wireguard-go. */
 const userspaceSocket = `/var/run/wireguard/${tunnel}.sock`
 
+const hurriedWriteWait: Millis = 50
+
 export class HostTools {
+  readonly #newestContents = new Map<string, string>()
+  #writes: Promise<void> = Promise.resolve()
   readonly largestPacket = largestPacket
   readonly #log: Log
   #iptables: (typeof iptablesKinds)[number] | undefined
@@ -197,13 +203,23 @@ export class HostTools {
     return readFile(file, 'utf8')
   }
 
-  /** Replaces the file atomically, and flushes it to disk. Only this user may read it. */
-  async write(file: string, content: string): Promise<void> {
-    await mkdir(dirname(file), { recursive: true, mode: 0o700 })
-    await writeFile(`${file}.new`, content, { mode: 0o600 })
-    await flush(`${file}.new`)
-    await rename(`${file}.new`, file)
-    await flush(dirname(file))
+  /**
+   * Replaces the file atomically, and flushes it to disk. Only this user may read it.
+   * A busy disk can take longer than a new container's first DNS query waits. With `isHurried`, such a write continues in the background.
+   */
+  async write(file: string, content: string, { isHurried = false } = {}): Promise<void> {
+    this.#newestContents.set(file, content)
+    const written = this.#writes.then(async () => {
+      if (!isHurried || this.#newestContents.get(file) === content) await replaceFile(file, content)
+    })
+    this.#writes = written.catch(({ message }: Error) => {
+      if (isHurried) this.#log('warn', `cannot save ${file} for the next start: ${message}`)
+    })
+    await (isHurried ? Promise.race([written, pause(hurriedWriteWait)]) : written)
+  }
+
+  untilWritten(): Promise<void> {
+    return this.#writes
   }
 
   remove(file: string): Promise<void> {
@@ -242,6 +258,14 @@ export class HostTools {
     }
     return name.replace('iptables', `iptables-${this.#iptables ?? 'nft'}`)
   }
+}
+
+async function replaceFile(file: string, content: string): Promise<void> {
+  await mkdir(dirname(file), { recursive: true, mode: 0o700 })
+  await writeFile(`${file}.new`, content, { mode: 0o600 })
+  await flush(`${file}.new`)
+  await rename(`${file}.new`, file)
+  await flush(dirname(file))
 }
 
 async function flush(path: string): Promise<void> {

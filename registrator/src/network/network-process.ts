@@ -137,6 +137,7 @@ async function runAction(
   if (action === 'prepare') return [await prepare(context, await text(process.stdin))]
   if (action === 'await-peers') return awaitPeers(context, (await network.load()).others, { timeout, needsAll, pause })
   await network[action]()
+  await context.tools.untilWritten()
   return []
 }
 
@@ -148,6 +149,7 @@ async function stop({ lease, listener }: ContainerParts, tools: HostTools): Prom
   const commands = bound === undefined ? [] : listenerConnectionPlan(bound.address, bound.port)
   for (const command of commands) await tools.execute(command).catch(() => {})
   listener?.close()
+  await tools.untilWritten()
   tools.stop()
 }
 

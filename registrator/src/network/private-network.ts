@@ -211,7 +211,7 @@ export class PrivateNetwork {
     if (!isHeld) return
     await docker.ensure(subnet, mtu)
     const text = JSON.stringify(catalog)
-    if (text !== JSON.stringify(this.#catalog)) await tools.write(this.#hostsFile, text)
+    if (text !== JSON.stringify(this.#catalog)) await tools.write(this.#hostsFile, text, { isHurried: true })
     this.#catalog = catalog
     this.#lastFullRound = { at: now(), snapshot, claim }
     this.#dns = dns

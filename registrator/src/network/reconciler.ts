@@ -222,7 +222,8 @@ export class Reconciler {
   async #apply({ commands, guarded, slotsToSave, state }: HostPlan): Promise<void> {
     const { tools, privateKeyFile } = this.#context
     // On a full disk, containers get other addresses after the next start of this program.
-    if (slotsToSave) await tools.write(slotsFileOf(privateKeyFile), JSON.stringify(slotsToSave)).catch(() => {})
+    if (slotsToSave)
+      await tools.write(slotsFileOf(privateKeyFile), JSON.stringify(slotsToSave), { isHurried: true }).catch(() => {})
     // Addresses stay assigned and announced even if a command fails.
     this.#state = { ...this.#state, containers: state.containers }
     await this.execute(commands)
@@ -249,7 +250,7 @@ export class Reconciler {
     const { tools, privateKeyFile } = this.#context
     const text = `${guardRouteLines(ranges, []).join('\n')}\n`
     if (text === this.#savedRoutes) return
-    await tools.write(routesFileOf(privateKeyFile), text).catch(() => {})
+    await tools.write(routesFileOf(privateKeyFile), text, { isHurried: true }).catch(() => {})
     this.#savedRoutes = text
   }
 

@@ -4,10 +4,9 @@ import { type HostName, until } from '../hosts.ts'
 import { hosts, network, networkStatus, untilListed } from './cluster.ts'
 
 const receiver = `require("dgram").createSocket("udp4").on("message", (data) => console.log(data.length)).bind(8125, () => console.log("listening"))`
-/** One socket, like a client of StatsD. On a signal, it sends one datagram that fills an Ethernet frame. */
+/** One socket, like a client of StatsD. Its first datagram fills an Ethernet frame. */
 const sender = `const socket = require("dgram").createSocket("udp4").on("error", () => {})
-  process.on("SIGUSR2", () => socket.send(Buffer.alloc(1472)))
-  socket.connect(8125, "stats", () => setInterval(() => socket.send("."), 50))`
+  socket.connect(8125, "stats", () => { socket.send(Buffer.alloc(1472)); setInterval(() => socket.send("."), 50) })`
 
 const node = (program: string) => ({ image: 'node:24-bookworm-slim', init: true, command: ['node', '-e', program] })
 const file = JSON.stringify({ services: { sender: node(sender), stats: node(receiver), other: node(receiver) } })
@@ -31,10 +30,7 @@ export function datagramTests(): void {
     await until('it listens', () => hosts.type('host2', 'docker logs store-stats-1') === 'listening')
     await untilListed('host1', 'store-stats-1')
     await compose('host1', 'up -d sender')
-    // On busy cores, host2 may accept the sender later than the three seconds for which its DNS query waits.
     await until('datagrams arrive', () => received('stats').length > 2)
-    hosts.type('host1', 'docker kill --signal USR2 store-sender-1')
-    await until('a large datagram arrives', () => received('stats').some((size) => size !== '1'))
     assert.deepEqual(
       received('stats').filter((size) => size !== '1'),
       ['1472'],
