@@ -5,6 +5,9 @@ import { createHash } from 'node:crypto'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { patience, until, WrongState } from './waiting.ts'
+
+export { patience, until }
 
 export const root = dirname(dirname(dirname(fileURLToPath(import.meta.url))))
 export type HostName = 'host1' | 'host2' | 'host3'
@@ -42,9 +45,6 @@ export interface CommandResult {
   output: string
   stdout: string
 }
-
-/** Timeout in seconds, long enough for a busy machine. */
-export const patience = 300
 
 /**
  * Runs in an agent's container. A successful read does not prove that a server has saved an entry: a server applies the entries that a
@@ -176,6 +176,18 @@ export class Hosts {
     return { output: output.trim(), ...rest }
   }
 
+  /** Waits for a line in a container's log. Fails at once if the container has exited without that line. */
+  async untilLogged(host: HostName, container: string, line: RegExp): Promise<void> {
+    await until(`${container} on ${host} logs ${line}`, () => {
+      const output = this.type(
+        host,
+        `docker inspect --format '{{.State.Status}}' ${container} && docker logs ${container}`,
+      )
+      if (line.test(output)) return true
+      throw new (/^(exited|dead)\b/.test(output) ? WrongState : Error)(output)
+    })
+  }
+
   /** Sends an HTTP request from that host to its own agent. Status 0: no response within the timeout. */
   ask(host: HostName, method: string, path: string, body?: string, timeout = 10_000): { status: number; text: string } {
     const curl = ['curl', '-sS', '--noproxy', '*', '--max-time', `${timeout / 1000}`, '--write-out', '\n%{http_code}']
@@ -242,27 +254,6 @@ export class Hosts {
 
   #engine(host: HostName): string {
     return this.hosts('status').match(new RegExp(`^${host} .* (unix:\\S+)$`, 'm'))?.[1] as string
-  }
-}
-
-/**
- * Like `../until.ts`, for a probe that starts processes: it has a longer pause after each, and more patience. `what` names the state in the failure. A
- * throw counts as not yet.
- */
-export async function until<T>(what: string, probe: () => Promise<T> | T): Promise<NonNullable<T>> {
-  const began = performance.now()
-  let last: unknown
-  for (;;) {
-    try {
-      const found = await probe()
-      if (found) return found
-      last = undefined
-    } catch (error) {
-      last = error
-    }
-    const waited = performance.now() - began
-    if (waited >= patience * 1000) assert.fail(`not so within ${patience} s: ${what}${last ? `\n${last}` : ''}`)
-    await new Promise((resolve) => setTimeout(resolve, Math.min(500 + waited / 5, 2000)))
   }
 }
 

@@ -12,6 +12,7 @@ import { type CommandResult, type HostName, type Hosts, names, root, until } fro
 import { PrivateHosts } from '../private-hosts.ts'
 import { startPublicResolver } from '../public-resolver.ts'
 import { startSshServer, startSshServers } from '../ssh-servers.ts'
+import { WrongState } from '../waiting.ts'
 
 export interface RunningCommand {
   child: ChildProcessByStdio<null, Readable, Readable>
@@ -120,19 +121,29 @@ export class DeployCluster {
     return output
   }
 
-  /** Starts a command that runs until `stop` presses Ctrl-C. */
+  /** Starts a command that runs until `stop` presses Ctrl-C. If the command ends earlier, `output` throws. */
   async background(words: string): Promise<{ output(): string; stop(): Promise<unknown> }> {
-    const { output, result } = this.start(`set -m; ${words} & echo "group $!"; wait`)
+    const { child, output, result } = this.start(`set -m; ${words} & echo "group $!"; wait`)
     const group = await until(`${words} starts`, () => /^group (\d+)$/m.exec(output())?.[1])
-    return { output, stop: () => this.start(`kill -INT -- -${group}`).result.then(() => result) }
+    let isStopped = false
+    return {
+      output: () => {
+        if (child.exitCode !== null && !isStopped) throw new WrongState(`${words} has ended:\n${output()}`)
+        return output()
+      },
+      stop: () => {
+        isStopped = true
+        return this.start(`kill -INT -- -${group}`).result.then(() => result)
+      },
+    }
   }
 
   /** Serves the context while the tests of a suite run. */
   serveContext(): void {
-    let server: { stop(): Promise<unknown> } | undefined
+    let server: { output(): string; stop(): Promise<unknown> } | undefined
     before(async () => {
       server = await this.background('docker rollcall serve')
-      await until('the context responds', () => this.type('docker --context rollcall version'))
+      await until('the context responds', () => server?.output() && this.type('docker --context rollcall version'))
     })
     after(() => server?.stop())
   }

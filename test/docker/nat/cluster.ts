@@ -107,7 +107,7 @@ export class TunnelCluster extends Internet {
       machine,
       `docker run -d ${options} ${dockerOptions} -v ${peerProgram}:/peer.mts:ro ${peerService.image} node /peer.mts`,
     )
-    await until(`${name} listens`, async () => (await this.type(machine, `docker logs ${name}`)).includes('listening'))
+    await this.hosts.untilLogged(this.id(machine), name, /listening/)
     return this.type(machine, `docker inspect --format '{{.NetworkSettings.Networks.rollcall.IPAddress}}' ${name}`)
   }
 

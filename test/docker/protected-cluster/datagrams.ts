@@ -27,7 +27,7 @@ export function datagramTests(): void {
   it('the first large datagram arrives', async () => {
     await compose('host2', 'up -d stats')
     await compose('host2', 'up -d other')
-    await until('it listens', () => hosts.type('host2', 'docker logs store-stats-1') === 'listening')
+    await hosts.untilLogged('host2', 'store-stats-1', /^listening$/m)
     await untilListed('host1', 'store-stats-1')
     await compose('host1', 'up -d sender')
     await until('datagrams arrive', () => received('stats').length > 2)

@@ -53,7 +53,7 @@ export function reverseProxyTests(): void {
       )
       for (const host of ['host2', 'host3'] as const) {
         await compose(host, 'up -d app')
-        await until('it listens', () => hosts.type(host, `docker logs ${project}-app-1`) === 'listening')
+        await hosts.untilLogged(host, `${project}-app-1`, /^listening$/m)
       }
       if (project === 'store') await untilListed('host1', 'store-app-1', 2)
       else await until('both are in DNS', () => hosts.dig('host1', upstream).length === 2)

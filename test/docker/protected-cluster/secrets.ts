@@ -1,7 +1,7 @@
 /** Nothing of the registry can be read or changed from outside. */
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
-import { names, until } from '../hosts.ts'
+import { names } from '../hosts.ts'
 import { captures, hosts, network, registry, secrets } from './cluster.ts'
 
 export function secretTests(): void {
@@ -63,7 +63,7 @@ export function secretTests(): void {
       'host3',
       `docker run -d --entrypoint registry rollcall/registry agent ${data} -data-dir=/data -retry-join=10.0.77.22`,
     )
-    await until('a refusal', () => /Join failed/.test(hosts.type('host3', `docker logs ${id} 2>&1`)))
+    await hosts.untilLogged('host3', id, /Join failed/)
     assert.doesNotMatch(registry('host1', 'members'), /stranger/)
     hosts.type('host3', `docker rm -fv ${id}`)
   })
