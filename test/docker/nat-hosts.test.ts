@@ -1,10 +1,11 @@
-/** The installer on a VPS and a host behind NAT: later runs, upgrades, a new public address, and leaving. The tests depend on their order. */
+/** The installer on a VPS and a host behind NAT: joining, later runs, upgrades, a new public address, and leaving. The tests depend on their order. */
 import assert from 'node:assert/strict'
 import type { NetworkPeersShape } from '../../registry/src/api/network-peers.ts'
 import { assertMentions } from '../mentions.ts'
 import { skipAfterFailure, until } from './hosts.ts'
 import { TunnelCluster } from './nat/cluster.ts'
 import { type DockerMachine, publicAddresses } from './nat/internet.ts'
+import { joiningTests } from './nat/joining.ts'
 import { changeImages, runningImages, wantedImages } from './nat/new-images.ts'
 import { pastedCommand } from './nat/without-tunnel.ts'
 
@@ -21,8 +22,10 @@ describe('the installer on hosts in the tunnel', () => {
   }
 
   skipAfterFailure()
-  before(() => cluster.start())
+  before(() => cluster.up())
   after(() => cluster.down())
+
+  joiningTests(cluster)
 
   it('changes nothing in a run without options', async () => {
     for (const machine of cluster.members) {

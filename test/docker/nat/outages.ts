@@ -92,9 +92,10 @@ export function powerTests(cluster: TunnelCluster): void {
     })
 }
 
-export function absenceTests(cluster: TunnelCluster): void {
-  const nodes = async () => (await cluster.request<{ Node: string }[]>('vps', 'catalog/nodes')).map(({ Node }) => Node)
+const nodes = async (cluster: TunnelCluster) =>
+  (await cluster.request<{ Node: string }[]>('vps', 'catalog/nodes')).map(({ Node }) => Node)
 
+export function absenceTests(cluster: TunnelCluster): void {
   it('takes back a host that the catalog has forgotten', async () => {
     const compose = `${cluster.folder}/vps/compose`
     writeFileSync(`${compose}/forget.json`, JSON.stringify({ reconnect_timeout: '5s' }))
@@ -103,13 +104,15 @@ export function absenceTests(cluster: TunnelCluster): void {
     await cluster.type('vps', `cd ${compose} && sed -i '/^COMPOSE_FILE=/s/$/:forget.yml/' .env && docker compose up -d`)
     await until('pi writes', () => cluster.write('pi'))
     const reconnect = await cluster.disconnect('home-b')
-    await until('the catalog forgets pi', async () => !(await nodes()).includes('pi'))
+    await until('the catalog forgets pi', async () => !(await nodes(cluster)).includes('pi'))
     await reconnect()
     await until('pi is back', async () => (await cluster.resolve('nas', 'peer-pi.service.consul')).length > 0)
     await until('pi writes', () => cluster.write('pi'))
     await cluster.untilConnected()
   })
+}
 
+export function removalTests(cluster: TunnelCluster): void {
   it('refuses the handshake of a host after force-leave -prune', async () => {
     const wg = (machine: DockerMachine, words: string) =>
       cluster.type(machine, `docker exec rollcall-network-1 wg show rollcall ${words}`)
@@ -132,7 +135,7 @@ export function absenceTests(cluster: TunnelCluster): void {
       },
     )
     assert.ok(!packets.includes(`${publicAddresses.vps}.51820 >`), packets)
-    assert.ok(!(await nodes()).includes('pi'))
+    assert.ok(!(await nodes(cluster)).includes('pi'))
   })
 }
 
@@ -148,5 +151,7 @@ export function secondRelayTests(cluster: TunnelCluster): void {
       const path = await cluster.path('nas', 'pi')
       return path?.kind === 'relay' && path.relay === 'cloud' && (await cluster.reaches('nas', 'pi'))
     })
+    cluster.power('vps', 'start')
+    for (const machine of cluster.members) await until(`${machine} writes`, () => cluster.write(machine))
   })
 }

@@ -1,16 +1,15 @@
 /** The printed join command alone joins a host behind NAT, and the VPS has no open TCP port afterwards. The tests depend on their order. */
 import assert from 'node:assert/strict'
-import { assertMentions } from '../mentions.ts'
-import { skipAfterFailure, until } from './hosts.ts'
-import { TunnelCluster } from './nat/cluster.ts'
-import { type Machine, publicAddresses } from './nat/internet.ts'
-import { pastedCommand } from './nat/without-tunnel.ts'
+import { assertMentions } from '../../mentions.ts'
+import { until } from '../hosts.ts'
+import type { TunnelCluster } from './cluster.ts'
+import { type Machine, publicAddresses } from './internet.ts'
+import { pastedCommand } from './without-tunnel.ts'
 
 const agentPorts = [8300, 8301, 8302, 8500, 8501]
 const allPorts = [53, ...agentPorts, 8400, 8510, 8654, 8656]
 
-describe('join.sh --tunnel', () => {
-  const cluster = new TunnelCluster('nat-join')
+export function joiningTests(cluster: TunnelCluster): void {
   let command = ''
 
   async function openPorts(from: Machine, address: string): Promise<number[]> {
@@ -19,15 +18,12 @@ describe('join.sh --tunnel', () => {
     return allPorts.filter((port) => output.split('\n').includes(`${port}`))
   }
 
-  skipAfterFailure()
   before(async () => {
-    await cluster.up()
     await cluster.type('home-a', 'nft insert rule ip router source oifname wan masquerade fully-random')
     const output = await cluster.found()
     const singleUse = await cluster.registry('vps', 'secure join-token -token-only -uses=1')
     command = `${pastedCommand(cluster, output).replace(/--secure \S+/, `--secure ${singleUse}`)} --name nas`
   })
-  after(() => cluster.down())
 
   it('fails and names the port while UDP 51820 is closed, before the agent starts', async () => {
     const open = await cluster.drop('vps', 'prerouting', 'udp dport 51820')
@@ -40,6 +36,7 @@ describe('join.sh --tunnel', () => {
 
   it('finishes with the same command, whose token is spent, and the host does not vote', async () => {
     await cluster.type('nas', command)
+    cluster.members.push('nas')
     await cluster.write('nas')
     type Configuration = { Servers: { Node: string; Address: string; Voter: boolean }[] }
     const { Servers } = await cluster.request<Configuration>('vps', 'operator/raft/configuration')
@@ -60,4 +57,4 @@ describe('join.sh --tunnel', () => {
       return true
     })
   })
-})
+}
