@@ -20,9 +20,11 @@ else setTimeout(() => http.createServer(respond).listen(8000), 1000)`
 
 /**
  * nginx resolves the name only when it starts, and must not hide a failure by trying another replica.
- * The log level `warn` shows when nginx closes idle connections to stay within `worker_connections`.
+ * If a busy machine stalls the load for six seconds, the overdue requests exceed nginx's default of 512 connections. nginx then resets
+ * connections, and says so only at the log level `warn`.
  */
-const nginxConfiguration = (name: string) => `daemon off; pid /nginx.pid; error_log stderr warn; events {}
+const nginxConfiguration = (name: string) => `daemon off; pid /nginx.pid; error_log stderr warn;
+worker_rlimit_nofile 4096; events { worker_connections 4096; }
 http { access_log off; proxy_connect_timeout 20s; proxy_read_timeout 20s;
   server { listen 80; location / { proxy_pass http://${name}:8000; proxy_next_upstream off; }
     location /pooled/ { proxy_pass http://pool/; proxy_http_version 1.1; proxy_set_header Connection ''; } }
