@@ -39,17 +39,27 @@ const resolving = `
 describe('hosts of release 0.1.0', () => {
   let folder = ''
   let resolver: ChildProcess | undefined
+  const publicQueries: string[] = []
   const home = (host: HostName) => join(folder, host)
   const answers = (host: HostName) => hosts.type(host, 'docker logs resolving').split('\n')
   const asked = (host: HostName) => answers(host).filter((line) => line.includes(' asked ')).length
   const registrations = (host: HostName) => Object.keys(hosts.get<object>(host, '/v1/agent/services')).sort()
 
+  /** Shows whether a query was lost, refused or denied, and at which step of the upgrade. */
+  const evidence = (host: HostName) =>
+    hosts.type(
+      host,
+      `docker logs -t resolving | grep -v ' asked '; cat /run/timeline; docker logs -t --tail 30 rollcall-registry-1
+       grep -B6 -A3 -E 'NXDomain|ServFail|Refused|unreachable' /run/packets | head -n 100; cat /proc/net/stat/nf_conntrack; true`,
+    )
+
   before(async () => {
     folder = mkdtempSync(join(tmpdir(), 'rollcall-upgrade-'))
+    hosts.must(['bash', '-c', 'source scripts/tools/debian.sh && debian_need yes tcpdump:tcpdump'])
     hosts.up()
     hosts.images()
     const composeFile = buildReleasedImages(hosts, '4f57c02')
-    resolver = await startPublicResolver(hosts.set)
+    resolver = await startPublicResolver(hosts.set, undefined, (line) => publicQueries.push(line))
     for (const host of names) {
       const settings = {
         NODE_NAME: host,
@@ -85,6 +95,11 @@ describe('hosts of release 0.1.0', () => {
     for (const host of names) {
       await until(`${host} finds the application`, () => hosts.dig(host, 'distributed_app.service.consul').length === 2)
       await until(`${host} finds its cache`, () => hosts.dig(host, `cache-${host}.service.consul`).length === 1)
+      hosts.type(
+        host,
+        `exec </dev/null 2>/dev/null; tcpdump -Z root -lni docker0 'port 53 or port 8653 or icmp' >/run/packets &
+         docker events --filter event=start --filter event=die --format '{{.TimeNano}} {{.Action}} {{.Actor.Attributes.name}}' >/run/timeline &`,
+      )
       // A busy machine may answer late; a query that gets lost is still followed by one to the public server.
       const resolver = `--dns 172.17.0.1 --dns 10.0.77.1 --dns-opt timeout:30`
       const wanted = ['consul', 'distributed_app', `cache-${host}`].map((name) => `${name}.service.consul`).join(' ')
@@ -125,10 +140,8 @@ describe('hosts of release 0.1.0', () => {
       for (const line of answers(host).filter((each) => !each.includes(' asked '))) {
         const [name = '', found = ''] = line.split(' ')
         const allowed = right[name.replace('.service.consul', '')] ?? [addresses[host]]
-        assert.ok(
-          found.split(',').every((address) => allowed.includes(address)),
-          `${host}: ${answers(host).join('\n')}`,
-        )
+        if (!found.split(',').every((address) => allowed.includes(address)))
+          assert.fail(`${host}: ${line}\nThe public server was asked: ${publicQueries.join('')}\n${evidence(host)}`)
       }
     }
   })
