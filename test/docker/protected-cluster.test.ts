@@ -1,6 +1,6 @@
 /**
  * One cluster of three engines, joined with `scripts/join.sh --secure --network --projects`. The tests depend on their order.
- * host1 has systemd-resolved, host2 has two name servers, and host3 has userns-remap.
+ * host1 has systemd-resolved, host2 has two name servers and containerd's image store, and host3 has userns-remap.
  */
 import assert from 'node:assert/strict'
 import { skipAfterFailure } from './hosts.ts'

@@ -46,7 +46,7 @@ export function uninterruptedTests(cluster: DeployCluster, { replicas, updates, 
   })
   after(() => site.compose('down -t 0'))
 
-  it(`fails no request in ${updates} updates`, async () => {
+  it('fails no request in several updates', async () => {
     const others = () => site.containers().filter(({ service }) => service === 'nginx')
     const [before, names] = [others(), site.webContainers().map(({ name }) => name)]
     const versions = Array.from({ length: updates + 1 }, (_, at) => `v${at}`)

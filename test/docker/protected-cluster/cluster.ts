@@ -23,7 +23,8 @@ export const captures = new Map<HostName | 'containers', PacketCapture>()
 export const leaks = new LeakCapture(hosts)
 
 export async function startHosts(): Promise<void> {
-  network.up({ host1: { dns: undefined, 'log-level': 'warn' }, host3: { 'userns-remap': 'daemon' } })
+  const host2 = { features: { 'containerd-snapshotter': hosts.environment.ROLLCALL_ENGINE !== 'system' } }
+  network.up({ host1: { dns: undefined, 'log-level': 'warn' }, host2, host3: { 'userns-remap': 'daemon' } })
   // Older engines need no setting.
   if (hosts.engineRelease() < 28) {
     hosts.configure('host3', { 'userns-remap': 'daemon' })

@@ -1,31 +1,55 @@
-/** A deployment and rolling updates with `docker rollcall`, as in a pipeline: with variables instead of `connect`. The files deploy*.test.ts have the rest. */
+/** A deployment, a move, an upgrade and rolling updates with `docker rollcall`, as in a pipeline: with variables instead of `connect`. The files deploy*.test.ts have the rest. */
 import assert from 'node:assert/strict'
+import { byEffort } from '../../effort.ts'
 import { DeployCluster } from '../deploy/cluster.ts'
 import { Ledger } from '../deploy/ledger.ts'
 import { ProxiedSite } from '../deploy/proxied-site.ts'
 import { sequenceTests } from '../deploy/sequences.ts'
 import { uninterruptedTests } from '../deploy/uninterrupted.ts'
-import { network } from './cluster.ts'
+import { changeImages, runningImages, wantedImages } from '../nat/new-images.ts'
+import { hosts, network, runScript } from './cluster.ts'
 
 export function pluginTests(): void {
   const cluster = new DeployCluster(network)
+  const ledger = new Ledger(cluster, 'pipeline')
   before(() => {
     cluster.installCompose()
     ProxiedSite.importNginx(cluster)
     cluster.useEngineSockets()
   })
 
-  it('deploys a project on three hosts, and removes it', async () => {
-    const ledger = new Ledger(cluster, 'pipeline').define({ replicas: 3 })
+  it('deploys a project on three hosts', async () => {
+    ledger.define({ replicas: 3 })
     ledger.place({ db: 'host2' })
     await ledger.compose('up -d --wait')
     assert.deepEqual(ledger.layout(), { db: 'host2', web: 'host1 host2 host3' })
     ledger.addRow()
     ledger.assertRows()
+  })
+
+  it('moves the database with its rows', async () => {
+    ledger.place({})
+    await ledger.compose('up -d --wait')
+    await cluster.type('docker rollcall move --yes pipeline db host1')
+    assert.equal(ledger.layout().db, 'host1')
+    ledger.assertRows()
+  })
+
+  it("keeps the project's containers while a host is upgraded", async () => {
+    const before = ledger.containers()
+    hosts.type('host1', changeImages('registry', 'network'))
+    runScript('host1', 'upgrade.sh --no-build')
+    assert.equal(hosts.type('host1', runningImages), hosts.type('host1', wantedImages))
+    await ledger.compose('up -d --wait')
+    assert.deepEqual(ledger.containers(), before)
+    ledger.assertRows()
+  })
+
+  it('removes the project', async () => {
     await ledger.compose('down --volumes')
     assert.deepEqual([ledger.containers(), ledger.resources('volume'), ledger.resources('network')], [[], [], []])
   })
 
   describe('a random sequence of commands', () => sequenceTests(cluster, [6]))
-  describe('one replica behind nginx', () => uninterruptedTests(cluster, { replicas: 1, updates: 10 }))
+  describe('one replica behind nginx', () => uninterruptedTests(cluster, { replicas: 1, updates: byEffort(2, 10) }))
 }
