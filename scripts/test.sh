@@ -2,9 +2,9 @@
 # Runs the tests, and does all of their set-up. test/README.md explains the tiers and suites.
 #
 #   scripts/test.sh                   the default tier: about five minutes, as any user, without system packages
-#   scripts/test.sh --ci              adds types, lint, real processes, the browser, Docker hosts and a rotating part of the rest; needs root
-#                   --part N          chooses the rotating part. Default: the number of commits
-#   scripts/test.sh --all             everything; needs root. scripts/release.sh requires it
+#   scripts/test.sh --ci              adds types, lint, real processes, the browser, the demo and a cluster of Docker hosts; needs root
+#                   --part N          adds one of nine parts of the other tests
+#   scripts/test.sh --all             everything that has not yet passed on these files; needs root. scripts/release.sh requires it
 #   scripts/test.sh --changed         the default tier, types, lint, and the suites that the changed paths select
 #                   --since COMMIT    what to compare with. Default: the upstream branch, or else the first commit checked out here
 #   scripts/test.sh --suite NAME      one suite; repeat the option for several
@@ -18,13 +18,14 @@
 #   --no-install          installs nothing: tests that lack a program are skipped
 #   --engine NAME         runs all Docker hosts on that engine: system, newest (28.5) or newest-containerd (with containerd's image store)
 #
+# One test file runs on each core. Set ROLLCALL_TEST_SLOTS to run fewer files at a time.
 # With --ci or --all, and where CI is set, a missing program is a failure. The run ends with the command that repeats each failed test, and
 # one line: `N passed, N failed` (`, N skipped`).
 set -uo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/host/needs-linux.sh"
 cd "$(dirname "${BASH_SOURCE[0]}")/.." || exit 1
 
-default_tier_cpu_budget=480
+default_tier_cpu_budget=400 ci_cpu_budget=2200
 # Seconds after which a test counts as hung.
 default_tier_test_seconds=100 other_test_seconds=1200
 
@@ -71,6 +72,7 @@ parse_options() {
     esac
     shift
   done
+  [[ ${ROLLCALL_TEST_SLOTS:-1} =~ ^[1-9][0-9]{0,2}$ ]] || refuse "ROLLCALL_TEST_SLOTS: expected a number from 1 to 999, received \"$ROLLCALL_TEST_SLOTS\""
   [[ ${#title[@]} == 0 || $selection == files ]] || refuse '--title requires a test file'
   [[ ${plan_options[*]} != *--part=* || $selection == ci ]] || refuse '--part requires --ci'
   [[ ${plan_options[*]} != *--since=* || $selection == changed ]] || refuse '--since requires --changed'
@@ -84,57 +86,58 @@ parse_options() {
   fi
 }
 
-# Prints the planned files whose line, `TIER EFFORT PATH`, matches a pattern.
-planned() { grep -E "$1" <<<"$plan" | grep -v ^NOTE | cut -d ' ' -f 3-; }
+# Prints the planned files whose line, `TIER EFFORT shared|alone PATH`, matches a pattern.
+planned() { grep -E "$1" <<<"$plan" | cut -d ' ' -f 4-; }
 
 # Runs a command that counts as one test.
 step() { # NAME COMMAND...
   echo "== $1"
-  if "${@:2}"; then passed=$((passed + 1)); else
+  if "${@:2}"; then echo '1 0 0' >>"$counts"; else
     echo "FAILED: $1" | tee -a "$journal" >&2
-    failed=$((failed + 1))
+    echo '0 1 0' >>"$counts"
   fi
 }
 
-# Runs the matching files in parallel. More workers do not end sooner, and make agents wait so long for a CPU that they hold elections.
-run_in_parallel() { # PATTERN EFFORT TEST_SECONDS RUN_LIMIT
-  local files
-  mapfile -t files < <(planned "$1")
-  ((${#files[@]} == 0)) || run_mocha "$2" "$3" "$4" --parallel --jobs $(($(nproc) > 2 ? $(nproc) : 2)) "${files[@]}"
-}
-
+# These files share mocha's workers, because most of them take less time than loading their modules.
 run_default_tier() {
-  local began=$SECONDS cpu
-  [[ -n $(planned '^default quick ') ]] || return 0
+  local began=$SECONDS cpu files
+  mapfile -t files < <(planned '^default quick ')
+  ((${#files[@]} > 0)) || return 0
   echo '== the default tier; each file prints its results when it has ended'
   cpu=$(cpu_seconds)
-  in_background run_in_parallel '^default quick ' quick $default_tier_test_seconds 30m
-  wait_for_background
+  enqueue "$slot_count" run_mocha quick $default_tier_test_seconds 30m --parallel --jobs $((slot_count > 2 ? slot_count : 2)) "${files[@]}"
+  wait_for_slots "$slot_count"
   cpu=$(($(cpu_seconds) - cpu))
   echo "NOTE: the default tier took $((SECONDS - began)) s, and $cpu of its $default_tier_cpu_budget CPU seconds" >>"$journal"
   plan=$(grep -v '^default quick ' <<<"$plan")
 }
 
-# Runs the files in `plan` that are, or with -v are not, Docker tests.
-run_lane() { # GREP_OPTION...
-  local plan=$plan limit=0
-  plan=$(grep "$@" ' test/docker/' <<<"$plan")
-  # CI ends a run after 90 minutes without a result.
-  [[ $selection != ci ]] || limit=35m
-  run_in_parallel '^\w+ quick ' quick $other_test_seconds $limit
-  run_in_parallel '^\w+ full ' full $other_test_seconds $limit
+run_other_tiers() {
+  local effort sharing path slots
+  while read -r _ effort sharing path; do
+    [[ $sharing == alone ]] && slots=$slot_count || slots=1
+    [[ -z $path ]] || enqueue "$slots" run_file "$effort" "$path"
+  done <<<"$plan"
+  [[ ! $selection =~ ^(ci|all|changed|smoke|quick)$ ]] || enqueue 1 check_source
+  wait_for_slots "$slot_count"
 }
 
-# Docker tests use the CPU in bursts and the others mostly wait, so each kind has its own workers.
-run_other_tiers() {
-  in_background run_lane
-  in_background run_lane -v
-  if [[ $selection =~ ^(ci|all|changed|smoke|quick)$ ]]; then
-    step 'types' sh -c 'tsc && tsc -p registry/src/web/browser'
-    step 'lint and format' biome check --error-on-warnings .
-    check_shell_files
-  fi
-  wait_for_background
+# Prints the results when the file has ended, so that they do not mix with the results of other files.
+run_file() { # EFFORT PATH
+  local log=.cache/test-logs/${2//\//_}.log limit=0
+  # CI ends a run after 90 minutes without a result.
+  [[ $selection != ci ]] || limit=35m
+  mkdir -p "${log%/*}"
+  [[ ! -e $log ]] || mv "$log" "$log.previous"
+  echo "== $2; its progress is in $log"
+  run_mocha "$1" "$other_test_seconds" "$limit" "$2" >"$log" 2>&1
+  cat "$log"
+}
+
+check_source() {
+  step 'types' sh -c 'tsc && tsc -p registry/src/web/browser'
+  step 'lint and format' biome check --error-on-warnings .
+  check_shell_files
 }
 
 # Checks new shell files. The older files have the attribute `-shellcheck` in .gitattributes.
@@ -143,7 +146,7 @@ check_shell_files() {
   mapfile -t files < <(git ls-files --cached --others --exclude-standard '*.sh' ':(exclude,attr:-shellcheck)')
   if [[ -n ${CI:-} ]] || command -v shellcheck >/dev/null; then step 'ShellCheck' shellcheck --external-sources "${files[@]}"; else
     echo 'NOTE: skipped ShellCheck; on Debian: apt-get install -y shellcheck' >>"$journal"
-    skipped=$((skipped + 1))
+    echo '0 0 1' >>"$counts"
   fi
 }
 
@@ -164,7 +167,7 @@ run_named_files() {
 prepare_programs() {
   local files
   # The default tier uses the programs that are there, unless it runs as part of a larger selection.
-  if [[ -n $(planned '^(ci|all) ') || $selection == suites ]]; then mapfile -t files < <(planned .); else return 0; fi
+  if [[ -n $(planned '^(ci|all) ') || $selection =~ ^(suites|all)$ ]]; then mapfile -t files < <(planned .); else return 0; fi
   program_requirements "$install" "${files[@]}" || failed=$((failed + 1))
   if [[ ${files[*]} == *test/docker/* ]] && ! docker_requirements "$install" "$journal"; then
     if [[ -n ${CI:-} ]]; then failed=$((failed + 1)); else skipped=$((skipped + 1)); fi
@@ -176,7 +179,8 @@ prepare_programs() {
 
 clean_up() {
   local set
-  end_background
+  end_all_jobs
+  record_attempts "run $SECONDS"
   # Docker hosts of interrupted tests would keep running.
   for set in "$ROLLCALL_HOSTS_DIR"/*/; do
     [[ ! -d $set ]] || ROLLCALL_HOSTS=$(basename "$set") scripts/hosts.sh down
@@ -185,13 +189,14 @@ clean_up() {
 }
 
 finish() {
-  local p f s line
+  local p f s line budget=''
   while read -r p f s; do
     passed=$((passed + p)) failed=$((failed + f)) skipped=$((skipped + s))
   done <"$counts"
-  if [[ $selection == all && $failed == 0 && -n ${tested_hash:-} ]]; then echo "$tested_hash" >"$release_stamp"; fi
   grep ^NOTE "$journal"
-  echo "NOTE: the whole run took $SECONDS s, and $(cpu_seconds) CPU seconds"
+  [[ $selection != all ]] || close_attempts "$failed" "${whole_plan:-}"
+  [[ $selection != ci ]] || budget=" of its $ci_cpu_budget"
+  echo "NOTE: the whole run took $SECONDS s, and $(cpu_seconds)$budget CPU seconds"
   # Repeated here, because files that run in parallel may end long after a failure.
   grep -E '^(FAILED|  because)' "$journal"
   line="$passed passed, $failed failed"
@@ -204,7 +209,7 @@ main() {
   parse_options "$@"
   source scripts/test/requirements.sh
   source scripts/test/mocha.sh
-  source scripts/test/release-stamp.sh
+  source scripts/test/queue.sh
   export ROLLCALL_HOSTS_DIR=${ROLLCALL_HOSTS_DIR:-/var/tmp}/rollcall-tests-$$
   trap clean_up EXIT
   node_requirements "$install" || { failed=1 && finish; }
@@ -212,12 +217,11 @@ main() {
   export NODE_COMPILE_CACHE=$PWD/.cache/compiled
 
   plan=$(node scripts/test/print-plan.ts "${plan_options[@]}" -- "${selection:-default}" "${names[@]}") || exit
-  if [[ -n $list ]]; then echo "$plan" && exit; fi
+  if [[ -n $list ]]; then sed -E 's/^(\w+ \w+) (shared|alone) /\1 /' <<<"$plan" && exit; fi
   grep ^NOTE <<<"$plan" >>"$journal"
-  if [[ $selection == all ]]; then
-    rm -f "$release_stamp"
-    tested_hash=$(working_tree_hash) || tested_hash=''
-  fi
+  whole_plan=$(grep -v ^NOTE <<<"$plan")
+  [[ $selection != all ]] || open_attempts
+  plan=$(without_passed_files <<<"$whole_plan")
 
   prepare_programs
   if [[ $selection == files ]]; then

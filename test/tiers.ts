@@ -29,7 +29,7 @@ export type Suite = (typeof suites)[number]
 
 /**
  * `seconds` estimates the duration of each matching file at full effort, if it is more than a few seconds.
- * The runner starts long files first, and cuts the rotating parts to equal length.
+ * The runner starts long files first.
  */
 export type TestRow = readonly [pattern: string, tier: Tier, suite: Suite, seconds?: number]
 
@@ -70,13 +70,11 @@ export const testRows: readonly TestRow[] = [
     'install',
   ],
   ['test/scripts/{cluster,demo-loopback,leave,probes,upgrade}', 'default', 'install', 25],
-  ['test/scripts/{plan,test-runner,release-stamp}', 'default', 'packages'],
+  ['test/scripts/{plan,test-runner,release-stamp,waiting}', 'default', 'packages'],
 
   // Every CI run.
   ['test/docker/protected-cluster', 'ci', 'network', 550],
   ['test/docker/demo', 'ci', 'install', 300],
-  ['test/docker/upgrade', 'ci', 'install', 200],
-  ['test/docker/registrator', 'ci', 'registrator', 150],
   ['registry/test/web/{web,access-control}', 'ci', 'web', 120],
   ['registry/test/processes/{cluster,leaving,operator,coordinates,recover,damage}', 'ci', 'agents', 50],
   ['registry/test/processes/{tls,protected-cluster,command-line}', 'ci', 'agents', 20],
@@ -87,7 +85,9 @@ export const testRows: readonly TestRow[] = [
   ['test/packages/{npm-package,release}', 'ci', 'packages', 30],
   ['test/scripts/{join-*,env-file,counting-reporter,leave-*,user-files,standby-rules}', 'ci', 'install', 10],
 
-  // The rest: with --all, with their suite, and in rotation in CI.
+  // The rest: with --all, and with their suite.
+  ['test/docker/upgrade', 'all', 'install', 200],
+  ['test/docker/registrator', 'all', 'registrator', 150],
   ['test/docker/day-two', 'all', 'network', 800],
   ['test/docker/deploy{,-data}', 'all', 'deploy', 1000],
   ['test/docker/deploy-oldest', 'all', 'deploy', 200],
@@ -96,11 +96,10 @@ export const testRows: readonly TestRow[] = [
   ['test/docker/deploy-images', 'all', 'deploy', 300],
   ['test/docker/deploy-update', 'all', 'deploy', 400],
   ['test/docker/deploy-upgrade', 'all', 'deploy', 400],
-  ['test/docker/nat{,-outages}', 'all', 'nat', 500],
+  ['test/docker/nat', 'all', 'nat', 900],
   ['registrator/test/paths', 'all', 'nat', 120],
   ['test/docker/nat-{vpn,hosts,recovery}', 'all', 'nat', 400],
   ['test/docker/nat-upgrade', 'all', 'nat', 600],
-  ['test/docker/nat-join', 'ci', 'nat', 120],
   ['test/docker/network-upgrade', 'all', 'network', 400],
   ['test/docker/{network-life,chaos}', 'all', 'network', 200],
   ['test/docker/manual{,-docker,-consul}', 'all', 'manual', 200],
@@ -129,7 +128,15 @@ export const testRows: readonly TestRow[] = [
   ['test/examples/*', 'all', 'examples', 15],
   ['test/packages/{debian-package,executable,man-pages,manual,parts}', 'all', 'packages', 30],
   ['test/released/{cluster,data-directory,protection,read-replicas,rolling-upgrade}', 'all', 'released', 50],
+  ['test/scripts/resumed-run', 'all', 'packages', 30],
   ['test/scripts/{debian,growth,node,offline}', 'all', 'install'],
+]
+
+/** These files count elections or lost requests, which a busy machine causes too. No other file runs beside them. */
+export const aloneFiles: readonly string[] = [
+  'test/docker/{protected-cluster,deploy-update,day-two,upgrade,nat-upgrade,network-upgrade,network-life}',
+  'registry/test/processes/{encryption,garbage,limits,protection}',
+  'test/released/{protection,rolling-upgrade}',
 ]
 
 export type PathRow = readonly [pattern: string, ...suites: Suite[]]
@@ -140,7 +147,10 @@ export const pathRows: readonly PathRow[] = [
   ['registry/src/{raft,replica,gossip,store}/**', 'consensus', 'released'],
   ['registry/src/{format-versions,model}.ts', 'consensus', 'agents', 'released'],
   ['registry/src/{agent,io,certificates,health,notifications}/**', 'agents', 'released'],
-  ['registry/src/api/{projects,container-reports}.ts', 'network'],
+  ['registry/src/api/{project*,container-reports}.ts', 'network'],
+  ['registry/src/api/{spanning-networks,container-meta,meta-text,name-resolution}.ts', 'network', 'deploy'],
+  ['registry/src/api/{abandoned-hosts,deployment*,replacements}.ts', 'deploy'],
+  ['registry/src/api/network-{paths,peers}.ts', 'nat'],
   ['registry/src/dns/**', 'consul', 'agents'],
   ['registry/src/{http,acl,api}/**', 'consul'],
   ['registry/src/web/**', 'web'],
@@ -148,6 +158,10 @@ export const pathRows: readonly PathRow[] = [
   ['registry/src/{cli,client,config,daemon}/**', 'agents', 'consul'],
   ['registry/{src/{formats,lib}/**,src/*,bin/*}', 'agents', 'consul'],
   ['registrator/src/plugin/**', 'deploy'],
+  ['registrator/src/network/{paths/*,tunnel/*,firewall/{device,tunnel}-rules.ts}', 'nat'],
+  ['registrator/src/network/{spanning/*,firewall/spanning-rules.ts}', 'deploy'],
+  ['registrator/src/network/reports/*', 'network'],
+  ['registrator/src/network/{containers,names}/*', 'network', 'deploy'],
   ['registrator/src/{network/**,address-claims.ts}', 'network', 'deploy', 'nat'],
   ['registrator/src/starter/**', 'install'],
   ['registrator/src/**', 'registrator'],
@@ -165,10 +179,10 @@ export const pathRows: readonly PathRow[] = [
   ['scripts/{node.sh,tools/debian.sh,tools/peer-docker.sh}', 'install'],
   ['scripts/tools/peer-buildx.sh', 'deploy'],
   ['scripts/peer-consul.sh', 'consul'],
-  ['scripts/{packages/**,bundle.ts,release.sh}', 'packages'],
+  ['scripts/{packages/**,bundle.ts,release.sh,test.sh,test/*}', 'packages'],
   ['test/packages/start-report.cjs', 'packages'],
   ['{package-lock.json,package.json,*/package.json,.npmrc}', 'packages'],
-  ['scripts/{bench/*,reference/*,soak/**,test/*,tools/*,soak.sh,test.sh,README.md}'],
+  ['scripts/{bench/*,reference/*,soak/**,tools/*,soak.sh,README.md}'],
   ['{README.md,docs/*.md}', 'manual'],
   ['{docs/*/**,*.md,test/README.md,LICENSE,.ci/*,.github/**,.git*,.mocharc.json,biome.json,tsconfig.json}'],
   // Data and programs that tests read or start without importing them.

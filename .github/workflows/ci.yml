@@ -35,4 +35,4 @@ jobs:
           mkdir -p .cache/debian
           sudo debootstrap "$SUITE" ".cache/debian/$SUITE"
       - name: CI tier
-        run: sudo scripts/tools/fresh-debian.sh "$SUITE" scripts/test.sh --ci --part "$GITHUB_RUN_NUMBER"
+        run: sudo scripts/tools/fresh-debian.sh "$SUITE" scripts/test.sh --ci

@@ -1,6 +1,7 @@
 /**
  * mocha's spec reporter, which also keeps the counts in the file that $ROLLCALL_COUNTS names, as `passed failed skipped`, with
  * `complete` behind them at the end, and appends to the file that $ROLLCALL_TEST_FILES names the command that runs each failed test alone, and its error.
+ * $ROLLCALL_FAILED_FILES gets the path of each failure's test file, or an empty line if the file is unknown.
  * A mocha reporter has to be a CommonJS class.
  *
  * mocha waits for whatever the tests left open. After a failure that is usual, and must not keep the result back; without one it
@@ -14,6 +15,7 @@ const { reporters } = require('mocha')
 
 const file = process.env.ROLLCALL_COUNTS
 const journal = process.env.ROLLCALL_TEST_FILES
+const failedFiles = process.env.ROLLCALL_FAILED_FILES
 const leftOpenMillisMax = 10_000
 const gistLengthMax = 400
 
@@ -29,8 +31,9 @@ module.exports = class Counting extends reporters.Spec {
       const command = commandOf(test, error)
       if (journal && !failed.has(command)) appendFileSync(journal, `FAILED; alone: ${command}\n  because: ${gist(error)}\n`)
       failed.add(command)
+      if (failedFiles) appendFileSync(failedFiles, `${pathOf(test, error)}\n`)
       // mocha tells it at the end, which is long after, and never comes in a run that is cut off.
-      if (options?.parallel) console.log(`${error?.message}`.split('\n', 40).join('\n').replace(/^/gm, '        '))
+      console.log(`${error?.message}`.split('\n', 40).join('\n').replace(/^/gm, '        '))
       // If several files could not be run, mocha reports the first before the end, and the others after it.
       if (end !== '') write()
     })
@@ -40,6 +43,7 @@ module.exports = class Counting extends reporters.Spec {
       write()
       setTimeout(() => {
         if (failed.size === 0) write(1)
+        if (failed.size === 0 && failedFiles) appendFileSync(failedFiles, '\n')
         endWithLeftovers(failed.size > 0)
       }, leftOpenMillisMax).unref()
     })
@@ -67,5 +71,9 @@ function commandOf(test, error) {
   const title = test.type === 'hook' ? test.parent.fullTitle() : test.type === 'test' ? test.fullTitle() : ''
   const quoted = title === '' ? '' : ` --title '${title.replaceAll("'", "'\\''")}'`
   const effort = process.env.ROLLCALL_TEST_EFFORT === 'full' ? '--full ' : ''
-  return `scripts/test.sh ${effort}${relative(process.cwd(), test.file ?? error?.file ?? '')}${quoted}`
+  return `scripts/test.sh ${effort}${pathOf(test, error)}${quoted}`
+}
+
+function pathOf(test, error) {
+  return relative(process.cwd(), test.file ?? error?.file ?? '')
 }

@@ -6,43 +6,40 @@
 
 counts=$(mktemp) && journal=$(mktemp) || exit 1
 export ROLLCALL_TEST_FILES=$journal
-process_groups=()
+source scripts/test/attempts.sh
 
 # run_mocha EFFORT TEST_SECONDS RUN_LIMIT OPTION_OR_FILE...    a test fails after TEST_SECONDS, and the whole run after RUN_LIMIT
 run_mocha() {
-  local effort=$1 test_seconds=$2 limit=$3 own open code=0
+  local effort=$1 test_seconds=$2 limit=$3 own open file outcomes=() code=0
   shift 3
-  own=$(mktemp) || return 1
-  ROLLCALL_TEST_EFFORT=$effort ROLLCALL_TEST_SECONDS=$test_seconds ROLLCALL_COUNTS=$own \
+  own=$(mktemp) && touch "$own.failed" || return 1
+  ROLLCALL_TEST_EFFORT=$effort ROLLCALL_TEST_SECONDS=$test_seconds ROLLCALL_COUNTS=$own ROLLCALL_FAILED_FILES=$own.failed \
     timeout --foreground -k 10 "$limit" node_modules/.bin/mocha --no-config --require ./test/setup.ts --require ./test/file-hooks.ts \
     --timeout $((test_seconds * 1000)) --reporter scripts/test/counting-reporter.cjs "$@" || code=$?
   # The reporter adds `complete` at the end. An error may also come after the last test.
   if ! grep -q complete "$own" || { ((code > 0)) && grep -q '^[0-9]* 0 ' "$own"; }; then
-    open=$(awk '$1 == "began" { open[$2] } $1 == "took" { delete open[$2] } END { for (file in open) printf "%s ", file }' "$journal")
+    open=$(awk '$1 == "began" { open[$2] } $1 == "took" { delete open[$2] } END { for (file in open) print file }' "$journal" |
+      grep -Fxf <(printf '%s\n' "$@"))
+    (($# > 1)) || open=$1
     if ((code == 124)); then code="124, at its limit of $limit"; fi
-    echo "FAILED: mocha exited with status $code. Files that had not ended: ${open:-none}" >>"$journal"
+    echo "FAILED: mocha exited with status $code. Files that had not ended: $(xargs <<<"${open:-none}")" >>"$journal"
     echo '0 1 0' >>"$counts"
+    printf '%s\n\n' "$open" >>"$own.failed"
   fi
   sed 's/ complete//' "$own" >>"$counts"
-  rm -f "$own"
-}
-
-# Starts a command in a new process group, so that the runner can stop any processes that it leaves.
-in_background() {
-  set -m
-  "$@" </dev/null &
-  process_groups+=($!)
-  set +m
-}
-
-wait_for_background() {
-  wait "${process_groups[@]}"
-  end_background
-}
-
-end_background() {
-  ((${#process_groups[@]} == 0)) || kill -- "${process_groups[@]/#/-}" 2>/dev/null
-  process_groups=()
+  # An empty line is a failure that names no file. Then no file counts as passed.
+  local failed_files
+  failed_files=$'\n'$(cat "$own.failed" && echo .)
+  for file; do
+    if [[ $file != *.test.ts ]]; then continue; fi
+    if [[ $failed_files == *$'\n'"$file"$'\n'* || ($# == 1 && $code != 0) ]]; then
+      outcomes+=("failed $file")
+    elif [[ $failed_files != *$'\n\n'* ]]; then
+      outcomes+=("passed $file")
+    fi
+  done
+  record_attempts "${outcomes[@]}"
+  rm -f "$own" "$own.failed"
 }
 
 # Prints the CPU seconds so far: of all commands that this script has waited for, and of the Docker hosts that have ended.

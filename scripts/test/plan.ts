@@ -1,6 +1,6 @@
 /** Chooses the test files of a run, and the effort of each, from the tables in `test/tiers.ts`. */
 import { snapshotPath } from '../../test/snapshot.ts'
-import { pathRows, type Suite, type Tier, testRows } from '../../test/tiers.ts'
+import { aloneFiles, pathRows, type Suite, type Tier, testRows } from '../../test/tiers.ts'
 import { type Imports, isTestCode } from './repository.ts'
 
 export interface TestFile {
@@ -9,6 +9,7 @@ export interface TestFile {
   /** Undefined for a file that the table lacks. */
   suite: Suite | undefined
   seconds: number
+  runsAlone: boolean
   /** The test code that the file imports, directly or not. */
   modules: ReadonlySet<string>
 }
@@ -18,7 +19,7 @@ export interface PlannedFile {
   isFullEffort: boolean
 }
 
-/** CI runs one of this many parts of the tests that are not in its tier. */
+/** `--part` adds one of this many parts of the tests that are not in the CI tier. */
 export const partCount = 9
 
 const usualSeconds = 3
@@ -29,7 +30,8 @@ export function testFiles(imports: Imports): TestFile[] {
     .map((path) => {
       const row = testRows.find(([pattern]) => matches(`${pattern}.test.ts`, path))
       const [, tier = 'all', suite, seconds = usualSeconds] = row ?? []
-      return { path, tier, suite, seconds, modules: importedModules(path, imports) }
+      const runsAlone = aloneFiles.some((pattern) => matches(`${pattern}.test.ts`, path))
+      return { path, tier, suite, seconds, runsAlone, modules: importedModules(path, imports) }
     })
 }
 
@@ -38,7 +40,10 @@ export function hasEffort(file: TestFile): boolean {
   return file.modules.has('test/effort.ts')
 }
 
-/** Plans the files of some tiers at quick effort and other files at full effort, the longest first. No file runs twice. */
+/**
+ * Plans the files of some tiers at quick effort and other files at full effort. No file runs twice.
+ * So that no core waits, the files that run alone come first, and then the longest files.
+ */
 export function plan(
   files: readonly TestFile[],
   tiers: readonly Tier[],
@@ -46,12 +51,12 @@ export function plan(
 ): PlannedFile[] {
   return files
     .filter((file) => tiers.includes(file.tier) || inFull.includes(file))
-    .toSorted(longestFirst)
+    .toSorted((one, other) => Number(other.runsAlone) - Number(one.runsAlone) || longestFirst(one, other))
     .map((file) => ({ file, isFullEffort: inFull.includes(file) && (hasEffort(file) || file.tier === 'all') }))
 }
 
 /** Cuts all that the CI tier leaves out into parts of about equal duration: whole files, and the full effort of the others. */
-export function rotatingParts(files: readonly TestFile[]): TestFile[][] {
+export function remainingParts(files: readonly TestFile[]): TestFile[][] {
   const parts: TestFile[][] = Array.from({ length: partCount }, () => [])
   for (const file of files.filter((each) => each.tier === 'all' || hasEffort(each)).sort(longestFirst)) {
     parts.reduce((shortest, part) => (secondsOf(part) < secondsOf(shortest) ? part : shortest)).push(file)

@@ -3,21 +3,12 @@
  *
  *   print-plan.ts SELECTION [--full] [--part N] [--since COMMIT] [ARGUMENT...]
  *
- * Each line is `TIER EFFORT PATH` for a file, or `NOTE: TEXT` for the end of the run.
+ * Each line is `TIER EFFORT shared|alone PATH` for a file, or `NOTE: TEXT` for the end of the run.
  */
 import { parseArgs } from 'node:util'
 import { suites } from '../../test/tiers.ts'
-import {
-  hasEffort,
-  type PlannedFile,
-  partCount,
-  plan,
-  rotatingParts,
-  selectByChanges,
-  type TestFile,
-  testFiles,
-} from './plan.ts'
-import { changedPaths, commitCount, defaultBase, testImports } from './repository.ts'
+import { type PlannedFile, partCount, plan, remainingParts, selectByChanges, type TestFile, testFiles } from './plan.ts'
+import { changedPaths, defaultBase, testImports } from './repository.ts'
 
 const { values: options, positionals } = parseArgs({
   allowPositionals: true,
@@ -28,7 +19,12 @@ const files = testFiles(testImports())
 
 try {
   for (const { file, isFullEffort } of selectedPlan()) {
-    console.log(file.tier, isFullEffort || options.full ? 'full' : 'quick', file.path)
+    console.log(
+      file.tier,
+      isFullEffort || options.full ? 'full' : 'quick',
+      file.runsAlone ? 'alone' : 'shared',
+      file.path,
+    )
   }
 } catch (error) {
   console.error(`scripts/test.sh: ${(error as Error).message}`)
@@ -64,16 +60,11 @@ function selectedPlan(): PlannedFile[] {
 }
 
 function ciPlan(): PlannedFile[] {
-  const index = Number(options.part ?? commitCount()) % partCount
-  const part = rotatingParts(files)[index] as TestFile[]
-  const others = files.filter((file) => !part.includes(file))
-  note(`this run had rotating part ${index} of 0 to ${partCount - 1}: ${listed(part)}`)
-  for (const suite of suites) {
-    const leftOut = others.filter((file) => file.suite === suite && file.tier === 'all')
-    if (leftOut.length > 0) note(`left out of the suite ${suite}: ${listed(leftOut)}`)
-  }
-  const reduced = others.filter((file) => file.tier !== 'all' && hasEffort(file))
-  note(`${reduced.length} files ran with fewer seeds or cases. scripts/test.sh --all runs everything`)
+  const part = options.part === undefined ? [] : (remainingParts(files)[Number(options.part) % partCount] as TestFile[])
+  const leftOut = files.filter((file) => file.tier === 'all' && !part.includes(file))
+  note(
+    `the CI tier leaves out ${leftOut.length} files, and uses fewer seeds and cases; run --changed or --all for the rest`,
+  )
   return plan(files, ['default', 'ci'], part)
 }
 
@@ -101,14 +92,7 @@ function inOwnTier(file: TestFile): PlannedFile {
 }
 
 function outsideTheTable(path: string): TestFile {
-  return { path, tier: 'all', suite: undefined, seconds: 0, modules: new Set() }
-}
-
-function listed(some: readonly TestFile[]): string {
-  return some
-    .map(({ path }) => path.replace('test/', '').replace('.test.ts', ''))
-    .sort()
-    .join(', ')
+  return { path, tier: 'all', suite: undefined, seconds: 0, runsAlone: false, modules: new Set() }
 }
 
 function note(text: string): void {

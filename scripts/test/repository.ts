@@ -36,10 +36,6 @@ export function defaultBase(): string {
   return upstream.find(Boolean) || git('reflog', '--format=%h', 'HEAD')?.split('\n').at(-1) || 'HEAD'
 }
 
-export function commitCount(): number {
-  return Number(git('rev-list', '--count', 'HEAD') ?? 0)
-}
-
 function filesBelow(folder: string): string[] {
   return readdirSync(join(root, folder), { withFileTypes: true })
     .filter(({ name }) => name !== 'node_modules')

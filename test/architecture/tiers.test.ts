@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { matches, testFiles } from '../../scripts/test/plan.ts'
 import { isTestCode, testImports } from '../../scripts/test/repository.ts'
 import { snapshotPath } from '../snapshot.ts'
-import { pathRows, testRows } from '../tiers.ts'
+import { aloneFiles, pathRows, testRows } from '../tiers.ts'
 import { allFiles } from './source.ts'
 
 describe('the tables in test/tiers.ts', () => {
@@ -30,7 +30,7 @@ describe('the tables in test/tiers.ts', () => {
   })
 
   it('name no test file that is gone', () => {
-    const patterns = testRows.flatMap(([pattern]) => alternatives(pattern))
+    const patterns = [...testRows.map(([pattern]) => pattern), ...aloneFiles].flatMap(alternatives)
     assert.deepEqual(
       patterns.filter((pattern) => !files.some(({ path }) => matches(`${pattern}.test.ts`, path))),
       [],

@@ -27,7 +27,7 @@ function run(folder: string, name: string, ...files: string[]) {
     join(root, 'scripts/test/counting-reporter.cjs'),
     ...files,
   ]
-  const env = { ...process.env, ROLLCALL_COUNTS: counts, ROLLCALL_TEST_FILES: journal }
+  const env = { ...process.env, ROLLCALL_COUNTS: counts, ROLLCALL_TEST_FILES: journal, ROLLCALL_FAILED_FILES: '' }
   return new Promise<{ code: unknown; output: string; counts: string; journal: string }>((resolve) =>
     execFile(process.execPath, words, { env }, (error, output) => {
       const [counted, said] = [counts, journal].map((path) => readFileSync(path, 'utf8')) as [string, string]

@@ -3,7 +3,7 @@ import {
   hasEffort,
   partCount,
   plan,
-  rotatingParts,
+  remainingParts,
   secondsOf,
   selectByChanges,
   testFiles,
@@ -37,6 +37,18 @@ describe('the plan of a test run', () => {
     assert.deepEqual(Object.keys(efforts(plan(files, ['default', 'ci']))), [browser, unit, seeded])
   })
 
+  it('begins with the files that run alone', () => {
+    const alone = 'registry/test/processes/protection.test.ts'
+    const both = testFiles(new Map([browser, alone].map((path) => [path, []])))
+    assert.deepEqual(
+      plan(both, [], both).map(({ file }) => [file.path, file.runsAlone]),
+      [
+        [alone, true],
+        [browser, false],
+      ],
+    )
+  })
+
   it('runs each file once with --all, at full effort where that makes a difference', () => {
     const planned = plan(files, ['default'], files)
     assert.equal(planned.length, files.length)
@@ -46,9 +58,9 @@ describe('the plan of a test run', () => {
     })
   })
 
-  it('rotates through all that CI leaves out of this repository, in parts of similar length', () => {
+  it('cuts all that CI leaves out of this repository into parts of similar length', () => {
     const all = testFiles(testImports())
-    const parts = rotatingParts(all)
+    const parts = remainingParts(all)
     assert.equal(parts.length, partCount)
     const paths = (some: typeof all) => some.map(({ path }) => path).sort()
     assert.deepEqual(paths(parts.flat()), paths(all.filter((file) => file.tier === 'all' || hasEffort(file))))
@@ -64,6 +76,12 @@ describe('the tests that a change selects', () => {
       peer,
       examples,
     ])
+  })
+
+  it('include the network for its definitions in the agent, and only hosts behind NAT for the choice of paths', () => {
+    const suitesOf = (path: string) => [...selectByChanges(files, [path]).suites.keys()]
+    assert.deepEqual(suitesOf('registry/src/api/spanning-networks.ts'), ['network', 'deploy'])
+    assert.deepEqual(suitesOf('registrator/src/network/paths/lan.ts'), ['nat'])
   })
 
   it('are the changed test itself, also when only its snapshots changed', () => {

@@ -47,16 +47,21 @@ describe('scripts/test.sh', () => {
     }
   })
 
-  it('names every file that --ci leaves out', () => {
-    const listed = (...words: string[]) => test('--list', ...words).stdout
-    const ci = listed('--ci', '--part', '4')
-    const paths = listed('--all').match(/\S+(?=\.test\.ts$)/gm) ?? []
-    const leftOut = paths.filter((path) => !ci.includes(` ${path}.test.ts\n`))
-    assert.notDeepEqual(leftOut, [])
-    const notes = ci.match(/^NOTE: left out.*/gm)?.flatMap((line) => line.split(/[:,] /)) ?? []
-    assert.deepEqual(
-      leftOut.filter((path) => !notes.includes(path.replace('test/', ''))),
-      [],
+  it('runs only the default tier and the CI tier with --ci, unless --part adds more', () => {
+    const kinds = (...words: string[]) => new Set(test('--list', '--ci', ...words).stdout.match(/^\w+ (quick|full)/gm))
+    assert.deepEqual(kinds(), new Set(['default quick', 'ci quick']))
+    assert.ok(kinds('--part', '4').has('all full'))
+  })
+
+  it('runs two jobs on two slots, and no other job beside a job that takes both', () => {
+    // The first two jobs can end only together.
+    const script = `source scripts/test/queue.sh; cd "$1"; mkfifo pipe
+      job() { echo "begin $1"; eval "$2"; echo "end $1"; }
+      enqueue 1 job pair 'echo >pipe'; enqueue 1 job pair 'read <pipe'
+      enqueue 2 job alone 'node -e 0'; enqueue 1 job last :; wait_for_slots 2`
+    assert.equal(
+      run('bash', ['-c', script, '_', folder], { ROLLCALL_TEST_SLOTS: '2' }).stdout.replaceAll('\n', ','),
+      'begin pair,begin pair,end pair,end pair,begin alone,end alone,begin last,end last,',
     )
   })
 
