@@ -79,12 +79,15 @@ export class DocumentedDifferences {
       copies.set(key, copy)
       const reference = plain[name]
       if (reference?.view === undefined) continue
-      const source = filesBelow(join(checkouts[step.user], reference.service))
-      const isFromOtherCheckout = reference.directory !== checkouts[step.user]
       const hasStarted = reference.startedAt !== plainBefore[name]?.startedAt
       const isSelected = step.selected.includes(reference.service)
       const isKept = step.args.includes('--no-recreate') && reference.id === plainBefore[name]?.id
-      const isLastUser = copy.lastUser === step.user
+      // Both checkouts are on one machine, so a mere start finds the path that deployed the container.
+      const isMereStart = hasStarted && (!isSelected || isKept) && reference.directory === checkouts[copy.lastUser]
+      const user = isMereStart ? copy.lastUser : step.user
+      const source = filesBelow(join(checkouts[user], reference.service))
+      const isFromOtherCheckout = reference.directory !== checkouts[user]
+      const isLastUser = copy.lastUser === user
       const isRun = step.args.startsWith('run ')
       const isRefreshed = (isSelected && !isKept) || ((isSelected || hasStarted) && isLastUser)
       const paths = Object.keys({
@@ -99,7 +102,7 @@ export class DocumentedDifferences {
           isRefreshed,
           isFromOtherCheckout,
           isRunFromOtherCheckout: isRun && !isLastUser,
-          wasDeployedByUser: path in (copy.deployed[step.user] ?? {}),
+          wasDeployedByUser: path in (copy.deployed[user] ?? {}),
           inCheckout: source[path],
           inCopy: copy.files[path],
           inDataOfAnyCheckout: data[path],
@@ -108,8 +111,8 @@ export class DocumentedDifferences {
       })
       expected[name] = Object.fromEntries(entries)
       const files = Object.fromEntries(entries.filter(([path]) => !isData(path)))
-      const lastUser = isRun ? copy.lastUser : step.user
-      if (isRefreshed) copies.set(key, { files, lastUser, deployed: { ...copy.deployed, [step.user]: source } })
+      const lastUser = isRun ? copy.lastUser : user
+      if (isRefreshed) copies.set(key, { files, lastUser, deployed: { ...copy.deployed, [user]: source } })
     }
     this.#copies = copies
     return expected

@@ -95,7 +95,7 @@ export async function refreshMounts(
   if (source !== undefined) await deployment.files.copy(host, source, mounts)
   if (source !== sources[0])
     deployment.warn(
-      `${service} keeps the files from ${deployment.state.record.services[service]?.directory}. To deploy the files of this directory, run "up".`,
+      `${service} uses the files from ${deployment.state.record.services[service]?.directory}. To deploy the files of this directory, run "up".`,
     )
 }
 
