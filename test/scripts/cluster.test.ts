@@ -21,6 +21,7 @@ import { assertMentions } from '../mentions.ts'
 import { releasedAgent } from '../released/program.ts'
 import { releases } from '../released/releases.ts'
 import { matchSnapshot } from '../snapshot.ts'
+import { agentEnvironment } from './agent/exec-server.ts'
 
 const [yes, no, noAnswer] = [0, 20, 21]
 
@@ -29,14 +30,18 @@ const servers = (letters: string) =>
   [...letters].map((each, index) => ({ Name: `host${index + 1}`, Voter: each !== 'n', Healthy: each !== 'x' }))
 
 /** Runs `cluster` of common.sh. Returns the function's status and `answer`, or the status and the output of a script that ended. */
-async function ask(address: string, args: string[], token = '', folder = root): Promise<[number | null, string]> {
+async function ask(
+  address: string,
+  args: string[],
+  environment: Record<string, string> = {},
+): Promise<[number | null, string]> {
   const script = `source "$FOLDER/scripts/host/common.sh"; docker() { "$DOCKER_EXEC" "\${@:2}"; }
-    registry=c1 operator_token=$TOKEN; cluster "$@"; status=$?; printf %s "$answer"; exit $status`
+    registry=c1; cluster "$@"; status=$?; printf %s "$answer"; exit $status`
   const { code, output } = await run(['-c', script, 'test.sh', ...args], 'bash', {
-    FOLDER: folder,
-    TOKEN: token,
+    FOLDER: root,
     DOCKER_EXEC: join(import.meta.dirname, 'agent/docker-exec'),
     STAND_IN_AGENT: `${address}:8500`,
+    ...environment,
   })
   return [code, output]
 }
@@ -194,7 +199,7 @@ describe('a program of the installer', () => {
 
   it('ends the script and shows the error if the program crashes', async () => {
     writeFileSync(join(folder, 'scripts/host/cluster.ts'), 'this is not TypeScript (((')
-    const [code, output] = await ask(address, ['answers'], '', folder)
+    const [code, output] = await ask(address, ['answers'], { FOLDER: folder })
     assert.equal(code, 1)
     assertMentions(output, 'SyntaxError')
     matchSnapshot(output.trim().split('\n').at(-1))
@@ -205,7 +210,7 @@ for (const commit of byEffort([undefined], [undefined, ...releases.map((each) =>
   describe(`the commands of the installer, with agents of ${commit ?? 'these sources'}`, () => {
     const cluster = new Cluster(3)
     const [first, second, third] = cluster.hosts as [Host, Host, Host]
-    const at = (...args: string[]) => ask(first.address, args)
+    const at = async (...args: string[]) => ask(first.address, args, await agentEnvironment(`${first.address}:8500`))
     const start = (host: Host) => host.start('-server', '-bootstrap-expect=3', `-retry-join=${first.address}`)
     before(async () => {
       const bundle = commit && releasedAgent(commit)

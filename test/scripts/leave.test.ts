@@ -2,25 +2,35 @@
 import assert from 'node:assert/strict'
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { chmodSync, cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import {
+  chmodSync,
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { fileURLToPath } from 'node:url'
 import { assertMentions } from '../mentions.ts'
 import { matchSnapshot } from '../snapshot.ts'
-import { agentEnvironment } from './agent/environment.ts'
+import { agentEnvironment } from './agent/exec-server.ts'
 import { type Responses, scriptedAgent } from './agent/scripted-agent.ts'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
 
 /** Has the containers of a host that runs, until they are removed. Cases in ANSWERS take precedence; changes are logged. */
 const docker = `#!/bin/bash
-removed=$(dirname "$0")/removed
+removed=\${0%/*}/removed
 case "$*" in
   ANSWERS
-  exec*" leave") touch "$removed.left"; exec "$DOCKER_EXEC" "\${@:2}" ;;
-  exec*) exec "$DOCKER_EXEC" "\${@:2}" ;;
+  exec*" leave") touch "$removed.left"; source "$DOCKER_EXEC" "\${@:2}" ;;
+  exec*) source "$DOCKER_EXEC" "\${@:2}" ;;
   "volume ls -q"*) ;;
   "volume ls"*registry-data*'Label "com'*) echo rollcall ;;
   "volume ls"*) printf 'rollcall_%s\\n' 'registry-data registry-data' 'mine mine' ;;
@@ -78,7 +88,7 @@ describe('scripts/leave.sh', () => {
     writeFileSync(join(folder, 'bin', name), `#!/bin/bash\n${text}\n`, { mode: 0o755 })
   beforeEach(() => {
     folder = mkdtempSync(join(tmpdir(), 'rollcall-leave-'))
-    cpSync(join(root, 'scripts'), join(folder, 'scripts'), { recursive: true })
+    symlinkSync(join(root, 'scripts'), join(folder, 'scripts'))
     for (const each of ['bin', 'compose']) mkdirSync(join(folder, each))
     for (const name of ['ip', 'iptables-save', 'nft', 'systemctl']) program(name, 'exit 1')
     writeFileSync(
@@ -99,7 +109,7 @@ describe('scripts/leave.sh', () => {
         PATH: `${folder}/bin:${process.env.PATH}`,
         ROLLCALL_BIN: `${folder}/bin`,
         DOCKER_EXEC: join(import.meta.dirname, 'agent/docker-exec'),
-        ...agentEnvironment(agent.address),
+        ...(await agentEnvironment(agent.address)),
         // A pause advances the clock of the script instead.
         'BASH_FUNC_sleep%%': '() { SECONDS=$((SECONDS + 60)); }',
       },

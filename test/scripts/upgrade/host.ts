@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { SingleNode } from '../../../registry/test/api/single-node.ts'
-import { agentEnvironment } from '../agent/environment.ts'
+import { agentEnvironment } from '../agent/exec-server.ts'
 
 const lockPath = '/v1/kv/rollcall/upgrade'
 
@@ -95,7 +95,7 @@ export class Host {
       TMPDIR: this.#folder,
       BASH_ENV: join(this.#folder, 'clock.sh'),
       STAND_IN_STATE: this.#folder,
-      ...agentEnvironment(`127.0.0.1:${(this.#server.address() as AddressInfo).port}`),
+      ...(await agentEnvironment(`127.0.0.1:${(this.#server.address() as AddressInfo).port}`)),
     }
     const script = spawn(join(this.#folder, 'scripts/upgrade.sh'), args, { env, stdio: ['ignore', 'pipe', 'pipe'] })
     this.signal = (signal) => script.kill(signal)
