@@ -2,15 +2,14 @@
 import assert from 'node:assert/strict'
 import { type ChildProcess, execFile, spawn } from 'node:child_process'
 import { join } from 'node:path'
-import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 import { Cluster } from '../../registry/test/processes/cluster.ts'
 import { typed } from '../../registry/test/processes/typed.ts'
 import { assertMentions } from '../../test/mentions.ts'
 import { until } from '../../test/until.ts'
 import { DaemonDouble } from './daemon-double.ts'
+import { registratorProgram as program } from '../../registry/test/processes/program.ts'
 
-const program = fileURLToPath(new URL('../src/main.ts', import.meta.url))
 
 describe('the names of a Compose project', () => {
   const cluster = new Cluster(1)

@@ -3,13 +3,12 @@ import assert from 'node:assert/strict'
 import { type ChildProcess, spawn } from 'node:child_process'
 import { createServer, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
-import { fileURLToPath } from 'node:url'
 import { Cluster } from '../../registry/test/processes/cluster.ts'
 import { until } from '../../test/until.ts'
 import { DaemonDouble } from './daemon-double.ts'
 import { traefikConfiguration } from './traefik-double.ts'
+import { registratorProgram as program } from '../../registry/test/processes/program.ts'
 
-const program = fileURLToPath(new URL('../src/main.ts', import.meta.url))
 
 describe('Traefik, with labels of containers on other hosts', () => {
   const cluster = new Cluster(3)

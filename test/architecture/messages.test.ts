@@ -43,5 +43,5 @@ describe('messages that say what to do', () => {
 /** Whether one line has the fixed words of a message, in their order. */
 function hasWords(source: string, message: string): boolean {
   const words = message.split('…').map((part) => part.trim().replace(/[\\^$.*+?()[\]{}|]/g, '\\$&'))
-  return new RegExp(words.join('.*')).test(source)
+  return new RegExp(words.filter(Boolean).join('.*')).test(source)
 }

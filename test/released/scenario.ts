@@ -47,6 +47,9 @@ interface Reading {
   token?: string
 }
 
+/** The launchers pass this option to Node. Without the option, V8 rejects the program's code cache. */
+const cachedOption = '--max-semi-space-size=32'
+
 /** Records a text that programs parse. Line ends and spaces become visible, so the text does not count as prose. */
 export const verbatim = (output: string): string => output.replaceAll('\n', '⏎').replaceAll(/\s+/g, '·')
 
@@ -97,7 +100,8 @@ export function command(line: string, reading: Reading & { json?: true } = {}): 
     const program = isPath ? join(variables.get('repository'), args.shift() as string) : context.program
     const interpreter = program.endsWith('.sh') ? 'bash' : process.execPath
     const cwd = variables.get('folder')
-    const child = spawn(interpreter, [program, ...args], { env, cwd, stdio: ['ignore', 'pipe', 'ignore'] })
+    const options = isPath ? [] : [cachedOption]
+    const child = spawn(interpreter, [...options, program, ...args], { env, cwd, stdio: ['ignore', 'pipe', 'ignore'] })
     const [output, [status]] = await Promise.all([text(child.stdout), once(child, 'close')])
     return { status, ...read(output, reading.json ?? line.includes('-format=json'), reading, context) }
   }
@@ -171,7 +175,7 @@ export async function play({ flags, files = {}, steps }: Scenario, program: stri
       writeFileSync(join(folder, name), content.replace('$receiver', url))
     }
     const own = ['-node=host1', `-bind=${host.address}`, `-client=${host.address}`, `-data-dir=${host.dataDir}`]
-    const args = [program, 'agent', '-server', '-bootstrap', '-dns-port=8600', ...own, ...flags]
+    const args = [cachedOption, program, 'agent', '-server', '-bootstrap', '-dns-port=8600', ...own, ...flags]
     host.process = new Process(args, process.execPath, isolated(folder), folder)
     await until('a leader', async () => (await host.leader()) !== '')
     const fixed = { address: host.address, folder, repository: join(import.meta.dirname, '../..') }

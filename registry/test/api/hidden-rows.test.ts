@@ -81,16 +81,18 @@ describe('rows that the token may not read', () => {
       const read = await readAs(secret)
       const pieces = async (address = '', name = 'NAME') => {
         const text = (await read(address)).replaceAll(new RegExp(`${name}|${name.split('.').at(-1)}`, 'g'), 'NAME')
-        assert.equal(new RegExp(`.{0,80}${marker}.{0,20}`).exec(text)?.[0], undefined, `${secret}: ${address}`)
+        const at = text.indexOf(marker)
+        assert.equal(at, -1, `${secret}: ${address}: ${text.slice(Math.max(0, at - 80), at + 30)}`)
         return text.split(/(?=<|,")/)
       }
       await pieces(path)
       for (const [hidden, missing] of names) {
+        const [ofHidden, ofMissing] = [addresses(hidden), addresses(missing)]
         for (const at of used) {
-          const title = `${secret}: ${addresses(hidden)[at]}`
+          const title = `${secret}: ${ofHidden[at]}`
           assert.deepEqual(
-            [title, ...(await pieces(addresses(hidden)[at], hidden))],
-            [title, ...(await pieces(addresses(missing)[at], missing))],
+            [title, ...(await pieces(ofHidden[at], hidden))],
+            [title, ...(await pieces(ofMissing[at], missing))],
           )
         }
       }

@@ -4,6 +4,7 @@
  * management token. Each request is made here with no token, with every rule that does not suffice, and with the least that does.
  */
 import assert from 'node:assert/strict'
+import { byEffort } from '../../../test/effort.ts'
 import { readFileSync } from 'node:fs'
 import { managementPolicyId } from '../../src/acl/model.ts'
 import { Telemetry } from '../../src/agent/metrics/telemetry.ts'
@@ -306,7 +307,7 @@ const tokens = [
 const here = recorded.rows.filter(({ request }) => !absent.test(request)).map(expectedHere)
 
 describe('what each request needs of a token', () => {
-  /** Requests that only read share this node. Any other request gets a new node for each token that may change it. */
+  /** Reads and refused requests share this node. Any other request gets a new node for each token that may change the node. */
   let sharedNode: Awaited<ReturnType<typeof recordedNode>>
   before(async () => {
     sharedNode = await recordedNode()
@@ -315,9 +316,12 @@ describe('what each request needs of a token', () => {
   for (const row of [...here, ...others]) {
     const { request, note = '', needs, partialFor = [] } = row
     it(`${request}${note && ` (${note})`}: ${needs.join(' or ')}`, async () => {
-      const nodeForRow = request.startsWith('GET ') ? async () => sharedNode : recordedNode
-      const fresh = async (secret: string) => plain(await (await nodeForRow()).ask(row, secret))
-      const { ask } = await nodeForRow()
+      const nodeForRow: typeof recordedNode = request.startsWith('GET ') ? async () => sharedNode : recordedNode
+      const fresh = async (secret: string) => {
+        const { ask } = await nodeForRow(tokens.filter((token) => token === secret))
+        return plain(await ask(row, secret))
+      }
+      const { ask } = row.anonymous === refused && partialFor.length === 0 ? sharedNode : await nodeForRow()
       const sharedIndex = sharedNode.node.index
       const whole = await fresh(managementSecret)
       const without = plain(await ask(row))
@@ -336,7 +340,8 @@ describe('what each request needs of a token', () => {
       }
       expectOutline('anonymous', without, row.anonymous)
       expectOutline('management', whole, row.management)
-      if (row.narrow !== undefined) expectOutline('narrow', await fresh('narrow'), row.narrow)
+      if (row.narrow === refused) expectOutline('narrow', plain(await sharedNode.ask(row, 'narrow')), refused)
+      else if (row.narrow !== undefined) expectOutline('narrow', await fresh('narrow'), row.narrow)
       // The answer is about the token itself.
       const anyToken = needs[0] === 'any valid token' || needs[0] === 'anyone, answered for the token that asks'
       for (const token of tokens.filter((each) => !needs.some((needed) => anyToken || includes(each, needed)))) {
@@ -346,7 +351,7 @@ describe('what each request needs of a token', () => {
       }
       for (const needed of needs) if (/^\w+:/.test(needed)) expect(needed, await fresh(needed), whole)
       assert.deepEqual(problems, [])
-      assert.equal(sharedNode.node.index, sharedIndex, 'a GET request changed the shared node')
+      assert.equal(sharedNode.node.index, sharedIndex, 'a GET request or a refused request changed the shared node')
     })
   }
 })
@@ -356,7 +361,8 @@ describe('an agent whose copy of the state lags behind', () => {
   const localLists =
     /^GET \/v1\/(agent\/(members|services|checks)|event\/list|rollcall\/(events|status|what-if|instances))/
 
-  for (const row of [...here, ...others].filter(({ needs }) => /^\w+:/.test(needs[0]!))) {
+  const rows = [...here, ...others].filter(({ needs }) => /^\w+:/.test(needs[0]!))
+  for (const row of rows.filter((_, at) => at % byEffort(4, 1) === 0)) {
     it(`honours a token that was just created or widened: ${row.request} ${row.note ?? ''}`, async () => {
       const answerAfter = async (change: 'confirmed' | 'created' | 'widened') => {
         const { node, ask } = await recordedNode([])

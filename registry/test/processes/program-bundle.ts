@@ -1,4 +1,4 @@
-/** `node program-bundle.ts FOLDER` makes the program for `program.ts`. Only one such process may run at a time. */
+/** `node program-bundle.ts FOLDER` makes the programs for `program.ts`. Only one such process may run at a time. */
 import { execFileSync, spawnSync } from 'node:child_process'
 import { existsSync, readdirSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
@@ -16,10 +16,12 @@ if (!existsSync(folder)) {
     if (name !== 'lock' && Date.now() - statSync(other).mtimeMs > day) rmSync(other, { recursive: true })
   }
   rmSync(unfinished, { recursive: true, force: true })
-  const parts = join(unfinished, 'parts')
-  await bundleParts({ registry: programs.registry! }, parts, {})
-  await writeProgram(join(unfinished, 'registry.mjs'), 'registry', parts)
-  execFileSync(process.execPath, ['--max-semi-space-size=32', join(root, 'compose/image/code-cache.mjs'), parts])
+  for (const [name, nodeOptions] of Object.entries({ registry: ['--max-semi-space-size=32'], registrator: [] })) {
+    const parts = join(unfinished, `${name}-parts`)
+    await bundleParts({ [name]: programs[name]! }, parts, {})
+    await writeProgram(join(unfinished, `${name}.mjs`), name, parts)
+    execFileSync(process.execPath, [...nodeOptions, join(root, 'compose/image/code-cache.mjs'), parts])
+  }
   // As registry/bin/registry, which explains the options, but without a search for Node.
   const batched = '--test-udp-no-try-send'
   const knowsBatched = spawnSync(process.execPath, [batched, '--version']).status === 0

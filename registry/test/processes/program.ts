@@ -18,6 +18,9 @@ export const program = join(bundledProgram(), 'registry')
 /** The same as a module for Node. */
 export const presentAgent = `${program}.mjs`
 
+/** The registrator, as a module for Node. */
+export const registratorProgram = join(program, '../registrator.mjs')
+
 function bundledProgram(): string {
   const hash = createHash('sha256')
     .update(execFileSync(join(root, 'scripts/source-hash.sh')))

@@ -21,7 +21,7 @@ export function pageWords(html: string): PageWords {
     heading: plainText(/<h1[^>]*>(.*?)<\/h1>/s.exec(html)?.[1] ?? ''),
     lead: linesOf(html.split(/<h2|<table/)[0] ?? ''),
     lines: linesOf(html),
-    withoutLastSection: linesOf(html.replace(/(.*)<h2.*/s, '$1')),
+    withoutLastSection: linesOf(html.replace(/^(.*)<h2.*/s, '$1')),
     problemIds: [...html.matchAll(/ id="problem\/([^"]*)"/g)].map(([, id = '']) => unescaped(id)),
   }
 }
