@@ -4,6 +4,7 @@
  */
 
 import assert from 'node:assert/strict'
+import { byEffort } from '../effort.ts'
 import { spawnSync } from 'node:child_process'
 import {
   chmodSync,
@@ -319,6 +320,9 @@ describe('the npm package', () => {
       assert.doesNotMatch(run(clone, 'npm', 'ci', '--loglevel=info'), /info run .*/, cure)
       assert.ok(!existsSync(join(clone, 'dist')))
     })
+
+    // Each of the other tests builds the package again.
+    if (byEffort(true, false)) return
 
     it('npm pack makes a whole package', () => {
       const user = project('from-pack')

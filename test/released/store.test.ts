@@ -80,7 +80,7 @@ for (const { commit, level } of releases) {
           }
           log.exchange()
         }),
-        { numRuns: byEffort(40, 200) },
+        { numRuns: byEffort(20, 200) },
       )
     })
 
@@ -93,7 +93,7 @@ for (const { commit, level } of releases) {
             for (const each of commands) if (each.type !== 'level.set' && requiredFormat(each) <= level) log.apply(each)
             log.exchange()
           }),
-          { numRuns: byEffort(40, 200) },
+          { numRuns: byEffort(20, 200) },
         )
       })
     }

@@ -1,5 +1,6 @@
 /** Forged packets in a pool without encryption have no lasting effect. */
 import assert from 'node:assert/strict'
+import { byEffort } from '../../../test/effort.ts'
 import { Pool } from '../../test/gossip/pool.ts'
 import { addressOf, alive, all, record, Wire } from '../../test/gossip/wire.ts'
 import { encodeMessage, type Message, packet, type StateRecord } from './message.ts'
@@ -8,7 +9,7 @@ const packetOf = (...messages: Message[]) => packet(messages.map(encodeMessage))
 
 describe('a forged packet', () => {
   const victim = 'm3'
-  for (const incarnation of [2 ** 32, 2 ** 47 - 1, 2 ** 47, 2 ** 47 + 1, 2 ** 48 - 1]) {
+  for (const incarnation of [2 ** 47, 2 ** 48 - 1, ...byEffort([], [2 ** 32, 2 ** 47 - 1, 2 ** 47 + 1])]) {
     for (const type of ['alive', 'suspect', 'failed', 'left', 'pruned'] as const) {
       it(`${type} with the incarnation ${incarnation}, sent to any member, is refuted`, () => {
         for (const reported of ['m1', victim, 'newcomer']) {

@@ -3,6 +3,7 @@
  * old copy; its writes fail, and what it sends arrives. In most runs one of the agents has no receiver.
  */
 import assert from 'node:assert/strict'
+import { byEffort } from '../../../test/effort.ts'
 import { Random } from '../io/random.ts'
 import { emptyState, type NotificationMessage, type NotificationState } from './notification-state.ts'
 import { Notifier } from './notifier.ts'
@@ -81,7 +82,7 @@ class Cluster {
 describe('messages while leaders change', () => {
   it('arrive at least once, with one id however often they are sent, and in order', () => {
     let repeated = 0
-    for (let seed = 1; seed <= 200; seed++) {
+    for (let seed = 1; seed <= byEffort(50, 200); seed++) {
       const cluster = new Cluster(seed)
       const expected: string[] = []
       for (const id of ['host3', 'redis', 'host3']) {

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { byEffort } from '../../../test/effort.ts'
 import { crc32 } from 'node:zlib'
 import { SimulatedDisk } from '../../test/sim/disk.ts'
 import { TooNew } from '../errors.ts'
@@ -49,7 +50,7 @@ describe('the file with the commit index', () => {
   })
 
   it('survives a crash at any moment, with the previous index or the new one', async () => {
-    for (let seed = 1; seed <= 300; seed++) {
+    for (let seed = 1; seed <= byEffort(60, 300); seed++) {
       const random = new Random(seed)
       const disk = new SimulatedDisk(new Random(seed))
       let commitFile = await CommitFile.open(disk.open())

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { byEffort } from '../../../test/effort.ts'
 import { crc32 } from 'node:zlib'
 import { assertMentions } from '../../../test/mentions.ts'
 import { SimulatedDisk } from '../../test/sim/disk.ts'
@@ -433,7 +434,7 @@ describe('the write-ahead log', () => {
   })
 
   it('survives a crash at any moment without losing acknowledged records', async () => {
-    for (let seed = 1; seed <= 200; seed++) {
+    for (let seed = 1; seed <= byEffort(50, 200); seed++) {
       const random = new Random(seed)
       const disk = new SimulatedDisk(random)
       let acknowledged: Entry[] = []

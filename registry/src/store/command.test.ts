@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { byEffort } from '../../../test/effort.ts'
 import fc from 'fast-check'
 import { pack } from 'msgpackr/pack'
 import { anyCommand, check, coordinate, node, service } from '../../test/store/samples.ts'
@@ -155,7 +156,7 @@ describe('commands', () => {
           assert.ok(error instanceof BadRequest, String(error))
         }
       }),
-      { numRuns: 2_000 },
+      { numRuns: byEffort(400, 2_000) },
     )
   })
 })

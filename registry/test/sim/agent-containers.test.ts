@@ -1,5 +1,6 @@
 /** Services of containers over reboots of their hosts, and the cluster's way from names of images to names of projects. */
 import assert from 'node:assert/strict'
+import { byEffort } from '../../../test/effort.ts'
 import { assertMentions } from '../../../test/mentions.ts'
 import { matchSnapshot } from '../../../test/snapshot.ts'
 import { dockerCheckId, unconfirmedOutput } from '../../src/api/container-meta.ts'
@@ -10,7 +11,7 @@ import { namingFormat } from '../../src/store/naming.ts'
 import { cluster, servers } from './server-trio.ts'
 
 describe('the service of a container', () => {
-  for (const seed of [1, 2, 3]) {
+  for (const seed of byEffort([1], [1, 2, 3])) {
     it(`is not handed out after a power cut until the registrator has seen it, and clients are told to try again (${seed})`, async () => {
       const { agents, until, register, lookUp, answersDuring, problems, reboot, ask } = await cluster(undefined, seed)
       await register('s2', 'web', 32768)

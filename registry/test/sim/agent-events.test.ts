@@ -1,5 +1,6 @@
 /** User events among whole agents, with lost packets, crashes and a partition: each agent receives each event exactly once. */
 import assert from 'node:assert/strict'
+import { byEffort } from '../../../test/effort.ts'
 import { Random } from '../../src/io/random.ts'
 import type { Millis } from '../../src/model.ts'
 import { Ledger } from './agent-ledger.ts'
@@ -52,7 +53,7 @@ async function pool(seed: number) {
 }
 
 describe('user events of whole agents', () => {
-  for (const seed of [1, 2, 3]) {
+  for (const seed of byEffort([1], [1, 2, 3])) {
     it(`reach each agent once, despite lost packets, a crash and a partition (seed ${seed})`, async () => {
       const { world, agents, random, until, whole, fire, fired, heard, heardAll } = await pool(seed)
       world.network.faults = lossy

@@ -1,5 +1,6 @@
 /** The token of `acl.tokens.initial_management`, used at the first moment at which an agent names a leader. */
 import assert from 'node:assert/strict'
+import { byEffort } from '../../../test/effort.ts'
 import type { Millis } from '../../src/model.ts'
 import { openScene, type Scene } from './agent-scene.ts'
 
@@ -29,7 +30,7 @@ async function firstAnswers({ world, agents, follows }: Scene) {
 
 describe('the first token', () => {
   it('works at each agent as soon as that names a leader, also at one without the option', async () => {
-    for (const seed of [1, 2, 3]) {
+    for (const seed of byEffort([1], [1, 2, 3])) {
       const access = (name: string) => (name === 'c1' ? {} : { acl: { ...acl, initialManagement: management } })
       const answers = await firstAnswers(openScene(stations, { seed, access }))
       assert.deepEqual(

@@ -1,5 +1,6 @@
 /** The rows of tunnel hosts in a secured cluster: who may write them, when they go, and how a forgotten host returns. */
 import assert from 'node:assert/strict'
+import { byEffort } from '../../../test/effort.ts'
 import { assertMentions, mentions } from '../../../test/mentions.ts'
 import { type HostIdentity, loadIdentity } from '../../src/agent/security/host-identity.ts'
 import { hostTokenAccessors } from '../../src/agent/security/host-tokens.ts'
@@ -142,8 +143,9 @@ describe("a host's agent token", () => {
 })
 
 describe('a tunnel host that is away for longer than reconnect_timeout', () => {
-  for (const name of ['nas', 'pi']) {
-    for (const absence of ['switched off', 'running without a connection']) {
+  for (const [at, name] of ['nas', 'pi'].entries()) {
+    const absences = ['switched off', 'running without a connection']
+    for (const absence of byEffort([absences[at]], absences)) {
       it(`keeps its row and its tokens, and returns by itself: ${name}, ${absence}`, async () => {
         const cluster = await tunnelCluster()
         const { agents, world, agent, until, rows, member, ask, tokenOf } = cluster

@@ -1,5 +1,6 @@
 /** Non-voting servers: a rented server that votes, and hosts at home behind a connection that fails. */
 import assert from 'node:assert/strict'
+import { byEffort } from '../../../test/effort.ts'
 import { matchSnapshot } from '../../../test/snapshot.ts'
 import type { AutopilotStateShape, ClusterStatusShape } from '../../src/api/shapes.ts'
 import type { WhatIfShape } from '../../src/api/what-if-shape.ts'
@@ -208,7 +209,7 @@ describe('a read replica', () => {
 })
 
 describe('a voter that restarts with -read-replica', () => {
-  for (const seed of [1, 2, 3]) {
+  for (const seed of byEffort([1], [1, 2, 3])) {
     it(`is demoted, and is promoted again without the flag (seed ${seed})`, async () => {
       const { life, restart, untilServers, put } = start({ a: voter(3), b: voter(3), c: voter(3) }, { seed })
       const meta = () => life('c').store.node('a').value?.services[0]?.meta?.non_voter

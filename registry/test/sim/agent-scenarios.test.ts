@@ -1,5 +1,6 @@
 /** Failures found by random runs, each reduced to the shortest scenario that shows it. */
 import assert from 'node:assert/strict'
+import { byEffort } from '../../../test/effort.ts'
 import { type FormatVersion, firstFormat, newestFormat } from '../../src/format-versions.ts'
 import { Random } from '../../src/io/random.ts'
 import type { Millis } from '../../src/model.ts'
@@ -54,7 +55,7 @@ describe('scenarios of whole agents', () => {
   })
 
   it('of three servers each leader leaves as soon as it leads: the last one goes on alone', async () => {
-    for (let seed = 1; seed <= 3; seed++) {
+    for (let seed = 1; seed <= byEffort(1, 3); seed++) {
       const { agents, until, leader } = await cluster(seed)
       for (const left of [2, 1]) {
         const name = leader()

@@ -4,7 +4,7 @@ import { run } from './run.ts'
 
 // SEEDS=1000 runs more of them, SEED=813 one alone; a failing run prints how to run it again. Two simulated hours at least.
 const one = process.env.SEED === undefined ? undefined : Number(process.env.SEED)
-const seeds = one === undefined ? Number(process.env.SEEDS ?? byEffort(24, 240)) : 1
+const seeds = one === undefined ? Number(process.env.SEEDS ?? byEffort(12, 240)) : 1
 const first = one ?? 1
 
 describe('a cluster under faults', () => {
@@ -44,7 +44,7 @@ describe('a cluster under faults', () => {
   })
 
   it('runs the same way every time', async () => {
-    for (const seed of [3, 7]) {
+    for (const seed of byEffort([3], [3, 7])) {
       const [once, again] = [await run(seed, { logging: true }), await run(seed, { logging: true })]
       assert.deepEqual(once.lines, again.lines)
       // Logging must not change the run.

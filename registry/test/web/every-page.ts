@@ -1,5 +1,6 @@
 /** Tests for every page: pages are found in `pages.ts`, and fail here until `addresses.ts` has them. */
 import assert from 'node:assert/strict'
+import { byEffort } from '../../../test/effort.ts'
 import { pages } from '../../src/web/pages.ts'
 import type { Host } from '../processes/cluster.ts'
 import { addressesIn } from './addresses.ts'
@@ -42,7 +43,8 @@ export function everyPage(site: () => Site): void {
     for (const { path } of pages) {
       it(`/ui/${path}`, async () => {
         const visits = (addresses()[path] ?? []).map((address, at) => ({ address, isBrief: at > 0 }))
-        assert.deepEqual(await faultsAt(site(), site().agent, visits), [])
+        const chosen = visits.filter((_, at) => at % byEffort(3, 1) === 0)
+        assert.deepEqual(await faultsAt(site(), site().agent, chosen), [])
       })
     }
 

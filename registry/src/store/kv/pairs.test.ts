@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { byEffort } from '../../../../test/effort.ts'
 import fc from 'fast-check'
 import { matchSnapshot } from '../../../../test/snapshot.ts'
 import type { KvPair } from '../../model.ts'
@@ -42,7 +43,7 @@ describe('a key and its value as bytes', () => {
         }
         assert.equal(at, bytes.length)
       }),
-      { numRuns: 150 },
+      { numRuns: byEffort(40, 150) },
     )
   })
 })
@@ -123,7 +124,7 @@ describe('keys and values, packed', () => {
           for (const clone of clones) check(clone.pairs, clone.model, name)
         }
       }),
-      { numRuns: 150 },
+      { numRuns: byEffort(40, 150) },
     )
   })
 
