@@ -35,6 +35,13 @@ export type TestRow = readonly [pattern: string, tier: Tier, suite: Suite, secon
 
 /** Patterns are without the ending `.test.ts`. Folders of expensive tests name each file, so that a new file needs a decision. */
 export const testRows: readonly TestRow[] = [
+  // Expensive exceptions to the patterns below.
+  ['registry/src/gossip/swarm', 'ci', 'consensus'],
+  ['registry/test/api/permissions', 'ci', 'consul', 20],
+  ['registry/test/commands/{https,kv-edit,missing-names,pipes,tls,verdicts,wait}', 'ci', 'consul', 10],
+  ['registrator/test/plugin/{checkouts,drain,move,open-cluster}', 'ci', 'deploy', 15],
+  ['test/scripts/join-{docker-dns,other-hosts}', 'all', 'install', 30],
+
   // The default tier: any user, no system packages, no test near the limit of 100 seconds.
   ['registry/src/{raft,replica,gossip,store}/**', 'default', 'consensus'],
   ['registry/src/{http,dns,acl,formats}/**', 'default', 'consul'],
@@ -42,11 +49,10 @@ export const testRows: readonly TestRow[] = [
   ['registrator/src/**', 'default', 'registrator'],
   ['distributed_*/src/**', 'default', 'examples'],
   ['registry/test/{api,commands}/*', 'default', 'consul'],
-  ['registry/test/conformance/*', 'default', 'consul', 20],
   ['registry/test/certificates/*', 'default', 'agents'],
   ['registry/test/scenarios/*', 'default', 'consensus'],
   ['registry/test/sim/sim', 'default', 'consensus', 45],
-  ['registry/test/sim/{command,faults,session-run,world}', 'default', 'consensus'],
+  ['registry/test/sim/{faults,session-run,world}', 'default', 'consensus'],
   ['registry/test/sim/agent-{confirmed-writes,early-election,outages,read-replicas,what-if}', 'default', 'agents'],
   [
     'registry/test/sim/agent-{access,container-reports,containers,acl-replication,events,first-token,founding,idle,leaving}',
@@ -54,11 +60,11 @@ export const testRows: readonly TestRow[] = [
     'agents',
   ],
   [
-    'registry/test/sim/agent-{network-peers,notices,protection,removal,retries,scenarios,service-fields,sessions,transfer}',
+    'registry/test/sim/agent-{notices,protection,removal,retries,scenarios,service-fields,sessions,transfer}',
     'default',
     'agents',
   ],
-  ['registry/test/processes/{abandoned-host,backups,recorded-commands,stop}', 'default', 'agents', 15],
+  ['registry/test/processes/{abandoned-host,recorded-commands}', 'default', 'agents', 15],
   ['registrator/test/{container-problems,imports,many-containers,process}', 'default', 'registrator'],
   ['registrator/test/plugin/*', 'default', 'registrator', 10],
   ['test/architecture/*', 'default', 'manual'],
@@ -69,21 +75,24 @@ export const testRows: readonly TestRow[] = [
     'default',
     'install',
   ],
-  ['test/scripts/{cluster,demo-loopback,leave,probes,upgrade}', 'default', 'install', 25],
-  ['test/scripts/{plan,test-runner,release-stamp,waiting}', 'default', 'packages'],
+  ['test/scripts/{demo-loopback,probes}', 'default', 'install', 25],
+  ['test/scripts/{plan,release-stamp,waiting}', 'default', 'packages'],
 
   // Every CI run.
   ['test/docker/protected-cluster', 'ci', 'network', 550],
   ['test/docker/demo', 'ci', 'install', 300],
   ['registry/test/web/{web,access-control}', 'ci', 'web', 120],
+  ['registry/test/conformance/*', 'ci', 'consul', 20],
   ['registry/test/processes/{cluster,leaving,operator,coordinates,recover,damage}', 'ci', 'agents', 50],
-  ['registry/test/processes/{tls,protected-cluster,command-line}', 'ci', 'agents', 20],
+  ['registry/test/processes/{tls,protected-cluster,command-line,backups,stop}', 'ci', 'agents', 20],
   ['registry/test/sim/{agents,durability}', 'ci', 'consensus', 60],
-  ['registry/test/sim/agent-suspected-hosts', 'ci', 'agents'],
+  ['registry/test/sim/agent-{network-peers,suspected-hosts}', 'ci', 'agents'],
   ['registrator/test/compose-model', 'ci', 'deploy', 20],
   ['registrator/test/{names,traefik}', 'ci', 'registrator'],
   ['test/packages/{npm-package,release}', 'ci', 'packages', 30],
-  ['test/scripts/{join-*,env-file,counting-reporter,leave-*,user-files,standby-rules}', 'ci', 'install', 10],
+  ['test/scripts/test-runner', 'ci', 'packages'],
+  ['test/scripts/{cluster,leave,upgrade}', 'ci', 'install', 25],
+  ['test/scripts/{join-*,counting-reporter,leave-*,user-files,standby-rules}', 'ci', 'install', 10],
 
   // The rest: with --all, and with their suite.
   ['test/docker/upgrade', 'all', 'install', 200],
@@ -118,7 +127,7 @@ export const testRows: readonly TestRow[] = [
     'agents',
     12,
   ],
-  ['registry/test/sim/false-alarms', 'all', 'consensus', 40],
+  ['registry/test/sim/{command,false-alarms}', 'all', 'consensus', 40],
   ['registry/test/{explore,linearizability,seeded}/*', 'all', 'consensus', 40],
   ['registry/test/peer/*', 'all', 'consul', 15],
   ['registry/test/doctor/*', 'all', 'doctor', 60],
@@ -129,7 +138,7 @@ export const testRows: readonly TestRow[] = [
   ['test/packages/{debian-package,executable,man-pages,manual,parts}', 'all', 'packages', 30],
   ['test/released/{cluster,data-directory,protection,read-replicas,rolling-upgrade}', 'all', 'released', 50],
   ['test/scripts/resumed-run', 'all', 'packages', 30],
-  ['test/scripts/{debian,growth,node,offline}', 'all', 'install'],
+  ['test/scripts/{debian,env-file,growth,node,offline}', 'all', 'install'],
 ]
 
 /** These files count elections or lost requests, which a busy machine causes too. No other file runs beside them. */
@@ -177,6 +186,7 @@ export const pathRows: readonly PathRow[] = [
   ['scripts/host-dns.sh', 'install', 'agents'],
   ['scripts/peer-compose.sh', 'install', 'deploy'],
   ['scripts/{node.sh,tools/debian.sh,tools/peer-docker.sh}', 'install'],
+  ['scripts/tools/sim.ts', 'consensus'],
   ['scripts/tools/peer-buildx.sh', 'deploy'],
   ['scripts/peer-consul.sh', 'consul'],
   ['scripts/{packages/**,bundle.ts,release.sh,test.sh,test/*}', 'packages'],
@@ -191,12 +201,14 @@ export const pathRows: readonly PathRow[] = [
   ['test/docker/{day-two,differential}/*', 'network', 'deploy'],
   ['{test/docker/nat/*,scripts/tools/routers.sh}', 'nat'],
   ['test/docker/deploy/{site/*,load.ts}', 'deploy'],
-  ['test/{*.ts,scripts/*/*}'],
+  ['test/*.ts'],
+  ['test/scripts/*/*', 'install'],
   ['registry/test/data/**', 'consul'],
   ['registrator/test/path-{host.ts,lab.sh}', 'nat'],
   ['registrator/test/data/**', 'registrator'],
   ['registrator/test/plugin/ssh-user.ts'],
-  ['registry/test/{api,commands,conformance,certificates,scenarios}/**'],
+  ['registry/test/{api,commands,conformance,certificates}/**', 'consul'],
+  ['registry/test/scenarios/**'],
   ['registry/test/{explore,seeded}/*', 'consensus'],
   ['registry/test/processes/*', 'agents'],
   ['registry/test/web/*', 'web'],
