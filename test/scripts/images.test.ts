@@ -34,6 +34,7 @@ describe('scripts/images.sh', () => {
       'scripts/images.sh',
       'scripts/host/progress.sh',
       'scripts/host/needs-linux.sh',
+      'scripts/host/local-engine.sh',
       'scripts/source-hash.sh',
     ])
       cpSync(join(root, each), join(folder, each))
