@@ -4,12 +4,11 @@ import { type ChildProcess, execFile, spawn } from 'node:child_process'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { Cluster } from '../../registry/test/processes/cluster.ts'
+import { registratorProgram as program } from '../../registry/test/processes/program.ts'
 import { typed } from '../../registry/test/processes/typed.ts'
 import { assertMentions } from '../../test/mentions.ts'
 import { until } from '../../test/until.ts'
 import { DaemonDouble } from './daemon-double.ts'
-import { registratorProgram as program } from '../../registry/test/processes/program.ts'
-
 
 describe('the names of a Compose project', () => {
   const cluster = new Cluster(1)

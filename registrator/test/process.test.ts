@@ -7,13 +7,12 @@ import { createServer } from 'node:net'
 import { tmpdir, uptime } from 'node:os'
 import { join } from 'node:path'
 import { type ServerType, serve } from '@hono/node-server'
+import { registratorProgram as program } from '../../registry/test/processes/program.ts'
 import { AgentDouble } from '../../test/double/agent.ts'
 import { assertMentions, mentions } from '../../test/mentions.ts'
 import { matchSnapshot } from '../../test/snapshot.ts'
 import { until } from '../../test/until.ts'
 import { certificates, DaemonDouble } from './daemon-double.ts'
-import { registratorProgram as program } from '../../registry/test/processes/program.ts'
-
 
 function start(args: string[], env: Record<string, string> = {}) {
   const child = spawn(process.execPath, [program, ...args], { env: { ...process.env, ...env } })

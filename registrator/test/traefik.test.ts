@@ -4,11 +4,10 @@ import { type ChildProcess, spawn } from 'node:child_process'
 import { createServer, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { Cluster } from '../../registry/test/processes/cluster.ts'
+import { registratorProgram as program } from '../../registry/test/processes/program.ts'
 import { until } from '../../test/until.ts'
 import { DaemonDouble } from './daemon-double.ts'
 import { traefikConfiguration } from './traefik-double.ts'
-import { registratorProgram as program } from '../../registry/test/processes/program.ts'
-
 
 describe('Traefik, with labels of containers on other hosts', () => {
   const cluster = new Cluster(3)

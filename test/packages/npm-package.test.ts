@@ -4,7 +4,6 @@
  */
 
 import assert from 'node:assert/strict'
-import { byEffort } from '../effort.ts'
 import { spawnSync } from 'node:child_process'
 import {
   chmodSync,
@@ -27,6 +26,7 @@ import { transform } from 'esbuild'
 import { DaemonDouble } from '../../registrator/test/daemon-double.ts'
 import { freshAddresses, Process } from '../../registry/test/processes/cluster.ts'
 import { root } from '../architecture/source.ts'
+import { byEffort } from '../effort.ts'
 import { assertMentions } from '../mentions.ts'
 import { matchSnapshot } from '../snapshot.ts'
 

@@ -8,7 +8,12 @@ const parse = (line: string) => parseCommandLine(line.split(' '))
 
 function run(...words: string[]) {
   const { PATH, NODE_COMPILE_CACHE } = process.env
-  const env = { PATH, NODE_COMPILE_CACHE, DOCKER_CONFIG: '/nonexistent', DOCKER_HOST: 'unix:///nonexistent/docker.sock' }
+  const env = {
+    PATH,
+    NODE_COMPILE_CACHE,
+    DOCKER_CONFIG: '/nonexistent',
+    DOCKER_HOST: 'unix:///nonexistent/docker.sock',
+  }
   return spawnSync(process.execPath, [join(import.meta.dirname, 'main.ts'), ...words], { env, encoding: 'utf8' })
 }
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
-import { byEffort } from '../../../test/effort.ts'
 import { crc32 } from 'node:zlib'
+import { byEffort } from '../../../test/effort.ts'
 import { SimulatedDisk } from '../../test/sim/disk.ts'
 import { TooNew } from '../errors.ts'
 import { Random } from '../io/random.ts'

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
-import { byEffort } from '../../../test/effort.ts'
 import fc from 'fast-check'
 import { pack } from 'msgpackr/pack'
+import { byEffort } from '../../../test/effort.ts'
 import { anyCommand, check, coordinate, node, service } from '../../test/store/samples.ts'
 import { BadRequest } from '../errors.ts'
 import {

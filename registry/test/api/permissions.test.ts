@@ -4,8 +4,8 @@
  * management token. Each request is made here with no token, with every rule that does not suffice, and with the least that does.
  */
 import assert from 'node:assert/strict'
-import { byEffort } from '../../../test/effort.ts'
 import { readFileSync } from 'node:fs'
+import { byEffort } from '../../../test/effort.ts'
 import { managementPolicyId } from '../../src/acl/model.ts'
 import { Telemetry } from '../../src/agent/metrics/telemetry.ts'
 import { formerText, shortenedText } from '../conformance/later/later-answers.ts'

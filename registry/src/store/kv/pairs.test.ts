@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
-import { byEffort } from '../../../../test/effort.ts'
 import fc from 'fast-check'
+import { byEffort } from '../../../../test/effort.ts'
 import { matchSnapshot } from '../../../../test/snapshot.ts'
 import type { KvPair } from '../../model.ts'
 import { byBytes, fromSortKey, sortKey } from '../table.ts'
