@@ -105,10 +105,22 @@ async function runCommand(
   }
   if (command === 'pull')
     deployments.announcement.hosts = hostsOf((await planProject(context, local)).services, local.services)
-  if (!changes) return run()
+  return changes ? changeProject(proxy, parsed, local, run) : run()
+}
+
+/** Runs a command that creates or changes containers under the project's lock. @returns the exit status */
+export async function changeProject(
+  proxy: DockerProxy,
+  parsed: ComposeArguments,
+  local: LocalProject,
+  run: RunCompose,
+): Promise<number> {
+  const { context } = proxy
+  const { deployments } = context
+  const { command } = parsed
   const outcome = await deployments.change(local.project.name, async (deployment) => {
     await requireChangeable(context, deployment, local, parsed)
-    if (!creates) return run()
+    if (!creatingCommands.includes(command)) return run()
     const rolls = command === 'up' && !staysAttached(parsed) && !isSet(parsed, 'no-start')
     const rollout = rolls ? rolloutOf(context, deployment, local, parsed) : undefined
     const hosts = hostsOf(await deployment.place(local, local.services), local.services)

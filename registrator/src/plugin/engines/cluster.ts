@@ -1,4 +1,5 @@
 import type { Client } from 'registry/client'
+import type { Clock } from './clock.ts'
 import type { Hosts } from './hosts.ts'
 
 /** Everything that the plugin talks to. `access/open-cluster.ts` creates the value. */
@@ -7,6 +8,8 @@ export interface Cluster {
   hosts: Hosts
   /** The agent of a reachable host. The token may read the catalog, create sessions, and write keys below `rollcall/deploy/`. */
   registry: Client
+  /** Default: the system's clock. */
+  clock?: Clock
   /** Shows a line to the user. */
   log(line: string): void
   close(): void

@@ -231,7 +231,7 @@ export class ProjectPlanner {
   async #takeSurvey(): Promise<{ hosts: HostFacts[]; networks: NetworkSurvey['networks'] }> {
     const { hosts, networks, registry } = this.#resources
     const [survey, engines, { value: nodes }, drained] = await Promise.all([
-      networks.survey(),
+      inRegistry(() => networks.survey()),
       hosts.collect<{ Architecture: string; Labels: string[] | null }>('/info'),
       inRegistry(() => registry.catalog.nodes({ stale: true })),
       markedHosts(registry, 'drained', 'stale'),

@@ -1,4 +1,6 @@
 /** The cluster-wide resources that one proxy shares among its requests. */
+
+import { type Clock, systemClock } from '../engines/clock.ts'
 import type { Cluster } from '../engines/cluster.ts'
 import { Inventory } from '../engines/inventory.ts'
 import { ProjectFiles } from '../files/project-files.ts'
@@ -8,6 +10,7 @@ import { Records } from './records.ts'
 import { Volumes } from './volumes.ts'
 
 export interface Resources extends Cluster {
+  clock: Clock
   inventory: Inventory
   records: Records
   volumes: Volumes
@@ -21,5 +24,5 @@ export function resourcesOf(cluster: Cluster): Resources {
   const records = new Records(cluster.registry)
   const [networks, images, files] = [new Networks(cluster), new Images(cluster), new ProjectFiles(cluster)]
   const volumes = new Volumes(cluster, inventory, records, files)
-  return { ...cluster, inventory, records, volumes, networks, images, files }
+  return { clock: systemClock, ...cluster, inventory, records, volumes, networks, images, files }
 }

@@ -1,5 +1,4 @@
-/** Waits for the last requests to a container in the phase `stopping`. */
-import { setTimeout as pause } from 'node:timers/promises'
+/** Waits for the last requests to a container whose phase has taken it out of service. */
 import type { Millis } from 'registry/model'
 import { splitPhase } from 'registry/replacements'
 import { messageOf } from '../errors.ts'
@@ -17,25 +16,28 @@ const shortRequest: Millis = 1500
 const requestsTimeout: Millis = 30_000
 
 export async function untilUnused(resources: Resources, container: ContainerOnHost): Promise<void> {
+  const { clock } = resources
   const { Name, Config, HostConfig, State } = await inspect(container)
-  const warn = (text: string) => resources.log(`Warning: the previous container of ${splitPhase(Name).name} ${text}`)
+  const { name, phase } = splitPhase(Name)
+  const role = phase === 'starting' ? 'new' : 'previous'
+  const warn = (text: string) => resources.log(`Warning: the ${role} container of ${name} ${text}`)
   const timeout = Math.max(requestsTimeout, (Config.StopTimeout ?? 0) * 1000)
-  const deadline = Date.now() + timeout
+  const deadline = clock.now() + timeout
   let instances = await instancesOf(resources, container)
-  while (instances.some(({ isPassingInDocker }) => isPassingInDocker) && Date.now() < deadline) {
-    await pause(pollInterval)
+  while (instances.some(({ isPassingInDocker }) => isPassingInDocker) && clock.now() < deadline) {
+    await clock.pause(pollInterval)
     instances = await instancesOf(resources, container)
   }
-  const earliest = Date.now() + (instances.length > 0 ? proxyDelay : 0)
-  const untilEarliest = () => pause(Math.max(0, earliest - Date.now()))
+  const earliest = clock.now() + (instances.length > 0 ? proxyDelay : 0)
+  const untilEarliest = () => clock.pause(Math.max(0, earliest - clock.now()))
   if (State.Status !== 'running' || HostConfig.NetworkMode === 'host') return untilEarliest()
   await watchSockets(container, async (read) => {
     const isIdleBy = async (limit: number): Promise<boolean> => {
-      for (; hasRequests(await read()); await pause(pollInterval)) if (Date.now() > limit) return false
+      for (; hasRequests(await read()); await clock.pause(pollInterval)) if (clock.now() > limit) return false
       return true
     }
     await untilEarliest()
-    if (await isIdleBy(Date.now() + shortRequest)) return
+    if (await isIdleBy(clock.now() + shortRequest)) return
     await closingKeepAlives(container, () => isIdleBy(deadline)).catch((error) =>
       warn(`keeps its keep-alive connections: ${messageOf(error)}`),
     )

@@ -1,6 +1,5 @@
 /** Decides when a container that has just started is ready for traffic. */
 
-import { setTimeout as pause } from 'node:timers/promises'
 import type { Millis } from 'registry/model'
 import { shownText } from 'registry/secrets'
 import { PluginError } from '../errors.ts'
@@ -47,14 +46,15 @@ export async function untilReady(
   formerPorts: readonly number[],
   { monitor, timeout = defaultTimeout, isRegistered = false, signal }: ReadinessOptions = {},
 ): Promise<void> {
+  const { clock } = resources
   /** Polls until `obstacle` returns undefined. */
   const until = async (obstacle: (waited: Millis) => Promise<string | undefined>, limit = Infinity): Promise<void> => {
-    for (const start = Date.now(); ; await pause(pollInterval)) {
+    for (const start = clock.now(); ; await clock.pause(pollInterval)) {
       if (signal?.aborted) throw new PluginError(499, 'the update was cancelled')
       await requireRunning(container)
-      const reason = await obstacle(Date.now() - start)
+      const reason = await obstacle(clock.now() - start)
       if (reason === undefined) return
-      if (Date.now() - start > limit)
+      if (clock.now() - start > limit)
         throw new PluginError(504, await faultReport(container, reason.replace(/$/m, ` after ${limit / 1000} s`)))
     }
   }

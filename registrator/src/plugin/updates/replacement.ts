@@ -1,10 +1,9 @@
 /** Replaces one running container with a container that has been created. The names of the two containers record the progress. */
-import { setTimeout as pause } from 'node:timers/promises'
 import type { Millis } from 'registry/model'
 import { nameInPhase, type Phase, splitPhase } from 'registry/replacements'
 import { messageOf, PluginError } from '../errors.ts'
 import type { Resources } from '../projects/resources.ts'
-import { inspect, instancesOf } from './container-state.ts'
+import { faultOf, inspect, instancesOf } from './container-state.ts'
 import { untilUnused } from './last-requests.ts'
 import {
   listeningPorts,
@@ -117,12 +116,13 @@ async function startSuccessor(
 
 /** Resolves when new connections and the catalog lead to the successor. */
 export async function promote(resources: Resources, replacement: Replacement, isRegistered: boolean): Promise<void> {
+  const { clock } = resources
   const { successor, name } = replacement
   await enterPhase(successor, 'ready')
   await resources.networks.untilForwarded(successor.host, successor.id)
-  for (const start = Date.now(); ; await pause(pollInterval)) {
+  for (const start = clock.now(); ; await clock.pause(pollInterval)) {
     const instances = await instancesOf(resources, successor)
-    const waited = Date.now() - start
+    const waited = clock.now() - start
     const isMissing = isRegistered && instances.length === 0 && waited < registrationTimeout
     if (!isMissing && instances.every(({ isPassingInDocker }) => isPassingInDocker)) return
     await requireRunning(successor)
@@ -150,12 +150,14 @@ export async function complete({ predecessor, successor, name, stopQuery }: Repl
 
 /** Removes the successor, and restores the predecessor. The two never run together unless they already do. */
 export async function rollBack(resources: Resources, { predecessor, successor }: Replacement): Promise<void> {
-  const [{ Name, State }, { Name: successorName }] = await Promise.all([inspect(predecessor), inspect(successor)])
+  const [{ Name, State }, next] = await Promise.all([inspect(predecessor), inspect(successor)])
   const isStopped = splitPhase(Name).phase === 'stopping' && State.Status !== 'running'
   if (!isStopped) await enterPhase(predecessor, undefined)
-  if (splitPhase(successorName).phase === 'ready') {
+  if (splitPhase(next.Name).phase === 'ready') {
     await enterPhase(successor, 'starting')
     await resources.networks.untilForwarded(successor.host, successor.id).catch(() => {})
+    // The successor has had traffic, and Traefik needs time to return to the predecessor.
+    if (!isStopped && faultOf(next) === undefined) await untilUnused(resources, successor).catch(() => {})
   }
   const wantsAlways = await restartsAlways(successor)
   await discard(successor)

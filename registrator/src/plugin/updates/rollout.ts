@@ -1,5 +1,4 @@
 /** The rolling updates of one `docker rollcall compose up`: replaces each container when Compose starts its successor. */
-import { setTimeout as pause } from 'node:timers/promises'
 import type { Millis } from 'registry/model'
 import { nameInPhase } from 'registry/replacements'
 import type { ContainerRequest, ContainerSummary } from '../engines/docker-shapes.ts'
@@ -93,7 +92,7 @@ export class Rollout {
     let batch = this.#batches.get(service) ?? []
     if (batch.length >= policy.parallelism) {
       await Promise.all(batch)
-      await pause(policy.delay, undefined, { signal: this.#cancellation.signal })
+      await this.#resources.clock.pause(policy.delay, this.#cancellation.signal)
       batch = []
     }
     await this.#deployment.confirmLock()
@@ -116,6 +115,12 @@ export class Rollout {
   async finish(hasSucceeded: boolean): Promise<string[]> {
     if (!hasSucceeded) this.#cancellation.abort()
     await Promise.allSettled(this.#updates.map(({ result }) => result))
+    // Compose overlooks a successor whose host was unreachable when Compose listed the containers to start.
+    for (const { name, successor, result } of hasSucceeded ? this.#updates : [])
+      if (result === undefined)
+        this.#failures.push(
+          `Compose did not start the new container of ${name}. Check that ${successor.host.name} is reachable, and run the command again.`,
+        )
     // If this fails, the next command removes the container.
     await Promise.allSettled(this.#updates.map(({ result, successor }) => result ?? discard(successor)))
     for (const { container } of hasSucceeded ? this.#deployment.state.containers : [])
