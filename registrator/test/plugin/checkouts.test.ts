@@ -12,7 +12,7 @@ describe('a project with several directories', () => {
   const hostData = `/var/lib/rollcall-projects/${project}/files/data`
   let bench: ProxyBench
   let base: string
-  const agents = useBench((each) => {
+  useBench((each) => {
     bench = each
   })
   beforeEach(() => {
@@ -50,7 +50,7 @@ describe('a project with several directories', () => {
     await up('shop', 'app', ['pw.txt:/pw:ro'])
     await bench.command(async (client) => {
       await client.up('app', {}, 'replacement')
-      await client.call('DELETE', `/containers/${project}-app-shop`)
+      await client.call('DELETE', `/containers/${project}-app-shop?force=1`)
     })
     assert.equal(bench.fileCalls.at(-1), 'clean host1')
     assertMentions(bench.log.join(), 'removed', 'host1', 'pw.txt')
@@ -207,8 +207,8 @@ describe('a project with several directories', () => {
     it('mounts no directory that only the record names', async () => {
       await bench.down()
       const key = `rollcall/deploy/projects/${project}`
-      const record = await agents.host(1).json<object>(`/v1/kv/${key}?raw`)
-      await agents.host(1).put(key, JSON.stringify({ ...record, adoptedDirectories: { host2: '/srv/other' } }))
+      const record = await bench.agent.json<object>(`/v1/kv/${key}?raw`)
+      await bench.agent.put(key, JSON.stringify({ ...record, adoptedDirectories: { host2: '/srv/other' } }))
       bench.engines[1].paths.add('/srv/other/data')
       await assert.rejects(up('shop', 'db', ['data:/data']), shown)
       assert.deepEqual([bench.fileCalls, bench.listing()], [[], []])

@@ -1,11 +1,16 @@
 /** Hosts with just enough of an engine and an agent for the plugin to log in, and an `ssh` that only prints a configuration. */
+
+import assert from 'node:assert/strict'
+import childProcess from 'node:child_process'
 import { once } from 'node:events'
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, rmSync } from 'node:fs'
 import http, { type IncomingMessage, type ServerResponse } from 'node:http'
+import { syncBuiltinESMExports } from 'node:module'
 import net from 'node:net'
 import { tmpdir, userInfo } from 'node:os'
 import { join } from 'node:path'
 import { json } from 'node:stream/consumers'
+import { promisify } from 'node:util'
 import type { TunnelHostShape } from 'registry/network-peers'
 import { parseSshUrl } from '../../src/plugin/access/host-access.ts'
 import { Logins } from '../../src/plugin/access/logins.ts'
@@ -26,12 +31,6 @@ export interface MachineDouble {
   hasDeployToken?: boolean
 }
 
-const ssh = `#!/bin/sh
-host=\${3#*@} user=${userInfo().username}
-case $3 in *@*) user=\${3%@*} ;; esac
-echo "user $user"
-cat "\${0%/*}/alias-$host" 2>/dev/null || echo "hostname $host"`
-
 export class ClusterDouble {
   readonly directory = mkdtempSync(join(tmpdir(), 'rollcall-access-'))
   readonly environment = { DOCKER_CONFIG: this.directory, DOCKER_HOST: `unix://${this.directory}/none` }
@@ -44,12 +43,20 @@ export class ClusterDouble {
   readonly logins: string[] = []
   readonly receivedTokens = new Set<unknown>()
   readonly writes: { host: string; path: string; body: unknown }[] = []
-  readonly #path = process.env.PATH
+  readonly #execFile = childProcess.execFile
+  /** By host. */
+  readonly #sshConfigurations = new Map<string, string>()
   readonly #servers: http.Server[] = []
 
   constructor() {
-    writeFileSync(join(this.directory, 'ssh'), ssh, { mode: 0o755 })
-    process.env.PATH = `${this.directory}:${this.#path}`
+    // A script would cost hundreds of processes. `ssh.test.ts` runs the real program.
+    const ssh = async (file: string, args: string[]) => {
+      assert.deepEqual([file, ...args.slice(0, -1)], ['ssh', '-G', '--'])
+      const [host = '', user = userInfo().username] = args.at(-1)!.split('@').reverse()
+      return { stdout: `user ${user}\n${this.#sshConfigurations.get(host) ?? `hostname ${host}\n`}` }
+    }
+    childProcess.execFile = Object.assign(this.#execFile.bind(childProcess), { [promisify.custom]: ssh }) as never
+    syncBuiltinESMExports()
   }
 
   join(name: string, address: string): MachineDouble {
@@ -67,11 +74,11 @@ export class ClusterDouble {
 
   /** Adds lines to the output of `ssh -G HOST`. */
   configure(host: string, lines: string): void {
-    writeFileSync(join(this.directory, `alias-${host}`), `hostname ${host}\n${lines}\n`)
+    this.#sshConfigurations.set(host, `hostname ${host}\n${lines}\n`)
   }
 
   alias(name: string, hostname: string, machine: MachineDouble): void {
-    writeFileSync(join(this.directory, `alias-${name}`), `hostname ${hostname}\n`)
+    this.#sshConfigurations.set(name, `hostname ${hostname}\n`)
     this.machines[name] = machine
   }
 
@@ -93,7 +100,8 @@ export class ClusterDouble {
   }
 
   close(): void {
-    process.env.PATH = this.#path
+    childProcess.execFile = this.#execFile
+    syncBuiltinESMExports()
     for (const server of this.#servers) server.close().closeAllConnections()
     rmSync(this.directory, { recursive: true })
   }

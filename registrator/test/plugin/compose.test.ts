@@ -2,13 +2,11 @@ import assert from 'node:assert/strict'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { Cluster } from '../../../registry/test/processes/cluster.ts'
 import { mentioning } from '../../../test/mentions.ts'
 import { compose } from '../../src/plugin/commands/compose.ts'
 import { composeRequest, ProxyBench, project } from './proxy-bench.ts'
 
 describe('docker rollcall compose', () => {
-  const agents = new Cluster(1)
   let bench: ProxyBench
   let folder: string
   /** Further keys of each service. */
@@ -35,17 +33,18 @@ describe('docker rollcall compose', () => {
     }
   }
 
-  before(() => agents.begin())
-  after(() => agents.end())
-  beforeEach(async () => {
-    await agents.host(1).http('DELETE', '/v1/kv/rollcall/deploy/?recurse')
-    bench = new ProxyBench(`${agents.host(1).address}:8500`)
+  beforeEach(() => {
+    bench = new ProxyBench()
     keys = {}
     folder = mkdtempSync(join(tmpdir(), 'compose-test-'))
     const docker = join(folder, 'docker')
-    writeFileSync(docker, '#!/bin/sh\ncase "$*" in *config*) cat "$0.json" ;; *--dryrun*) exit 16 ;; esac\n', {
-      mode: 0o755,
-    })
+    writeFileSync(
+      docker,
+      '#!/bin/sh\ncase "$*" in *config*) read -r model <"$0.json"; printf %s "$model" ;; *--dryrun*) exit 16 ;; esac\n',
+      {
+        mode: 0o755,
+      },
+    )
     process.env.DOCKER_CLI_PLUGIN_ORIGINAL_CLI_COMMAND = docker
   })
   afterEach(() => {

@@ -1,16 +1,14 @@
 import assert from 'node:assert/strict'
 import { historyLength, historyPrefix } from 'registry/deployments'
-import { Cluster } from '../../../registry/test/processes/cluster.ts'
 import { historyEntry } from '../../../registry/test/sample-deployments.ts'
 import { assertMentions } from '../../../test/mentions.ts'
 import type { History } from '../../src/plugin/projects/history.ts'
 import { composeRequest, ProxyBench, project } from './proxy-bench.ts'
 
 describe("a project's history", () => {
-  const agents = new Cluster(1)
   let bench: ProxyBench
   const entries = async () => {
-    const events = await agents.host(1).json<{ Deployment?: Record<string, unknown> }[]>('/v1/rollcall/events')
+    const events = await bench.agent.json<{ Deployment?: Record<string, unknown> }[]>('/v1/rollcall/events')
     return events.flatMap(({ Deployment }) => (Deployment ? [Deployment] : []))
   }
   const last = async (...fields: string[]) => {
@@ -29,11 +27,8 @@ describe("a project's history", () => {
     Object.assign(bench.engines[at].create(`${project}-web-1`, composeRequest('web', {})), changes)
   }
 
-  before(() => agents.begin())
-  after(() => agents.end())
   beforeEach(async () => {
-    await agents.host(1).http('DELETE', '/v1/kv/rollcall/deploy/?recurse')
-    bench = new ProxyBench(`${agents.host(1).address}:8500`)
+    bench = new ProxyBench()
     await bench.up('web', { host: 'host1' })
   })
   afterEach(() => bench.close())
@@ -78,7 +73,7 @@ describe("a project's history", () => {
       'cannot use https://ann:***@example.com',
       web(app('host1'), app('host1'), next),
     ])
-    const stored = await agents.host(1).json<{ Value: string }[]>(`/v1/kv/${historyPrefix}?recurse`)
+    const stored = await bench.agent.json<{ Value: string }[]>(`/v1/kv/${historyPrefix}?recurse`)
     assert.doesNotMatch(stored.map(({ Value }) => atob(Value)).join(), /hunter2/)
   })
 
@@ -102,14 +97,13 @@ describe("a project's history", () => {
     await change(async (history) => {
       await history.attempt('web', 'app:2', 'sha256:2', 'host1')
       assert.equal((await entries()).length, 1)
-      const [session] = await agents.host(1).json<{ ID: string }[]>('/v1/session/list')
-      await agents.host(1).http('PUT', `/v1/session/destroy/${session?.ID}`)
+      await bench.agent.expireSessions()
       assert.deepEqual(await last('Result', 'Changes'), ['interrupted', web(app('host1'), [], next)])
     })
   })
 
   it('drops the oldest entries', async () => {
-    for (let minute = 1; minute <= historyLength; minute++) await agents.host(1).put(...historyEntry(project, minute))
+    for (let minute = 1; minute <= historyLength; minute++) await bench.agent.put(...historyEntry(project, minute))
     await change((history) => {
       history.describe('deployment')
       history.fail('no space')

@@ -9,7 +9,7 @@ import { Engine } from '../../src/plugin/engines/engine.ts'
 import { Hosts } from '../../src/plugin/engines/hosts.ts'
 import { Call } from '../../src/plugin/proxy/call.ts'
 import { createProxy } from '../../src/plugin/proxy/proxy.ts'
-import { dial } from './engine-double.ts'
+import { dial } from './connections.ts'
 
 describe('the proxy between an old and a new engine', () => {
   const servers: http.Server[] = []

@@ -1,8 +1,6 @@
-/** Proxies between three engine doubles and a real agent, and a client that sends Compose's requests. */
-import { once } from 'node:events'
-import type { AddressInfo } from 'node:net'
-import { connect } from 'registry/connect'
-import { Cluster } from '../../../registry/test/processes/cluster.ts'
+/** Proxies between three engine doubles and an agent, and a client that sends Compose's requests. */
+import type { Server } from 'node:http'
+import { byEffort } from '../../../test/effort.ts'
 import type { Cluster as OpenCluster } from '../../src/plugin/engines/cluster.ts'
 import type { ContainerRequest, ContainerSummary } from '../../src/plugin/engines/docker-shapes.ts'
 import { Engine } from '../../src/plugin/engines/engine.ts'
@@ -10,8 +8,11 @@ import { type Host, Hosts } from '../../src/plugin/engines/hosts.ts'
 import type { FileSet } from '../../src/plugin/files/project-files.ts'
 import { type Resources, resourcesOf } from '../../src/plugin/projects/resources.ts'
 import type { ProxyContext } from '../../src/plugin/proxy/call.ts'
-import { createProxy } from '../../src/plugin/proxy/proxy.ts'
-import { dial, EngineDouble } from './engine-double.ts'
+import { createProxy, type DockerProxy } from '../../src/plugin/proxy/proxy.ts'
+import { AgentDouble } from './agent-double.ts'
+import { dial, type EngineRequest, portOf, requestInMemory } from './connections.ts'
+import { EngineDouble } from './engine-double.ts'
+import { SimulatedClock } from './simulated-clock.ts'
 
 export const project = 'web-shop_2'
 
@@ -39,35 +40,33 @@ export function composeRequest(
   }
 }
 
-/** Gives a suite one agent, and each of its tests a new bench without records. */
-export function useBench(receive: (bench: ProxyBench) => void): Cluster {
-  const agents = new Cluster(1)
+/** Gives each test of a suite a new bench. */
+export function useBench(receive: (bench: ProxyBench) => void): void {
   let bench: ProxyBench
-  before(() => agents.begin())
-  after(() => agents.end())
-  beforeEach(async () => {
-    await agents.host(1).http('DELETE', '/v1/kv/rollcall/deploy/?recurse')
-    bench = new ProxyBench(`${agents.host(1).address}:8500`)
+  beforeEach(() => {
+    bench = new ProxyBench()
     receive(bench)
   })
   afterEach(() => bench.close())
-  return agents
 }
 
 export class ProxyBench {
-  readonly engines = [new EngineDouble('host1'), new EngineDouble('host2'), new EngineDouble('host3')] as const
+  readonly clock = new SimulatedClock()
+  readonly engines = [
+    new EngineDouble('host1', this.clock),
+    new EngineDouble('host2', this.clock),
+    new EngineDouble('host3', this.clock),
+  ] as const
+  readonly agent = new AgentDouble()
+  /** Whether Docker's API runs over HTTP on loopback. A test of connections or of API versions must set this. */
+  usesSockets = byEffort(false, true)
   readonly log: string[] = []
   /** The calls that would copy or remove files. */
   readonly fileCalls: string[] = []
-  agent: string
   /** The hosts that have left the cluster. */
   formerHosts: string[] = []
   /** Runs while a host examines paths. */
   duringExamination = async () => {}
-
-  constructor(agent: string) {
-    this.agent = agent
-  }
 
   /** The hosts that have a container of this service. */
   hostsOf(service: string) {
@@ -99,11 +98,11 @@ export class ProxyBench {
   cluster() {
     const hosts = new Hosts(
       this.engines
-        .map((each, at) => ({ name: each.name, address: `10.0.0.${at + 1}`, engine: each.engine() }))
+        .map((each, at) => ({ name: each.name, address: `10.0.0.${at + 1}`, engine: each.engine(this.usesSockets) }))
         .filter(({ name }) => !this.formerHosts.includes(name)),
     )
     const log = (line: string) => void this.log.push(line)
-    return { hosts, registry: connect({ address: this.agent }, {}), log, close: () => hosts.close() }
+    return { hosts, registry: this.agent.client, clock: this.clock, log, close: () => hosts.close() }
   }
 
   /** Replaces the helper containers. */
@@ -128,11 +127,12 @@ export class ProxyBench {
 
   /** One command: a new proxy, which knows only what the hosts and the registry tell. */
   async command<T>(
-    work: (client: Client, context: ProxyContext) => Promise<T>,
+    work: (client: Client, context: ProxyContext, proxy: DockerProxy) => Promise<T>,
     { isAnnounced = true } = {},
   ): Promise<T> {
     const cluster = this.cluster()
-    const { server, context, close } = createProxy(cluster)
+    const proxy = createProxy(cluster)
+    const { server, context, close } = proxy
     this.withFiles(context)
     if (isAnnounced)
       context.deployments.announcement = {
@@ -140,9 +140,8 @@ export class ProxyBench {
         directory: '/home/shop',
         hosts: {},
       }
-    await once(server.listen(0, '127.0.0.1'), 'listening')
     try {
-      return await work(new Client((server.address() as AddressInfo).port), context)
+      return await work(new Client(server, this.usesSockets), context, proxy)
     } finally {
       await close()
       server.close().closeAllConnections()
@@ -156,7 +155,7 @@ export class ProxyBench {
 
   down() {
     return this.command(async (client) => {
-      for (const { Id } of await client.list()) await client.call('DELETE', `/containers/${Id}`)
+      for (const { Id } of await client.list()) await client.call('DELETE', `/containers/${Id}?force=1`)
     })
   }
 
@@ -166,12 +165,18 @@ export class ProxyBench {
 }
 
 class Client extends Engine {
-  constructor(port: number) {
-    super('proxy', () => dial(port))
+  readonly #server: Server
+  readonly #usesSockets: boolean
+
+  constructor(server: Server, usesSockets: boolean) {
+    super('proxy', async () => dial(await portOf(server)))
+    this.#server = server
+    this.#usesSockets = usesSockets
   }
 
-  override open(request: Parameters<Engine['open']>[0]) {
-    return super.open({ ...request, headers: { 'user-agent': 'compose/2.26.1' } })
+  override open(given: EngineRequest) {
+    const request = { ...given, headers: { 'user-agent': 'compose/2.26.1' } }
+    return this.#usesSockets ? super.open(request) : requestInMemory(this.#server, request)
   }
 
   list() {

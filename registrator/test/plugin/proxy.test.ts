@@ -27,7 +27,7 @@ describe("the plugin's proxy", () => {
     await until('the host responds to a ping', async () => (await hosts.reachable()).length === 3)
   }
 
-  const agents = useBench((each) => {
+  useBench((each) => {
     bench = each
   })
 
@@ -125,6 +125,7 @@ describe("the plugin's proxy", () => {
   })
 
   it('does not remove a volume for a client that gave up waiting for the lock', async () => {
+    bench.usesSockets = true
     host(2).createVolume({ Name: 'shop_data', Labels: { 'com.docker.compose.project': project } })
     await bench.command(async (second, { deployments }) => {
       await bench.command(async (first) => {
@@ -203,8 +204,7 @@ describe("the plugin's proxy", () => {
   it('stops changing a project when its lock has passed to another command', async () => {
     await bench.command(async (client) => {
       await client.up('web')
-      const [session] = await agents.host(1).json<{ ID: string }[]>('/v1/session/list')
-      await agents.host(1).http('PUT', `/v1/session/destroy/${session?.ID}`)
+      await bench.agent.expireSessions()
       await assert.rejects(client.up('db', volume), mentioning(project, 'again'))
     })
     assert.deepEqual(bench.hostsOf('db'), [])
@@ -213,14 +213,14 @@ describe("the plugin's proxy", () => {
   it('lists but changes nothing without the registry', async () => {
     await bench.up('web')
     changes()
-    bench.agent = `${agents.host(1).address}:1`
+    bench.agent.isDown = true
     await assert.rejects(bench.down(), mentioning('quorum'))
     assert.equal((await bench.command((client) => client.list())).length, 1)
     assert.deepEqual(changes(), [])
   })
 
   it('refuses a record of a newer format', async () => {
-    await agents.host(1).put(`rollcall/deploy/projects/${project}`, '{"format":2}')
+    await bench.agent.put(`rollcall/deploy/projects/${project}`, '{"format":2}')
     await assert.rejects(bench.up('web'), matchSnapshot)
   })
 
@@ -455,12 +455,14 @@ describe("the plugin's proxy", () => {
     bench.command((client) => assert.rejects(client.call('GET', '/plugins/typo/json'), { status: 404 })))
 
   it('offers the oldest API version of all hosts', async () => {
+    bench.usesSockets = true
     host(3).apiVersion = '1.41'
     const { headers } = await bench.command((client) => client.open({ method: 'GET', path: '/_ping' }))
     assert.equal(headers['api-version'], '1.41')
   })
 
   it('keeps the output of an attached container open after its input has ended', async () => {
+    bench.usesSockets = true
     await bench.up('web', { host: 'host3' })
     host(3).server.on('upgrade', (_request, socket) => socket.resume().on('end', () => socket.end('late output')))
     const output = await bench.command(async (client) => {
@@ -474,6 +476,7 @@ describe("the plugin's proxy", () => {
   })
 
   it('ends an attachment when the connections to its host are given up', async () => {
+    bench.usesSockets = true
     await bench.up('web', { host: 'host3' })
     host(3).server.on('upgrade', (_request, socket) =>
       socket
@@ -492,8 +495,9 @@ describe("the plugin's proxy", () => {
     })
   })
 
-  it('survives a host that stops while it sends events', () =>
-    bench.command(async (client, { hosts }) => {
+  it('survives a host that stops while it sends events', async () => {
+    bench.usesSockets = true
+    await bench.command(async (client, { hosts }) => {
       const reply = await client.stream({ method: 'GET', path: '/events' })
       const send = (number: 1 | 2, Attributes: object) =>
         host(number).events.write(`${JSON.stringify({ Actor: { Attributes } })}\n`)
@@ -510,7 +514,8 @@ describe("the plugin's proxy", () => {
       send(1, { name: 'web' })
       assertMentions(String(await once(reply, 'data')), 'web')
       reply.destroy()
-    }))
+    })
+  })
 
   it('gives up a request whose connection never opens', async () => {
     const controller = new AbortController()

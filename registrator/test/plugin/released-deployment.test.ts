@@ -2,9 +2,7 @@
 import assert from 'node:assert/strict'
 import { chmodSync, utimesSync } from 'node:fs'
 import { join } from 'node:path'
-import { connect } from 'registry/connect'
 import { historyPrefix, parseDeployment } from 'registry/deployments'
-import { Cluster } from '../../../registry/test/processes/cluster.ts'
 import { lost } from '../../../test/released/differences.ts'
 import type { RecordedDeployment, RecordedFile } from '../../../test/released/record-deployment.ts'
 import { recorded, releases } from '../../../test/released/releases.ts'
@@ -19,6 +17,7 @@ import { copyRequest } from '../../src/plugin/relocation/copy-request.ts'
 import type { Original } from '../../src/plugin/relocation/original.ts'
 import { notesIn } from '../../src/plugin/relocation/service-notes.ts'
 import { jsonLabel } from '../../src/plugin/stored-json.ts'
+import { AgentDouble } from './agent-double.ts'
 import { put, read, removeSites, Site } from './file-site.ts'
 
 function restore(directory: string, files: readonly RecordedFile[]): void {
@@ -36,13 +35,10 @@ for (const { commit } of releases) {
   const hosts = Object.entries(deployment.hosts)
 
   describe(`the recorded deployment of ${commit}`, () => {
-    const agents = new Cluster(1)
-    const registry = connect({ address: `${agents.host(1).address}:8500` }, {})
+    const registry = new AgentDouble().client
     before(async () => {
-      await agents.begin()
       for (const [key, text] of Object.entries(keys)) await registry.kv.put(key, text)
     })
-    after(() => agents.end())
     afterEach(removeSites)
 
     it('has records that locate the moved data', async () => {

@@ -26,7 +26,8 @@ describe('the context', () => {
   const cleanUps: (() => unknown)[] = []
   beforeEach(() => {
     directory = mkdtempSync(join(tmpdir(), 'rollcall-serve-'))
-    env = { PATH: process.env.PATH, DOCKER_CONFIG: directory, DOCKER_HOST: `unix://${directory}/none` }
+    const { PATH, NODE_COMPILE_CACHE } = process.env
+    env = { PATH, NODE_COMPILE_CACHE, DOCKER_CONFIG: directory, DOCKER_HOST: `unix://${directory}/none` }
   })
   afterEach(() => {
     for (const cleanUp of cleanUps.splice(0)) cleanUp()
@@ -97,7 +98,9 @@ describe('the context', () => {
 
     it('starts on the first connection, and exits when it is idle', async () => {
       const socket = join(directory, 'socket')
-      const variables = ['DOCKER_CONFIG', 'DOCKER_HOST', 'ROLLCALL_IDLE_SECONDS=0.5'].flatMap((each) => ['-E', each])
+      const variables = ['DOCKER_CONFIG', 'DOCKER_HOST', 'NODE_COMPILE_CACHE', 'ROLLCALL_IDLE_SECONDS=0.5'].flatMap(
+        (each) => ['-E', each],
+      )
       const child = start('systemd-socket-activate', ['-l', socket, ...variables, process.execPath, main, 'serve'])
       await once(child.stderr, 'data')
       assertMentions(await text(await get(socket)), 'docker rollcall connect')

@@ -12,7 +12,7 @@ describe("the plugin's volumes and records", () => {
   const Labels = { 'com.docker.compose.project': project, 'com.docker.compose.volume': 'data' }
   const DriverOpts = { type: 'cifs', device: '//nas/shop', o: 'password=swordfish' }
   let bench: ProxyBench
-  const agents = useBench((each) => {
+  useBench((each) => {
     bench = each
   })
   const host = (number: number) => bench.engines[number - 1]!
@@ -20,7 +20,7 @@ describe("the plugin's volumes and records", () => {
     bench.command((client) => client.call<T>(method, path, body))
   const remove = () => call('DELETE', `/volumes/${Name}?force=1`)
   const holders = () => bench.engines.filter(({ volumes }) => volumes.has(Name)).map(({ name }) => name)
-  const store = (key: string, value: object) => agents.host(1).put(key, JSON.stringify({ format: 1, ...value }))
+  const store = (key: string, value: object) => bench.agent.put(key, JSON.stringify({ format: 1, ...value }))
   const stored = (key: string) => bench.command(async (_client, { registry }) => String(await registry.kv.text(key)))
 
   /** What plain Compose leaves on a host. */
@@ -72,7 +72,7 @@ describe("the plugin's volumes and records", () => {
         if (isReleased) await store(key, { request: { Name, Labels }, hosts: { host1: 'created', host2: 'created' } })
         else await bench.down()
         await bench.command(async (client) => {
-          for (const { Id } of await client.list()) await client.call('DELETE', `/containers/${Id}`)
+          for (const { Id } of await client.list()) await client.call('DELETE', `/containers/${Id}?force=1`)
           await client.call('DELETE', `/volumes/${Name}`)
         })
         assert.deepEqual(holders(), [])
