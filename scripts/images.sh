@@ -23,6 +23,7 @@ any_system=yes source "$(dirname "${BASH_SOURCE[0]}")/host/needs-linux.sh"
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 cd "$root"
 source scripts/host/progress.sh
+source scripts/host/local-engine.sh
 image=${NODE_IMAGE:-node:24-bookworm-slim}
 all=(registry registrator distributed_app distributed_client)
 names=()

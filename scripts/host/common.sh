@@ -4,6 +4,7 @@
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 env_file=$root/compose/.env script_name=${0##*/} has_failed='' operator_token='' registry=''
 source "$root/scripts/host/write-file.sh"
+source "$root/scripts/host/local-engine.sh"
 
 say() { echo "${script_name%.sh}: $*"; }
 fail() {

@@ -66,7 +66,8 @@ installed_plugins() {
 remove_plugin() {
   local file
   installed_plugins | while read -r file; do
-    if [[ -f $file && -w $file ]]; then "$file" disconnect || true; fi
+    # With either variable, an older plugin would leave the removed context selected.
+    if [[ -f $file && -w $file ]]; then env -u DOCKER_HOST -u DOCKER_CONTEXT "$file" disconnect || true; fi
     rm -rf "$file" 2>/dev/null || say "you do not have permission to remove the Docker plugin; run as root: rm -r $(printf %q "$file")"
   done
 }

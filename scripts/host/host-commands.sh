@@ -23,7 +23,8 @@ foreign_command() { # NAME FOLDER
 
 install_commands() {
   local folder name text other written=()
-  text=$(cd "$root/scripts/host" && sed -e "s/^project=.*/project=${project:-compose}/" -e '/^source write-file.sh$/{r write-file.sh' -e 'd;}' in-container.sh)
+  text=$(cd "$root/scripts/host" && sed -e "s/^project=.*/project=${project:-compose}/" -e '/^source write-file.sh$/{r write-file.sh' -e 'd;}' \
+    -e '/^source local-engine.sh$/{r local-engine.sh' -e 'd;}' in-container.sh)
   # In the network of its host, the agent has no port for the command line.
   ! uses_host_network || text=${text/agent=127.0.0.1:8400/agent=127.0.0.1:8500}
   while read -r folder; do

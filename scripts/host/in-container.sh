@@ -14,8 +14,9 @@ fail() {
   exit 1
 }
 
-# scripts/host/host-commands.sh replaces the next line with the text of that file.
+# scripts/host/host-commands.sh replaces the next lines with the texts of these files.
 source write-file.sh
+source local-engine.sh
 
 # --- variables go by name, so that no list of processes has their values. The registrator keeps its own way to the agent.
 

@@ -96,7 +96,7 @@ hand_out() {
     cd "$root"
     cp --parents "${host_files[@]}" "$stage"
     { sha256sum "${host_files[@]}" && echo "${sum%% *}  images.tar.gz"; } >"$stage/SHA256SUMS"
-    manifest "$(files_url)" "$images" '' "$(cat "$stage/SHA256SUMS")" | cat scripts/host/{requirements,join-host}.sh - >"$stage/join"
+    manifest "$(files_url)" "$images" '' "$(cat "$stage/SHA256SUMS")" | cat scripts/host/{local-engine,requirements,join-host}.sh - >"$stage/join"
   )
   chmod -R a+rX "$stage"
   output=$(docker cp "$stage/." "$handing_out:/files" 2>&1 && docker start "$handing_out" 2>&1) || sum=''

@@ -8,7 +8,7 @@
 #   ROLLCALL_SKIP_REQUIREMENTS    environment: if not empty, nothing is checked
 #   ROLLCALL_HOST_ROOT            environment, for tests: the directory that contains lib/modules, sys and dev
 #
-# The script of a join command is this file followed by join-host.sh, so this file must not exit on success.
+# In the script of a join command, join-host.sh follows this file, so this file must not exit on success.
 
 fail() {
   echo "$*" >&2

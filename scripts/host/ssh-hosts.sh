@@ -14,6 +14,7 @@
 # These arrays are indexed by the number of a host; 0 is this one. `facts` has the keys "NUMBER KEY".
 further_hosts=() sudo_on=() connections=''
 declare -A facts=()
+with_local_engine=(sh -c "$(<"$root/scripts/host/local-engine.sh")" with-local-engine)
 
 add_further_host() {
   [[ $1 =~ ^(ssh://)?[A-Za-z0-9_][][A-Za-z0-9_.@:%-]*$ && $1 != *@ ]] ||
@@ -25,6 +26,7 @@ add_further_host() {
 on_host() { # NUMBER COMMAND...
   local reader='PATH=$PATH:/usr/sbin:/sbin; read -r count; while ((count-- > 0)) && IFS= read -rd "" word; do set -- "$@" "$word"; done; exec "$@"'
   if (($1 == 0)); then "${@:2}"; else
+    set -- "$1" "${with_local_engine[@]}" "${@:2}"
     { echo $(($# - 1)) && printf '%s\0' "${@:2}" && { cat || true; }; } |
       ssh -T -S "$connections/$1" -o ControlMaster=no -o BatchMode=yes -o RemoteCommand=none -- "${further_hosts[$1]}" "${sudo_on[$1]:-}bash -c '$reader'"
   fi
@@ -36,7 +38,7 @@ examine_host() { on_host "$1" bash -c "$(<"$root/scripts/host/further-host.sh")"
 on_terminal() { # NUMBER COMMAND...
   local decoder='PATH=$PATH:/usr/sbin:/sbin; mapfile -td "" words < <(base64 -d <<<"$0"); exec "${words[@]}"'
   ssh -t -S "$connections/$1" -o ControlMaster=no -o BatchMode=yes -o RemoteCommand=none -o LogLevel=error -- "${further_hosts[$1]}" \
-    "${sudo_on[$1]:-}bash -c '$decoder' $(printf '%s\0' "${@:2}" | base64 | tr -d '\n')"
+    "${sudo_on[$1]:-}bash -c '$decoder' $(printf '%s\0' "${with_local_engine[@]}" "${@:2}" | base64 | tr -d '\n')"
 }
 
 prepare_connections() {

@@ -64,7 +64,9 @@ export async function createContext(environment: NodeJS.ProcessEnv): Promise<str
 }
 
 export async function removeContext(environment: NodeJS.ProcessEnv): Promise<void> {
-  await succeeds(run(environment, 'docker', 'context', 'rm', '--force', 'rollcall'))
+  // With either variable, Docker would leave the removed context selected, and later commands would fail.
+  const { DOCKER_HOST: _host, DOCKER_CONTEXT: _context, ...withoutOverrides } = environment
+  await succeeds(run(withoutOverrides, 'docker', 'context', 'rm', '--force', 'rollcall'))
   const { systemctl, name, path } = systemdOf(environment)
   if (!existsSync(`${path}.socket`)) return
   await succeeds(systemctl('disable', '--now', `${name}.socket`, `${name}.service`))

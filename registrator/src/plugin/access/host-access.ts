@@ -114,12 +114,16 @@ async function dialsThrough(login: SshLogin, path: string): Promise<Dials> {
   const relay = (port: number) =>
     command(`bash -c 'exec 3<>/dev/tcp/127.0.0.1/${port} || exit; cat <&0 >&3 2>&- & cat <&3; kill $! 2>&-'`)
   return {
-    docker: firstWorking(dockerProbe, [
-      forwarded(0),
-      command(`docker ${path && `-H unix://${path} `}system dial-stdio`),
-    ]),
+    docker: firstWorking(dockerProbe, [forwarded(0), command(dialCommand(path))]),
     agent: firstWorking(agentProbe, [forwarded(1), forwarded(2), ...agentPorts.map(relay)]),
   }
+}
+
+/** The remote command that connects to the engine. Like scripts/host/local-engine.sh, the command avoids the host's own context `rollcall`. */
+export function dialCommand(path: string): string {
+  if (path) return `docker -H unix://${path} system dial-stdio`
+  const endpoint = '$(docker context inspect --format {{.Endpoints.docker.Host}} 2>/dev/null </dev/null)'
+  return `sh -c 'case ${endpoint} in */rollcall/docker.sock) unset DOCKER_HOST; export DOCKER_CONTEXT=default; esac; exec docker system dial-stdio'`
 }
 
 async function dial(options: NetConnectOpts): Promise<Socket> {
