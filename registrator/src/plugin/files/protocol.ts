@@ -75,7 +75,7 @@ export interface Checkout {
   id: string
   /** The owners that a file has there unless someone has chosen another owner. */
   owners?: Owner[]
-  /** The mounted paths that are in Git's current commit. Undefined outside of a repository. */
+  /** The mounted paths that are in Git's current commit, or that a commit has moved to .gitignore. Undefined outside of a repository. */
   trackedPaths?: string[] | undefined
   /** The user has asked to remove the copies that this checkout lacks. */
   removesFiles?: boolean
