@@ -64,7 +64,7 @@ async function versionWarnings({ images, records }: Resources, planned: PlannedP
   const names = new Set(Object.keys(planned.hosts).flatMap((service) => imagesOfService(planned.project, service)))
   const warnings = [...names].map(async (name) => {
     const facts = await images.versions.facts(name)
-    return disagreementOf(facts, await plannedVersion(records, facts, planned)) ?? []
+    return disagreementOf(facts, await plannedVersion(records, facts, planned), planned.project.name) ?? []
   })
   return (await Promise.all(warnings)).flat()
 }

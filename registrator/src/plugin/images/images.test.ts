@@ -59,7 +59,7 @@ describe('images of a cluster', () => {
     const records = { projects: async () => new Map([['shop', record]]) } as Records
     const facts = await images.versions.facts('app')
     const project = { name: 'shop', services: { db: { image: 'app' } } }
-    return disagreementOf(facts, await plannedVersion(records, facts, { project, hosts: { db: ['host2'] } }))
+    return disagreementOf(facts, await plannedVersion(records, facts, { project, hosts: { db: ['host2'] } }), 'shop')
   }
 
   it('keep their version on adoption, and after a pull on an unrelated host', async () => {
@@ -71,6 +71,12 @@ describe('images of a cluster', () => {
     assert.equal(await up(host2), 15)
     host1.store(pulled(18))
     assert.equal(await up(host2), 15)
+  })
+
+  it('say that containers change their version after a build', async () => {
+    runPlain(host2, image(2))
+    await post('/build?t=app')
+    matchSnapshot(await planned())
   })
 
   it('are missing if only a leftover remains after down and a prune', async () => {
@@ -139,6 +145,16 @@ describe('images of a cluster', () => {
     host3.store(image(18))
     await images.versions.assign('app', [host3], 'wiki')
     assert.deepEqual([await up(host2, 'wiki'), await up(host2), await up(host2, 'wiki')], [18, 15, 18])
+  })
+
+  it('leave the name to a project of plain Compose on the target host', async () => {
+    runPlain(host2, image(15))
+    runPlain(host3, image(17), 'wiki')
+    for (const _ of ['move', 'up']) {
+      await images.versions.recordProject('shop')
+      const { name } = await images.provide(host3, 'app', { project: 'shop', hosts: ['host3'] })
+      assert.deepEqual([host3.find(name)?.Id, host3.find()?.Id], ['sha256:v15', 'sha256:v17'])
+    }
   })
 
   it("move in the container's version while an update is pending", async () => {

@@ -19,6 +19,7 @@ import {
   type HostImage,
   type ImageFacts,
   type ImageScope,
+  isUsedByPlainCompose,
   type VersionChoice,
 } from './version-choice.ts'
 import { architecturesIn, isSameVersion, spareNameOf, type Version, versionOf } from './versions.ts'
@@ -106,17 +107,19 @@ export class Images {
         if (hasName(host, known, shared)) return this.#deliver(host, known, shared, name, platform)
       }
       let choice!: VersionChoice
+      let wantedName = name
       const facts = await this.versions.update(name, (record, before) => {
         choice = chooseVersion(before, scope)
         const { version, sources } = choice
         if (sources.length === 0) throw before.tagged.length > 0 ? lostVersion(name) : noSuchImage(name)
-        if (!hasName(host, before, choice)) expectVersion(record, host, version)
+        wantedName = isUsedByPlainCompose(before, host, scope.project) ? spareNameOf(name, version) : name
+        if (wantedName === name && !hasName(host, before, choice)) expectVersion(record, host, version)
         const entry = entryOf(record.projects, scope.project)
         const use = { isAdopted: true, hosts: union(entry?.hosts, [host.name]) }
         if (entry !== undefined) Object.assign(entry, use)
         else if (scope.project !== '') record.projects.push({ name: scope.project, version, running: [], ...use })
       })
-      const provided = await this.#deliver(host, facts, choice, name, platform)
+      const provided = await this.#deliver(host, facts, choice, wantedName, platform)
       if (entryOf(facts.record.hosts, host.name)?.isArriving) await this.versions.update(name)
       return provided
     })

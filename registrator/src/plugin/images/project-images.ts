@@ -4,7 +4,7 @@ import { union } from '../projects/observed-record.ts'
 import type { Records } from '../projects/records.ts'
 import { parseImageName } from './image-name.ts'
 import { chooseVersion, type HostImage, type ImageFacts, type VersionChoice } from './version-choice.ts'
-import { digestsOf } from './versions.ts'
+import { digestsOf, isSameVersion } from './versions.ts'
 
 export interface PlannedProject {
   project: ComposeProject
@@ -46,13 +46,21 @@ export async function plannedVersion(
 }
 
 /** Undefined if the hosts agree. */
-export function disagreementOf({ name, tagged }: ImageFacts, { sources }: VersionChoice): string | undefined {
+export function disagreementOf(
+  { name, tagged, uses }: ImageFacts,
+  { version, sources }: VersionChoice,
+  project: string,
+): string | undefined {
   const others = tagged.filter((image) => !sources.includes(image))
   if (others.length === 0) return undefined
   const describe = ({ host, value }: HostImage): string =>
     `${value.Id.replace(/.*:/, '').slice(0, 12)} on ${host.name}${value.Created ? ` (created ${value.Created.slice(0, 10)})` : ''}`
   const ignored = others.map(describe).join(' or ')
+  const isChange = uses.some((use) => use.project === project && !isSameVersion(use.version, version))
+  const cause = isChange
+    ? "A pull, build, load or tag has changed the project's version. From now on"
+    : 'Until the next pull, build or tag'
   return sources[0] === undefined
     ? `no reachable host has the project's version of ${name}, so Compose must pull or build the image. The project does not use ${ignored}.`
-    : `the hosts have different versions of ${name}. Until the next pull, build or tag, the project uses ${describe(sources[0])}, and not ${ignored}.`
+    : `the hosts have different versions of ${name}. ${cause}, the project uses ${describe(sources[0])}, and not ${ignored}.`
 }

@@ -10,7 +10,7 @@ import { composeIdOf, findImage } from '../images/image-uses.ts'
 import { noSuchImage } from '../images/images.ts'
 import { disagreementOf, plannedHosts, plannedVersion } from '../images/project-images.ts'
 import { failureIn } from '../images/transfers.ts'
-import { chooseVersion, type HostImage } from '../images/version-choice.ts'
+import { chooseVersion, type HostImage, isUsedByPlainCompose } from '../images/version-choice.ts'
 import { architecturesIn, type ImageDetails, idsOf } from '../images/versions.ts'
 import type { Call, ProxyContext, Route } from './call.ts'
 
@@ -97,7 +97,7 @@ async function inspect(context: ProxyContext, call: Call, name = ''): Promise<vo
   const facts = await images.versions.facts(name)
   const choice = announcement ? await plannedVersion(records, facts, announcement) : chooseVersion(facts, { project })
   const isPlanned = announcement !== undefined && plannedHosts(announcement, name).length > 0
-  const warning = isPlanned && settle(context, name) && disagreementOf(facts, choice)
+  const warning = isPlanned && settle(context, name) && disagreementOf(facts, choice, project)
   if (warning) context.log(`Warning: ${warning}`)
   // Only a name that has been taken by another version leaves the project with an image without that name.
   const acceptsUntagged = call.isFromCompose && (facts.tagged.length > 0 || parseImageName(name).isDigest)
@@ -145,7 +145,10 @@ async function pull(context: ProxyContext, call: Call): Promise<void> {
   const targets = (await hosts.reachable()).filter((host) => planned.includes(host.name))
   const primary = await hosts.primary()
   // Builds on the primary host may start from the image.
-  if (!targets.includes(primary) && (targets.length === 0 || (await findImage(primary, name)))) targets.push(primary)
+  const isBaseImage = async (): Promise<boolean> =>
+    (await findImage(primary, name)) !== undefined &&
+    !isUsedByPlainCompose(await images.versions.facts(name), primary, announcement?.project.name ?? '')
+  if (!targets.includes(primary) && (targets.length === 0 || (await isBaseImage()))) targets.push(primary)
   const headers = Object.fromEntries(
     Object.entries(call.request.headers).filter(([header]) => header.startsWith('x-') || header === 'user-agent'),
   )

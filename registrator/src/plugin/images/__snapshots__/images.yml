@@ -1,5 +1,7 @@
 images of a cluster keep their version on adoption, and after a pull on an unrelated host:
   - the hosts have different versions of app. Until the next pull, build or tag, the project uses v15 on host1 (created 2020-01-15), and not v17 on host3 (created 2020-01-17).
+images of a cluster say that containers change their version after a build:
+  - the hosts have different versions of app. A pull, build, load or tag has changed the project's version. From now on, the project uses v1 on host1 (created 2020-01-01), and not v2 on host2 (created 2020-01-02).
 images of a cluster are missing if only a leftover remains after down and a prune:
   - "PluginError: No such image: app. The reachable hosts have only other versions than the version that ran last. Pull or build the image."
 images of a cluster are not taken from another host for a project that went down without a record of its version:
