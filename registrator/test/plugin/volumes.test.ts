@@ -53,6 +53,24 @@ describe("the plugin's volumes and records", () => {
       })
     }
 
+    it('refuses the only installation on another host until the plugin has deployed that installation', async () => {
+      install(3, 'db')
+      await bench.down()
+      await assert.rejects(remove(), matchSnapshot)
+      assert.deepEqual(holders(), ['host3'])
+      await bench.up('db', { binds })
+      await bench.down()
+      await remove()
+      assert.deepEqual(holders(), [])
+    })
+
+    it('removes the only installation on the connected host, as plain Compose does', async () => {
+      install(1, 'db')
+      await bench.down()
+      await remove()
+      assert.deepEqual(holders(), [])
+    })
+
     it('keeps unrecorded data, also when it is repeated, and removes empty copies', async () => {
       await deploy()
       install(2)

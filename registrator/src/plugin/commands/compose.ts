@@ -7,7 +7,7 @@ import { constants, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { print } from '../../print.ts'
 import type { Cluster } from '../engines/cluster.ts'
-import { composeIdentity } from '../engines/labels.ts'
+import { composeIdentity, pathsLabel } from '../engines/labels.ts'
 import { messageOf, Refusal } from '../errors.ts'
 import type { Deployment } from '../projects/deployment.ts'
 import { runDocker } from '../projects/docker-cli.ts'
@@ -133,6 +133,12 @@ export async function changeProject(
     if (status === 0) await preparation.run({ withImages: false })
     if (status === 0 && command === 'up') {
       await deployment.observe()
+      await context.volumes.confirmAdoption(
+        deployment.state.containers.filter(
+          ({ container: { Labels } }) =>
+            !(pathsLabel in Labels) && local.services.includes(composeIdentity(Labels)?.service ?? ''),
+        ),
+      )
       print(`\n${runningTable(allContainers(deployment.state), context.hosts.all)}`)
     }
     return status

@@ -80,7 +80,7 @@ export function ambiguityOf(
   const [name = ''] = container.Names
   const hosts = all.filter((other) => other.container.Names.includes(name)).map((other) => other.host)
   if (hosts.length > 1) {
-    return `${hosts.sort().join(' and ')} each have a container ${name.slice(1)}, and Compose would keep only one. Run \`docker rm -f ${name.slice(1)}\` on all of these hosts but one. To run ${service} on several hosts, give it replicas.`
+    return `${hosts.sort().join(' and ')} each have a container ${name.slice(1)}, and Compose would keep only one. If these are separate installations, use plain Compose on each host. Otherwise, run \`docker rm -f ${name.slice(1)}\` on all of these hosts but one. To run ${service} on several hosts, give it replicas.`
   }
   const { replicas = {}, volumes = [], paths = {} } = record.services[service] ?? {}
   const recorded = replicas[number] ?? host

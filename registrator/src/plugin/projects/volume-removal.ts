@@ -4,6 +4,8 @@ import type { VolumeRecord } from './records.ts'
 
 export interface VolumeCopy {
   host: string
+  /** Whether the user has connected to this host, so that plain Compose would reach the copy too. */
+  isOnConnectedHost: boolean
   /** The Compose project in the copy's labels. */
   project: string | undefined
   /** Whether removing the copy may delete data. */
@@ -56,5 +58,11 @@ export function copiesToRemove(
     if (filled.length > 1 && hosts.some((host) => record?.adoptedHosts?.includes(host)))
       refuse(filled.map(({ host }) => host))
   }
+  const foreign = filled.find((copy) => !copy.isOnConnectedHost && record?.adoptedHosts?.includes(copy.host))
+  if (foreign !== undefined && recorded.includes(foreign) && !isNamed)
+    throw new PluginError(
+      403,
+      `only plain Compose has used volume ${name} on ${foreign.host}, so the volume may belong to a separate installation. To delete its data, run "docker compose down -v" on ${foreign.host}. To keep two installations, choose another project name with -p.`,
+    )
   return related.filter((copy) => recorded.includes(copy) || (!copy.hasData && copy.user === undefined))
 }

@@ -9,6 +9,7 @@ import { PluginError, Refusal } from '../errors.ts'
 import type { ProjectFiles } from '../files/project-files.ts'
 import type { InspectedVolume } from '../moves/data-plan.ts'
 import { matchesFilters } from './list-filters.ts'
+import { type HostContainer, namedVolumesOf } from './observed-record.ts'
 import type { Records, VolumeRecord } from './records.ts'
 import { hasOptions, recordedRequest, VolumeOptions } from './volume-options.ts'
 import { copiesToRemove, type RemovalIntent, type VolumeCopy } from './volume-removal.ts'
@@ -89,6 +90,21 @@ export class Volumes {
     }))
   }
 
+  /** Records that `up` has deployed these containers, even if it has left them unchanged. */
+  async confirmAdoption(containers: readonly HostContainer[]): Promise<void> {
+    const mounted = containers.flatMap(({ host, container }) =>
+      namedVolumesOf(container).map((name) => ({ host, name })),
+    )
+    if (mounted.length === 0) return
+    const records = await this.#records.volumes('consistent')
+    for (const { host, name } of mounted)
+      if (records.get(name)?.adoptedHosts?.includes(host))
+        await this.#records.changeVolume(
+          name,
+          (record) => record && { ...record, adoptedHosts: record.adoptedHosts?.filter((each) => each !== host) },
+        )
+  }
+
   /**
    * Creates the volume on the host, unless it exists there.
    * @param wanted applies unless an existing volume, or the request that created the volume, has options
@@ -141,6 +157,7 @@ export class Volumes {
     const copies = await Promise.all(
       found.map(async ({ host, value }) => ({
         host: host.name,
+        isOnConnectedHost: host === this.#hosts.all[0],
         project: value.Labels?.[projectLabel],
         hasData: isOnlyCopy || (await this.#hasData(host, value)),
         user: containers
