@@ -118,6 +118,35 @@ describe('a project with several directories', () => {
     assert.deepEqual(bench.fileCalls, [])
   })
 
+  for (const mount of ['certs', 'certs/key'])
+    it(`keeps a deployed directory when another checkout runs a job that mounts ${mount}`, async () => {
+      put(base, { 'shop/certs/key': 'real', 'other/certs/key': 'test', 'other/job.sh': '' })
+      await up('shop', 'app', ['certs:/certs:ro'])
+      bench.engines[0].paths.add(hostData.replace(/data$/, 'certs/key'))
+      await up('other', 'job', [`${mount}:/in:ro`, 'job.sh:/job.sh:ro'], {
+        model: { services: { app: {}, job: {} } },
+        labels: { 'com.docker.compose.oneoff': 'True' },
+      })
+      assert.deepEqual(bench.fileCalls, ['copy to host1: job.sh'])
+      shown(bench.log)
+    })
+
+  it('lists the copies that down removes', async () => {
+    await up('shop', 'app', ['pw.txt:/pw:ro'])
+    await bench.down()
+    assertMentions(bench.log.join(), 'removed', 'host1', 'pw.txt')
+  })
+
+  for (const source of ['/opt/shop/data', '/srv/data'])
+    it(`refuses to replace a running container whose ${source} was renamed`, async () => {
+      const engine = bench.engines[0]
+      const settings = { directory: '/opt/shop', binds: [`${source}:/data`] }
+      engine.start(engine.create('db', composeRequest('db', settings)))
+      engine.paths.delete(source)
+      await assert.rejects(bench.up('db', settings), shown)
+      assert.deepEqual([bench.fileCalls, bench.hostsOf('db')], [[], ['host1']])
+    })
+
   it("protects the mounts of other services, but not a service's own former mounts", async () => {
     await up('shop', 'app', ['conf/app.yml:/app.yml:ro'])
     await up('shop', 'web', ['conf/web.yml:/web.yml:ro'])

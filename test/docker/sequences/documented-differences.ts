@@ -30,7 +30,6 @@ interface FileFacts {
   /** Whether the command copies the service's mounts, by the table "When files are copied". */
   isRefreshed: boolean
   isFromOtherCheckout: boolean
-  isRunFromOtherCheckout: boolean
   wasDeployedByUser: boolean
   inCheckout: string | undefined
   inCopy: string | undefined
@@ -47,11 +46,6 @@ type Rule = [
 const rules: Rule[] = [
   ['all checkouts share ./data', ({ path }) => path.startsWith('data/'), 'inDataOfAnyCheckout'],
   ['an edit arrives only with a command for its service', ({ isRefreshed }) => !isRefreshed, 'inCopy'],
-  [
-    'run from another checkout keeps secrets and configs',
-    (file) => file.isRunFromOtherCheckout && ['secret', 'config'].includes(file.path),
-    'inCopy',
-  ],
   [
     'only a checkout that had a file removes it',
     (file) => file.inCheckout === undefined && !file.wasDeployedByUser,
@@ -89,7 +83,7 @@ export class DocumentedDifferences {
       const isFromOtherCheckout = reference.directory !== checkouts[user]
       const isLastUser = copy.lastUser === user
       const isRun = step.args.startsWith('run ')
-      const isRefreshed = (isSelected && !isKept) || ((isSelected || hasStarted) && isLastUser)
+      const isRefreshed = (isSelected && !isKept && !isRun) || ((isSelected || hasStarted) && isLastUser)
       const paths = Object.keys({
         ...reference.view.files,
         ...copy.files,
@@ -101,7 +95,6 @@ export class DocumentedDifferences {
           path,
           isRefreshed,
           isFromOtherCheckout,
-          isRunFromOtherCheckout: isRun && !isLastUser,
           wasDeployedByUser: path in (copy.deployed[user] ?? {}),
           inCheckout: source[path],
           inCopy: copy.files[path],
@@ -111,8 +104,7 @@ export class DocumentedDifferences {
       })
       expected[name] = Object.fromEntries(entries)
       const files = Object.fromEntries(entries.filter(([path]) => !isData(path)))
-      const lastUser = isRun ? copy.lastUser : user
-      if (isRefreshed) copies.set(key, { files, lastUser, deployed: { ...copy.deployed, [user]: source } })
+      if (isRefreshed) copies.set(key, { files, lastUser: user, deployed: { ...copy.deployed, [user]: source } })
     }
     this.#copies = copies
     return expected

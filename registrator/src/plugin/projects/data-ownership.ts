@@ -93,7 +93,7 @@ function renamedProject(input: OwnershipInput, mount: Mount, foreign: readonly U
   const advice = `add "name: ${use.project}" to the Compose file`
   const message = isCertain
     ? `${use.directory} is now ${directory}, so ${mount.service} would start without its data: ${fact}. To keep the data, ${advice}. To start without the data, run "docker rollcall compose -p ${use.project} down" and "docker rollcall forget ${use.project}".`
-    : `${mount.service} starts with new data in ${describeData(mount)}, and ${fact}. If you have renamed that project, run "down", and ${advice}.`
+    : `${mount.service} starts with new data in ${describeData(mount)}, and ${fact}. If this is the same application under a new name, run "down", and ${advice}. Otherwise, ignore this warning.`
   return { message, isCertain }
 }
 

@@ -6,6 +6,7 @@ import { posix } from 'node:path'
 import type { Host } from '../engines/hosts.ts'
 import type { HostUnreachable } from '../errors.ts'
 import { type PathFacts, pathOnHost } from '../files/project-files.ts'
+import { isWithin, projectsDirectory } from '../files/protocol.ts'
 import type { DataItem } from '../placement/project-data.ts'
 import { abandonAdvice } from '../placement/wording.ts'
 import { type HostContainer, projectPathsOn, union } from './observed-record.ts'
@@ -89,7 +90,9 @@ class DataSearch {
     const { record, containers } = this.#project
     const recorded = union(...Object.values(record.services).map(({ paths }) => paths[item.key]))
     if (recorded.length === 0) return this.#findPath(item)
+    // A container keeps running when a user renames its directory, so the container proves only a path of Rollcall's own.
     const isInUse = (host: Host): boolean =>
+      isWithin(this.#pathOn(host, item), projectsDirectory) &&
       containers.some(
         ({ host: name, container: { State, Mounts } }) =>
           name === host.name &&

@@ -23,8 +23,6 @@ export class DeployedFiles {
   readonly #queues = new SerialQueues()
   /** For each host, the mounts that containers had at the start or that have been copied since, with the directory of the copy. */
   readonly #known = new Map<Host, Map<string, ProjectMount & { copiedFrom?: string }>>()
-  /** The directory from which this deployment has deployed a service. */
-  #directory: string | undefined
 
   constructor(resources: Resources, deployment: Deployment) {
     this.#resources = resources
@@ -39,8 +37,21 @@ export class DeployedFiles {
     return recorded === directory || (checkout !== undefined && checkout === checkoutIdOf(directory))
   }
 
+  /** The mounts that a one-off container must not refresh, because containers from another directory use the host's copy. */
+  async deployedFromElsewhere(host: Host, directory: string, mounts: readonly ProjectMount[]): Promise<ProjectMount[]> {
+    const { name: project, record } = this.#deployment.state
+    const copyOf = (mount: ProjectMount): string =>
+      pathOnHost({ project, adoptedDirectory: record.adoptedDirectories[host.name] }, mount)
+    const deployed = this.mountsInUse(host, (service) => !this.isDeployedFrom(service, directory)).map(copyOf)
+    const same = mounts.filter((mount) => deployed.includes(copyOf(mount)))
+    const nested = mounts.filter(
+      (mount) => !same.includes(mount) && deployed.some((path) => contains(path, copyOf(mount))),
+    )
+    const facts = await this.#resources.files.examine(host, nested.map(copyOf))
+    return [...same, ...nested.filter((_mount, at) => facts[at]?.exists)]
+  }
+
   noteDirectory(service: string, directory: string): void {
-    this.#directory = directory
     Object.assign(serviceRecordIn(this.#deployment.state.record, service), {
       directory,
       checkout: checkoutIdOf(directory),
@@ -124,7 +135,8 @@ export class DeployedFiles {
       ({ path }) => !mounts.some((mount) => mount.path === path),
     )
     if (mounts.length === 0 || unused.length > 0) await this.#resources.files.cleanUp(host, name, mounts)
-    const directory = this.#directory
+    // Only relative paths are shown, so any directory of the project serves.
+    const directory = Object.values(record.services).find((service) => service.directory)?.directory
     if (directory !== undefined) {
       const paths = (all: ProjectMount[]): string[] => all.map(({ path }) => posix.resolve(directory, path))
       const removed = paths(unused.filter(({ isData, copiedFrom }) => !isData && !copiedFrom)).filter(

@@ -4,7 +4,7 @@ import type { ContainerRequest, ContainerSummary, Labels } from '../engines/dock
 import type { Host } from '../engines/hosts.ts'
 import { composeIdentity, mountsInLabels, mountsLabel, pathsLabel } from '../engines/labels.ts'
 import { pathOnHost } from '../files/project-files.ts'
-import { dataOf, isNeverData, type ProjectMount, projectMountsOf } from '../placement/project-data.ts'
+import { dataOf, isNeverData, projectMountsOf } from '../placement/project-data.ts'
 import { listOf } from '../placement/wording.ts'
 import type { Deployment } from '../projects/deployment.ts'
 import { serviceRecordIn, union } from '../projects/observed-record.ts'
@@ -38,11 +38,11 @@ export async function provideMounts(
     const options = { ...(driver && { Driver: driver }), ...(driver_opts && { DriverOpts: driver_opts }) }
     await context.volumes.provide(host, { ...requestedVolume(request, name), ...options }, isPerHost)
   }
-  // A one-off container from another checkout must not replace the secrets of the deployed containers.
-  const isFromElsewhere = (name: string): boolean => !deployment.files.isDeployedFrom(name, directory)
-  const deployed = identity?.isOneOff ? deployment.files.mountsInUse(host, isFromElsewhere) : []
-  const isKept = ({ path, isSecret }: ProjectMount): boolean =>
-    isSecret === true && deployed.some((each) => each.path === path)
+  const kept = identity?.isOneOff ? await deployment.files.deployedFromElsewhere(host, directory, files) : []
+  if (kept.length > 0)
+    deployment.warn(
+      `${service} uses the deployed ${listOf(kept.map(({ path }) => path))} on ${host.name}, from another checkout. To deploy the files of this directory, run "up".`,
+    )
   if (files.some(({ isData }) => isData))
     await deployment.adoptions.verify(
       host,
@@ -52,7 +52,7 @@ export async function provideMounts(
   await deployment.files.copy(
     host,
     { ...declared, directory },
-    files.filter((file) => !isKept(file)),
+    files.filter((file) => !kept.includes(file)),
     { services: identity?.isOneOff ? [] : [service] },
   )
   deployment.planner.settle(

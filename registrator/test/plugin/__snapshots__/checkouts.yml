@@ -4,6 +4,14 @@ a project with several directories gives no host an empty directory for a missin
   - "Error: proxy: /home/shop/pw.txt does not exist, so host2 would get an empty directory. Restore the path. Its deployed copy is /var/lib/rollcall-projects/web-shop_2/files/pw.txt on host1."
 a project with several directories warns about a read-only source that has only a hidden file:
   - "Warning: /home/other/certs has no visible files, so its mount on host1 has none either."
+a project with several directories keeps a deployed directory when another checkout runs a job that mounts certs:
+  - 'Warning: job uses the deployed certs on host1, from another checkout. To deploy the files of this directory, run "up".'
+a project with several directories keeps a deployed directory when another checkout runs a job that mounts certs/key:
+  - 'Warning: job uses the deployed certs/key on host1, from another checkout. To deploy the files of this directory, run "up".'
+a project with several directories refuses to replace a running container whose /opt/shop/data was renamed:
+  - "Error: proxy: /opt/shop/data was on host1, and no longer exists there. Restore the data. If you have moved or deleted the data on purpose, remove the containers that mount it, and run `docker rollcall forget web-shop_2 db`."
+a project with several directories refuses to replace a running container whose /srv/data was renamed:
+  - "Error: proxy: /srv/data was on host1, and no longer exists there. Restore the data. If you have moved or deleted the data on purpose, remove the containers that mount it, and run `docker rollcall forget web-shop_2 db`."
 a project with several directories warns if only another host has a read-only path:
   - "Warning: web mounts /srv/ca.pem, which is on host1, but missing or empty on host2. Copy the path to host2, or set the label rollcall.host."
 a project with several directories says where a one-off container writes:
@@ -11,7 +19,7 @@ a project with several directories says where a one-off container writes:
 a project with several directories and ./data on host2 refuses to start empty after its directory was renamed, and starts under its old name:
   - 'Error: proxy: /home/shop is now /home/store, so db would start without its data: db of project web-shop_2 has its data in /var/lib/rollcall-projects/web-shop_2/files/data on host2. To keep the data, add "name: web-shop_2" to the Compose file. To start without the data, run "docker rollcall compose -p web-shop_2 down" and "docker rollcall forget web-shop_2".'
 a project with several directories and ./data on host2 warns when it starts empty from a clone with another name:
-  - 'Warning: db starts with new data in the path ./data, and db of project web-shop_2 has its data in /var/lib/rollcall-projects/web-shop_2/files/data on host2. If you have renamed that project, run "down", and add "name: web-shop_2" to the Compose file.'
+  - 'Warning: db starts with new data in the path ./data, and db of project web-shop_2 has its data in /var/lib/rollcall-projects/web-shop_2/files/data on host2. If this is the same application under a new name, run "down", and add "name: web-shop_2" to the Compose file. Otherwise, ignore this warning.'
 a project with several directories and ./data on host2 lets another project mount the data only by its path on the host:
   - "Error: proxy: job mounts /home/shop/data, but does not see there what project web-shop_2 writes. That data is in /var/lib/rollcall-projects/web-shop_2/files/data on host2. To share the data, mount that absolute path, and give job the label rollcall.host=host2."
 a project with several directories and ./data on host2 does not share the data with another project of the same name:
