@@ -28,7 +28,7 @@ export class ContainerDouble implements ContainerSummary {
   Status = 'Created'
   Labels: ContainerSummary['Labels']
   Mounts: NonNullable<ContainerSummary['Mounts']>
-  Ports = []
+  Ports: { PrivatePort: number; PublicPort: number; Type: string }[] = []
   NetworkSettings = { Networks: {} }
   readonly #request: Creation
   #health: 'starting' | 'healthy' | 'unhealthy' = 'healthy'
