@@ -28,6 +28,7 @@
 #   scripts/soak.sh nat [MINUTES [ROUNDS]]  a VPS and hosts behind NAT: MINUTES of pings, then the duration of each fault, ROUNDS times (default 10 and 10; as root)
 #   scripts/soak.sh nat-speed [ROUNDS]  throughput and latency of direct and relayed paths, compared with plain WireGuard (default 15; as root)
 #   scripts/soak.sh kernel-relay       the relay and the choice of paths with the kernel's WireGuard, in a virtual machine (as root)
+#   scripts/soak.sh real-host [REGEX]  Debian 13 in a virtual machine joins, deploys, reboots, loses power and leaves (as root; see scripts/README.md)
 #   scripts/soak.sh names [MINUTES]    six projects on three Docker hosts that restart and lose their power: no answer from another one (default 20; as root)
 #   scripts/soak.sh projects [MINUTES]  ten projects split over three Docker hosts while all of it ends at random; then 200 containers (default 20; as root)
 #   scripts/soak.sh differential [SEEDS]  generated Compose projects on one engine and on two hosts, compared (default 1-10, or such as 3,20-25; as root)
@@ -136,6 +137,16 @@ soak() {
       node scripts/bench/nat-speed.ts --rounds "${count:-15}"
       ;;
     kernel-relay) scripts/soak/kernel-relay.sh ;;
+    real-host)
+      if [[ $EUID != 0 || $(uname -m) != x86_64 ]]; then
+        echo "scripts/soak.sh real-host: expected root on x86_64, found $(id -un) on $(uname -m)" >&2
+        exit 2
+      fi
+      scripts/hosts.sh install
+      debian_need yes qemu-system-x86_64:qemu-system-x86 mke2fs:e2fsprogs python3:python3
+      scripts/soak/real-host/system.sh >/dev/null
+      mocha --bail --fail-zero --grep "${count:-.}" scripts/soak/real-host.ts
+      ;;
     names)
       scripts/hosts.sh install
       node scripts/soak/names-rounds.ts --minutes "${count:-20}"
@@ -181,7 +192,7 @@ soak() {
       ;;
     all) for each in raft sim agents gossip processes faults properties; do soak "$each"; done ;;
     *)
-      echo "scripts/soak.sh: expected raft, sim, agents, gossip, swarm, fuzz-gossip, fuzz-rpc, fuzz-http, fuzz-dns, dns-saturation, busy-cores, dns-changes, idle, clients, peer, waits, go-library, processes, slow-disk, upgrades, faults, cuts, chaos, network, nat, nat-speed, kernel-relay, names, projects, differential, sequences, deploy-speed, updates, move-speed, five-commands, registrator, explore, seeded, properties or all, received \"$name\"" >&2
+      echo "scripts/soak.sh: expected raft, sim, agents, gossip, swarm, fuzz-gossip, fuzz-rpc, fuzz-http, fuzz-dns, dns-saturation, busy-cores, dns-changes, idle, clients, peer, waits, go-library, processes, slow-disk, upgrades, faults, cuts, chaos, network, nat, nat-speed, kernel-relay, real-host, names, projects, differential, sequences, deploy-speed, updates, move-speed, five-commands, registrator, explore, seeded, properties or all, received \"$name\"" >&2
       exit 2
       ;;
   esac

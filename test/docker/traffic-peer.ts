@@ -24,6 +24,7 @@ export interface PeerReport {
 }
 
 const port = 7000
+const roundInterval = Number(process.env.ROUND_MILLISECONDS ?? 250)
 const [self, ...peers] = process.argv.slice(2)
 const ignore = () => {}
 const onLine = (socket: Socket, listener: (line: string) => void) =>
@@ -80,4 +81,4 @@ setInterval(() => {
   for (const { send } of clients.values()) send(at)
   const reports = Object.fromEntries([...clients].map(([peer, { report }]) => [peer, report]))
   console.log(JSON.stringify({ at, peers: reports } satisfies Report))
-}, 250)
+}, roundInterval)

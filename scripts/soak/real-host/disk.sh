@@ -1,0 +1,56 @@
+#!/usr/bin/env bash
+# Writes DIRECTORY/disk.img and DIRECTORY/kernel for the virtual host3. Run it with `unshare --mount --net`.
+#
+#   disk.sh DIRECTORY DOCKER_DATA SSH_DIRECTORY
+#
+# DOCKER_DATA is the data directory of a stopped engine, whose images the machine gets. SSH_DIRECTORY comes from test/docker/ssh-servers.ts.
+set -euo pipefail
+umask 022
+directory=$1 docker_data=$2 keys=$3
+system=$("$(dirname "${BASH_SOURCE[0]}")/system.sh")
+
+mkdir -p "$directory"/{root,changes,work}
+mount -t overlay overlay -o "lowerdir=$system,upperdir=$directory/changes,workdir=$directory/work" "$directory/root"
+cd "$directory/root"
+mount -t proc proc proc
+cp boot/vmlinuz-* ../kernel
+
+echo host3 >etc/hostname
+printf '%s\n' '127.0.0.1 localhost' '127.0.1.1 host3' >etc/hosts
+printf '%s\n' '[Match]' 'Name=en*' '[Network]' Address=10.0.77.17/24 Gateway=10.0.77.1 DNS=10.0.77.1 >etc/systemd/network/lan.network
+ln -sf ../run/systemd/resolve/stub-resolv.conf etc/resolv.conf
+chroot . systemctl --quiet enable systemd-networkd
+
+# The rules of docs/reference/ports.md.
+ufw() { chroot . ufw "$@" >/dev/null; }
+ufw allow 22/tcp
+for host in 10.0.77.22 10.0.77.16; do
+  ufw allow proto tcp from "$host" to any port 8300:8302,8501,8510
+  ufw allow proto udp from "$host" to any port 8301,8302,51820
+done
+for each in docker0 br-+ rollcall+; do ufw allow in on "$each"; done
+sed -i 's/^ENABLED=no/ENABLED=yes/' etc/ufw/ufw.conf
+
+# Emulation is slow. Skip daily jobs, consoles, the work of a first boot, and the AppArmor profiles of desktop programs.
+rm -r etc/systemd/system/timers.target.wants
+chroot . systemctl --quiet mask getty.target modprobe@.service e2scrub_reap.service user@0.service
+tr -d - </proc/sys/kernel/random/uuid >etc/machine-id
+find etc/apparmor.d -maxdepth 1 -type f -delete
+# Docker would compile a seccomp filter for each process. The simulated hosts have that filter.
+install -D -m 644 /dev/stdin etc/docker/daemon.json <<<'{ "seccomp-profile": "unconfined" }'
+printf '%s\n' DefaultTimeoutStartSec=15min DefaultEnvironment=GOGC=400 >>etc/systemd/system.conf
+echo GOGC=400 >>etc/environment
+touch etc/.updated var/.updated
+
+rm etc/ssh/ssh_host_*
+install -m 600 "$keys/host" etc/ssh/ssh_host_ed25519_key
+install -D -m 600 "$keys/user" root/.ssh/id_ed25519
+cp "$keys/user.pub" root/.ssh/authorized_keys
+cp "$keys/known" root/.ssh/known_hosts
+
+for each in image overlay2; do
+  mkdir -p "var/lib/docker/$each"
+  mount --bind "$docker_data/$each" "var/lib/docker/$each"
+done
+umount proc
+mke2fs -q -t ext4 -d . ../disk.img 8G

@@ -1,0 +1,118 @@
+/**
+ * A QEMU machine in the place of host3 of scripts/hosts.sh. Its only network is a tap device on the hosts' switch. QEMU runs in the switch's
+ * namespace, so `scripts/hosts.sh down` ends QEMU and deletes the disk.
+ */
+import { existsSync, readFileSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
+import { type CommandResult, type Hosts, until } from '../../../test/docker/hosts.ts'
+
+const kernelOptions = [
+  // The kernel has NVMe built in, so it needs no initial RAM disk.
+  'root=/dev/nvme0n1 rootwait rw console=ttyS0 quiet systemd.ssh_auto=no',
+  // These options only save time. For example, QEMU translates a program again for each address at which the program is loaded.
+  'norandmaps mitigations=off init_on_alloc=0 cryptomgr.notests tsc=reliable nowatchdog lsm=yama,apparmor',
+  'transparent_hugepage=never SYSTEMD_SECCOMP=0',
+].join(' ')
+
+export class VirtualMachine {
+  readonly #hosts: Hosts
+  readonly #sshFolder: string
+  readonly #inSwitch: string[]
+
+  constructor(hosts: Hosts, sshFolder: string) {
+    this.#hosts = hosts
+    this.#sshFolder = sshFolder
+    this.#inSwitch = ['nsenter', `--net=/run/netns/${hosts.set}-switch`]
+  }
+
+  get exists(): boolean {
+    return existsSync(this.#path('disk.img'))
+  }
+
+  /** Powers off the simulated host3, and takes over its images and its port on the switch. */
+  create(): void {
+    const hosts = this.#hosts
+    // Under emulation, the processes of these health checks would keep the processor busy.
+    for (const image of ['rollcall/registry', 'rollcall/registrator'])
+      hosts.type('host3', `printf 'FROM ${image}\\nHEALTHCHECK NONE' | DOCKER_BUILDKIT=0 docker build -q -t ${image} -`)
+    hosts.must(['scripts/hosts.sh', 'kill', 'host3'])
+    const dockerData = join(hosts.disk('host3'), 'data')
+    hosts.must([
+      'unshare',
+      '--mount',
+      '--net',
+      'scripts/soak/real-host/disk.sh',
+      this.#path(''),
+      dockerData,
+      this.#sshFolder,
+    ])
+    hosts.must([...this.#inSwitch, 'sh', '-c', 'ip tuntap add host3 mode tap && ip link set host3 master br0 up'])
+  }
+
+  async powerOn(): Promise<void> {
+    const options = {
+      accel: 'tcg,tb-size=2048',
+      cpu: 'Westmere,+rdrand',
+      // On a busy machine, several processors would spend their time waiting for each other.
+      smp: '1',
+      m: '2048',
+      display: 'none',
+      serial: `file:${this.#path('console.log')}`,
+      pidfile: this.#path('pid'),
+      kernel: this.#path('kernel'),
+      append: kernelOptions,
+      drive: `file=${this.#path('disk.img')},format=raw,if=none,id=disk,cache=unsafe`,
+      nic: 'tap,ifname=host3,script=no,downscript=no,model=virtio-net-pci',
+      device: 'nvme,drive=disk,serial=disk',
+    }
+    const args = Object.entries(options).flatMap(([name, value]) => [`-${name}`, value])
+    if (!existsSync(options.pidfile))
+      this.#hosts.must([...this.#inSwitch, 'qemu-system-x86_64', '-nodefaults', '-daemonize', ...args])
+    await this.#untilBooted()
+  }
+
+  /** The machine loses whatever its kernel has not written to the disk. */
+  async cutPower(): Promise<void> {
+    const pid = Number(readFileSync(this.#path('pid'), 'utf8'))
+    process.kill(pid, 'SIGKILL')
+    await until('QEMU has ended', () => !existsSync(`/proc/${pid}/exe`))
+    rmSync(this.#path('pid'))
+    this.#logOut()
+  }
+
+  async reboot(): Promise<void> {
+    this.run('touch /run/before-reboot && systemctl reboot')
+    await until('the machine has rebooted', () => {
+      this.#logOut()
+      return this.run('test ! -e /run/before-reboot').code === 0
+    })
+    await this.#untilBooted()
+  }
+
+  /** Runs a shell command as root. */
+  run(command: string): CommandResult {
+    const { output, ...rest } = this.#ssh('root@host3', command)
+    return { output: output.trim(), ...rest }
+  }
+
+  async #untilBooted(): Promise<void> {
+    await until(`the machine has booted (see ${this.#path('console.log')})`, () =>
+      /^(running|degraded)/.test(this.run('systemctl is-system-running --wait').stdout),
+    )
+  }
+
+  #logOut(): void {
+    this.#ssh('-O', 'exit', 'root@host3')
+  }
+
+  /** Commands share one login, because each login takes seconds. */
+  #ssh(...args: string[]): CommandResult {
+    const settings = ['ControlMaster=auto', 'ControlPersist=yes', 'ConnectTimeout=30', 'ServerAliveInterval=20']
+    const options = ['-S', this.#path('ssh'), ...settings.flatMap((setting) => ['-o', setting])]
+    return this.#hosts.script([...this.#inSwitch, `${this.#sshFolder}/bin/ssh`, ...options, ...args])
+  }
+
+  #path(name: string): string {
+    return join(this.#hosts.disk('host3'), 'vm', name)
+  }
+}
