@@ -39,6 +39,13 @@ describe('access over ssh', () => {
       assert.equal(existsSync(file('own.sock')), false, "the user's own forwarding stays closed")
     })
 
+  it("works with an account that allows only Docker's own command", async () => {
+    const guard = bench.script('guard', '[ "$SSH_ORIGINAL_COMMAND" = "docker system dial-stdio" ] && exec docker')
+    configure('DisableForwarding=yes', `ForceCommand=${guard}`)
+    access = accessTo('ssh://server')
+    assert.equal(await echo(), 'input ended')
+  })
+
   it('logs in again after the connection has dropped', async () => {
     await echo()
     const [pid = ''] = master()

@@ -113,8 +113,10 @@ async function dialsThrough(login: SshLogin, path: string): Promise<Dials> {
   }
   const relay = (port: number) =>
     command(`bash -c 'exec 3<>/dev/tcp/127.0.0.1/${port} || exit; cat <&0 >&3 2>&- & cat <&3; kill $! 2>&-'`)
+  // A restricted account may allow only the command that Docker itself sends.
+  const commands = [dialCommand(path), ...(path ? [] : ['docker system dial-stdio'])]
   return {
-    docker: firstWorking(dockerProbe, [forwarded(0), command(dialCommand(path))]),
+    docker: firstWorking(dockerProbe, [forwarded(0), ...commands.map((each) => command(each))]),
     agent: firstWorking(agentProbe, [forwarded(1), forwarded(2), ...agentPorts.map(relay)]),
   }
 }
