@@ -169,6 +169,28 @@ describe('versions of images on different engines', () => {
     assert.deepEqual([await read('host2', 'app'), await read('host3', 'worker')], ['2', '2'])
   })
 
+  it('does not downgrade a project of plain Compose by a move to its host', async () => {
+    define({ db: { image: await publish('15') } })
+    await type('host2 compose up -d')
+    await publish('17')
+    const plain = `host3 compose -p ${project}b`
+    await type(`${plain} up -d; ${move('db', 'host3')}`)
+    await assertKept(`${plain} up -d; rollcall compose up -d`)
+    assert.deepEqual(
+      [await read('host3', 'db'), await type(`${plain} exec -T db cat /version </dev/null`)],
+      ['15', '17'],
+    )
+  })
+
+  it("removes the volume of another host's project only after up has adopted the project", async () => {
+    define({ db: { image: await publish('1'), volumes: ['data:/data'] } }, { volumes: { data: {} } })
+    await type('host3 compose up -d')
+    assertMentions(await type('! rollcall compose down -v'), `${project}_data on host3`)
+    await assertKept('rollcall compose up -d')
+    await type('rollcall compose down -v')
+    assert.equal(await type(`host3 volume ls -q --filter name=${project}_data`), '')
+  })
+
   it('runs the new build after up --build --pull always', async () => {
     define({ web: { image: await publish('1'), build: '.', ...on('host3') } })
     setSource('2')
