@@ -191,6 +191,25 @@ describe('a project with several directories', () => {
       assert.deepEqual([bench.hostsOf('db'), bench.log], [['host2'], []])
     })
 
+    it('refuses after a rename also if a teammate has deployed last', async () => {
+      await up('other', 'db', ['data:/data'])
+      await bench.down()
+      renameSync(join(base, 'shop'), join(base, 'store'))
+      await assert.rejects(
+        up('store', 'db', ['data:/data'], { name: 'store' }),
+        mentioning(join(base, 'shop'), hostData),
+      )
+    })
+
+    it('names every project that a new clone may belong to', async () => {
+      put(base, { 'blog/': '' })
+      await up('blog', 'db', ['data:/data'], { name: 'blog' })
+      await bench.down()
+      await up('other', 'db', ['data:/data'], { name: 'other' })
+      assertMentions(bench.log.join(), hostData, '/var/lib/rollcall-projects/blog/files/data')
+      shown(bench.log)
+    })
+
     it('warns when it starts empty from a clone with another name', async () => {
       await bench.down()
       await up('other', 'db', ['data:/data'], { name: 'other' })

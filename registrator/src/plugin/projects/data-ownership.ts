@@ -72,7 +72,11 @@ function renamedProject(input: OwnershipInput, mount: Mount, foreign: readonly U
       kind === mount.kind &&
       name === (kind === 'volume' ? mount.name.replace(`${project.name}_`, () => `${other}_`) : mount.name),
   )
-  const sameDirectory = alike.find((use) => checkout !== undefined && use.checkout === checkout)
+  const [sameDirectory] = alike.flatMap((use): Use[] => {
+    const former = projects.get(use.project)?.services[use.service]?.formerCheckouts?.find(({ id }) => id === checkout)
+    if (former !== undefined) return [{ ...use, directory: former.directory }]
+    return checkout !== undefined && use.checkout === checkout ? [use] : []
+  })
   const mayBeRenamed = (use: Use): boolean => {
     const services =
       projects.get(use.project)?.containers.map(({ Labels }) => composeIdentity(Labels)?.service ?? '') ?? []
@@ -81,12 +85,20 @@ function renamedProject(input: OwnershipInput, mount: Mount, foreign: readonly U
       (services.every((name) => name in project.services) && !input.hasLocalData(use.directory ?? ''))
     )
   }
-  const use = sameDirectory ?? alike.find((use) => use.service === mount.service && mayBeRenamed(use))
+  const uses = sameDirectory
+    ? [sameDirectory]
+    : alike.filter((use) => use.service === mount.service && mayBeRenamed(use))
+  const [use] = uses
   if (use === undefined) return undefined
   // On a host, the project directory itself can hold the data, which then follows a rename.
   const isInPlace =
     use.place === posix.resolve(use.directory ?? '/', use.name) && input.placed[mount.service]?.host === use.host
   if (isInPlace && input.hasLocalData(mount.source ?? '')) return undefined
+  if (uses.some((other) => other.project !== use.project)) {
+    const places = uses.map((each) => `${each.project} in ${whereIs(each)}`).join(', ')
+    const message = `${mount.service} starts with new data in ${describeData(mount)}. Other projects have such data: ${places}. If this application is one of these projects, run "down", and set "name" in the Compose file to that project. Otherwise, ignore this warning.`
+    return { message, isCertain: false }
+  }
   // With plain Compose, a renamed project keeps its directories, but gets new volumes.
   const isCertain = use === sameDirectory && use.directory !== directory && mount.kind === 'project'
   const fact = `${use.service} of project ${use.project} has its data in ${whereIs(use)}`

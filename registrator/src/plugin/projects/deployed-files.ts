@@ -15,6 +15,9 @@ import type { Resources } from './resources.ts'
 
 export type FileSource = Pick<ProjectModel, 'directory' | 'removesFiles'>
 
+/** Each run of a pipeline can be a new checkout. */
+const formerCheckoutsMax = 9
+
 const mountKey = ({ path, isData }: ProjectMount): string => `${isData} ${path}`
 
 export class DeployedFiles {
@@ -52,10 +55,12 @@ export class DeployedFiles {
   }
 
   noteDirectory(service: string, directory: string): void {
-    Object.assign(serviceRecordIn(this.#deployment.state.record, service), {
-      directory,
-      checkout: checkoutIdOf(directory),
-    })
+    const record = serviceRecordIn(this.#deployment.state.record, service)
+    const checkout = checkoutIdOf(directory)
+    const last = record.checkout && record.directory ? [{ id: record.checkout, directory: record.directory }] : []
+    const former = [...last, ...(record.formerCheckouts ?? [])].filter(({ id }) => id !== checkout)
+    const formerCheckouts = former.length > 0 ? former.slice(0, formerCheckoutsMax) : undefined
+    Object.assign(record, { directory, checkout, formerCheckouts })
   }
 
   /**

@@ -19,6 +19,7 @@ const service = z.object({
   paths: z.record(text, texts),
   directory: z.optional(text),
   checkout: z.optional(text),
+  formerCheckouts: z.optional(z.array(z.looseObject({ id: z.string(), directory: z.string() }))),
   ports: z.optional(texts),
 })
 

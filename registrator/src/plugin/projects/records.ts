@@ -22,6 +22,8 @@ export interface ServiceRecord {
   directory?: string | undefined
   /** The ID of that directory, which a rename keeps. */
   checkout?: string | undefined
+  /** The other directories that have deployed the service, latest first. */
+  formerCheckouts?: { id: string; directory: string }[] | undefined
   /** The fixed ports that the service last published, such as `8081/tcp`. */
   ports?: string[] | undefined
 }

@@ -18,6 +18,8 @@ a project with several directories says where a one-off container writes:
   - "Warning: what db writes to /backup stays in /var/lib/rollcall-projects/web-shop_2/files/backup on host2."
 a project with several directories and ./data on host2 refuses to start empty after its directory was renamed, and starts under its old name:
   - 'Error: proxy: /home/shop is now /home/store, so db would start without its data: db of project web-shop_2 has its data in /var/lib/rollcall-projects/web-shop_2/files/data on host2. To keep the data, add "name: web-shop_2" to the Compose file. To start without the data, run "docker rollcall compose -p web-shop_2 down" and "docker rollcall forget web-shop_2".'
+a project with several directories and ./data on host2 names every project that a new clone may belong to:
+  - 'Warning: db starts with new data in the path ./data. Other projects have such data: blog in /var/lib/rollcall-projects/blog/files/data on host1, web-shop_2 in /var/lib/rollcall-projects/web-shop_2/files/data on host2. If this application is one of these projects, run "down", and set "name" in the Compose file to that project. Otherwise, ignore this warning.'
 a project with several directories and ./data on host2 warns when it starts empty from a clone with another name:
   - 'Warning: db starts with new data in the path ./data, and db of project web-shop_2 has its data in /var/lib/rollcall-projects/web-shop_2/files/data on host2. If this is the same application under a new name, run "down", and add "name: web-shop_2" to the Compose file. Otherwise, ignore this warning.'
 a project with several directories and ./data on host2 lets another project mount the data only by its path on the host:
