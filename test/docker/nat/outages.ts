@@ -142,6 +142,9 @@ export function removalTests(cluster: TunnelCluster): void {
 /** `cloud` must be running, and must not be a member yet. */
 export function secondRelayTests(cluster: TunnelCluster): void {
   it('admits a host behind 1:1 NAT, which relays when the VPS is down', async () => {
+    // A power failure has ended the first hand-out.
+    const access = `JOIN_FILES_PORT=8510 CONSUL_HTTP_TOKEN=${cluster.managementToken}`
+    await cluster.type('vps', `${access} ${cluster.script('vps', 'join.sh --hand-out')}`)
     await cluster.join('cloud')
     await cluster.untilConnected()
     await cluster.untilPath('pi', 'cloud', 'direct')
