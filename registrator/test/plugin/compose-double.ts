@@ -1,6 +1,6 @@
 /**
  * The requests about containers that `docker compose up -d` sends, for services that each depend on the previous service.
- * `slow/compose-orders.test.ts` compares the requests with those of the real programs.
+ * `slow/compose-orders.test.ts` checks that the real Compose sends the same requests.
  */
 import type { ContainerSummary } from '../../src/plugin/engines/docker-shapes.ts'
 import { PluginError } from '../../src/plugin/errors.ts'

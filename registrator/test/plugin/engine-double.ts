@@ -40,7 +40,7 @@ export class EngineDouble {
   /** The requests that fail as they do on a read-only disk, matched against `METHOD /path`. */
   failing: RegExp | undefined
   intercept: Interceptor = () => undefined
-  /** Follows each request other than GET, and each change that a container makes by itself. */
+  /** Called after each request other than GET, and when a container changes its state without a request. */
   onChange = (): void => {}
   /** Whether a client waits for a response of the container. */
   isBusy = (_container: ContainerDouble): boolean => false

@@ -98,7 +98,7 @@ export function hostsOf({ uses, record }: ImageFacts, project: string): string[]
   return hosts.length > 0 ? hosts : (entryOf(record.projects, project)?.hosts ?? [])
 }
 
-/** Plain Compose knows no records, so its next `up` runs whichever version has the name on the host. */
+/** Plain Compose does not read Rollcall's records, so its next `up` runs the image that has the tag on the host. */
 export const isUsedByPlainCompose = ({ record, uses }: ImageFacts, host: Host, ownProject: string): boolean =>
   uses.some(
     (use) => use.host === host && use.project !== ownProject && !entryOf(record.projects, use.project)?.isAdopted,
