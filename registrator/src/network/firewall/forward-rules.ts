@@ -105,8 +105,11 @@ export function forwardedFlowPlan(
   const missingIn = (others: readonly Forward[]) => (one: Forward) =>
     !others.some(({ address, target }) => address === one.address && target === one.target)
   const changed = [...former.filter(missingIn(current)), ...current.filter(missingIn(former))]
-  // A late reply of the predecessor creates an entry in the opposite direction, which the sender's datagrams then match.
-  const ended = current.filter(({ address }) => isRunningIn(before, address) && !isRunningIn(after, address))
+  // A late reply of the predecessor creates an entry in the opposite direction, which the sender's datagrams then match. The predecessor's
+  // host then translates instead, so such replies come from any address that the predecessor has inherited, until the predecessor ends.
+  const vacant = current.filter(({ address }) => !isRunningIn(after, address))
+  const successors = new Set(vacant.filter(({ address }) => isRunningIn(before, address)).map(({ target }) => target))
+  const reversed = vacant.filter((forward) => successors.has(forward.target) || changed.includes(forward))
   const unanswered = changed.flatMap(({ address }) => {
     const destination = former.find((each) => each.address === address)?.target ?? address
     return isRunningIn(after, destination) ? [] : `-D -p tcp --state SYN_SENT --orig-dst ${address}`
@@ -114,7 +117,7 @@ export function forwardedFlowPlan(
   const input = [
     ...new Set(unanswered),
     ...new Set(changed.map(({ address }) => `-D -p udp --orig-dst ${address}`)),
-    ...ended.map(({ address }) => `-D -p udp --orig-src ${address}`),
+    ...reversed.map(({ address }) => `-D -p udp --orig-src ${address}`),
   ]
   return input.length === 0 ? [] : [{ program: 'conntrack', args: ['--load-file', '-'], input }]
 }

@@ -204,6 +204,18 @@ describe('the rules for inherited addresses', () => {
       `-D -p udp --orig-src ${first}`,
     ])
   })
+
+  it('move a UDP sender for which the host of an earlier predecessor has translated', async () => {
+    const { run } = pair()
+    const [earlier, old] = ['10.216.0.131', web(1, '', remote, ['10.216.0.131'])]
+    const successor = web(2, 'ready', second, [remote, earlier])
+    const ready = await run([successor], [old], rulesAfter(await run([], [old])))
+    const reverseEntries = (commands: Command[]) =>
+      inputOf(commands, 'conntrack').flatMap((line) => /--orig-src (\S+)/.exec(line)?.[1] ?? [])
+    assert.deepEqual(reverseEntries(ready), [earlier])
+    assert.deepEqual(reverseEntries(await run([successor], [old], rulesAfter(ready))), [])
+    assert.deepEqual(reverseEntries(await run([successor], [], rulesAfter(ready))), [remote, earlier])
+  })
 })
 
 describe('the names of a replaced container', () => {
