@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import type { ChildProcess } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'
-import { addresses, type CommandResult, composeConfig, type HostName } from '../../../test/docker/hosts.ts'
+import { addresses, type CommandResult, composeConfig, type HostName, names } from '../../../test/docker/hosts.ts'
 import { PrivateHosts } from '../../../test/docker/private-hosts.ts'
 import { startPublicResolver } from '../../../test/docker/public-resolver.ts'
 import { startSshServer, writeSshFiles } from '../../../test/docker/ssh-servers.ts'
@@ -21,10 +21,22 @@ export async function startHosts(keepsHosts: boolean): Promise<void> {
     network.up()
     writeSshFiles(hosts, sshFolder, addresses)
     for (const host of ['host1', 'host2'] as const) startSshServer(hosts, sshFolder, host)
+    adaptImagesToEmulation()
     machine.create()
   }
   resolver = await startPublicResolver(hosts.set)
   await machine.powerOn()
+}
+
+/** With the default timeouts, the other hosts would suspect the machine all the time. Docker's health checks would keep it busy. */
+function adaptImagesToEmulation(): void {
+  const extend = (host: HostName, image: string, instruction: string) =>
+    hosts.type(
+      host,
+      `printf '%s\\n' 'FROM ${image}' '${instruction}' | DOCKER_BUILDKIT=0 docker build -q -t ${image} -f - scripts/soak/real-host`,
+    )
+  for (const host of names) extend(host, 'rollcall/registry', 'COPY slow-machine.json /etc/rollcall/')
+  for (const image of ['rollcall/registry', 'rollcall/registrator']) extend('host3', image, 'HEALTHCHECK NONE')
 }
 
 export function stopHosts(keepsHosts: boolean): void {

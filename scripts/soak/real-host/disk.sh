@@ -40,6 +40,10 @@ find etc/apparmor.d -maxdepth 1 -type f -delete
 install -D -m 644 /dev/stdin etc/docker/daemon.json <<<'{ "seccomp-profile": "unconfined" }'
 printf '%s\n' DefaultTimeoutStartSec=15min DefaultEnvironment=GOGC=400 >>etc/systemd/system.conf
 echo GOGC=400 >>etc/environment
+# QEMU forgets its page tables and jump targets whenever the machine switches to another process.
+printf '%s\n' 'w /sys/kernel/debug/sched/base_slice_ns - - - - 20000000' 'w /sys/kernel/debug/sched/features - - - - NO_WAKEUP_PREEMPTION' \
+  >etc/tmpfiles.d/long-time-slices.conf
+echo 'debugfs /sys/kernel/debug debugfs defaults' >>etc/fstab
 touch etc/.updated var/.updated
 
 rm etc/ssh/ssh_host_*

@@ -2,7 +2,7 @@
  * A QEMU machine in the place of host3 of scripts/hosts.sh. Its only network is a tap device on the hosts' switch. QEMU runs in the switch's
  * namespace, so `scripts/hosts.sh down` ends QEMU and deletes the disk.
  */
-import { existsSync, readFileSync, rmSync } from 'node:fs'
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { type CommandResult, type Hosts, until } from '../../../test/docker/hosts.ts'
 
@@ -11,8 +11,12 @@ const kernelOptions = [
   'root=/dev/nvme0n1 rootwait rw console=ttyS0 quiet systemd.ssh_auto=no',
   // These options only save time. For example, QEMU translates a program again for each address at which the program is loaded.
   'norandmaps mitigations=off init_on_alloc=0 cryptomgr.notests tsc=reliable nowatchdog lsm=yama,apparmor',
-  'transparent_hugepage=never SYSTEMD_SECCOMP=0',
+  'transparent_hugepage=never SYSTEMD_SECCOMP=0 preempt=none rcupdate.rcu_expedited=1',
+  'rcutree.jiffies_till_first_fqs=25 rcutree.jiffies_till_next_fqs=25',
 ].join(' ')
+
+/** With less than a whole core, the machine misses the timeouts of the product and of the tests. */
+const niceness = -10
 
 export class VirtualMachine {
   readonly #hosts: Hosts
@@ -32,9 +36,6 @@ export class VirtualMachine {
   /** Powers off the simulated host3, and takes over its images and its port on the switch. */
   create(): void {
     const hosts = this.#hosts
-    // Under emulation, the processes of these health checks would keep the processor busy.
-    for (const image of ['rollcall/registry', 'rollcall/registrator'])
-      hosts.type('host3', `printf 'FROM ${image}\\nHEALTHCHECK NONE' | DOCKER_BUILDKIT=0 docker build -q -t ${image} -`)
     hosts.must(['scripts/hosts.sh', 'kill', 'host3'])
     const dockerData = join(hosts.disk('host3'), 'data')
     hosts.must([
@@ -66,14 +67,17 @@ export class VirtualMachine {
       device: 'nvme,drive=disk,serial=disk',
     }
     const args = Object.entries(options).flatMap(([name, value]) => [`-${name}`, value])
-    if (!existsSync(options.pidfile))
-      this.#hosts.must([...this.#inSwitch, 'qemu-system-x86_64', '-nodefaults', '-daemonize', ...args])
+    const qemu = ['nice', `--adjustment=${niceness}`, 'qemu-system-x86_64', '-nodefaults', '-daemonize', ...args]
+    if (!existsSync(options.pidfile)) this.#hosts.must([...this.#inSwitch, ...qemu])
+    // Where Linux shares the processors among sessions, only the niceness of the session counts.
+    const session = `/proc/${this.#pid}/autogroup`
+    if (existsSync(session)) writeFileSync(session, `${niceness}`)
     await this.#untilBooted()
   }
 
   /** The machine loses whatever its kernel has not written to the disk. */
   async cutPower(): Promise<void> {
-    const pid = Number(readFileSync(this.#path('pid'), 'utf8'))
+    const pid = this.#pid
     process.kill(pid, 'SIGKILL')
     await until('QEMU has ended', () => !existsSync(`/proc/${pid}/exe`))
     rmSync(this.#path('pid'))
@@ -110,6 +114,10 @@ export class VirtualMachine {
     const settings = ['ControlMaster=auto', 'ControlPersist=yes', 'ConnectTimeout=30', 'ServerAliveInterval=20']
     const options = ['-S', this.#path('ssh'), ...settings.flatMap((setting) => ['-o', setting])]
     return this.#hosts.script([...this.#inSwitch, `${this.#sshFolder}/bin/ssh`, ...options, ...args])
+  }
+
+  get #pid(): number {
+    return Number(readFileSync(this.#path('pid'), 'utf8'))
   }
 
   #path(name: string): string {
