@@ -3,6 +3,7 @@ import assert from 'node:assert/strict'
 import { readdirSync, readFileSync } from 'node:fs'
 import { assertMentions } from '../../mentions.ts'
 import type { CommandResult, HostName } from '../hosts.ts'
+import { followLifeEvents, type LifeEvent } from '../life-events.ts'
 import type { DeployCluster } from './cluster.ts'
 import { Database } from './database.ts'
 
@@ -16,7 +17,7 @@ export function moveFaultTests(cluster: DeployCluster, name = 'shop'): void {
   const database = new Database(cluster, name)
   const disk = `/var/local/${name}-disk`
   let [source, target]: [HostName, HostName] = ['host2', 'host3']
-  let startedAt = 0
+  let lifeEvents: () => LifeEvent[]
   const command = () => `docker rollcall move ${name} db ${target}`
 
   before(async () => {
@@ -24,7 +25,7 @@ export function moveFaultTests(cluster: DeployCluster, name = 'shop'): void {
     await database.start([`${disk}/uploads:/uploads`])
   })
   beforeEach(() => {
-    startedAt = Date.now() / 1000
+    lifeEvents = followLifeEvents(hosts, [source, target], name)
   })
   after(() => database.compose('down --volumes --timeout 0'))
 
@@ -46,17 +47,12 @@ export function moveFaultTests(cluster: DeployCluster, name = 'shop'): void {
     return result
   }
 
-  /** The hosts share a clock. */
   function assertNeverTwoDatabases(): void {
-    const filters = `-f label=com.docker.compose.project=${name} -f event=start -f event=die`
-    const events = [source, target].flatMap((host) => {
-      const list = `docker events --since ${startedAt} --until ${Date.now() / 1000} ${filters} --format '{{.TimeNano}} {{.Action}} ${host}'`
-      return hosts.type(host, list).match(/.+/g) ?? []
-    })
-    const running = new Set<string>([source])
-    for (const [, action, host = ''] of events.sort().map((line) => line.split(' '))) {
+    const events = lifeEvents()
+    const running = new Set([source])
+    for (const { action, host } of events) {
       running[action === 'start' ? 'add' : 'delete'](host)
-      assert.ok(running.size <= 1, events.join('\n'))
+      assert.ok(running.size <= 1, JSON.stringify(events))
     }
   }
 
@@ -110,6 +106,7 @@ export function moveFaultTests(cluster: DeployCluster, name = 'shop'): void {
 
   it('undoes the move at once after Ctrl-C', async () => {
     assert.notEqual((await interrupt('Stopping', 'SIGINT')).code, 0)
+    assertNeverTwoDatabases()
     await assertOnlyOn(source)
   })
 

@@ -2,22 +2,18 @@
 import assert from 'node:assert/strict'
 import { assertMentions } from '../../mentions.ts'
 import { addresses, type HostName, until } from '../hosts.ts'
+import { followLifeEvents } from '../life-events.ts'
 import type { DeployCluster } from './cluster.ts'
 import { Project } from './project.ts'
 import { healthcheck, ProxiedSite, webService, withoutFailedRequests } from './proxied-site.ts'
 
 /** The starts and ends of the project's containers on a host during `work`, such as "start die". */
 async function lifeEvents(project: Project, host: HostName, work: () => Promise<unknown>): Promise<string> {
-  const { hosts } = project.cluster
-  const filters = `--filter label=com.docker.compose.project=${project.name} --filter event=start --filter event=die`
-  const events = `docker events --since ${Date.now() / 1000} ${filters} --format '{{.TimeNano}} {{.Action}}'`
-  // Docker remembers only 256 events, which health checks soon use up. The stream has the early events, and the query has the last events.
-  const pid = hosts.type(host, `${events} >/run/life-events 2>/dev/null </dev/null & echo $!`)
-  await work().finally(() => hosts.type(host, `kill ${pid}`))
-  return hosts.type(
-    host,
-    `${events} --until ${Date.now() / 1000} | sort -u - /run/life-events | cut -d ' ' -f 2 | xargs`,
-  )
+  const events = followLifeEvents(project.cluster.hosts, [host], project.name)
+  await work()
+  return events()
+    .map(({ action }) => action)
+    .join(' ')
 }
 
 export function exclusiveServiceTests(cluster: DeployCluster): void {
