@@ -46,6 +46,15 @@ describe('access over ssh', () => {
     assert.equal(await echo(), 'input ended')
   })
 
+  // When the proxy of the context exits, systemd kills all of its processes.
+  it('leaves no directory for another process to remove', async () => {
+    await echo()
+    const directory = dirname(master().find((word) => word.endsWith('/control')) ?? assert.fail(`${master()}`))
+    assert.equal(existsSync(directory), true)
+    access.close()
+    assert.equal(existsSync(directory), false)
+  })
+
   it('logs in again after the connection has dropped', async () => {
     await echo()
     const [pid = ''] = master()

@@ -4,7 +4,7 @@
  * ssh stays in the terminal's process group, so that it can prompt, but ignores Ctrl-C: Compose still has to stop containers then.
  */
 import { type ChildProcess, execFile, spawn } from 'node:child_process'
-import { mkdtempSync } from 'node:fs'
+import { mkdtempSync, rmSync } from 'node:fs'
 import type { Socket } from 'node:net'
 import { promisify } from 'node:util'
 import { printError } from '../../print.ts'
@@ -90,6 +90,7 @@ export class SshLogin {
   readonly control: readonly string[] = ['-S', `${this.#directory}/control`]
   readonly #target: SshRoute
   readonly #child: ChildProcess
+  readonly #hasTerminal: boolean
   readonly #sockets = new Set<Socket>()
   #forwardCount = 0
   /** Why the host last failed to open a connection. ssh does not tell the relay. */
@@ -97,6 +98,7 @@ export class SshLogin {
 
   constructor(target: SshRoute, mayPrompt: boolean) {
     this.#target = target
+    this.#hasTerminal = mayPrompt && process.stderr.isTTY
     // ssh runs the local command when the login has succeeded.
     const options = [
       ...optionsOf('PermitLocalCommand=yes', 'LocalCommand=echo'),
@@ -105,7 +107,7 @@ export class SshLogin {
     const { socket, ended, child } = startSsh(
       [...this.control, '-MN', ...options, '--', target.destination],
       this.#directory,
-      mayPrompt && process.stderr.isTTY,
+      this.#hasTerminal,
     )
     this.#child = child
     this.ended = ended
@@ -156,6 +158,8 @@ export class SshLogin {
 
   close(): void {
     this.#child.kill()
+    // systemd kills the supervisor when the proxy exits. With a terminal, the supervisor must first release the reader of the named pipe.
+    if (!this.#hasTerminal) rmSync(this.#directory, { recursive: true, force: true, maxRetries: 3 })
   }
 }
 
