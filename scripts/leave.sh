@@ -281,6 +281,13 @@ say_what_goes() {
   [[ ! -e $env_file ]] || say '  settings: compose/.env'
 }
 
+# The directory belongs to the user's containers. Only root may be able to read it.
+say_kept_projects() {
+  local directory=/var/lib/rollcall-projects
+  [[ -n $(ls -A "$directory" 2>/dev/null) || (-d $directory && ! -r $directory) ]] || return 0
+  say "kept the files, secrets and data of deployed projects. To delete them after you have removed their containers and saved their data, run this as root: rm -r $directory"
+}
+
 say_what_stays() {
   local data images users
   data=$(volumes | paste -sd' ' -) images=$(images | paste -sd' ' -)
@@ -295,6 +302,7 @@ say_what_stays() {
     say 'kept the base image, because other images might use it. To delete it: docker image rm node:24-bookworm-slim'
   [[ -z $purge || ${env_values[TRAEFIK]:-} != yes ]] ||
     say "kept Traefik's image, because other containers might use it. To delete it: docker image rm ${env_values[TRAEFIK_IMAGE]:-traefik:v3}"
+  say_kept_projects
   [[ ! -e $env_file ]] || say 'kept the settings in compose/.env'
   [[ -d $root/registry/src ]] || say "kept the scripts and Compose files. To delete them: rm -r$(printf ' %q' "$root"/{scripts,compose})"
   [[ -n $purge || (-z $data$images && ! -e $env_file) ]] || say 'to delete the data, images and settings in one step, run scripts/leave.sh --purge'
@@ -326,6 +334,7 @@ leave_here() {
       remove_plugin
       [[ ! -e $daemon_backup && -z $restore_dns ]] || undo_docker_dns
       [[ -z $purge ]] || purge_all
+      say_kept_projects
       [[ -z $dns_advice ]] || say "$dns_advice"
       return
     fi

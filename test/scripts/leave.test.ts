@@ -86,11 +86,14 @@ describe('scripts/leave.sh', () => {
   let folder = ''
   const program = (name: string, text: string) =>
     writeFileSync(join(folder, 'bin', name), `#!/bin/bash\n${text}\n`, { mode: 0o755 })
+  const deployedProjects = (names: string) =>
+    program('ls', `[[ $* == *rollcall-projects ]] || exec /bin/ls "$@"; printf '${names}'`)
   beforeEach(() => {
     folder = mkdtempSync(join(tmpdir(), 'rollcall-leave-'))
     symlinkSync(join(root, 'scripts'), join(folder, 'scripts'))
     for (const each of ['bin', 'compose']) mkdirSync(join(folder, each))
     for (const name of ['ip', 'iptables-save', 'nft', 'systemctl']) program(name, 'exit 1')
+    deployedProjects('')
     writeFileSync(
       join(folder, 'compose/.env'),
       'NODE_NAME=host1\nPUBLIC_IP=10.0.77.22\nCOMPOSE_PROJECT_NAME=rollcall\n',
@@ -315,6 +318,12 @@ describe('scripts/leave.sh', () => {
     assert.equal(code, 0, output)
     assert.match(output, /TOLD: volume rm rollcall_registry-data\n(.*\n)*TOLD: image rm rollcall\/registry:latest/)
     assert.equal(existsSync(join(folder, 'compose/.env')), false)
+  })
+
+  it('says that the files of deployed projects stay, if the host has any', async () => {
+    assert.doesNotMatch((await leave('--purge')).output, /rollcall-projects/)
+    deployedProjects('shop')
+    matchSnapshot(linesWith((await leave('--purge --yes')).output, '/var/lib/rollcall-projects'))
   })
 
   it('lists what it will remove before it does, and removes its own commands alone', async () => {

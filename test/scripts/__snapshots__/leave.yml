@@ -37,6 +37,8 @@ scripts/leave.sh takes out a server without which no majority answers only when 
   - - "scripts/leave.sh: the remaining servers would have no quorum (1 of 2 would be healthy, and 2 must be), so all writes would fail. Nothing was changed; add --yes to continue anyway"
 scripts/leave.sh takes out a server of a cluster without a leader only when told to:
   - - "scripts/leave.sh: the cluster has no leader, so the vote of host1 cannot be removed, and the other servers would still count it towards the quorum. Nothing was changed; add --yes to continue anyway"
+scripts/leave.sh says that the files of deployed projects stay, if the host has any:
+  - - "leave: kept the files, secrets and data of deployed projects. To delete them after you have removed their containers and saved their data, run this as root: rm -r /var/lib/rollcall-projects"
 scripts/leave.sh lists what it will remove before it does, and removes its own commands alone:
   - |
     leave: host1 will leave the cluster. Its vote, services and tokens will be removed, followed by Rollcall's containers
