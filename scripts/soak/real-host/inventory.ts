@@ -7,7 +7,8 @@ const listCommands: Record<string, string> = {
   setting: 'find /etc/docker /etc/ufw /etc/systemd /etc/hosts -type f -exec md5sum {} +',
   unit: `systemctl list-units --all --plain --no-legend '*rollcall*'`,
   process: `ps -eo comm= | sed -nE '/node|MainThread|rollcall|regist|monitor|^ssh$/p'`,
-  port: `ss -Hlntu | awk '{ print $1, $5 }'`,
+  // containerd chooses another port at each boot.
+  port: `ss -Hlntup | awk '!/"containerd"/ { print $1, $5 }'`,
   interface: 'ls /sys/class/net',
   route: `ip -4 route show table all | sed 's/ linkdown//' && ip rule`,
   rule: `iptables-save | sed '/^[#*]/d; /^:.* ACCEPT /d; /^COMMIT/d; s/ \\[.*//'`,

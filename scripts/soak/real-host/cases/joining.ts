@@ -13,6 +13,8 @@ export function joiningTests(): void {
     const system = docker('host3', `info --format '${format}'`)
     console.log(`      ${system}`)
     assertMentions(system, 'trixie', 'cgroup v2 systemd', 'apparmor')
+    // Docker writes its configuration file when the user first selects a context, and keeps the file.
+    run('host3', `install -D -m 600 /dev/stdin .docker/config.json <<<'{}'`)
     save('inventory', inventory().join('\n'))
   })
 

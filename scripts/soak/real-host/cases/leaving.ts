@@ -9,6 +9,7 @@ import { assertData } from '../workload.ts'
 /** leave.sh prints these commands for what it keeps on purpose. */
 const advisedCommands = [
   'ip route flush type unreachable metric 4210',
+  'rm -r /var/lib/rollcall-projects',
   'rm -r /opt/rollcall/scripts /opt/rollcall/compose',
 ] as const
 
