@@ -12,6 +12,9 @@ if (given !== 'random') fc.configureGlobal({ seed: given === undefined ? 2026112
 // after sockets were closed with writes under way. Handles that a test leaves open still keep the process from getting here.
 process.once('beforeExit', () => process.exit())
 
+// `script` and our own commands run programs with this shell. The user's shell may be fish, or nologin.
+process.env.SHELL = '/bin/bash'
+
 const snapshotErrors: Error[] = []
 
 export const mochaHooks = {

@@ -57,6 +57,7 @@ describe('completion at a terminal', () => {
     writeFileSync(path, `${prompt}\n${(await run(['completion', shell])).output}`)
     writeFileSync(got, '')
     const terminal = spawn('script', ['-qec', `stty cols 200; exec ${shell} -i`, '/dev/null'], { env: environment() })
+    const closed = once(terminal, 'close')
     let output = ''
     terminal.stdout.on('data', (bytes) => {
       output += String(bytes)
@@ -75,7 +76,7 @@ describe('completion at a terminal', () => {
       throw new Error(`${(error as Error).message}; the terminal:\n${output}`)
     } finally {
       terminal.kill('SIGKILL')
-      await once(terminal, 'close')
+      await closed
     }
   }
 
