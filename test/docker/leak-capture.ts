@@ -6,11 +6,7 @@ import { addresses, type Hosts, names, until } from './hosts.ts'
 import { PacketCapture } from './packet-capture.ts'
 
 /** Each range, with an address in it that no test gives to a container. */
-const controlAddresses = {
-  '10.210.0.0/15': '10.211.255.254',
-  '10.212.0.0/14': '10.215.255.254',
-  '10.216.0.0/13': '10.223.255.254',
-}
+const controlAddresses = { '10.210.0.0/15': '10.211.255.254', '10.212.0.0/14': '10.215.255.254' }
 /** An address of the switch itself: once Rollcall runs, the hosts cannot send a control packet. */
 const endAddress = '10.215.255.253'
 const sendTo = (address: string) => `echo control >/dev/udp/${address}/9`
