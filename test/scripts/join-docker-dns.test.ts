@@ -25,7 +25,7 @@ describe('scripts/join.sh --docker-dns', () => {
   const daemonFile = () => host.path('etc/docker/daemon.json')
   /** Programs of images run on this machine. */
   const node = `*DAEMON_JSON*) until [[ $1 == -c ]]; do shift; done; PATH='${dirname(process.execPath)}':$PATH exec sh "$@" ;;`
-  const launcher = () => ['unshare', ...unshare, 'bash', '-c', 'mount --bind "$0" /etc && exec "$@"', host.path('etc')]
+  const launcher = () => ['unshare', ...unshare, 'sh', '-c', 'mount --bind "$0" /etc && exec "$@"', host.path('etc')]
   const restart = () => `echo nameserver 172.17.0.1 >${host.path('bin/docker.resolv')}`
   const apply = (text: string, systemctl: string, more = '') => {
     mkdirSync(host.path('etc/docker'), { recursive: true })

@@ -17,7 +17,7 @@ describe('scripts/join.sh behind a firewall', () => {
     rmSync(host.path('bin/nft'))
   })
   const withRules = 'PATH=$PATH:/usr/sbin:/sbin nft "$1" && mount --bind "$0" /etc && shift && exec "$@"'
-  const launcher = (rules: string) => ['unshare', ...unshare, 'bash', '-c', withRules, host.path('etc'), rules]
+  const launcher = (rules: string) => ['unshare', ...unshare, 'sh', '-c', withRules, host.path('etc'), rules]
   const table = (name: string, chain: string, rules: string) =>
     `table ${name} { chain ${chain} { type filter hook input priority 0; ${rules}; }; };`
   const iptables = table('ip filter', 'INPUT', 'policy drop')

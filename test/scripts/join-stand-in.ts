@@ -59,7 +59,7 @@ export interface JoinOptions {
   /** Runs the script on a terminal, with this input. */
   typed?: string | undefined
   environment?: Record<string, string>
-  /** A command that runs the script. Use bash and not sh, which drops the stand-in for `sleep` from the environment. */
+  /** A command that runs the script. Use `bash --norc` and not sh, which drops the stand-in for `sleep` from the environment. */
   launcher?: string[]
 }
 
