@@ -21,10 +21,9 @@ export function writeSshFiles(hosts: Hosts, folder: string, aliases: Record<stri
     hosts.must(['ssh-keygen', '-q', '-t', 'ed25519', '-N', '', '-f', `${folder}/${key}`])
   hosts.must(['bash', '-c', 'echo "* $(cat "$0/host.pub")" >"$0/known"', folder])
   const entries = Object.entries(aliases).map(([name, address]) => `Host ${name}\n  HostName ${address}\n`)
-  // The default key exchange costs a fifth of a CPU second for each login.
   writeFileSync(
     `${folder}/config`,
-    `${entries.join('')}Host *\n  KexAlgorithms curve25519-sha256
+    `${entries.join('')}Host *
   IdentityFile ${folder}/user\n  IdentitiesOnly yes\n  IdentityAgent none\n  UserKnownHostsFile ${folder}/known\n  BatchMode yes\n`,
   )
   writeFileSync(`${folder}/bin/ssh`, `#!/bin/sh\nexec /usr/bin/ssh -F ${folder}/config "$@"\n`, { mode: 0o755 })
