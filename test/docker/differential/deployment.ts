@@ -1,6 +1,5 @@
 /** The ways to run a generated project on the hosts of a cluster. */
 import assert from 'node:assert/strict'
-import { readFileSync } from 'node:fs'
 import { type HostName, until } from '../hosts.ts'
 import type { PrivateHosts } from '../private-hosts.ts'
 import { composeFile } from './compose-file.ts'
@@ -17,8 +16,8 @@ export interface Deployment {
 
 /** All services on a host that leaves the project to Docker. */
 export function onOneEngine(network: PrivateHosts, project: Project, host: HostName): Deployment {
-  const settings = readFileSync(network.script(host, '../compose/.env'), 'utf8')
-  assert.ok(!settings.includes(project.name), `expected ${host} not to list ${project.name} in --projects`)
+  const listed = network.hosts.type(host, 'docker exec rollcall-network-1 printenv NETWORK_PROJECTS')
+  assert.ok(!listed.includes(project.name), `expected ${host} not to list ${project.name} in --projects`)
   return withCompose(network, project, () => host)
 }
 
