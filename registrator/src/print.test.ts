@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
+import { table } from '../../compose/deploy/src/cli/commands/tables.ts'
 import { createLog } from './log.ts'
-import { table } from './plugin/commands/tables.ts'
 import { printable } from './print.ts'
 
 describe('text from containers and engines', () => {

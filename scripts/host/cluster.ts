@@ -25,7 +25,7 @@ const memberStatuses = ['none', 'alive', 'leaving', 'left', 'failed']
 /** The data format level that has the table of peers. */
 const tunnelLevel = 9
 const tokenFile = '/data/security/tokens/agent'
-/** `docker rollcall connect` reads this file, and creates the same policy (registrator/src/plugin/access/deploy-token.ts). */
+/** `docker rollcall connect` reads this file, and creates the same policy (compose/deploy/src/cli/access/deploy-token.ts). */
 const deployTokenFile = '/data/deploy-token'
 export const deployRules = `key_prefix "rollcall/deploy/" { policy = "write" }
 session_prefix "" { policy = "write" }

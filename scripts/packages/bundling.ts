@@ -17,7 +17,7 @@ export const root = dirname(dirname(dirname(fileURLToPath(import.meta.url))))
 export const programs: Record<string, string> = {
   registry: 'registry/src/cli/main.ts',
   registrator: 'registrator/src/main.ts',
-  'docker-rollcall': 'registrator/src/plugin/main.ts',
+  'docker-rollcall': 'compose/deploy/src/main.ts',
   distributed_app: 'distributed_app/src/main.ts',
   distributed_client: 'distributed_client/src/main.ts',
 }

@@ -39,6 +39,6 @@ function commandParts({ outputs }: Metafile): string[] {
       .filter((path) => outputs[path]!.entryPoint?.startsWith(source))
       .map(withImports)
       .sort((one, other) => size(one) - size(other))
-  const sources = [programs.registry!, 'registry/src/cli/', 'registrator/src/plugin/']
+  const sources = [programs.registry!, 'registry/src/cli/', 'compose/deploy/src/']
   return sources.flatMap((source) => partsOf(source).flat()).map((path) => basename(path))
 }

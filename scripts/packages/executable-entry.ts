@@ -18,7 +18,7 @@ if (calledAs === 'registrator' || words[0] === 'registrator') {
   void import('../../registrator/src/main.ts')
 } else if (calledAs === 'docker-rollcall' || words[0] === 'rollcall') {
   process.env.ROLLCALL_PLUGIN = process.execPath
-  void import('../../registrator/src/plugin/main.ts')
+  void import('../../compose/deploy/src/main.ts')
 } else if (words[0] === 'licenses') {
   // The reader of the output has closed the pipe.
   process.stdout.on('error', () => process.exit(1))

@@ -24,6 +24,7 @@ export function messagesPage(): string {
     [commands, [...(programs.get(commands) ?? []), ...answersWithAdvice()]],
     [requests, programs.get(requests) ?? []],
     ['Registrator', programMessages('registrator/src').filter(isUseful)],
+    ['Docker plugin', programMessages('compose/deploy/src').filter(isUseful)],
   ]
   return [
     introduction,

@@ -3,7 +3,7 @@
  * published port, by turns. The plain tunnel, from host to host, is the baseline. The hosts are those of scripts/hosts.sh: their network is the memory of this machine, so what counts is the work for each packet.
  */
 import { loadavg } from 'node:os'
-import { partRequest } from '../../registrator/src/plugin/networks/parts.ts'
+import { partRequest } from '../../compose/deploy/src/resources/networks/parts.ts'
 import { addresses } from '../../test/docker/hosts.ts'
 import type { PrivateHosts } from '../../test/docker/private-hosts.ts'
 import { until } from '../../test/until.ts'

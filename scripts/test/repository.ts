@@ -7,7 +7,7 @@ import { dirname, join } from 'node:path'
 export type Imports = ReadonlyMap<string, readonly string[]>
 
 const root = join(import.meta.dirname, '../..')
-const testedFolders = ['registry', 'registrator', 'distributed_app', 'distributed_client', 'test']
+const testedFolders = ['registry', 'registrator', 'compose/deploy', 'distributed_app', 'distributed_client', 'test']
 
 /** Reads the imports of tests and their shared modules. Needs no git, so that tests also run in an unpacked archive. */
 export function testImports(): Imports {
@@ -16,7 +16,7 @@ export function testImports(): Imports {
 }
 
 export function isTestCode(path: string): boolean {
-  return path.endsWith('.test.ts') || /^(?!scripts\/)(\w+\/)?test\//.test(path)
+  return path.endsWith('.test.ts') || /^(?!scripts\/)(\w+\/|compose\/deploy\/)?test\//.test(path)
 }
 
 /** The paths that differ from a commit: committed, uncommitted or untracked. A moved file counts under both names. */

@@ -11,8 +11,9 @@ function importedNames(): Map<string, Set<string>> {
     imported.set(path, new Set([...(imported.get(path) ?? []), ...names]))
   }
   // The exports of a package count as used.
-  const exported: Record<string, string> = JSON.parse(readFileSync(join(root, 'registry/package.json'), 'utf8')).exports
-  for (const path of Object.values(exported)) note('registry/package.json', path, ['*'])
+  for (const file of ['registry', 'registrator', 'compose/deploy'].map((folder) => `${folder}/package.json`))
+    for (const path of Object.values<string>(JSON.parse(readFileSync(join(root, file), 'utf8')).exports))
+      note(file, path, ['*'])
   note('package.json', 'registry/src/client/node/client-library.ts', ['*'])
   for (const file of allFiles().filter((path) => path.endsWith('.ts'))) {
     const text = readFileSync(join(root, file), 'utf8')

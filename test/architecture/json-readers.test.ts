@@ -7,7 +7,7 @@ const mayParse = [
   /^registry\/src\/(formats\/(json-text|filter-expression)|http\/json\/decode-json)\.ts$/,
   // Output of Docker, the kernel and Rollcall's own programs.
   /^registrator\/src\/(docker|network|starter)\//,
-  /^registrator\/src\/plugin\/(access\/members|engines\/engine|files\/.*|images\/transfers|moves\/host\/.*|projects\/docker-cli|proxy\/.*-routes)\.ts$/,
+  /^compose\/deploy\/src\/(cli\/access\/members|engine\/engine|helper\/.*|resources\/images\/transfers|proxy\/(docker-cli|.*-routes))\.ts$/,
   /^registry\/src\/(agent\/security|certificates|cli\/doctor|client|io|web\/browser)\//,
   /^registry\/src\/(agent\/acl\/primary-reader|api\/secrets|cli\/commands\/shared\/admission-request|http\/(wan-addresses|endpoints\/usage))\.ts$/,
   // Text that a reader checked before it was stored, and archives.
@@ -15,7 +15,7 @@ const mayParse = [
   // These files handle the parser's error themselves, and do not walk the value.
   /^registry\/src\/(acl\/(jwt-claims|policy-json)|agent\/acl\/issuer-keys|api\/deployments|cli\/commands\/shared\/key-text)\.ts$/,
   /^registry\/src\/(daemon\/remote-execution|notifications\/notification-state|web\/pages\/keys\/draft-warnings)\.ts$/,
-  /^registrator\/src\/plugin\/(access\/settings|engines\/filters|images\/credentials|proxy\/call)\.ts$/,
+  /^compose\/deploy\/src\/(cli\/access\/settings|engine\/filters|resources\/images\/credentials|proxy\/call)\.ts$/,
 ]
 
 describe('JSON from users', () => {

@@ -25,7 +25,6 @@ const registratorImports: Record<string, string[]> = {
   sync: ['docker', 'services', 'notices'],
   network: ['docker'],
   starter: ['docker', 'notices'],
-  plugin: ['docker'],
 }
 
 const files = sourceFiles()

@@ -5,7 +5,8 @@ describe('commands and the registrator', () => {
   it('print only through the functions that escape and redact', () => {
     const printing = sourceFiles()
       .filter(
-        ({ path, text }) => /^(registry\/src\/cli|registrator\/src)\//.test(path) && /\bconsole\.\w+\(/.test(text),
+        ({ path, text }) =>
+          /^(registry\/src\/cli|registrator\/src|compose\/deploy\/src)\//.test(path) && /\bconsole\.\w+\(/.test(text),
       )
       .map(({ path }) => path)
     assert.deepEqual(printing.sort(), ['registrator/src/print.ts', 'registry/src/cli/main.ts'])

@@ -24,7 +24,13 @@ export interface SourceFile {
 
 /** Product source: no tests, no data. */
 export function sourceFiles(): SourceFile[] {
-  return ['registry/src', 'registrator/src', 'distributed_app/src', 'distributed_client/src'].flatMap((folder) =>
+  return [
+    'registry/src',
+    'registrator/src',
+    'compose/deploy/src',
+    'distributed_app/src',
+    'distributed_client/src',
+  ].flatMap((folder) =>
     readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' })
       .filter((name) => name.endsWith('.ts') && !name.endsWith('.test.ts'))
       .map((name) => {

@@ -9,8 +9,8 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
-import { openCluster } from '../../registrator/src/plugin/access/open-cluster.ts'
-import { createProxy } from '../../registrator/src/plugin/proxy/proxy.ts'
+import { openCluster } from '../../compose/deploy/src/cli/access/open-cluster.ts'
+import { createProxy } from '../../compose/deploy/src/proxy/proxy.ts'
 import { Cluster } from '../../registry/test/processes/cluster.ts'
 import { assertMentions } from '../mentions.ts'
 import { installCliPlugins } from './cli-plugins.ts'
@@ -45,7 +45,7 @@ describe('versions of images on different engines', () => {
     const functions = [
       ...names.map((host) => `${host}() { docker -H ${urlOf(host)} "$@"; }`),
       `context() { docker -H unix://${directory}/context.sock "$@"; }`,
-      `rollcall() { ${process.execPath} ${root}/registrator/src/plugin/main.ts rollcall "$@"; }`,
+      `rollcall() { ${process.execPath} ${root}/compose/deploy/src/main.ts rollcall "$@"; }`,
     ]
     const cwd = join(directory, project)
     mkdirSync(cwd, { recursive: true })

@@ -11,7 +11,7 @@ import type {
   ContainerSummary,
   NetworkDetails,
   Volume,
-} from '../../registrator/src/plugin/engines/docker-shapes.ts'
+} from '../../compose/deploy/src/model/docker-shapes.ts'
 import { DeployCluster } from '../docker/deploy/cluster.ts'
 import { ReleasedProject } from '../docker/deploy/released-project.ts'
 import { type HostName, names, root } from '../docker/hosts.ts'

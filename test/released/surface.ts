@@ -4,10 +4,10 @@
  */
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { type Command, usageOf } from '../../compose/deploy/src/cli/command-line.ts'
 import { usage as appUsage } from '../../distributed_app/src/options.ts'
 import { usage as clientUsage } from '../../distributed_client/src/options.ts'
 import { usage as registratorUsage } from '../../registrator/src/options.ts'
-import { type Command, usageOf } from '../../registrator/src/plugin/command-line.ts'
 import { commands } from '../../registry/src/cli/command-table.ts'
 import { connectionFlags } from '../../registry/src/client/node/agent-connection.ts'
 import { agentFlags } from '../../registry/src/config/configure.ts'
@@ -78,9 +78,13 @@ const optionsIn = (help: string) => [...help.matchAll(/^\s+(--?[a-zA-Z][\w-]*)/g
 
 /** The text of the sources in a folder, without tests and without lines that are only comments. */
 function codeIn(folder: string): string {
-  return readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' })
-    .filter((name) => /\.(ts|sh)$/.test(name) && !name.endsWith('.test.ts'))
-    .map((name) => readFileSync(join(root, folder, name), 'utf8'))
+  // The recordings count the plugin as a part of the registrator.
+  return (folder === 'registrator/src' ? [folder, 'compose/deploy/src'] : [folder])
+    .flatMap((each) =>
+      readdirSync(join(root, each), { recursive: true, encoding: 'utf8' }).map((name) => join(each, name)),
+    )
+    .filter((path) => /\.(ts|sh)$/.test(path) && !path.endsWith('.test.ts'))
+    .map((path) => readFileSync(join(root, path), 'utf8'))
     .join('\n')
     .replaceAll(/^\s*(#|\/\/|\/?\*\*? ).*$/gm, '')
 }
@@ -92,7 +96,7 @@ const all = (pattern: RegExp, text: string): string[] => [
 
 /** The commands of `docker rollcall` with their options, and the plugin's own variables and labels. */
 function plugin(): Record<string, unknown> {
-  const code = codeIn('registrator/src/plugin')
+  const code = codeIn('compose/deploy/src')
   const names = all(/^ {2}([a-z-]+) /gm, usageOf(undefined)) as Command[]
   return {
     commands: Object.fromEntries(names.map((name) => [name, all(/\[(--[a-z-]+)/g, usageOf(name))])),

@@ -27,6 +27,7 @@ describe('scripts/images.sh', () => {
       'dist',
       'bin',
       'scripts/packages',
+      'compose/deploy',
       'scripts/host',
     ]
     for (const each of [...sources, 'node_modules/esbuild']) mkdirSync(join(folder, each), { recursive: true })

@@ -49,7 +49,8 @@ describe('a resumed run of all tests', () => {
       'deployment_tests=none; node_requirements() { :; }; program_requirements() { :; }',
     )
     for (const program of ['tsc', 'biome', 'shellcheck']) write(`bin/${program}`, '#!/bin/sh')
-    for (const folder of ['registrator', 'distributed_app', 'distributed_client']) mkdirSync(join(clone, folder))
+    for (const folder of ['registrator', 'compose/deploy', 'distributed_app', 'distributed_client'])
+      mkdirSync(join(clone, folder), { recursive: true })
     for (const [name, path] of Object.entries(paths))
       write(
         path,

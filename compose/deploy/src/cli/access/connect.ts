@@ -1,0 +1,113 @@
+/** `docker rollcall connect`: saves the settings for a cluster, checks every host, and creates the context. `disconnect` undoes that. */
+
+import { lookup } from 'node:dns/promises'
+import { existsSync, rmSync } from 'node:fs'
+import { hostname as ownName } from 'node:os'
+import { print, printError } from 'registrator/print'
+import { messageOf } from '../../model/errors.ts'
+import { UsageError } from '../command-line.ts'
+import { findAgent } from './agent-container.ts'
+import { createContext, linkPlugin, removeContext } from './context.ts'
+import { isOwnAddress, localUrl } from './discovery.ts'
+import { enroll } from './enrollment.ts'
+import { parseSshUrl } from './host-access.ts'
+import type { Logins } from './logins.ts'
+import { openCluster } from './open-cluster.ts'
+import { engineUrl, parseHosts, pluginDirectory, readSettings, type Settings } from './settings.ts'
+import { sshConfiguration } from './ssh-configuration.ts'
+
+export async function connect(variables: NodeJS.ProcessEnv, logins: Logins, args: string[]): Promise<number> {
+  const environment = { ...variables, ROLLCALL_ENGINES: '' }
+  const words = args.filter((word) => word !== '--no-context')
+  try {
+    await enroll(environment, logins, await choicesOf(environment, logins, words))
+    // The check uses the saved token, as later commands do.
+    const cluster = await openCluster({ ...environment, CONSUL_HTTP_TOKEN: '' }, logins)
+    const { hosts } = cluster
+    const reachable = await hosts.reachable()
+    const saved = readSettings(environment)?.hosts
+    const width = Math.max(...hosts.all.map(({ name }) => name.length))
+    for (const host of hosts.all) {
+      const url = saved?.find(({ name }) => name === host.name)?.url
+      print(hosts.failureOf(host)?.message ?? `${host.name.padEnd(width)}  ${url}`)
+    }
+    cluster.close()
+    print(`Connected to ${reachable.length} of ${hosts.all.length} hosts.`)
+    await linkPlugin(environment)
+    print('To deploy a project, run: docker rollcall compose up -d')
+    if (words.length === args.length) print(await createContext(environment))
+    if (variables.ROLLCALL_ENGINES) printError('Warning: ROLLCALL_ENGINES is set, and overrides these settings.')
+    return reachable.length === hosts.all.length ? 0 : 1
+  } finally {
+    logins.close()
+  }
+}
+
+/** Changes nothing in the cluster. */
+export async function disconnect(environment: NodeJS.ProcessEnv): Promise<number> {
+  if (!existsSync(pluginDirectory(environment))) return 0
+  await removeContext(environment)
+  rmSync(pluginDirectory(environment), { recursive: true })
+  print('Removed the settings and the context of "docker rollcall".')
+  return 0
+}
+
+/** The settings for these arguments. The saved token is sent only to a host in the saved settings. */
+export async function choicesOf(environment: NodeJS.ProcessEnv, logins: Logins, words: string[]): Promise<Settings> {
+  const { destination, hosts } = parseArguments(words)
+  let former: Settings | undefined
+  try {
+    former = readSettings(environment)
+  } catch {
+    // Replaces a damaged file.
+  }
+  const withToken = async ({ token: _token, ...choices }: Settings): Promise<Settings> => {
+    if (!former?.token) return choices
+    const known = await Promise.all(former.hosts.map(({ url }) => endpointOf(url)))
+    return known.includes(await endpointOf(choices.entry)) ? { ...choices, token: former.token } : choices
+  }
+  const local = localUrl(environment)
+  const hasLocalAgent = () => findAgent(logins.engine('', local)).catch(() => undefined)
+  let entry = destination
+  if (entry && (await isThisMachine(entry)) && (await hasLocalAgent())) {
+    return withToken({ entry: local, template: entry, hosts })
+  }
+  if (!entry && former) {
+    const [first] = former.hosts
+    const kept = former.hosts.filter((host) => !host.memberAddress && !hosts.some(({ name }) => name === host.name))
+    const replaced = hosts.find(({ name, url }) => name === first?.name && url !== 'none')
+    return withToken({ ...former, entry: replaced?.url ?? former.entry, hosts: [...kept, ...hosts] })
+  }
+  if (!entry && !(await hasLocalAgent())) entry = hosts.find(({ url }) => url !== 'none')?.url
+  return withToken({ entry: entry ?? local, hosts })
+}
+
+/** Equal for URLs that differ only in the user or in an alias. Member names prove nothing, because two clusters can have the same names. */
+async function endpointOf(url: string): Promise<string> {
+  if (!url.startsWith('ssh://')) return url
+  const { destination, jump } = parseSshUrl(url)
+  const { hostname = destination, port, hostkeyalias, proxyjump, proxycommand } = await sshConfiguration(destination)
+  return JSON.stringify([hostname, port, hostkeyalias, jump || proxyjump || proxycommand])
+}
+
+function parseArguments(words: string[]): { destination: string | undefined; hosts: Settings['hosts'] } {
+  const option = words.find((word) => word.startsWith('-'))
+  if (option) throw new UsageError(`unknown option "${option}"`)
+  const [first, second] = words.filter((word) => !word.includes('='))
+  if (second || first === 'none') throw new UsageError('connect takes one host, and learns the other hosts from it')
+  try {
+    return { destination: first && engineUrl(first), hosts: parseHosts(words.filter((word) => word.includes('='))) }
+  } catch (error) {
+    throw new UsageError(messageOf(error))
+  }
+}
+
+/** Another port of this machine usually leads to a virtual machine. */
+async function isThisMachine(url: string): Promise<boolean> {
+  if (!url.startsWith('ssh://')) return false
+  const { hostname, port, proxyjump, proxycommand } = await sshConfiguration(parseSshUrl(url).destination)
+  if (!hostname || port !== '22' || proxyjump || proxycommand) return false
+  if (hostname === ownName().toLowerCase()) return true
+  const { address } = await lookup(hostname).catch(() => ({ address: '' }))
+  return address.startsWith('127.') || isOwnAddress(address)
+}

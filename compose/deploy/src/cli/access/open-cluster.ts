@@ -1,0 +1,158 @@
+/** Connects to the cluster that the user's settings or variables name. The list of hosts always comes from the registry. */
+import { printError } from 'registrator/print'
+import type { Cluster } from '../../engine/cluster.ts'
+import { Engine } from '../../engine/engine.ts'
+import { type Host, Hosts } from '../../engine/hosts.ts'
+import { HostUnreachable, messageOf, PluginError } from '../../model/errors.ts'
+import { markedHosts } from '../../store/host-records.ts'
+import { findAgent } from './agent-container.ts'
+import { confirmedHost, guessUrl, localUrl, tunnelUrl } from './discovery.ts'
+import { enroll } from './enrollment.ts'
+import { Logins } from './logins.ts'
+import { type Member, readMembers } from './members.ts'
+import { type AgentHost, registryAt, registryThrough } from './registry-client.ts'
+import { type KnownHost, parseHosts, readSettings, type Settings, writeSettings } from './settings.ts'
+
+export interface OpenedCluster extends Cluster {
+  /** Whether hosts have joined, left or been abandoned since the cluster was opened. */
+  isOutdated(): Promise<boolean>
+}
+
+/** Abandoned hosts count as having left, unless `keepsAbandoned` is set. */
+export async function openCluster(
+  environment: NodeJS.ProcessEnv,
+  logins = new Logins(false),
+  keepsAbandoned = false,
+): Promise<OpenedCluster> {
+  try {
+    const { ROLLCALL_ENGINES: engines } = environment
+    if (engines) {
+      const hosts = parseHosts(engines.split(',').filter((pair) => pair.trim()))
+      return await assemble(environment, logins, hosts, undefined, keepsAbandoned)
+    }
+    const settings = readSettings(environment) ?? (await enrollLocally(environment, logins))
+    return await assemble(environment, logins, settings.hosts, settings, keepsAbandoned)
+  } catch (error) {
+    logins.close()
+    throw error
+  }
+}
+
+async function enrollLocally(environment: NodeJS.ProcessEnv, logins: Logins): Promise<Settings> {
+  const url = localUrl(environment)
+  if (!(await findAgent(logins.engine('this host', url)).catch(() => undefined)))
+    throw new PluginError(
+      400,
+      'not connected to a cluster. Run "docker rollcall connect USER@HOST" with any of its hosts',
+    )
+  return enroll(environment, logins, { entry: url, hosts: [] })
+}
+
+/** @param settings undefined with ROLLCALL_ENGINES, which has to name every host */
+async function assemble(
+  environment: NodeJS.ProcessEnv,
+  logins: Logins,
+  known: readonly KnownHost[],
+  settings: Settings | undefined,
+  keepsAbandoned: boolean,
+): Promise<OpenedCluster> {
+  const agents: AgentHost[] = known.flatMap(({ name, url }) => (url === 'none' ? [] : { name, access: logins.to(url) }))
+  await logins.prompt()
+  const registry =
+    !settings && environment.CONSUL_HTTP_ADDR
+      ? registryAt(environment)
+      : registryThrough(agents, { ...environment, CONSUL_HTTP_TOKEN: environment.CONSUL_HTTP_TOKEN || settings?.token })
+  const currentMembers = async (): Promise<Member[]> => {
+    const all = await readMembers(registry)
+    const abandoned = await markedHosts(registry, 'abandoned', 'stale')
+    return all.filter(({ name }) => keepsAbandoned || !abandoned.has(name))
+  }
+  const members = await currentMembers()
+
+  const entryOf = ({ name, address }: Member) =>
+    known.find((host) => host.name === name && (host.memberAddress ?? address) === address)
+  const rank = ({ name }: Member) => known.findIndex((host) => host.name === name) + 1 || known.length + 1
+  const ordered = members.toSorted((a, b) => rank(a) - rank(b))
+
+  /** Saves run one at a time, because each reads the settings first. */
+  let lastSave: Promise<void> = Promise.resolve()
+
+  /** A member that joined after `connect`. The settings remember its URL when the URL has led to that member. */
+  async function newHost(member: Member, saved: Settings): Promise<Host> {
+    const { name } = member
+    const address = shownAddress(member)
+    const [, jump] = member.tunnel ? (await tunnelUrl(member, saved)).split('?') : []
+    const example = jump ? `${name}='USER@${member.address}?${jump}'` : `${name}=USER@HOST`
+    const explained = (error: unknown) =>
+      new Error(
+        `${messageOf(error instanceof HostUnreachable ? error.cause : error)}. To reach it another way, run "docker rollcall connect ${example}"; if it has no Docker, use ${name}=none`,
+      )
+    const url = await guessUrl(member, saved, localUrl(environment)).catch(explained)
+    if (typeof url !== 'string') return { name, address, engine: new Engine(name, () => Promise.reject(url)) }
+    const access = logins.to(url)
+    let confirmation: Promise<void> | undefined
+    const confirm = async () => {
+      const entry = await confirmedHost(member, url, logins.engine(name, url))
+      host.address = entry.publicAddress ?? address
+      agents.push({ name, access })
+      lastSave = lastSave.then(() => remember(environment, saved, entry, members))
+      await lastSave
+    }
+    const dial = async () => {
+      confirmation ??= confirm().catch((error) => {
+        confirmation = undefined
+        throw explained(error)
+      })
+      await confirmation
+      return access.docker()
+    }
+    const host = { name, address, engine: new Engine(name, dial) }
+    return host
+  }
+
+  const all = ordered.map((member): Host | Promise<Host> | [] => {
+    const { name } = member
+    const address = shownAddress(member)
+    const entry = entryOf(member)
+    if (entry?.url === 'none') return []
+    if (entry) return { name, address: entry.publicAddress ?? address, engine: logins.engine(name, entry.url) }
+    if (settings) return newHost(member, settings)
+    const message = `ROLLCALL_ENGINES does not list it. Add ${name}=ssh://USER@${address}${member.tunnel && !member.tunnel.publicAddress ? '?jump=USER@HOST' : ''}, or ${name}=none if it has no Docker`
+    return { name, address, engine: new Engine(name, () => Promise.reject(new Error(message))) }
+  })
+  const hosts = new Hosts((await Promise.all(all)).flat())
+  await logins.prompt()
+  return {
+    hosts,
+    registry,
+    log: printError,
+    isOutdated: async () => JSON.stringify(await currentMembers()) !== JSON.stringify(members),
+    close: () => {
+      hosts.close()
+      logins.close()
+    },
+  }
+}
+
+const shownAddress = ({ address, tunnel }: Member): string => tunnel?.publicAddress ?? address
+
+async function remember(
+  environment: NodeJS.ProcessEnv,
+  opened: Settings,
+  entry: KnownHost,
+  members: readonly Member[],
+): Promise<void> {
+  try {
+    const settings = readSettings(environment)
+    // The user may have connected to another cluster in the meantime.
+    if (settings?.entry !== opened.entry) return
+    const index = settings.hosts.findIndex(({ name }) => name === entry.name)
+    settings.hosts[index < 0 ? settings.hosts.length : index] = entry
+    settings.hosts = settings.hosts.filter(
+      (host) => !host.memberAddress || members.some(({ name }) => name === host.name),
+    )
+    await writeSettings(environment, settings)
+  } catch {
+    // With a read-only directory, the next command finds the host again.
+  }
+}

@@ -1,0 +1,121 @@
+/** A client of the registry that reaches an agent through any of the hosts. */
+import { Readable } from 'node:stream'
+import { text } from 'node:stream/consumers'
+import type { Client, Fetch } from 'registry/client'
+import { asProgram, connect } from 'registry/connect'
+import { Engine } from '../../engine/engine.ts'
+import { hostTimeout } from '../../engine/host-timeout.ts'
+import { messageOf, PluginError } from '../../model/errors.ts'
+import type { HostAccess } from './host-access.ts'
+
+export interface AgentHost {
+  name: string
+  access: HostAccess
+}
+
+/** How long an agent may be late before another agent is preferred. Short enough to renew a project's lock in time. */
+const preferenceTime = 3000
+/** How long to look for an agent with a leader after an agent without a leader has responded. */
+const leaderSearchTime = 12_000
+
+/**
+ * Prefers the first agent that has a leader, and changes the agent when it fails or is late. Never repeats a request that may have arrived.
+ * @param hosts may grow later
+ */
+export function registryThrough(hosts: readonly AgentHost[], environment: NodeJS.ProcessEnv): Client {
+  let chosen: Promise<AgentHost> | undefined
+  let isChoosing = false
+  const choose = (): Promise<AgentHost> => {
+    isChoosing = true
+    return chooseAgent(hosts).finally(() => {
+      isChoosing = false
+    })
+  }
+  const dial = async () => {
+    chosen ??= choose()
+    try {
+      return await (await chosen).access.agent()
+    } catch (error) {
+      chosen = undefined
+      throw error
+    }
+  }
+  const agent = new Engine('the registry', () => (chosen ? dial().catch(dial) : dial()))
+  const fetch: Fetch = async (url, { method, headers, body, signal }) => {
+    const { pathname, search, searchParams } = new URL(url)
+    const bytes = Buffer.from((body as string | undefined) ?? '')
+    const lateness = setTimeout(() => {
+      if (!isChoosing && !searchParams.has('index')) chosen = undefined
+    }, preferenceTime)
+    const response = await agent
+      .open({
+        method,
+        path: pathname + search,
+        // The agent may close an idle connection just when it is used again.
+        headers: { ...headers, connection: 'close', 'content-length': bytes.length },
+        body: Readable.from([bytes]),
+        ...(signal && { signal }),
+      })
+      .catch((error) => {
+        chosen = undefined
+        throw error.cause
+      })
+      .finally(() => clearTimeout(lateness))
+    const status = response.statusCode ?? 0
+    if (status >= 500) chosen = undefined
+    const get = (name: string) => response.headers[name.toLowerCase()]?.toString() ?? null
+    return { status, headers: { get }, text: () => text(response) }
+  }
+  const { CONSUL_HTTP_TOKEN, CONSUL_HTTP_TOKEN_FILE } = environment
+  // The choice of an agent times out first, because its error names the hosts.
+  const timeout = hostTimeout() + preferenceTime
+  return connect({ address: 'registry', timeout }, { CONSUL_HTTP_TOKEN, CONSUL_HTTP_TOKEN_FILE }, () => asPlugin(fetch))
+}
+
+/** The agent that CONSUL_HTTP_ADDR names. */
+export function registryAt(environment: NodeJS.ProcessEnv): Client {
+  try {
+    return connect({ timeout: hostTimeout() }, environment, asPlugin)
+  } catch (error) {
+    throw new PluginError(400, messageOf(error))
+  }
+}
+
+/** A list of hosts that the token's permissions have shortened counts as a refusal. */
+const asPlugin = (fetch: Fetch): Fetch =>
+  asProgram('plugin')(async (url, init) => {
+    const response = await fetch(url, init)
+    if (!url.includes('/v1/catalog/nodes') || !response.headers.get('X-Consul-Results-Filtered-By-ACLs'))
+      return response
+    await response.text()
+    return { ...response, status: 403, text: async () => 'the token may not read all nodes' }
+  })
+
+function chooseAgent(hosts: readonly AgentHost[]): Promise<AgentHost> {
+  const { promise, resolve, reject } = Promise.withResolvers<AgentHost>()
+  const failures: string[] = []
+  const states = hosts.map((): 'pending' | 'failed' | 'leaderless' | 'ready' => 'pending')
+  const decide = (): void => {
+    const host = hosts[states.indexOf('ready')] ?? hosts[states.indexOf('leaderless')]
+    if (host) resolve(host)
+    else reject(new Error(`no agent responds: ${failures.join('; ')}`))
+  }
+  const probes = hosts.map(async ({ name, access }, index) => {
+    const request = { method: 'GET', path: '/v1/status/leader', headers: { connection: 'close' } }
+    try {
+      const reply = await new Engine(name, access.agent).open({
+        ...request,
+        signal: AbortSignal.timeout(hostTimeout()),
+      })
+      const hasLeader = (await text(reply)).includes(':')
+      states[index] = hasLeader ? 'ready' : 'leaderless'
+      setTimeout(decide, hasLeader ? preferenceTime : leaderSearchTime).unref()
+    } catch (error) {
+      states[index] = 'failed'
+      failures.push(messageOf(error))
+    }
+    if (states.find((state) => state === 'pending' || state === 'ready') === 'ready') decide()
+  })
+  void Promise.all(probes).then(decide)
+  return promise
+}

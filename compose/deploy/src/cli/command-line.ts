@@ -1,0 +1,113 @@
+/** Parses the plugin's arguments, and has its help. */
+import { PluginError } from '../model/errors.ts'
+
+export const summary = 'Run Compose projects across the hosts of a Rollcall cluster'
+
+const commands = {
+  connect: [
+    '[--no-context] [[USER@]HOST] [NAME=URL...]',
+    'Connect to a cluster through any of its hosts',
+    `Logs in to every host with ssh, saves the settings, and creates the context "rollcall".
+Without a host, checks the saved cluster again, or connects to the cluster of this host.
+NAME=URL sets how to reach a member: [USER@]HOST, ssh://[USER@]HOST[:PORT], unix:///PATH,
+or none if the member has no Docker.`,
+  ],
+  disconnect: ['', 'Remove the saved settings and the context'],
+  compose: ['ARGS...', 'Run Docker Compose on all hosts'],
+  plan: ['[COMPOSE OPTIONS]', 'Show where each service would run, and why'],
+  move: ['[--yes] PROJECT SERVICE HOST', 'Move a service and its data to another host'],
+  hosts: ['', 'List the hosts, and show which are drained or abandoned'],
+  drain: [
+    'HOST',
+    'Move stateless services off a host, and place nothing new there',
+    `Lists what has to stay, and how to move it. If the command is interrupted, run it again.
+Exits with status 0 if nothing is left on the host, 3 if something stays, and 1 after a failure.`,
+  ],
+  undrain: ['HOST', 'Place new containers on a drained host again'],
+  abandon: [
+    '[--yes] HOST',
+    'Give up a host that has failed permanently, and its data',
+    `Names the data that will start empty, and asks for confirmation. Afterwards, "compose up"
+places the services on other hosts. If the host returns, it is kept out until you readmit it.`,
+  ],
+  readmit: ['[--yes] HOST', 'Remove the old containers of an abandoned host, and use the host again'],
+  forget: ['PROJECT [SERVICE...]', 'Give up the recorded hosts and data of services'],
+  serve: ['', 'Serve the context "rollcall" in the foreground'],
+  version: ['', 'Show the version'],
+}
+
+export type Command = keyof typeof commands
+
+interface CommandLine {
+  command: Command | 'docker-cli-plugin-metadata' | undefined
+  args: string[]
+  help: boolean
+  /** Docker's option `--config`. */
+  config: string | undefined
+}
+
+/** Exits with status 2. */
+export class UsageError extends PluginError {
+  readonly isUsageError = true
+
+  constructor(message: string) {
+    super(400, `${message}. See "docker rollcall --help"`)
+  }
+}
+
+const isHelp = (word = ''): boolean => /^(-h|--help|help)$/.test(word)
+
+export function parseCommandLine(words: readonly string[]): CommandLine {
+  const rest = [...words]
+  let config: string | undefined
+  while (rest[0]?.startsWith('-') && !isHelp(rest[0]) && rest[0] !== '--version') {
+    const [, option = '', inline] = /^(--[^=]*|-.?)=?(.+)?$/s.exec(rest.shift() ?? '') ?? []
+    const hasValue = /^(-[cHl]|--(config|context|host|log-level|tls(cacert|cert|key)))$/.test(option)
+    if (!hasValue && !/^(-D|--debug|--tls|--tlsverify)$/.test(option))
+      throw new UsageError(`unknown option "${option}"`)
+    const value = hasValue ? (inline ?? rest.shift()) : undefined
+    if (option === '--config') config = value
+  }
+  let help = false
+  while (rest[0] === 'rollcall' || isHelp(rest[0])) help = rest.shift() !== 'rollcall' || help
+  const [word, ...args] = rest
+  const command = (word === '--version' ? 'version' : word) as CommandLine['command']
+  if (command === undefined) return { command, args, help: true, config }
+  if (command !== 'docker-cli-plugin-metadata' && !Object.hasOwn(commands, command))
+    throw new UsageError(
+      `unknown command "${command}"${/^(up|down|ps|logs|exec|run)$/.test(command) ? `; use "docker rollcall compose ${command}"` : ''}`,
+    )
+  // Compose has its own help.
+  help ||= command !== 'compose' && args.some((each) => each === '-h' || each === '--help')
+  if (!help && /^(disconnect|hosts|serve|version)$/.test(command) && args.length > 0)
+    throw new UsageError(`${command} takes no arguments`)
+  if (!help && command === 'forget' && args.length === 0) throw new UsageError('forget requires a project')
+  return { command, args, help, config }
+}
+
+/** Separates a command's operands from its options, which have no values. `-y` is short for `--yes`. */
+export function parseOperands(
+  command: Command,
+  args: readonly string[],
+  flags: readonly string[] = ['yes'],
+): { operands: string[]; flags: Set<string> } {
+  const options = args.filter((word) => word.startsWith('-')).map((word) => (word === '-y' ? '--yes' : word))
+  const unknown = options.find((option) => !flags.some((flag) => option === `--${flag}`))
+  if (unknown !== undefined) throw new UsageError(`${command} has no option "${unknown}"`)
+  return {
+    operands: args.filter((word) => !word.startsWith('-')),
+    flags: new Set(options.map((each) => each.slice(2))),
+  }
+}
+
+export function usageOf(command: CommandLine['command']): string {
+  const [args, ...paragraphs] = commands[command as Command] ?? [
+    'COMMAND',
+    summary,
+    `Commands:\n${Object.entries(commands)
+      .map(([name, [, text]]) => `  ${name.padEnd(12)}${text}`)
+      .join('\n')}`,
+    'Run "docker rollcall COMMAND --help" for more information on a command.',
+  ]
+  return [['Usage:  docker rollcall', command, args].filter(Boolean).join(' '), ...paragraphs].join('\n\n')
+}

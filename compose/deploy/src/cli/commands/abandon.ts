@@ -1,0 +1,137 @@
+/**
+ * `docker rollcall abandon HOST`: gives up a host that has failed permanently, in all projects. The mark comes first, so that the host is kept
+ * out (`registry/abandoned-hosts`) before any service can start with empty data. Repeating the command continues it.
+ */
+
+import { print } from 'registrator/print'
+import { abandonedCheckId } from 'registry/abandoned-hosts'
+import { nextIndex } from 'registry/client'
+import type { Cluster } from '../../engine/cluster.ts'
+import { Hosts } from '../../engine/hosts.ts'
+import { messageOf, Refusal } from '../../model/errors.ts'
+import { composeIdentity } from '../../model/labels.ts'
+import { concludeIn, movedVolume } from '../../model/moves/concluded-record.ts'
+import { type MoveRecord, mayHaveStarted, moveCommand } from '../../model/moves/move-record.ts'
+import { dataOnHost, dropHost, mentionsHost } from '../../model/recorded-data.ts'
+import { Deployment } from '../../operations/projects/deployment.ts'
+import { resourcesOf } from '../../resources/resources.ts'
+import { markedHosts, markHost, unmarkHost } from '../../store/host-records.ts'
+import { inRegistry, type ProjectRecord } from '../../store/records.ts'
+import { confirm } from '../confirmation.ts'
+import { hostNamed, parseHostArguments } from './hosts.ts'
+import { table } from './tables.ts'
+
+const alive = 1
+const leaderTimeout = 10_000
+
+/** @param cluster includes the abandoned hosts */
+export async function abandon(cluster: Cluster, args: string[], open = resourcesOf): Promise<number> {
+  const { name, isConfirmed } = parseHostArguments('abandon', args, ['yes'])
+  const { registry, log } = cluster
+  const abandoned = await markedHosts(registry, 'abandoned')
+  const hosts = new Hosts(cluster.hosts.all.filter((each) => each.name !== name && !abandoned.has(each.name)))
+  const resources = open({ ...cluster, hosts })
+  const [records, volumes] = await Promise.all([resources.records.projects(), resources.records.volumes('consistent')])
+  for (const { message } of [...records.faults.values(), ...volumes.faults.values()])
+    log(`Warning: ${message} Then run this command again, because the record may name ${name}.`)
+  const isInMove = ({ move }: ProjectRecord): boolean => move?.source === name || move?.target === name
+  const projects = [...records].filter(([, record]) => mentionsHost(record, name) || isInMove(record))
+  const recordedVolumes = [...volumes].flatMap(([volume, { hosts }]) => (hosts[name] ? volume : []))
+  const moves = projects.flatMap(([project, { move }]): [string, MoveRecord][] => (move ? [[project, move]] : []))
+  // The record keeps the hosts of services after `down`.
+  const deployed = projects.flatMap(([project, { containers }]) =>
+    containers.map(({ Labels }) => `${project}/${composeIdentity(Labels)?.service}`),
+  )
+  // The lists show the services and their data where the unfinished moves will leave them.
+  for (const [project, move] of moves) {
+    const isCommitted = move.step === 'publishing' || mayHaveStarted(move)
+    const isMoved = isCommitted && (move.target !== name || (mayHaveStarted(move) && abandoned.has(move.source)))
+    concludeIn(records.get(project) as ProjectRecord, move, isMoved ? 'moved' : 'undone')
+    for (const [volume, record] of volumes)
+      if (isMoved && move.volumes.includes(volume)) volumes.set(volume, movedVolume(record, move))
+    if (!isMoved && mayHaveStarted(move))
+      log(
+        `Warning: ${project}/${move.service} was moving to ${name}. Only its old copy on ${move.source} will remain, without later writes.`,
+      )
+  }
+  const lost = dataOnHost(records, volumes, name)
+  if (!abandoned.has(name)) {
+    if (projects.length + lost.length === 0) hostNamed(cluster, name)
+    await requireGone(cluster, name)
+  }
+  // Any command drops the recorded containers of a host that has left the cluster.
+  const isMember = cluster.hosts.all.some((each) => each.name === name)
+  const services = projects.flatMap(([project, { services, containers }]) => {
+    const mayRun = !isMember && (containers.length > 0 || lost.some((each) => each.project === project))
+    return Object.entries(services)
+      .filter(([, { replicas }]) => Object.values(replicas).includes(name))
+      .map(([service]) => `${project}/${service}`)
+      .filter((service) => mayRun || deployed.includes(service))
+  })
+  log(`Services on ${name}: ${services.join(', ') || 'none'}`)
+  const rows = lost.map(({ project, service = '-', data }) => [project || '-', service, data])
+  log(
+    rows.length === 0
+      ? `No named volume or data directory is recorded on ${name}.`
+      : `This data is on ${name}, and will start empty on another host:\n${table([['PROJECT', 'SERVICE', 'DATA'], ...rows])}`,
+  )
+  if (services.length > 0) log('Anonymous volumes of these services will start empty as well.')
+  await confirm(`Abandon ${name}?`, isConfirmed)
+
+  await markHost(registry, name, 'abandoned')
+  await unmarkHost(registry, name, 'drained')
+  await untilKeptOut(cluster, name)
+  try {
+    for (const [project] of projects) {
+      const deployment = await Deployment.begin(resources, project, { resumesMove: true })
+      // A move needs the records of its hosts, and drops an abandoned host when it ends.
+      if (!isInMove(deployment.state.record)) dropHost(deployment.state.record, name)
+      await deployment.save().finally(() => deployment.end())
+    }
+    for (const volume of recordedVolumes) {
+      await resources.records.changeVolume(volume, (stored) => {
+        delete stored?.hosts[name]
+        return stored
+      })
+    }
+  } catch (error) {
+    throw new Refusal(
+      `${messageOf(error)}\nThe records still name ${name}. To finish, run "docker rollcall abandon ${name}" again.`,
+    )
+  } finally {
+    hosts.close()
+  }
+  print(`${name} is abandoned. If it returns, its services stay out of DNS and the private network.`)
+  for (const [project, move] of moves) print(`To end the unfinished move, run "${moveCommand(project, move)}".`)
+  const affected = new Set([...services.map((service) => service.split('/')[0]), ...moves.map(([project]) => project)])
+  if (affected.size > 0) print(`Run "docker rollcall compose up -d" for: ${[...affected].join(', ')}`)
+  if (isMember) print(`To remove its vote from the cluster, run "scripts/leave.sh ${name}" on another host.`)
+  return 0
+}
+
+/** A host that only this machine cannot reach still serves its clients. */
+async function requireGone({ hosts, registry }: Cluster, name: string): Promise<void> {
+  const [reachable, { value: members }] = await Promise.all([
+    hosts.reachable(),
+    inRegistry(() => registry.agent.members()),
+  ])
+  if (reachable.some((each) => each.name === name))
+    throw new Refusal(
+      `${name} is reachable. Run "docker rollcall drain ${name}", and then "docker rollcall move" for each service with data.`,
+    )
+  if (members.some(({ Name, Status }) => Name === name && Status === alive)) {
+    throw new Refusal(
+      `the other hosts still reach the agent of ${name}, so its containers may be running. Repair the access to its Docker, or shut ${name} down and try again.`,
+    )
+  }
+}
+
+async function untilKeptOut({ registry, log }: Cluster, name: string): Promise<void> {
+  const deadline = Date.now() + leaderTimeout
+  for (let index = 0; Date.now() < deadline; ) {
+    const { value: checks, ...result } = await inRegistry(() => registry.health.node(name, { index, wait: 1000 }))
+    if (checks.length === 0 || checks.some(({ CheckID }) => CheckID === abandonedCheckId)) return
+    index = nextIndex(index, result.index)
+  }
+  log(`Warning: the leader is too old to keep ${name} out. Upgrade the servers, and until then, do not start ${name}.`)
+}

@@ -1,0 +1,219 @@
+/** `docker rollcall compose`: checks what the command needs, and then runs Compose against a proxy that lives as long as the command. */
+
+import { once } from 'node:events'
+import { mkdtempSync, rmSync } from 'node:fs'
+import type { IncomingMessage } from 'node:http'
+import { constants, tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { print } from 'registrator/print'
+import type { Cluster } from '../../engine/cluster.ts'
+import { messageOf, Refusal } from '../../model/errors.ts'
+import { composeIdentity, pathsLabel } from '../../model/labels.ts'
+import type { HostContainer } from '../../model/observed-record.ts'
+import type { Deployment } from '../../operations/projects/deployment.ts'
+import type { ProjectState } from '../../operations/projects/project-state.ts'
+import type { ProxyContext } from '../../proxy/call.ts'
+import { unknownSummary } from '../../proxy/container-directory.ts'
+import { runDocker } from '../../proxy/docker-cli.ts'
+import { createProxy, type DockerProxy } from '../../proxy/proxy.ts'
+import { isPerHostVolume } from '../../proxy/resource-routes.ts'
+import { type ComposeArguments, isSet, parseComposeArguments } from './compose-arguments.ts'
+import { type LocalProject, readInput, readLocalProject } from './local-project.ts'
+import { withoutPipes } from './piped-files.ts'
+import { planProject, previewProject } from './plan.ts'
+import { Preparation } from './preparation.ts'
+import { rolloutOf, runRollout } from './rolling-up.ts'
+import { runningTable } from './tables.ts'
+
+const creatingCommands = ['up', 'create', 'run', 'scale', 'watch']
+const changingCommands = ['down', 'stop', 'start', 'restart', 'kill', 'rm', 'pause', 'unpause']
+
+type RunCompose = () => Promise<number>
+
+/** Whether Compose talks to Docker for this command line. */
+export function needsCluster(args: readonly string[]): boolean {
+  const parsed = parseComposeArguments(args)
+  return !isSet(parsed, 'help') && !['', 'help', 'version'].includes(parsed.command)
+}
+
+export async function compose(cluster: Cluster, words: string[]): Promise<number> {
+  const args = await withoutPipes(words)
+  const parsed = parseComposeArguments(args)
+  const input = await readInput(parsed)
+  let isComposeRunning = false
+  // On a terminal, Compose would draw its progress over these lines.
+  const postponedLines: string[] = []
+  const drawsProgress =
+    process.stderr.isTTY &&
+    [...creatingCommands, ...changingCommands].includes(parsed.command) &&
+    !staysAttached(parsed)
+  const log = (line: string): void =>
+    void (drawsProgress && isComposeRunning ? postponedLines.push(line) : cluster.log(line))
+  const proxy = createProxy({ ...cluster, log })
+  // Only the user can enter the directory.
+  const directory = mkdtempSync(join(tmpdir(), 'rollcall-'))
+  const socket = join(directory, 'docker.sock')
+  const run: RunCompose = async () => {
+    isComposeRunning = true
+    try {
+      return await runDocker(socket, ['compose', ...args], input)
+    } finally {
+      isComposeRunning = false
+      for (const line of postponedLines.splice(0)) cluster.log(line)
+    }
+  }
+  const onSignal = (signal: NodeJS.Signals): void => {
+    if (isComposeRunning) return
+    rmSync(directory, { recursive: true, force: true })
+    cluster.log('\nInterrupted. Run the command again to continue.')
+    process.exit(128 + constants.signals[signal])
+  }
+  process.on('SIGINT', onSignal).on('SIGTERM', onSignal)
+  try {
+    await once(proxy.server.listen(socket), 'listening')
+    return await runCommand(proxy, parsed, input, run)
+  } finally {
+    process.off('SIGINT', onSignal).off('SIGTERM', onSignal)
+    await proxy.close()
+    proxy.server.close().closeAllConnections()
+    rmSync(directory, { recursive: true, force: true })
+  }
+}
+
+const staysAttached = (parsed: ComposeArguments): boolean =>
+  ['up', 'run', 'watch'].includes(parsed.command) && !['detach', 'wait', 'no-start'].some((name) => isSet(parsed, name))
+
+async function runCommand(
+  proxy: DockerProxy,
+  parsed: ComposeArguments,
+  input: string | undefined,
+  run: RunCompose,
+): Promise<number> {
+  const { context } = proxy
+  const { deployments } = context
+  const { command } = parsed
+  const creates = creatingCommands.includes(command)
+  const changes = creates || changingCommands.includes(command)
+  if (creates && isSet(parsed, 'dry-run')) return dryRun(context, await readLocalProject(parsed, input), run)
+  if (isSet(parsed, 'dry-run') || (!changes && !['pull', 'build'].includes(command))) return run()
+  // The other commands also work with only a project name.
+  const local = await readLocalProject(parsed, input).catch((error) => (creates ? Promise.reject(error) : undefined))
+  if (local === undefined) return run()
+  deployments.announcement = {
+    ...local,
+    hosts: Object.fromEntries(command === 'build' ? local.services.map((name) => [name, []]) : []),
+  }
+  if (command === 'pull')
+    deployments.announcement.hosts = hostsOf((await planProject(context, local)).services, local.services)
+  return changes ? changeProject(proxy, parsed, local, run) : run()
+}
+
+/** Runs a command that creates or changes containers under the project's lock. @returns the exit status */
+export async function changeProject(
+  proxy: DockerProxy,
+  parsed: ComposeArguments,
+  local: LocalProject,
+  run: RunCompose,
+): Promise<number> {
+  const { context } = proxy
+  const { deployments } = context
+  const { command } = parsed
+  const outcome = await deployments.change(local.project.name, async (deployment) => {
+    await requireChangeable(context, deployment, local, parsed)
+    if (!creatingCommands.includes(command)) return run()
+    const rolls = command === 'up' && !staysAttached(parsed) && !isSet(parsed, 'no-start')
+    const rollout = rolls ? rolloutOf(context, deployment, local, parsed) : undefined
+    const hosts = hostsOf(await deployment.place(local, local.services), local.services)
+    const preparation = new Preparation(context, local, parsed, hosts)
+    await preparation.check(deployment)
+    deployments.announcement = { ...local, hosts, prepare: () => preparation.run({ withImages: true }) }
+    // A command that stays attached to containers must not keep the lock.
+    if (staysAttached(parsed)) return preparation
+    const status = await (rollout ? runRollout(context, deployment, rollout, run) : run())
+    if (status === 0) await preparation.run({ withImages: false })
+    if (status === 0 && command === 'up') {
+      await deployment.observe()
+      await context.volumes.confirmAdoption(
+        deployment.state.containers.filter(
+          ({ container: { Labels } }) =>
+            !(pathsLabel in Labels) && local.services.includes(composeIdentity(Labels)?.service ?? ''),
+        ),
+      )
+      print(`\n${runningTable(allContainers(deployment.state), context.hosts.all)}`)
+    }
+    return status
+  })
+  return typeof outcome === 'number' ? outcome : runAttached(proxy, parsed, outcome, run)
+}
+
+async function requireChangeable(
+  context: ProxyContext,
+  deployment: Deployment,
+  local: LocalProject,
+  parsed: ComposeArguments,
+): Promise<void> {
+  const { command, operands } = parsed
+  const removesOrphans = local.removesOrphans && [...creatingCommands, 'down', 'kill'].includes(command)
+  const services = removesOrphans || (command === 'down' && operands.length === 0) ? undefined : local.services
+  await deployment.requireHostsOf(services)
+  deployment.requireUnambiguous(services)
+  // Compose removes the volumes last.
+  const removesVolumes =
+    command === 'down' && services === undefined && (isSet(parsed, 'volumes') || isSet(parsed, 'v'))
+  for (const { name, external } of removesVolumes ? Object.values(local.project.volumes ?? {}) : [])
+    if (name && !external)
+      await context.volumes.planRemoval(name, { isNamed: false, isPerHost: isPerHostVolume(context, deployment, name) })
+  if (['start', 'restart'].includes(command))
+    await deployment.requireDataOf(({ Labels }) => {
+      const identity = composeIdentity(Labels)
+      return identity?.isOneOff === false && local.services.includes(identity.service)
+    })
+}
+
+function runAttached(
+  { server, context }: DockerProxy,
+  parsed: ComposeArguments,
+  preparation: Preparation,
+  run: RunCompose,
+): Promise<number> {
+  const refresh = (): void =>
+    void preparation.run({ withImages: false }).catch((error) => {
+      context.log(`Warning: ${messageOf(error)}`)
+      // Ctrl-C must still stop the containers.
+      delete context.deployments.announcement?.prepare
+    })
+  // Compose may change no container, and only follow the running containers.
+  const onRequest = ({ url = '' }: IncomingMessage): unknown => /\/(attach|logs|events)\?/.test(url) && refresh()
+  server.on('request', onRequest).on('upgrade', onRequest)
+  if (parsed.command === 'watch' || isSet(parsed, 'watch')) preparation.watch()
+  if (parsed.command === 'watch') refresh()
+  return run().finally(() => preparation.close())
+}
+
+/** In a dry run, Compose sends no request that the proxy could refuse. */
+async function dryRun(context: ProxyContext, local: LocalProject, run: RunCompose): Promise<number> {
+  const { table, warnings, errors } = await previewProject(context, local)
+  if (errors.length > 0) throw new Refusal(errors.join('\n'))
+  for (const warning of warnings) context.log(`Warning: ${warning}`)
+  const status = await run()
+  if (status === 0) print(`\n${table}`)
+  return status
+}
+
+/** Includes the recorded containers of unreachable hosts. */
+const allContainers = ({ containers, record, unobservedHosts }: ProjectState): HostContainer[] => [
+  ...containers,
+  ...record.containers
+    .filter(({ host }) => unobservedHosts.includes(host))
+    .map((recorded) => ({ host: recorded.host, container: unknownSummary(recorded) })),
+]
+
+const hostsOf = (
+  placements: Record<string, { replicas: object; host: string }>,
+  services: string[],
+): Record<string, string[]> =>
+  Object.fromEntries(
+    Object.entries(placements)
+      .filter(([name]) => services.includes(name))
+      .map(([name, { replicas, host }]) => [name, [...new Set([host, ...Object.values(replicas)])]]),
+  )

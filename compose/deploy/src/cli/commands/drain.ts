@@ -1,0 +1,130 @@
+/** `docker rollcall drain HOST` and `undrain HOST`. A drain keeps no progress of its own, so repeating the command continues it. */
+import { print } from 'registrator/print'
+import type { Cluster } from '../../engine/cluster.ts'
+import type { Host } from '../../engine/hosts.ts'
+import { messageOf, Refusal } from '../../model/errors.ts'
+import { composeIdentity, mountsLabel } from '../../model/labels.ts'
+import { dataPathsOf } from '../../model/observed-record.ts'
+import { abandonAdvice } from '../../model/placement/wording.ts'
+import { dataOnHost } from '../../model/recorded-data.ts'
+import { Deployment } from '../../operations/projects/deployment.ts'
+import { modelOf } from '../../operations/relocation/container-model.ts'
+import { type Leftover, moveCommand, planDrain } from '../../operations/relocation/drain-plan.ts'
+import { inspectProject } from '../../operations/relocation/original.ts'
+import { relocate } from '../../operations/relocation/relocate.ts'
+import { currentInput } from '../../operations/relocation/suitability.ts'
+import { type Resources, resourcesOf } from '../../resources/resources.ts'
+import { markedHosts, markHost, unmarkHost } from '../../store/host-records.ts'
+import { hostNamed, parseHostArguments } from './hosts.ts'
+
+interface Outcome {
+  leftovers: Leftover[]
+  hasFailed: boolean
+}
+
+/** Exits with status 0 if the host is empty, 3 if containers or data have to stay, and 1 after a failure. */
+export async function drain(cluster: Cluster, args: string[], resources = resourcesOf(cluster)): Promise<number> {
+  const { name } = parseHostArguments('drain', args)
+  const host = hostNamed(cluster, name)
+  await markHost(cluster.registry, name, 'drained')
+  cluster.log(`${name} is drained, and gets no new containers.`)
+  const containers = (await resources.inventory.containers()).filter((each) => each.host === host)
+  const failure = cluster.hosts.failureOf(host)
+  if (failure !== undefined) {
+    throw new Refusal(
+      `cannot move containers: ${failure.message}. Run the command again when ${name} is back. ${abandonAdvice(name)}`,
+    )
+  }
+  const records = await resources.records.projects()
+  const outcome: Outcome = { leftovers: [], hasFailed: false }
+  const deployed = new Set<string>()
+  for (const { value: container } of containers) {
+    const { Id, Labels, Names, State, Mounts } = container
+    const { project = '', isOneOff = true } = composeIdentity(Labels) ?? {}
+    const subject = Names[0]?.slice(1) ?? ''
+    const hasData = Mounts?.some(({ Type }) => Type === 'volume') || dataPathsOf(container, '').length > 0
+    if (records.faults.has(project)) deployed.add(project)
+    else if (records.get(project)?.outdatedContainers?.[Id])
+      outcome.leftovers.push({
+        subject,
+        reason: 'a move could not remove it',
+        advice: `On ${name}, run: docker rm ${subject}`,
+      })
+    else if (!isOneOff && (records.has(project) || mountsLabel in Labels)) deployed.add(project)
+    else if (State === 'running') {
+      const reason = 'it is not a service of a project that docker rollcall has deployed'
+      outcome.leftovers.push({ subject, reason, advice: `docker --context rollcall stop ${subject}` })
+    } else if (hasData) {
+      const advice = `Copy the data that you need, and then run: docker --context rollcall rm ${subject}`
+      outcome.leftovers.push({ subject, reason: 'it is stopped, but mounts data of this host', advice })
+    }
+  }
+  for (const project of [...deployed].sort()) {
+    await drainProject(resources, project, host, outcome).catch((error) => {
+      outcome.hasFailed = true
+      cluster.log(`Error: cannot drain project ${project}: ${messageOf(error)}`)
+    })
+  }
+  const volumes = await resources.records.volumes('stale')
+  for (const [subject, { message: advice }] of [...records.faults, ...volumes.faults])
+    outcome.leftovers.push({ subject, reason: 'its record is unreadable, and may name data on this host', advice })
+  for (const { project, service, data } of dataOnHost(records, volumes, name)) {
+    if (service === undefined) {
+      const advice = `Copy the data that you need, and then run: docker --context rollcall ${data.replace(' ', ' rm ')}`
+      outcome.leftovers.push({ subject: data, reason: 'no service mounts it', advice })
+      continue
+    }
+    const identities = containers.map(({ value }) => composeIdentity(value.Labels))
+    if (identities.some((each) => each?.project === project && each.service === service)) continue
+    const advice = `docker rollcall compose up --no-start ${service} && ${moveCommand(project, service)}`
+    outcome.leftovers.push({ subject: data, reason: `it is the data of ${service} in project ${project}`, advice })
+  }
+  const lines = outcome.leftovers.map(({ subject, reason, advice }) => `  ${subject}: ${reason}\n    ${advice}`)
+  if (lines.length > 0) print(`Staying on ${name}:\n${lines.join('\n')}`)
+  if (outcome.hasFailed) throw new Refusal(`some containers are still on ${name}. Run the command again to continue.`)
+  if (lines.length > 0) return 3
+  print(`Nothing is left on ${name}. To use the host again, run "docker rollcall undrain ${name}".`)
+  return 0
+}
+
+async function drainProject(resources: Resources, project: string, host: Host, outcome: Outcome): Promise<void> {
+  const deployment = await Deployment.begin(resources, project)
+  const { history, planner, state } = deployment
+  try {
+    const [ambiguity] = planner.ambiguities()
+    if (ambiguity !== undefined) throw new Refusal(ambiguity.message)
+    const originals = await inspectProject(resources, state)
+    const { moves, leftovers } = planDrain(
+      await currentInput(deployment, modelOf(state, originals)),
+      originals,
+      host.name,
+    )
+    outcome.leftovers.push(...leftovers)
+    if (moves.length > 0) history.describe('drain')
+    for (const { original, target } of moves) {
+      const { name, identity, details } = original
+      resources.log(`Moving ${name} to ${target}`)
+      await history.attempt(identity.service, details.Config.Image, details.Image, target)
+      try {
+        await relocate(resources, deployment, original, deployment.reachableHost(target, identity.service))
+      } catch (error) {
+        outcome.hasFailed = true
+        history.fail(messageOf(error))
+        resources.log(`Error: cannot move ${name}: ${messageOf(error)}`)
+      }
+    }
+  } finally {
+    await deployment.end()
+  }
+}
+
+/** Also accepts a drained host that has left the cluster. */
+export async function undrain(cluster: Cluster, args: string[]): Promise<number> {
+  const { name } = parseHostArguments('undrain', args)
+  if ((await markedHosts(cluster.registry, 'abandoned')).has(name))
+    throw new Refusal(`${name} was abandoned. To use the host again, run "docker rollcall readmit ${name}".`)
+  if (!(await markedHosts(cluster.registry, 'drained')).has(name)) hostNamed(cluster, name)
+  await unmarkHost(cluster.registry, name, 'drained')
+  print(`${name} takes new containers. Existing containers stay where they are.`)
+  return 0
+}

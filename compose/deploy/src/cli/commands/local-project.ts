@@ -1,0 +1,87 @@
+/** Reads the project that a Compose command line refers to. */
+import { existsSync, realpathSync } from 'node:fs'
+import { delimiter, dirname, join, resolve } from 'node:path'
+import { text } from 'node:stream/consumers'
+import { typedTruth } from 'registry/typed-values'
+import type { ComposeProject } from '../../model/placement/compose-project.ts'
+import { setReplicaCount } from '../../model/requested-project.ts'
+import type { ProjectModel } from '../../operations/projects/project-planner.ts'
+import { lenientConfig, readProject } from '../../proxy/docker-cli.ts'
+import { modelWith, readVariables } from '../../proxy/variables.ts'
+import { type ComposeArguments, isSet, requestedScales } from './compose-arguments.ts'
+
+export interface LocalProject extends ProjectModel {
+  services: string[]
+  isRolling: boolean
+  removesOrphans: boolean
+}
+
+const fileNames = ['compose.yaml', 'compose.yml', 'docker-compose.yaml', 'docker-compose.yml']
+
+/** The standard input if the command line has `-f -`. Compose runs more than once, and each run needs the text. */
+export const readInput = async ({ options }: ComposeArguments): Promise<string | undefined> =>
+  options.get('file')?.includes('-') ? text(process.stdin) : undefined
+
+export async function readLocalProject(parsed: ComposeArguments, input: string | undefined): Promise<LocalProject> {
+  // Like Compose, keep the symbolic links in the shell's name of the directory.
+  const { PWD = '' } = process.env
+  const current = existsSync(PWD) && realpathSync(PWD) === process.cwd() ? PWD : process.cwd()
+  const environmentFiles = parsed.options.get('env-file')?.map((file) => resolve(current, file)) ?? []
+  const givenFiles = parsed.options.get('file')
+  const givenDirectory = parsed.options.get('project-directory')?.at(-1)
+  const start = resolve(current, givenDirectory ?? '')
+  const first = givenFiles ? undefined : await readVariables(start, environmentFiles)
+  // `docker compose config` does not print the directory.
+  const files = givenFiles ?? first?.COMPOSE_FILE?.split(first.COMPOSE_PATH_SEPARATOR ?? delimiter) ?? []
+  const file = files.find((each) => each !== '-')
+  const implied = files.length === 0 ? directoryWithFile(current) : file && dirname(file)
+  const directory = resolve(current, givenDirectory ?? implied ?? '')
+  const named = parsed.operands.map((word) => word.replace(/=.*/, ''))
+  const [project, second] = await Promise.all([
+    readProject(parsed.projectOptions, directory, input, named),
+    first && directory === start ? first : readVariables(directory, environmentFiles),
+  ])
+  const variables = { ...second, ...first }
+  for (const [name, count] of requestedScales(parsed)) {
+    const service = project.services[name]
+    if (service !== undefined) setReplicaCount(service, count)
+  }
+  return {
+    ...modelWith(project, directory, variables),
+    services: await affectedServices(parsed, project, named, input),
+    removesOrphans:
+      isSet(parsed, 'remove-orphans') || typedTruth(variables.COMPOSE_REMOVE_ORPHANS ?? '0').value === true,
+  }
+}
+
+async function affectedServices(
+  parsed: ComposeArguments,
+  { services }: ComposeProject,
+  named: string[],
+  input: string | undefined,
+): Promise<string[]> {
+  const { command, projectOptions } = parsed
+  // Compose reports an unknown name.
+  const known = named.filter((name) => name in services)
+  if (named.length > 0 && (known.length < named.length || isSet(parsed, 'no-deps'))) return known
+  if (named.length === 0 && Object.values(services).every(({ profiles }) => !profiles)) return Object.keys(services)
+  const takesDependencies =
+    ['up', 'create', 'run', 'start', 'scale', 'watch'].includes(command) ||
+    isSet(parsed, 'include-deps') ||
+    isSet(parsed, 'with-dependencies')
+  if (named.length === 0 || takesDependencies)
+    return Object.keys((await lenientConfig(projectOptions, named, input)).services)
+  // `config` cannot print the dependents, which `down` removes and `restart` may restart. The list only decides which hosts must be up.
+  const affected = new Set(named)
+  for (const name of affected)
+    for (const [other, { depends_on }] of Object.entries(services)) {
+      const dependency = depends_on?.[name] as { restart?: boolean } | undefined
+      if (command === 'down' ? dependency : command === 'restart' && dependency?.restart) affected.add(other)
+    }
+  return [...affected]
+}
+
+function directoryWithFile(directory: string): string | undefined {
+  if (fileNames.some((name) => existsSync(join(directory, name)))) return directory
+  return dirname(directory) === directory ? undefined : directoryWithFile(dirname(directory))
+}

@@ -1,0 +1,88 @@
+/** The tables that `plan` and `up` print. Pure. */
+
+import { isIPv6 } from 'node:net'
+import { formatDuration } from 'registry/duration'
+import { oneLine } from 'registry/one-line'
+import type { Host } from '../../engine/hosts.ts'
+import type { ContainerSummary } from '../../model/docker-shapes.ts'
+import { composeIdentity } from '../../model/labels.ts'
+import type { HostContainer } from '../../model/observed-record.ts'
+import type { ServicePlacement } from '../../model/placement/placement.ts'
+import type { UpdatePolicy } from '../../model/update-policy.ts'
+
+/** Well-known ports of other protocols than HTTP. */
+const nonHttpPorts = new Set([
+  21, 22, 25, 53, 143, 389, 465, 587, 993, 1433, 1883, 3306, 4222, 5432, 5672, 6379, 9092, 11211, 26379, 27017,
+])
+
+export function table(cells: readonly string[][]): string {
+  const rows = cells.map((row) => row.map(oneLine))
+  const width = (column: number): number => Math.max(...rows.map((row) => row[column]?.length ?? 0))
+  return rows
+    .map((row) =>
+      row
+        .map((cell, column) => cell.padEnd(width(column)))
+        .join('   ')
+        .trimEnd(),
+    )
+    .join('\n')
+}
+
+/** Such as "host1 (2), host2". */
+function countedHosts(hosts: readonly string[]): string {
+  const groups = Map.groupBy(hosts.toSorted(), (host) => host)
+  return [...groups].map(([host, { length }]) => (length > 1 ? `${host} (${length})` : host)).join(', ')
+}
+
+export function planTable(services: Record<string, ServicePlacement>): string {
+  const rows = Object.entries(services).map(([name, { replicas, reason }]) => [
+    name,
+    countedHosts(Object.values(replicas)) || '-',
+    reason,
+  ])
+  return table([['SERVICE', 'HOSTS', 'REASON'], ...rows.sort()])
+}
+
+export function updateTable(policies: Record<string, UpdatePolicy>): string {
+  const rows = Object.entries(policies).map(([name, { order, reason, parallelism, delay }]) => {
+    const pace = `${parallelism === Infinity ? 'all at once' : `${parallelism} at a time`}${delay > 0 ? `, ${formatDuration(delay)} apart` : ''}`
+    return [name, order, reason === undefined ? pace : `never runs twice on a host, because it ${reason}`]
+  })
+  return table([['SERVICE', 'UPDATE', 'DETAILS'], ...rows.sort()])
+}
+
+export function runningTable(containers: readonly HostContainer[], hosts: readonly Host[]): string {
+  const services = Map.groupBy(
+    containers.filter(({ container }) => composeIdentity(container.Labels)?.isOneOff === false),
+    ({ container }) => composeIdentity(container.Labels)?.service ?? '',
+  )
+  const rows = [...services].map(([name, members]) => {
+    const urls = members.flatMap(({ host, container }) =>
+      urlsOf(container, host, hosts.find((each) => each.name === host)?.address ?? host),
+    )
+    const states = new Set(
+      members.map(({ container: { State, Status } }) =>
+        State === 'exited' ? Status.replace(/\).*/, ')').toLowerCase() : State,
+      ),
+    )
+    return [
+      name,
+      countedHosts(members.map(({ host }) => host)),
+      [...states].join(', '),
+      [...new Set(urls)].sort().join(', '),
+    ]
+  })
+  return table([['SERVICE', 'HOSTS', 'STATE', 'URLS'], ...rows.sort()])
+}
+
+function urlsOf({ Ports }: ContainerSummary, host: string, hostAddress: string): string[] {
+  return (Ports ?? []).flatMap(({ IP = '', PrivatePort, PublicPort, Type }) => {
+    if (!PublicPort) return []
+    const address = ['', '0.0.0.0', '::'].includes(IP) ? hostAddress : IP
+    const isTls = [PrivatePort, PublicPort].some((port) => port % 1000 === 443)
+    const scheme = Type !== 'tcp' || nonHttpPorts.has(PrivatePort) ? Type : isTls ? 'https' : 'http'
+    const port = `${scheme}:${PublicPort}`.replace(/^(http:80|https:443)$|^\w+/, '')
+    const note = /^(127\.|::1$)/.test(IP) ? ` (only on ${host})` : ''
+    return [`${scheme}://${isIPv6(address) ? `[${address}]` : address}${port}${note}`]
+  })
+}

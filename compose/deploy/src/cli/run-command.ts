@@ -1,0 +1,38 @@
+/** Runs the commands that work with a cluster. */
+import { printError } from 'registrator/print'
+import { hostTimeout } from '../engine/host-timeout.ts'
+import { Hosts } from '../engine/hosts.ts'
+import { connect, disconnect } from './access/connect.ts'
+import { Logins } from './access/logins.ts'
+import { openCluster } from './access/open-cluster.ts'
+import { registryThrough } from './access/registry-client.ts'
+import { serve } from './access/serve.ts'
+import type { Command } from './command-line.ts'
+import { abandon } from './commands/abandon.ts'
+import { compose, needsCluster } from './commands/compose.ts'
+import { drain, undrain } from './commands/drain.ts'
+import { forget } from './commands/forget.ts'
+import { hosts } from './commands/hosts.ts'
+import { move } from './commands/move.ts'
+import { plan } from './commands/plan.ts'
+import { readmit } from './commands/readmit.ts'
+
+export async function runCommand(command: Exclude<Command, 'version'>, args: string[]): Promise<number> {
+  const { env } = process
+  // Reports an invalid value once, instead of as a failure of each host.
+  hostTimeout()
+  // ssh prompts on the terminal, whatever standard input is.
+  const logins = new Logins(process.stderr.isTTY)
+  if (command === 'connect') return connect(env, logins, args)
+  if (command === 'disconnect') return disconnect(env)
+  if (command === 'serve') return serve(env)
+  const cluster =
+    command === 'compose' && !needsCluster(args)
+      ? { hosts: new Hosts([]), registry: registryThrough([], {}), log: printError, close: () => {} }
+      : await openCluster(env, logins, ['hosts', 'abandon', 'readmit'].includes(command))
+  try {
+    return await { compose, plan, move, hosts, drain, undrain, abandon, readmit, forget }[command](cluster, args)
+  } finally {
+    cluster.close()
+  }
+}

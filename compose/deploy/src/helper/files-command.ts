@@ -1,0 +1,45 @@
+/** `registrator files`: the process in the helper container. It has the host's directories mounted, and talks to the plugin on stdin and stdout. */
+
+import { execFileSync } from 'node:child_process'
+import { printError } from 'registrator/print'
+import { messageOf } from '../model/errors.ts'
+import { Channel } from './channel.ts'
+import { serve } from './files/serve.ts'
+import { acceptsMoveFlag } from './move-protocol.ts'
+import { serveMove } from './moves/serve-move.ts'
+import { filesFlag, type TreeName } from './protocol.ts'
+
+/** Ends the container if the user's machine has lost its connection without closing it. */
+const idleTimeout = 120_000
+
+export async function runFilesCommand(args: readonly string[]): Promise<void> {
+  const isMove = acceptsMoveFlag(args.join(' '))
+  if (!isMove && args.join(' ') !== filesFlag) {
+    printError('registrator: the command files is internal, and needs the same version of docker-rollcall')
+    process.exit(2)
+  }
+  try {
+    const channel = new Channel(input(), process.stdout)
+    await (isMove ? serveMove(channel, '/host') : serve(channel, '', flush))
+    // A child process may still wait for its reader.
+    process.exit(0)
+  } catch (error) {
+    printError(messageOf(error))
+    process.exit(1)
+  }
+}
+
+/** An adopted directory may span several file systems. */
+function flush(tree: TreeName): void {
+  execFileSync('sync', tree === 'project' ? ['--file-system', '/project'] : [])
+}
+
+async function* input(): AsyncIterable<Buffer> {
+  const startTimer = () => setTimeout(() => process.exit(1), idleTimeout).unref()
+  let timer = startTimer()
+  for await (const chunk of process.stdin) {
+    clearTimeout(timer)
+    yield chunk
+    timer = startTimer()
+  }
+}

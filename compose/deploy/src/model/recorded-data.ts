@@ -1,0 +1,55 @@
+/** What the records know about one host, without asking the host. Pure. */
+import { posix } from 'node:path'
+import { pathOnHost } from '../resources/files/project-files.ts'
+import type { ProjectRecord, VolumeRecord } from '../store/records.ts'
+
+interface RecordedData {
+  /** Such as "volume shop_data", or an absolute path on the host. */
+  data: string
+  /** '' for a volume that no service mounts. */
+  project: string
+  service: string | undefined
+}
+
+export function dataOnHost(
+  projects: ReadonlyMap<string, ProjectRecord>,
+  volumes: ReadonlyMap<string, VolumeRecord>,
+  host: string,
+): RecordedData[] {
+  const present = [...volumes].flatMap(([name, { hosts }]) => (hosts[host] ? [name] : []))
+  const mounted = [...projects].flatMap(([project, { services, adoptedDirectories }]) =>
+    Object.entries(services).flatMap(([service, { volumes, paths }]) => {
+      const pathOf = (key: string): string => {
+        const path = key.slice(key.indexOf(':') + 1)
+        const place = { project, adoptedDirectory: adoptedDirectories[host] }
+        return posix.isAbsolute(path) ? path : pathOnHost(place, { path, isData: true })
+      }
+      return [
+        ...volumes.filter((name) => present.includes(name)).map((name) => `volume ${name}`),
+        ...Object.keys(paths).flatMap((key) => (paths[key]?.includes(host) ? [pathOf(key)] : [])),
+      ].map((data) => ({ data, project, service }))
+    }),
+  )
+  const others = present.map((name) => `volume ${name}`).filter((data) => !mounted.some((each) => each.data === data))
+  return [...mounted, ...others.map((data) => ({ data, project: '', service: undefined }))]
+}
+
+/** Removes the host from the record, so that its services and their data count as new. */
+export function dropHost(record: ProjectRecord, host: string): void {
+  for (const { replicas, paths } of Object.values(record.services)) {
+    for (const [number, each] of Object.entries(replicas)) if (each === host) delete replicas[Number(number)]
+    for (const [key, hosts] of Object.entries(paths)) {
+      paths[key] = hosts.filter((each) => each !== host)
+      if (paths[key].length === 0) delete paths[key]
+    }
+  }
+  delete record.adoptedDirectories[host]
+  record.fileHosts = record.fileHosts.filter((each) => each !== host)
+  record.containers = record.containers.filter((each) => each.host !== host)
+}
+
+export function mentionsHost(record: ProjectRecord, host: string): boolean {
+  const without = structuredClone(record)
+  dropHost(without, host)
+  return JSON.stringify(without) !== JSON.stringify(record)
+}

@@ -1,0 +1,218 @@
+/** Decides what a move does with each mount of its containers, and whether that is safe. Pure. */
+import { posix } from 'node:path'
+import type { Content, Place } from '../../helper/moves/survey.ts'
+import type { Volume } from '../../model/docker-shapes.ts'
+import { oldCopyPath, stagingPath } from '../../model/moves/move-paths.ts'
+import type { MovedItem } from '../../model/moves/move-record.ts'
+import { isAnonymousVolume } from '../../model/observed-record.ts'
+import { contains, isNeverData } from '../../model/placement/project-data.ts'
+
+export type InspectedVolume = Volume & { Mountpoint: string; Options?: Record<string, string> | null }
+
+/** A path or a volume that the containers mount, as both hosts have it now. */
+export interface SurveyedMount {
+  title: string
+  /** False for a path of the host to which no container of the project writes. */
+  isData: boolean
+  /** The path on the source, before links are resolved. */
+  source: string
+  from: Place
+  to: Place
+  volume?: { from: InspectedVolume; to: InspectedVolume | undefined }
+  manifests?: MovedItem['manifests']
+  /** Whether the path is in a directory of the user that Rollcall has adopted: `directory` if it is that directory or above it. */
+  adopted?: 'directory' | 'below' | undefined
+}
+
+interface DataPlanInput {
+  /** Unique for the project and the time. */
+  id: string
+  source: string
+  target: string
+  mounts: readonly SurveyedMount[]
+  /** Docker's own directory on the source. */
+  dockerRoot: string
+}
+
+interface DataPlan {
+  items: MovedItem[]
+  /** What happens to the mounts that are not copied. */
+  notes: string[]
+  conflicts: string[]
+}
+
+/** Placement counts these paths as data, but they belong to the host. */
+const hostPaths = [
+  /^\/(home|media|mnt|opt|root|srv|tmp|usr(\/local|\/share)?|var(\/(cache|lib|local|spool|tmp))?)$/,
+  /^\/(boot|(usr\/(local\/)?)?(s?bin|lib(32|64|exec)?))(\/|$)|\/\.(ssh|docker)(\/|$)/,
+]
+export const hostLogs = /^\/var\/log(\/(syslog|messages|(auth|kern)\.log|journal(\/.*)?))?$/
+/** The host's own programs may need these paths, so a move copies them without renaming them. */
+const sharedWithHost = /^\/(etc\/.+|home\/[^/]+)$/
+const networkFileSystem = /^(nfs|cifs|smb|fuse|9p|ceph|gluster|lustre|afs|gfs|ocfs|virtiofs|vboxsf|autofs)/
+
+export const isSystemPath = (path: string): boolean =>
+  isNeverData(path) || [hostLogs, ...hostPaths].some((pattern) => pattern.test(path))
+
+export const quoted = (path: string): string => (/^[\w./-]+$/.test(path) ? path : `'${path.replaceAll("'", "'\\''")}'`)
+
+/** The host's directory that a volume with the option `bind` stands for. */
+export const deviceOf = ({ Driver, Options }: InspectedVolume): string | undefined =>
+  Driver === 'local' && /\br?bind\b/.test(Options?.o ?? '') ? Options?.device : undefined
+
+export function planData(input: DataPlanInput): DataPlan {
+  const plan: DataPlan = { items: [], notes: [], conflicts: [] }
+  for (const mount of input.mounts.toSorted((a, b) => a.from.path.length - b.from.path.length)) {
+    const { title, from, to } = mount
+    const outer = plan.items.find((item) => contains(item.from, from.path))
+    if (outer !== undefined) {
+      if (posix.relative(outer.from, from.path) === posix.relative(outer.to, to.path))
+        outer.inner.push({ to: to.path, isFile: from.type === 'file' })
+      else plan.conflicts.push(`${title} is part of ${outer.title} on ${input.source}, but not on ${input.target}.`)
+      continue
+    }
+    const exception = exceptionOf(input, mount)
+    const conflict = exception ? exception.conflict : copyConflictOf(input, mount)
+    if (conflict) plan.conflicts.push(conflict)
+    else if (exception) plan.notes.push(exception.note)
+    else plan.items.push(itemOf(input, mount, plan.items.length))
+  }
+  return plan
+}
+
+/** Undefined if the mount is copied. */
+function exceptionOf(
+  { source, target, dockerRoot }: DataPlanInput,
+  { title, isData, source: path, from, to, volume, manifests }: SurveyedMount,
+): { note: string; conflict: string | false } | undefined {
+  const exception = (kind: string, result: string, lack: string | false) => ({
+    note: `${title} ${kind}, and is not copied. ${result}`,
+    conflict: lack && `${title} ${kind}, and is never copied. ${lack}`,
+  })
+  if (volume !== undefined) {
+    const { Driver, Options } = volume.from
+    const definitions = [volume.from, volume.to ?? volume.from].map((each) =>
+      JSON.stringify([each.Driver, each.Options ?? {}]),
+    )
+    if (definitions[0] !== definitions[1])
+      return { note: '', conflict: `${title} exists on ${target} with another driver or other options.` }
+    if (Driver !== 'local') {
+      const lack = !volume.to && `Make the volume available on ${target}.`
+      return exception(`has the driver ${Driver}`, `The driver provides it on ${target}.`, lack)
+    }
+    if (Options?.type !== undefined && deviceOf(volume.from) === undefined) {
+      const isPortable = Options.type === 'tmpfs' || networkFileSystem.test(Options.type)
+      const lack = !isPortable && `Its device belongs to ${source}.`
+      return exception(`has the type ${Options.type}`, `${target} gets a volume with the same options.`, lack)
+    }
+  }
+  if (networkFileSystem.test(from.fileSystem)) {
+    const lack = !(networkFileSystem.test(to.fileSystem) && to.type === from.type && to.isEmpty === from.isEmpty)
+    const result = `${target} must have the same share at ${to.path}.`
+    return exception(
+      `is on a network mount (${from.fileSystem})`,
+      result,
+      lack && `Mount the share at ${to.path} on ${target}.`,
+    )
+  }
+  if (volume !== undefined && deviceOf(volume.from) === undefined) return undefined
+  const isSystem =
+    from.type === 'other' ||
+    [path, from.path].some(isSystemPath) ||
+    contains(dockerRoot, from.path) ||
+    contains(from.path, dockerRoot)
+  if (isData && !isSystem) return undefined
+  if (isData && (manifests || !(isNeverData(path) || hostLogs.test(path)))) {
+    const advice =
+      'Keep the data in a directory of its own, or mount the path read-only if it holds no data of the service.'
+    return exception('is a system path', '', advice)
+  }
+  const isLacking = from.type !== 'missing' && (to.type === 'missing' || (to.isEmpty && !from.isEmpty))
+  const lack = isLacking && `Provide it on ${target} first.`
+  return exception(isSystem ? 'is a system path' : 'is read-only', `The service uses the path of ${target}.`, lack)
+}
+
+function copyConflictOf({ source, target }: DataPlanInput, mount: SurveyedMount): string | undefined {
+  const { title, from, to } = mount
+  const volume = plainVolumeOf(mount)
+  if (from.type === 'missing') return `${title} does not exist on ${source}.`
+  for (const [host, place] of [
+    [source, from],
+    [target, to],
+  ] as const) {
+    const isUnusual = volume
+      ? !place.path.endsWith(`/${volume}/_data`) || place.mountPoint.includes(`/${volume}`)
+      : from.type === 'file' && place.mountPoint === place.path
+    const [nested = isUnusual ? place.path : undefined] = place.mountsBelow
+    if (nested !== undefined)
+      return `${title} includes another mount at ${nested} on ${host}, which is never copied or changed. Unmount it first.`
+  }
+  if (networkFileSystem.test(to.fileSystem))
+    return `${title} would be written to a network mount (${to.fileSystem}) on ${target}.`
+  if (to.isEmpty && (to.type === 'missing' || from.type === 'directory')) return undefined
+  const refusal = `${title} exists on ${target} already, and a move never overwrites data.`
+  if (sharedWithHost.test(to.path))
+    return `${refusal} If the service only reads the path, mount it read-only. Otherwise rename it on ${target}, unless that host needs it.`
+  const removal = volume
+    ? `docker volume rm ${volume}`
+    : to.mountPoint === to.path
+      ? `find ${quoted(to.path)} -mindepth 1 -delete`
+      : `rm -r ${quoted(to.path)}`
+  return `${refusal} If you no longer need that data, run \`${removal}\` on ${target}.`
+}
+
+const plainVolumeOf = ({ volume }: SurveyedMount): string | undefined =>
+  volume && deviceOf(volume.from) === undefined ? volume.from.Name : undefined
+
+function itemOf({ id }: DataPlanInput, mount: SurveyedMount, number: number): MovedItem {
+  const { title, from, to, manifests, adopted } = mount
+  const volume = plainVolumeOf(mount)
+  const oldCopy = oldCopyPath(from.path, from.mountPoint === from.path, id, volume)
+  return {
+    title,
+    from: from.path,
+    to: to.path,
+    isFile: from.type === 'file',
+    staging: stagingPath(to.path, to.mountPoint === to.path, id, number),
+    existing: volume ? to.path : to.existing,
+    inner: [],
+    ...(adopted !== 'directory' && !sharedWithHost.test(from.path) && { oldCopy }),
+    ...(volume && { volume }),
+    ...(manifests && { manifests }),
+  }
+}
+
+/** The name of the volume that keeps the old copy of a volume. */
+export const oldVolumeOf = ({ oldCopy = '' }: MovedItem): string => posix.basename(posix.dirname(oldCopy))
+
+/** Where the old copy of an item is, and the command that puts it back. */
+export function restoreAdvice(item: MovedItem, isSetAside: boolean): string {
+  const { title, volume, from, oldCopy = '' } = item
+  const [place, old] = [quoted(from), quoted(oldCopy)]
+  if (volume && isAnonymousVolume(volume))
+    return `${title} is in ${isSetAside ? old : place}. If its container is created again, copy the content into the new volume.`
+  if (!isSetAside) return `${title} is in place.`
+  const command = volume
+    ? `docker volume create ${volume} && cp -a ${old}/. ${place}`
+    : contains(from, oldCopy)
+      ? `find ${old} -mindepth 1 -maxdepth 1 -exec mv -n -t ${place} {} +`
+      : `mv -T ${old} ${place}`
+  return `${title} is in ${old}. To restore it, run as root: ${command}`
+}
+
+export const sizeText = (bytes: number): string =>
+  bytes < 1e9 ? `${Math.ceil(bytes / 1e6)} MB` : `${(bytes / 1e9).toFixed(1)} GB`
+
+/** Leaves room for another block size, and for the service to start. */
+export function spaceConflicts(target: string, copies: readonly { to: Place; content: Content }[]): string[] {
+  return [...Map.groupBy(copies, ({ to }) => to.device).values()].flatMap((group) => {
+    const { mountPoint, freeBytes, freeInodes } = (group[0] as { to: Place }).to
+    const needed = (key: 'bytes' | 'inodes') =>
+      Math.ceil(1.05 * group.reduce((sum, each) => sum + each.content[key], 0))
+    const lack = (need: unknown, free: unknown) => [
+      `the data needs ${need} in ${mountPoint} on ${target}, which has ${free} free.`,
+    ]
+    if (needed('bytes') > freeBytes) return lack(sizeText(needed('bytes')), sizeText(freeBytes))
+    return needed('inodes') > (freeInodes ?? Infinity) ? lack(`${needed('inodes')} inodes`, freeInodes) : []
+  })
+}

@@ -1,0 +1,49 @@
+/** Checks the items of a resumed move against containers, which a token for the registry cannot forge. Changes nothing. */
+import { posix } from 'node:path'
+import type { Host } from '../../engine/hosts.ts'
+import type { ContainerDetails } from '../../model/docker-shapes.ts'
+import { Refusal } from '../../model/errors.ts'
+import { composeIdentity, mountsInLabels, mountsLabel } from '../../model/labels.ts'
+import type { MovedItem } from '../../model/moves/move-record.ts'
+import { contains } from '../../model/placement/project-data.ts'
+import { pathOnHost } from '../../resources/files/project-files.ts'
+import { deviceOf, type InspectedVolume, isSystemPath } from './data-plan.ts'
+import type { MoveContext } from './mover.ts'
+
+/** The items whose place on this host corresponds to a mount of the containers, which may be on either host of the move. */
+export async function mountedItems(
+  { deployment, diskOf }: MoveContext,
+  host: Host,
+  side: 'from' | 'to',
+  items: readonly MovedItem[],
+  containers: readonly ContainerDetails[],
+): Promise<MovedItem[]> {
+  if (items.length === 0) return []
+  const { name: project, record } = deployment.state
+  const dataMounts = containers.flatMap(({ Config }) => mountsInLabels(Config.Labels)).filter(({ isData }) => isData)
+  const adoptedDirectory = await deployment.adoptions.verify(host, undefined, dataMounts).then(
+    () => record.adoptedDirectories[host.name],
+    (error) => (error instanceof Refusal ? undefined : Promise.reject(error)),
+  )
+  const onHost = (path: string): string => pathOnHost({ project, adoptedDirectory }, { path, isData: true })
+  const mounts: { path: string; volume?: string }[] = dataMounts.map(({ path }) => ({ path: onHost(path) }))
+  const written = containers.flatMap((each) => each.Mounts ?? []).filter(({ Type, RW }) => Type === 'bind' && RW)
+  for (const { Config, Mounts } of containers) {
+    const directory = Config.Labels?.[mountsLabel] ? undefined : composeIdentity(Config.Labels)?.directory
+    for (const { Type, Name, Source } of Mounts ?? []) {
+      const volume = Type === 'volume' ? await host.engine.find<InspectedVolume>(`/volumes/${Name}`) : undefined
+      const device = volume && deviceOf(volume)
+      if (volume) mounts.push(device ? { path: device } : { path: volume.Mountpoint, volume: volume.Name })
+      if (Type !== 'bind' || !written.some((each) => contains(Source, each.Source))) continue
+      if (!isSystemPath(Source)) mounts.push({ path: Source })
+      if (directory && contains(directory, Source)) mounts.push({ path: onHost(posix.relative(directory, Source)) })
+    }
+  }
+  const places = await diskOf(host).call(
+    'places',
+    mounts.map(({ path }) => path),
+  )
+  return items.filter((item) =>
+    mounts.some(({ volume }, at) => volume === item.volume && places[at]?.path === item[side]),
+  )
+}

@@ -1,0 +1,251 @@
+/** Gathers the facts about both hosts of a move, and turns them into its record and the plan that the user sees. Changes nothing. */
+import { posix } from 'node:path'
+import type { Host } from '../../engine/hosts.ts'
+import type { HostDisk } from '../../helper/host-disk.ts'
+import type { Content, Place } from '../../helper/moves/survey.ts'
+import type { ContainerSummary } from '../../model/docker-shapes.ts'
+import type { MovedItem, MoveRecord } from '../../model/moves/move-record.ts'
+import { dataPathsOf, isAnonymousVolume, union } from '../../model/observed-record.ts'
+import { contains, isNeverData } from '../../model/placement/project-data.ts'
+import { listOf } from '../../model/placement/wording.ts'
+import { sharedContainers } from '../../model/requested-project.ts'
+import { containerRootOf, manifestEntryOf, pathOnHost } from '../../resources/files/project-files.ts'
+import type { Resources } from '../../resources/resources.ts'
+import type { ProjectState } from '../projects/project-state.ts'
+import { copyRequest } from '../relocation/copy-request.ts'
+import type { Original } from '../relocation/original.ts'
+import {
+  deviceOf,
+  hostLogs,
+  type InspectedVolume,
+  isSystemPath,
+  planData,
+  type SurveyedMount,
+  sizeText,
+  spaceConflicts,
+} from './data-plan.ts'
+
+interface MoveRequest {
+  service: string
+  source: Host
+  target: Host
+  /** All containers that move together. */
+  originals: Original[]
+}
+
+export interface MovePlan {
+  record: MoveRecord
+  /** In the order of `record.containers`. */
+  originals: Original[]
+  /** In the order of `record.items`. */
+  contents: Content[]
+  lines: string[]
+  conflicts: string[]
+}
+
+type UnsurveyedMount = Omit<SurveyedMount, 'from' | 'to'> & { destination: string }
+
+export async function planMove(
+  resources: Resources,
+  state: ProjectState,
+  request: MoveRequest,
+  diskOf: (host: Host) => HostDisk,
+): Promise<MovePlan> {
+  const { service, source, target } = request
+  const originals = inStartOrder(request.originals)
+  const [[dockerRoot = '', targetRoot = ''], owners] = await Promise.all([
+    Promise.all(
+      [source, target].map(
+        async ({ engine }) => (await engine.call<{ DockerRootDir: string }>('GET', '/info')).DockerRootDir,
+      ),
+    ),
+    Promise.all([source, target].map(containerRootOf)),
+  ])
+  const found = await mountsOf(state, request, targetRoot)
+  const [from, to] = await Promise.all([
+    diskOf(source).call(
+      'places',
+      found.map((mount) => mount.source),
+    ),
+    diskOf(target).call(
+      'places',
+      found.map((mount) => mount.destination),
+    ),
+  ])
+  const mounts = found.map((mount, at) => ({ ...mount, from: from[at] as Place, to: to[at] as Place }))
+  const id = `${state.name}-${new Date().toISOString().slice(0, 19).replace(/[-:]/g, '')}`
+  const { items, notes, conflicts } = planData({ id, source: source.name, target: target.name, mounts, dockerRoot })
+
+  const copies: { item: MovedItem; to: Place; content: Content }[] = []
+  for (const item of items) {
+    const mount = mounts.find((each) => each.from.path === item.from) as SurveyedMount
+    const content = await diskOf(source).call('measure', item.from)
+    // The user's code and settings stay where the user edits them.
+    if (mount.adopted && content.isSource) delete item.oldCopy
+    copies.push({ item, to: mount.to, content })
+  }
+  conflicts.push(...spaceConflicts(target.name, copies))
+  if (items.length > 0 && JSON.stringify(owners[0]) !== JSON.stringify(owners[1]))
+    conflicts.push(
+      `${source.name} and ${target.name} map users differently (userns-remap), so the service would not own its files.`,
+    )
+
+  const copied = mounts.filter((mount) => items.some((item) => contains(item.from, mount.from.path)))
+  const volumes = mounts.flatMap(({ volume }) => volume?.from.Name ?? [])
+  const paths = union(...originals.map(({ summary, identity }) => dataPathsOf(summary, identity.directory)))
+  conflicts.push(...(await otherUsers(resources, state, request, copied)))
+  const containers = originals.map(({ summary, name, identity, details }) => ({
+    id: summary.Id,
+    name,
+    service: identity.service,
+    number: identity.number,
+    wasRunning: ['running', 'restarting', 'paused'].includes(summary.State),
+    restartPolicy: (details.HostConfig as { RestartPolicy?: object }).RestartPolicy,
+    ports: [],
+  }))
+  const lines = [
+    `Stop ${listOf(containers.map(({ name }) => name))} on ${source.name}.`,
+    ...copies.map(({ item, content }) => {
+      const places = item.volume ? '' : ` from ${item.from} on ${source.name} to ${item.to} on ${target.name}`
+      return `Copy ${item.title} (${sizeText(content.bytes)})${places}. The old copy stays ${item.oldCopy ? 'under another name' : 'in place'}.`
+    }),
+    ...notes,
+    `Start ${listOf(containers.flatMap(({ name, wasRunning }) => (wasRunning ? name : []))) || 'no container'} on ${target.name}.`,
+  ]
+  const record: MoveRecord = {
+    id,
+    service,
+    source: source.name,
+    target: target.name,
+    step: 'preparing',
+    containers,
+    items,
+    volumes,
+    paths,
+  }
+  return { record, originals, contents: copies.map(({ content }) => content), lines, conflicts }
+}
+
+/** Leaves out the read-only files of the project, which `prepareCopy` copies. */
+async function mountsOf(
+  { name: project, record }: ProjectState,
+  { source, target, originals }: MoveRequest,
+  targetRoot: string,
+): Promise<UnsurveyedMount[]> {
+  const all = originals.flatMap(({ summary }) => summary.Mounts ?? [])
+  const written = all.flatMap(({ Type, RW, Source }) =>
+    Type === 'bind' && RW && !isNeverData(Source) && !hostLogs.test(Source) ? Source : [],
+  )
+  const projectMounts = originals.flatMap((each) => each.projectMounts)
+  const placeOn = ({ name }: Host) => ({ project, adoptedDirectory: record.adoptedDirectories[name] })
+  const volumes = union(all.flatMap(({ Type, Name = '' }) => (Type === 'volume' ? Name : []))).map(async (name) => {
+    const from = await source.engine.call<InspectedVolume>('GET', `/volumes/${name}`)
+    const to = await target.engine.find<InspectedVolume>(`/volumes/${name}`)
+    const device = deviceOf(from)
+    const title = isAnonymousVolume(name)
+      ? `the anonymous volume at ${all.find(({ Name }) => Name === name)?.Destination}`
+      : `the volume ${name}`
+    const isLocal = from.Driver === 'local' && (device !== undefined || !from.Options?.type)
+    return {
+      title,
+      isData: true,
+      source: isLocal ? (device ?? from.Mountpoint) : '/',
+      destination: isLocal ? (device ?? `${targetRoot}/volumes/${name}/_data`) : '/',
+      volume: { from, to },
+    }
+  })
+  const binds = union(all.flatMap(({ Type, Source }) => (Type === 'bind' ? posix.resolve(Source) : []))).flatMap(
+    (path): UnsurveyedMount[] => {
+      const mount = projectMounts.find((each) => each.source === path)
+      const isData = written.some((each) => contains(each, path) || contains(path, each))
+      if (mount === undefined) return [{ title: `the path ${path}`, source: path, destination: path, isData }]
+      if (!mount.isData) return []
+      const directory = record.adoptedDirectories[source.name]
+      const adopted = directory === undefined ? undefined : contains(path, directory) ? 'directory' : 'below'
+      const manifests = { from: manifestEntryOf(placeOn(source), mount), to: manifestEntryOf(placeOn(target), mount) }
+      const title = mount.path === '.' ? 'the project directory' : `the path ./${mount.path}`
+      return [
+        { title, source: path, destination: pathOnHost(placeOn(target), mount), isData: true, manifests, adopted },
+      ]
+    },
+  )
+  return [...(await Promise.all(volumes)), ...binds]
+}
+
+/** Containers that stay behind would lose the data or the namespace, and containers on the target would see the data appear. */
+async function otherUsers(
+  { records, log }: Resources,
+  state: ProjectState,
+  { source, target, originals }: MoveRequest,
+  copied: readonly (SurveyedMount & UnsurveyedMount)[],
+): Promise<string[]> {
+  const others = [
+    ...state.containers,
+    ...state.otherContainers.map(({ host, value }) => ({ host: host.name, container: value })),
+  ].filter(
+    ({ container }) =>
+      !originals.some(({ summary }) => summary.Id === container.Id) && !container.Labels['rollcall.helper'],
+  )
+  const overlaps = (path: string, paths: string[]) =>
+    path.startsWith('/') &&
+    paths.some(
+      (each) =>
+        contains(each, path) || (contains(path, each) && !isSystemPath(path) && !/\/docker(\/volumes)?$/.test(path)),
+    )
+  const recorded = await records.projects()
+  for (const [name, { message }] of recorded.faults)
+    log(`Warning: cannot tell whether project ${name} shares the data: ${message}`)
+  const projects = [...recorded].filter(([name]) => name !== state.name)
+  const conflicts = copied.flatMap(({ title, volume, source: path, destination, from, to }) => {
+    const paths = { [source.name]: [path, from.path], [target.name]: [destination, to.path] }
+    const containers = others.filter(
+      ({ host, container }) =>
+        host in paths &&
+        container.Mounts?.some(
+          ({ Name, Source }) => (volume && Name === volume.from.Name) || overlaps(Source, paths[host] ?? []),
+        ),
+    )
+    const sharing = projects.filter(([, { services }]) =>
+      Object.values(services).some(
+        (each) => each.volumes.includes(volume?.from.Name ?? '') || each.paths[`path:${path}`]?.includes(source.name),
+      ),
+    )
+    return [
+      ...containers.map(
+        ({ host, container }) =>
+          `container ${container.Names[0]?.slice(1)} on ${host} also uses ${title}, and is not part of this move. Remove the container first.`,
+      ),
+      ...sharing.map(
+        ([name]) => `project ${name} also uses ${title}. If it no longer does, run \`docker rollcall forget ${name}\`.`,
+      ),
+    ]
+  })
+  for (const { container } of others) {
+    const mode = (container as ContainerSummary & { HostConfig?: { NetworkMode?: string } }).HostConfig?.NetworkMode
+    const owner = originals.find(({ summary, name }) =>
+      [`container:${summary.Id}`, `container:${name}`].includes(`${mode}`),
+    )
+    if (owner)
+      conflicts.push(
+        `container ${container.Names[0]?.slice(1)} uses the network of ${owner.name}, and is not part of this move. Remove the container first.`,
+      )
+  }
+  return conflicts
+}
+
+/** A container follows those whose namespaces it shares, and the services on which it depends. */
+function inStartOrder(originals: readonly Original[]): Original[] {
+  const [seen, ordered] = [new Set<Original>(), [] as Original[]]
+  const visit = (original: Original): void => {
+    if (seen.has(original)) return
+    seen.add(original)
+    const dependencies =
+      original.summary.Labels['com.docker.compose.depends_on']?.split(',').map((each) => each.split(':')[0]) ?? []
+    const needed = [...sharedContainers(copyRequest(original)), ...dependencies]
+    for (const other of originals)
+      if ([other.summary.Id, other.name, other.identity.service].some((each) => needed.includes(each))) visit(other)
+    ordered.push(original)
+  }
+  originals.forEach(visit)
+  return ordered
+}

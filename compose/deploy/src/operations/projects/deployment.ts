@@ -1,0 +1,217 @@
+/**
+ * A period in which this process holds a project's lock and changes the project. Placement is recorded before a container is created, so
+ * the next command continues in the same places if this process dies.
+ */
+
+import type { Host } from '../../engine/hosts.ts'
+import type { ContainerSummary, Volume } from '../../model/docker-shapes.ts'
+import { messageOf, Refusal } from '../../model/errors.ts'
+import { composeIdentity, projectLabel } from '../../model/labels.ts'
+import { unfinishedMove } from '../../model/moves/move-record.ts'
+import { dataPathsOf, namedVolumesOf, union } from '../../model/observed-record.ts'
+import type { ServicePlacement } from '../../model/placement/placement.ts'
+import type { DataItem } from '../../model/placement/project-data.ts'
+import { unsupportedKeys } from '../../model/placement/unsupported.ts'
+import { abandonAdvice } from '../../model/placement/wording.ts'
+import { SerialQueues } from '../../model/serial-queues.ts'
+import type { Resources } from '../../resources/resources.ts'
+import { requireCurrentHosts } from '../../store/host-records.ts'
+import { lockProject, type ProjectLock } from '../../store/project-lock.ts'
+import { emptyProjectRecord, type ProjectRecord } from '../../store/records.ts'
+import { recoverReplacements } from '../updates/recovery.ts'
+import { Adoptions } from './adoptions.ts'
+import { DeployedFiles } from './deployed-files.ts'
+import { History } from './history.ts'
+import { type ProjectModel, ProjectPlanner } from './project-planner.ts'
+import { observeProject, type ProjectState, refreshProject } from './project-state.ts'
+
+export class Deployment {
+  readonly state: ProjectState
+  readonly planner: ProjectPlanner
+  readonly history: History
+  readonly files: DeployedFiles
+  readonly adoptions: Adoptions
+  readonly #resources: Resources
+  readonly #lock: ProjectLock | undefined
+  readonly #queues = new SerialQueues()
+  readonly #shownWarnings = new Set<string>()
+  #savedRecord: string
+
+  private constructor(resources: Resources, lock: ProjectLock | undefined, state: ProjectState, saved: ProjectRecord) {
+    this.#resources = resources
+    this.#lock = lock
+    this.state = state
+    this.planner = new ProjectPlanner(resources, state)
+    this.history = new History(resources, state)
+    this.files = new DeployedFiles(resources, this)
+    this.adoptions = new Adoptions(resources, state)
+    this.#savedRecord = JSON.stringify(saved)
+  }
+
+  /** Takes the lock, and records the containers and data that the project has already. */
+  static async begin(resources: Resources, name: string, { resumesMove = false } = {}): Promise<Deployment> {
+    for (const host of await resources.hosts.reachable()) {
+      if (await resources.inventory.isOwn(host, { Labels: { [projectLabel]: name } })) {
+        throw new Refusal(
+          `Rollcall itself runs as project ${name} on ${host.name}. Choose another project name with -p.`,
+        )
+      }
+    }
+    const lock = name === '' ? undefined : await lockProject(resources, name)
+    try {
+      if (lock) await requireCurrentHosts(resources)
+      const saved = lock ? await resources.records.project(name) : emptyProjectRecord()
+      if (saved.move && !resumesMove) throw unfinishedMove(name, saved.move)
+      const state = await observeProject(resources, name, structuredClone(saved))
+      if (saved.move) return new Deployment(resources, lock, state, saved)
+      if (lock && (await recoverReplacements(resources, state))) await refreshProject(resources, state)
+      const deployment = new Deployment(resources, lock, state, saved)
+      await Promise.all([deployment.save(), deployment.#adoptVolumes(), resources.images.versions.recordProject(name)])
+      return deployment
+    } catch (error) {
+      await lock?.release()
+      throw error
+    }
+  }
+
+  async confirmLock(): Promise<void> {
+    await this.#lock?.confirm()
+  }
+
+  /** Writes the record if it has changed. */
+  save(): Promise<void> {
+    return this.#queues.run('record', async () => {
+      const text = JSON.stringify(this.state.record)
+      if (this.#lock === undefined || text === this.#savedRecord) return
+      await this.#resources.records.saveProject(this.state.name, this.state.record, this.#lock.session)
+      this.#savedRecord = text
+    })
+  }
+
+  /**
+   * @param services the services to change; undefined for all
+   * @param advice replaces the last sentence of the message
+   * @throws Refusal if a container or data of the services is on an unreachable host
+   */
+  async requireHostsOf(services: readonly string[] | undefined, advice?: string): Promise<void> {
+    const { hosts, records } = this.#resources
+    if (hosts.all.every((host) => hosts.failureOf(host) === undefined)) return
+    const { record } = this.state
+    const volumes = await records.volumes('stale')
+    for (const [name, service] of Object.entries(record.services)) {
+      if (services !== undefined && !services.includes(name)) continue
+      const containers = record.containers.filter(({ Labels }) => composeIdentity(Labels)?.service === name)
+      const used = union(
+        containers.map(({ host }) => host),
+        ...Object.values(service.paths),
+        ...service.volumes.map((volume) => Object.keys(volumes.get(volume)?.hosts ?? {})),
+      )
+      for (const host of used) if (hosts.all.some((each) => each.name === host)) this.reachableHost(host, name, advice)
+    }
+  }
+
+  /** @param services undefined for all. @throws Refusal if a container of the services may belong to a separate installation */
+  requireUnambiguous(services: readonly string[] | undefined): void {
+    const conflicts = this.planner
+      .ambiguities()
+      .filter((each) => each.services.some((name) => services?.includes(name) ?? true))
+    if (conflicts.length > 0) throw new Refusal(conflicts.map(({ message }) => message).join('\n'))
+  }
+
+  /** @throws Refusal that names the service */
+  reachableHost(name: string, service: string, advice?: string): Host {
+    const { hosts } = this.#resources
+    const host = hosts.all.find((each) => each.name === name)
+    const failure = host === undefined ? `${name} is not in the cluster` : hosts.failureOf(host)?.message
+    if (host !== undefined && failure === undefined) {
+      if (!this.state.unobservedHosts.includes(name)) return host
+      throw new Refusal(
+        `cannot change service ${service} on ${name}, which was unreachable a moment ago. Run the command again.`,
+      )
+    }
+    const next = advice ?? `Try again when ${name} is back, or name only other services and add --no-deps.`
+    throw new Refusal(
+      `cannot change service ${service} on ${name}: ${failure?.replace(/\.$/, '')}. ${next} ${abandonAdvice(name)}`,
+    )
+  }
+
+  /** Places the whole project. @throws Refusal if one of `services` is unsupported, has a conflict or needs an unreachable host */
+  place(model: ProjectModel, services: readonly string[]): Promise<Record<string, ServicePlacement>> {
+    return this.#queues.run('placement', async () => {
+      const selected = Object.entries(model.project.services).filter(([name]) => services.includes(name))
+      const unsupported = unsupportedKeys({ ...model.project, services: Object.fromEntries(selected) })
+      if (unsupported.length > 0) throw new Refusal(unsupported.join('\n'))
+      const placement = await this.planner.place(model)
+      const conflicts = placement.conflicts.filter((conflict) =>
+        conflict.services.some((name) => services.includes(name)),
+      )
+      if (conflicts.length > 0) throw new Refusal(conflicts.map(({ message }) => message).join('\n'))
+      for (const name of services) {
+        for (const host of Object.values(placement.services[name]?.replicas ?? {})) this.reachableHost(host, name)
+      }
+      for (const warning of placement.warnings) this.warn(warning)
+      return placement.services
+    })
+  }
+
+  /** Docker replaces a missing directory with an empty directory when a container starts. @throws Refusal if recorded data has vanished */
+  requireDataOf(isWanted: (container: ContainerSummary) => boolean): Promise<void> {
+    return this.#queues.run('placement', async () => {
+      const { containers, record } = this.state
+      const items = containers.flatMap(({ host, container }) => {
+        const { service = '', directory = '' } = composeIdentity(container.Labels) ?? {}
+        return (isWanted(container) ? dataPathsOf(container, directory) : [])
+          .filter((key) => record.services[service]?.paths[key]?.includes(host))
+          .map((key): DataItem => {
+            const [kind, name = ''] = key.split(/:(.*)/s)
+            return { key, kind: kind as DataItem['kind'], name, services: [service] }
+          })
+      })
+      // Only the search for data without a record needs the directory.
+      const faults = (await this.planner.locate(items, '')).flatMap(({ fault }) => fault ?? [])
+      if (faults.length > 0) throw new Refusal(union(faults).join('\n'))
+    })
+  }
+
+  warn(warning: string): void {
+    if (!this.#shownWarnings.has(warning)) this.#resources.log(`Warning: ${warning}`)
+    this.#shownWarnings.add(warning)
+  }
+
+  /** Reads the containers again and records them. */
+  async observe(): Promise<void> {
+    await this.#queues.run('observation', () => refreshProject(this.#resources, this.state))
+    await this.save()
+  }
+
+  /** Records the result, removes the copies that no container needs any more, and releases the lock. Never fails. */
+  async end(): Promise<void> {
+    if (this.#lock === undefined) return
+    try {
+      await this.observe()
+      const observed = (await this.#resources.hosts.reachable()).filter(
+        ({ name }) => !this.state.unobservedHosts.includes(name),
+      )
+      await Promise.all(observed.flatMap((host) => [this.adoptions.leaveMarker(host), this.files.removeUnused(host)]))
+      await this.save()
+    } catch (error) {
+      this.warn(`cannot update the record of project ${this.state.name}: ${messageOf(error)}`)
+    }
+    await this.history.save()
+    await this.#lock.release()
+  }
+
+  async #adoptVolumes(): Promise<void> {
+    const { hosts, records, volumes } = this.#resources
+    const mounted = this.state.containers.flatMap(({ host, container }) =>
+      namedVolumesOf(container).map((name) => ({ host, name })),
+    )
+    if (mounted.length === 0) return
+    const recorded = await records.volumes('consistent')
+    for (const { host, name } of mounted) {
+      if (recorded.get(name)?.hosts[host] === 'created') continue
+      const volume = await hosts.all.find((each) => each.name === host)?.engine.find<Volume>(`/volumes/${name}`)
+      if (volume !== undefined) await volumes.adopt(host, volume)
+    }
+  }
+}

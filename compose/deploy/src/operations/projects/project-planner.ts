@@ -1,0 +1,297 @@
+/** Gathers the facts that placement needs, once for each command, and calls the pure planner. Changes nothing in the cluster. */
+
+import type { Located } from '../../engine/inventory.ts'
+import type { ContainerSummary } from '../../model/docker-shapes.ts'
+import { composeIdentity } from '../../model/labels.ts'
+import { ambiguityOf, isAnonymousVolume } from '../../model/observed-record.ts'
+import type { ComposeProject } from '../../model/placement/compose-project.ts'
+import { architectureOf } from '../../model/placement/constraints.ts'
+import { replicaCountOf } from '../../model/placement/groups.ts'
+import {
+  type HostFacts,
+  type Placement,
+  type PlacementInput,
+  placeProject,
+  type ReplicaHosts,
+} from '../../model/placement/placement.ts'
+import { clashOf, fixedPortsOf } from '../../model/placement/ports.ts'
+import { type DataItem, dataOf } from '../../model/placement/project-data.ts'
+import { checkoutIdOf, hasLocalData } from '../../resources/files/checkout.ts'
+import { isProjectName } from '../../resources/files/project-files.ts'
+import { checkSources } from '../../resources/files/sources.ts'
+import type { NetworkSurvey } from '../../resources/networks/networks.ts'
+import type { Resources } from '../../resources/resources.ts'
+import { markedHosts } from '../../store/host-records.ts'
+import { inRegistry, type ProjectRecord, type VolumeRecord } from '../../store/records.ts'
+import { checkOwnership } from './data-ownership.ts'
+import { type DataLocation, searchData } from './data-search.ts'
+import type { ProjectState } from './project-state.ts'
+
+/** A project and the directory that its relative paths refer to. */
+export interface ProjectModel {
+  project: ComposeProject
+  directory: string
+  /** The services that the command may change, if the command is known. */
+  services?: string[] | undefined
+  /** ROLLCALL_ROLLING is set. */
+  isRolling?: boolean
+  /** ROLLCALL_REMOVE_FILES is set. */
+  removesFiles?: boolean | undefined
+}
+
+export class ProjectPlanner {
+  readonly #resources: Resources
+  readonly #state: ProjectState
+  readonly #data = new Map<string, DataLocation>()
+  readonly #architectures = new Map<string, Promise<string[] | undefined>>()
+  /** Earlier results, so that the containers of one command agree with each other. */
+  readonly #planned: Record<string, ReplicaHosts> = {}
+  #survey: Promise<{ hosts: HostFacts[]; networks: NetworkSurvey['networks'] }> | undefined
+  #records: Promise<[Map<string, ProjectRecord>, Map<string, VolumeRecord>]> | undefined
+  #selectedServices: string[] | undefined
+
+  constructor(resources: Resources, state: ProjectState) {
+    this.#resources = resources
+    this.#state = state
+  }
+
+  /** Calls must not overlap. Data that is missing or cannot be looked for counts as a conflict. */
+  async place(model: ProjectModel): Promise<Placement> {
+    this.#selectedServices = model.services ?? this.#selectedServices
+    const { faults, ...input } = await this.inputOf({ ...model, project: this.#withoutIdlePorts(model.project) })
+    const placement = placeProject(input)
+    for (const [name, { replicas }] of Object.entries(placement.services)) this.#planned[name] = replicas
+    const mounts = await this.#checkMounts(model, placement.services)
+    return {
+      services: placement.services,
+      conflicts: [...this.ambiguities(), ...faults, ...mounts.conflicts, ...placement.conflicts],
+      warnings: [...mounts.warnings, ...placement.warnings],
+    }
+  }
+
+  /** Calls must not overlap. */
+  async inputOf({ project, directory }: ProjectModel): Promise<PlacementInput & { faults: Placement['conflicts'] }> {
+    const [{ hosts, networks }, located, all] = await Promise.all([
+      this.survey(),
+      this.locate(dataOf(project, directory), directory),
+      namesOtherContainers(project) ? this.#resources.inventory.containers() : [],
+    ])
+    const previous: PlacementInput['previous'] = {}
+    const preferences: Record<string, string> = {}
+    for (const [name, service] of Object.entries(project.services)) {
+      const localHost = located.find(({ services, localHost }) => localHost && services.includes(name))?.localHost
+      const isPlaced =
+        service.labels?.['rollcall.host'] !== undefined || service.deploy?.placement?.constraints !== undefined
+      // Plain Compose may have run the service with this data.
+      const preference =
+        isPlaced || this.#state.record.services[name]?.replicas[1]
+          ? undefined
+          : localHost && replicaCountOf(service) === 1
+            ? { replicas: { 1: localHost }, reason: 'its data is in the project directory there' }
+            : this.#formerPublisherOf(project, name, hosts)
+      const replicas = {
+        ...preference?.replicas,
+        ...this.#state.record.services[name]?.replicas,
+        ...this.#planned[name],
+      }
+      if (Object.keys(replicas).length > 0) previous[name] = replicas
+      if (preference && preference.replicas[1] === replicas[1]) preferences[name] = preference.reason
+    }
+    const existing: PlacementInput['previous'] = {}
+    for (const { host, Labels } of this.#state.record.containers) {
+      const { service = '', number = 0 } = composeIdentity(Labels) ?? {}
+      existing[service] = { ...existing[service], [number]: host }
+    }
+    return {
+      project,
+      directory,
+      hosts,
+      networks,
+      previous,
+      preferences,
+      existing,
+      data: Object.fromEntries(located.filter(({ hosts }) => hosts.length > 0).map(({ key, hosts }) => [key, hosts])),
+      anonymousVolumes: this.servicesWithAnonymousVolumes(),
+      containers: containerHosts(project, all),
+      architectures: await this.#imageArchitectures(project, hosts),
+      faults: located.flatMap(({ services, fault }) => (fault ? [{ services, message: fault }] : [])),
+    }
+  }
+
+  /** The services of which Compose could keep the wrong container. */
+  ambiguities(): Placement['conflicts'] {
+    const { containers, record } = this.#state
+    const services = new Map<string, string>()
+    for (const each of containers) {
+      const message = ambiguityOf(each, containers, record)
+      if (message !== undefined) services.set(message, composeIdentity(each.container.Labels)?.service ?? '')
+    }
+    return [...services].map(([message, service]) => ({ services: [service], message }))
+  }
+
+  /** Searches for each item once, unless the search ends in a fault. Calls must not overlap. */
+  async locate(items: readonly DataItem[], directory: string): Promise<(DataItem & DataLocation)[]> {
+    const unknown = items.filter(({ key }) => !this.#data.has(key) || this.#data.get(key)?.fault !== undefined)
+    const locations =
+      unknown.length === 0 ? [] : await searchData(this.#resources, { ...this.#state, directory }, unknown, items)
+    for (const [at, { key }] of unknown.entries()) this.#data.set(key, locations[at] as DataLocation)
+    return items.map((item) => ({ ...item, ...(this.#data.get(item.key) as DataLocation) }))
+  }
+
+  /** The hosts and networks as they were before this command changed them. */
+  survey(): Promise<{ hosts: HostFacts[]; networks: NetworkSurvey['networks'] }> {
+    this.#survey ??= this.#takeSurvey().catch((error) => {
+      this.#survey = undefined
+      throw error
+    })
+    return this.#survey
+  }
+
+  /** Notes that a new container uses this data. */
+  settle(keys: readonly string[], host: string): void {
+    for (const key of keys) {
+      const location = this.#data.get(key)
+      if (location !== undefined && !location.hosts.includes(host)) location.hosts.push(host)
+    }
+  }
+
+  /** Whether the host keeps the project's data in the project directory itself. */
+  usesDirectoryInPlace(host: string): boolean {
+    const locations = [...this.#data].filter(([key]) => key.startsWith('project:')).map(([, location]) => location)
+    const hasCopy = locations.some(({ hosts, inPlaceOn }) => hosts.includes(host) && !inPlaceOn?.includes(host))
+    return !hasCopy && locations.some(({ inPlaceOn }) => inPlaceOn?.includes(host))
+  }
+
+  async #checkMounts(
+    { project, directory }: ProjectModel,
+    placed: Placement['services'],
+  ): Promise<Omit<Placement, 'services'>> {
+    const { records } = this.#resources
+    const state = this.#state
+    if (state.name === '') return { conflicts: [], warnings: [] }
+    this.#records ??= Promise.all([records.projects(), records.volumes('stale')])
+    const [projects, volumes] = await this.#records.catch((error) => {
+      this.#records = undefined
+      throw error
+    })
+    const services = this.#selectedServices ?? Object.keys(project.services)
+    const existingData = [...this.#data].flatMap(([key, { hosts }]) => (hosts.length > 0 ? key : []))
+    const checkout = checkoutIdOf(directory)
+    const result = checkOwnership({
+      project,
+      directory,
+      services,
+      state,
+      placed,
+      // Copies leave out the unreadable records, which must not block this project.
+      projects: new Map([...projects].filter(([name]) => isProjectName(name))),
+      volumes: new Map(volumes),
+      checkout,
+      existingData,
+      hasLocalData,
+    })
+    for (const name of services) {
+      const { faults, warnings } = checkSources(project, directory, name, existingData)
+      result.conflicts.push(...faults.map((message) => ({ services: [name], message })))
+      result.warnings.push(...warnings)
+    }
+    return result
+  }
+
+  /** A service that the command does not start must not take the port of a service that the command starts. */
+  #withoutIdlePorts(project: ComposeProject): ComposeProject {
+    const selected = this.#selectedServices ?? []
+    const wanted = selected.flatMap((name) => fixedPortsOf(project.services[name], name))
+    const running = this.#state.containers.flatMap(
+      ({ container }) => (container.State === 'running' && composeIdentity(container.Labels)?.service) || [],
+    )
+    const services = Object.entries(project.services).map(([name, service]) => {
+      const isIdle = !selected.includes(name) && !running.includes(name)
+      return [name, isIdle && clashOf(wanted, fixedPortsOf(service, name)) ? { ...service, ports: [] } : service]
+    })
+    return { ...project, services: Object.fromEntries(services) }
+  }
+
+  /** DNS records point to the hosts on which another service has published a port that this service takes over. */
+  #formerPublisherOf(
+    { services }: ComposeProject,
+    name: string,
+    hosts: readonly HostFacts[],
+  ): { replicas: ReplicaHosts; reason: string } | undefined {
+    const portsOf = (service: string): string[] =>
+      fixedPortsOf(services[service], service).map(({ port, protocol }) => `${port}/${protocol}`)
+    for (const [other, { ports = [], replicas }] of Object.entries(this.#state.record.services).reverse()) {
+      const port = portsOf(name).find((each) => ports.includes(each) && !portsOf(other).includes(each))
+      const isReachable = hosts.some((host) => host.name === replicas[1] && host.isReachable)
+      if (port && isReachable) return { replicas, reason: `${other} published port ${port} there` }
+    }
+    return undefined
+  }
+
+  async #takeSurvey(): Promise<{ hosts: HostFacts[]; networks: NetworkSurvey['networks'] }> {
+    const { hosts, networks, registry } = this.#resources
+    const [survey, engines, { value: nodes }, drained] = await Promise.all([
+      inRegistry(() => networks.survey()),
+      hosts.collect<{ Architecture: string; Labels: string[] | null }>('/info'),
+      inRegistry(() => registry.catalog.nodes({ stale: true })),
+      markedHosts(registry, 'drained', 'stale'),
+    ])
+    const facts = hosts.all.map((host): HostFacts => {
+      const engine = engines.find((each) => each.host === host)?.value
+      const neighbours = this.#state.otherContainers.filter((each) => each.host === host)
+      return {
+        name: host.name,
+        isReachable: engine !== undefined,
+        isDrained: drained.has(host.name),
+        hasPrivateNetwork: survey.privateNetworkHosts.includes(host.name),
+        ...(engine && { architecture: architectureOf(engine.Architecture) }),
+        engineLabels: Object.fromEntries((engine?.Labels ?? []).map((label) => label.split(/=(.*)/s))),
+        nodeLabels: nodes.find(({ Node }) => Node === host.name)?.Meta ?? {},
+        usedPorts: neighbours.flatMap(({ value: { Names, Ports } }) =>
+          (Ports ?? []).flatMap(({ PublicPort: port, Type: protocol, IP: address = '' }) =>
+            port ? [{ port, protocol, address, container: Names[0]?.slice(1) ?? '' }] : [],
+          ),
+        ),
+      }
+    })
+    return { hosts: facts, networks: survey.networks }
+  }
+
+  servicesWithAnonymousVolumes(): string[] {
+    return this.#state.containers.flatMap(({ container: { Labels, Mounts } }) => {
+      const identity = composeIdentity(Labels)
+      const hasVolume = Mounts?.some(({ Name = '' }) => isAnonymousVolume(Name))
+      return identity && !identity.isOneOff && hasVolume ? [identity.service] : []
+    })
+  }
+
+  async #imageArchitectures(project: ComposeProject, hosts: readonly HostFacts[]): Promise<Record<string, string[]>> {
+    const [builder, ...others] = hosts.flatMap(({ architecture }) => architecture ?? [])
+    if (builder === undefined || others.every((each) => each === builder)) return {}
+    const entries = Object.entries(project.services).map(async ([name, { image, build, platform }]) => {
+      if (build !== undefined || image === undefined) return platform ? [] : [[name, [builder]]]
+      if (!this.#architectures.has(image))
+        this.#architectures.set(image, this.#resources.images.architecturesOf(image, project.name))
+      const architectures = await this.#architectures.get(image)
+      return architectures ? [[name, architectures]] : []
+    })
+    return Object.fromEntries((await Promise.all(entries)).flat())
+  }
+}
+
+const containerReferences = ({ services }: ComposeProject): string[] =>
+  Object.values(services)
+    .flatMap(({ network_mode, pid, ipc, volumes_from = [] }) => [network_mode, pid, ipc, ...volumes_from])
+    .flatMap((text) => /^container:([^:]+)/.exec(text ?? '')?.[1] ?? [])
+
+const namesOtherContainers = (project: ComposeProject): boolean => containerReferences(project).length > 0
+
+function containerHosts(project: ComposeProject, all: readonly Located<ContainerSummary>[]): Record<string, string> {
+  const entries = containerReferences(project).flatMap((reference) => {
+    const found =
+      all.find(({ value }) => value.Names.includes(`/${reference}`)) ??
+      all.find(({ value }) => value.Id.startsWith(reference))
+    return found ? [[reference, found.host.name]] : []
+  })
+  return Object.fromEntries(entries)
+}

@@ -1,0 +1,49 @@
+/** Turns the inspection of a container into a request for an equal container, without what Docker has generated for the original. Pure. */
+import type { ContainerRequest, EndpointSettings } from '../../model/docker-shapes.ts'
+import { mountsLabel } from '../../model/labels.ts'
+import { isAnonymousVolume } from '../../model/observed-record.ts'
+import { requestedMounts } from '../../model/requested-project.ts'
+import { notesIn } from '../../model/service-notes.ts'
+import type { Original } from './original.ts'
+
+type Endpoint = EndpointSettings & { MacAddress?: string; DriverOpts?: object | null; GwPriority?: number }
+
+/** @param companions the copies of the containers whose namespaces or volumes the original shares, by the IDs of their originals */
+export function copyRequest({ details }: Original, companions = new Map<string, string>()): ContainerRequest {
+  const { Id, Config, HostConfig, Mounts, NetworkSettings } = structuredClone(details)
+  const Labels = Config.Labels ?? {}
+  const shortId = Id.slice(0, 12)
+  const isChosen = (address = ''): boolean => notesIn(Labels)?.addresses?.includes(address) === true
+  if (Config.Hostname === shortId || HostConfig.UTSMode || /^(host$|container:)/.test(HostConfig.NetworkMode ?? ''))
+    delete Config.Hostname
+  // Docker adds the image's ports again, but rejects them in a request.
+  if (HostConfig.NetworkMode?.startsWith('container:')) Object.assign(Config, { ExposedPorts: null })
+  if (!isChosen(Config.MacAddress)) delete Config.MacAddress
+
+  const withCompanion = (text: string): string => text.replace(/[0-9a-f]{64}/, (id) => companions.get(id) ?? id)
+  for (const key of ['NetworkMode', 'PidMode', 'IpcMode'] as const) HostConfig[key] &&= withCompanion(HostConfig[key])
+  HostConfig.VolumesFrom &&= HostConfig.VolumesFrom.map(withCompanion)
+
+  const endpoints = Object.entries<Endpoint>(NetworkSettings?.Networks ?? {}).map(([network, endpoint]) => {
+    const { Aliases, Links, DriverOpts, GwPriority, IPAMConfig, MacAddress } = endpoint
+    const keepsAddress = !(mountsLabel in Labels) || Object.values(IPAMConfig ?? {}).some(isChosen)
+    const settings = { Links, DriverOpts, GwPriority, Aliases: Aliases?.filter((alias) => alias !== shortId) }
+    return [network, { ...settings, ...(keepsAddress && { IPAMConfig }), ...(isChosen(MacAddress) && { MacAddress }) }]
+  })
+  const request = {
+    ...Config,
+    Labels,
+    HostConfig,
+    NetworkingConfig: { EndpointsConfig: Object.fromEntries(endpoints) },
+  }
+
+  // Without its name, an anonymous volume would start empty.
+  for (const { Name = '', Destination: Target, RW } of Mounts ?? []) {
+    if (!isAnonymousVolume(Name) || requestedMounts(request).some(({ source }) => source === Name)) continue
+    const mount = HostConfig.Mounts?.find((each) => each.Target === Target)
+    if (mount !== undefined) mount.Source = Name
+    else HostConfig.Mounts = [...(HostConfig.Mounts ?? []), { Type: 'volume', Source: Name, Target, ReadOnly: !RW }]
+    HostConfig.Binds &&= HostConfig.Binds.filter((bind) => bind !== Target)
+  }
+  return request
+}

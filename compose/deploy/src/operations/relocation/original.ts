@@ -1,0 +1,65 @@
+/** A project's containers as their hosts describe them. `move` and `drain` have no Compose files, and work from this description. */
+import { posix } from 'node:path'
+import { splitPhase } from 'registry/replacements'
+import type { Host } from '../../engine/hosts.ts'
+import type { ContainerDetails, ContainerSummary } from '../../model/docker-shapes.ts'
+import { type ComposeIdentity, composeIdentity, mountsInLabels, mountsLabel } from '../../model/labels.ts'
+import { contains, type ProjectMount } from '../../model/placement/project-data.ts'
+import { pathOnHost } from '../../resources/files/project-files.ts'
+import type { Resources } from '../../resources/resources.ts'
+import type { ProjectState } from '../projects/project-state.ts'
+
+/** The response to `GET /containers/ID/json`, with the fields that a copy needs. */
+interface Inspection extends ContainerDetails {
+  /** The image's ID. */
+  Image: string
+  Config: ContainerDetails['Config'] & { Image: string; Hostname?: string; MacAddress?: string }
+  HostConfig: ContainerDetails['HostConfig'] & { UTSMode?: string; DeviceRequests?: unknown[] | null }
+}
+
+export interface Original {
+  host: Host
+  /** Without Docker's leading slash. */
+  name: string
+  identity: ComposeIdentity
+  summary: ContainerSummary
+  /** As the client asked for the container: without the aliases and name servers that the plugin has added. */
+  details: Inspection
+  /** `source` is the absolute path on the host. */
+  projectMounts: (ProjectMount & { source: string })[]
+}
+
+/** The containers on the reachable hosts in the order of their numbers, without one-off containers. */
+export async function inspectProject({ hosts, networks }: Resources, state: ProjectState): Promise<Original[]> {
+  const inspections = state.containers.map(async ({ host: hostName, container: summary }): Promise<Original[]> => {
+    const host = hosts.all.find(({ name }) => name === hostName)
+    const identity = composeIdentity(summary.Labels)
+    if (host === undefined || identity === undefined || identity.isOneOff) return []
+    const details = await host.engine.call<Inspection>('GET', `/containers/${summary.Id}/json`)
+    await networks.present([details])
+    const projectMounts = projectMountsOn(state, hostName, summary, identity.directory)
+    return [{ host, name: splitPhase(details.Name).name, identity, summary, details, projectMounts }]
+  })
+  return (await Promise.all(inspections)).flat().sort((a, b) => a.identity.number - b.identity.number)
+}
+
+function projectMountsOn(
+  { name: project, record, containers }: ProjectState,
+  host: string,
+  container: ContainerSummary,
+  directory: string,
+): Original['projectMounts'] {
+  const place = { project, adoptedDirectory: record.adoptedDirectories[host] }
+  if (mountsLabel in container.Labels)
+    return mountsInLabels(container.Labels).map((mount) => ({ ...mount, source: pathOnHost(place, mount) }))
+  // Plain Compose has mounted the files of a project directory on the host.
+  const bindsOf = ({ Mounts }: ContainerSummary) => (Mounts ?? []).filter(({ Type }) => Type === 'bind')
+  const written = containers.flatMap((each) => bindsOf(each.container)).filter(({ RW }) => RW)
+  return bindsOf(container)
+    .filter(({ Source }) => directory !== '' && contains(directory, Source))
+    .map(({ Source: source }) => ({
+      path: posix.relative(directory, source) || '.',
+      isData: written.some(({ Source }) => contains(Source, source) || contains(source, Source)),
+      source,
+    }))
+}

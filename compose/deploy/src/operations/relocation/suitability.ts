@@ -1,0 +1,69 @@
+/** Asks ordinary placement about the containers that a project has now. */
+import { composeIdentity } from '../../model/labels.ts'
+import { obstacleOf } from '../../model/placement/assignment.ts'
+import { drainObstacleOf } from '../../model/placement/drained-hosts.ts'
+import { groupsOf } from '../../model/placement/groups.ts'
+import type { PlacementInput } from '../../model/placement/placement.ts'
+import { type DataItem, dataOf } from '../../model/placement/project-data.ts'
+import type { Deployment } from '../projects/deployment.ts'
+import type { ProjectModel } from '../projects/project-planner.ts'
+
+interface MoveCheck {
+  /** The services that must move together. */
+  services: string[]
+  /** Without anonymous volumes. */
+  data: DataItem[]
+  /** Why the target does not suit the services. */
+  conflicts: string[]
+  /** The labels and constraints that exclude the target, each with its remedy. */
+  pins: string[]
+}
+
+/** Checks a move of the service's containers on one host. */
+export async function checkMove(
+  deployment: Deployment,
+  model: ProjectModel,
+  service: string,
+  from: string,
+  to: string,
+): Promise<MoveCheck> {
+  const input = await currentInput(deployment, model)
+  const group = groupsOf(input, 'ignore').find(({ services }) => services.includes(service))
+  const { services = [], requirements = [] } = group ?? {}
+  const residentsOf = (host: string): string[] =>
+    Object.entries(input.previous).flatMap(([name, replicas]) =>
+      Object.values(replicas).flatMap((each) => (each === host ? [name] : [])),
+    )
+  const containers = residentsOf(from).flatMap((name) => (services.includes(name) ? [{ service: name }] : []))
+  const unmet = (kind: string) => requirements.filter((each) => each.kind === kind && !each.hosts.includes(to))
+  const obstacles = [
+    ...unmet('other'),
+    obstacleOf(input, to, residentsOf(to), { containers }),
+    drainObstacleOf(input, to),
+  ]
+  return {
+    services,
+    data: dataOf(model.project, model.directory).filter((item) =>
+      item.services.some((name) => services.includes(name)),
+    ),
+    conflicts: obstacles.flatMap((each) => (each ? `${each.reason}. ${each.remedy}`.trim() : [])),
+    pins: unmet('choice').map(({ reason, remedy }) => `${reason}. ${remedy}`),
+  }
+}
+
+/** Numbers the containers of each service from 1 without gaps, in the order of `inspectProject`. */
+export async function currentInput({ planner, state }: Deployment, model: ProjectModel): Promise<PlacementInput> {
+  const containers = state.containers
+    .flatMap(({ host, container }) => {
+      const identity = composeIdentity(container.Labels)
+      return identity?.isOneOff === false ? [{ host, ...identity }] : []
+    })
+    .sort((a, b) => a.number - b.number)
+  const previous = Object.fromEntries(
+    [...Map.groupBy(containers, ({ service }) => service)].map(([service, replicas]) => [
+      service,
+      Object.fromEntries(replicas.map(({ host }, at) => [at + 1, host])),
+    ]),
+  )
+  return { ...(await planner.inputOf(model)), previous, existing: previous }
+}

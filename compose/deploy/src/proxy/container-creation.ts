@@ -1,0 +1,195 @@
+import type { Host } from '../engine/hosts.ts'
+import type { ContainerRequest, ContainerSummary } from '../model/docker-shapes.ts'
+import { Refusal } from '../model/errors.ts'
+import { type ComposeIdentity, composeIdentity, projectLabel } from '../model/labels.ts'
+import { isAnonymousVolume, serviceRecordIn } from '../model/observed-record.ts'
+import { replicaCountOf } from '../model/placement/groups.ts'
+import { noDirectory } from '../model/placement/project-data.ts'
+import { requestedMounts, requestedProject, sharedContainers } from '../model/requested-project.ts'
+import type { Deployment } from '../operations/projects/deployment.ts'
+import type { ProjectModel } from '../operations/projects/project-planner.ts'
+import { noSuchImage, type ProvidedImage } from '../resources/images/images.ts'
+import { plannedHosts } from '../resources/images/project-images.ts'
+import { redirectImages } from '../resources/images/requested-images.ts'
+import type { NewContainer } from '../resources/networks/networks.ts'
+import { type ProxyContext, splitPath } from './call.ts'
+import { provideMounts, warnOfChangedPaths } from './container-mounts.ts'
+
+/** Compose prints the warnings. */
+type Created = { Id: string; Warnings?: string[] | null }
+
+interface Creation {
+  /** The client's path and query. */
+  path: string
+  name: string
+  request: ContainerRequest
+}
+
+export async function createContainer(context: ProxyContext, creation: Creation): Promise<Created> {
+  const { deployments, containers, images } = context
+  const { name, request } = creation
+  request.Labels ??= {}
+  request.HostConfig ??= {}
+  const owner = await adoptHook(context, request)
+  const identity = composeIdentity(request.Labels)
+  // Docker's command line pulls the image when it gets this error.
+  if (identity === undefined && !(await images.inspect(request.Image))) throw noSuchImage(request.Image)
+  await containers.requireFreeName(name)
+  if (identity !== undefined) {
+    return deployments.changeByCompose(identity.project, async (deployment) =>
+      create(context, deployment, { ...creation, requiredHost: owner }, identity, await deployments.modelOf(identity)),
+    )
+  }
+  const single = {
+    project: '',
+    service: name || 'container',
+    number: 1,
+    isOneOff: false,
+    directory: noDirectory,
+    files: [],
+    environmentFiles: [],
+  }
+  return deployments.change('', (deployment) => create(context, deployment, creation, single, undefined))
+}
+
+async function create(
+  context: ProxyContext,
+  deployment: Deployment,
+  { path, name, request, requiredHost }: Creation & { requiredHost?: Host | undefined },
+  identity: ComposeIdentity,
+  read: ProjectModel | undefined,
+): Promise<Created> {
+  const { service, number, isOneOff, directory } = identity
+  const project = requestedProject(read?.project ?? { name: identity.project, services: {} }, identity, request)
+  const model = { project, directory }
+  const placement = (await deployment.place(model, [service]))[service]
+  const plannedHost = (!isOneOff && placement?.replicas[number]) || placement?.host || ''
+  const host = deployment.reachableHost(requiredHost?.name ?? plannedHost, service)
+  const predecessor = isOneOff ? undefined : predecessorOf(deployment, identity)
+  const previous = predecessor && { host: (await context.containers.find(predecessor.Id)).host, id: predecessor.Id }
+  if (predecessor !== undefined) {
+    const shown = { ...predecessor, Labels: context.images.composeLabels.labelsOf(predecessor) }
+    const isKept = previous?.host === host && context.rollout?.view?.keeps(service, shown, request)
+    context.rollout?.view?.noteRecreation(service)
+    if (isKept) return { Id: predecessor.Id, Warnings: ['is unchanged, and keeps running'] }
+  }
+  await requireCompanions(context, host, service, request)
+  const { Image: imageName } = request
+  const imageId = await provideImages(context, deployment, host, path, request)
+  if (!isOneOff) serviceRecordIn(deployment.state.record, service).replicas[number] = host.name
+  if (!isOneOff) await deployment.history.attempt(service, imageName, imageId, host.name)
+  await provideMounts(context, deployment, host, model, service, request)
+  if (predecessor !== undefined) warnOfChangedPaths(deployment, service, predecessor, request)
+  const hasReplicas = !isOneOff && replicaCountOf(project.services[service]) > 1
+  const finalName = predecessor === undefined ? name : name.replace(/^[0-9a-f]{12}_/, '')
+  const container = { name: finalName, request, predecessor, hasReplicas }
+  const { rollout } = context
+  const policy = rollout?.policyFor(service, predecessor)
+  if (rollout && policy && previous) {
+    const update = { service, name: finalName, predecessor: previous }
+    return rollout.createSuccessor(update, host, request, (startingName, overlapsPredecessor) =>
+      createOn(context, deployment, host, path.replace(/(?<=[?&]name=)[^&]*/, startingName), {
+        ...container,
+        overlapsPredecessor,
+      }),
+    )
+  }
+  const created = await createOn(context, deployment, host, path, container)
+  const wantsRolling = async (): Promise<boolean> =>
+    project.services[service]?.deploy?.update_config?.order === 'start-first' ||
+    context.deployments.asksForRolling(identity)
+  if (rollout === undefined && predecessor?.State === 'running' && (await wantsRolling()))
+    created.Warnings = [...(created.Warnings ?? []), 'Only "docker rollcall compose up -d" updates without downtime']
+  return created
+}
+
+/**
+ * The container of a `pre_start` hook has the volumes of a container of its service. With that container's project labels, the hook counts
+ * as a one-off container. Returns that container's host, or undefined for other requests.
+ */
+async function adoptHook(
+  { containers }: ProxyContext,
+  { Labels, HostConfig }: ContainerRequest,
+): Promise<Host | undefined> {
+  const reference = HostConfig.VolumesFrom?.at(-1)
+  if (!Labels['com.docker.compose.hook'] || reference === undefined) return undefined
+  const { host, labels } = await containers.find(reference)
+  for (const [name, value] of Object.entries(labels)) if (name.startsWith(`${projectLabel}.`)) Labels[name] ??= value
+  return host
+}
+
+/** A provision lists the containers of all hosts, so replicas share the result. */
+const imageProvisions = new WeakMap<Deployment, Map<string, Promise<ProvidedImage>>>()
+
+/** Returns the ID of the container's own image. */
+function provideImages(
+  { images, deployments: { announcement } }: ProxyContext,
+  deployment: Deployment,
+  host: Host,
+  path: string,
+  request: ContainerRequest,
+): Promise<string> {
+  const platform = new URLSearchParams(splitPath(path).query).get('platform') ?? ''
+  const project = deployment.state.name
+  const provisions = imageProvisions.get(deployment) ?? new Map<string, Promise<ProvidedImage>>()
+  imageProvisions.set(deployment, provisions)
+  return redirectImages(request, async (name, target) => {
+    const hosts = project === '' ? [] : [host.name, ...(announcement ? plannedHosts(announcement, name) : [])]
+    const ownPlatform = target === '' ? platform : ''
+    const key = [host.name, name, ownPlatform, images.versions.assignmentCount].join(' ')
+    const provision = provisions.get(key) ?? images.provide(host, name, { project, hosts }, ownPlatform)
+    provisions.set(key, provision)
+    provision.catch(() => provisions.delete(key))
+    return [name, await provision]
+  })
+}
+
+/** One at a time, so that no two containers get the same address. */
+function createOn(
+  context: ProxyContext,
+  deployment: Deployment,
+  host: Host,
+  path: string,
+  container: NewContainer,
+): Promise<Created> {
+  return context.queues.run(host, async () => {
+    await context.networks.prepareContainer(host, container)
+    await deployment.confirmLock()
+    const created = await host.engine.call<Created>('POST', path, container.request)
+    context.containers.remember(created.Id, host, container.request.Labels)
+    return created
+  })
+}
+
+/** The label `com.docker.compose.replace` holds an ID in some releases of Compose and a name in others. */
+function predecessorOf(deployment: Deployment, { service, number }: ComposeIdentity): ContainerSummary | undefined {
+  return deployment.state.containers
+    .map(({ container }) => container)
+    .find(({ Labels }) => {
+      const other = composeIdentity(Labels)
+      return other?.service === service && other.number === number && !other.isOneOff
+    })
+}
+
+/** Placement has planned for these. A mistake here would replace an anonymous volume with an empty volume, so check the facts. */
+async function requireCompanions(
+  { hosts, containers }: ProxyContext,
+  host: Host,
+  service: string,
+  request: ContainerRequest,
+): Promise<void> {
+  const refuse = (subject: string, other: Host): never => {
+    throw new Refusal(
+      `${service} belongs on ${host.name}, but needs ${subject}, which is on ${other.name}. Place ${service} on ${other.name}.`,
+    )
+  }
+  for (const reference of sharedContainers(request)) {
+    const owner = await containers.find(reference)
+    if (owner.host !== host) refuse(`container ${reference.slice(0, 12)}`, owner.host)
+  }
+  for (const { type, source, target } of requestedMounts(request)) {
+    const copies = type === 'volume' && isAnonymousVolume(source) ? await hosts.collect(`/volumes/${source}`) : []
+    if (copies[0] && !copies.some((copy) => copy.host === host))
+      refuse(`its anonymous volume at ${target}`, copies[0].host)
+  }
+}

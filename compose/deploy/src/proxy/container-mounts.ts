@@ -1,0 +1,142 @@
+/** Gives a container its volumes and files. */
+import { posix } from 'node:path'
+import type { Host } from '../engine/hosts.ts'
+import type { ContainerRequest, ContainerSummary, Labels } from '../model/docker-shapes.ts'
+import { composeIdentity, mountsInLabels, mountsLabel, pathsLabel } from '../model/labels.ts'
+import { serviceRecordIn, union } from '../model/observed-record.ts'
+import { dataOf, isNeverData, projectMountsOf } from '../model/placement/project-data.ts'
+import { listOf } from '../model/placement/wording.ts'
+import { requestedMounts, requestedVolume } from '../model/requested-project.ts'
+import { notesLabelOf } from '../model/service-notes.ts'
+import type { Deployment } from '../operations/projects/deployment.ts'
+import type { ProjectModel } from '../operations/projects/project-planner.ts'
+import { pathOnHost } from '../resources/files/project-files.ts'
+import type { ProxyContext } from './call.ts'
+
+/** Records the placement, creates the volumes, copies the files, and points the request at the copies. */
+export async function provideMounts(
+  context: ProxyContext,
+  deployment: Deployment,
+  host: Host,
+  { project, directory }: ProjectModel,
+  service: string,
+  request: ContainerRequest,
+): Promise<void> {
+  const data = dataOf(project, directory).filter(({ services }) => services.includes(service))
+  const names = data.filter(({ kind }) => kind === 'volume').map(({ name }) => name)
+  const files = projectMountsOf(project, directory, service)
+  const identity = composeIdentity(request.Labels)
+  const declared = identity && (await context.deployments.modelOf(identity))
+  await deployment.files.requireCopyable(host, directory, files)
+  if (identity?.isOneOff === false) deployment.files.noteDirectory(service, directory)
+  const record = serviceRecordIn(deployment.state.record, service)
+  record.volumes = union(record.volumes, names)
+  await deployment.save()
+  const isPerHost = request.Labels['rollcall.data'] === 'per-host'
+  for (const name of names) {
+    const { driver, driver_opts } = Object.values(project.volumes ?? {}).find((volume) => volume.name === name) ?? {}
+    const options = { ...(driver && { Driver: driver }), ...(driver_opts && { DriverOpts: driver_opts }) }
+    await context.volumes.provide(host, { ...requestedVolume(request, name), ...options }, isPerHost)
+  }
+  const kept = identity?.isOneOff ? await deployment.files.deployedFromElsewhere(host, directory, files) : []
+  if (kept.length > 0)
+    deployment.warn(
+      `${service} uses the deployed ${listOf(kept.map(({ path }) => path))} on ${host.name}, from another checkout. To deploy the files of this directory, run "up".`,
+    )
+  if (files.some(({ isData }) => isData))
+    await deployment.adoptions.verify(
+      host,
+      directory,
+      files.filter(({ isData }) => isData),
+    )
+  await deployment.files.copy(
+    host,
+    { ...declared, directory },
+    files.filter((file) => !kept.includes(file)),
+    { services: identity?.isOneOff ? [] : [service] },
+  )
+  deployment.planner.settle(
+    data.map(({ key }) => key),
+    host.name,
+  )
+  const adoptedDirectory = deployment.state.record.adoptedDirectories[host.name]
+  const hostPaths: string[] = []
+  for (const { type, source, target, read_only, redirect } of requestedMounts(request)) {
+    if (type !== 'bind') continue
+    const file = files.find(({ path }) => path === (posix.relative(directory, source) || '.'))
+    const path = file ? pathOnHost({ project: project.name, adoptedDirectory }, file) : source
+    if (file !== undefined) redirect(path)
+    else if (isNeverData(source)) continue
+    else if (read_only) hostPaths.push(source)
+    const isDeclared = declared?.project.services[service]?.volumes?.some((each) => each.source === source)
+    if (identity?.isOneOff && !read_only && !isDeclared)
+      deployment.warn(`what ${service} writes to ${target} stays in ${path} on ${host.name}.`)
+  }
+  await warnOfMissingPaths(context, deployment, host, service, hostPaths)
+  if (project.name === '') return
+  Object.assign(request.Labels, notesLabelOf(project, service))
+  request.Labels[mountsLabel] = JSON.stringify(files)
+  request.Labels[pathsLabel] = JSON.stringify(data.filter(({ kind }) => kind !== 'volume').map(({ key }) => key))
+}
+
+/** Before a container starts. As on one host, the container sees only the files of the directory from which it was deployed. */
+export async function refreshMounts(
+  { deployments }: ProxyContext,
+  deployment: Deployment,
+  host: Host,
+  labels: Labels,
+): Promise<void> {
+  const identity = composeIdentity(labels)
+  const mounts = mountsInLabels(labels)
+  if (identity === undefined || identity.isOneOff || mounts.length === 0) return
+  const { service } = identity
+  const sources = deployments.localSourcesOf(identity)
+  const source = sources.find(({ directory }) => deployment.files.isDeployedFrom(service, directory))
+  if (source !== undefined) await deployment.files.copy(host, source, mounts)
+  if (source !== sources[0])
+    deployment.warn(
+      `${service} uses the files from ${deployment.state.record.services[service]?.directory}. To deploy the files of this directory, run "up".`,
+    )
+}
+
+/** Docker replaces a missing path with an empty directory. */
+async function warnOfMissingPaths(
+  { files, hosts }: ProxyContext,
+  deployment: Deployment,
+  host: Host,
+  service: string,
+  paths: string[],
+): Promise<void> {
+  if (paths.length === 0) return
+  // A host needs no helper image to mount its own paths.
+  const present = (each: Host): Promise<string[]> =>
+    files.examine(each, paths).then(
+      (facts) => paths.filter((_, at) => facts[at]?.hasData),
+      () => (each === host ? paths : []),
+    )
+  const here = await present(host)
+  const others = here.length === paths.length ? [] : (await hosts.reachable()).filter((each) => each !== host)
+  const elsewhere = await Promise.all(others.map(present))
+  for (const path of paths.filter((each) => !here.includes(each))) {
+    const names = listOf(others.flatMap(({ name }, at) => (elsewhere[at]?.includes(path) ? name : [])))
+    if (names)
+      deployment.warn(
+        `${service} mounts ${path}, which is on ${names}, but missing or empty on ${host.name}. Copy the path to ${host.name}, or set the label rollcall.host.`,
+      )
+  }
+}
+
+/** A path such as `../data` or `${DATA}` can differ between two users of the same file. */
+export function warnOfChangedPaths(
+  deployment: Deployment,
+  service: string,
+  { Mounts }: ContainerSummary,
+  request: ContainerRequest,
+): void {
+  for (const { type, source, target } of requestedMounts(request)) {
+    const before = Mounts?.find(({ Type, Destination, RW }) => Type === 'bind' && RW && Destination === target)
+    if (type === 'bind' && before !== undefined && posix.relative(before.Source, source) !== '') {
+      deployment.warn(`${service} now mounts ${source} at ${target}. Its former data stays in ${before.Source}.`)
+    }
+  }
+}

@@ -1,0 +1,108 @@
+/** Runs the user's `docker` command. */
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { constants } from 'node:os'
+import { relative } from 'node:path'
+import { text } from 'node:stream/consumers'
+import { PluginError } from '../model/errors.ts'
+import type { ComposeProject } from '../model/placement/compose-project.ts'
+import { parentPathsOf } from '../model/placement/project-data.ts'
+
+/** Docker tells its plugins how it was called. */
+const docker = (): string => process.env.DOCKER_CLI_PLUGIN_ORIGINAL_CLI_COMMAND || 'docker'
+
+/** The environment without the variables that select an engine, or that Docker set for this plugin. */
+function environmentFor(socket: string): NodeJS.ProcessEnv {
+  const kept = Object.entries(process.env).filter(
+    ([name]) => !/^DOCKER_(CONTEXT|TLS|CERT_PATH|CLI_PLUGIN_(SOCKET|ORIGINAL))/.test(name),
+  )
+  return { ...Object.fromEntries(kept), DOCKER_HOST: `unix://${socket}` }
+}
+
+const cannotRun = (error: Error): never => {
+  throw new PluginError(
+    500,
+    `cannot run ${docker()}: ${error.message}. Install Docker's command line and its Compose plugin.`,
+  )
+}
+
+/**
+ * Runs Docker against the proxy's socket, on the user's terminal, and returns its exit status.
+ * @param input replaces the standard input
+ */
+export async function runDocker(socket: string, args: readonly string[], input?: string): Promise<number> {
+  const child = spawn(docker(), args, {
+    env: environmentFor(socket),
+    stdio: [input === undefined ? 'inherit' : 'pipe', 'inherit', 'inherit'],
+  })
+  child.stdin?.on('error', () => {}).end(input)
+  // The terminal sends Ctrl-C to Compose as well, which then needs the proxy to stop its containers.
+  const onSignal = (signal: NodeJS.Signals): void => void (signal === 'SIGINT' || child.kill(signal))
+  const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
+  for (const signal of signals) process.on(signal, onSignal)
+  try {
+    const [status, signal] = await once(child, 'exit').catch(cannotRun)
+    return status ?? 128 + constants.signals[signal as NodeJS.Signals]
+  } finally {
+    for (const signal of signals) process.off(signal, onSignal)
+  }
+}
+
+/**
+ * Runs `docker compose OPTIONS config WORDS` without an engine.
+ * @throws PluginError with Compose's message
+ */
+export async function composeConfig(
+  options: readonly string[],
+  words: readonly string[],
+  input = '',
+): Promise<ComposeProject> {
+  const args = [...options, 'config', '--format=json', ...words]
+  const child = spawn(docker(), ['compose', ...args], { env: environmentFor('/dev/null') })
+  child.stdin.on('error', () => {}).end(input)
+  const [output, errors, [status]] = await Promise.all([
+    text(child.stdout),
+    text(child.stderr),
+    once(child, 'exit').catch(cannotRun),
+  ])
+  if (status !== 0) throw new PluginError(400, errors.trim())
+  // The output is a Compose file again, so it escapes each dollar sign.
+  return { services: {}, ...JSON.parse(output.replaceAll('$$', '$')) }
+}
+
+/** `config` checks all services, whereas other commands check only the services that they select. Older releases lack the flag that helps. */
+export const lenientConfig: typeof composeConfig = (options, words, input) =>
+  composeConfig(options, words, input).catch((error) =>
+    composeConfig(options, ['--no-consistency', '--no-env-resolution', ...words], input).catch(() =>
+      Promise.reject(error),
+    ),
+  )
+
+/**
+ * Lets Compose resolve a project, with the services of all profiles where they are valid.
+ * @param options Compose's options before the command, such as `-f`
+ * @param named the services that the command names, which enable their profiles
+ * @throws PluginError with Compose's message
+ */
+export async function readProject(
+  options: readonly string[],
+  directory: string,
+  input = '',
+  named: readonly string[] = [],
+): Promise<ComposeProject> {
+  const readAll = (...flags: string[]): Promise<ComposeProject> =>
+    lenientConfig([...options, '--profile=*'], flags, input).catch(async () => {
+      const enabled = await lenientConfig(options, flags, input).catch(() => undefined)
+      if (enabled && named.every((name) => name in enabled.services)) return enabled
+      return lenientConfig(options, [...flags, ...Object.keys(enabled?.services ?? {}), ...named], input)
+    })
+  const project = await readAll()
+  const mayHaveParentPaths = Object.values(project.services)
+    .flatMap(({ volumes = [] }) => volumes)
+    .some(
+      ({ type, source = '', read_only }) =>
+        type === 'bind' && read_only && relative(directory, source).startsWith('..'),
+    )
+  if (mayHaveParentPaths) project.parentPaths = parentPathsOf(await readAll('--no-path-resolution'), directory)
+  return project
+}

@@ -1,0 +1,53 @@
+/** Asks Compose for variables, by letting Compose interpolate them. `config --environment` is missing from older releases. */
+import { existsSync } from 'node:fs'
+import { typedTruth } from 'registry/typed-values'
+import { Refusal } from '../model/errors.ts'
+import type { ComposeProject } from '../model/placement/compose-project.ts'
+import type { ProjectModel } from '../operations/projects/project-planner.ts'
+import { composeConfig } from './docker-cli.ts'
+
+const names = [
+  'COMPOSE_FILE',
+  'COMPOSE_PATH_SEPARATOR',
+  'COMPOSE_REMOVE_ORPHANS',
+  'DOCKER_DEFAULT_PLATFORM',
+  'ROLLCALL_REMOVE_FILES',
+  'ROLLCALL_ROLLING',
+] as const
+
+/** Lacks the variables that are unset or empty. */
+type Variables = Partial<Record<(typeof names)[number], string>>
+
+/** @param files the `--env-file`s */
+export async function readVariables(directory: string, files: readonly string[]): Promise<Variables> {
+  const labels = Object.fromEntries(names.map((name) => [name, `\${${name}:-}`]))
+  const options = [
+    '--project-name=variables',
+    '--file=-',
+    // A project from Git or from a registry has no directory.
+    ...(existsSync(directory) ? [`--project-directory=${directory}`] : []),
+    ...files.map((file) => `--env-file=${file}`),
+  ]
+  const { services } = await composeConfig(
+    options,
+    [],
+    JSON.stringify({ services: { variables: { image: 'none', labels } } }),
+  )
+  return Object.fromEntries(Object.entries(services.variables?.labels ?? {}).filter(([, value]) => value !== ''))
+}
+
+/** @throws Refusal for an invalid value */
+export function modelWith(
+  project: ComposeProject,
+  directory: string,
+  variables: Variables,
+): ProjectModel & { isRolling: boolean } {
+  const isOn = (name: keyof Variables): boolean => {
+    const { value } = typedTruth(variables[name] ?? '0')
+    if (value === undefined) throw new Refusal(`${name} is ${JSON.stringify(variables[name])}; expected 1 or 0`)
+    return value
+  }
+  const platform = variables.DOCKER_DEFAULT_PLATFORM
+  if (platform) for (const service of Object.values(project.services)) service.platform ??= platform
+  return { project, directory, isRolling: isOn('ROLLCALL_ROLLING'), removesFiles: isOn('ROLLCALL_REMOVE_FILES') }
+}

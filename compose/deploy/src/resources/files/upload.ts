@@ -1,0 +1,99 @@
+/** The plugin's side of the synchronization of one tree. */
+
+import type { Channel } from '../../helper/channel.ts'
+import { contentOf, type LocalMount, listFiles, type Owner } from '../../helper/local-files.ts'
+import {
+  type Hashes,
+  isWithin,
+  type Listing,
+  type Progress,
+  type Report,
+  type Request,
+  type TreeName,
+  toBuffer,
+} from '../../helper/protocol.ts'
+import { Refusal } from '../../model/errors.ts'
+
+const heartbeatInterval = 20_000
+
+/** Where the files come from. */
+export interface Origin {
+  listFiles: typeof listFiles
+  contentOf: typeof contentOf
+}
+
+interface UploadOptions extends Omit<Listing, 'mounts' | 'entries'> {
+  /** The host's version of the protocol. */
+  version: number
+  origin?: Origin
+  /** Called before the content of files is sent. */
+  onTransfer?(files: number, bytes: number): void
+}
+
+/** @returns the host's report, with local paths */
+export async function upload(
+  channel: Channel,
+  tree: TreeName,
+  mounts: LocalMount[],
+  root: Owner,
+  { version, origin = { listFiles, contentOf }, onTransfer, ...scope }: UploadOptions,
+): Promise<Report> {
+  await channel.send({ action: 'synchronize', tree, rootGroup: root.gid } satisfies Request)
+  const hashes = new Map(await channel.receive<Hashes>())
+  const heartbeat = setInterval(() => channel.write('\n').catch(() => {}), heartbeatInterval)
+  const entries = await origin.listFiles(mounts, root, hashes).finally(() => clearInterval(heartbeat))
+  const listing: Listing = { mounts, entries: [...entries], ...scope }
+  await channel.send(version < 2 ? withoutRemovals(listing) : listing)
+
+  const sourceOf = (path: string): string => {
+    const mount = mounts.find((each) => isWithin(path, each.path))
+    return mount ? `${mount.source}${path.slice(mount.path.length)}` : path
+  }
+  const shown = (path: string) => toBuffer(sourceOf(path)).toString()
+  const changed = (path: string) =>
+    new Refusal(`${shown(path)} changed while it was being copied; stop the program that writes to it, and try again`)
+  for (;;) {
+    const progress = await channel.receive<Progress>()
+    if ('skipped' in progress)
+      return Object.fromEntries(
+        Object.entries(progress).map(([kind, paths]) => [kind, paths.map(shown)]),
+      ) as unknown as Report
+    if ('failure' in progress) {
+      if (progress.failure === 'changed') throw changed(progress.path)
+      throw new Refusal(
+        `cannot copy ${shown(progress.path)}: permission denied; make it readable, or mount an absolute path of the host instead`,
+      )
+    }
+    onTransfer?.(
+      progress.wanted.length,
+      progress.wanted.reduce((sum, path) => sum + (entries.get(path)?.size ?? 0), 0),
+    )
+    for (const path of progress.wanted) {
+      // The host gets no file that is not mounted, whatever it asks for.
+      let left = entries.get(path)?.size ?? 0
+      for await (const chunk of origin.contentOf(sourceOf(path), left)) {
+        left -= chunk.length
+        await channel.write(chunk)
+      }
+      if (left > 0) throw changed(path)
+    }
+  }
+}
+
+/**
+ * A host of version 1 removes whatever the listing lacks, except outside of the mounts of a partial listing, and except in a data mount
+ * that is a placeholder. Such a host also never replaces a path with a placeholder.
+ */
+function withoutRemovals({ mounts, entries, isPartial, otherMounts = [] }: Listing): Listing {
+  const directories = new Set(entries.flatMap(([path, { type }]) => (type === 'directory' ? path : [])))
+  const isMountedDirectory = (path: string): boolean =>
+    directories.has(path) && mounts.some((each) => each.path === path)
+  return {
+    mounts: mounts.filter(({ path, isData }) => isData || !directories.has(path)),
+    entries: entries.map(([path, entry]) => [
+      path,
+      isMountedDirectory(path) ? { ...entry, isPlaceholder: true } : entry,
+    ]),
+    isPartial: isPartial || otherMounts.length > 0,
+  }
+}

@@ -1,0 +1,194 @@
+/** Images as one cluster-wide resource. docs/reference/images.md has the rules. */
+import type { Cluster } from '../../engine/cluster.ts'
+import type { Host } from '../../engine/hosts.ts'
+import { PluginError, Refusal } from '../../model/errors.ts'
+import { union } from '../../model/observed-record.ts'
+import { SerialQueues } from '../../model/serial-queues.ts'
+import type { Terminal } from '../copy-progress.ts'
+import { ComposeLabels } from './compose-labels.ts'
+import { Delivery } from './delivery.ts'
+import { isIdOf, parseImageName } from './image-name.ts'
+import { findImage, type ImageUse } from './image-uses.ts'
+import { expectVersion, ImageVersions } from './image-versions.ts'
+import { removalHosts } from './removal.ts'
+import { tag } from './transfers.ts'
+import {
+  choiceOf,
+  chooseVersion,
+  entryOf,
+  type HostImage,
+  type ImageFacts,
+  type ImageScope,
+  isUsedByPlainCompose,
+  type VersionChoice,
+} from './version-choice.ts'
+import { architecturesIn, isSameVersion, spareNameOf, type Version, versionOf } from './versions.ts'
+
+/** An entry of `GET /images/json`. */
+interface ImageSummary {
+  Id: string
+  Created: number
+  RepoTags: string[] | null
+}
+
+export interface ProvidedImage {
+  /** The name by which the host knows the version. */
+  name: string
+  /** The ID on the first host that has the version. */
+  id: string
+  version: Version
+}
+
+export class Images {
+  readonly versions: ImageVersions
+  readonly delivery: Delivery
+  readonly composeLabels = new ComposeLabels()
+  readonly #cluster: Cluster
+  readonly #queues = new SerialQueues()
+
+  constructor(cluster: Cluster, terminal: Terminal = process.stderr) {
+    this.#cluster = cluster
+    this.versions = new ImageVersions(cluster)
+    this.delivery = new Delivery(cluster, terminal)
+  }
+
+  /** The image that the name means outside a project. */
+  async inspect(name: string): Promise<HostImage | undefined> {
+    const facts = await this.versions.facts(name)
+    return chooseVersion(facts, { project: '' }).sources.find((image) => facts.tagged.includes(image))
+  }
+
+  /** Lists each name once, with its current version. @param path the client's path and query */
+  async list(path: string): Promise<unknown[]> {
+    const all = (await this.#cluster.hosts.collect<ImageSummary[]>(path)).flatMap(({ value }) => value)
+    const namesOf = ({ RepoTags }: ImageSummary) => (RepoTags ?? []).filter((name) => name !== '<none>:<none>')
+    const currentIds = new Map<string, string | undefined>()
+    const lookups = union(all.flatMap(namesOf)).map(async (name) => {
+      const [id, ...others] = new Set(all.filter(({ RepoTags }) => RepoTags?.includes(name)).map(({ Id }) => Id))
+      currentIds.set(name, others.length === 0 ? id : (await this.inspect(name))?.value.Id)
+    })
+    await Promise.all(lookups)
+    return [...Map.groupBy(all, ({ Id }) => Id)]
+      .flatMap(([id, copies]) => {
+        const names = [...new Set(copies.flatMap(namesOf))]
+        const RepoTags = names.filter((name) => currentIds.get(name) === id)
+        if (names.length === 0) return copies.slice(0, 1)
+        return RepoTags.length === 0 ? [] : [{ ...(copies[0] as ImageSummary), RepoTags }]
+      })
+      .sort((a, b) => b.Created - a.Created)
+  }
+
+  /** @param path the client's path and query */
+  async remove(name: string, path: string, scope: ImageScope): Promise<unknown[]> {
+    const facts = await this.versions.update(name)
+    const hosts = removalHosts(facts, scope)
+    const steps: unknown[] = []
+    for (const { engine } of hosts) steps.push(...(await engine.call<unknown[]>('DELETE', path)))
+    const others = facts.tagged.flatMap(({ host }) => (hosts.includes(host) ? [] : [host.name])).join(' and ')
+    if (others)
+      this.#cluster.log(
+        `Warning: ${name} stays on ${others}, where the image may have other users. To remove the image, run docker rmi there.`,
+      )
+    if (hosts.length === 0) throw noSuchImage(name)
+    await this.versions.update(name)
+    return [...new Map(steps.map((step) => [JSON.stringify(step), step])).values()]
+  }
+
+  /**
+   * Records the project's version of the image, and makes that version available on the host.
+   * @throws PluginError 404 if no host has the version
+   */
+  provide(host: Host, name: string, scope: ImageScope = { project: '' }, platform = ''): Promise<ProvidedImage> {
+    return this.#queues.run(`${host.name} ${parseImageName(name).reference}`, async () => {
+      if (scope.project === '') {
+        // `docker run` has nothing to record, and needs no quorum if its host has the image.
+        const known = await this.versions.facts(name)
+        const shared = chooseVersion(known, scope)
+        if (hasName(host, known, shared)) return this.#deliver(host, known, shared, name, platform)
+      }
+      let choice!: VersionChoice
+      let wantedName = name
+      const facts = await this.versions.update(name, (record, before) => {
+        choice = chooseVersion(before, scope)
+        const { version, sources } = choice
+        if (sources.length === 0) throw before.tagged.length > 0 ? lostVersion(name) : noSuchImage(name)
+        wantedName = isUsedByPlainCompose(before, host, scope.project) ? spareNameOf(name, version) : name
+        if (wantedName === name && !hasName(host, before, choice)) expectVersion(record, host, version)
+        const entry = entryOf(record.projects, scope.project)
+        const use = { isAdopted: true, hosts: union(entry?.hosts, [host.name]) }
+        if (entry !== undefined) Object.assign(entry, use)
+        else if (scope.project !== '') record.projects.push({ name: scope.project, version, running: [], ...use })
+      })
+      const provided = await this.#deliver(host, facts, choice, wantedName, platform)
+      if (entryOf(facts.record.hosts, host.name)?.isArriving) await this.versions.update(name)
+      return provided
+    })
+  }
+
+  /** Makes the version that a container uses available on the host, even if its project has another version by now. */
+  async provideVersion(host: Host, use: ImageUse): Promise<ProvidedImage> {
+    const { name, project } = use
+    const facts = await this.versions.facts(name)
+    const isCurrent = isSameVersion(use.version, chooseVersion(facts, { project }).version)
+    if (use.version.length === 0) return this.provide(host, name, { project })
+    const choice = choiceOf(facts, use.version)
+    if (choice.sources.length === 0) {
+      throw new Refusal(
+        `${use.host.name} no longer has the version of ${name} that the container runs. Run "docker rollcall compose up -d" first.`,
+      )
+    }
+    return isCurrent
+      ? this.provide(host, name, { project })
+      : this.#deliver(host, facts, choice, spareNameOf(name, use.version), '')
+  }
+
+  /** The architectures for which the image exists, or undefined if that is unknown. Only asked in clusters with several architectures. */
+  async architecturesOf(name: string, project = ''): Promise<string[] | undefined> {
+    return this.delivery.architecturesOf(name, chooseVersion(await this.versions.facts(name), { project }).sources)
+  }
+
+  /** @param wantedName the name that the image should have on the host */
+  async #deliver(
+    host: Host,
+    facts: ImageFacts,
+    { version, sources }: VersionChoice,
+    wantedName: string,
+    platform: string,
+  ): Promise<ProvidedImage> {
+    const { value: first } = sources[0] as HostImage
+    const named = (name: string): ProvidedImage => ({ name, id: first.Id, version })
+    const fitting = sources.filter(({ value }) => architecturesIn(value).includes(platform.split('/')[1] ?? ''))
+    const usable = fitting.length > 0 ? fitting : sources
+    const previous = facts.tagged.find((image) => image.host === host)
+    if (previous !== undefined && usable.includes(previous)) return named(facts.name)
+    const { reference, isDigest } = parseImageName(wantedName)
+    const spareName = spareNameOf(facts.name, version)
+    const spare = await findImage(host, spareName)
+    const present = usable.find((image) => image.host === host)?.value ?? spare
+    const handle =
+      present && isSameVersion(versionOf(present), version)
+        ? present.Id
+        : await this.delivery.transfer(host, facts.name, usable, platform)
+    if (isIdOf(facts.name, first)) return named(handle)
+    if (handle === reference) return named(wantedName)
+    // A copy loses its digest.
+    const name = isDigest ? spareName : wantedName
+    for (const other of facts.record.projects) {
+      if (name === facts.name && previous && isSameVersion(other.version, versionOf(previous.value)))
+        await tag(host, previous.value.Id, spareNameOf(name, other.version))
+    }
+    await tag(host, handle, name)
+    return named(name)
+  }
+}
+
+const hasName = (host: Host, { tagged }: ImageFacts, { sources }: VersionChoice): boolean =>
+  tagged.some((image) => image.host === host && sources.includes(image))
+
+export const noSuchImage = (name: string): PluginError => new PluginError(404, `No such image: ${name}`)
+
+const lostVersion = (name: string): PluginError =>
+  new PluginError(
+    404,
+    `No such image: ${name}. The reachable hosts have only other versions than the version that ran last. Pull or build the image.`,
+  )

@@ -1,0 +1,42 @@
+/** The labels by which a container inherits the addresses of its predecessor. Pure. */
+
+import { addressLabels, inheritanceIn, isFixedAddress } from 'registrator/address-claims'
+import { contains } from 'registrator/subnet'
+import { generationLabel, generationOf } from 'registry/replacements'
+import type { Host } from '../../engine/hosts.ts'
+import type { ContainerSummary, Labels } from '../../model/docker-shapes.ts'
+import type { Network } from './parts.ts'
+
+/** Covers all networks of the predecessor, because Compose may connect the successor to some of them after its creation. */
+export function successorLabels(
+  host: Host,
+  networks: readonly Network[],
+  predecessor: Pick<ContainerSummary, 'Labels' | 'NetworkSettings'> | undefined,
+  overlapsPredecessor: boolean,
+): Labels {
+  const own: string[] = []
+  const inherited: string[] = []
+  let changesAddress = overlapsPredecessor
+  for (const { name, parts } of networks) {
+    const [{ slice }] = parts
+    const endpoint = predecessor?.NetworkSettings?.Networks?.[name]
+    if (slice === undefined || endpoint === undefined) continue
+    const address = endpoint.IPAMConfig?.IPv4Address ?? ''
+    if (isFixedAddress(address, slice)) own.push(address)
+    inherited.push(...inheritanceIn(predecessor?.Labels, slice).inherited)
+    changesAddress ||= !parts.some((part) => part.host === host && part.slice && contains(part.slice, address))
+  }
+  const generation = generationOf(predecessor?.Labels) + Number(changesAddress)
+  return {
+    ...(generation > 0 && { [generationLabel]: `${generation}` }),
+    ...(overlapsPredecessor && { [addressLabels.predecessor]: `${own}` }),
+    // Even an empty value overrides a label of the image.
+    [addressLabels.inherited]: `${[...new Set([...own, ...inherited])]}`,
+  }
+}
+
+/** A request that was copied from a container has that container's labels. */
+export function withoutSuccessorLabels(labels: Labels): Labels {
+  const keys: string[] = [generationLabel, ...Object.values(addressLabels)]
+  return Object.fromEntries(Object.entries(labels).filter(([key]) => !keys.includes(key)))
+}

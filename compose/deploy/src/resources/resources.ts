@@ -1,0 +1,28 @@
+/** The cluster-wide resources that one proxy shares among its requests. */
+
+import { type Clock, systemClock } from '../engine/clock.ts'
+import type { Cluster } from '../engine/cluster.ts'
+import { Inventory } from '../engine/inventory.ts'
+import { Records } from '../store/records.ts'
+import { ProjectFiles } from './files/project-files.ts'
+import { Images } from './images/images.ts'
+import { Networks } from './networks/networks.ts'
+import { Volumes } from './volumes/volumes.ts'
+
+export interface Resources extends Cluster {
+  clock: Clock
+  inventory: Inventory
+  records: Records
+  volumes: Volumes
+  networks: Networks
+  images: Images
+  files: ProjectFiles
+}
+
+export function resourcesOf(cluster: Cluster): Resources {
+  const inventory = new Inventory(cluster.hosts)
+  const records = new Records(cluster.registry)
+  const [networks, images, files] = [new Networks(cluster), new Images(cluster), new ProjectFiles(cluster)]
+  const volumes = new Volumes(cluster, inventory, records, files)
+  return { clock: systemClock, ...cluster, inventory, records, volumes, networks, images, files }
+}

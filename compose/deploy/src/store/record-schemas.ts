@@ -1,0 +1,105 @@
+/** The valid records of projects and volumes. Names and IDs become parts of requests to Docker, so their characters are restricted. Pure. */
+import { posix } from 'node:path'
+import * as z from 'zod/mini'
+import { projectLabel } from '../model/labels.ts'
+import { hasDerivedPaths } from '../model/moves/move-paths.ts'
+import type { MoveRecord } from '../model/moves/move-record.ts'
+
+const text = z.string()
+const texts = z.array(text)
+const textMap = z.record(text, text)
+const dockerName = text.check(z.regex(/^[a-zA-Z0-9][\w.-]*$/))
+const containerId = text.check(z.regex(/^[0-9a-f]{64}$/))
+const normalPath = text.check(z.refine((path) => posix.resolve('/', path) === path))
+
+const service = z.object({
+  replicas: z.record(text.check(z.regex(/^\d+$/)), text),
+  // The plugin records a name before Docker has accepted it.
+  volumes: texts,
+  paths: z.record(text, texts),
+  directory: z.optional(text),
+  checkout: z.optional(text),
+  formerCheckouts: z.optional(z.array(z.looseObject({ id: z.string(), directory: z.string() }))),
+  ports: z.optional(texts),
+})
+
+export const projectSchema = (project: string): z.ZodMiniType =>
+  z.object({
+    format: z.number(),
+    services: z.record(text, service),
+    adoptedDirectories: textMap,
+    fileHosts: texts,
+    containers: z.array(
+      z.object({
+        host: text,
+        Id: containerId,
+        Names: texts,
+        Image: text,
+        Created: z.number(),
+        Labels: z.catchall(z.object({ [projectLabel]: z.literal(project) }), text),
+      }),
+    ),
+    outdatedDirectories: z.optional(texts),
+    outdatedContainers: z.optional(z.record(containerId, text)),
+    move: z.optional(z.lazy(() => moveSchema(project))),
+  })
+
+export const volumeSchema = (name: string): z.ZodMiniType =>
+  z.object({
+    format: z.number(),
+    request: z.object({
+      Name: z.literal(name),
+      Driver: z.nullish(text),
+      DriverOpts: z.nullish(textMap),
+      Labels: z.nullish(textMap),
+    }),
+    hosts: z.record(text, z.enum(['planned', 'created'])),
+    adoptedHosts: z.optional(texts),
+    forgottenHosts: z.optional(texts),
+    isPerHost: z.optional(z.boolean()),
+  })
+
+function moveSchema(project: string): z.ZodMiniType {
+  const manifest = z.object({
+    file: z.enum(['project', 'adopted'].map((tree) => `/var/lib/rollcall-projects/${project}/${tree}-manifest.json`)),
+    path: text.check(z.refine((path) => !path.split('/').includes('..'))),
+  })
+  const item = z.object({
+    title: text,
+    from: normalPath,
+    to: normalPath,
+    isFile: z.boolean(),
+    staging: normalPath,
+    existing: normalPath,
+    inner: z.array(z.object({ to: normalPath, isFile: z.boolean() })),
+    oldCopy: z.optional(normalPath),
+    volume: z.optional(dockerName),
+    manifests: z.optional(z.object({ from: manifest, to: manifest })),
+  })
+  const container = z.object({
+    id: containerId,
+    name: dockerName,
+    service: text,
+    number: z.number(),
+    wasRunning: z.boolean(),
+    ports: z.array(z.number()),
+  })
+  return z
+    .object({
+      id: dockerName.check(z.refine((id) => /^(.*)-\d{8}T\d{6}$/.exec(id)?.[1] === project)),
+      service: text,
+      source: text,
+      target: text,
+      step: z.enum(['preparing', 'copying', 'publishing', 'starting', 'retiring', 'restoring', 'discarding']),
+      containers: z.array(container),
+      items: z.array(item),
+      volumes: z.array(dockerName),
+      paths: texts,
+    })
+    .check(({ value, issues }) => {
+      const { id, source, target, items } = value as MoveRecord
+      if (source === target) issues.push({ code: 'custom', path: ['target'], input: target })
+      for (const [at, input] of items.entries())
+        if (!hasDerivedPaths(input, id, at)) issues.push({ code: 'custom', path: ['items', at], input })
+    })
+}

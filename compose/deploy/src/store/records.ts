@@ -1,0 +1,181 @@
+/**
+ * What the registry remembers about deployments, as JSON in keys below `rollcall/deploy/`. The records outlive containers, and tell where
+ * data is while its host is down. Field names are stored; never rename them. Anyone with the deploy token can write these keys, so a record
+ * alone must never choose what a host deletes or mounts.
+ */
+import { type Client, type KvOperation, textOf, UnexpectedAnswer } from 'registry/client'
+import type { ContainerSummary, Volume } from '../model/docker-shapes.ts'
+import { messageOf, PluginError, Refusal } from '../model/errors.ts'
+import type { MoveRecord } from '../model/moves/move-record.ts'
+import type { ReplicaHosts } from '../model/placement/placement.ts'
+import { storedFormat, storedJson } from '../model/stored-json.ts'
+import { projectSchema, volumeSchema } from './record-schemas.ts'
+import { recordedRequest } from './volume-options.ts'
+
+export interface ServiceRecord {
+  replicas: ReplicaHosts
+  /** The named volumes that the service has mounted. Their hosts are in the volumes' records. */
+  volumes: string[]
+  /** The hosts on which a container of the service has run with each data path, by `DataItem.key`. */
+  paths: Record<string, string[]>
+  /** The project directory from which the service was last deployed, on the user's machine. Used only for comparisons and messages. */
+  directory?: string | undefined
+  /** The ID of that directory, which a rename keeps. */
+  checkout?: string | undefined
+  /** The other directories that have deployed the service, latest first. */
+  formerCheckouts?: { id: string; directory: string }[] | undefined
+  /** The fixed ports that the service last published, such as `8081/tcp`. */
+  ports?: string[] | undefined
+}
+
+export type RecordedContainer = Pick<ContainerSummary, 'Id' | 'Names' | 'Image' | 'Created' | 'Labels'> & {
+  host: string
+}
+
+export interface ProjectRecord {
+  services: Record<string, ServiceRecord>
+  /** For each host that had the project's data before the plugin took over: the project directory there. */
+  adoptedDirectories: Record<string, string>
+  /** The hosts that may have copies of the project's files. */
+  fileHosts: string[]
+  containers: RecordedContainer[]
+  /** The hosts on which the project directory itself has data that is outdated, because a move could not set it aside. */
+  outdatedDirectories?: string[]
+  /** The hosts of the old containers that a move could not remove, by container ID. These containers are not part of the project. */
+  outdatedContainers?: Record<string, string>
+  /** While this is set, only `move` may change the project. */
+  move?: MoveRecord
+}
+
+export interface VolumeRecord {
+  /** The name and the labels. `VolumeOptions` has the driver and the options with which the volume is created. */
+  request: Volume
+  /** `planned` reserves the host, and `created` means that the volume must exist there. Empty until a container uses the volume. */
+  hosts: Record<string, 'planned' | 'created'>
+  /** The hosts on which only containers that the plugin did not create have mounted the volume. */
+  adoptedHosts?: string[] | undefined
+  /** The hosts before `forget`. They apply to a removal while `hosts` is empty. */
+  forgottenHosts?: string[] | undefined
+  /** Whether the hosts have separate data on purpose. */
+  isPerHost?: boolean | undefined
+}
+
+const prefix = 'rollcall/deploy/'
+
+export const lockKey = (project: string): string => `${prefix}locks/${project}`
+
+export const emptyProjectRecord = (): ProjectRecord => ({
+  services: {},
+  adoptedDirectories: {},
+  fileHosts: [],
+  containers: [],
+})
+
+/** Runs requests to the registry, and explains their failure. */
+export async function inRegistry<T>(requests: () => Promise<T>): Promise<T> {
+  try {
+    return await requests()
+  } catch (error) {
+    if (error instanceof PluginError) throw error
+    const advice =
+      error instanceof UnexpectedAnswer && error.status === 403
+        ? `The token must be able to create sessions and to write keys below ${prefix}. Run \`docker rollcall connect\` again.`
+        : 'Changes need a quorum of servers, because the registry records where data is. Run `registry status` on a host.'
+    throw new PluginError(503, `cannot use the registry: ${messageOf(error)}. ${advice}`, { cause: error })
+  }
+}
+
+/** Records by name. Iteration leaves out damaged and newer records, so that they block only the commands that ask for them. */
+class RecordMap<T> extends Map<string, T> {
+  readonly faults = new Map<string, Refusal>()
+
+  /** @throws Refusal if the record is unreadable */
+  override get(name: string): T | undefined {
+    if (this.faults.has(name)) throw this.faults.get(name)
+    return super.get(name)
+  }
+}
+
+export class Records {
+  readonly #registry: Client
+
+  constructor(registry: Client) {
+    this.#registry = registry
+  }
+
+  /** Needs a quorum. */
+  async project(name: string): Promise<ProjectRecord> {
+    const text = await inRegistry(() => this.#registry.kv.text(`${prefix}projects/${name}`, { consistent: true }))
+    return text === undefined ? emptyProjectRecord() : parse('project', name, text)
+  }
+
+  /** Works without a quorum, and may be outdated. */
+  projects(): Promise<RecordMap<ProjectRecord>> {
+    return this.#list('project', { stale: true })
+  }
+
+  /** With `consistent`, also removes the options that release 0.6.0 has stored. */
+  async volumes(freshness: 'stale' | 'consistent'): Promise<RecordMap<VolumeRecord>> {
+    const records = await this.#list<VolumeRecord>('volume', { [freshness]: true })
+    for (const [name, { request }] of freshness === 'consistent' ? records : [])
+      if (recordedRequest(request) !== request) await this.changeVolume(name, (record) => record)
+    return records
+  }
+
+  /** Fails unless the session still holds the project's lock. */
+  async saveProject(name: string, record: ProjectRecord, session: string): Promise<void> {
+    const Key = `${prefix}projects/${name}`
+    const isEmpty = Object.values(record).every((field) => ['{}', '[]', undefined].includes(JSON.stringify(field)))
+    const write: KvOperation = isEmpty
+      ? { Verb: 'delete', Key }
+      : { Verb: 'set', Key, Value: Buffer.from(format(record)).toString('base64') }
+    const check: KvOperation = { Verb: 'check-session', Key: lockKey(name), Session: session }
+    const result = await inRegistry(() => this.#registry.kv.transact([check, write]))
+    if ('errors' in result) {
+      throw new Refusal(`cannot record project ${name}: ${result.errors[0]?.What}. Run the command again.`)
+    }
+  }
+
+  /** Projects can share a volume, so its record is changed with check-and-set. `change` returns undefined to delete the record. */
+  changeVolume(name: string, change: (record?: VolumeRecord) => VolumeRecord | undefined): Promise<void> {
+    const key = `${prefix}volumes/${name}`
+    const { kv } = this.#registry
+    return inRegistry(async () => {
+      for (;;) {
+        const { value: pair } = await kv.get(key, { consistent: true })
+        const before = pair && textOf(pair)
+        const record = change(before === undefined ? undefined : parse('volume', name, before))
+        const after = record && format({ ...record, request: recordedRequest(record.request) })
+        const cas = pair?.ModifyIndex ?? 0
+        if (after === before) return
+        if (await (after === undefined ? kv.delete(key, { cas }) : kv.put(key, after, { cas }))) return
+      }
+    })
+  }
+
+  async #list<T>(kind: RecordKind, options: { stale?: boolean; consistent?: boolean }): Promise<RecordMap<T>> {
+    const folder = `${prefix}${kind}s/`
+    const records = new RecordMap<T>()
+    for (const pair of (await inRegistry(() => this.#registry.kv.list(folder, options))).value) {
+      const name = pair.Key.slice(folder.length)
+      try {
+        records.set(name, parse(kind, name, textOf(pair)))
+      } catch (error) {
+        if (!(error instanceof Refusal)) throw error
+        records.faults.set(name, error)
+      }
+    }
+    return records
+  }
+}
+
+type RecordKind = 'project' | 'volume'
+
+const format = (record: object): string => JSON.stringify({ format: storedFormat, ...record })
+
+function parse<T>(kind: RecordKind, name: string, text: string): T {
+  const schema = kind === 'project' ? projectSchema(name) : volumeSchema(name)
+  const advice = `Restore or delete the key ${prefix}${kind}s/${name} with \`registry kv\`.`
+  const { format: _, ...record } = storedJson<{ format: number }>(text, schema, `the record of ${kind} ${name}`, advice)
+  return record as T
+}

@@ -1,0 +1,116 @@
+/** What the plugin learns from real releases of Compose about a command line. Needs no engine. */
+import assert from 'node:assert/strict'
+import { execFileSync, spawn } from 'node:child_process'
+import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { root } from '../../../../test/architecture/source.ts'
+import { parseComposeArguments } from '../../src/cli/commands/compose-arguments.ts'
+import { readLocalProject } from '../../src/cli/commands/local-project.ts'
+import { withoutPipes } from '../../src/cli/commands/piped-files.ts'
+import { put } from '../file-site.ts'
+
+const file = (services: Record<string, object>) =>
+  JSON.stringify({
+    services: Object.fromEntries(Object.entries(services).map(([name, keys]) => [name, { image: 'app', ...keys }])),
+  })
+const shop = file({
+  db: {},
+  web: { depends_on: ['db'] },
+  front: { depends_on: { web: { condition: 'service_started', restart: true } } },
+  debug: { profiles: ['tools'] },
+})
+
+for (const release of ['2', 'newest'])
+  describe(`the project of a command, with Compose ${release}`, () => {
+    const start = process.cwd()
+    let compose: string
+    let folder: string
+    const read = async (line: string) =>
+      readLocalProject(parseComposeArguments(await withoutPipes(line.split(' '))), undefined)
+    const selected = async (line: string) => (await read(line)).services.sort().join(' ')
+
+    before(() => {
+      compose = execFileSync(join(root, 'scripts/peer-compose.sh'), [release], { encoding: 'utf8' }).trim()
+    })
+    beforeEach(() => {
+      folder = realpathSync(mkdtempSync(join(tmpdir(), 'compose-model-')))
+      process.chdir(folder)
+      writeFileSync('docker', `#!/bin/sh\nshift\nexec '${compose}' "$@"\n`, { mode: 0o755 })
+      process.env.DOCKER_CLI_PLUGIN_ORIGINAL_CLI_COMMAND = join(folder, 'docker')
+      put(folder, { 'compose.yaml': shop })
+    })
+    afterEach(() => {
+      process.chdir(start)
+      delete process.env.DOCKER_CLI_PLUGIN_ORIGINAL_CLI_COMMAND
+      delete process.env.COMPOSE_ENV_FILES
+      rmSync(folder, { recursive: true })
+    })
+
+    for (const [line, expected] of Object.entries({
+      'up -d': 'db front web',
+      '--profile tools up': 'db debug front web',
+      'up front': 'db front web',
+      'up --no-deps -t 3 front': 'front',
+      'run debug db': 'debug',
+      'scale web=3': 'db web',
+      'restart web': 'front web',
+      'restart --no-deps web': 'web',
+      'restart db': 'db',
+      'stop web': 'web',
+      'down web': 'front web',
+      'up typo': '',
+    }))
+      it(`lets "${line}" change ${expected || 'nothing'}`, async () => assert.equal(await selected(line), expected))
+
+    for (const text of [
+      '\ufeffCOMPOSE_PROFILES=tools',
+      'COMPOSE_PROFILES="x, tools"',
+      `COMPOSE_PROFILES=\${P:-tools}`,
+      'COMPOSE_PROFILES: tools',
+    ])
+      it(`has the profile of ${encodeURI(text)}`, async () => {
+        put(folder, { '.env': `${text}\r\n` })
+        assert.equal(await selected('up'), 'db debug front web')
+      })
+
+    it('has the variables of the files that Compose reads', async () => {
+      put(folder, { 'prod.env': '\ufeffROLLCALL_ROLLING=1\nDOCKER_DEFAULT_PLATFORM: linux/arm64\n' })
+      assert.equal((await read('up')).isRolling, false)
+      process.env.COMPOSE_ENV_FILES = 'prod.env'
+      const { isRolling, project } = await read('up')
+      assert.deepEqual([isRolling, project.services.db?.platform], [true, 'linux/arm64'])
+    })
+
+    it('has the directory of COMPOSE_FILE, and the variables of both directories', async () => {
+      put(folder, {
+        '.env': '\ufeffCOMPOSE_FILE=prod/a.yml\nROLLCALL_ROLLING=1',
+        'prod/a.yml': shop,
+        'prod/.env': 'ROLLCALL_REMOVE_FILES=1',
+      })
+      assert.partialDeepStrictEqual(await read('up'), {
+        directory: join(folder, 'prod'),
+        isRolling: true,
+        removesFiles: true,
+      })
+    })
+
+    it('may have two services with one container name', async () => {
+      put(folder, { 'compose.yaml': file({ blue: { container_name: 'site' }, green: { container_name: 'site' } }) })
+      assert.equal(await selected('up blue'), 'blue')
+    })
+
+    it('may lack the env_file of a service that is not selected', async () => {
+      // Compose 2.26 itself needs the files of all enabled services.
+      const isLazy = execFileSync(compose, ['config', '--help']).includes('--no-env-resolution')
+      const reports = { env_file: 'missing.env', profiles: isLazy ? [] : ['reports'] }
+      put(folder, { 'compose.yaml': file({ web: { profiles: ['site'] }, reports }) })
+      assert.equal(await selected('up web'), 'web')
+    })
+
+    it('may come from a pipe', async () => {
+      execFileSync('mkfifo', ['pipe'])
+      spawn('cp', ['compose.yaml', 'pipe'])
+      assert.partialDeepStrictEqual(await read('-f pipe up db'), { directory: folder, services: ['db'] })
+    })
+  })
