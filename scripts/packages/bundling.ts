@@ -9,6 +9,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { type BuildOptions, type BuildResult, build, type Metafile, type Plugin, transform } from 'esbuild'
+import { perlSources } from '../../compose/deploy/src/helper/perl/sources.ts'
 import { buildAssets } from '../../registry/src/daemon/web-page/build-assets.ts'
 
 export const root = dirname(dirname(dirname(fileURLToPath(import.meta.url))))
@@ -75,6 +76,16 @@ const webPage: Plugin = {
   },
 }
 
+/** Puts the plugin's Perl files into the bundle, in place of the module that reads them. */
+const perlFiles: Plugin = {
+  name: 'Perl files',
+  setup({ onLoad }) {
+    onLoad({ filter: /helper\/perl\/sources\.ts$/ }, () => ({
+      contents: `export const perlSources = ${JSON.stringify(perlSources)}`,
+    }))
+  },
+}
+
 /** esbuild renames nothing in a scope that has a direct `eval`. */
 const topLevelPin = 'eval(rollcallPin)'
 
@@ -124,7 +135,7 @@ export function bundle(options: BuildOptions): Promise<BuildResult<{ metafile: t
     define: { ROLLCALL_SOURCE_HASH: JSON.stringify(sourceHash()) },
     // Optional native modules: not installed, and the packages work without them.
     external: ['*.node', 'cpu-features', 'supports-color'],
-    plugins: [lean, webPage, ...(options.minifySyntax === true ? [shortLocals] : [])],
+    plugins: [lean, webPage, perlFiles, ...(options.minifySyntax === true ? [shortLocals] : [])],
     logLevel: 'warning',
     ...options,
     metafile: true,

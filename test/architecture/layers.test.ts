@@ -27,6 +27,9 @@ const registratorImports: Record<string, string[]> = {
   starter: ['docker', 'notices'],
 }
 
+/** The folders of `compose/deploy/src`, from the lowest layer to the highest. */
+const pluginLayers = ['model', 'engine', 'store', 'helper', 'resources', 'operations', 'proxy', 'cli', 'main.ts']
+
 const files = sourceFiles()
 const registry = files.filter(({ path }) => path.startsWith('registry/src/'))
 const imports = files.flatMap((file) =>
@@ -123,6 +126,20 @@ describe('layers of the registrator', () => {
         ? moduleOf(to) === '' && !/\/(address-claims|flags|log|subnet)\.ts$/.test(to)
         : moduleOf(to) === 'network' && from !== 'registrator/src/main.ts',
     )
+  })
+})
+
+describe('layers of the Docker plugin', () => {
+  const prefix = 'compose/deploy/src/'
+  const pluginLayerOf = (path: string) => pluginLayers.indexOf(path.slice(prefix.length).split('/')[0] as string)
+
+  it('let a file import only from its own layer or a lower layer', () => {
+    assertNoImport(prefix, (from, to) => pluginLayerOf(to) < 0 || pluginLayerOf(to) > pluginLayerOf(from))
+  })
+
+  it('keep the code that runs on hosts apart from the registry and from other engines', () => {
+    for (const folder of ['files', 'moves'])
+      assertNoImport(`${prefix}helper/${folder}/`, (_from, to) => !/\/src\/(model|helper)\//.test(to))
   })
 })
 

@@ -1,4 +1,5 @@
 /** The plugin's images and files on bare engines: host2 has the containerd store where Docker supports it, and host3 has userns-remap. */
+
 import assert from 'node:assert/strict'
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
@@ -10,7 +11,8 @@ import type { Cluster } from '../../compose/deploy/src/engine/cluster.ts'
 import { Engine } from '../../compose/deploy/src/engine/engine.ts'
 import { Hosts as EngineHosts, type Host } from '../../compose/deploy/src/engine/hosts.ts'
 import { createHelper } from '../../compose/deploy/src/helper/helper-container.ts'
-import { ProjectFiles, pathOnHost } from '../../compose/deploy/src/resources/files/project-files.ts'
+import { pathOnHost } from '../../compose/deploy/src/model/host-paths.ts'
+import { ProjectFiles } from '../../compose/deploy/src/resources/files/project-files.ts'
 import { Images } from '../../compose/deploy/src/resources/images/images.ts'
 import { memoryKeys } from '../../compose/deploy/test/memory-keys.ts'
 import { matchSnapshot } from '../snapshot.ts'

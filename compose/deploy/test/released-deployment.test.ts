@@ -1,4 +1,5 @@
 /** Today's plugin reads all that each release has stored about the project of `test/released/record-deployment.ts`. */
+
 import assert from 'node:assert/strict'
 import { chmodSync, utimesSync } from 'node:fs'
 import { join } from 'node:path'
@@ -8,12 +9,12 @@ import type { RecordedDeployment, RecordedFile } from '../../../test/released/re
 import { recorded, releases } from '../../../test/released/releases.ts'
 import { readSettings } from '../src/cli/access/settings.ts'
 import type { Host } from '../src/engine/hosts.ts'
+import { pathOnHost } from '../src/model/host-paths.ts'
 import { composeIdentity, mountsInLabels, pathsLabel } from '../src/model/labels.ts'
 import { notesIn } from '../src/model/service-notes.ts'
 import { jsonLabel } from '../src/model/stored-json.ts'
 import { copyRequest } from '../src/operations/relocation/copy-request.ts'
 import type { Original } from '../src/operations/relocation/original.ts'
-import { pathOnHost } from '../src/resources/files/project-files.ts'
 import { NetworkRegistry } from '../src/resources/networks/network-registry.ts'
 import { entryOf, networksOf, partOf } from '../src/resources/networks/parts.ts'
 import { Records } from '../src/store/records.ts'

@@ -2,12 +2,15 @@
  * A client of one host's Docker Engine API. The proxy must pass unknown fields, headers and raw streams through unchanged, so this client
  * works on the level of HTTP, unlike dockerode.
  */
+
 import { once } from 'node:events'
 import http, { type IncomingMessage, type OutgoingHttpHeaders } from 'node:http'
 import type { Socket } from 'node:net'
 import { type Duplex, Readable } from 'node:stream'
 import { text } from 'node:stream/consumers'
+import type { EngineInfo } from '../model/docker-shapes.ts'
 import { HostUnreachable, PluginError } from '../model/errors.ts'
+import { ContainerOperations, VolumeOperations } from './docker-operations.ts'
 import { timeoutAdvice } from './host-timeout.ts'
 
 interface EngineRequest {
@@ -28,6 +31,8 @@ const oldestSupportedApi = '1.41'
 
 export class Engine {
   readonly host: string
+  readonly containers = new ContainerOperations(this)
+  readonly volumes = new VolumeOperations(this)
   readonly #dial: Dial
   readonly #sockets = new Set<Duplex & Partial<Pick<Socket, 'bytesRead' | 'bytesWritten'>>>()
   readonly #agent = new http.Agent({ keepAlive: true })
@@ -126,6 +131,10 @@ export class Engine {
       if (error instanceof PluginError && error.status === 404) return undefined
       throw error
     }
+  }
+
+  info(): Promise<EngineInfo> {
+    return this.call('GET', '/info')
   }
 
   /** The bytes that the open connections have carried. */

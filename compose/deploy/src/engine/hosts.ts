@@ -1,4 +1,5 @@
 /** The hosts of the cluster, and which of them are reachable. */
+import type { ContainerDetails } from '../model/docker-shapes.ts'
 import { HostUnreachable, PluginError } from '../model/errors.ts'
 import type { Engine } from './engine.ts'
 import { hostTimeout } from './host-timeout.ts'
@@ -10,6 +11,13 @@ export interface Host {
   address: string
   engine: Engine
 }
+
+export interface ContainerOnHost {
+  host: Host
+  id: string
+}
+
+export const inspect = ({ host, id }: ContainerOnHost): Promise<ContainerDetails> => host.engine.containers.inspect(id)
 
 const pingInterval = 3000
 const busyTraffic = 100_000

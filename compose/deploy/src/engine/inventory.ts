@@ -2,7 +2,6 @@
 
 import type { ContainerSummary, Labels, Volume } from '../model/docker-shapes.ts'
 import { projectLabel } from '../model/labels.ts'
-import { filterQuery } from './filters.ts'
 import type { Host, Hosts } from './hosts.ts'
 
 export interface Located<T> {
@@ -58,8 +57,7 @@ export class Inventory {
   async #ownProjectsOf(host: Host): Promise<string[]> {
     let projects = this.#ownProjects.get(host)
     if (projects === undefined) {
-      const query = filterQuery({ label: ['com.docker.compose.service=registry'] })
-      const agents = await host.engine.call<ContainerSummary[]>('GET', `/containers/json?all=1&${query}`)
+      const agents = await host.engine.containers.list({ label: ['com.docker.compose.service=registry'] })
       projects = agents
         // A container lists its image by ID once the name has moved to a newer image.
         .filter(({ Image, Labels }) => ownImage.test(Image) || Labels['rollcall.sources'] !== undefined)

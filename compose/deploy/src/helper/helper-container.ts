@@ -86,18 +86,17 @@ export async function createHelper(
 }
 
 async function awaitPredecessor({ engine }: Host, name: string, endsIt: boolean): Promise<void> {
-  const other = await engine.find<{ Id: string; Config: { Labels: object | null } }>(`/containers/${name}/json`)
+  const other = await engine.containers.find(name)
   if (other === undefined) return
   if (!('rollcall.helper' in (other.Config.Labels ?? {})))
     throw new Refusal(`${engine.host}: Rollcall needs the container name ${name}; rename the container that has it`)
-  const path = `/containers/${other.Id}`
-  if (endsIt) await engine.call('DELETE', `${path}?force=1`).catch(() => {})
+  if (endsIt) await engine.containers.remove(other.Id, { force: true }).catch(() => {})
   const signal = AbortSignal.timeout(startTimeout)
   await engine
-    .stream({ method: 'POST', path: `${path}/wait?condition=removed`, signal })
+    .stream({ method: 'POST', path: `/containers/${other.Id}/wait?condition=removed`, signal })
     .then(buffer)
     // Without `force`, Docker refuses to remove a running container.
-    .catch(() => engine.call('DELETE', path))
+    .catch(() => engine.containers.remove(other.Id))
     .catch(() => {})
 }
 
@@ -128,7 +127,7 @@ export async function startHelper(host: Host, id: string): Promise<Helper> {
       return await work(channel)
     } catch (error) {
       hangUp()
-      await engine.call('DELETE', `/containers/${id}?force=1`).catch(() => socket.destroy())
+      await engine.containers.remove(id, { force: true }).catch(() => socket.destroy())
       if (!(error instanceof ChannelClosed)) throw error
       const message = await stderr
       if (message === '') throw new HostUnreachable(name, error)
@@ -141,7 +140,7 @@ export async function startHelper(host: Host, id: string): Promise<Helper> {
     const waiting = await engine.stream({ method: 'POST', path: `/containers/${id}/wait?condition=removed` })
     removal = buffer(waiting).catch(() => socket.destroy())
     await channel.line()
-    await engine.call('POST', `/containers/${id}/start`)
+    await engine.containers.start(id)
     version = await channel.receive()
   })
   const close = async (): Promise<void> => {

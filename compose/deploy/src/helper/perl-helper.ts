@@ -1,20 +1,28 @@
 /** Runs a Perl program in a helper container on a container's host. Node cannot use netlink, and every Debian image has Perl. */
+
 import { splitPhase } from 'registry/replacements'
-import { inspect } from '../operations/updates/container-state.ts'
-import type { ContainerOnHost } from '../operations/updates/sockets.ts'
+import type { ContainerOnHost } from '../engine/hosts.ts'
+import { inspect } from '../engine/hosts.ts'
 import type { Channel } from './channel.ts'
 import { createHelper, type HelperContainer, runHelper, tooOld } from './helper-container.ts'
+import { perlSources } from './perl/sources.ts'
+
+/** The files in `perl/` of which each program consists. */
+const programs = {
+  conntrack: ['greeting.pl', 'conntrack.pl'],
+  sockets: ['greeting.pl', 'list-sockets.pl', 'sockets.pl'],
+  'keep-alive': ['greeting.pl', 'list-sockets.pl', 'keep-alive.pl'],
+}
 
 interface PerlProgram extends Pick<HelperContainer, 'NetworkMode' | 'capabilities'> {
   /** Part of the helper's name, by which the next update finds a helper that a killed command has left. */
-  purpose: string
-  source: string
+  purpose: keyof typeof programs
 }
 
 /** The helper joins the container's network namespace, unless the program has a `NetworkMode`. */
 export async function runPerl<T>(
   container: ContainerOnHost,
-  { purpose, source, ...settings }: PerlProgram,
+  { purpose, ...settings }: PerlProgram,
   converse: (channel: Channel) => Promise<T>,
 ): Promise<T> {
   const { host, id } = container
@@ -23,7 +31,7 @@ export async function runPerl<T>(
     ...settings,
     name: `rollcall-${purpose}-${splitPhase((await inspect(container)).Name).name}`,
     replacesPredecessor: true,
-    program: ['perl', '-e', `$| = 1; print "1\\n"; ${source}`],
+    program: ['perl', '-e', programs[purpose].map((name) => perlSources[name]).join('')],
   }).catch((error) => {
     throw error.status === 404 ? tooOld(host) : error
   })

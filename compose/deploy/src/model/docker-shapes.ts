@@ -25,6 +25,7 @@ export interface MountRequest {
 export interface ContainerRequest {
   Image: string
   Labels: Labels
+  Env?: string[] | null
   HostConfig: {
     Binds?: string[] | null
     Mounts?: MountRequest[] | null
@@ -37,6 +38,9 @@ export interface ContainerRequest {
     Dns?: string[] | null
     Devices?: { PathOnHost: string }[] | null
     PortBindings?: Record<string, { HostIp?: string; HostPort?: string }[] | null> | null
+    UTSMode?: string
+    DeviceRequests?: unknown[] | null
+    RestartPolicy?: { Name: string }
   }
   NetworkingConfig?: { EndpointsConfig?: Record<string, EndpointSettings | null> | null } | null
 }
@@ -70,8 +74,30 @@ export interface ContainerSummary {
 export interface ContainerDetails {
   Id: string
   Name: string
-  Config: { Labels: Labels | null }
+  Created: string
+  /** The image's ID. */
+  Image: string
+  Config: {
+    Image: string
+    Labels: Labels | null
+    Env?: string[] | null
+    Hostname?: string
+    MacAddress?: string
+    Tty?: boolean
+    Healthcheck?: { Test?: string[] | null } | null
+    ExposedPorts?: object | null
+    StopTimeout?: number | null
+  }
   HostConfig: ContainerRequest['HostConfig']
+  RestartCount?: number
+  State: {
+    Status: string
+    Running: boolean
+    StartedAt: string
+    ExitCode?: number
+    OOMKilled?: boolean
+    Health?: { Status: string; Log?: { Output: string }[] | null } | null
+  }
   Mounts: MountPoint[] | null
   NetworkSettings: { Networks: Record<string, EndpointSettings> | null } | null
 }
@@ -92,10 +118,30 @@ export interface NetworkDetails extends NetworkRequest {
   Containers?: Record<string, unknown> | null
 }
 
-/** The body of `POST /volumes/create`, and the response to `GET /volumes/NAME`. */
+/** The body of `POST /volumes/create`. */
 export interface Volume {
   Name: string
   Driver?: string
   DriverOpts?: Record<string, string> | null
   Labels?: Labels | null
+}
+
+/** The response to `GET /volumes/NAME`. */
+export type InspectedVolume = Volume & { Mountpoint: string; Options?: Record<string, string> | null }
+
+/** The response to `POST /containers/create`. Compose prints the warnings. */
+export interface CreatedContainer {
+  Id: string
+  Warnings?: string[] | null
+}
+
+/** The response to `GET /info`. */
+export interface EngineInfo {
+  ID: string
+  Name: string
+  Architecture: string
+  Labels: string[] | null
+  DockerRootDir: string
+  DriverStatus?: string[][] | null
+  SecurityOptions: string[] | null
 }

@@ -1,9 +1,9 @@
 /** Brings a project's record up to date with its containers. This also adopts a project that was started without the plugin. Pure. */
 
-import type { ProjectRecord, ServiceRecord } from '../store/records.ts'
 import type { ContainerSummary } from './docker-shapes.ts'
 import { composeIdentity, pathsLabel } from './labels.ts'
 import { dataOf, noDirectory } from './placement/project-data.ts'
+import type { ProjectRecord, ServiceRecord } from './project-record.ts'
 import { jsonLabel } from './stored-json.ts'
 
 export interface HostContainer {

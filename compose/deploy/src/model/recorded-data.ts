@@ -1,7 +1,8 @@
 /** What the records know about one host, without asking the host. Pure. */
+
 import { posix } from 'node:path'
-import { pathOnHost } from '../resources/files/project-files.ts'
-import type { ProjectRecord, VolumeRecord } from '../store/records.ts'
+import { pathOnHost } from './host-paths.ts'
+import type { ProjectRecord, VolumeRecord } from './project-record.ts'
 
 interface RecordedData {
   /** Such as "volume shop_data", or an absolute path on the host. */

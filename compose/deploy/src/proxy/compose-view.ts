@@ -3,14 +3,14 @@
  * starts them in the order of their dependencies. The previous containers must keep running through the first step, so Compose's requests
  * to stop and remove them do not reach the hosts. Other clients see the containers as they are.
  */
+
 import { posix } from 'node:path'
 import { splitPhase } from 'registry/replacements'
-import type { Host } from '../engine/hosts.ts'
+import type { ContainerOnHost, Host } from '../engine/hosts.ts'
 import type { ContainerRequest, ContainerSummary } from '../model/docker-shapes.ts'
 import type { ComposeProject } from '../model/placement/compose-project.ts'
 import { referencesOf } from '../model/placement/requirements.ts'
 import { requestedMounts } from '../model/requested-project.ts'
-import type { ContainerOnHost } from '../operations/updates/sockets.ts'
 
 /** Compose's labels that differ between two equal containers. Any other label of Compose may be its reason for a recreation. */
 const incidentalLabel = /^com\.docker\.compose\.(project\..*|replace|version|depends_on|image\.builder)$/
@@ -79,7 +79,7 @@ export class ComposeView {
     if (stopQuery === undefined) return false
     this.#postponedStops.delete(id)
     this.#roles.set(id, 'stopped')
-    await host.engine.call('POST', `/containers/${id}/stop${stopQuery}`)
+    await host.engine.containers.stop(id, stopQuery)
     return false
   }
 
@@ -94,7 +94,7 @@ export class ComposeView {
     const dependencies = Object.values(this.#project.services[service]?.depends_on ?? {})
     const isWanted = dependencies.some((each) => (each as { restart?: boolean }).restart)
     if (stop && isWanted && this.isRunning(container) && this.#roles.get(container.Id) !== 'predecessor')
-      await stop.host.engine.call('POST', `/containers/${container.Id}/restart${stop.query}`)
+      await stop.host.engine.containers.restart(container.Id, stop.query)
   }
 }
 

@@ -1,5 +1,5 @@
 import type { Host } from '../engine/hosts.ts'
-import type { ContainerRequest, ContainerSummary } from '../model/docker-shapes.ts'
+import type { ContainerRequest, ContainerSummary, CreatedContainer } from '../model/docker-shapes.ts'
 import { Refusal } from '../model/errors.ts'
 import { type ComposeIdentity, composeIdentity, projectLabel } from '../model/labels.ts'
 import { isAnonymousVolume, serviceRecordIn } from '../model/observed-record.ts'
@@ -15,9 +15,6 @@ import type { NewContainer } from '../resources/networks/networks.ts'
 import { type ProxyContext, splitPath } from './call.ts'
 import { provideMounts, warnOfChangedPaths } from './container-mounts.ts'
 
-/** Compose prints the warnings. */
-type Created = { Id: string; Warnings?: string[] | null }
-
 interface Creation {
   /** The client's path and query. */
   path: string
@@ -25,7 +22,7 @@ interface Creation {
   request: ContainerRequest
 }
 
-export async function createContainer(context: ProxyContext, creation: Creation): Promise<Created> {
+export async function createContainer(context: ProxyContext, creation: Creation): Promise<CreatedContainer> {
   const { deployments, containers, images } = context
   const { name, request } = creation
   request.Labels ??= {}
@@ -58,7 +55,7 @@ async function create(
   { path, name, request, requiredHost }: Creation & { requiredHost?: Host | undefined },
   identity: ComposeIdentity,
   read: ProjectModel | undefined,
-): Promise<Created> {
+): Promise<CreatedContainer> {
   const { service, number, isOneOff, directory } = identity
   const project = requestedProject(read?.project ?? { name: identity.project, services: {} }, identity, request)
   const model = { project, directory }
@@ -151,11 +148,11 @@ function createOn(
   host: Host,
   path: string,
   container: NewContainer,
-): Promise<Created> {
+): Promise<CreatedContainer> {
   return context.queues.run(host, async () => {
     await context.networks.prepareContainer(host, container)
     await deployment.confirmLock()
-    const created = await host.engine.call<Created>('POST', path, container.request)
+    const created = await host.engine.call<CreatedContainer>('POST', path, container.request)
     context.containers.remember(created.Id, host, container.request.Labels)
     return created
   })

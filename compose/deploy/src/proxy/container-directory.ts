@@ -1,4 +1,5 @@
 /** Knows which host has which container. For an unreachable host, the records of the projects stand in, with an unknown state. */
+
 import { isIPv4 } from 'node:net'
 import { parseFilters, withFilters } from '../engine/filters.ts'
 import type { Host } from '../engine/hosts.ts'
@@ -7,8 +8,8 @@ import { matchesFilters } from '../engine/list-filters.ts'
 import type { ContainerDetails, ContainerSummary, Labels } from '../model/docker-shapes.ts'
 import { messageOf, PluginError, Refusal } from '../model/errors.ts'
 import { projectLabel } from '../model/labels.ts'
+import type { RecordedContainer } from '../model/project-record.ts'
 import type { Resources } from '../resources/resources.ts'
-import type { RecordedContainer } from '../store/records.ts'
 
 export interface Owner {
   host: Host
@@ -97,10 +98,7 @@ export class ContainerDirectory {
   async #createdRelativeTo(reference: string, sign: -1 | 1, all: ContainerSummary[]): Promise<ContainerSummary[]> {
     const timeOf = async (reference: string): Promise<number> => {
       const { host, recorded } = await this.find(reference)
-      return (
-        recorded?.Created ??
-        Date.parse((await host.engine.call<{ Created: string }>('GET', `/containers/${reference}/json`)).Created) / 1000
-      )
+      return recorded?.Created ?? Date.parse((await host.engine.containers.inspect(reference)).Created) / 1000
     }
     const bound = await timeOf(encodeURIComponent(reference))
     // Lists have only whole seconds.
@@ -125,7 +123,7 @@ export class ContainerDirectory {
   async #search(reference: string): Promise<{ owners: (Owner & { name: string })[]; hasOwn: boolean }> {
     const { hosts, inventory } = this.#resources
     const found = await this.#withoutOutdated(
-      await hosts.collect<ContainerDetails & { Config: { Image: string } }>(`/containers/${reference}/json`),
+      await hosts.collect<ContainerDetails>(`/containers/${reference}/json`),
       ({ Config }) => Config.Labels,
     )
     const owners: (Owner & { name: string })[] = []

@@ -1,16 +1,18 @@
 /** Gives a container its volumes and files. */
+
 import { posix } from 'node:path'
+import { isNeverData } from 'registry/data-paths'
 import type { Host } from '../engine/hosts.ts'
 import type { ContainerRequest, ContainerSummary, Labels } from '../model/docker-shapes.ts'
+import { pathOnHost } from '../model/host-paths.ts'
 import { composeIdentity, mountsInLabels, mountsLabel, pathsLabel } from '../model/labels.ts'
 import { serviceRecordIn, union } from '../model/observed-record.ts'
-import { dataOf, isNeverData, projectMountsOf } from '../model/placement/project-data.ts'
+import { dataOf, projectMountsOf } from '../model/placement/project-data.ts'
 import { listOf } from '../model/placement/wording.ts'
 import { requestedMounts, requestedVolume } from '../model/requested-project.ts'
 import { notesLabelOf } from '../model/service-notes.ts'
 import type { Deployment } from '../operations/projects/deployment.ts'
 import type { ProjectModel } from '../operations/projects/project-planner.ts'
-import { pathOnHost } from '../resources/files/project-files.ts'
 import type { ProxyContext } from './call.ts'
 
 /** Records the placement, creates the volumes, copies the files, and points the request at the copies. */

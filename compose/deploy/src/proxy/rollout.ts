@@ -1,22 +1,18 @@
 /** The rolling updates of one `docker rollcall compose up`: replaces each container when Compose starts its successor. */
+
 import type { Millis } from 'registry/model'
 import { nameInPhase } from 'registry/replacements'
-import type { Host } from '../engine/hosts.ts'
+import type { ContainerOnHost, Host } from '../engine/hosts.ts'
+import { inspect } from '../engine/hosts.ts'
 import type { ContainerRequest, ContainerSummary } from '../model/docker-shapes.ts'
 import { messageOf, PluginError } from '../model/errors.ts'
 import { composeIdentity } from '../model/labels.ts'
 import type { ComposeProject } from '../model/placement/compose-project.ts'
 import { mayRollBack, type UpdatePolicy } from '../model/update-policy.ts'
 import type { Deployment } from '../operations/projects/deployment.ts'
-import { faultOf, faultReport, inspect } from '../operations/updates/container-state.ts'
+import { faultOf, faultReport } from '../operations/updates/container-state.ts'
 import { sharesDataLabel } from '../operations/updates/recovery.ts'
-import {
-  type ContainerOnHost,
-  discard,
-  type Replacement,
-  startFirst,
-  stopFirst,
-} from '../operations/updates/replacement.ts'
+import { discard, type Replacement, startFirst, stopFirst } from '../operations/updates/replacement.ts'
 import type { Resources } from '../resources/resources.ts'
 import { ComposeView } from './compose-view.ts'
 

@@ -1,75 +1,20 @@
 /**
  * What the registry remembers about deployments, as JSON in keys below `rollcall/deploy/`. The records outlive containers, and tell where
- * data is while its host is down. Field names are stored; never rename them. Anyone with the deploy token can write these keys, so a record
+ * data is while its host is down. Anyone with the deploy token can write these keys, so a record
  * alone must never choose what a host deletes or mounts.
  */
+
 import { type Client, type KvOperation, textOf, UnexpectedAnswer } from 'registry/client'
-import type { ContainerSummary, Volume } from '../model/docker-shapes.ts'
 import { messageOf, PluginError, Refusal } from '../model/errors.ts'
-import type { MoveRecord } from '../model/moves/move-record.ts'
-import type { ReplicaHosts } from '../model/placement/placement.ts'
+import type { ProjectRecord, VolumeRecord } from '../model/project-record.ts'
+import { emptyProjectRecord } from '../model/project-record.ts'
 import { storedFormat, storedJson } from '../model/stored-json.ts'
 import { projectSchema, volumeSchema } from './record-schemas.ts'
 import { recordedRequest } from './volume-options.ts'
 
-export interface ServiceRecord {
-  replicas: ReplicaHosts
-  /** The named volumes that the service has mounted. Their hosts are in the volumes' records. */
-  volumes: string[]
-  /** The hosts on which a container of the service has run with each data path, by `DataItem.key`. */
-  paths: Record<string, string[]>
-  /** The project directory from which the service was last deployed, on the user's machine. Used only for comparisons and messages. */
-  directory?: string | undefined
-  /** The ID of that directory, which a rename keeps. */
-  checkout?: string | undefined
-  /** The other directories that have deployed the service, latest first. */
-  formerCheckouts?: { id: string; directory: string }[] | undefined
-  /** The fixed ports that the service last published, such as `8081/tcp`. */
-  ports?: string[] | undefined
-}
-
-export type RecordedContainer = Pick<ContainerSummary, 'Id' | 'Names' | 'Image' | 'Created' | 'Labels'> & {
-  host: string
-}
-
-export interface ProjectRecord {
-  services: Record<string, ServiceRecord>
-  /** For each host that had the project's data before the plugin took over: the project directory there. */
-  adoptedDirectories: Record<string, string>
-  /** The hosts that may have copies of the project's files. */
-  fileHosts: string[]
-  containers: RecordedContainer[]
-  /** The hosts on which the project directory itself has data that is outdated, because a move could not set it aside. */
-  outdatedDirectories?: string[]
-  /** The hosts of the old containers that a move could not remove, by container ID. These containers are not part of the project. */
-  outdatedContainers?: Record<string, string>
-  /** While this is set, only `move` may change the project. */
-  move?: MoveRecord
-}
-
-export interface VolumeRecord {
-  /** The name and the labels. `VolumeOptions` has the driver and the options with which the volume is created. */
-  request: Volume
-  /** `planned` reserves the host, and `created` means that the volume must exist there. Empty until a container uses the volume. */
-  hosts: Record<string, 'planned' | 'created'>
-  /** The hosts on which only containers that the plugin did not create have mounted the volume. */
-  adoptedHosts?: string[] | undefined
-  /** The hosts before `forget`. They apply to a removal while `hosts` is empty. */
-  forgottenHosts?: string[] | undefined
-  /** Whether the hosts have separate data on purpose. */
-  isPerHost?: boolean | undefined
-}
-
 const prefix = 'rollcall/deploy/'
 
 export const lockKey = (project: string): string => `${prefix}locks/${project}`
-
-export const emptyProjectRecord = (): ProjectRecord => ({
-  services: {},
-  adoptedDirectories: {},
-  fileHosts: [],
-  containers: [],
-})
 
 /** Runs requests to the registry, and explains their failure. */
 export async function inRegistry<T>(requests: () => Promise<T>): Promise<T> {

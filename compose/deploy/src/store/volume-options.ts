@@ -44,13 +44,13 @@ export class VolumeOptions {
       [requestLabel]: JSON.stringify({ format: storedFormat, request }),
     }
     const hosts = await this.#hosts.reachable()
-    await Promise.all(hosts.map(({ engine }) => engine.call('POST', '/volumes/create', { Name, Labels })))
+    await Promise.all(hosts.map(({ engine }) => engine.volumes.create({ Name, Labels })))
   }
 
   async remove(name: string): Promise<void> {
     const query = filterQuery({ label: [`rollcall.helper=options of ${name}`] })
     for (const { host, value } of await this.#hosts.collect<{ Volumes: Volume[] | null }>(`/volumes?${query}`))
-      for (const { Name } of value.Volumes ?? []) await host.engine.call('DELETE', `/volumes/${Name}?force=1`)
+      for (const { Name } of value.Volumes ?? []) await host.engine.volumes.remove(Name, '?force=1')
   }
 }
 

@@ -1,5 +1,7 @@
 /** The condition of one container of a multi-host project, in one word and as text. */
+
 import type { Mount, ReportedContainer } from '../../api/container-reports.ts'
+import { isNeverData } from '../../api/data-paths.ts'
 import type { NodeName } from '../../model.ts'
 
 type ContainerCondition =
@@ -46,12 +48,8 @@ export const isActive = (container: ContainerState): boolean =>
 export const isEntryPoint = ({ ports, urls }: ReportedContainer): boolean =>
   urls.length > 0 || ports.some((port) => port.includes('->'))
 
-/** Sockets and the host's own directories are mounted to reach the host, not to store data. Some systems mount external disks below /run. */
-const systemPath =
-  /^\/(dev|proc|sys|(var\/)?run(?!\/(media|mount|mnt)\/))(\/|$)|^\/etc\/(localtime|timezone)$|\.sock(et)?$/
-
 export const isData = ({ type, source, isWritable }: Mount): boolean =>
-  isWritable && (type === 'volume' || (type === 'bind' && !systemPath.test(source)))
+  isWritable && (type === 'volume' || (type === 'bind' && !isNeverData(source)))
 
 /** `healthy`, `exited with status 1`. */
 export function conditionText(container: ContainerState): string {

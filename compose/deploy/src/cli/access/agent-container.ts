@@ -13,7 +13,7 @@ interface AgentContainer {
 export async function findAgent(engine: Engine): Promise<AgentContainer | undefined> {
   const filters = filterQuery({ label: ['com.docker.compose.service=registry'] })
   for (const { Id: id } of await engine.call<{ Id: string }[]>('GET', `/containers/json?all=1&${filters}`)) {
-    const container = await engine.find<{ Config: { Env: string[] | null } }>(`/containers/${id}/json`)
+    const container = await engine.containers.find(id)
     const variable = (key: string) => container?.Config.Env?.find((each) => each.startsWith(`${key}=`))?.split('=')[1]
     const [name, address] = [variable('NODE_NAME'), variable('PUBLIC_IP')]
     if (name && address) return { id, name, address: address.replace(/[[\]]/g, '') }

@@ -73,7 +73,7 @@ export async function tunnelUrl({ name, address }: Member, settings: Settings): 
 
 /** The node name of an engine's host. Without the agent's container, the host name is the best guess. */
 export async function identify(engine: Engine): Promise<{ name: string; address?: string }> {
-  return (await findAgent(engine)) ?? { name: (await engine.call<{ Name: string }>('GET', '/info')).Name }
+  return (await findAgent(engine)) ?? { name: (await engine.info()).Name }
 }
 
 export const isMember = (identity: { name: string; address?: string }, { name, address }: Member): boolean =>

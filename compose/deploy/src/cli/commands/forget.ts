@@ -2,14 +2,15 @@
  * `docker rollcall forget PROJECT [SERVICE...]`: deletes the records of where services and their data were. Touches no container and no
  * data. The next `up` looks for the data on every host again.
  */
+
 import { posix } from 'node:path'
 import type { Cluster } from '../../engine/cluster.ts'
 import { PluginError } from '../../model/errors.ts'
 import { composeIdentity } from '../../model/labels.ts'
 import { projectPathsOn, union } from '../../model/observed-record.ts'
+import type { ProjectRecord } from '../../model/project-record.ts'
 import { Deployment } from '../../operations/projects/deployment.ts'
 import { type Resources, resourcesOf } from '../../resources/resources.ts'
-import type { ProjectRecord } from '../../store/records.ts'
 
 export async function forget(
   cluster: Cluster,

@@ -48,10 +48,10 @@ export async function readmit(cluster: Cluster, args: string[], resources = reso
       `These containers on ${name} will only be stopped, because docker rollcall has neither created nor replaced them: ${kept.join(', ')}`,
     )
   if (stopped.length > 0) await confirm(`Readmit ${name}?`, isConfirmed)
-  await Promise.all(stopped.map(({ Id }) => host.engine.call('POST', `/containers/${Id}/stop`)))
+  await Promise.all(stopped.map(({ Id }) => host.engine.containers.stop(Id)))
   for (const project of union(old.flatMap(({ Labels }) => composeIdentity(Labels)?.project ?? [])))
     await resources.files.cleanUp(host, project)
-  await Promise.all(old.map(({ Id }) => host.engine.call('DELETE', `/containers/${Id}?force=1`)))
+  await Promise.all(old.map(({ Id }) => host.engine.containers.remove(Id, { force: true })))
   await unmarkHost(registry, name, 'abandoned')
   print(`${name} takes new containers.`)
   return 0

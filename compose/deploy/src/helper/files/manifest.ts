@@ -1,8 +1,10 @@
 /** What Rollcall has put into a tree. Any difference between the manifest and the tree is the work of a container. */
+
 import { closeSync, existsSync, fsyncSync, openSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { basename, dirname } from 'node:path'
 import * as z from 'zod/mini'
-import { type Entry, type Hashes, type Mount, projectsDirectory } from '../protocol.ts'
+import { projectsDirectory } from '../../model/host-paths.ts'
+import type { Entry, Hashes, Mount } from '../protocol.ts'
 
 /** The local entry at the time of the copy. */
 export interface Copy extends Entry {

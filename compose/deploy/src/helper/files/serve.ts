@@ -1,6 +1,8 @@
 /** The host's side of the protocol. It changes files only after all content has arrived, so a lost connection changes nothing. */
+
 import { createHash } from 'node:crypto'
 import { appendFileSync, chmodSync, closeSync, mkdirSync, openSync, readdirSync, rmdirSync, rmSync } from 'node:fs'
+import { projectsDirectory } from '../../model/host-paths.ts'
 import { type Channel, ChannelClosed } from '../channel.ts'
 import {
   type Hashes,
@@ -8,7 +10,6 @@ import {
   type Listing,
   type LocalEntry,
   type Progress,
-  projectsDirectory,
   protocolVersion,
   type Request,
   type TreeName,

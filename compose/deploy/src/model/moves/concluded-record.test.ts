@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
-import { emptyProjectRecord, type ProjectRecord } from '../../store/records.ts'
+import type { ProjectRecord } from '../project-record.ts'
+import { emptyProjectRecord } from '../project-record.ts'
 import { concludeIn } from './concluded-record.ts'
 import type { MovedContainer, MovedItem, MoveRecord } from './move-record.ts'
 import type { Outcome } from './steps.ts'

@@ -1,8 +1,8 @@
 /** Writes the outcome of a move into the project's record. */
 
-import type { ProjectRecord, VolumeRecord } from '../../store/records.ts'
 import { projectPathsOn, serviceRecordIn, union } from '../observed-record.ts'
 import { contains } from '../placement/project-data.ts'
+import type { ProjectRecord, VolumeRecord } from '../project-record.ts'
 import type { MoveRecord } from './move-record.ts'
 import type { Outcome } from './steps.ts'
 

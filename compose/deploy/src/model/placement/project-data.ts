@@ -1,5 +1,7 @@
 /** Which mounts of a project are data that stays on one host, and which are files that the plugin copies. Pure. */
+
 import { posix } from 'node:path'
+import { isNeverData } from 'registry/data-paths'
 import type { ComposeProject } from './compose-project.ts'
 
 export interface DataItem {
@@ -31,17 +33,6 @@ export interface Mount extends Omit<DataItem, 'services'> {
 
 /** The project directory of a container that has none. No path is below it, so all mounts are paths of the host. */
 export const noDirectory = '/\0'
-
-/** Some distributions mount external disks below /run. */
-const systemPaths = [
-  /^\/(etc|usr\/src|var\/lib\/docker(\/containers|\/volumes)?)?$/,
-  /^\/(dev|proc|sys|(var\/)?run(?!\/(media|mount|mnt)\/)|(usr\/)?lib\/modules|usr\/share\/zoneinfo|tmp\/\.X11-unix)(\/|$)/,
-  /^\/etc\/(localtime|timezone|hosts|hostname|resolv\.conf|machine-id|os-release|passwd|group)$/,
-  /\.sock(et)?$/,
-]
-
-/** Whether a mount of this path of the host is never data, even if it is writable. */
-export const isNeverData = (path: string): boolean => systemPaths.some((pattern) => pattern.test(path))
 
 /**
  * Named volumes, writable mounts, and the read-only mounts that overlap with a writable mount. System paths such as Docker's socket are not data.

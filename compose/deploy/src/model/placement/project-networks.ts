@@ -1,5 +1,5 @@
 /** The networks that a project's services use, and whether each network can span hosts. Pure. */
-import { isolatingOptionOf } from '../../resources/networks/parts.ts'
+import { isolatingOptionOf } from '../network-options.ts'
 import type { ComposeNetwork } from './compose-project.ts'
 import type { PlacementInput } from './placement.ts'
 

@@ -1,13 +1,13 @@
 /** Decides what a move does with each mount of its containers, and whether that is safe. Pure. */
+
 import { posix } from 'node:path'
+import { isNeverData } from 'registry/data-paths'
 import type { Content, Place } from '../../helper/moves/survey.ts'
-import type { Volume } from '../../model/docker-shapes.ts'
+import type { InspectedVolume } from '../../model/docker-shapes.ts'
 import { oldCopyPath, stagingPath } from '../../model/moves/move-paths.ts'
 import type { MovedItem } from '../../model/moves/move-record.ts'
 import { isAnonymousVolume } from '../../model/observed-record.ts'
-import { contains, isNeverData } from '../../model/placement/project-data.ts'
-
-export type InspectedVolume = Volume & { Mountpoint: string; Options?: Record<string, string> | null }
+import { contains } from '../../model/placement/project-data.ts'
 
 /** A path or a volume that the containers mount, as both hosts have it now. */
 export interface SurveyedMount {

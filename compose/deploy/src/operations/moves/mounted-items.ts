@@ -1,13 +1,12 @@
-/** Checks the items of a resumed move against containers, which a token for the registry cannot forge. Changes nothing. */
 import { posix } from 'node:path'
 import type { Host } from '../../engine/hosts.ts'
 import type { ContainerDetails } from '../../model/docker-shapes.ts'
 import { Refusal } from '../../model/errors.ts'
+import { pathOnHost } from '../../model/host-paths.ts'
 import { composeIdentity, mountsInLabels, mountsLabel } from '../../model/labels.ts'
 import type { MovedItem } from '../../model/moves/move-record.ts'
 import { contains } from '../../model/placement/project-data.ts'
-import { pathOnHost } from '../../resources/files/project-files.ts'
-import { deviceOf, type InspectedVolume, isSystemPath } from './data-plan.ts'
+import { deviceOf, isSystemPath } from './data-plan.ts'
 import type { MoveContext } from './mover.ts'
 
 /** The items whose place on this host corresponds to a mount of the containers, which may be on either host of the move. */
@@ -30,8 +29,8 @@ export async function mountedItems(
   const written = containers.flatMap((each) => each.Mounts ?? []).filter(({ Type, RW }) => Type === 'bind' && RW)
   for (const { Config, Mounts } of containers) {
     const directory = Config.Labels?.[mountsLabel] ? undefined : composeIdentity(Config.Labels)?.directory
-    for (const { Type, Name, Source } of Mounts ?? []) {
-      const volume = Type === 'volume' ? await host.engine.find<InspectedVolume>(`/volumes/${Name}`) : undefined
+    for (const { Type, Name = '', Source } of Mounts ?? []) {
+      const volume = Type === 'volume' ? await host.engine.volumes.find(Name) : undefined
       const device = volume && deviceOf(volume)
       if (volume) mounts.push(device ? { path: device } : { path: volume.Mountpoint, volume: volume.Name })
       if (Type !== 'bind' || !written.some((each) => contains(Source, each.Source))) continue

@@ -1,15 +1,16 @@
-/** Gathers the facts about both hosts of a move, and turns them into its record and the plan that the user sees. Changes nothing. */
 import { posix } from 'node:path'
+import { isNeverData } from 'registry/data-paths'
 import type { Host } from '../../engine/hosts.ts'
 import type { HostDisk } from '../../helper/host-disk.ts'
 import type { Content, Place } from '../../helper/moves/survey.ts'
 import type { ContainerSummary } from '../../model/docker-shapes.ts'
+import { pathOnHost } from '../../model/host-paths.ts'
 import type { MovedItem, MoveRecord } from '../../model/moves/move-record.ts'
 import { dataPathsOf, isAnonymousVolume, union } from '../../model/observed-record.ts'
-import { contains, isNeverData } from '../../model/placement/project-data.ts'
+import { contains } from '../../model/placement/project-data.ts'
 import { listOf } from '../../model/placement/wording.ts'
 import { sharedContainers } from '../../model/requested-project.ts'
-import { containerRootOf, manifestEntryOf, pathOnHost } from '../../resources/files/project-files.ts'
+import { containerRootOf, manifestEntryOf } from '../../resources/files/project-files.ts'
 import type { Resources } from '../../resources/resources.ts'
 import type { ProjectState } from '../projects/project-state.ts'
 import { copyRequest } from '../relocation/copy-request.ts'
@@ -17,7 +18,6 @@ import type { Original } from '../relocation/original.ts'
 import {
   deviceOf,
   hostLogs,
-  type InspectedVolume,
   isSystemPath,
   planData,
   type SurveyedMount,
@@ -54,11 +54,7 @@ export async function planMove(
   const { service, source, target } = request
   const originals = inStartOrder(request.originals)
   const [[dockerRoot = '', targetRoot = ''], owners] = await Promise.all([
-    Promise.all(
-      [source, target].map(
-        async ({ engine }) => (await engine.call<{ DockerRootDir: string }>('GET', '/info')).DockerRootDir,
-      ),
-    ),
+    Promise.all([source, target].map(async ({ engine }) => (await engine.info()).DockerRootDir)),
     Promise.all([source, target].map(containerRootOf)),
   ])
   const found = await mountsOf(state, request, targetRoot)
@@ -100,7 +96,7 @@ export async function planMove(
     service: identity.service,
     number: identity.number,
     wasRunning: ['running', 'restarting', 'paused'].includes(summary.State),
-    restartPolicy: (details.HostConfig as { RestartPolicy?: object }).RestartPolicy,
+    restartPolicy: details.HostConfig.RestartPolicy,
     ports: [],
   }))
   const lines = [
@@ -139,8 +135,8 @@ async function mountsOf(
   const projectMounts = originals.flatMap((each) => each.projectMounts)
   const placeOn = ({ name }: Host) => ({ project, adoptedDirectory: record.adoptedDirectories[name] })
   const volumes = union(all.flatMap(({ Type, Name = '' }) => (Type === 'volume' ? Name : []))).map(async (name) => {
-    const from = await source.engine.call<InspectedVolume>('GET', `/volumes/${name}`)
-    const to = await target.engine.find<InspectedVolume>(`/volumes/${name}`)
+    const from = await source.engine.volumes.inspect(name)
+    const to = await target.engine.volumes.find(name)
     const device = deviceOf(from)
     const title = isAnonymousVolume(name)
       ? `the anonymous volume at ${all.find(({ Name }) => Name === name)?.Destination}`

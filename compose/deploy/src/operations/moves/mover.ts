@@ -1,8 +1,7 @@
-/** Carries out the steps of one move on its two hosts. A host that has left the cluster is skipped, so that every move can end. */
 import { setTimeout as pause } from 'node:timers/promises'
 import type { Host } from '../../engine/hosts.ts'
 import type { HostDisk } from '../../helper/host-disk.ts'
-import type { ContainerDetails, ContainerRequest, Volume } from '../../model/docker-shapes.ts'
+import type { ContainerDetails, ContainerRequest } from '../../model/docker-shapes.ts'
 import { HostUnreachable, messageOf, PluginError, Refusal } from '../../model/errors.ts'
 import { projectLabel } from '../../model/labels.ts'
 import { concludeIn, movedVolume } from '../../model/moves/concluded-record.ts'
@@ -25,7 +24,7 @@ import { inRegistry } from '../../store/records.ts'
 import type { Deployment } from '../projects/deployment.ts'
 import { createCopy, prepareCopy } from '../relocation/container-copy.ts'
 import { listeningPorts, untilReady } from '../updates/readiness.ts'
-import { type InspectedVolume, oldVolumeOf, quoted, restoreAdvice } from './data-plan.ts'
+import { oldVolumeOf, quoted, restoreAdvice } from './data-plan.ts'
 import { mountedItems } from './mounted-items.ts'
 import type { MovePlan } from './move-plan.ts'
 
@@ -36,8 +35,6 @@ export interface MoveContext {
   /** Cancels the steps before the commit point. */
   signal: AbortSignal
 }
-
-type Inspection = ContainerDetails & { State: { Running: boolean; Status: string; StartedAt: string } }
 
 /** Long enough for the election that follows the loss of a host. */
 const recordAttempts = 8
@@ -86,8 +83,7 @@ export class Mover implements MoveActions {
         lines.push(`  - ${restoreAdvice(item, old?.isEmpty === false)}`)
       }
       for (const { id, restartPolicy } of containers)
-        if (await this.#original(source, id))
-          await source.engine.call('POST', `/containers/${id}/update`, { RestartPolicy: restartPolicy })
+        if (await this.#original(source, id)) await source.engine.containers.setRestartPolicy(id, restartPolicy)
     }
     await this.conclude('undone')
     return [...lines, 'When all data is in place, run `docker rollcall compose up -d`.'].join('\n')
@@ -114,9 +110,9 @@ export class Mover implements MoveActions {
     resources.log(`Preparing ${target.name}`)
     for (const original of originals) await prepareCopy(resources, deployment, original, target)
     for (const name of volumes) {
-      if (await target.engine.find(`/volumes/${name}`)) continue
-      const request = requestFor(await source.engine.call<Volume>('GET', `/volumes/${name}`))
-      await target.engine.call('POST', '/volumes/create', {
+      if (await target.engine.volumes.find(name)) continue
+      const request = requestFor(await source.engine.volumes.inspect(name))
+      await target.engine.volumes.create({
         ...request,
         Labels: { ...request.Labels, [moveLabel]: id },
       })
@@ -130,7 +126,7 @@ export class Mover implements MoveActions {
       const edit = (request: ContainerRequest) => markRequest(request, id)
       const copy = await createCopy(resources, deployment, original, target, { companions, edit })
       companions.set(container.id, copy.id)
-      await resources.networks.untilRouted(target, (await this.#copyOf(target, container)) as Inspection)
+      await resources.networks.untilRouted(target, (await this.#copyOf(target, container)) as ContainerDetails)
     }
     if (items.length > 0) {
       const { value: node } = await inRegistry(() => resources.registry.catalog.node(target.name))
@@ -149,11 +145,11 @@ export class Mover implements MoveActions {
     for (const { id, name } of containers.toReversed()) {
       resources.log(`Stopping ${name} on ${source.name}`)
       await this.#context.deployment.confirmLock()
-      await source.engine.call('POST', `/containers/${id}/update`, { RestartPolicy: { Name: 'no' } })
-      await source.engine.call('POST', `/containers/${id}/stop`)
+      await source.engine.containers.setRestartPolicy(id, { Name: 'no' })
+      await source.engine.containers.stop(id)
     }
     const states = async () => {
-      const all = containers.map(({ id }) => source.engine.call<Inspection>('GET', `/containers/${id}/json`))
+      const all = containers.map(({ id }) => source.engine.containers.inspect(id))
       return (await Promise.all(all)).map(({ State }) => State.Running || State.StartedAt)
     }
     const stopped = await states()
@@ -192,7 +188,7 @@ export class Mover implements MoveActions {
       try {
         if (copy === undefined) throw new Refusal(`${container.name} has been removed from ${target.name}`)
         if (starts && !this.#plan) await resources.networks.restoreParts(target, copy)
-        if (starts) await target.engine.call('POST', `/containers/${copy.Id}/start`)
+        if (starts) await target.engine.containers.start(copy.Id)
         await untilReady(resources, { host: target, id: copy.Id }, container.ports)
         await resources.networks.untilForwarded(target, copy.Id)
       } catch (error) {
@@ -220,9 +216,9 @@ export class Mover implements MoveActions {
         this.#context.deployment.warn(
           `another program has started ${name} on ${source.name}. What it wrote since is only in the old copy.`,
         )
-        await source.engine.call('POST', `/containers/${id}/stop`)
+        await source.engine.containers.stop(id)
       }
-      await source.engine.call('DELETE', `/containers/${id}?force=1`).catch((error) => {
+      await source.engine.containers.remove(id, { force: true }).catch((error) => {
         if (error instanceof HostUnreachable) throw error
         this.#leftContainers.set(
           id,
@@ -259,7 +255,6 @@ export class Mover implements MoveActions {
     const source = this.#host('source')
     if (source === undefined) return
     for (const { id, name, wasRunning, restartPolicy } of this.#move.containers) {
-      const path = `/containers/${id}`
       if ((await this.#original(source, id)) === undefined) {
         deployment.warn(
           `${name} has been removed from ${source.name}. Run \`docker rollcall compose up\` to create it again.`,
@@ -267,12 +262,12 @@ export class Mover implements MoveActions {
         continue
       }
       // Docker may still be carrying out the request of a killed command. This request returns when the container has stopped.
-      await source.engine.call('POST', `${path}/stop`)
-      await source.engine.call('POST', `${path}/update`, { RestartPolicy: restartPolicy })
+      await source.engine.containers.stop(id)
+      await source.engine.containers.setRestartPolicy(id, restartPolicy)
       if (!wasRunning) continue
       resources.log(`Starting ${name} on ${source.name} again`)
       await deployment.confirmLock()
-      await source.engine.call('POST', `${path}/start`).catch((error) => {
+      await source.engine.containers.start(id).catch((error) => {
         if (error instanceof HostUnreachable) throw error
         deployment.warn(`cannot start ${name}: ${messageOf(error)}`)
       })
@@ -291,7 +286,7 @@ export class Mover implements MoveActions {
       if (copy === undefined) continue
       // The containers of a finished move keep its label.
       if (this.#plan || copy.State.Status === 'created' || originals.some(({ Name }) => Name === copy.Name))
-        await target.engine.call('DELETE', `/containers/${copy.Id}?force=1`)
+        await target.engine.containers.remove(copy.Id, { force: true })
       else
         throw new Refusal(
           `${container.name} has run on ${target.name}, and its original is not available. If you do not need the container, remove it there.`,
@@ -317,7 +312,7 @@ export class Mover implements MoveActions {
       kept.push(item.volume)
     }
     for (const name of volumes.filter((name) => !kept.includes(name))) {
-      const volume = await target.engine.find<Volume>(`/volumes/${name}`)
+      const volume = await target.engine.volumes.find(name)
       if (volume?.Labels?.[moveLabel] === id) await this.#removeVolume(target, name)
     }
   }
@@ -349,7 +344,7 @@ export class Mover implements MoveActions {
     const [place] = await disk.call('places', [item.from])
     if ((await this.#provenItems(source, 'from')).includes(item)) {
       // Without Compose's labels, `down --volumes` leaves this volume alone.
-      if (volume && !place?.isEmpty) await source.engine.call('POST', '/volumes/create', { Name: oldVolumeOf(item) })
+      if (volume && !place?.isEmpty) await source.engine.volumes.create({ Name: oldVolumeOf(item) })
       if (!(await disk.call('setAside', item)))
         this.#context.deployment.warn(
           `another program has written to ${item.title} on ${source.name}, so it stays there.`,
@@ -372,15 +367,15 @@ export class Mover implements MoveActions {
     return mountedItems(this.#context, host, side, items, [...originals, ...copies.flatMap((each) => each ?? [])])
   }
 
-  async #reachableOriginals(): Promise<Inspection[]> {
+  async #reachableOriginals(): Promise<ContainerDetails[]> {
     const source = (await this.#context.resources.hosts.reachable()).find(({ name }) => name === this.#move.source)
     const found = await Promise.all(this.#move.containers.map(({ id }) => source && this.#original(source, id)))
     return found.flatMap((each) => each ?? [])
   }
 
   /** @throws Refusal if the record gives the ID of another container */
-  async #original(source: Host, id: string): Promise<Inspection | undefined> {
-    const found = await source.engine.find<Inspection>(`/containers/${id}/json`)
+  async #original(source: Host, id: string): Promise<ContainerDetails | undefined> {
+    const found = await source.engine.containers.find(id)
     if (found === undefined || this.#plan !== undefined) return found
     const project = this.#context.deployment.state.name
     const hasName = this.#move.containers.every((each) => each.id !== id || found.Name === `/${each.name}`)
@@ -393,17 +388,17 @@ export class Mover implements MoveActions {
   /** Keeps a volume that has content. */
   async #removeVolume(host: Host, name: string): Promise<void> {
     const { engine } = host
-    const volume = await engine.find<InspectedVolume>(`/volumes/${name}`)
+    const volume = await engine.volumes.find(name)
     if (volume?.Driver !== 'local') return
     const [place] = await this.#context.diskOf(host).call('places', [volume.Mountpoint])
     if (!place?.isEmpty) return
-    await engine.call('DELETE', `/volumes/${name}`).catch((error) => {
+    await engine.volumes.remove(name).catch((error) => {
       if (!(error instanceof PluginError && [404, 409].includes(error.status))) throw error
     })
   }
 
-  async #copyOf({ engine }: Host, { name }: MovedContainer): Promise<Inspection | undefined> {
-    const found = await engine.find<Inspection>(`/containers/${name}/json`)
+  async #copyOf({ engine }: Host, { name }: MovedContainer): Promise<ContainerDetails | undefined> {
+    const found = await engine.containers.find(name)
     return found?.Config.Labels?.[moveLabel] === this.#move.id ? found : undefined
   }
 

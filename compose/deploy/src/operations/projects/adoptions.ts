@@ -2,11 +2,12 @@
  * Checks the record's adopted directories against the hosts. Containers mount these directories and root writes to them, so a token that
  * can change the record must not choose them. A container of the project confirms its directory, and leaves a marker when it is removed.
  */
+
 import { createHash } from 'node:crypto'
 import { posix } from 'node:path'
 import type { Host } from '../../engine/hosts.ts'
-import { projectsDirectory } from '../../helper/protocol.ts'
 import { Refusal } from '../../model/errors.ts'
+import { projectsDirectory } from '../../model/host-paths.ts'
 import { composeIdentity, mountsInLabels, mountsLabel } from '../../model/labels.ts'
 import type { ProjectMount } from '../../model/placement/project-data.ts'
 import type { Resources } from '../../resources/resources.ts'

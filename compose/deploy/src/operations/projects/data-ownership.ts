@@ -2,13 +2,14 @@
  * On one host, `./data` belongs to a directory. In the cluster, `./data` belongs to the project's name. Finds the cases in which the
  * difference makes data empty or shared. A certain case is a conflict, and a possible case is a warning. Pure.
  */
+
 import { posix } from 'node:path'
+import { pathOnHost } from '../../model/host-paths.ts'
 import { composeIdentity, mountsInLabels } from '../../model/labels.ts'
 import type { Placement } from '../../model/placement/placement.ts'
 import { contains, type Mount, mountsOf } from '../../model/placement/project-data.ts'
 import { describeData, listOf } from '../../model/placement/wording.ts'
-import { pathOnHost } from '../../resources/files/project-files.ts'
-import type { ProjectRecord, ServiceRecord, VolumeRecord } from '../../store/records.ts'
+import type { ProjectRecord, ServiceRecord, VolumeRecord } from '../../model/project-record.ts'
 import type { ProjectModel } from './project-planner.ts'
 import type { ProjectState } from './project-state.ts'
 

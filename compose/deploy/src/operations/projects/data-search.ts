@@ -2,16 +2,19 @@
  * Finds the hosts that hold a project's data. Records decide where they exist, and are checked against the host. Data without a record is
  * looked for on every host, so it cannot be placed while a host is unreachable.
  */
+
 import { posix } from 'node:path'
 import type { Host } from '../../engine/hosts.ts'
-import { isWithin, projectsDirectory } from '../../helper/protocol.ts'
+import { isWithin } from '../../helper/protocol.ts'
+import type { InspectedVolume } from '../../model/docker-shapes.ts'
 import type { HostUnreachable } from '../../model/errors.ts'
+import { pathOnHost, projectsDirectory } from '../../model/host-paths.ts'
 import { type HostContainer, projectPathsOn, union } from '../../model/observed-record.ts'
 import type { DataItem } from '../../model/placement/project-data.ts'
 import { abandonAdvice } from '../../model/placement/wording.ts'
-import { type PathFacts, pathOnHost } from '../../resources/files/project-files.ts'
+import type { ProjectRecord, ServiceRecord, VolumeRecord } from '../../model/project-record.ts'
+import type { PathFacts } from '../../resources/files/project-files.ts'
 import type { Resources } from '../../resources/resources.ts'
-import type { ProjectRecord, ServiceRecord, VolumeRecord } from '../../store/records.ts'
 
 export interface DataLocation {
   hosts: string[]
@@ -67,9 +70,7 @@ class DataSearch {
   }
 
   async volume(item: DataItem, record: VolumeRecord | undefined): Promise<DataLocation> {
-    const copies = await this.#resources.hosts.collect<{ Driver: string; Mountpoint: string; Options: object | null }>(
-      `/volumes/${encodeURIComponent(item.name)}`,
-    )
+    const copies = await this.#resources.hosts.collect<InspectedVolume>(`/volumes/${encodeURIComponent(item.name)}`)
     this.#noteFailure()
     const recorded = Object.keys(record?.hosts ?? {})
     if (recorded.length > 0) {

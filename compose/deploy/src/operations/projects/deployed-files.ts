@@ -1,13 +1,14 @@
 /** Decides which mounted files one deployment copies to which host, and removes the copies that no container needs any more. */
+
 import { posix } from 'node:path'
 import type { Host } from '../../engine/hosts.ts'
 import { Refusal } from '../../model/errors.ts'
+import { pathOnHost } from '../../model/host-paths.ts'
 import { composeIdentity, mountsInLabels } from '../../model/labels.ts'
 import { serviceRecordIn, union } from '../../model/observed-record.ts'
 import { contains, type ProjectMount } from '../../model/placement/project-data.ts'
 import { SerialQueues } from '../../model/serial-queues.ts'
 import { checkoutIdOf, hasLocalData, localStats } from '../../resources/files/checkout.ts'
-import { pathOnHost } from '../../resources/files/project-files.ts'
 import { describeReport } from '../../resources/files/report.ts'
 import type { Resources } from '../../resources/resources.ts'
 import type { Deployment } from './deployment.ts'

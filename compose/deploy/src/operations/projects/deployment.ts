@@ -4,7 +4,7 @@
  */
 
 import type { Host } from '../../engine/hosts.ts'
-import type { ContainerSummary, Volume } from '../../model/docker-shapes.ts'
+import type { ContainerSummary } from '../../model/docker-shapes.ts'
 import { messageOf, Refusal } from '../../model/errors.ts'
 import { composeIdentity, projectLabel } from '../../model/labels.ts'
 import { unfinishedMove } from '../../model/moves/move-record.ts'
@@ -13,11 +13,12 @@ import type { ServicePlacement } from '../../model/placement/placement.ts'
 import type { DataItem } from '../../model/placement/project-data.ts'
 import { unsupportedKeys } from '../../model/placement/unsupported.ts'
 import { abandonAdvice } from '../../model/placement/wording.ts'
+import type { ProjectRecord } from '../../model/project-record.ts'
+import { emptyProjectRecord } from '../../model/project-record.ts'
 import { SerialQueues } from '../../model/serial-queues.ts'
 import type { Resources } from '../../resources/resources.ts'
 import { requireCurrentHosts } from '../../store/host-records.ts'
 import { lockProject, type ProjectLock } from '../../store/project-lock.ts'
-import { emptyProjectRecord, type ProjectRecord } from '../../store/records.ts'
 import { recoverReplacements } from '../updates/recovery.ts'
 import { Adoptions } from './adoptions.ts'
 import { DeployedFiles } from './deployed-files.ts'
@@ -210,7 +211,7 @@ export class Deployment {
     const recorded = await records.volumes('consistent')
     for (const { host, name } of mounted) {
       if (recorded.get(name)?.hosts[host] === 'created') continue
-      const volume = await hosts.all.find((each) => each.name === host)?.engine.find<Volume>(`/volumes/${name}`)
+      const volume = await hosts.all.find((each) => each.name === host)?.engine.volumes.find(name)
       if (volume !== undefined) await volumes.adopt(host, volume)
     }
   }

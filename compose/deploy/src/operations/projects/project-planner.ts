@@ -1,7 +1,8 @@
 /** Gathers the facts that placement needs, once for each command, and calls the pure planner. Changes nothing in the cluster. */
 
 import type { Located } from '../../engine/inventory.ts'
-import type { ContainerSummary } from '../../model/docker-shapes.ts'
+import type { ContainerSummary, EngineInfo } from '../../model/docker-shapes.ts'
+import { isProjectName } from '../../model/host-paths.ts'
 import { composeIdentity } from '../../model/labels.ts'
 import { ambiguityOf, isAnonymousVolume } from '../../model/observed-record.ts'
 import type { ComposeProject } from '../../model/placement/compose-project.ts'
@@ -16,13 +17,13 @@ import {
 } from '../../model/placement/placement.ts'
 import { clashOf, fixedPortsOf } from '../../model/placement/ports.ts'
 import { type DataItem, dataOf } from '../../model/placement/project-data.ts'
+import type { ProjectRecord, VolumeRecord } from '../../model/project-record.ts'
 import { checkoutIdOf, hasLocalData } from '../../resources/files/checkout.ts'
-import { isProjectName } from '../../resources/files/project-files.ts'
 import { checkSources } from '../../resources/files/sources.ts'
 import type { NetworkSurvey } from '../../resources/networks/networks.ts'
 import type { Resources } from '../../resources/resources.ts'
 import { markedHosts } from '../../store/host-records.ts'
-import { inRegistry, type ProjectRecord, type VolumeRecord } from '../../store/records.ts'
+import { inRegistry } from '../../store/records.ts'
 import { checkOwnership } from './data-ownership.ts'
 import { type DataLocation, searchData } from './data-search.ts'
 import type { ProjectState } from './project-state.ts'
@@ -232,7 +233,7 @@ export class ProjectPlanner {
     const { hosts, networks, registry } = this.#resources
     const [survey, engines, { value: nodes }, drained] = await Promise.all([
       inRegistry(() => networks.survey()),
-      hosts.collect<{ Architecture: string; Labels: string[] | null }>('/info'),
+      hosts.collect<EngineInfo>('/info'),
       inRegistry(() => registry.catalog.nodes({ stale: true })),
       markedHosts(registry, 'drained', 'stale'),
     ])

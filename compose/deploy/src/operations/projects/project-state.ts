@@ -4,8 +4,8 @@ import type { Located } from '../../engine/inventory.ts'
 import type { ContainerSummary } from '../../model/docker-shapes.ts'
 import { composeIdentity } from '../../model/labels.ts'
 import { type HostContainer, observedRecord } from '../../model/observed-record.ts'
+import type { ProjectRecord } from '../../model/project-record.ts'
 import type { Resources } from '../../resources/resources.ts'
-import type { ProjectRecord } from '../../store/records.ts'
 
 export interface ProjectState {
   /** '' for containers that belong to no project. Their record is never saved. */

@@ -1,18 +1,18 @@
 /** Creates a copy of a container on another host. The copy has the same image and Compose labels, so the next `up` leaves it alone. */
+
 import { posix } from 'node:path'
-import type { Host } from '../../engine/hosts.ts'
+import type { ContainerOnHost, Host } from '../../engine/hosts.ts'
 import type { ContainerRequest } from '../../model/docker-shapes.ts'
 import { Refusal } from '../../model/errors.ts'
+import { pathOnHost } from '../../model/host-paths.ts'
 import { mountsInLabels, mountsLabel, pathsLabel } from '../../model/labels.ts'
 import { dataPathsOf, serviceRecordIn, union } from '../../model/observed-record.ts'
 import { contains } from '../../model/placement/project-data.ts'
 import { requestedMounts } from '../../model/requested-project.ts'
-import { pathOnHost } from '../../resources/files/project-files.ts'
 import { namedUsesOf, withVersion } from '../../resources/images/image-uses.ts'
 import { redirectImages } from '../../resources/images/requested-images.ts'
 import type { Resources } from '../../resources/resources.ts'
 import type { Deployment } from '../projects/deployment.ts'
-import type { ContainerOnHost } from '../updates/replacement.ts'
 import { copyRequest } from './copy-request.ts'
 import { copyInjectedFiles } from './injected-files.ts'
 import type { Original } from './original.ts'
@@ -93,11 +93,10 @@ export async function createCopy(
   const { engine } = target
   const { Id: id } = await engine.call<{ Id: string }>('POST', `/containers/create?name=${name}`, request)
   try {
-    for (const [network, EndpointConfig] of later)
-      await engine.call('POST', `/networks/${encodeURIComponent(network)}/connect`, { Container: id, EndpointConfig })
+    for (const [network, EndpointConfig] of later) await engine.containers.connect(id, network, EndpointConfig)
     await copyInjectedFiles(original, { host: target, id })
   } catch (error) {
-    await engine.call('DELETE', `/containers/${id}`).catch(() => {})
+    await engine.containers.remove(id).catch(() => {})
     throw error
   }
   return { host: target, id }

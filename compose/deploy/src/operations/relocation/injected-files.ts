@@ -1,10 +1,11 @@
 /** Copies the secrets and configs that Compose has written into a container's own file system. */
+
 import { posix } from 'node:path'
 import { Readable } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
+import type { ContainerOnHost } from '../../engine/hosts.ts'
 import { PluginError } from '../../model/errors.ts'
 import { notesIn } from '../../model/service-notes.ts'
-import type { ContainerOnHost } from '../updates/replacement.ts'
 import type { Original } from './original.ts'
 
 const blockSize = 512

@@ -1,21 +1,14 @@
 /** A project's containers as their hosts describe them. `move` and `drain` have no Compose files, and work from this description. */
+
 import { posix } from 'node:path'
 import { splitPhase } from 'registry/replacements'
 import type { Host } from '../../engine/hosts.ts'
 import type { ContainerDetails, ContainerSummary } from '../../model/docker-shapes.ts'
+import { pathOnHost } from '../../model/host-paths.ts'
 import { type ComposeIdentity, composeIdentity, mountsInLabels, mountsLabel } from '../../model/labels.ts'
 import { contains, type ProjectMount } from '../../model/placement/project-data.ts'
-import { pathOnHost } from '../../resources/files/project-files.ts'
 import type { Resources } from '../../resources/resources.ts'
 import type { ProjectState } from '../projects/project-state.ts'
-
-/** The response to `GET /containers/ID/json`, with the fields that a copy needs. */
-interface Inspection extends ContainerDetails {
-  /** The image's ID. */
-  Image: string
-  Config: ContainerDetails['Config'] & { Image: string; Hostname?: string; MacAddress?: string }
-  HostConfig: ContainerDetails['HostConfig'] & { UTSMode?: string; DeviceRequests?: unknown[] | null }
-}
 
 export interface Original {
   host: Host
@@ -24,7 +17,7 @@ export interface Original {
   identity: ComposeIdentity
   summary: ContainerSummary
   /** As the client asked for the container: without the aliases and name servers that the plugin has added. */
-  details: Inspection
+  details: ContainerDetails
   /** `source` is the absolute path on the host. */
   projectMounts: (ProjectMount & { source: string })[]
 }
@@ -35,7 +28,7 @@ export async function inspectProject({ hosts, networks }: Resources, state: Proj
     const host = hosts.all.find(({ name }) => name === hostName)
     const identity = composeIdentity(summary.Labels)
     if (host === undefined || identity === undefined || identity.isOneOff) return []
-    const details = await host.engine.call<Inspection>('GET', `/containers/${summary.Id}/json`)
+    const details = await host.engine.containers.inspect(summary.Id)
     await networks.present([details])
     const projectMounts = projectMountsOn(state, hostName, summary, identity.directory)
     return [{ host, name: splitPhase(details.Name).name, identity, summary, details, projectMounts }]

@@ -1,9 +1,10 @@
 /** Moves a container without data to another host. */
+
 import { nameInPhase } from 'registry/replacements'
 import type { Host } from '../../engine/hosts.ts'
+import { inspect } from '../../engine/hosts.ts'
 import type { Resources } from '../../resources/resources.ts'
 import type { Deployment } from '../projects/deployment.ts'
-import { inspect } from '../updates/container-state.ts'
 import { startFirst } from '../updates/replacement.ts'
 import { createCopy, prepareCopy } from './container-copy.ts'
 import type { Original } from './original.ts'
@@ -27,7 +28,7 @@ export async function relocate(
     await startFirst(resources, { name, predecessor: { host, id: summary.Id }, successor })
   } else {
     await change(`rename?name=${nameInPhase(name, 'ready')}`)
-    await host.engine.call('DELETE', `/containers/${summary.Id}?force=1`)
+    await host.engine.containers.remove(summary.Id, { force: true })
     await change(`rename?name=${name}`)
     // A container that keeps failing never becomes ready, but must keep trying.
     if (State.Status === 'restarting') await change('start')

@@ -6,42 +6,16 @@
  * reply direction, in which the two connections differ. The command `conntrack` cannot do that.
  */
 
+import type { ContainerOnHost } from '../../engine/hosts.ts'
+import { inspect } from '../../engine/hosts.ts'
 import { runPerl } from '../../helper/perl-helper.ts'
-import { inspect } from './container-state.ts'
-import type { ContainerOnHost } from './sockets.ts'
-
-/** Reads the addresses. IPCTNL_MSG_CT_GET, and IPCTNL_MSG_CT_DELETE with CTA_TUPLE_REPLY for the states TIME_WAIT and CLOSE. */
-const program = String.raw`
-my %isWanted = map { pack('C4', split /\./) => 1 } split ' ', <STDIN>;
-sub attribute {
-  my ($data, @path) = @_;
-  return $data unless @path;
-  while (my ($length, $type) = unpack('SS', $data)) {
-    return attribute(substr($data, 4, $length - 4), @path[1 .. $#path]) if ($type & 0x3fff) == $path[0];
-    substr($data, 0, ($length + 3) & ~3, '');
-  }
-  return '';
-}
-socket(my $netlink, 16, 3, 12) or die "netlink: $!\n";
-send($netlink, pack('LSSx8 Cx3', 20, 0x101, 0x301, 2), 0);
-my @tuples;
-DUMP: while (defined recv($netlink, my $reply, 65536, 0)) {
-  while (my ($length, $type) = unpack('LS', $reply)) {
-    last DUMP if $type != 0x100;
-    my $entry = substr(substr($reply, 0, ($length + 3) & ~3, ''), 20);
-    my $tuple = attribute($entry, 2);
-    push @tuples, $tuple if $isWanted{attribute($tuple, 1, 1)} && attribute($entry, 4, 1, 1) =~ /^[\x07\x08]/;
-  }
-}
-send($netlink, pack('LSSx8 Cx3 SS a*', 24 + length($_), 0x102, 1, 2, 4 + length($_), 0x8002, $_), 0) for @tuples;
-print scalar(@tuples), "\n";`
 
 /** Does nothing for a container whose addresses no successor inherits. */
 export async function forgetClosedConnections(container: ContainerOnHost): Promise<void> {
   const endpoints = Object.values((await inspect(container)).NetworkSettings?.Networks ?? {})
   const addresses = endpoints.flatMap(({ IPAMConfig }) => IPAMConfig?.IPv4Address || [])
   if (addresses.length === 0) return
-  const settings = { purpose: 'conntrack', source: program, NetworkMode: 'host', capabilities: ['NET_ADMIN'] }
+  const settings = { purpose: 'conntrack' as const, NetworkMode: 'host', capabilities: ['NET_ADMIN'] }
   await runPerl(container, settings, async (channel) => {
     await channel.write(`${addresses.join(' ')}\n`)
     await channel.receive()

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { Readable } from 'node:stream'
+import type { ContainerOnHost } from '../../engine/hosts.ts'
 import { faultReport } from './container-state.ts'
-import type { ContainerOnHost } from './sockets.ts'
 
 describe('the report of a failed container', () => {
   it('has no control characters, because Docker prints the errors of the proxy unchanged', async () => {

@@ -7,28 +7,11 @@ import { containerMarks, dockerCheckId } from 'registry/container-marks'
 import { oneLine } from 'registry/one-line'
 import { splitPhase } from 'registry/replacements'
 import { shownText } from 'registry/secrets'
+import type { ContainerOnHost } from '../../engine/hosts.ts'
+import { inspect } from '../../engine/hosts.ts'
 import type { ContainerDetails } from '../../model/docker-shapes.ts'
 import type { Resources } from '../../resources/resources.ts'
 import { inRegistry } from '../../store/records.ts'
-import type { ContainerOnHost } from './sockets.ts'
-
-interface InspectedContainer extends ContainerDetails {
-  Config: ContainerDetails['Config'] & {
-    Tty?: boolean
-    Env?: string[] | null
-    Healthcheck?: { Test?: string[] | null } | null
-    ExposedPorts?: object | null
-    StopTimeout?: number | null
-  }
-  HostConfig: ContainerDetails['HostConfig'] & { RestartPolicy?: { Name: string } }
-  RestartCount?: number
-  State: {
-    Status: string
-    ExitCode?: number
-    OOMKilled?: boolean
-    Health?: { Status: string; Log?: { Output: string }[] | null } | null
-  }
-}
 
 interface Instance {
   /** The check through which the registrator tells the container's phase and Docker's health status. */
@@ -39,11 +22,8 @@ interface Instance {
 
 const logLines = 20
 
-export const inspect = ({ host, id }: ContainerOnHost): Promise<InspectedContainer> =>
-  host.engine.call('GET', `/containers/${id}/json`)
-
 /** Completes "The container …". Undefined while the container runs and may still become healthy. */
-export function faultOf({ State, RestartCount }: InspectedContainer): string | undefined {
+export function faultOf({ State, RestartCount }: ContainerDetails): string | undefined {
   if (State.OOMKilled) return 'ran out of memory'
   if (['exited', 'restarting', 'dead'].includes(State.Status)) return `exited with status ${State.ExitCode}`
   if (RestartCount) return 'exited and was restarted'

@@ -1,13 +1,16 @@
 /** Waits for the last requests to a container whose phase has taken it out of service. */
+
 import type { Millis } from 'registry/model'
 import { splitPhase } from 'registry/replacements'
+import type { ContainerOnHost } from '../../engine/hosts.ts'
+import { inspect } from '../../engine/hosts.ts'
 import { messageOf } from '../../model/errors.ts'
 import type { Resources } from '../../resources/resources.ts'
 import { forgetClosedConnections } from './closed-connections.ts'
-import { inspect, instancesOf } from './container-state.ts'
+import { instancesOf } from './container-state.ts'
 import { closingKeepAlives } from './keep-alive.ts'
 import { pollInterval } from './readiness.ts'
-import { type ContainerOnHost, hasRequests, watchSockets } from './sockets.ts'
+import { hasRequests, watchSockets } from './sockets.ts'
 
 /** Traefik applies a change of the catalog within two seconds. */
 const proxyDelay: Millis = 3000

@@ -2,10 +2,12 @@
 
 import type { Millis } from 'registry/model'
 import { shownText } from 'registry/secrets'
+import type { ContainerOnHost } from '../../engine/hosts.ts'
+import { inspect } from '../../engine/hosts.ts'
 import { PluginError } from '../../model/errors.ts'
 import type { Resources } from '../../resources/resources.ts'
-import { faultOf, faultReport, inspect, instancesOf } from './container-state.ts'
-import { type ContainerOnHost, portsOf, watchSockets } from './sockets.ts'
+import { faultOf, faultReport, instancesOf } from './container-state.ts'
+import { portsOf, watchSockets } from './sockets.ts'
 
 export interface ReadinessOptions {
   /** How long the container must stay ready. */

@@ -1,21 +1,13 @@
 /** Finishes or undoes the replacements that an interrupted command has left. The caller holds the project's lock. */
+
 import { splitPhase } from 'registry/replacements'
-import type { Host } from '../../engine/hosts.ts'
+import type { ContainerOnHost, Host } from '../../engine/hosts.ts'
 import { messageOf, Refusal } from '../../model/errors.ts'
 import { composeIdentity } from '../../model/labels.ts'
 import type { HostContainer } from '../../model/observed-record.ts'
 import type { Resources } from '../../resources/resources.ts'
 import type { ProjectState } from '../projects/project-state.ts'
-import {
-  type ContainerOnHost,
-  complete,
-  discard,
-  enterPhase,
-  promote,
-  reinstate,
-  rollBack,
-  withdraw,
-} from './replacement.ts'
+import { complete, discard, enterPhase, promote, reinstate, rollBack, withdraw } from './replacement.ts'
 
 /** Marks a successor that shares data with its predecessor. */
 export const sharesDataLabel = 'rollcall.deploy.shares-data'

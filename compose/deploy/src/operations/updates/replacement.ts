@@ -1,9 +1,12 @@
 /** Replaces one running container with a container that has been created. The names of the two containers record the progress. */
+
 import type { Millis } from 'registry/model'
 import { nameInPhase, type Phase, splitPhase } from 'registry/replacements'
+import type { ContainerOnHost } from '../../engine/hosts.ts'
+import { inspect } from '../../engine/hosts.ts'
 import { messageOf, PluginError } from '../../model/errors.ts'
 import type { Resources } from '../../resources/resources.ts'
-import { faultOf, inspect, instancesOf } from './container-state.ts'
+import { faultOf, instancesOf } from './container-state.ts'
 import { untilUnused } from './last-requests.ts'
 import {
   listeningPorts,
@@ -13,9 +16,6 @@ import {
   requireRunning,
   untilReady,
 } from './readiness.ts'
-import type { ContainerOnHost } from './sockets.ts'
-
-export type { ContainerOnHost }
 
 export interface Replacement extends Omit<ReadinessOptions, 'isRegistered'> {
   /** The name that the successor gets. */
@@ -109,7 +109,7 @@ async function startSuccessor(
 ): Promise<void> {
   const { host, id } = replacement.successor
   await resources.networks.untilRouted(host, await inspect(replacement.successor))
-  await host.engine.call('POST', `/containers/${id}/start`)
+  await host.engine.containers.start(id)
   replacement.onStarted?.()
   await untilReady(resources, replacement.successor, ports, { ...replacement, isRegistered })
 }
@@ -144,7 +144,7 @@ export async function withdraw(resources: Resources, container: ContainerOnHost)
 export async function complete({ predecessor, successor, name, stopQuery }: Replacement): Promise<void> {
   await enterPhase(successor, 'ready')
   await stop(predecessor, stopQuery)
-  await predecessor.host.engine.call('DELETE', `/containers/${predecessor.id}`)
+  await predecessor.host.engine.containers.remove(predecessor.id)
   await rename(successor, name)
 }
 
@@ -168,7 +168,7 @@ export async function rollBack(resources: Resources, { predecessor, successor }:
 /** Starts a container in the phase `stopping`, unless it still runs. The phase ends last, so that the next command can continue. */
 export async function reinstate(container: ContainerOnHost): Promise<void> {
   try {
-    await container.host.engine.call('POST', `/containers/${container.id}/start`)
+    await container.host.engine.containers.start(container.id)
   } finally {
     await enterPhase(container, undefined)
   }
@@ -176,7 +176,7 @@ export async function reinstate(container: ContainerOnHost): Promise<void> {
 
 export async function discard(container: ContainerOnHost): Promise<void> {
   await stop(container)
-  await container.host.engine.call('DELETE', `/containers/${container.id}?force=1`)
+  await container.host.engine.containers.remove(container.id, { force: true })
 }
 
 async function withRollback(
@@ -200,17 +200,15 @@ const withOutcome = (error: unknown, outcome: string): PluginError =>
     { cause: error },
   )
 
-const stop = ({ host, id }: ContainerOnHost, query = ''): Promise<void> =>
-  host.engine.call('POST', `/containers/${id}/stop${query}`)
+const stop = ({ host, id }: ContainerOnHost, query = ''): Promise<void> => host.engine.containers.stop(id, query)
 
 const restartsAlways = async (container: ContainerOnHost): Promise<boolean> =>
   (await inspect(container)).HostConfig.RestartPolicy?.Name === 'always'
 
 const setRestartPolicy = ({ host, id }: ContainerOnHost, Name: string): Promise<void> =>
-  host.engine.call('POST', `/containers/${id}/update`, { RestartPolicy: { Name } })
+  host.engine.containers.setRestartPolicy(id, { Name })
 
-const rename = ({ host, id }: ContainerOnHost, name: string): Promise<void> =>
-  host.engine.call('POST', `/containers/${id}/rename?name=${encodeURIComponent(name)}`)
+const rename = ({ host, id }: ContainerOnHost, name: string): Promise<void> => host.engine.containers.rename(id, name)
 
 export async function enterPhase(container: ContainerOnHost, wanted: Phase | undefined): Promise<void> {
   const { name, phase } = splitPhase((await inspect(container)).Name)

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { examinePath } from '../../helper/files/examine.ts'
-import { pathOnHost } from './project-files.ts'
+import { pathOnHost } from '../../model/host-paths.ts'
 
 describe('the path of a mount on a host', () => {
   const pathOf = (path: string, isData = false, adoptedDirectory?: string, project = 'blog') =>

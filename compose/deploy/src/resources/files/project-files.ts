@@ -1,4 +1,5 @@
 /** The copies of a project's mounted files on the hosts, and the search for data directories. docs/reference/images-and-files.md has the rules. */
+
 import { stat } from 'node:fs/promises'
 import { posix } from 'node:path'
 import type { Cluster } from '../../engine/cluster.ts'
@@ -12,24 +13,18 @@ import {
   tooOld,
 } from '../../helper/helper-container.ts'
 import { HostDisk } from '../../helper/host-disk.ts'
-import type { LocalMount, Owner } from '../../helper/local-files.ts'
-import {
-  type HostPath,
-  identityOf,
-  projectsDirectory,
-  type Request,
-  type TreeName,
-  toBytes,
-} from '../../helper/protocol.ts'
-import { PluginError } from '../../model/errors.ts'
+import type { LocalMount } from '../../helper/local-files.ts'
+import type { Owner } from '../../helper/protocol.ts'
+import { type HostPath, identityOf, type Request, type TreeName, toBytes } from '../../helper/protocol.ts'
+import type { ProjectPlace } from '../../model/host-paths.ts'
+import { directoryOf, pathOnHost, projectsDirectory, splitParents } from '../../model/host-paths.ts'
 import type { ManifestEntry } from '../../model/moves/move-record.ts'
 import type { ProjectMount } from '../../model/placement/project-data.ts'
 import { checkoutOf } from './checkout.ts'
 import { describeReport, describeTransfer } from './report.ts'
 import { type Origin, upload } from './upload.ts'
 
-export interface FileSet {
-  project: string
+export interface FileSet extends ProjectPlace {
   /** The project directory on the user's machine. */
   directory: string
   /** The mounts to refresh. */
@@ -38,8 +33,6 @@ export interface FileSet {
   mountsInUse?: readonly ProjectMount[]
   /** ROLLCALL_REMOVE_FILES is set. */
   removesFiles?: boolean | undefined
-  /** The host's directory in which an adopted project has its data mounts. Without it, the data is below Rollcall's directory. */
-  adoptedDirectory: string | undefined
 }
 
 export interface PathFacts {
@@ -52,50 +45,19 @@ export interface PathFacts {
 
 const examiner: HelperContainer = { name: 'rollcall-examine', Binds: ['/:/host:ro'] }
 
-/** The path on the host that a container mounts instead of the user's path. Pure. */
-export function pathOnHost(
-  { project, adoptedDirectory }: Pick<FileSet, 'project' | 'adoptedDirectory'>,
-  mount: ProjectMount,
-): string {
-  if (mount.isData && adoptedDirectory) return posix.resolve(adoptedDirectory, mount.path)
-  const { levels, rest } = splitPath(mount.path)
-  return posix.resolve(directoryOf(project), levels === 0 ? 'files' : `parent-${levels}`, ...rest)
-}
-
 /** Where a host's manifests describe a mount. Pure. */
-export function manifestEntryOf(
-  place: Pick<FileSet, 'project' | 'adoptedDirectory'>,
-  mount: ProjectMount,
-): ManifestEntry {
+export function manifestEntryOf(place: ProjectPlace, mount: ProjectMount): ManifestEntry {
   const directory = directoryOf(place.project)
   const [tree, base] = mount.isData && place.adoptedDirectory ? ['adopted', '/'] : ['project', directory]
   return { file: `${directory}/${tree}-manifest.json`, path: toBytes(posix.relative(base, pathOnHost(place, mount))) }
 }
 
-const localMountOf = (
-  place: Pick<FileSet, 'project' | 'adoptedDirectory'>,
-  mount: ProjectMount,
-  source: string,
-): LocalMount => ({
+const localMountOf = (place: ProjectPlace, mount: ProjectMount, source: string): LocalMount => ({
   ...mount,
   path: manifestEntryOf(place, mount).path,
   source: toBytes(source),
-  isProject: splitPath(mount.path).rest.length === 0,
+  isProject: splitParents(mount.path).rest.length === 0,
 })
-
-/** Separates the leading `..` from the other parts. */
-function splitPath(path: string): { levels: number; rest: string[] } {
-  const parts = posix.normalize(path).split('/')
-  const rest = parts.filter((part) => !['', '.', '..'].includes(part))
-  return { levels: parts.filter((part) => part === '..').length, rest }
-}
-
-export const isProjectName = (name: string): boolean => /^\w[\w.-]*$/.test(name)
-
-function directoryOf(project: string): string {
-  if (isProjectName(project)) return `${projectsDirectory}/${project}`
-  throw new PluginError(400, `invalid project name "${project}": use only letters, digits, hyphens and underscores`)
-}
 
 export class ProjectFiles {
   readonly #cluster: Cluster
@@ -138,7 +100,7 @@ export class ProjectFiles {
         .filter((mount) => treeOf(mount) === tree)
         .map((mount) => localMountOf(files, mount, posix.resolve(directory, mount.path)))
     const adopted = mounts.filter((mount) => treeOf(mount) === 'adopted')
-    const levels = Math.max(0, ...adopted.map(({ path }) => splitPath(path).levels))
+    const levels = Math.max(0, ...adopted.map(({ path }) => splitParents(path).levels))
     const Source = posix.resolve(adoptedDirectory, '../'.repeat(levels))
     const container = {
       name: `rollcall-files-${project}`,
@@ -250,7 +212,7 @@ async function examine(
 
 /** With userns-remap, Docker names its directory after the user and the group to which it maps root. */
 export async function containerRootOf({ engine }: Host): Promise<Owner> {
-  const info = await engine.call<{ DockerRootDir: string; SecurityOptions: string[] | null }>('GET', '/info')
+  const info = await engine.info()
   const isRemapped = info.SecurityOptions?.includes('name=userns')
   const [, uid = 0, gid = 0] = (isRemapped && /\/(\d+)\.(\d+)$/.exec(info.DockerRootDir)) || []
   return { uid: Number(uid), gid: Number(gid) }

@@ -1,7 +1,8 @@
 /** The plugin's side of the synchronization of one tree. */
 
 import type { Channel } from '../../helper/channel.ts'
-import { contentOf, type LocalMount, listFiles, type Owner } from '../../helper/local-files.ts'
+import { contentOf, type LocalMount, listFiles } from '../../helper/local-files.ts'
+import type { Owner } from '../../helper/protocol.ts'
 import {
   type Hashes,
   isWithin,

@@ -37,9 +37,7 @@ export async function namedUsesOf(host: Host, container: ContainerSummary): Prom
   const { Id, Image, Labels, Mounts } = container
   const project = composeIdentity(Labels)?.project ?? ''
   // A container lists its image by ID once the name has moved to another image.
-  const details = /^(sha256:|[0-9a-f]{12,64}$)/.test(Image)
-    ? await host.engine.find<{ Config: { Image: string } }>(`/containers/${Id}/json`)
-    : undefined
+  const details = /^(sha256:|[0-9a-f]{12,64}$)/.test(Image) ? await host.engine.containers.find(Id) : undefined
   const own = { Name: details?.Config.Image ?? Image, Destination: '' }
   return [own, ...(Mounts ?? []).filter(({ Type }) => Type === 'image')].map(({ Name = '', Destination: target }) => {
     const name = (isSpareName(Name) && noteOf(Labels, target)?.name) || Name

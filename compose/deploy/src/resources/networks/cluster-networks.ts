@@ -8,7 +8,6 @@ import { networkName as privateNetworkName } from 'registrator/private-address'
 import { overlaps, parseSubnet, type Subnet, widened } from 'registrator/subnet'
 import { subnetBits } from 'registry/spanning-networks'
 import type { Cluster } from '../../engine/cluster.ts'
-import { filterQuery } from '../../engine/filters.ts'
 import type { Host } from '../../engine/hosts.ts'
 import type { ContainerSummary, NetworkDetails, NetworkRequest } from '../../model/docker-shapes.ts'
 import { PluginError, Refusal } from '../../model/errors.ts'
@@ -201,7 +200,7 @@ export function findNetwork(networks: readonly Network[], reference: string): Ne
 
 /** Includes stopped containers. */
 export function containersIn({ engine }: Host, name: string): Promise<ContainerSummary[]> {
-  return engine.call('GET', `/containers/json?all=1&${filterQuery({ network: [name] })}`)
+  return engine.containers.list({ network: [name] })
 }
 
 /** Ordinary networks of one name may belong to separate installations, whose stopped containers cannot start without their network. */

@@ -7,6 +7,7 @@ import { generationOf } from 'registry/replacements'
 import { type AddressClaim, claimKey, networksMeta, partLabels, routeKey } from 'registry/spanning-networks'
 import { matchSnapshot } from '../../../../../test/snapshot.ts'
 import type { Cluster } from '../../engine/cluster.ts'
+import { Engine } from '../../engine/engine.ts'
 import type { Host } from '../../engine/hosts.ts'
 import type {
   ContainerDetails,
@@ -28,7 +29,7 @@ class FakeHost {
   hasRoutes = true
   claims: AddressClaim[] = []
   forwarded: string[] = []
-  readonly engine = { call: this.#call.bind(this), find: (path: string) => this.#call('GET', path) }
+  readonly engine = Object.assign(new Engine('', () => assert.fail()), { call: this.#call.bind(this) })
 
   constructor(name: string) {
     this.name = name

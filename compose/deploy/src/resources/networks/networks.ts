@@ -51,7 +51,6 @@ const reservationTime = 60_000
 
 type Endpoint = EndpointSettings & { GwPriority?: number; DNSNames?: string[] | null }
 type Identity = Pick<NewContainer, 'name'> & { labels: Labels }
-type Inspected = ContainerDetails & { State: { Running: boolean; Status: string } }
 
 export class Networks {
   readonly #cluster: Cluster
@@ -190,7 +189,7 @@ export class Networks {
     const send = (body: unknown) =>
       host.engine.call<void>('POST', `/networks/${encodeURIComponent(network.name)}/${action}${query}`, body)
     if (action === 'disconnect') return send(body)
-    const { Name, Config, State } = await inspect(host, body.Container)
+    const { Name, Config, State } = await host.engine.containers.inspect(body.Container)
     const labels = Config.Labels ?? {}
     const part = await this.#partOn(host, network, labels)
     // Compose prefixes the name of a replacement until it has removed the predecessor.
@@ -217,13 +216,13 @@ export class Networks {
       const { details } = await this.#partOn(host, network, Config.Labels ?? {})
       // For a stopped container, this replaces the endpoint, so no interruption leaves the container disconnected.
       const EndpointConfig = { ...endpoint, NetworkID: details.Id }
-      await host.engine.call('POST', `/networks/${encodeURIComponent(name)}/connect`, { Container: Id, EndpointConfig })
+      await host.engine.containers.connect(Id, name, EndpointConfig)
     }
   }
 
   /** Resolves when each reachable host sends new connections where the current phase of this container demands. */
   async untilForwarded(host: Host, id: string): Promise<void> {
-    const [container, networks] = await Promise.all([inspect(host, id), this.#networks.all()])
+    const [container, networks] = await Promise.all([host.engine.containers.inspect(id), this.#networks.all()])
     const claims = networks.flatMap((network) => {
       const slice = network.parts.find((part) => part.host === host)?.slice
       const claim = slice && claimOf(container, { id: network.id, slice }, addressOf(container, network.name))
@@ -346,9 +345,6 @@ export class Networks {
     return [...announced, ...lists.flat()]
   }
 }
-
-const inspect = ({ engine }: Host, id: string): Promise<Inspected> =>
-  engine.call('GET', `/containers/${encodeURIComponent(id)}/json`)
 
 function addressOf({ NetworkSettings }: Pick<ContainerSummary, 'NetworkSettings'>, network: string): string {
   const { IPAMConfig, IPAddress } = NetworkSettings?.Networks?.[network] ?? {}

@@ -1,9 +1,11 @@
 /** Groups the Docker networks of all hosts, the parts, into the networks that clients see. Pure. */
+
 import { createHash } from 'node:crypto'
 import { divided, parseSubnet, type Subnet, subnetText, widened } from 'registrator/subnet'
 import { partLabels, sliceBits, subnetBits } from 'registry/spanning-networks'
 import type { Host } from '../../engine/hosts.ts'
 import type { NetworkDetails, NetworkRequest } from '../../model/docker-shapes.ts'
+import { isolatingOptionOf } from '../../model/network-options.ts'
 import { dynamicRangeOf, gatewayOf } from './addresses.ts'
 import { type SubnetEntry, type SubnetTable, sliceOf } from './subnet-table.ts'
 
@@ -32,11 +34,6 @@ interface AddressSettings {
 
 /** The fields of an inspection that are not settings. */
 const stateFields = ['Id', 'Created', 'Scope', 'Containers', 'Peers', 'Services', 'Status']
-const isolatingOptions = {
-  'com.docker.network.bridge.enable_icc': /^(0|f|false)$/i,
-  'com.docker.network.bridge.inhibit_ipv4': /^(1|t|true)$/i,
-  'com.docker.network.bridge.gateway_mode_ipv4': /^isolated$/,
-}
 
 export const predefinedNames = ['bridge', 'host', 'none']
 const mtuOption = 'com.docker.network.driver.mtu'
@@ -78,10 +75,6 @@ export function canSpan(request: NetworkRequest & AddressSettings): boolean {
   const isIsolating = isolatingOptionOf(Options) !== undefined
   return (Driver || 'bridge') === 'bridge' && !EnableIPv6 && !hasOwnAddresses && !isIsolating
 }
-
-/** The option that separates a bridge's containers, or that leaves the bridge without the address through which hosts route. */
-export const isolatingOptionOf = (options: Record<string, unknown> | null | undefined): string | undefined =>
-  Object.entries(isolatingOptions).find(([name, pattern]) => pattern.test(`${options?.[name]}`))?.[0]
 
 export function partRequest(request: NetworkRequest, entry: SubnetEntry, host: string, mtu: number): NetworkRequest {
   const slice = sliceOf(entry, host)

@@ -1,15 +1,16 @@
 /** Volumes as one cluster-wide resource. A new volume is only a record until the first container that mounts it gets a host. */
+
 import { randomBytes } from 'node:crypto'
 import type { Cluster } from '../../engine/cluster.ts'
 import type { Host, Hosts } from '../../engine/hosts.ts'
 import type { Inventory, Located } from '../../engine/inventory.ts'
 import { matchesFilters } from '../../engine/list-filters.ts'
-import type { Volume } from '../../model/docker-shapes.ts'
+import type { InspectedVolume, Volume } from '../../model/docker-shapes.ts'
 import { PluginError, Refusal } from '../../model/errors.ts'
 import { projectLabel } from '../../model/labels.ts'
 import { type HostContainer, namedVolumesOf } from '../../model/observed-record.ts'
-import type { InspectedVolume } from '../../operations/moves/data-plan.ts'
-import type { Records, VolumeRecord } from '../../store/records.ts'
+import type { VolumeRecord } from '../../model/project-record.ts'
+import type { Records } from '../../store/records.ts'
 import { hasOptions, recordedRequest, VolumeOptions } from '../../store/volume-options.ts'
 import type { ProjectFiles } from '../files/project-files.ts'
 import { copiesToRemove, type RemovalIntent, type VolumeCopy } from './volume-removal.ts'
@@ -113,7 +114,7 @@ export class Volumes {
   async provide(host: Host, wanted: Volume, isPerHost: boolean): Promise<void> {
     const name = wanted.Name
     const [existing, copies, records] = await Promise.all([
-      host.engine.find<Volume>(`/volumes/${name}`),
+      host.engine.volumes.find(name),
       this.#copies(name),
       this.#records.volumes('consistent'),
     ])
@@ -140,7 +141,7 @@ export class Volumes {
       }
     })
     await this.#options.save(recorded, request)
-    await this.adopt(host.name, existing ?? (await host.engine.call<Volume>('POST', '/volumes/create', request)))
+    await this.adopt(host.name, existing ?? (await host.engine.volumes.create(request)))
   }
 
   /** Changes no volume. @throws PluginError if a host of the volume is unreachable, or if it is unclear which copy is meant */
@@ -221,7 +222,7 @@ export class Volumes {
     // If the plugin dies after the removal, the record must not demand the volume.
     await mark('planned')
     try {
-      await host.engine.call('DELETE', `/volumes/${name}${query}`)
+      await host.engine.volumes.remove(name, query)
     } catch (error) {
       if (error instanceof PluginError && error.status === 409) await mark('created')
       throw error

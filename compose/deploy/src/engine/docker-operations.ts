@@ -1,0 +1,93 @@
+/** Docker's operations on containers and volumes, with their types. Each throws a `PluginError` with the engine's status. */
+import type {
+  ContainerDetails,
+  ContainerSummary,
+  EndpointSettings,
+  InspectedVolume,
+  Volume,
+} from '../model/docker-shapes.ts'
+import { filterQuery } from './filters.ts'
+
+interface Transport {
+  call<T = unknown>(method: string, path: string, body?: unknown): Promise<T>
+  find<T>(path: string): Promise<T | undefined>
+}
+
+const containerPath = (reference: string): string => `/containers/${encodeURIComponent(reference)}`
+const volumePath = (name: string): string => `/volumes/${encodeURIComponent(name)}`
+
+/** A reference is a name or an ID. A query includes its `?`. */
+export class ContainerOperations {
+  readonly #engine: Transport
+
+  constructor(engine: Transport) {
+    this.#engine = engine
+  }
+
+  /** Includes stopped containers. */
+  list(filters: Record<string, string[]>): Promise<ContainerSummary[]> {
+    return this.#engine.call('GET', `/containers/json?all=1&${filterQuery(filters)}`)
+  }
+
+  inspect(reference: string): Promise<ContainerDetails> {
+    return this.#engine.call('GET', `${containerPath(reference)}/json`)
+  }
+
+  find(reference: string): Promise<ContainerDetails | undefined> {
+    return this.#engine.find(`${containerPath(reference)}/json`)
+  }
+
+  start(reference: string): Promise<void> {
+    return this.#engine.call('POST', `${containerPath(reference)}/start`)
+  }
+
+  stop(reference: string, query = ''): Promise<void> {
+    return this.#engine.call('POST', `${containerPath(reference)}/stop${query}`)
+  }
+
+  restart(reference: string, query = ''): Promise<void> {
+    return this.#engine.call('POST', `${containerPath(reference)}/restart${query}`)
+  }
+
+  rename(reference: string, name: string): Promise<void> {
+    return this.#engine.call('POST', `${containerPath(reference)}/rename?name=${encodeURIComponent(name)}`)
+  }
+
+  setRestartPolicy(reference: string, RestartPolicy: unknown): Promise<void> {
+    return this.#engine.call('POST', `${containerPath(reference)}/update`, { RestartPolicy })
+  }
+
+  connect(reference: string, network: string, EndpointConfig: EndpointSettings | null): Promise<void> {
+    const path = `/networks/${encodeURIComponent(network)}/connect`
+    return this.#engine.call('POST', path, { Container: reference, EndpointConfig })
+  }
+
+  /** Keeps the container's volumes. */
+  remove(reference: string, { force = false } = {}): Promise<void> {
+    return this.#engine.call('DELETE', `${containerPath(reference)}${force ? '?force=1' : ''}`)
+  }
+}
+
+export class VolumeOperations {
+  readonly #engine: Transport
+
+  constructor(engine: Transport) {
+    this.#engine = engine
+  }
+
+  inspect(name: string): Promise<InspectedVolume> {
+    return this.#engine.call('GET', volumePath(name))
+  }
+
+  find(name: string): Promise<InspectedVolume | undefined> {
+    return this.#engine.find(volumePath(name))
+  }
+
+  create(request: Volume): Promise<InspectedVolume> {
+    return this.#engine.call('POST', '/volumes/create', request)
+  }
+
+  remove(name: string, query = ''): Promise<void> {
+    return this.#engine.call('DELETE', volumePath(name) + query)
+  }
+}

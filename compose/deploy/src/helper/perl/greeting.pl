@@ -1,0 +1,3 @@
+# Tells the plugin that the program has started.
+$| = 1;
+print "1\n";

@@ -1,0 +1,60 @@
+/** The records of projects and volumes, which `store/records.ts` keeps in the registry. Field names are stored; never rename them. */
+
+import type { ContainerSummary, Volume } from './docker-shapes.ts'
+import type { MoveRecord } from './moves/move-record.ts'
+import type { ReplicaHosts } from './placement/placement.ts'
+
+export interface ServiceRecord {
+  replicas: ReplicaHosts
+  /** The named volumes that the service has mounted. Their hosts are in the volumes' records. */
+  volumes: string[]
+  /** The hosts on which a container of the service has run with each data path, by `DataItem.key`. */
+  paths: Record<string, string[]>
+  /** The project directory from which the service was last deployed, on the user's machine. Used only for comparisons and messages. */
+  directory?: string | undefined
+  /** The ID of that directory, which a rename keeps. */
+  checkout?: string | undefined
+  /** The other directories that have deployed the service, latest first. */
+  formerCheckouts?: { id: string; directory: string }[] | undefined
+  /** The fixed ports that the service last published, such as `8081/tcp`. */
+  ports?: string[] | undefined
+}
+
+export type RecordedContainer = Pick<ContainerSummary, 'Id' | 'Names' | 'Image' | 'Created' | 'Labels'> & {
+  host: string
+}
+
+export interface ProjectRecord {
+  services: Record<string, ServiceRecord>
+  /** For each host that had the project's data before the plugin took over: the project directory there. */
+  adoptedDirectories: Record<string, string>
+  /** The hosts that may have copies of the project's files. */
+  fileHosts: string[]
+  containers: RecordedContainer[]
+  /** The hosts on which the project directory itself has data that is outdated, because a move could not set it aside. */
+  outdatedDirectories?: string[]
+  /** The hosts of the old containers that a move could not remove, by container ID. These containers are not part of the project. */
+  outdatedContainers?: Record<string, string>
+  /** While this is set, only `move` may change the project. */
+  move?: MoveRecord
+}
+
+export interface VolumeRecord {
+  /** The name and the labels. `VolumeOptions` has the driver and the options with which the volume is created. */
+  request: Volume
+  /** `planned` reserves the host, and `created` means that the volume must exist there. Empty until a container uses the volume. */
+  hosts: Record<string, 'planned' | 'created'>
+  /** The hosts on which only containers that the plugin did not create have mounted the volume. */
+  adoptedHosts?: string[] | undefined
+  /** The hosts before `forget`. They apply to a removal while `hosts` is empty. */
+  forgottenHosts?: string[] | undefined
+  /** Whether the hosts have separate data on purpose. */
+  isPerHost?: boolean | undefined
+}
+
+export const emptyProjectRecord = (): ProjectRecord => ({
+  services: {},
+  adoptedDirectories: {},
+  fileHosts: [],
+  containers: [],
+})
