@@ -7,7 +7,7 @@ import type { MovedItem } from '../model/moves/move-record.ts'
 import { planData } from '../operations/moves/data-plan.ts'
 import { Channel } from './channel.ts'
 import { HostDisk } from './host-disk.ts'
-import { serveMove } from './moves/serve-move.ts'
+import { serveOperations } from './serve-operations.ts'
 
 /** A directory that stands for a host's root. The host's side of the protocol runs in this process. */
 class Machine {
@@ -24,7 +24,7 @@ class Machine {
         done(null, chunk)
       },
     })
-    const serving = serveMove(new Channel(toHost, toPlugin), this.root)
+    const serving = serveOperations(new Channel(toHost, toPlugin), this.root)
     this.ended = serving.catch(() => {})
     const channel = new Channel(toPlugin, toHost)
     await channel.receive()

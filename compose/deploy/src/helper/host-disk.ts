@@ -7,7 +7,7 @@ import { PluginError } from '../model/errors.ts'
 import type { MovedItem } from '../model/moves/move-record.ts'
 import type { Channel } from './channel.ts'
 import { createHelper, type Helper, startHelper, tooOld } from './helper-container.ts'
-import type { Operations } from './moves/serve-move.ts'
+import type { Operations } from './serve-operations.ts'
 import { moveFlag } from './protocol.ts'
 
 type Name = keyof Operations

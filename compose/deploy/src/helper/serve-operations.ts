@@ -1,15 +1,15 @@
 /** The host's side of a move. The plugin sends `[operation, ...arguments]` and receives `{ result }`. An error ends the process. */
 
-import { checkedItem } from '../../model/moves/move-paths.ts'
-import type { MovedItem } from '../../model/moves/move-record.ts'
-import { type Channel, ChannelClosed } from '../channel.ts'
-import { contentOf, type LocalMount, listFiles } from '../local-files.ts'
-import type { Owner } from '../protocol.ts'
-import { toBytes } from '../protocol.ts'
-import { receiveArchive, sendArchive } from './archive.ts'
+import { checkedItem } from '../model/moves/move-paths.ts'
+import type { MovedItem } from '../model/moves/move-record.ts'
+import { type Channel, ChannelClosed } from './channel.ts'
+import { contentOf, type LocalMount, listFiles } from './local-files.ts'
+import type { Owner } from './protocol.ts'
+import { toBytes } from './protocol.ts'
+import { receiveArchive, sendArchive } from './moves/archive.ts'
 import { PeerLink } from './peer-link.ts'
-import { discard, publish, removeStaging, reserve, setAside } from './renames.ts'
-import { contentAt, placeOf } from './survey.ts'
+import { discard, publish, removeStaging, reserve, setAside } from './moves/renames.ts'
+import { contentAt, placeOf } from './moves/survey.ts'
 
 export type Operations = ReturnType<typeof operationsOf>
 
@@ -17,7 +17,7 @@ const stallTimeout = 120_000
 const reportInterval = 4e6
 
 /** Answers requests until the channel closes. @param root where the host's root directory is mounted */
-export async function serveMove(channel: Channel, root: string): Promise<void> {
+export async function serveOperations(channel: Channel, root: string): Promise<void> {
   const peer = new PeerLink()
   const operations = operationsOf(channel, root, peer)
   try {

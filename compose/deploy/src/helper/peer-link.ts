@@ -5,7 +5,7 @@
 import { once } from 'node:events'
 import type { AddressInfo } from 'node:net'
 import tls, { type TLSSocket } from 'node:tls'
-import { Channel, ChannelClosed } from '../channel.ts'
+import { Channel, ChannelClosed } from './channel.ts'
 
 const settings = { ciphers: 'PSK-AES128-GCM-SHA256', maxVersion: 'TLSv1.2' } as const
 /** A firewall may drop the attempt without an answer. */
