@@ -2,8 +2,9 @@
  * Times `up -d` of ten services: with `docker rollcall compose` on two hosts over ssh, and with `docker compose` on one of these hosts through
  * Docker's own ssh://. Every command logs in anew, and the two take turns. Exits with status 1 if the plugin's median is higher.
  *
- *   node scripts/bench/deploy.ts [--rounds 5] [--keep]      as root; ROLLCALL_ENGINE=system for that engine
+ *   node scripts/bench/deploy.ts [--rounds 5] [--keep] [--unchanged]      as root; ROLLCALL_ENGINE=system for that engine
  *
+ * --unchanged times a repeated `up -d` of services that mount a file. The plugin may then take 1.5 times as long.
  * --keep leaves the cluster running, and the next run uses it.
  */
 import assert from 'node:assert/strict'
@@ -14,7 +15,9 @@ import { PrivateHosts } from '../../test/docker/private-hosts.ts'
 import { startSshServers } from '../../test/docker/ssh-servers.ts'
 import { median } from './median.ts'
 
-const { values } = parseArgs({ options: { rounds: { type: 'string', default: '5' }, keep: { type: 'boolean' } } })
+const { values } = parseArgs({
+  options: { rounds: { type: 'string', default: '5' }, keep: { type: 'boolean' }, unchanged: { type: 'boolean' } },
+})
 assert.ok(Number(values.rounds) >= 1, `--rounds: expected a positive number, received "${values.rounds}"`)
 const network = new PrivateHosts('bench-deploy')
 const { hosts } = network
@@ -24,6 +27,7 @@ const service = (host: string) => ({
   command: ['sleep', 'infinity'],
   init: true,
   labels: { 'rollcall.host': host },
+  volumes: values.unchanged ? ['./settings:/settings:ro'] : [],
 })
 const services = Object.fromEntries(Array.from({ length: 10 }, (_, at) => [`s${at}`, service(`host${2 + (at % 2)}`)]))
 const ways = {
@@ -43,6 +47,7 @@ try {
     symlinkSync(join(hosts.environment.DOCKER_CONFIG ?? '', 'cli-plugins'), join(folder, 'docker/cli-plugins'))
   }
   writeFileSync(join(folder, 'compose.yaml'), JSON.stringify({ services }))
+  writeFileSync(join(folder, 'settings'), 'text')
   const type = (words: string) =>
     network.type('host1', `cd ${folder} && export PATH=$PWD/bin:$PATH DOCKER_CONFIG=$PWD/docker && ${words}`)
   const logins = () =>
@@ -56,6 +61,7 @@ try {
     seconds: [] as number[],
     logins: 0,
   }))
+  for (const { command } of values.unchanged ? results : []) await type(`${command} up -d`)
   for (let round = 0; round < Number(values.rounds); round++) {
     for (const result of round % 2 === 0 ? results : results.toReversed()) {
       const [began, before] = [performance.now(), logins()]
@@ -63,16 +69,17 @@ try {
       result.seconds.push((performance.now() - began) / 1000)
       result.logins = logins() - before
       assert.equal((await type(`${result.command} ps -q --status running`)).split('\n').length, 10)
-      await type(`${result.command} down`)
+      if (!values.unchanged) await type(`${result.command} down`)
     }
   }
+  for (const { command } of values.unchanged ? results : []) await type(`${command} down`)
   for (const { title, seconds, logins } of results) {
     const each = seconds.map((time) => time.toFixed(1)).join(' ')
     console.log(`${title}: median ${median(seconds).toFixed(1)} s (${each}), ${logins} logins`)
   }
   const [plugin = 0, docker = 0] = results.map(({ seconds }) => median(seconds))
   console.log(`ratio ${(plugin / docker).toFixed(2)}`)
-  process.exitCode = plugin > docker ? 1 : 0
+  process.exitCode = plugin > docker * (values.unchanged ? 1.5 : 1) ? 1 : 0
 } finally {
   if (!values.keep) network.down()
 }

@@ -15,6 +15,7 @@ import { pathOnHost } from '../../compose/deploy/src/model/host-paths.ts'
 import { ProjectFiles } from '../../compose/deploy/src/resources/files/project-files.ts'
 import { Images } from '../../compose/deploy/src/resources/images/images.ts'
 import { memoryKeys } from '../../compose/deploy/test/memory-keys.ts'
+import { assertMentions } from '../mentions.ts'
 import { matchSnapshot } from '../snapshot.ts'
 import { addresses, type HostName, Hosts, names, root, until } from './hosts.ts'
 
@@ -25,11 +26,12 @@ describe('images and files on different engines', () => {
   const lab = new Hosts('deploy-transfers', 'newest')
   const hosts = Object.fromEntries(names.map((name) => [name, hostNamed(name)])) as Record<HostName, Host>
   const log: string[] = []
+  const agentAddresses: Record<HostName, string> = { ...addresses }
   const cluster = {
     hosts: new EngineHosts(Object.values(hosts)),
-    registry: memoryKeys(),
-    log: (line) => void log.push(line),
-  } as Cluster
+    registry: { ...memoryKeys(), catalog: { node: async (name: HostName) => ({ value: { Node: { Address: agentAddresses[name] } } }) } },
+    log: (line: string) => void log.push(line),
+  } as unknown as Cluster
   const images = new Images(cluster, { write() {} })
   const files = new ProjectFiles(cluster)
   let directory: string
@@ -82,6 +84,36 @@ describe('images and files on different engines', () => {
     build('host2', 'app', '3')
     assert.equal(await providedVersion('host1', 'app'), '3')
   })
+
+  // The image has 500 MB with IMAGE_MEGABYTES=500.
+  for (const [source, target, way] of [
+    ['host1', 'host2', 'directly from host1'],
+    ['host2', 'host1', 'directly from host2'],
+    ['host1', 'host3', 'through this machine'],
+  ] as const)
+    it(`sends less than 1 % of an image from ${source} to ${target} after a change of one line, ${way}`, async () => {
+      const [name, size] = [`large-${target}`, Number(process.env.IMAGE_MEGABYTES ?? 20) * 1e6]
+      const received = () => Number(lab.type(target, "awk '$1 != \"lo:\" { sum += $2 } END { print sum }' /proc/net/dev"))
+      const provide = async (version: string) => {
+        const dockerfile = `FROM ${base}\\nRUN head -c ${size} /dev/urandom >/${name}\\nRUN echo ${version} >/version`
+        lab.type(source, `printf '${dockerfile}' | DOCKER_BUILDKIT=0 docker build -q --network none --label com.docker.compose.service=app -t ${name} -`)
+        await images.versions.assign(name, [hosts[source]], '')
+        const before = received() + hosts[target].engine.traffic
+        log.length = 0
+        assert.equal(await providedVersion(target, name), version)
+        return received() + hosts[target].engine.traffic - before
+      }
+      // The target has no such address, and so cannot listen.
+      agentAddresses.host3 = addresses.host1
+      await provide('1')
+      const bytes = await provide('2')
+      console.log(`      ${log.at(-1)}; ${bytes} bytes with all requests`)
+      assertMentions(log, way)
+      assert.ok(Number(/: (\d+) kB/.exec(log.at(-1)!)?.[1]) * 1000 < size / 100, `${log}`)
+      if (way !== 'through this machine') assert.ok(bytes < size / 100, `${bytes} bytes`)
+      // The copy is complete, so the target can pass it on.
+      lab.type(target, `docker save ${name} | wc -c | xargs test ${size} -lt`)
+    })
 
   it("lets hosts pull the same version from a registry with the user's password", async () => {
     const program = join(root, '.cache/docker-registry/usr/bin/docker-registry')

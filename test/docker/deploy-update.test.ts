@@ -3,6 +3,7 @@ import { DeployCluster } from './deploy/cluster.ts'
 import { forwardingTests } from './deploy/forwarding.ts'
 import { groupsOn, shortTimeout } from './deploy/groups.ts'
 import { ProxiedSite } from './deploy/proxied-site.ts'
+import { revisionTests } from './deploy/revisions.ts'
 import { uninterruptedTests } from './deploy/uninterrupted.ts'
 import { exclusiveServiceTests, paceTests } from './deploy/update-details.ts'
 
@@ -18,5 +19,6 @@ describe('docker rollcall and updates', () => {
   group('a service with data and a fixed port', exclusiveServiceTests, shortTimeout)
   group('the pace and interruptions', paceTests, shortTimeout)
   group('three replicas behind nginx', () => uninterruptedTests(cluster, { replicas: 3, updates: 2 }))
+  group('revisions', revisionTests, shortTimeout)
   group('an address that clients resolved once', forwardingTests)
 })

@@ -152,8 +152,10 @@ describe('a project with several directories', () => {
     await up('shop', 'web', ['conf/web.yml:/web.yml:ro'])
     const protectedPaths: unknown[] = []
     await bench.command((client, { files }) => {
-      files.synchronize = async (_host, { mountsInUse }) =>
-        void protectedPaths.push(mountsInUse?.map(({ path }) => path))
+      files.synchronize = async (_host, { mountsInUse }) => {
+        protectedPaths.push(mountsInUse?.map(({ path }) => path))
+        return []
+      }
       return client.up('app', { binds: ['/home/shop/conf:/conf:ro'] })
     })
     assert.deepEqual(protectedPaths, [['conf/web.yml']])

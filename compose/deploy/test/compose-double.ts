@@ -85,9 +85,20 @@ class ComposeUp {
 
   async #create(service: string, number: number, previous?: ContainerSummary): Promise<string> {
     const { project } = this.#run
-    const { environment, healthcheck, restart = 'no', volumes = [], ports = [] } = project.services[service]!
+    const {
+      environment,
+      healthcheck,
+      restart = 'no',
+      volumes = [],
+      ports = [],
+      depends_on = {},
+    } = project.services[service]!
     const request = composeRequest(service, {
+      directory: this.#run.directory,
       labels: {
+        'com.docker.compose.depends_on': Object.entries(depends_on)
+          .map(([name, { condition }]) => `${name}:${condition}:false`)
+          .join(),
         'com.docker.compose.project': project.name,
         'com.docker.compose.container-number': `${number}`,
         'com.docker.compose.config-hash': this.#hashOf(service),
@@ -101,10 +112,11 @@ class ComposeUp {
         PortBindings: Object.fromEntries(
           ports.map(({ target, published }) => [`${target}/tcp`, [{ HostPort: published }]]),
         ),
-        Mounts: volumes.map(({ type, source, target }) => ({
+        Mounts: volumes.map(({ type, source, target, read_only = false }) => ({
           Type: type,
+          ReadOnly: read_only,
           Source: source
-            ? project.volumes?.[source]?.name
+            ? (project.volumes?.[source]?.name ?? source)
             : previous?.Mounts?.find(({ Destination }) => Destination === target)?.Name,
           Target: target,
         })),

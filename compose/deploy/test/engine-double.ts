@@ -169,6 +169,8 @@ export class EngineDouble {
     if (kind === 'volumes' && this.volumes.has(reference))
       return method === 'DELETE' ? this.#removeVolume(reference) : [200, this.volumes.get(reference)]
     if (method === 'GET' && kind === 'networks') return [200, this.networks[0]]
+    if (route === 'GET /images/json') return [200, []]
+    if (method === 'POST' && kind === 'images' && action === 'tag') return [201]
     if (method === 'GET' && kind === 'images')
       return [200, { Id: 'sha256:1', Architecture: 'amd64', RootFS: {}, Config: {} }]
     return failure(404, 'not found')

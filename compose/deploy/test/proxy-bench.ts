@@ -1,5 +1,9 @@
 /** Proxies between three engine doubles and an agent, and a client that sends Compose's requests. */
+
+import { existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import type { Server } from 'node:http'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { byEffort } from '../../../test/effort.ts'
 import type { Cluster as OpenCluster } from '../src/engine/cluster.ts'
 import { Engine } from '../src/engine/engine.ts'
@@ -12,6 +16,7 @@ import { type Resources, resourcesOf } from '../src/resources/resources.ts'
 import { AgentDouble } from './agent-double.ts'
 import { dial, type EngineRequest, portOf, requestInMemory } from './connections.ts'
 import { EngineDouble } from './engine-double.ts'
+import { diskInProcess } from './helper-in-process.ts'
 import { SimulatedClock } from './simulated-clock.ts'
 
 export const project = 'web-shop_2'
@@ -67,6 +72,7 @@ export class ProxyBench {
   formerHosts: string[] = []
   /** Runs while a host examines paths. */
   duringExamination = async () => {}
+  #directory: string | undefined
 
   /** The hosts that have a container of this service. */
   hostsOf(service: string) {
@@ -105,6 +111,13 @@ export class ProxyBench {
     return { hosts, registry: this.agent.client, clock: this.clock, log, close: () => hosts.close() }
   }
 
+  /** A directory that stands for the root directory of a host. */
+  rootOf(host: string) {
+    this.#directory ??= mkdtempSync(join(existsSync('/dev/shm') ? '/dev/shm' : tmpdir(), 'hosts-'))
+    mkdirSync(join(this.#directory, host), { recursive: true })
+    return join(this.#directory, host)
+  }
+
   /** Replaces the helper containers. */
   withFiles<T extends Resources>(resources: T): T {
     Object.assign(resources.files, {
@@ -116,12 +129,15 @@ export class ProxyBench {
       adoptedPaths: async () => [],
       createDirectory: async (host: Host, path: string) =>
         this.engines.find(({ name }) => name === host.name)!.paths.add(path),
-      synchronize: async ({ name }: Host, { mounts }: FileSet) =>
-        this.fileCalls.push(`copy to ${name}: ${mounts.map(({ path }) => path)}`),
+      synchronize: async ({ name }: Host, { mounts }: FileSet) => {
+        this.fileCalls.push(`copy to ${name}: ${mounts.map(({ path }) => path)}`)
+        return []
+      },
       copyMounts: async (from: Host, to: Host, _project: string, mounts: { source: string }[]) =>
         this.fileCalls.push(`copy from ${from.name} to ${to.name}: ${mounts.map(({ source }) => source)}`),
       cleanUp: async ({ name }: Host) => this.fileCalls.push(`clean ${name}`),
     })
+    resources.openDisk = ({ name }) => diskInProcess(this.rootOf(name))
     return resources
   }
 
@@ -131,9 +147,8 @@ export class ProxyBench {
     { isAnnounced = true } = {},
   ): Promise<T> {
     const cluster = this.cluster()
-    const proxy = createProxy(cluster)
+    const proxy = createProxy(cluster, (each) => this.withFiles(resourcesOf(each)))
     const { server, context, close } = proxy
-    this.withFiles(context)
     if (isAnnounced)
       context.deployments.announcement = {
         project: { name: project, services: {} },
@@ -161,6 +176,7 @@ export class ProxyBench {
 
   close() {
     for (const { server } of this.engines) server.close()
+    if (this.#directory) rmSync(this.#directory, { recursive: true })
   }
 }
 

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { sharesDataLabel } from '../src/operations/updates/recovery.ts'
+import { sharesDataLabel } from '../src/model/labels.ts'
 import type { ProxyContext } from '../src/proxy/call.ts'
 import { composeRequest, type ProxyBench, project, useBench } from './proxy-bench.ts'
 

@@ -18,6 +18,7 @@ import type { SimulatedClock } from './simulated-clock.ts'
 
 export interface ComposeRun {
   project: ComposeProject & { services: Services }
+  directory: string
   /** The proxy, and a client of the proxy. */
   server: Server
   client: Engine
@@ -36,6 +37,8 @@ const getsTraffic = ({ isRunning, name }: ContainerDouble): boolean =>
 
 export class RollingBench extends ProxyBench {
   override usesSockets = false
+  directory = '/home/shop'
+  isRolling = true
   /** For each service, how many ready containers must get traffic at any time. */
   servingMin: Record<string, number> = {}
   /** Each container's changes during the latest command. */
@@ -74,9 +77,9 @@ export class RollingBench extends ProxyBench {
     const project = { name: 'shop', services, volumes: { rows: { name: 'shop_rows' } } }
     const local = {
       project,
-      directory: '/home/shop',
+      directory: this.directory,
       services: Object.keys(services),
-      isRolling: true,
+      isRolling: this.isRolling,
       removesOrphans: false,
     }
     const parsed = parseComposeArguments(['up', '-d', ...flags])
@@ -85,7 +88,9 @@ export class RollingBench extends ProxyBench {
     this.log.length = this.timeline.length = 0
     console.log = () => {}
     const status = await this.command((client, _context, proxy) =>
-      changeProject(proxy, parsed, local, () => this.#compose({ project, client, server: proxy.server, clock })),
+      changeProject(proxy, parsed, local, () =>
+        this.#compose({ project, directory: this.directory, client, server: proxy.server, clock }),
+      ),
     )
       .catch((error) => {
         // The plugin prints any other error with a stack trace.
@@ -98,8 +103,12 @@ export class RollingBench extends ProxyBench {
       })
     await clock.pause(10_000)
     await this.agent.expireSessions()
-    assert.equal(this.#violations.size, 0, [...this.#violations, this.report()].join('\n'))
+    this.assertPromisesKept()
     return status
+  }
+
+  assertPromisesKept(): void {
+    assert.equal(this.#violations.size, 0, [...this.#violations, this.report()].join('\n'))
   }
 
   report(): string {

@@ -99,6 +99,8 @@ async function updateWithFault(
     assertDeployed(bench, hasLostPolicy ? { db: { ...database(1), restart: 'unless-stopped' } } : wanted)
   } catch (error) {
     assert.fail(`${story}: ${(error as Error).stack}`)
+  } finally {
+    bench.close()
   }
   return requests
 }

@@ -29,7 +29,7 @@ export function powerCutTests(): void {
     hosts.hosts('start', 'host2')
     hosts.untilVotingAndSaved()
     await untilDemoRuns()
-    assert.equal(registry('host2', 'kv get -stale power'), 'off')
+    await until('host2 has the write that it missed', () => registry('host2', 'kv get -stale power') === 'off')
     await until('host2 reaches Redis', () => redis('host2', '-h redis get key') === 'private-value')
     await until('blog reaches its database on host2', async () => (await blogDatabase()) === 'blog/db,blog/db')
     await projects.untilAllAnswer('after the power cut')

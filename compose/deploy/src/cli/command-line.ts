@@ -14,7 +14,17 @@ or none if the member has no Docker.`,
   ],
   disconnect: ['', 'Remove the saved settings and the context'],
   compose: ['ARGS...', 'Run Docker Compose on all hosts'],
-  plan: ['[COMPOSE OPTIONS]', 'Show where each service would run, and why'],
+  plan: [
+    '[--format json] [COMPOSE OPTIONS] [SERVICE...]',
+    'Show where each service would run, and what "up" would change',
+  ],
+  history: ['PROJECT', 'List the revisions of a project'],
+  rollback: [
+    '[--yes] PROJECT [REVISION]',
+    'Restore the images, settings and read-only files of a revision',
+    `Without a revision, undoes the last deployment. Does not need the project's directory.
+Never changes data, and never repeats or undoes a migration.`,
+  ],
   move: ['[--yes] PROJECT SERVICE HOST', 'Move a service and its data to another host'],
   hosts: ['', 'List the hosts, and show which are drained or abandoned'],
   drain: [

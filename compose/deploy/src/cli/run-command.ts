@@ -1,4 +1,5 @@
 /** Runs the commands that work with a cluster. */
+
 import { printError } from 'registrator/print'
 import { hostTimeout } from '../engine/host-timeout.ts'
 import { Hosts } from '../engine/hosts.ts'
@@ -12,10 +13,12 @@ import { abandon } from './commands/abandon.ts'
 import { compose, needsCluster } from './commands/compose.ts'
 import { drain, undrain } from './commands/drain.ts'
 import { forget } from './commands/forget.ts'
+import { history } from './commands/history.ts'
 import { hosts } from './commands/hosts.ts'
 import { move } from './commands/move.ts'
 import { plan } from './commands/plan.ts'
 import { readmit } from './commands/readmit.ts'
+import { rollback } from './commands/rollback.ts'
 
 export async function runCommand(command: Exclude<Command, 'version'>, args: string[]): Promise<number> {
   const { env } = process
@@ -31,7 +34,10 @@ export async function runCommand(command: Exclude<Command, 'version'>, args: str
       ? { hosts: new Hosts([]), registry: registryThrough([], {}), log: printError, close: () => {} }
       : await openCluster(env, logins, ['hosts', 'abandon', 'readmit'].includes(command))
   try {
-    return await { compose, plan, move, hosts, drain, undrain, abandon, readmit, forget }[command](cluster, args)
+    return await { compose, plan, history, rollback, move, hosts, drain, undrain, abandon, readmit, forget }[command](
+      cluster,
+      args,
+    )
   } finally {
     cluster.close()
   }

@@ -12,5 +12,7 @@ export interface Cluster {
   clock?: Clock
   /** Shows a line to the user. */
   log(line: string): void
+  /** Shows a line about a success, which only the user of a command needs to see. */
+  inform?(line: string): void
   close(): void
 }

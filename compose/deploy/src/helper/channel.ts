@@ -33,6 +33,11 @@ export class Channel {
     return written
   }
 
+  /** The bytes of the following frames. Also consumes the message that ends the frames. */
+  async *frames(): AsyncIterable<Buffer> {
+    for (let size = await this.receive(); typeof size === 'number'; size = await this.receive()) yield* this.bytes(size)
+  }
+
   /** Skips empty lines, which only show that the peer is alive. */
   async receive<T>(): Promise<T> {
     for (;;) {

@@ -6,21 +6,21 @@ import { messageOf } from '../model/errors.ts'
 import { Channel } from './channel.ts'
 import { serve } from './files/serve.ts'
 import { acceptsOperationsFlag } from './operation-versions.ts'
-import { serveOperations } from './serve-operations.ts'
 import { filesFlag, type TreeName } from './protocol.ts'
+import { serveOperations } from './serve-operations.ts'
 
 /** Ends the container if the user's machine has lost its connection without closing it. */
 const idleTimeout = 120_000
 
 export async function runFilesCommand(args: readonly string[]): Promise<void> {
-  const isMove = acceptsOperationsFlag(args.join(' '))
-  if (!isMove && args.join(' ') !== filesFlag) {
+  const servesOperations = acceptsOperationsFlag(args.join(' '))
+  if (!servesOperations && args.join(' ') !== filesFlag) {
     printError('registrator: the command files is internal, and needs the same version of docker-rollcall')
     process.exit(2)
   }
   try {
     const channel = new Channel(input(), process.stdout)
-    await (isMove ? serveOperations(channel, '/host') : serve(channel, '', flush))
+    await (servesOperations ? serveOperations(channel, '/host') : serve(channel, '', flush))
     // A child process may still wait for its reader.
     process.exit(0)
   } catch (error) {

@@ -1,14 +1,15 @@
-/** The plugin's access to the files of one host during a move. One helper container serves all requests, which must not overlap. */
+/** The plugin's access to the files of one host. One helper container serves all requests, which must not overlap. */
+
 import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
 import { setTimeout as pause } from 'node:timers/promises'
 import type { Host } from '../engine/hosts.ts'
 import { PluginError } from '../model/errors.ts'
-import type { MovedItem } from '../model/moves/move-record.ts'
 import type { Channel } from './channel.ts'
 import { createHelper, type Helper, startHelper, tooOld } from './helper-container.ts'
-import type { Operations } from './serve-operations.ts'
-import { moveFlag } from './protocol.ts'
+import type { OperationsVersion } from './operation-versions.ts'
+import { operationsFlag } from './operation-versions.ts'
+import type { Operations, TransferItem } from './serve-operations.ts'
 
 type Name = keyof Operations
 type Result<N extends Name> = Awaited<ReturnType<Operations[N]>>
@@ -28,14 +29,20 @@ export class HostDisk {
     this.#start = start
   }
 
-  /** The caller must hold the project's lock, because this ends the helper of an earlier command. */
-  static of(host: Host, name: string, NetworkMode: 'none' | 'host' = 'none'): HostDisk {
+  /** Ends any helper of the same name. Hold the project's lock, or choose a unique name. */
+  static of(host: Host, name: string, NetworkMode: 'none' | 'host' = 'none', version: OperationsVersion = 1): HostDisk {
     return new HostDisk(async () => {
       const id = await createHelper(host, {
         name,
         replacesPredecessor: true,
         // The image's own entry point limits Node's memory, which slows the transfer.
-        program: ['node', '--disable-sigusr1', '/usr/local/lib/rollcall/registrator.mjs', 'files', moveFlag],
+        program: [
+          'node',
+          '--disable-sigusr1',
+          '/usr/local/lib/rollcall/registrator.mjs',
+          'files',
+          operationsFlag(version),
+        ],
         NetworkMode,
         Binds: ['/:/host'],
         // For device files, file capabilities, and extended attributes in the namespace `trusted`.
@@ -54,14 +61,28 @@ export class HostDisk {
     })
   }
 
-  /** The first `size` bytes of a file. */
-  async *read(source: string, size: number): AsyncIterable<Buffer> {
-    await this.#converse((channel) => channel.send(['read', source, size]))
+  /** Calls an operation that receives frames. */
+  feed<N extends Name>(frames: AsyncIterable<Buffer>, name: N, ...args: Parameters<Operations[N]>): Promise<Result<N>> {
+    return this.#converse<Result<N>>(async (channel): Promise<Result<N>> => {
+      await channel.send([name, ...args])
+      for await (const frame of frames) await channel.sendFrame(frame)
+      return (await channel.receive<{ result: Result<N> }>()).result
+    })
+  }
+
+  /** Calls an operation that sends frames. */
+  async *stream<N extends Name>(name: N, ...args: Parameters<Operations[N]>): AsyncIterable<Buffer> {
+    await this.#converse((channel) => channel.send([name, ...args]))
     for (;;) {
       const message = await this.#converse((channel) => channel.receive<number | object>())
       if (typeof message !== 'number') return
       yield await this.#converse((channel) => channel.read(message))
     }
+  }
+
+  /** Starts the helper ahead of its first request, which reports any failure. */
+  prepare(): void {
+    this.#open().catch(() => {})
   }
 
   /** Tries to connect the two helpers, so that `copyTo` bypasses this machine. @param address the target's address in the cluster */
@@ -75,7 +96,7 @@ export class HostDisk {
   /** Returns when the target has verified the copy and written it to its disk. */
   async copyTo(
     target: HostDisk,
-    item: MovedItem,
+    item: TransferItem,
     advance: (bytes: number) => void,
     signal: AbortSignal,
   ): Promise<void> {
@@ -96,7 +117,7 @@ export class HostDisk {
     }
   }
 
-  async #sendTo(target: HostDisk, item: MovedItem, advance: (bytes: number) => void): Promise<void> {
+  async #sendTo(target: HostDisk, item: TransferItem, advance: (bytes: number) => void): Promise<void> {
     const receiving = target.call('receiveFromPeer', item)
     const sending = this.#converse(async (channel) => {
       await channel.send(['sendToPeer', item])
@@ -113,7 +134,7 @@ export class HostDisk {
     await Promise.all([sending, receiving].map(async (isComplete) => (await isComplete) || lost()))
   }
 
-  async #relayTo(target: HostDisk, item: MovedItem, advance: (bytes: number) => void): Promise<void> {
+  async #relayTo(target: HostDisk, item: TransferItem, advance: (bytes: number) => void): Promise<void> {
     const [sender, receiver] = await Promise.all([this.#open(), target.#open()])
     await sender.converse((channel) => channel.send(['send', item]))
     await receiver.converse((channel) => channel.send(['receive', item]))

@@ -29,7 +29,7 @@ export async function listFiles(
   knownHashes: ReadonlyMap<string, string>,
 ): Promise<Map<string, LocalEntry>> {
   const entries = new Map<string, LocalEntry>()
-  const placeholder: LocalEntry = { ...root, type: 'directory', content: '', size: 0, mode: 0o755, modifiedAt: 0 }
+  const placeholder = directoryEntry(root)
   const entryOf = (stats: BigIntStats): LocalEntry => ({
     ...placeholder,
     mode: Number(stats.mode) & 0o7777,
@@ -60,11 +60,29 @@ export async function listFiles(
     }
   }
 
-  for (const { path, source } of mounts.toSorted((a, b) => a.path.length - b.path.length)) {
+  for (const { path, source } of mounts.toSorted((a, b) => a.path.length - b.path.length))
     if (!entries.has(path)) await visit(path, source)
+  return withParents(entries, mounts, root)
+}
+
+const directoryEntry = (root: Owner): LocalEntry => ({
+  ...root,
+  type: 'directory',
+  content: '',
+  size: 0,
+  mode: 0o755,
+  modifiedAt: 0,
+})
+
+/** Adds a placeholder for each missing mount, and for the directories that lead to the mounts. */
+export function withParents(
+  entries: Map<string, LocalEntry>,
+  mounts: readonly Mount[],
+  root: Owner,
+): Map<string, LocalEntry> {
+  for (const { path } of mounts)
     for (let each = path; each !== ''; each = parentOf(each))
-      if (!entries.has(each)) entries.set(each, { ...placeholder, isPlaceholder: true })
-  }
+      if (!entries.has(each)) entries.set(each, { ...directoryEntry(root), isPlaceholder: true })
   return entries
 }
 

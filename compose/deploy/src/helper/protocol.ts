@@ -13,8 +13,6 @@ import { readFileSync } from 'node:fs'
 export const protocolVersion = 2
 /** Names the oldest version that the plugin can use. */
 export const filesFlag = '-protocol=1'
-/** Selects the protocol of `moves/host/serve-move.ts` instead, and names its version. */
-export const moveFlag = '-move=1'
 
 /** Rollcall's directory for the project, or the directories of an adopted project. */
 export type TreeName = 'project' | 'adopted'

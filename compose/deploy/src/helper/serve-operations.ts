@@ -1,17 +1,22 @@
-/** The host's side of a move. The plugin sends `[operation, ...arguments]` and receives `{ result }`. An error ends the process. */
+/** The host's side of moves, copies of images, and revisions. The plugin sends `[operation, ...arguments]` and receives `{ result }`. An error ends the process. */
 
 import { checkedItem } from '../model/moves/move-paths.ts'
 import type { MovedItem } from '../model/moves/move-record.ts'
 import { type Channel, ChannelClosed } from './channel.ts'
+import type { ImageItem } from './images/local-images.ts'
+import { LocalImages } from './images/local-images.ts'
 import { contentOf, type LocalMount, listFiles } from './local-files.ts'
-import type { Owner } from './protocol.ts'
-import { toBytes } from './protocol.ts'
 import { receiveArchive, sendArchive } from './moves/archive.ts'
-import { PeerLink } from './peer-link.ts'
 import { discard, publish, removeStaging, reserve, setAside } from './moves/renames.ts'
 import { contentAt, placeOf } from './moves/survey.ts'
+import { PeerLink } from './peer-link.ts'
+import type { Owner } from './protocol.ts'
+import { toBytes } from './protocol.ts'
+import { revisionOperations } from './revisions/revision-directory.ts'
 
 export type Operations = ReturnType<typeof operationsOf>
+
+export type TransferItem = MovedItem | ImageItem
 
 const stallTimeout = 120_000
 const reportInterval = 4e6
@@ -33,27 +38,50 @@ export async function serveOperations(channel: Channel, root: string): Promise<v
   }
 }
 
-const operationsOf = (channel: Channel, root: string, peer: PeerLink) => ({
+function operationsOf(channel: Channel, root: string, peer: PeerLink) {
+  const images = new LocalImages(root)
+  return {
+    ...moveOperations(channel, root),
+    ...transferOperations(channel, root, peer, images),
+    ...revisionOperations(channel, root),
+    useEngine: (id: string, sockets: readonly string[]) => images.useEngine(id, sockets),
+    countPresentLayers: (layers: readonly string[]) => images.countPresent(layers),
+    loadOutput: () => images.loadOutput,
+  }
+}
+
+function transferOperations(channel: Channel, root: string, peer: PeerLink, images: LocalImages) {
+  const send = (link: Channel, item: TransferItem, advance?: (bytes: number) => void): Promise<unknown> =>
+    'image' in item ? images.send(link, item, advance) : sendArchive(link, root, item, advance)
+  const receive = (link: Channel, item: TransferItem): Promise<void> =>
+    'image' in item ? images.receive(link) : receiveArchive(link, root, item)
+  return {
+    send: (item: TransferItem) => send(channel, item),
+    receive: (item: TransferItem) => receive(channel, item),
+    listen: (address: string, key: string) => peer.listen(address, key),
+    connect: (address: string, port: number, key: string) => peer.connect(address, port, key),
+    /** Sends the plugin only numbers of bytes. */
+    sendToPeer: (item: TransferItem) =>
+      // An engine can take minutes to prepare the archive of a large image.
+      peer.use('image' in item ? 0 : stallTimeout, async (link) => {
+        let unreported = 0
+        const result = await send(link, item, (bytes) => {
+          unreported += bytes
+          if (unreported < reportInterval) return
+          channel.send(unreported).catch(() => {})
+          unreported = 0
+        })
+        await link.send({ result })
+        await channel.send(unreported)
+      }),
+    receiveFromPeer: (item: TransferItem) => peer.use(0, (link) => receive(link, item)),
+  }
+}
+
+const moveOperations = (channel: Channel, root: string) => ({
   places: (paths: readonly string[]) => paths.map((path) => placeOf(root, path)),
   measure: (path: string) => contentAt(root + path),
   reserve: (item: MovedItem, rootGroup: number) => reserve(root, item, rootGroup),
-  send: (item: MovedItem) => sendArchive(channel, root, item),
-  receive: (item: MovedItem) => receiveArchive(channel, root, item),
-  listen: (address: string, key: string) => peer.listen(address, key),
-  connect: (address: string, port: number, key: string) => peer.connect(address, port, key),
-  /** Sends the plugin only numbers of bytes. */
-  sendToPeer: (item: MovedItem) =>
-    peer.use(stallTimeout, async (link) => {
-      let unreported = 0
-      const result = await sendArchive(link, root, item, (bytes) => {
-        unreported += bytes
-        if (unreported < reportInterval) return
-        channel.send(unreported).catch(() => {})
-        unreported = 0
-      })
-      await link.send({ result })
-    }),
-  receiveFromPeer: (item: MovedItem) => peer.use(0, (link) => receiveArchive(link, root, item)),
   publish: (items: readonly MovedItem[]) => publish(root, items.map(checkedItem)),
   removeStaging: (item: MovedItem) => removeStaging(root, checkedItem(item)),
   discard: (item: MovedItem) => discard(root, checkedItem(item)),

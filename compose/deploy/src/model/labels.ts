@@ -10,6 +10,9 @@ export const mountsLabel = 'rollcall.deploy.mounts'
 /** JSON: the keys of the container's data paths. */
 export const pathsLabel = 'rollcall.deploy.paths'
 
+/** Marks a successor that shares data with its predecessor. */
+export const sharesDataLabel = 'rollcall.deploy.shares-data'
+
 export interface ComposeIdentity {
   project: string
   service: string

@@ -55,6 +55,7 @@ export function observedRecord(
     }
     if (identity.isOneOff) continue
     service.directory ??= identity.directory
+    if (container.State === 'running') delete service.isStopped
     const ports = (container.Ports ?? []).flatMap(({ PublicPort, Type }) => (PublicPort ? `${PublicPort}/${Type}` : []))
     if (ports.length > 0) service.ports = union(ports).sort()
     if (ambiguityOf({ host, container }, containers, previous) === undefined) {

@@ -18,6 +18,10 @@ export interface ServiceRecord {
   formerCheckouts?: { id: string; directory: string }[] | undefined
   /** The fixed ports that the service last published, such as `8081/tcp`. */
   ports?: string[] | undefined
+  /** Whether containers or files of the service have changed since its latest revision. */
+  hasChanged?: true | undefined
+  /** Whether a user has stopped the service, so that only a user may start it. */
+  isStopped?: true | undefined
 }
 
 export type RecordedContainer = Pick<ContainerSummary, 'Id' | 'Names' | 'Image' | 'Created' | 'Labels'> & {

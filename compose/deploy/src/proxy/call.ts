@@ -5,7 +5,6 @@ import { pipeline } from 'node:stream/promises'
 import { dockerJson } from '../engine/engine.ts'
 import type { Host } from '../engine/hosts.ts'
 import { PluginError } from '../model/errors.ts'
-import type { SerialQueues } from '../model/serial-queues.ts'
 import type { Resources } from '../resources/resources.ts'
 import type { ContainerDirectory } from './container-directory.ts'
 import type { Deployments } from './deployments.ts'
@@ -14,7 +13,6 @@ import type { Rollout } from './rollout.ts'
 export interface ProxyContext extends Resources {
   deployments: Deployments
   containers: ContainerDirectory
-  queues: SerialQueues
   /** Set while `docker rollcall compose up` runs Compose in detached mode. */
   rollout?: Rollout | undefined
 }

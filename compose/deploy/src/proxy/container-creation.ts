@@ -6,6 +6,7 @@ import { isAnonymousVolume, serviceRecordIn } from '../model/observed-record.ts'
 import { replicaCountOf } from '../model/placement/groups.ts'
 import { noDirectory } from '../model/placement/project-data.ts'
 import { requestedMounts, requestedProject, sharedContainers } from '../model/requested-project.ts'
+import { createOn } from '../operations/create-container.ts'
 import type { Deployment } from '../operations/projects/deployment.ts'
 import type { ProjectModel } from '../operations/projects/project-planner.ts'
 import { noSuchImage, type ProvidedImage } from '../resources/images/images.ts'
@@ -71,27 +72,34 @@ async function create(
     if (isKept) return { Id: predecessor.Id, Warnings: ['is unchanged, and keeps running'] }
   }
   await requireCompanions(context, host, service, request)
+  await deployment.revisions.storeFirst()
   const { Image: imageName } = request
   const imageId = await provideImages(context, deployment, host, path, request)
   if (!isOneOff) serviceRecordIn(deployment.state.record, service).replicas[number] = host.name
   if (!isOneOff) await deployment.history.attempt(service, imageName, imageId, host.name)
+  if (!isOneOff) deployment.revisions.noteCreation(service, read)
   await provideMounts(context, deployment, host, model, service, request)
   if (predecessor !== undefined) warnOfChangedPaths(deployment, service, predecessor, request)
   const hasReplicas = !isOneOff && replicaCountOf(project.services[service]) > 1
   const finalName = predecessor === undefined ? name : name.replace(/^[0-9a-f]{12}_/, '')
   const container = { name: finalName, request, predecessor, hasReplicas }
   const { rollout } = context
+  const createAt = async (path: string, container: NewContainer): Promise<CreatedContainer> => {
+    const created = await createOn(context, deployment, host, path, container)
+    context.containers.remember(created.Id, host, request.Labels)
+    return created
+  }
   const policy = rollout?.policyFor(service, predecessor)
   if (rollout && policy && previous) {
     const update = { service, name: finalName, predecessor: previous }
     return rollout.createSuccessor(update, host, request, (startingName, overlapsPredecessor) =>
-      createOn(context, deployment, host, path.replace(/(?<=[?&]name=)[^&]*/, startingName), {
+      createAt(path.replace(/(?<=[?&]name=)[^&]*/, startingName), {
         ...container,
         overlapsPredecessor,
       }),
     )
   }
-  const created = await createOn(context, deployment, host, path, container)
+  const created = await createAt(path, container)
   const wantsRolling = async (): Promise<boolean> =>
     project.services[service]?.deploy?.update_config?.order === 'start-first' ||
     context.deployments.asksForRolling(identity)
@@ -138,23 +146,6 @@ function provideImages(
     provisions.set(key, provision)
     provision.catch(() => provisions.delete(key))
     return [name, await provision]
-  })
-}
-
-/** One at a time, so that no two containers get the same address. */
-function createOn(
-  context: ProxyContext,
-  deployment: Deployment,
-  host: Host,
-  path: string,
-  container: NewContainer,
-): Promise<CreatedContainer> {
-  return context.queues.run(host, async () => {
-    await context.networks.prepareContainer(host, container)
-    await deployment.confirmLock()
-    const created = await host.engine.call<CreatedContainer>('POST', path, container.request)
-    context.containers.remember(created.Id, host, container.request.Labels)
-    return created
   })
 }
 

@@ -102,6 +102,8 @@ export function changeUnlessIntercepted(
 ): Promise<void> {
   return change(context, call, id, async (owner, deployment) => {
     if (await context.rollout?.view?.intercepts({ host: owner.host, id }, action, call.query)) return call.send(204)
+    const identity = composeIdentity(owner.labels)
+    if (identity?.isOneOff === false && /^(stop|kill)$/.test(action)) deployment?.stoppedServices.add(identity.service)
     return work(owner, deployment)
   })
 }

@@ -57,7 +57,22 @@ export async function composeConfig(
   words: readonly string[],
   input = '',
 ): Promise<ComposeProject> {
-  const args = [...options, 'config', '--format=json', ...words]
+  const output = await composeOutput([...options, 'config', '--format=json', ...words], input)
+  // The output is a Compose file again, so it escapes each dollar sign.
+  return { services: {}, ...JSON.parse(output.replaceAll('$$', '$')) }
+}
+
+/** The hash that Compose would write into the labels of each service's containers. */
+export async function readConfigHashes(
+  options: readonly string[],
+  services: readonly string[],
+  input = '',
+): Promise<Record<string, string>> {
+  const output = await composeOutput([...options, '--profile=*', 'config', `--hash=${services}`], input).catch(() => '')
+  return Object.fromEntries(output.split('\n').map((line) => line.split(' ')))
+}
+
+async function composeOutput(args: readonly string[], input: string): Promise<string> {
   const child = spawn(docker(), ['compose', ...args], { env: environmentFor('/dev/null') })
   child.stdin.on('error', () => {}).end(input)
   const [output, errors, [status]] = await Promise.all([
@@ -66,8 +81,7 @@ export async function composeConfig(
     once(child, 'exit').catch(cannotRun),
   ])
   if (status !== 0) throw new PluginError(400, errors.trim())
-  // The output is a Compose file again, so it escapes each dollar sign.
-  return { services: {}, ...JSON.parse(output.replaceAll('$$', '$')) }
+  return output
 }
 
 /** `config` checks all services, whereas other commands check only the services that they select. Older releases lack the flag that helps. */

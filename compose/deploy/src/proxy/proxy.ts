@@ -4,7 +4,6 @@ import type { Duplex } from 'node:stream'
 import type { Cluster } from '../engine/cluster.ts'
 import type { Host } from '../engine/hosts.ts'
 import { messageOf, PluginError } from '../model/errors.ts'
-import { SerialQueues } from '../model/serial-queues.ts'
 import { resourcesOf } from '../resources/resources.ts'
 import { Call, type ProxyContext, splitPath } from './call.ts'
 import { noteMessage } from './client-messages.ts'
@@ -25,17 +24,16 @@ export interface DockerProxy {
 
 const routes = [...refusedRoutes, ...containerRoutes, ...resourceRoutes, ...imageRoutes, ...systemRoutes]
 
-export function createProxy(cluster: Cluster): DockerProxy {
+export function createProxy(cluster: Cluster, open = resourcesOf): DockerProxy {
   const log = (line: string): void => {
     noteMessage(line)
     cluster.log(line)
   }
-  const resources = resourcesOf({ ...cluster, log })
+  const resources = open({ ...cluster, log })
   const context: ProxyContext = {
     ...resources,
     deployments: new Deployments(resources),
     containers: new ContainerDirectory(resources),
-    queues: new SerialQueues(),
   }
   // Builds and copies take as long as they take. A build has its arguments and all credentials in its headers, for which Docker allows 1 MB.
   const server = http.createServer(

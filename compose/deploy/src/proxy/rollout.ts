@@ -6,12 +6,11 @@ import type { ContainerOnHost, Host } from '../engine/hosts.ts'
 import { inspect } from '../engine/hosts.ts'
 import type { ContainerRequest, ContainerSummary } from '../model/docker-shapes.ts'
 import { messageOf, PluginError } from '../model/errors.ts'
-import { composeIdentity } from '../model/labels.ts'
+import { composeIdentity, sharesDataLabel } from '../model/labels.ts'
 import type { ComposeProject } from '../model/placement/compose-project.ts'
 import { mayRollBack, type UpdatePolicy } from '../model/update-policy.ts'
 import type { Deployment } from '../operations/projects/deployment.ts'
 import { faultOf, faultReport } from '../operations/updates/container-state.ts'
-import { sharesDataLabel } from '../operations/updates/recovery.ts'
 import { discard, type Replacement, startFirst, stopFirst } from '../operations/updates/replacement.ts'
 import type { Resources } from '../resources/resources.ts'
 import { ComposeView } from './compose-view.ts'
@@ -148,6 +147,7 @@ export class Rollout {
     const replacement: Replacement = {
       ...update,
       ...{ onStarted, monitor: policy.monitor, timeout: this.#settings.timeout, signal: this.#cancellation.signal },
+      beforeReinstatement: () => this.#deployment.revisions.restoreFiles(update.service, update.predecessor.host),
       stopQuery: this.view?.stopQueryOf(update.predecessor.id),
     }
     const hasReplicas = this.#updates.some((each) => each !== update && each.service === update.service)

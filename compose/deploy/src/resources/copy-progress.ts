@@ -1,4 +1,4 @@
-/** Shows how far the copies of images are: one bar for all copies on a terminal, and a few lines for each copy elsewhere. */
+/** Shows how far copies are: one bar for all copies on a terminal, and a few lines for each copy elsewhere. */
 import { oneLine } from 'registry/one-line'
 
 export interface Terminal {
@@ -15,10 +15,12 @@ interface Copy {
 }
 
 const barWidth = 20
-/** Smaller images get no lines between the first and the last. */
-const largeImage = 100e6
+/** A copy that is smaller and faster gets no lines between the first and the last. */
+const largeCopy = 100e6
+const slowCopy = 3000
 
 const megabytes = (bytes: number): string => `${Math.ceil(bytes / 1e6)} MB`
+const sizeOf = (bytes: number): string => (bytes < 1e6 ? `${Math.ceil(bytes / 1e3)} kB` : megabytes(bytes))
 const percentOf = (bytes: number, size: number): number => Math.min(99, Math.floor((100 * bytes) / (size || 1)))
 
 export class CopyProgress {
@@ -32,21 +34,24 @@ export class CopyProgress {
     this.#log = log
   }
 
-  /** @param run makes the copy, and reports the size of each chunk */
-  async track(title: string, size: number, run: (advance: (bytes: number) => void) => Promise<void>): Promise<void> {
+  /** @param run makes the copy, and reports the size of each chunk. Its result describes a copy that has left something out */
+  async track(title: string, size: number, run: (advance: (bytes: number) => void) => Promise<unknown>): Promise<void> {
     const copy = { title, size, bytes: 0 }
+    const start = Date.now()
     const { isTTY } = this.#terminal
     const quarter = () => Math.floor(percentOf(copy.bytes, size) / 25)
     this.#copies.add(copy)
     if (!isTTY) this.#log(`Copying ${title} (about ${megabytes(size)})`)
     try {
-      await run((bytes) => {
+      const summary = await run((bytes) => {
         const before = quarter()
         copy.bytes += bytes
         if (isTTY) this.#draw()
-        else if (size >= largeImage && quarter() > before) this.#log(`Copying ${title}: ${quarter() * 25}%`)
+        else if ((size >= largeCopy || Date.now() - start > slowCopy) && quarter() > before)
+          this.#log(`Copying ${title}: ${quarter() * 25}%`)
       })
-      if (!isTTY) this.#log(`Copied ${title}`)
+      const details = typeof summary === 'string' ? `: ${sizeOf(copy.bytes)}, ${summary}` : ''
+      if (!isTTY) this.#log(`Copied ${title}${details}`)
     } finally {
       this.#copies.delete(copy)
       if (isTTY) this.#draw()

@@ -3,10 +3,13 @@
 import { type Clock, systemClock } from '../engine/clock.ts'
 import type { Cluster } from '../engine/cluster.ts'
 import { Inventory } from '../engine/inventory.ts'
+import { HostDisk } from '../helper/host-disk.ts'
+import { SerialQueues } from '../model/serial-queues.ts'
 import { Records } from '../store/records.ts'
 import { ProjectFiles } from './files/project-files.ts'
 import { Images } from './images/images.ts'
 import { Networks } from './networks/networks.ts'
+import type { OpenDisk } from './revisions/revision-files.ts'
 import { Volumes } from './volumes/volumes.ts'
 
 export interface Resources extends Cluster {
@@ -17,6 +20,10 @@ export interface Resources extends Cluster {
   networks: Networks
   images: Images
   files: ProjectFiles
+  /** Orders the changes to the addresses of each host. */
+  queues: SerialQueues
+  /** Starts a helper that knows revisions. */
+  openDisk: OpenDisk
 }
 
 export function resourcesOf(cluster: Cluster): Resources {
@@ -24,5 +31,17 @@ export function resourcesOf(cluster: Cluster): Resources {
   const records = new Records(cluster.registry)
   const [networks, images, files] = [new Networks(cluster), new Images(cluster), new ProjectFiles(cluster)]
   const volumes = new Volumes(cluster, inventory, records, files)
-  return { clock: systemClock, ...cluster, inventory, records, volumes, networks, images, files }
+  const openDisk: OpenDisk = (host, name) => HostDisk.of(host, name, 'none', 2)
+  return {
+    clock: systemClock,
+    ...cluster,
+    inventory,
+    records,
+    volumes,
+    networks,
+    images,
+    files,
+    queues: new SerialQueues(),
+    openDisk,
+  }
 }

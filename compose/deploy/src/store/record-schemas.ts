@@ -21,6 +21,8 @@ const service = z.object({
   checkout: z.optional(text),
   formerCheckouts: z.optional(z.array(z.looseObject({ id: z.string(), directory: z.string() }))),
   ports: z.optional(texts),
+  hasChanged: z.optional(z.literal(true)),
+  isStopped: z.optional(z.literal(true)),
 })
 
 export const projectSchema = (project: string): z.ZodMiniType =>

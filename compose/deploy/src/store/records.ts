@@ -30,6 +30,25 @@ export async function inRegistry<T>(requests: () => Promise<T>): Promise<T> {
   }
 }
 
+/** Deletes the key if all fields of the record are empty. Fails unless the session still holds the project's lock. */
+export async function writeUnderLock(
+  { kv }: Client,
+  project: string,
+  session: string,
+  Key: string,
+  record: object,
+): Promise<void> {
+  const isEmpty = Object.values(record).every((field) => ['{}', '[]', undefined].includes(JSON.stringify(field)))
+  const write: KvOperation = isEmpty
+    ? { Verb: 'delete', Key }
+    : { Verb: 'set', Key, Value: Buffer.from(format(record)).toString('base64') }
+  const check: KvOperation = { Verb: 'check-session', Key: lockKey(project), Session: session }
+  const result = await inRegistry(() => kv.transact([check, write]))
+  if ('errors' in result) {
+    throw new Refusal(`cannot record project ${project}: ${result.errors[0]?.What}. Run the command again.`)
+  }
+}
+
 /** Records by name. Iteration leaves out damaged and newer records, so that they block only the commands that ask for them. */
 class RecordMap<T> extends Map<string, T> {
   readonly faults = new Map<string, Refusal>()
@@ -68,17 +87,8 @@ export class Records {
   }
 
   /** Fails unless the session still holds the project's lock. */
-  async saveProject(name: string, record: ProjectRecord, session: string): Promise<void> {
-    const Key = `${prefix}projects/${name}`
-    const isEmpty = Object.values(record).every((field) => ['{}', '[]', undefined].includes(JSON.stringify(field)))
-    const write: KvOperation = isEmpty
-      ? { Verb: 'delete', Key }
-      : { Verb: 'set', Key, Value: Buffer.from(format(record)).toString('base64') }
-    const check: KvOperation = { Verb: 'check-session', Key: lockKey(name), Session: session }
-    const result = await inRegistry(() => this.#registry.kv.transact([check, write]))
-    if ('errors' in result) {
-      throw new Refusal(`cannot record project ${name}: ${result.errors[0]?.What}. Run the command again.`)
-    }
+  saveProject(name: string, record: ProjectRecord, session: string): Promise<void> {
+    return writeUnderLock(this.#registry, name, session, `${prefix}projects/${name}`, record)
   }
 
   /** Projects can share a volume, so its record is changed with check-and-set. `change` returns undefined to delete the record. */

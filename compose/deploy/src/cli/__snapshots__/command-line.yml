@@ -8,7 +8,9 @@ the plugin's command line shows its help:
       connect     Connect to a cluster through any of its hosts
       disconnect  Remove the saved settings and the context
       compose     Run Docker Compose on all hosts
-      plan        Show where each service would run, and why
+      plan        Show where each service would run, and what "up" would change
+      history     List the revisions of a project
+      rollback    Restore the images, settings and read-only files of a revision
       move        Move a service and its data to another host
       hosts       List the hosts, and show which are drained or abandoned
       drain       Move stateless services off a host, and place nothing new there

@@ -34,7 +34,7 @@ const optionsWithValue = new Set(
   `file project-name project-directory env-file profile ansi parallel progress
    attach no-attach exit-code-from pull scale timeout wait-timeout rmi signal policy
    cap-add cap-drop entrypoint env env-from-file label name publish user volume workdir
-   build-arg builder memory provenance sbom ssh`.split(/\s+/),
+   build-arg builder memory provenance sbom ssh format`.split(/\s+/),
 )
 
 export function parseComposeArguments(args: readonly string[]): ComposeArguments {

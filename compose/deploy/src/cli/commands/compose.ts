@@ -49,7 +49,7 @@ export async function compose(cluster: Cluster, words: string[]): Promise<number
     !staysAttached(parsed)
   const log = (line: string): void =>
     void (drawsProgress && isComposeRunning ? postponedLines.push(line) : cluster.log(line))
-  const proxy = createProxy({ ...cluster, log })
+  const proxy = createProxy({ ...cluster, log, inform: log })
   // Only the user can enter the directory.
   const directory = mkdtempSync(join(tmpdir(), 'rollcall-'))
   const socket = join(directory, 'docker.sock')
@@ -120,18 +120,21 @@ export async function changeProject(
   const { command } = parsed
   const outcome = await deployments.change(local.project.name, async (deployment) => {
     await requireChangeable(context, deployment, local, parsed)
+    if (command === 'down' && parsed.operands.length === 0) deployment.revisions.noteRemoval()
     if (!creatingCommands.includes(command)) return run()
     const rolls = command === 'up' && !staysAttached(parsed) && !isSet(parsed, 'no-start')
     const rollout = rolls ? rolloutOf(context, deployment, local, parsed) : undefined
     const hosts = hostsOf(await deployment.place(local, local.services), local.services)
     const preparation = new Preparation(context, local, parsed, hosts)
     await preparation.check(deployment)
+    await deployment.revisions.storeFirst()
     deployments.announcement = { ...local, hosts, prepare: () => preparation.run({ withImages: true }) }
     // A command that stays attached to containers must not keep the lock.
     if (staysAttached(parsed)) return preparation
     const status = await (rollout ? runRollout(context, deployment, rollout, run) : run())
     if (status === 0) await preparation.run({ withImages: false })
     if (status === 0 && command === 'up') {
+      deployment.revisions.noteSuccess(local, !isSet(parsed, 'no-recreate'))
       await deployment.observe()
       await context.volumes.confirmAdoption(
         deployment.state.containers.filter(

@@ -1,11 +1,17 @@
-/** `docker rollcall plan [COMPOSE OPTIONS] [SERVICE...]`: shows where each service would run and why. Changes nothing. */
+/** `docker rollcall plan [COMPOSE OPTIONS] [SERVICE...]`: shows where each service would run, and what `up` would change. Changes nothing. */
+
 import { print } from 'registrator/print'
 import type { Cluster } from '../../engine/cluster.ts'
 import type { Placement } from '../../model/placement/placement.ts'
 import { unsupportedKeys } from '../../model/placement/unsupported.ts'
+import { describeRevision } from '../../model/revision.ts'
+import type { UpdatePolicy } from '../../model/update-policy.ts'
 import { updatePolicies } from '../../model/update-policy.ts'
 import { ProjectPlanner } from '../../operations/projects/project-planner.ts'
+import type { ProjectState } from '../../operations/projects/project-state.ts'
 import { observeProject } from '../../operations/projects/project-state.ts'
+import { previewChanges } from '../../operations/revisions/preview.ts'
+import { readConfigHashes } from '../../proxy/docker-cli.ts'
 import {
   disagreementOf,
   imagesOfService,
@@ -13,16 +19,21 @@ import {
   plannedVersion,
 } from '../../resources/images/project-images.ts'
 import { type Resources, resourcesOf } from '../../resources/resources.ts'
+import { UsageError } from '../command-line.ts'
 import { parseComposeArguments } from './compose-arguments.ts'
 import { type LocalProject, readInput, readLocalProject } from './local-project.ts'
 import { withoutPipes } from './piped-files.ts'
-import { planTable, updateTable } from './tables.ts'
+import { changeSections, planTable, updateTable } from './tables.ts'
 
 /** Exits with status 1 if `up` would be refused. */
-export async function plan(cluster: Cluster, args: string[]): Promise<number> {
+export async function plan(cluster: Cluster, args: string[], resources = resourcesOf(cluster)): Promise<number> {
   const given = parseComposeArguments(await withoutPipes(args))
   const parsed = { ...given, command: 'up', operands: [given.command, ...given.operands].filter(Boolean) }
-  const local = await readLocalProject(parsed, await readInput(parsed))
+  const format = parsed.options.get('format')?.at(-1) ?? 'table'
+  if (!['table', 'json'].includes(format))
+    throw new UsageError(`--format is ${JSON.stringify(format)}; expected table or json`)
+  const input = await readInput(parsed)
+  const local = await readLocalProject(parsed, input)
   const unknown = parsed.operands.find((name) => !(name in local.project.services))
   if (unknown !== undefined) {
     cluster.log(
@@ -30,19 +41,55 @@ export async function plan(cluster: Cluster, args: string[]): Promise<number> {
     )
     return 2
   }
-  const { table, warnings, errors } = await previewProject(resourcesOf(cluster), local)
-  print(table)
+  const { table, placed, policies, state, errors, ...placement } = await previewProject(resources, local)
+  let hashes: Promise<Record<string, string>> | undefined
+  const configHashes = () => {
+    hashes ??= readConfigHashes(parsed.projectOptions, local.services, input)
+    return hashes
+  }
+  const { revision, ...changes } = await previewChanges(resources, { ...local, state, placed, configHashes })
+  const warnings = [...placement.warnings, ...changes.warnings]
+  if (format === 'json') {
+    const services = changes.services.map((each) => ({
+      ...each,
+      placement: placed[each.service]?.reason ?? null,
+      update: policies[each.service]?.order ?? 'recreate',
+    }))
+    const running = revision ? { number: revision.number, by: revision.by, at: revision.at } : null
+    const hasChanges = changeSections(changes.services).length > 0
+    print(
+      JSON.stringify(
+        { project: local.project.name, revision: running, hasChanges, services, warnings, errors },
+        undefined,
+        2,
+      ),
+    )
+  } else {
+    const sections = changeSections(changes.services)
+    const origin = revision ? [`The project runs ${describeRevision(revision)}.`] : []
+    print(
+      [table, ...origin, ...(sections.length > 0 || errors.length > 0 ? sections : ['Nothing would change.'])].join(
+        '\n\n',
+      ),
+    )
+  }
   for (const warning of warnings) cluster.log(`Warning: ${warning}`)
   for (const error of errors) cluster.log(`Error: ${error}`)
   return errors.length > 0 ? 1 : 0
 }
 
+interface PlacementPreview {
+  table: string
+  placed: Placement['services']
+  policies: Record<string, UpdatePolicy>
+  state: ProjectState
+  warnings: string[]
+  errors: string[]
+}
+
 /** The plan for the services that the command may change, and the reasons why the command would be refused. */
-export async function previewProject(
-  resources: Resources,
-  local: LocalProject,
-): Promise<{ table: string; warnings: string[]; errors: string[] }> {
-  const { services, conflicts, warnings, anonymousVolumes } = await planProject(resources, local)
+export async function previewProject(resources: Resources, local: LocalProject): Promise<PlacementPreview> {
+  const { services, conflicts, warnings, anonymousVolumes, state } = await planProject(resources, local)
   const selected = <T>(all: Record<string, T>): Record<string, T> =>
     Object.fromEntries(Object.entries(all).filter(([name]) => local.services.includes(name)))
   const usedHosts = Object.values(selected(services)).flatMap(({ replicas }) => Object.values(replicas))
@@ -62,7 +109,14 @@ export async function previewProject(
     [host, ...Object.values(replicas)],
   ])
   const versions = await versionWarnings(resources, { project: local.project, hosts: Object.fromEntries(hosts) })
-  return { table: tables.join('\n\n'), warnings: [...warnings, ...versions], errors }
+  return {
+    table: tables.join('\n\n'),
+    placed: selected(services),
+    policies,
+    state,
+    warnings: [...warnings, ...versions],
+    errors,
+  }
 }
 
 async function versionWarnings({ images, records }: Resources, planned: PlannedProject): Promise<string[]> {
@@ -77,9 +131,9 @@ async function versionWarnings({ images, records }: Resources, planned: PlannedP
 export async function planProject(
   resources: Resources,
   local: LocalProject,
-): Promise<Placement & { anonymousVolumes: string[] }> {
+): Promise<Placement & { anonymousVolumes: string[]; state: ProjectState }> {
   const { name } = local.project
   const state = await observeProject(resources, name, await resources.records.project(name))
   const planner = new ProjectPlanner(resources, state)
-  return { ...(await planner.place(local)), anonymousVolumes: planner.servicesWithAnonymousVolumes() }
+  return { ...(await planner.place(local)), anonymousVolumes: planner.servicesWithAnonymousVolumes(), state }
 }

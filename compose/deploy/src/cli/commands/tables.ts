@@ -8,6 +8,8 @@ import type { ContainerSummary } from '../../model/docker-shapes.ts'
 import { composeIdentity } from '../../model/labels.ts'
 import type { HostContainer } from '../../model/observed-record.ts'
 import type { ServicePlacement } from '../../model/placement/placement.ts'
+import type { ServicePreview } from '../../model/service-changes.ts'
+import { describeChanges } from '../../model/service-changes.ts'
 import type { UpdatePolicy } from '../../model/update-policy.ts'
 
 /** Well-known ports of other protocols than HTTP. */
@@ -85,4 +87,16 @@ function urlsOf({ Ports }: ContainerSummary, host: string, hostAddress: string):
     const note = /^(127\.|::1$)/.test(IP) ? ` (only on ${host})` : ''
     return [`${scheme}://${isIPv6(address) ? `[${address}]` : address}${port}${note}`]
   })
+}
+
+/** The containers that change, and then the differences of each service. Empty if nothing changes. */
+export function changeSections(services: readonly ServicePreview[]): string[] {
+  const rows = services.flatMap(({ containers }) =>
+    containers.filter(({ action }) => action !== 'keep').map(({ name, host, action }) => [name, host, action]),
+  )
+  const details = services.flatMap((each) => {
+    const lines = describeChanges(each).map((line) => `  ${oneLine(line)}`)
+    return lines.length === 0 ? [] : [`${oneLine(each.service)}:`, ...lines]
+  })
+  return [rows.length > 0 ? table([['CONTAINER', 'HOST', 'ACTION'], ...rows]) : '', details.join('\n')].filter(Boolean)
 }

@@ -1,7 +1,20 @@
-/** The host's side of the protocol. It changes files only after all content has arrived, so a lost connection changes nothing. */
+/**
+ * The host's side of the protocol. It changes files only after all content has arrived, so a lost connection changes nothing.
+ * The files that have arrived by then stay in a staging directory, and the next synchronization does not ask for them again.
+ */
 
 import { createHash } from 'node:crypto'
-import { appendFileSync, chmodSync, closeSync, mkdirSync, openSync, readdirSync, rmdirSync, rmSync } from 'node:fs'
+import {
+  appendFileSync,
+  chmodSync,
+  closeSync,
+  existsSync,
+  mkdirSync,
+  openSync,
+  readdirSync,
+  rmdirSync,
+  rmSync,
+} from 'node:fs'
 import { projectsDirectory } from '../../model/host-paths.ts'
 import { type Channel, ChannelClosed } from '../channel.ts'
 import {
@@ -20,7 +33,7 @@ import { changesOf } from './changes.ts'
 import { examinePath, resolveBelow } from './examine.ts'
 import { Manifest } from './manifest.ts'
 import { planSteps } from './plan.ts'
-import { Tree } from './tree.ts'
+import { hashOf, Tree } from './tree.ts'
 
 /** Returns when the file systems of the tree have written everything to disk. */
 type Flush = (tree: TreeName) => void
@@ -62,7 +75,7 @@ async function synchronize(channel: Channel, base: string, name: TreeName, flush
   const manifest = new Manifest(`${base}/project/${name}-manifest.json`)
   recover(new Tree(root), manifest, stagedFile)
   manifest.save()
-  rmSync(staging, { recursive: true, force: true })
+  let isInterrupted = false
   try {
     await channel.send(manifest.hashes satisfies Hashes)
     const { mounts, entries, isPartial = false, otherMounts = [], checkout } = await channel.receive<Listing>()
@@ -84,6 +97,7 @@ async function synchronize(channel: Channel, base: string, name: TreeName, flush
       const wanted = plan.steps
         .filter((step) => step.action === 'write' && step.entry.type === 'file' && !received.has(step.path))
         .map(({ path }) => path)
+        .filter((path) => !(isStaged(stagedFile(path), local.get(path) as LocalEntry) && received.add(path)))
       if (wanted.length === 0) {
         const skipped = applySteps(tree, manifest, plan, stagedFile, () => flush(name))
         const { report } = plan
@@ -101,15 +115,20 @@ async function synchronize(channel: Channel, base: string, name: TreeName, flush
       }
       if (changed !== undefined) return { failure: 'changed', path: changed }
     }
+  } catch (error) {
+    isInterrupted = error instanceof ChannelClosed
+    throw error
   } finally {
-    if (manifest.pending.size === 0) rmSync(staging, { recursive: true, force: true })
+    if (manifest.pending.size === 0 && !isInterrupted) rmSync(staging, { recursive: true, force: true })
   }
 }
+
+const isStaged = (file: string, { content }: LocalEntry): boolean => existsSync(file) && hashOf(file) === content
 
 /** @returns whether the content is what the listing announced */
 async function receiveFile(channel: Channel, file: string, { size, content }: LocalEntry): Promise<boolean> {
   const hash = createHash('sha256')
-  const descriptor = openSync(file, 'wx', 0o600)
+  const descriptor = openSync(file, 'w', 0o600)
   try {
     for await (const chunk of channel.bytes(size)) {
       hash.update(chunk)

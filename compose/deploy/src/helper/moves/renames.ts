@@ -46,7 +46,7 @@ export function publish(root: string, items: readonly MovedItem[]): boolean {
         execFileSync('tar', [...tarOptions, `--file=${staging}/attributes`, ...args], { cwd })
       if (!fs.statSync(`${staging}/attributes`, { throwIfNoEntry: false })?.size)
         tar(staged, '--create', '--format=posix', '--no-recursion', '.')
-      flush(`${staging}/attributes`, staging)
+      flushPaths(`${staging}/attributes`, staging)
       renameEntries(staged, to)
       removeAcls(to)
       tar(to, '--extract', '--same-owner', '--same-permissions')
@@ -54,8 +54,8 @@ export function publish(root: string, items: readonly MovedItem[]): boolean {
   }
   // Includes the renames of an interrupted attempt.
   for (const { to, staging, manifests } of items) {
-    flush(root + posix.dirname(staging), root + staging, `${root}${staging}/data`, root + to)
-    if (manifests) flush(root + posix.dirname(manifests.to.file), root + posix.join(manifests.to.file, '../..'))
+    flushPaths(root + posix.dirname(staging), root + staging, `${root}${staging}/data`, root + to)
+    if (manifests) flushPaths(root + posix.dirname(manifests.to.file), root + posix.join(manifests.to.file, '../..'))
   }
   return true
 }
@@ -81,7 +81,7 @@ export function setAside(root: string, item: MovedItem): boolean {
   const [from, oldCopy] = [root + item.from, root + (item.oldCopy as string)]
   const holdsData = (path: string) => fs.existsSync(path) && (item.isFile || hasEntries(path))
   const flushRenames = (): true => {
-    flush(oldCopy, posix.dirname(oldCopy), posix.join(oldCopy, item.volume ? '../..' : '..'), posix.dirname(from))
+    flushPaths(oldCopy, posix.dirname(oldCopy), posix.join(oldCopy, item.volume ? '../..' : '..'), posix.dirname(from))
     return true
   }
   if (!holdsData(from)) return flushRenames()
@@ -125,7 +125,7 @@ function renameEntries(from: string, to: string, except: string[] = []): void {
   }
 }
 
-function flush(...paths: string[]): void {
+export function flushPaths(...paths: string[]): void {
   for (const path of new Set(paths.filter((each) => fs.existsSync(each)))) {
     const descriptor = fs.openSync(path, 'r')
     fs.fsyncSync(descriptor)

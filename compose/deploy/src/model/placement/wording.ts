@@ -5,7 +5,7 @@ import type { Mount } from './project-data.ts'
 export const listOf = (names: Iterable<string>): string =>
   [...new Set(names)].join(', ').replace(/, ([^,]*)$/, ' and $1')
 
-export function describeData({ kind, name }: Mount): string {
+export function describeData({ kind, name }: Pick<Mount, 'kind' | 'name'>): string {
   if (kind === 'volume') return `the volume ${name}`
   if (kind === 'path') return `the path ${name}`
   return name === '.' ? 'the project directory' : `the path ./${name}`

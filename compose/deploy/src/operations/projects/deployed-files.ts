@@ -7,12 +7,16 @@ import { pathOnHost } from '../../model/host-paths.ts'
 import { composeIdentity, mountsInLabels } from '../../model/labels.ts'
 import { serviceRecordIn, union } from '../../model/observed-record.ts'
 import { contains, type ProjectMount } from '../../model/placement/project-data.ts'
+import type { ContainerSpecification, KeptMount } from '../../model/revision.ts'
+import { identityOfSpecification } from '../../model/revision.ts'
 import { SerialQueues } from '../../model/serial-queues.ts'
 import { checkoutIdOf, hasLocalData, localStats } from '../../resources/files/checkout.ts'
 import { describeReport } from '../../resources/files/report.ts'
 import type { Resources } from '../../resources/resources.ts'
+import type { StoredRevision } from '../../resources/revisions/revision-files.ts'
 import type { Deployment } from './deployment.ts'
 import type { ProjectModel } from './project-planner.ts'
+import { containersOf } from './project-state.ts'
 
 export type FileSource = Pick<ProjectModel, 'directory' | 'removesFiles'>
 
@@ -120,7 +124,7 @@ export class DeployedFiles {
       await this.#deployment.save()
       const adoptedDirectory = state.record.adoptedDirectories[host.name]
       const mountsInUse = this.mountsInUse(host, (service) => !services.includes(service))
-      await this.#resources.files.synchronize(host, {
+      const changed = await this.#resources.files.synchronize(host, {
         project: state.name,
         directory,
         mounts,
@@ -128,7 +132,36 @@ export class DeployedFiles {
         removesFiles,
         adoptedDirectory,
       })
+      for (const { host: name, container } of containersOf(state)) {
+        const sources = mountsInLabels(container.Labels).flatMap(({ path, isData }) =>
+          isData ? [] : posix.resolve(directory, path),
+        )
+        if (name === host.name && changed.some((path) => sources.some((source) => contains(source, path))))
+          serviceRecordIn(state.record, composeIdentity(container.Labels)?.service ?? '').hasChanged = true
+      }
+      if (changed.length > 0) await this.#deployment.save()
       for (const mount of mounts) known.set(mountKey(mount), { ...mount, copiedFrom: directory })
+    })
+  }
+
+  /** Makes the host's copies of these mounts equal to those of a revision. */
+  restore(host: Host, { revision, host: source }: StoredRevision, mounts: readonly KeptMount[]): Promise<void> {
+    return this.#queues.run(host, async () => {
+      if (mounts.length === 0) return
+      const { state, revisions } = this.#deployment
+      const { service, project, containers } = revision
+      const { directory } = identityOfSpecification(containers[0] as ContainerSpecification)
+      state.record.fileHosts = union(state.record.fileHosts, [host.name])
+      await this.#deployment.save()
+      await this.#deployment.confirmLock()
+      const checkout = state.record.services[service]?.checkout ?? ''
+      const mountsInUse = this.mountsInUse(host, (other) => other !== service)
+      await this.#resources.files.restore(host, { project, directory, mounts, mountsInUse, checkout }, (hash, size) =>
+        revisions.files.contents(source, [[hash, size]]),
+      )
+      const known = this.#known.get(host)
+      for (const mount of mounts)
+        if (!known?.has(mountKey(mount))) known?.set(mountKey(mount), { ...mount, copiedFrom: directory })
     })
   }
 

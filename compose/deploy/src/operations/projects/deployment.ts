@@ -8,7 +8,7 @@ import type { ContainerSummary } from '../../model/docker-shapes.ts'
 import { messageOf, Refusal } from '../../model/errors.ts'
 import { composeIdentity, projectLabel } from '../../model/labels.ts'
 import { unfinishedMove } from '../../model/moves/move-record.ts'
-import { dataPathsOf, namedVolumesOf, union } from '../../model/observed-record.ts'
+import { dataPathsOf, namedVolumesOf, serviceRecordIn, union } from '../../model/observed-record.ts'
 import type { ServicePlacement } from '../../model/placement/placement.ts'
 import type { DataItem } from '../../model/placement/project-data.ts'
 import { unsupportedKeys } from '../../model/placement/unsupported.ts'
@@ -19,12 +19,13 @@ import { SerialQueues } from '../../model/serial-queues.ts'
 import type { Resources } from '../../resources/resources.ts'
 import { requireCurrentHosts } from '../../store/host-records.ts'
 import { lockProject, type ProjectLock } from '../../store/project-lock.ts'
+import { ProjectRevisions } from '../revisions/project-revisions.ts'
 import { recoverReplacements } from '../updates/recovery.ts'
 import { Adoptions } from './adoptions.ts'
 import { DeployedFiles } from './deployed-files.ts'
 import { History } from './history.ts'
 import { type ProjectModel, ProjectPlanner } from './project-planner.ts'
-import { observeProject, type ProjectState, refreshProject } from './project-state.ts'
+import { containersOf, observeProject, type ProjectState, refreshProject } from './project-state.ts'
 
 export class Deployment {
   readonly state: ProjectState
@@ -32,6 +33,9 @@ export class Deployment {
   readonly history: History
   readonly files: DeployedFiles
   readonly adoptions: Adoptions
+  readonly revisions: ProjectRevisions
+  /** The services of which a client has stopped a container. */
+  readonly stoppedServices = new Set<string>()
   readonly #resources: Resources
   readonly #lock: ProjectLock | undefined
   readonly #queues = new SerialQueues()
@@ -46,6 +50,7 @@ export class Deployment {
     this.history = new History(resources, state)
     this.files = new DeployedFiles(resources, this)
     this.adoptions = new Adoptions(resources, state)
+    this.revisions = new ProjectRevisions(resources, this, lock?.session)
     this.#savedRecord = JSON.stringify(saved)
   }
 
@@ -190,6 +195,8 @@ export class Deployment {
     if (this.#lock === undefined) return
     try {
       await this.observe()
+      this.#recordStops()
+      await this.revisions.conclude(this.history.hasFailed())
       const observed = (await this.#resources.hosts.reachable()).filter(
         ({ name }) => !this.state.unobservedHosts.includes(name),
       )
@@ -198,8 +205,17 @@ export class Deployment {
     } catch (error) {
       this.warn(`cannot update the record of project ${this.state.name}: ${messageOf(error)}`)
     }
-    await this.history.save()
+    await Promise.all([this.history.save(), this.revisions.close()])
     await this.#lock.release()
+  }
+
+  /** Compose also stops the containers that it replaces, and their dependents. */
+  #recordStops(): void {
+    for (const service of this.history.hasAttempts ? [] : this.stoppedServices) {
+      const own = containersOf(this.state, service)
+      if (own.length > 0 && own.every(({ container }) => container.State !== 'running'))
+        serviceRecordIn(this.state.record, service).isStopped = true
+    }
   }
 
   async #adoptVolumes(): Promise<void> {

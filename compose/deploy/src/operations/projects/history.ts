@@ -61,6 +61,15 @@ export class History {
     this.#reason ??= shownReason(reason)
   }
 
+  get hasAttempts(): boolean {
+    return this.#attempts.length > 0
+  }
+
+  /** Call when the containers have been observed at the end of the command. */
+  hasFailed(): boolean {
+    return this.#entry(true).Result === 'failed'
+  }
+
   /** Compares the project's containers with those at the start. Never fails. */
   async save(): Promise<void> {
     if (this.#action !== undefined || this.#attempts.length > 0) await this.#write(true)

@@ -40,3 +40,10 @@ export async function refreshProject({ hosts }: Resources, state: ProjectState):
   state.unobservedHosts = unreachable
   state.otherContainers = all.filter((each) => !isMember(each))
 }
+
+/** Without one-off containers. @param service undefined for all services */
+export const containersOf = ({ containers }: ProjectState, service?: string): HostContainer[] =>
+  containers.filter(({ container }) => {
+    const identity = composeIdentity(container.Labels)
+    return identity?.isOneOff === false && (service ?? identity.service) === identity.service
+  })

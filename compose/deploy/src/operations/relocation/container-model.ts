@@ -1,31 +1,44 @@
 /** Rebuilds a project's model from its containers, as far as placement reads the model. Pure. */
-import { posix } from 'node:path'
+
+import { composeIdentity } from '../../model/labels.ts'
 import type { ComposeProject } from '../../model/placement/compose-project.ts'
 import { noDirectory } from '../../model/placement/project-data.ts'
-import { requestedMounts, requestedProject, sharedContainers } from '../../model/requested-project.ts'
+import { requestedProject, sharedContainers } from '../../model/requested-project.ts'
+import type { ContainerSpecification } from '../../model/revision.ts'
 import { notesIn } from '../../model/service-notes.ts'
 import type { ProjectModel } from '../projects/project-planner.ts'
 import type { ProjectState } from '../projects/project-state.ts'
-import { copyRequest } from './copy-request.ts'
 import type { Original } from './original.ts'
+import { clientRequestOf } from './specification.ts'
+
+/** A later container of a service counts as newer. */
+type ModelledContainer = Pick<ContainerSpecification, 'name' | 'request'> & { id?: string }
 
 export function modelOf({ name }: Pick<ProjectState, 'name'>, originals: readonly Original[]): ProjectModel {
   const directory = originals[0]?.identity.directory || noDirectory
+  const byService = [...Map.groupBy(originals, ({ identity }) => identity.service).values()]
+  const containers = byService
+    .flatMap((replicas) => replicas.toSorted((a, b) => a.summary.Created - b.summary.Created))
+    .map((each) => ({ name: each.name, id: each.summary.Id, request: clientRequestOf(each, undefined, directory) }))
+  return modelOfRequests(name, directory, containers)
+}
+
+export function modelOfRequests(
+  name: string,
+  directory: string,
+  containers: readonly ModelledContainer[],
+): ProjectModel {
+  const serviceOf = ({ request }: ModelledContainer): string => composeIdentity(request.Labels)?.service ?? ''
   let project: ComposeProject = { name, services: {} }
-  for (const [service, replicas] of Map.groupBy(originals, ({ identity }) => identity.service)) {
-    const newest = replicas.reduce((a, b) => (b.summary.Created > a.summary.Created ? b : a))
-    const request = copyRequest(newest)
-    for (const { source, redirect } of requestedMounts(request)) {
-      const mount = newest.projectMounts.find((each) => each.source === posix.resolve('/', source))
-      if (mount !== undefined && source.startsWith('/')) redirect(posix.resolve(directory, mount.path))
-    }
+  for (const [service, replicas] of Map.groupBy(containers, serviceOf)) {
+    const { request } = replicas.at(-1) as ModelledContainer
     project = requestedProject(project, { service, number: replicas.length, isOneOff: false }, request)
     const { platform, placement } = notesIn(request.Labels) ?? {}
     const volumes_from = sharedContainers(request).map((reference) => {
-      const owner = originals.find(({ name, summary }) => name === reference || summary.Id === reference)
-      return owner ? `service:${owner.identity.service}` : `container:${reference}`
+      const owner = containers.find(({ name, id }) => name === reference || id === reference)
+      return owner ? `service:${serviceOf(owner)}` : `container:${reference}`
     })
-    const devices = newest.details.HostConfig.DeviceRequests ?? []
+    const devices = request.HostConfig.DeviceRequests ?? []
     const deploy = { placement, resources: { reservations: { devices } } }
     Object.assign(project.services[service] ?? {}, { platform, deploy, volumes_from })
   }

@@ -1,8 +1,9 @@
 /** Decides which of a project's containers leave a drained host, and why the others stay. Pure. */
-import { hasJobLabel } from 'registry/container-reports'
+
 import { anchorOf } from '../../model/placement/drained-hosts.ts'
 import { groupsOf } from '../../model/placement/groups.ts'
 import { type PlacementInput, placeProject } from '../../model/placement/placement.ts'
+import { isJob } from '../../model/revision.ts'
 import { obstacleToOverlap } from '../../model/service-notes.ts'
 import type { Original } from './original.ts'
 
@@ -64,12 +65,10 @@ export function obstacleInState(
   if (summary.State === 'paused')
     return { reason: 'it is paused', advice: `docker --context rollcall unpause ${name} && ${again}` }
   if (summary.State !== 'running') return undefined
-  const isJob =
-    hasJobLabel(summary.Labels) ||
-    originals.some(({ summary: { Labels } }) =>
-      `,${Labels['com.docker.compose.depends_on']}`.includes(`,${service}:service_completed_successfully`),
-    )
-  return isJob
+  return isJob(
+    service,
+    originals.map(({ summary }) => summary.Labels),
+  )
     ? { reason: 'it is a job that is still running', advice: `When it has finished, run: ${again}` }
     : undefined
 }

@@ -5,7 +5,7 @@ import type { Host } from '../../engine/hosts.ts'
 import { inspect } from '../../engine/hosts.ts'
 import type { Resources } from '../../resources/resources.ts'
 import type { Deployment } from '../projects/deployment.ts'
-import { startFirst } from '../updates/replacement.ts'
+import { replaceIdle, startFirst } from '../updates/replacement.ts'
 import { createCopy, prepareCopy } from './container-copy.ts'
 import type { Original } from './original.ts'
 
@@ -23,15 +23,10 @@ export async function relocate(
   const overlapsPredecessor = State.Status === 'running'
   const options = { name: nameInPhase(name, 'starting'), overlapsPredecessor }
   const successor = await createCopy(resources, deployment, original, target, options)
-  const change = (action: string) => target.engine.call('POST', `/containers/${successor.id}/${action}`)
-  if (overlapsPredecessor) {
-    await startFirst(resources, { name, predecessor: { host, id: summary.Id }, successor })
-  } else {
-    await change(`rename?name=${nameInPhase(name, 'ready')}`)
-    await host.engine.containers.remove(summary.Id, { force: true })
-    await change(`rename?name=${name}`)
-    // A container that keeps failing never becomes ready, but must keep trying.
-    if (State.Status === 'restarting') await change('start')
-  }
+  const replacement = { name, predecessor: { host, id: summary.Id }, successor }
+  if (overlapsPredecessor) await startFirst(resources, replacement)
+  else await replaceIdle(replacement)
+  // A container that keeps failing never becomes ready, but must keep trying.
+  if (State.Status === 'restarting') await target.engine.containers.start(successor.id)
   await deployment.observe()
 }

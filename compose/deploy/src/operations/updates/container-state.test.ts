@@ -6,7 +6,7 @@ import { faultReport } from './container-state.ts'
 describe('the report of a failed container', () => {
   it('has no control characters, because Docker prints the errors of the proxy unchanged', async () => {
     const engine = {
-      call: async () => ({ Name: '/web', Config: { Tty: true }, State: {} }),
+      containers: { inspect: async () => ({ Name: '/web', Config: { Tty: true }, State: {} }) },
       stream: async () => Readable.from([Buffer.from('\u001b[31mred\u001b[0m\b\u0007\n')]),
     }
     const report = await faultReport({ id: 'a', host: { name: 'h1', engine } } as unknown as ContainerOnHost, 'exited')

@@ -3,14 +3,11 @@
 import { splitPhase } from 'registry/replacements'
 import type { ContainerOnHost, Host } from '../../engine/hosts.ts'
 import { messageOf, Refusal } from '../../model/errors.ts'
-import { composeIdentity } from '../../model/labels.ts'
+import { composeIdentity, sharesDataLabel } from '../../model/labels.ts'
 import type { HostContainer } from '../../model/observed-record.ts'
 import type { Resources } from '../../resources/resources.ts'
 import type { ProjectState } from '../projects/project-state.ts'
 import { complete, discard, enterPhase, promote, reinstate, rollBack, withdraw } from './replacement.ts'
-
-/** Marks a successor that shares data with its predecessor. */
-export const sharesDataLabel = 'rollcall.deploy.shares-data'
 
 const phaseOf = ({ container }: HostContainer) => splitPhase(container.Names[0] ?? '')
 

@@ -26,6 +26,10 @@ export interface Replacement extends Omit<ReadinessOptions, 'isRegistered'> {
   /** The query of Docker's request to stop the predecessor, with its `?`. */
   stopQuery?: string | undefined
   onStarted?: () => void
+  /** Runs before a stopped predecessor starts again. Must not fail. */
+  beforeReinstatement?: () => Promise<void>
+  /** Whether the successor may listen on other ports than the predecessor. */
+  ignoresPorts?: boolean
 }
 
 const catalogTimeout: Millis = 30_000
@@ -79,6 +83,13 @@ export async function stopFirst(
   await complete(replacement)
 }
 
+/** For a predecessor that serves nobody. Does not start the successor. */
+export async function replaceIdle({ predecessor, successor, name }: Replacement): Promise<void> {
+  await rename(successor, nameInPhase(name, 'ready'))
+  await predecessor.host.engine.containers.remove(predecessor.id, { force: true })
+  await rename(successor, name)
+}
+
 interface Expectations {
   ports: number[]
   isRegistered: boolean
@@ -86,12 +97,12 @@ interface Expectations {
 
 async function expectationsOf(
   resources: Resources,
-  { predecessor, successor, name }: Replacement,
+  { predecessor, successor, name, ignoresPorts }: Replacement,
 ): Promise<Expectations> {
   const { Healthcheck, Env, Labels } = (await inspect(successor)).Config
   const hasHealthCheck = (Healthcheck?.Test?.[0] ?? 'NONE') !== 'NONE'
   const [ports, instances] = await Promise.all([
-    hasHealthCheck ? [] : listeningPorts(predecessor),
+    hasHealthCheck || ignoresPorts ? [] : listeningPorts(predecessor),
     instancesOf(resources, predecessor),
   ])
   const check = [...(Env ?? []), ...Object.keys(Labels ?? {})].join('\n').match(/^SERVICE_(\d+_)?CHECK_[A-Z]+/m)?.[0]
@@ -149,7 +160,8 @@ export async function complete({ predecessor, successor, name, stopQuery }: Repl
 }
 
 /** Removes the successor, and restores the predecessor. The two never run together unless they already do. */
-export async function rollBack(resources: Resources, { predecessor, successor }: Replacement): Promise<void> {
+export async function rollBack(resources: Resources, replacement: Replacement): Promise<void> {
+  const { predecessor, successor } = replacement
   const [{ Name, State }, next] = await Promise.all([inspect(predecessor), inspect(successor)])
   const isStopped = splitPhase(Name).phase === 'stopping' && State.Status !== 'running'
   if (!isStopped) await enterPhase(predecessor, undefined)
@@ -162,7 +174,9 @@ export async function rollBack(resources: Resources, { predecessor, successor }:
   const wantsAlways = await restartsAlways(successor)
   await discard(successor)
   if (wantsAlways && splitPhase(Name).phase === 'stopping') await setRestartPolicy(predecessor, 'always')
-  if (isStopped) await reinstate(predecessor)
+  if (!isStopped) return
+  await replacement.beforeReinstatement?.()
+  await reinstate(predecessor)
 }
 
 /** Starts a container in the phase `stopping`, unless it still runs. The phase ends last, so that the next command can continue. */

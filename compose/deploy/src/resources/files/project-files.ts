@@ -14,14 +14,18 @@ import {
 } from '../../helper/helper-container.ts'
 import { HostDisk } from '../../helper/host-disk.ts'
 import type { LocalMount } from '../../helper/local-files.ts'
-import type { Owner } from '../../helper/protocol.ts'
+import { ownerOnHost, withParents } from '../../helper/local-files.ts'
+import type { LocalEntry, Owner } from '../../helper/protocol.ts'
 import { type HostPath, identityOf, type Request, type TreeName, toBytes } from '../../helper/protocol.ts'
 import type { ProjectPlace } from '../../model/host-paths.ts'
 import { directoryOf, pathOnHost, projectsDirectory, splitParents } from '../../model/host-paths.ts'
 import type { ManifestEntry } from '../../model/moves/move-record.ts'
 import type { ProjectMount } from '../../model/placement/project-data.ts'
+import type { KeptMount } from '../../model/revision.ts'
+import { CopyProgress } from '../copy-progress.ts'
 import { checkoutOf } from './checkout.ts'
-import { describeReport, describeTransfer } from './report.ts'
+import { describeReport } from './report.ts'
+import type { UploadOptions } from './upload.ts'
 import { type Origin, upload } from './upload.ts'
 
 export interface FileSet extends ProjectPlace {
@@ -43,6 +47,8 @@ export interface PathFacts {
   isLocal: boolean
 }
 
+const longTransfer = { files: 1000, bytes: 20e6 }
+
 const examiner: HelperContainer = { name: 'rollcall-examine', Binds: ['/:/host:ro'] }
 
 /** Where a host's manifests describe a mount. Pure. */
@@ -61,20 +67,22 @@ const localMountOf = (place: ProjectPlace, mount: ProjectMount, source: string):
 
 export class ProjectFiles {
   readonly #cluster: Cluster
+  readonly #progress: CopyProgress
 
   constructor(cluster: Cluster) {
     this.#cluster = cluster
+    this.#progress = new CopyProgress(process.stderr, (line) => cluster.log(line))
   }
 
   /** Looks at absolute paths of the host. Changes nothing. */
   async examine(host: Host, paths: readonly string[]): Promise<PathFacts[]> {
     if (paths.length === 0) return []
-    return run(host, examiner, (channel) => examine(channel, 'host', paths, paths))
+    return this.converse(host, examiner, (channel) => examine(channel, 'host', paths, paths))
   }
 
   /** The paths in an adopted directory that have received files of the project. */
   adoptedPaths(host: Host, project: string): Promise<string[]> {
-    return run(host, examiner, async (channel, version) => {
+    return this.converse(host, examiner, async (channel, version) => {
       if (version < 2) return []
       await channel.send({ action: 'list-adopted', project } satisfies Request)
       return channel.receive<string[]>()
@@ -83,17 +91,18 @@ export class ProjectFiles {
 
   /** Creates a directory and its parents, and flushes them. */
   createDirectory(host: Host, path: string): Promise<void> {
-    return run(host, { name: 'rollcall-mkdir', Binds: [`${path}:/project`] }, async (channel, version) => {
+    return this.converse(host, { name: 'rollcall-mkdir', Binds: [`${path}:/project`] }, async (channel, version) => {
       if (version < 2) return
       await channel.send({ action: 'flush' } satisfies Request)
       await channel.receive()
     })
   }
 
-  /** Copies and refreshes the mounts, and lists the changes. Never overwrites or removes what a container wrote. */
-  async synchronize(host: Host, files: FileSet): Promise<void> {
+  /** Copies and refreshes the mounts, and lists the changes. Never overwrites or removes what a container wrote. @returns the changed local paths */
+  async synchronize(host: Host, files: FileSet): Promise<string[]> {
     const { project, directory, mounts, mountsInUse = [], removesFiles = false, adoptedDirectory = '' } = files
-    if (mounts.length === 0) return
+    const changed: string[] = []
+    if (mounts.length === 0) return changed
     const treeOf = ({ isData }: ProjectMount): TreeName => (isData && adoptedDirectory ? 'adopted' : 'project')
     const mountsIn = (tree: TreeName, all: readonly ProjectMount[]): LocalMount[] =>
       all
@@ -111,7 +120,7 @@ export class ProjectFiles {
     const show = (lines: string[]): void => {
       for (const line of lines) this.#cluster.log(line)
     }
-    await run(host, container, async (channel, version) => {
+    await this.converse(host, container, async (channel, version) => {
       const refresh = async (tree: TreeName): Promise<void> => {
         const listed = mountsIn(tree, mounts)
         const report = await upload(channel, tree, listed, root, {
@@ -119,9 +128,10 @@ export class ProjectFiles {
           isPartial: true,
           otherMounts: mountsIn(tree, mountsInUse).map(({ path }) => path),
           checkout: { ...(await checkoutOf(directory, listed, root)), removesFiles },
-          onTransfer: (count, bytes) => show(describeTransfer(host.name, count, bytes)),
+          track: this.#tracker(host),
         })
         show(describeReport(host.name, files, report))
+        changed.push(...(report.added ?? []), ...(report.updated ?? []), ...(report.removed ?? []))
       }
       if (version < 2)
         show([
@@ -132,6 +142,48 @@ export class ProjectFiles {
       const [facts] = await examine(channel, 'adopted', [adoptedDirectory], [directory])
       if (!facts?.isLocal) await refresh('adopted')
     })
+    return changed
+  }
+
+  /**
+   * Makes the host's copies of read-only mounts equal to those of a revision, and lists the changes.
+   * @param checkout the ID of the directory that has deployed the mounts last. Its next `up` then removes what that directory lacks
+   */
+  async restore(
+    host: Host,
+    files: Pick<FileSet, 'project' | 'directory' | 'mountsInUse'> & { mounts: readonly KeptMount[]; checkout: string },
+    contentOf: (hash: string, size: number) => AsyncIterable<Buffer>,
+  ): Promise<void> {
+    const { project, directory, mountsInUse = [] } = files
+    const place = { project, adoptedDirectory: undefined }
+    const kept = files.mounts.filter((mount) => mount.files?.length)
+    if (kept.length === 0) return
+    const root = await containerRootOf(host)
+    const mounts = kept.map(({ files: _, ...mount }) =>
+      localMountOf(place, mount, posix.resolve(directory, mount.path)),
+    )
+    const all = kept.flatMap(({ files = [] }, at) => {
+      const { path, source } = mounts[at] as LocalMount
+      return files.map(([rest, file]) => ({ path: path + rest, source: source + rest, file }))
+    })
+    const hashes = new Map(all.map(({ source, file }) => [source, file.content]))
+    const entries = new Map<string, LocalEntry>(
+      all.map(({ path, file }) => [path, { ...file, ...ownerOnHost(file, root) }]),
+    )
+    const origin: Origin = {
+      listFiles: async () => withParents(entries, mounts, root),
+      contentOf: (source, size) => contentOf(hashes.get(source) as string, size),
+    }
+    const trackedPaths = all.flatMap(({ path, file }) => (file.isTracked ? path : []))
+    const container = { name: `rollcall-files-${project}`, Binds: [`${directoryOf(project)}:/project`] }
+    const report = await this.converse(host, container, (channel, version) =>
+      upload(channel, 'project', mounts, root, {
+        ...{ version, origin, isPartial: true, track: this.#tracker(host) },
+        otherMounts: mountsInUse.map((mount) => manifestEntryOf(place, mount).path),
+        checkout: { id: files.checkout, removesFiles: true, trackedPaths },
+      }),
+    )
+    for (const line of describeReport(host.name, files, report)) this.#cluster.log(line)
   }
 
   /** Gives `to` the copies of files that `from` has at each `source`, and keeps its other copies. The caller holds the project's lock. */
@@ -144,7 +196,7 @@ export class ProjectFiles {
     const disk = HostDisk.of(from, `rollcall-read-${project}`)
     const origin: Origin = {
       listFiles: async (listed, owner) => new Map(await disk.call('list', listed, owner)),
-      contentOf: (source, size) => disk.read(source, size),
+      contentOf: (source, size) => disk.stream('read', source, size),
     }
     try {
       const places = await disk.call(
@@ -156,8 +208,8 @@ export class ProjectFiles {
       )
       const root = await containerRootOf(to)
       const container = { name: `rollcall-files-${project}`, Binds: [`${directoryOf(project)}:/project`] }
-      await run(to, container, (channel, version) =>
-        upload(channel, 'project', copies, root, { version, origin, isPartial: true }),
+      await this.converse(to, container, (channel, version) =>
+        upload(channel, 'project', copies, root, { version, origin, isPartial: true, track: this.#tracker(to) }),
       )
     } finally {
       await disk.close()
@@ -187,13 +239,21 @@ export class ProjectFiles {
       await channel.receive()
     })
   }
-}
 
-async function run<T>(host: Host, container: HelperContainer, converse: Conversation<T>): Promise<T> {
-  const id = await createHelper(host, container).catch((error) => {
-    throw error.status === 404 ? tooOld(host) : error
-  })
-  return runHelper(host, id, converse)
+  /** Runs one conversation with the host's side of `helper/protocol.ts`. */
+  async converse<T>(host: Host, container: HelperContainer, conversation: Conversation<T>): Promise<T> {
+    const id = await createHelper(host, container).catch((error) => {
+      throw error.status === 404 ? tooOld(host) : error
+    })
+    return runHelper(host, id, conversation)
+  }
+
+  #tracker(host: Host): NonNullable<UploadOptions['track']> {
+    return (count, bytes, send) =>
+      count >= longTransfer.files || bytes >= longTransfer.bytes
+        ? this.#progress.track(`${count === 1 ? '1 file' : `${count} files`} to ${host.name}`, bytes, send)
+        : send()
+  }
 }
 
 async function examine(

@@ -6,7 +6,6 @@ import type { FileSet } from './project-files.ts'
 
 /** Mounts, and therefore secrets, are always listed. */
 const shownPathsMax = 20
-const longTransfer = { files: 1000, bytes: 20e6 }
 
 export function describeReport(
   host: string,
@@ -44,8 +43,3 @@ export function describeReport(
     ),
   ]
 }
-
-export const describeTransfer = (host: string, files: number, bytes: number): string[] =>
-  files >= longTransfer.files || bytes >= longTransfer.bytes
-    ? [`Copying ${files === 1 ? '1 file' : `${files} files`} to ${host} (${Math.ceil(bytes / 1e6)} MB)`]
-    : []

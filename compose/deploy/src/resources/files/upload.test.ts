@@ -255,6 +255,8 @@ describe('mounted files', () => {
           if (text.includes('"entries"')) put(site.local, { 'data/base/1/100': content })
         }
         await assert.rejects(site.up('data'), /base\/1\/100 changed/)
+        site.assertHost({})
+        await site.down()
         assert.deepEqual(read(join(site.base, 'project')), {})
       })
     }
@@ -299,7 +301,22 @@ describe('mounted files', () => {
       const site = new Site(postgres('data'))
       site.onChunk = (text) => text !== 'rows'
       await assert.rejects(site.up('data'))
+      site.assertHost({})
+      site.onChunk = () => {}
+      await site.down()
       assert.deepEqual(read(join(site.base, 'project')), {})
+    })
+
+    it('continue with the files that have not arrived, or that have changed since', async () => {
+      const site = new Site({ 'site/a': 'first', 'site/b': 'second', 'site/c': 'third' })
+      site.onChunk = (text) => text !== 'third'
+      await assert.rejects(site.up('site:ro'))
+      put(site.local, { 'site/a': 'edited' })
+      const sent: string[] = []
+      site.onChunk = (text) => text.startsWith('{') || sent.push(text)
+      await site.up('site:ro')
+      assert.deepEqual(sent, ['edited', 'third'])
+      site.assertHost({ 'site/a': 'edited', 'site/b': 'second', 'site/c': 'third' })
     })
 
     it('are seeded completely or not at all', async () => {

@@ -23,12 +23,12 @@ export interface Origin {
   contentOf: typeof contentOf
 }
 
-interface UploadOptions extends Omit<Listing, 'mounts' | 'entries'> {
+export interface UploadOptions extends Omit<Listing, 'mounts' | 'entries'> {
   /** The host's version of the protocol. */
   version: number
   origin?: Origin
-  /** Called before the content of files is sent. */
-  onTransfer?(files: number, bytes: number): void
+  /** Runs `send`, which sends the content of files, and reports the size of each chunk. */
+  track?(files: number, bytes: number, send: (advance?: (bytes: number) => void) => Promise<void>): Promise<void>
 }
 
 /** @returns the host's report, with local paths */
@@ -37,7 +37,7 @@ export async function upload(
   tree: TreeName,
   mounts: LocalMount[],
   root: Owner,
-  { version, origin = { listFiles, contentOf }, onTransfer, ...scope }: UploadOptions,
+  { version, origin = { listFiles, contentOf }, track = (_files, _bytes, send) => send(), ...scope }: UploadOptions,
 ): Promise<Report> {
   await channel.send({ action: 'synchronize', tree, rootGroup: root.gid } satisfies Request)
   const hashes = new Map(await channel.receive<Hashes>())
@@ -65,19 +65,19 @@ export async function upload(
         `cannot copy ${shown(progress.path)}: permission denied; make it readable, or mount an absolute path of the host instead`,
       )
     }
-    onTransfer?.(
-      progress.wanted.length,
-      progress.wanted.reduce((sum, path) => sum + (entries.get(path)?.size ?? 0), 0),
-    )
-    for (const path of progress.wanted) {
-      // The host gets no file that is not mounted, whatever it asks for.
-      let left = entries.get(path)?.size ?? 0
-      for await (const chunk of origin.contentOf(sourceOf(path), left)) {
-        left -= chunk.length
-        await channel.write(chunk)
+    const bytes = progress.wanted.reduce((sum, path) => sum + (entries.get(path)?.size ?? 0), 0)
+    await track(progress.wanted.length, bytes, async (advance) => {
+      for (const path of progress.wanted) {
+        // The host gets no file that is not mounted, whatever it asks for.
+        let left = entries.get(path)?.size ?? 0
+        for await (const chunk of origin.contentOf(sourceOf(path), left)) {
+          left -= chunk.length
+          await channel.write(chunk)
+          advance?.(chunk.length)
+        }
+        if (left > 0) throw changed(path)
       }
-      if (left > 0) throw changed(path)
-    }
+    })
   }
 }
 

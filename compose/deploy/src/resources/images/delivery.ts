@@ -1,4 +1,5 @@
 /** Brings images to hosts, from a registry if possible. */
+
 import type { OutgoingHttpHeaders } from 'node:http'
 import { json } from 'node:stream/consumers'
 import type { Cluster } from '../../engine/cluster.ts'
@@ -7,12 +8,16 @@ import { HostUnreachable, messageOf, PluginError, Refusal } from '../../model/er
 import { CopyProgress, type Terminal } from '../copy-progress.ts'
 import { registryAuth } from './credentials.ts'
 import { parseImageName } from './image-name.ts'
+import { copyMissingLayers } from './layer-copy.ts'
 import { copy, failureIn, messagesOf, type ProgressMessage, startPull, untilComplete } from './transfers.ts'
 import type { HostImage } from './version-choice.ts'
 import { architecturesIn, digestsOf } from './versions.ts'
 
 /** The 32-bit architecture that a 64-bit host also runs. */
 const alsoRuns: Record<string, string> = { amd64: '386', arm64: 'arm' }
+
+/** A smaller image arrives sooner than two helper containers start. */
+const layerCopySizeMin = 5e6
 
 const architectureOf = async ({ engine }: Host): Promise<string> =>
   (await engine.call<{ Arch: string }>('GET', '/version')).Arch
@@ -93,10 +98,43 @@ export class Delivery {
           `set "platform: linux/${architecture}" for the service and build it again, or set the label rollcall.host to another host`,
       )
     if (pullFailure) this.#cluster.log(`${host.name} gets ${name} from ${source.host.name}${pullFailure}`)
+    return this.#copy(source, host, name)
+  }
+
+  /** @returns the first of the digests that the host can pull */
+  async pullAny(host: Host, digests: readonly string[]): Promise<string | undefined> {
+    for (const digest of digests) {
+      const path = `/images/create?${new URLSearchParams({ fromImage: digest })}`
+      try {
+        await untilComplete(host, await startPull(host, path, await this.#headersFor(digest)))
+        return digest
+      } catch (error) {
+        if (error instanceof HostUnreachable) throw error
+      }
+    }
+    return undefined
+  }
+
+  async #copy(source: HostImage, host: Host, name: string): Promise<string> {
+    const title = `${name} to ${host.name}`
+    const { Id, Size } = source.value
     let id = ''
-    await this.#progress.track(`${name} to ${host.name}`, source.value.Size, async (advance) => {
-      id = await copy(source.host, host, source.value.Id, advance)
-    })
+    try {
+      if (Size >= layerCopySizeMin)
+        await this.#progress.track(title, Size, async (advance) => {
+          const copied = await copyMissingLayers(this.#cluster, source, host, advance)
+          id = copied.id
+          return copied.summary
+        })
+    } catch (error) {
+      // A lost connection to a helper looks like a lost host, so only the next request can tell.
+      if (!(error instanceof PluginError)) throw error
+      this.#cluster.log(`${host.name} gets all layers of ${name}: ${error.message}`)
+    }
+    if (id === '')
+      await this.#progress.track(title, Size, async (advance) => {
+        id = await copy(source.host, host, Id, advance)
+      })
     return id
   }
 

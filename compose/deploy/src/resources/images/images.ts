@@ -1,8 +1,10 @@
 /** Images as one cluster-wide resource. docs/reference/images.md has the rules. */
+
 import type { Cluster } from '../../engine/cluster.ts'
 import type { Host } from '../../engine/hosts.ts'
 import { PluginError, Refusal } from '../../model/errors.ts'
 import { union } from '../../model/observed-record.ts'
+import type { KeptImage } from '../../model/revision.ts'
 import { SerialQueues } from '../../model/serial-queues.ts'
 import type { Terminal } from '../copy-progress.ts'
 import { ComposeLabels } from './compose-labels.ts'
@@ -10,6 +12,7 @@ import { Delivery } from './delivery.ts'
 import { isIdOf, parseImageName } from './image-name.ts'
 import { findImage, type ImageUse } from './image-uses.ts'
 import { expectVersion, ImageVersions } from './image-versions.ts'
+import { isKeptName, keptNameOf } from './kept-images.ts'
 import { removalHosts } from './removal.ts'
 import { tag } from './transfers.ts'
 import {
@@ -22,6 +25,7 @@ import {
   isUsedByPlainCompose,
   type VersionChoice,
 } from './version-choice.ts'
+import type { ImageDetails } from './versions.ts'
 import { architecturesIn, isSameVersion, spareNameOf, type Version, versionOf } from './versions.ts'
 
 /** An entry of `GET /images/json`. */
@@ -61,7 +65,8 @@ export class Images {
   /** Lists each name once, with its current version. @param path the client's path and query */
   async list(path: string): Promise<unknown[]> {
     const all = (await this.#cluster.hosts.collect<ImageSummary[]>(path)).flatMap(({ value }) => value)
-    const namesOf = ({ RepoTags }: ImageSummary) => (RepoTags ?? []).filter((name) => name !== '<none>:<none>')
+    const namesOf = ({ RepoTags }: ImageSummary) =>
+      (RepoTags ?? []).filter((name) => name !== '<none>:<none>' && !isKeptName(name))
     const currentIds = new Map<string, string | undefined>()
     const lookups = union(all.flatMap(namesOf)).map(async (name) => {
       const [id, ...others] = new Set(all.filter(({ RepoTags }) => RepoTags?.includes(name)).map(({ Id }) => Id))
@@ -83,7 +88,8 @@ export class Images {
     const facts = await this.versions.update(name)
     const hosts = removalHosts(facts, scope)
     const steps: unknown[] = []
-    for (const { engine } of hosts) steps.push(...(await engine.call<unknown[]>('DELETE', path)))
+    for (const host of hosts)
+      steps.push(...(await removeFrom(facts.tagged.find((each) => each.host === host) as HostImage, path)))
     const others = facts.tagged.flatMap(({ host }) => (hosts.includes(host) ? [] : [host.name])).join(' and ')
     if (others)
       this.#cluster.log(
@@ -126,7 +132,10 @@ export class Images {
   }
 
   /** Makes the version that a container uses available on the host, even if its project has another version by now. */
-  async provideVersion(host: Host, use: ImageUse): Promise<ProvidedImage> {
+  async provideVersion(
+    host: Host,
+    use: Pick<ImageUse, 'host' | 'project' | 'name' | 'version'>,
+  ): Promise<ProvidedImage> {
     const { name, project } = use
     const facts = await this.versions.facts(name)
     const isCurrent = isSameVersion(use.version, chooseVersion(facts, { project }).version)
@@ -140,6 +149,42 @@ export class Images {
     return isCurrent
       ? this.provide(host, name, { project })
       : this.#deliver(host, facts, choice, spareNameOf(name, use.version), '')
+  }
+
+  /**
+   * Makes the version of a revision available on the host. Changes neither the project's version nor the meaning of the image's name.
+   * @throws Refusal if no reachable host has the version, and the host cannot pull it
+   */
+  async provideKept(host: Host, project: string, image: KeptImage): Promise<ProvidedImage> {
+    const { name, version, digests } = image
+    const keptName = keptNameOf(project, image)
+    const [facts, kept] = await Promise.all([
+      this.versions.facts(name),
+      this.#cluster.hosts.collect<ImageDetails>(`/images/${keptName}/json?manifests=1`),
+    ])
+    const sources = [...choiceOf(facts, version).sources, ...kept].filter(({ value }) =>
+      isSameVersion(versionOf(value), version),
+    )
+    const local = sources.find((each) => each.host === host)
+    const handle =
+      local?.value.Id ??
+      (sources.length > 0
+        ? await this.delivery.transfer(host, name, sources, '')
+        : await this.delivery.pullAny(host, digests))
+    if (handle === undefined)
+      throw new Refusal(
+        `no reachable host has its version of the image ${name}${digests.length > 0 ? ', and the pull failed' : ''}`,
+      )
+    await tag(host, handle, keptName)
+    return { name: local && facts.tagged.includes(local) ? name : keptName, id: local?.value.Id ?? handle, version }
+  }
+
+  /** Makes the version that a rollback has restored the project's version, until the next pull, build or tag. */
+  async assignKept(project: string, { name, version }: KeptImage): Promise<void> {
+    await this.versions.update(
+      name,
+      (record) => void Object.assign(entryOf(record.projects, project) ?? {}, { version }),
+    )
   }
 
   /** The architectures for which the image exists, or undefined if that is unknown. Only asked in clusters with several architectures. */
@@ -179,6 +224,22 @@ export class Images {
     }
     await tag(host, handle, name)
     return named(name)
+  }
+}
+
+/** A tag of a revision would keep the image, and would hide Docker's refusal to remove an image that is in use. */
+async function removeFrom({ host, value }: HostImage, path: string): Promise<unknown[]> {
+  const released: string[] = []
+  try {
+    for (const name of (value.RepoTags ?? []).filter((each) => isKeptName(each) && !path.includes(each))) {
+      const steps = await host.engine.call<{ Deleted?: string }[]>('DELETE', `/images/${name}`)
+      if (steps.some(({ Deleted }) => Deleted)) return steps
+      released.push(name)
+    }
+    return await host.engine.call<unknown[]>('DELETE', path)
+  } catch (error) {
+    for (const name of released) await tag(host, value.Id, name).catch(() => {})
+    throw error
   }
 }
 

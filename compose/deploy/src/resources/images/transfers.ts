@@ -1,6 +1,6 @@
 /** The two ways in which an image reaches a host: a pull, and a copy from another host. */
 import type { IncomingMessage, OutgoingHttpHeaders } from 'node:http'
-import { Transform } from 'node:stream'
+import { type Readable, Transform } from 'node:stream'
 import type { Host } from '../../engine/hosts.ts'
 import { HostUnreachable, PluginError } from '../../model/errors.ts'
 import { parseImageName } from './image-name.ts'
@@ -39,7 +39,7 @@ export async function copy(from: Host, to: Host, name: string, advance: (bytes: 
   try {
     const headers = { 'content-type': 'application/x-tar' }
     const response = await to.engine.stream({ method: 'POST', path: '/images/load?quiet=1', headers, body })
-    return /^Loaded image ID: (\S+)/m.exec(await untilComplete(to, response))?.[1] ?? name
+    return (await loadedId(to, response)) ?? name
   } catch (error) {
     throw sourceFailure ?? error
   } finally {
@@ -47,8 +47,12 @@ export async function copy(from: Host, to: Host, name: string, advance: (bytes: 
   }
 }
 
+/** @param response the engine's messages about a load */
+export const loadedId = async (host: Host, response: Readable): Promise<string | undefined> =>
+  /^Loaded image ID: (\S+)/m.exec(await untilComplete(host, response))?.[1]
+
 /** Returns the output. An engine that has sent status 200 reports a failure as a message. */
-export async function untilComplete(host: Host, response: IncomingMessage): Promise<string> {
+export async function untilComplete(host: Host, response: Readable): Promise<string> {
   let output = ''
   for await (const message of messagesOf(host, response)) {
     const failure = failureIn(message)
@@ -60,7 +64,7 @@ export async function untilComplete(host: Host, response: IncomingMessage): Prom
 
 export const failureIn = ({ error, errorDetail }: ProgressMessage): string | undefined => errorDetail?.message ?? error
 
-export async function* messagesOf(host: Host, response: IncomingMessage): AsyncIterable<ProgressMessage> {
+export async function* messagesOf(host: Host, response: Readable): AsyncIterable<ProgressMessage> {
   let rest = ''
   try {
     for await (const chunk of response.setEncoding('utf8')) {

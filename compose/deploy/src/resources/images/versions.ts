@@ -67,4 +67,4 @@ export function spareNameOf(name: string, version: Version): string {
   return `${repository}:rollcall-${hash('sha256', `${reference} ${version[0]}`).slice(0, 12)}`
 }
 
-export const isSpareName = (name: string): boolean => /:rollcall-[0-9a-f]{12}$/.test(name)
+export const isSpareName = (name: string): boolean => /:rollcall-([0-9a-f]{12}|revision-[0-9a-f]{20})$/.test(name)

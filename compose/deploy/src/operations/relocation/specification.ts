@@ -1,0 +1,54 @@
+/** Describes an existing container, so that any host can get an equal container. Changes nothing. */
+
+import { posix } from 'node:path'
+import type { ContainerRequest } from '../../model/docker-shapes.ts'
+import { mountsLabel, pathsLabel, sharesDataLabel } from '../../model/labels.ts'
+import { moveLabel } from '../../model/moves/move-record.ts'
+import { dataPathsOf } from '../../model/observed-record.ts'
+import { requestedMounts } from '../../model/requested-project.ts'
+import type { ContainerSpecification } from '../../model/revision.ts'
+import { namedUsesOf, withVersion } from '../../resources/images/image-uses.ts'
+import { digestsOf } from '../../resources/images/versions.ts'
+import { copyRequest } from './copy-request.ts'
+import { injectedFilesOf } from './injected-files.ts'
+import type { Original } from './original.ts'
+
+/** Labels that say how a container came to be. */
+const incidentalLabels = [moveLabel, sharesDataLabel, 'com.docker.compose.replace']
+
+/** @param companions replaces the IDs of the containers whose namespaces or volumes the original shares */
+export async function specificationOf(
+  original: Original,
+  companions?: Map<string, string>,
+): Promise<ContainerSpecification> {
+  const { host, name, summary, identity } = original
+  const request = clientRequestOf(original, companions)
+  const projectMounts = original.projectMounts.map(({ source: _, ...mount }) => mount)
+  request.Labels = {
+    ...Object.fromEntries(Object.entries(request.Labels).filter(([label]) => !incidentalLabels.includes(label))),
+    [mountsLabel]: JSON.stringify(projectMounts),
+    [pathsLabel]: JSON.stringify(dataPathsOf(summary, identity.directory)),
+  }
+  const uses = await Promise.all((await namedUsesOf(host, summary)).map((use) => withVersion(use)))
+  const images = uses.map(({ target, name, version, image }) => ({
+    target,
+    name,
+    version,
+    digests: image ? digestsOf(image) : [],
+  }))
+  return { name, request, projectMounts, images, injectedFiles: await injectedFilesOf(original) }
+}
+
+/** Has the user's paths instead of the host's copies. Pure. */
+export function clientRequestOf(
+  original: Original,
+  companions?: Map<string, string>,
+  directory = original.identity.directory,
+): ContainerRequest {
+  const request = copyRequest(original, companions)
+  for (const { type, source, redirect } of requestedMounts(request)) {
+    const mount = original.projectMounts.find((each) => type === 'bind' && each.source === posix.resolve(source))
+    if (mount !== undefined) redirect(posix.resolve(directory, mount.path))
+  }
+  return request
+}

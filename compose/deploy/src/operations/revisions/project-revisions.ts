@@ -1,0 +1,251 @@
+/**
+ * What one deployment does with its project's revisions. A revision has the last successful deployment of each service. A failure to store
+ * a revision never fails the command: the record keeps the services marked, so the next `up` tries again.
+ */
+
+import { hostname } from 'node:os'
+import type { Host } from '../../engine/hosts.ts'
+import { messageOf, Refusal } from '../../model/errors.ts'
+import { composeIdentity, mountsInLabels } from '../../model/labels.ts'
+import type { HostContainer } from '../../model/observed-record.ts'
+import { serviceRecordIn, union } from '../../model/observed-record.ts'
+import type { Revision, RevisionList } from '../../model/revision.ts'
+import { configHashOf, keptRevisionsMax } from '../../model/revision.ts'
+import { SerialQueues } from '../../model/serial-queues.ts'
+import type { Resources } from '../../resources/resources.ts'
+import { RevisionFiles } from '../../resources/revisions/revision-files.ts'
+import { readRevisions, saveRevisions } from '../../store/revision-records.ts'
+import { userName } from '../../store/user-name.ts'
+import type { Deployment } from '../projects/deployment.ts'
+import type { ProjectModel } from '../projects/project-planner.ts'
+import { containersOf } from '../projects/project-state.ts'
+import { inspectProject } from '../relocation/original.ts'
+import { captureService, fingerprintOf, keepImages } from './capture.ts'
+import { copiesIn, pruneRevisions, spreadRevisions } from './revision-copies.ts'
+
+export class ProjectRevisions {
+  readonly files: RevisionFiles
+  readonly #resources: Resources
+  readonly #deployment: Deployment
+  readonly #session: string | undefined
+  readonly #queues = new SerialQueues()
+  /** The IDs of the containers at the start. */
+  readonly #formerIds: string[]
+  /** The services that this command has deployed, each with its project if the containers are known to match that project. */
+  readonly #deployed = new Map<string, ProjectModel | undefined>()
+  readonly #replaced = new Set<string>()
+  #declaredServices: string[] | undefined
+  #removesProject = false
+  #first: Promise<void> | undefined
+
+  /** @param session undefined for containers that belong to no project */
+  constructor(resources: Resources, deployment: Deployment, session: string | undefined) {
+    const { state } = deployment
+    this.#resources = resources
+    this.#deployment = deployment
+    this.#session = session
+    this.#formerIds = containersOf(state).map(({ container }) => container.Id)
+    this.files = new RevisionFiles(resources, state.name, (host) =>
+      resources.openDisk(host, `rollcall-revisions-${state.name}`),
+    )
+  }
+
+  /** Call before the first change. Gives a project that was deployed without revisions a revision to return to. */
+  storeFirst(): Promise<void> {
+    const { state } = this.#deployment
+    const isUnchanged = Object.values(state.record.services).every(({ hasChanged }) => !hasChanged)
+    this.#first ??= this.#attempt('store a revision of the running project', async () => {
+      if (this.#formerIds.length === 0 || !isUnchanged) return
+      const list = await this.#list()
+      if (list.revisions.length === 0) await this.#store(list, '')
+    })
+    return this.#first
+  }
+
+  /** Call before a container of the service is created. */
+  noteCreation(service: string, model: ProjectModel | undefined): void {
+    const record = serviceRecordIn(this.#deployment.state.record, service)
+    record.hasChanged = true
+    delete record.isStopped
+    this.#replaced.add(service)
+    this.#deployed.set(service, model)
+  }
+
+  /** Call when `up` has succeeded. @param isCurrent whether Compose has recreated all outdated containers */
+  noteSuccess(model: ProjectModel & { services: string[] }, isCurrent: boolean): void {
+    this.#declaredServices = Object.keys(model.project.services)
+    for (const service of model.services)
+      if (isCurrent || !this.#deployed.has(service)) this.#deployed.set(service, isCurrent ? model : undefined)
+  }
+
+  /** Call for `down`. */
+  noteRemoval(): void {
+    this.#removesProject = true
+  }
+
+  /** Records a successful rollback. @returns the number of the revision that now runs */
+  async noteRollback(list: RevisionList, { number, services }: Revision): Promise<number> {
+    const copies = copiesIn(list)
+    if (number !== list.revisions.at(-1)?.number) this.#append(list, this.#user(), structuredClone(services), number)
+    for (const record of Object.values(this.#deployment.state.record.services)) delete record.hasChanged
+    this.#deployed.clear()
+    this.#replaced.clear()
+    await this.#save(list, copies, '')
+    return list.revisions.at(-1)?.number ?? number
+  }
+
+  /** Gives the previous containers of a service on this host the files of the latest revision again. Never fails. */
+  restoreFiles(service: string, host: Host): Promise<void> {
+    return this.#attempt(`restore the files of ${service} on ${host.name}`, async () => {
+      const { state, files } = this.#deployment
+      const latest = (await this.#list()).revisions.at(-1)
+      const entry = latest?.services[service]
+      const isFormer = ({ container }: HostContainer): boolean => this.#formerIds.includes(container.Id)
+      const former = containersOf(state, service).find((each) => each.host === host.name && isFormer(each))
+      const labels = former?.container.Labels ?? {}
+      if (!latest || !entry || mountsInLabels(labels).every(({ isData }) => isData)) return
+      const stored = await this.files.read(latest.number, service, entry, true)
+      if (!stored.revision.containers.some(({ request }) => configHashOf(request.Labels) === configHashOf(labels)))
+        return
+      // Successors that have been discarded are still in the state.
+      await this.#deployment.observe()
+      const updated = containersOf(state)
+        .filter((each) => each.host === host.name && !isFormer(each) && each.container.State !== 'created')
+        .flatMap(({ container }) => mountsInLabels(container.Labels))
+      const mounts = stored.revision.mounts.filter(({ path }) => !updated.some((each) => each.path === path))
+      await files.restore(host, stored, mounts)
+    })
+  }
+
+  /** Call when the containers have been observed at the end of the deployment. */
+  async conclude(hasFailed: boolean): Promise<void> {
+    const { state } = this.#deployment
+    const ids = containersOf(state).map(({ container }) => container.Id)
+    for (const service of hasFailed ? this.#replaced : [])
+      for (const host of await this.#resources.hosts.reachable())
+        if (containersOf(state, service).some((each) => each.host === host.name)) await this.restoreFiles(service, host)
+    const isEmpty = state.record.containers.length === 0 && this.#replaced.size === 0
+    if (isEmpty && (this.#removesProject || this.#formerIds.length > 0))
+      await this.#attempt('remove the revisions', () => this.#removeAll())
+    else if (!hasFailed && this.#deployed.size > 0)
+      await this.#attempt('store a revision', async () => this.#store(await this.#list(), this.#user()))
+    else if (this.#replaced.size === 0 && ids.some((id) => !this.#formerIds.includes(id)) && !state.record.move)
+      await this.#attempt('copy the revisions', () => this.#follow())
+  }
+
+  close(): Promise<void> {
+    return this.files.close()
+  }
+
+  /** After a move. */
+  async #follow(): Promise<void> {
+    const list = await this.#list()
+    if (list.revisions.length === 0) return
+    const originals = await inspectProject(this.#resources, this.#deployment.state)
+    await keepImages(originals.filter(({ summary }) => !this.#formerIds.includes(summary.Id)))
+    await this.#save(list, copiesIn(list), JSON.stringify(list))
+  }
+
+  async #store(list: RevisionList, by: string): Promise<void> {
+    const { state } = this.#deployment
+    const [before, copies, latest] = [JSON.stringify(list), copiesIn(list), list.revisions.at(-1)]
+    const services = structuredClone(latest?.services ?? {})
+    const outdated: string[] = []
+    for (const service of union(Object.keys(services), Object.keys(state.record.services))) {
+      const containers = containersOf(state, service)
+      const recorded = state.record.containers.filter(({ Labels }) => composeIdentity(Labels)?.service === service)
+      const { hasChanged } = state.record.services[service] ?? {}
+      const entry = services[service]
+      const isDeployed = this.#deployed.has(service)
+      // A rollback would remove the containers of a service that its revision lacks.
+      if (recorded.length > containers.length && entry === undefined)
+        throw new Refusal(`a host of ${service} is unreachable`)
+      if (recorded.length === 0 && (isDeployed || this.#declaredServices?.includes(service) === false))
+        delete services[service]
+      if (containers.length === 0 || recorded.length > containers.length) continue
+      if (isDeployed ? hasChanged || entry?.fingerprint !== fingerprintOf(containers) : !entry && !hasChanged)
+        outdated.push(service)
+      else if (isDeployed && entry && containers.some(({ container }) => container.State === 'running'))
+        entry.isRunning = true
+    }
+    if (outdated.length > 0) await this.#capture(list, services, outdated)
+    const hashesOf = (entries: Revision['services'] = {}): string =>
+      JSON.stringify(
+        Object.entries(entries)
+          .map(([name, { hash }]) => [name, hash])
+          .sort(),
+      )
+    const isNew = hashesOf(services) !== hashesOf(latest?.services)
+    if (isNew) this.#append(list, by, services)
+    else if (latest) latest.services = services
+    await this.#save(list, copies, before)
+    for (const service of outdated) delete serviceRecordIn(state.record, service).hasChanged
+    if (isNew)
+      this.#resources.inform?.(`Stored ${by ? '' : 'the running project as '}revision ${list.revisions.at(-1)?.number}`)
+  }
+
+  async #capture(list: RevisionList, services: Revision['services'], names: readonly string[]): Promise<void> {
+    const all = await inspectProject(this.#resources, this.#deployment.state)
+    const hosts = union(all.flatMap(({ host, identity }) => (names.includes(identity.service) ? host : [])))
+    this.files.prepare(hosts)
+    // `down` must find the files, even if this process dies.
+    if (hosts.some(({ name }) => !list.hosts.includes(name))) {
+      list.hosts = union(
+        list.hosts,
+        hosts.map(({ name }) => name),
+      )
+      await this.#write(list)
+    }
+    for (const service of names) {
+      const before = services[service]
+      const stored =
+        before && (await this.files.read(list.revisions.at(-1)?.number ?? 0, service, before, false).catch(() => {}))
+      const capture = { service, all, previous: stored?.revision, model: this.#deployed.get(service) }
+      const entry = await captureService(this.#deployment, this.files, capture)
+      services[service] = { ...entry, hosts: union(entry.hosts, entry.hash === before?.hash ? before.hosts : []) }
+    }
+  }
+
+  #append(list: RevisionList, by: string, services: Revision['services'], restores?: number): void {
+    const number = (list.revisions.at(-1)?.number ?? 0) + 1
+    const at = new Date().toISOString().replace(/\.\d+/, '')
+    list.revisions = [...list.revisions, { number, by, at, restores, services }].slice(-keptRevisionsMax)
+  }
+
+  /** @param formerCopies and `stored` describe the list in the registry */
+  async #save(list: RevisionList, formerCopies: readonly string[], stored: string): Promise<void> {
+    await spreadRevisions(this.#resources, this.#deployment, this.files, list)
+    if (JSON.stringify(list) !== stored) await this.#write(list)
+    if (formerCopies.some((copy) => !copiesIn(list).includes(copy)))
+      await pruneRevisions(this.#resources, this.#deployment, this.files, list)
+  }
+
+  async #removeAll(): Promise<void> {
+    for (const record of Object.values(this.#deployment.state.record.services)) {
+      delete record.hasChanged
+      delete record.isStopped
+    }
+    const list = { ...(await this.#list()), revisions: [] }
+    if (list.hosts.length === 0) return
+    await this.#write(list)
+    await pruneRevisions(this.#resources, this.#deployment, this.files, list)
+    await this.#write(list)
+  }
+
+  #list(): Promise<RevisionList> {
+    return readRevisions(this.#resources.registry, this.#deployment.state.name)
+  }
+
+  #write(list: RevisionList): Promise<void> {
+    return saveRevisions(this.#resources.registry, this.#deployment.state.name, list, this.#session as string)
+  }
+
+  #user(): string {
+    return `${userName()}@${hostname()}`
+  }
+
+  #attempt(purpose: string, work: () => Promise<void>): Promise<void> {
+    if (this.#session === undefined) return Promise.resolve()
+    return this.#queues.run('', work).catch((error) => this.#deployment.warn(`cannot ${purpose}: ${messageOf(error)}`))
+  }
+}

@@ -1,0 +1,292 @@
+/** Decides what a rollback does with each container, and finds its obstacles. Changes nothing. */
+
+import { posix } from 'node:path'
+import { Refusal } from '../../model/errors.ts'
+import { isAnonymousVolume, union } from '../../model/observed-record.ts'
+import type { ComposeProject, ComposeService } from '../../model/placement/compose-project.ts'
+import { placeProject } from '../../model/placement/placement.ts'
+import { dataOf, noDirectory } from '../../model/placement/project-data.ts'
+import { describeData, listOf } from '../../model/placement/wording.ts'
+import { requestedMounts, setReplicaCount, sharedContainers } from '../../model/requested-project.ts'
+import type { ContainerSpecification, Revision } from '../../model/revision.ts'
+import { configHashOf, identityOfSpecification, isJob } from '../../model/revision.ts'
+import type { ContainerChange, ServicePreview } from '../../model/service-changes.ts'
+import { containerChanges, noChanges, revisionChanges } from '../../model/service-changes.ts'
+import { notesIn } from '../../model/service-notes.ts'
+import type { UpdatePolicy } from '../../model/update-policy.ts'
+import { updatePolicies } from '../../model/update-policy.ts'
+import type { Resources } from '../../resources/resources.ts'
+import type { StoredRevision } from '../../resources/revisions/revision-files.ts'
+import type { Deployment } from '../projects/deployment.ts'
+import type { ProjectModel } from '../projects/project-planner.ts'
+import { modelOfRequests } from '../relocation/container-model.ts'
+import { injectedContentOf } from '../relocation/injected-files.ts'
+import type { Original } from '../relocation/original.ts'
+import { inspectProject } from '../relocation/original.ts'
+import { specificationOf } from '../relocation/specification.ts'
+import { currentInput } from '../relocation/suitability.ts'
+import { namesById } from './capture.ts'
+
+export interface RollbackStep extends ContainerChange {
+  current: Original | undefined
+  /** Undefined for a container that the revision lacks. */
+  specification: ContainerSpecification | undefined
+  shouldRun: boolean
+}
+
+export interface ServiceRollback extends ServicePreview {
+  containers: RollbackStep[]
+  /** Undefined for a service that the revision lacks. */
+  stored: StoredRevision | undefined
+  policy: UpdatePolicy | undefined
+  /** Whether `up` would update the service without downtime. */
+  isRolling: boolean
+}
+
+export interface RollbackPlan {
+  /** Services that the revision lacks come first, and each other service follows its dependencies. */
+  services: ServiceRollback[]
+  jobs: string[]
+  /** Why containers that no longer exist cannot be created. The rest of the rollback can proceed. */
+  omissions: string[]
+}
+
+/** @throws Refusal if the revision is unusable, or if an existing container cannot be replaced */
+export async function planRollback(
+  resources: Resources,
+  deployment: Deployment,
+  target: Revision,
+  latest: Revision,
+): Promise<RollbackPlan> {
+  const { state, revisions } = deployment
+  const originals = await inspectProject(resources, state)
+  const stored = new Map<string, StoredRevision>()
+  for (const [service, entry] of Object.entries(target.services))
+    stored.set(service, await revisions.files.read(target.number, service, entry, true))
+  const specifications = [...stored.values()].flatMap(({ revision }) => revision.containers)
+  const labels = [
+    ...specifications.map(({ request }) => request.Labels),
+    ...originals.map(({ summary }) => summary.Labels),
+  ]
+  const names = union(
+    originals.map(({ identity }) => identity.service),
+    [...stored.keys()],
+  )
+  const jobs = names.filter((service) => isJob(service, labels))
+  const model = modelOfRevision(state.name, stored)
+  const anonymousVolumes = deployment.planner.servicesWithAnonymousVolumes()
+  const policies = updatePolicies({ ...model, isRolling: true, anonymousVolumes })
+  const plan: RollbackPlan = { services: [], jobs, omissions: [] }
+  for (const service of union(
+    names.filter((name) => !stored.has(name)),
+    inStartOrder(model.project),
+  )) {
+    if (jobs.includes(service)) continue
+    const entry = latest.services[service]
+    const running = entry && (await revisions.files.read(latest.number, service, entry, false).catch(() => undefined))
+    const wanted = stored.get(service)
+    const rollback: ServiceRollback = {
+      ...(running && wanted ? revisionChanges(running.revision, wanted.revision) : noChanges()),
+      ...{ service, containers: [], stored: wanted, policy: policies[service] },
+      isRolling: [wanted, running].some(
+        (each) => each?.revision.isRolling || each?.revision.definition?.deploy?.update_config?.order === 'start-first',
+      ),
+    }
+    await planContainers(deployment, plan, rollback, originals, target.services[service]?.isRunning === true)
+    plan.services.push(rollback)
+  }
+  await placeMissing(deployment, plan, model)
+  await checkMounts(resources, deployment, plan, model)
+  return plan
+}
+
+function modelOfRevision(name: string, stored: ReadonlyMap<string, StoredRevision>): ProjectModel {
+  const containers = [...stored.values()].flatMap(({ revision }) => revision.containers)
+  const directory = (containers[0] && identityOfSpecification(containers[0]).directory) || noDirectory
+  // Services may come from different checkouts.
+  const rebased = structuredClone(containers).map((container) => {
+    const own = identityOfSpecification(container).directory
+    for (const { source, redirect } of requestedMounts(container.request))
+      for (const { path } of container.projectMounts)
+        if (posix.resolve(own, path) === source) redirect(posix.resolve(directory, path))
+    return container
+  })
+  const model = modelOfRequests(name, directory, rebased)
+  for (const [service, { revision }] of stored) {
+    const definition = model.project.services[service] as ComposeService
+    const labels = definition.labels ?? {}
+    const dependencies =
+      labels['com.docker.compose.depends_on']?.split(',').map((each) => each.split(':')[0] as string) ?? []
+    const [address] = notesIn(labels)?.addresses ?? []
+    Object.assign(definition, {
+      deploy: { ...definition.deploy, update_config: revision.definition?.deploy?.update_config },
+      depends_on: Object.fromEntries(dependencies.filter((each) => stored.has(each)).map((each) => [each, {}])),
+      // Any fixed address keeps two containers from running together.
+      mac_address: address,
+    })
+  }
+  return model
+}
+
+function inStartOrder({ services }: ComposeProject): string[] {
+  const [seen, ordered] = [new Set<string>(), [] as string[]]
+  const visit = (name: string): void => {
+    const { depends_on = {}, volumes_from = [] } = services[name] ?? {}
+    if (seen.has(name) || !(name in services)) return
+    seen.add(name)
+    for (const other of [...Object.keys(depends_on), ...volumes_from]) visit(other.replace(/^service:/, ''))
+    ordered.push(name)
+  }
+  Object.keys(services).sort().forEach(visit)
+  return ordered
+}
+
+async function planContainers(
+  { state }: Deployment,
+  plan: RollbackPlan,
+  rollback: ServiceRollback,
+  all: readonly Original[],
+  wasRunning: boolean,
+): Promise<void> {
+  const { service, stored, containers } = rollback
+  const originals = all.filter(({ identity }) => identity.service === service)
+  const mayStart = wasRunning && !state.record.services[service]?.isStopped
+  const unmatched = [...originals]
+  const specifications = stored?.revision.containers ?? []
+  const take = (isMatch: (original: Original) => boolean): Original | undefined =>
+    unmatched.some(isMatch) ? unmatched.splice(unmatched.findIndex(isMatch), 1)[0] : undefined
+  const matches = specifications.map((each) =>
+    take(({ identity }) => identity.number === identityOfSpecification(each).number),
+  )
+  for (const [at, specification] of specifications.entries()) {
+    const current = matches[at]
+    const { name } = specification
+    if (current === undefined) {
+      containers.push({ name, host: '', action: 'create', current, specification, shouldRun: mayStart })
+      continue
+    }
+    const { State, HostConfig } = current.details
+    const isActive = /^(running|restarting|paused)$/.test(State.Status)
+    // Without a restart policy, a container that has exited with status 0 has done its work.
+    const isFinished =
+      State.Status === 'exited' && State.ExitCode === 0 && !/always|unless/.test(`${HostConfig.RestartPolicy?.Name}`)
+    const shouldRun = isActive || (mayStart && !isFinished)
+    const present = await specificationOf(current, namesById(all))
+    const changes = containerChanges(present, specification)
+    const replaced = plan.services.flatMap((each) => each.containers).filter(({ action }) => action.endsWith('create'))
+    const isOutdated =
+      changes.images.length > 0 ||
+      signatureOf(present) !== signatureOf(specification) ||
+      sharedContainers(specification.request).some((other) => replaced.some((each) => each.name === other))
+    if (isOutdated) Object.assign(rollback, changes)
+    const action = isOutdated ? 'recreate' : shouldRun && !isActive ? 'start' : 'keep'
+    containers.push({ name, host: current.host.name, action, current, specification, shouldRun })
+  }
+  for (const current of unmatched) {
+    // Without its container, nothing would lead to an anonymous volume.
+    const hasVolume = current.summary.Mounts?.some(({ Name = '' }) => isAnonymousVolume(Name))
+    const action = !hasVolume ? 'remove' : current.details.State.Running ? 'stop' : 'keep'
+    containers.unshift({
+      name: current.name,
+      host: current.host.name,
+      action,
+      current,
+      specification: undefined,
+      shouldRun: false,
+    })
+  }
+}
+
+/** Compose's hash covers neither the names of volumes and networks, nor the secrets that come from variables. */
+function signatureOf({ name, request, injectedFiles }: ContainerSpecification): string {
+  const volumes = requestedMounts(request).flatMap(({ type, source }) =>
+    type === 'volume' && !isAnonymousVolume(source) ? source : [],
+  )
+  const networks = Object.keys(request.NetworkingConfig?.EndpointsConfig ?? {})
+  return JSON.stringify([
+    name,
+    configHashOf(request.Labels),
+    volumes.sort(),
+    networks.sort(),
+    injectedFiles.map(injectedContentOf),
+  ])
+}
+
+/** Existing containers keep their hosts. */
+async function placeMissing(
+  deployment: Deployment,
+  plan: RollbackPlan,
+  { project, directory }: ProjectModel,
+): Promise<void> {
+  const incomplete = plan.services.filter(({ containers }) => containers.some(({ host }) => host === ''))
+  if (incomplete.length === 0) return
+  const model = { project: structuredClone(project), directory }
+  for (const { service, containers } of incomplete)
+    setReplicaCount(model.project.services[service] as ComposeService, containers.length)
+  const { services, conflicts } = placeProject(await currentInput(deployment, model))
+  for (const rollback of incomplete) {
+    const { service, containers } = rollback
+    const missing = containers.filter(({ host }) => host === '')
+    for (const [at, step] of missing.entries()) {
+      step.host = services[service]?.replicas[containers.length - missing.length + at + 1] ?? ''
+      const conflict = conflicts.find((each) => each.services.includes(service))?.message
+      if (step.host === '') omit(plan, rollback, step, conflict ?? 'no host suits the service.')
+    }
+  }
+}
+
+/** Docker would replace a missing volume or path with an empty one. */
+async function checkMounts(
+  { files, networks }: Resources,
+  deployment: Deployment,
+  plan: RollbackPlan,
+  { project, directory }: ProjectModel,
+): Promise<void> {
+  const located = await deployment.planner.locate(dataOf(project, directory), directory)
+  for (const rollback of plan.services)
+    for (const step of rollback.containers.filter(({ action }) => action.endsWith('create'))) {
+      const { request, projectMounts } = step.specification as ContainerSpecification
+      const host = deployment.reachableHost(step.host, rollback.service)
+      const lacks = located
+        .filter(
+          ({ services, hosts, fault }) => services.includes(rollback.service) && (fault || !hosts.includes(host.name)),
+        )
+        .map((item) => `its data in ${describeData(item)}`)
+      const paths: string[] = []
+      const own = identityOfSpecification(step.specification as ContainerSpecification).directory
+      for (const { type, source, target } of requestedMounts(request)) {
+        const present = step.current?.summary.Mounts?.find(({ Destination }) => Destination === target)
+        const isOfProject = projectMounts.some(({ path }) => posix.resolve(own, path) === source)
+        if (type === 'bind' && !isOfProject && present?.Source !== source) paths.push(source)
+        if (
+          type === 'volume' &&
+          !isAnonymousVolume(present?.Name ?? '') &&
+          isAnonymousVolume(source) &&
+          !(await host.engine.volumes.find(source))
+        )
+          lacks.push(`its anonymous volume at ${target}`)
+      }
+      const facts = await files.examine(host, paths)
+      lacks.push(...paths.filter((_path, at) => !facts[at]?.exists))
+      for (const network of Object.keys(request.NetworkingConfig?.EndpointsConfig ?? {}))
+        await networks
+          .inspect(network)
+          .catch((error) => (error.status === 404 ? lacks.push(`the network ${network}`) : Promise.reject(error)))
+      if (lacks.length > 0)
+        omit(
+          plan,
+          rollback,
+          step,
+          `${host.name} lacks ${listOf(lacks)}. A rollback never starts a container without its data.`,
+        )
+      else if (projectMounts.some(({ isData }) => isData))
+        await deployment.adoptions.verify(host, undefined, projectMounts)
+    }
+}
+
+function omit(plan: RollbackPlan, rollback: ServiceRollback, step: RollbackStep, reason: string): void {
+  const message = `cannot ${step.action} ${step.name}: ${reason}`
+  if (step.current !== undefined) throw new Refusal(`${message} Nothing was changed.`)
+  plan.omissions.push(message)
+  rollback.containers = rollback.containers.filter((each) => each !== step)
+}

@@ -1,0 +1,153 @@
+/** Carries out a rollback. The names of the containers record its progress as in any update, so the next command cleans up after an interruption. */
+
+import { nameInPhase } from 'registry/replacements'
+import type { ContainerOnHost, Host } from '../../engine/hosts.ts'
+import { inspect } from '../../engine/hosts.ts'
+import { discard } from '../updates/replacement.ts'
+import { Refusal } from '../../model/errors.ts'
+import { mountsLabel, sharesDataLabel } from '../../model/labels.ts'
+import { isAnonymousVolume, serviceRecordIn, union } from '../../model/observed-record.ts'
+import { requestedMounts } from '../../model/requested-project.ts'
+import type { ContainerSpecification } from '../../model/revision.ts'
+import { namesIn } from '../../model/service-changes.ts'
+import type { UpdatePolicy } from '../../model/update-policy.ts'
+import { mayRollBack } from '../../model/update-policy.ts'
+import type { ProvidedImage } from '../../resources/images/images.ts'
+import type { Resources } from '../../resources/resources.ts'
+import { createFromSpecification } from '../create-container.ts'
+import type { Deployment } from '../projects/deployment.ts'
+import { untilReady } from '../updates/readiness.ts'
+import type { Replacement } from '../updates/replacement.ts'
+import { replaceIdle, startFirst, stopFirst, withdraw } from '../updates/replacement.ts'
+import type { RollbackPlan, RollbackStep, ServiceRollback } from './rollback-plan.ts'
+
+type ProvidedImages = Map<RollbackStep, Map<string, ProvidedImage>>
+
+/** Gives each host its images. Changes no container and no file. @throws Refusal if an image is gone */
+export async function provideImages(
+  { images }: Resources,
+  deployment: Deployment,
+  plan: RollbackPlan,
+): Promise<ProvidedImages> {
+  const provided: ProvidedImages = new Map()
+  for (const { service, containers } of plan.services)
+    for (const step of containers.filter(({ action }) => action.endsWith('create'))) {
+      const byTarget = new Map<string, ProvidedImage>()
+      const host = deployment.reachableHost(step.host, service)
+      for (const image of step.specification?.images ?? []) {
+        const result = await images.provideKept(host, deployment.state.name, image).catch((error) => {
+          if (!(error instanceof Refusal)) throw error
+          throw new Refusal(
+            `cannot roll back ${service}: ${error.message}. Nothing was changed. Choose another revision, or deploy the old version from its sources.`,
+          )
+        })
+        byTarget.set(image.target, result)
+      }
+      provided.set(step, byTarget)
+    }
+  return provided
+}
+
+export async function applyRollback(
+  resources: Resources,
+  deployment: Deployment,
+  plan: RollbackPlan,
+  provided: ProvidedImages,
+): Promise<void> {
+  const { state, files } = deployment
+  for (const rollback of plan.services) {
+    const { service, stored, containers, policy, isRolling } = rollback
+    const hostOf = (name: string): Host => deployment.reachableHost(name, service)
+    // A container of plain Compose mounts the user's own directory.
+    const withCopies = containers.filter(
+      ({ action, specification, current }) =>
+        specification && (action.endsWith('create') || mountsLabel in (current?.summary.Labels ?? {})),
+    )
+    if (containers.some(({ action }) => action !== 'keep') || namesIn(rollback.files).length > 0) {
+      serviceRecordIn(state.record, service).hasChanged = true
+      await deployment.save()
+    }
+    for (const name of union(withCopies.map(({ host }) => host)))
+      if (stored) await files.restore(hostOf(name), stored, stored.revision.mounts)
+    let replacements = 0
+    for (const step of containers.filter(({ action }) => action !== 'keep')) {
+      const { name, action, current } = step
+      const host = hostOf(step.host)
+      if (action === 'recreate' && replacements++ > 0 && isRolling) await resources.clock.pause(policy?.delay ?? 0)
+      resources.log(`${verbs[action]} ${name} on ${host.name}`)
+      await deployment.confirmLock()
+      const container = { host, id: current?.summary.Id ?? '' }
+      if (action.endsWith('create'))
+        await create(resources, deployment, rollback, step, provided.get(step) ?? new Map())
+      else if (action === 'start') await start(resources, container)
+      else if (action === 'stop') await host.engine.containers.stop(container.id)
+      else {
+        if (isRolling && stored) await withdraw(resources, container)
+        await discard(container)
+      }
+    }
+    await deployment.observe()
+    for (const image of stored?.revision.containers.at(-1)?.images ?? [])
+      await resources.images.assignKept(state.name, image)
+  }
+}
+
+const verbs = {
+  create: 'Creating',
+  recreate: 'Replacing',
+  remove: 'Removing',
+  start: 'Starting',
+  stop: 'Stopping',
+  keep: 'Keeping',
+}
+
+async function create(
+  resources: Resources,
+  deployment: Deployment,
+  { service, policy, isRolling, containers }: ServiceRollback,
+  { name, current, specification, shouldRun, ...step }: RollbackStep,
+  images: ReadonlyMap<string, ProvidedImage>,
+): Promise<void> {
+  const host = deployment.reachableHost(step.host, service)
+  const { hasData, order, monitor } = policy as UpdatePolicy
+  const overlapsPredecessor = isRolling && order === 'start-first' && current?.details.State.Status === 'running'
+  const own = images.get('') as ProvidedImage
+  deployment.revisions.noteCreation(service, undefined)
+  await deployment.history.attempt(service, specification?.images[0]?.name ?? own.name, own.id, host.name)
+  const successor = await createFromSpecification(
+    resources,
+    deployment,
+    specification as ContainerSpecification,
+    host,
+    {
+      name: current ? nameInPhase(name, 'starting') : name,
+      predecessor: current?.summary,
+      overlapsPredecessor,
+      provideImage: async ({ target }) => images.get(target) as ProvidedImage,
+      edit(request) {
+        if (hasData && current) request.Labels[sharesDataLabel] = 'true'
+        // `up --renew-anon-volumes` may have replaced the volumes of the revision.
+        for (const { source, target, redirect } of requestedMounts(request)) {
+          const { Name = '' } = current?.summary.Mounts?.find(({ Destination }) => Destination === target) ?? {}
+          if (isAnonymousVolume(source) && isAnonymousVolume(Name)) redirect(Name)
+        }
+      },
+    },
+  )
+  if (current === undefined) return shouldRun ? start(resources, successor) : undefined
+  const replacement: Replacement = {
+    ...{ name, predecessor: { host, id: current.summary.Id }, successor, monitor, ignoresPorts: !isRolling },
+    beforeReinstatement: () => deployment.revisions.restoreFiles(service, host),
+  }
+  const hasReplicas = isRolling && containers.filter((each) => each.shouldRun).length > 1
+  if (!shouldRun) await replaceIdle(replacement)
+  else if (overlapsPredecessor) await startFirst(resources, replacement)
+  else
+    await stopFirst(resources, replacement, hasReplicas, (isRunning) => mayRollBack(policy as UpdatePolicy, isRunning))
+}
+
+async function start(resources: Resources, container: ContainerOnHost): Promise<void> {
+  await resources.networks.untilRouted(container.host, await inspect(container))
+  await container.host.engine.containers.start(container.id)
+  await untilReady(resources, container, [])
+}

@@ -1,0 +1,131 @@
+/** The files of one project's revisions on the hosts. Keeps a helper container on each host that it uses. Calls must not overlap. */
+
+import { hash } from 'node:crypto'
+import * as z from 'zod/mini'
+import type { Cluster } from '../../engine/cluster.ts'
+import type { Host } from '../../engine/hosts.ts'
+import type { HostDisk } from '../../helper/host-disk.ts'
+import { PluginError, Refusal } from '../../model/errors.ts'
+import type { ProjectMount } from '../../model/placement/project-data.ts'
+import type { Contents, KeptMount, ServiceEntry, ServiceRevision } from '../../model/revision.ts'
+import { contentsOf } from '../../model/revision.ts'
+import { storedFormat, storedJson } from '../../model/stored-json.ts'
+import { manifestEntryOf } from '../files/project-files.ts'
+
+export type OpenDisk = (host: Host, name: string) => HostDisk
+
+export interface StoredRevision {
+  revision: ServiceRevision
+  text: string
+  /** A host whose copy is intact. */
+  host: Host
+}
+
+export const textOfRevision = (revision: ServiceRevision): string =>
+  JSON.stringify({ format: storedFormat, ...revision })
+export const hashOfText = (text: string): string => hash('sha256', text)
+
+export class RevisionFiles {
+  readonly #cluster: Cluster
+  readonly #project: string
+  readonly #open: (host: Host) => HostDisk
+  readonly #disks = new Map<Host, HostDisk>()
+
+  constructor(cluster: Cluster, project: string, open: (host: Host) => HostDisk) {
+    this.#cluster = cluster
+    this.#project = project
+    this.#open = open
+  }
+
+  /** Starts the helpers together instead of one after the other. */
+  prepare(hosts: readonly Host[]): void {
+    for (const host of hosts) this.#diskOf(host).prepare()
+  }
+
+  /** Stores the files that the host has at `source`. */
+  async keepMount(host: Host, { source, ...mount }: ProjectMount & { source: string }): Promise<KeptMount> {
+    const manifest = manifestEntryOf({ project: this.#project, adoptedDirectory: undefined }, mount)
+    return {
+      ...mount,
+      files: (await this.#diskOf(host).call('keepMount', this.#project, source, manifest)) ?? undefined,
+    }
+  }
+
+  /** Gives the host a complete copy. */
+  async write({ revision, text, host: from }: StoredRevision, to: Host): Promise<void> {
+    const target = this.#diskOf(to)
+    const contents = from === to ? [] : await target.call('lackedContents', this.#project, contentsOf(revision))
+    if (contents.length > 0)
+      await target.feed(this.contents(from, contents), 'receiveContents', this.#project, contents)
+    await target.call('writeRevision', this.#project, text)
+  }
+
+  contents(host: Host, contents: Contents): AsyncIterable<Buffer> {
+    return this.#diskOf(host).stream('sendContents', this.#project, contents)
+  }
+
+  /**
+   * Reads the first intact copy. Drops the hosts with a damaged copy from the entry if another host has an intact copy.
+   * @param withContents whether the content of the mounted files must be intact as well
+   * @throws Refusal that says what is wrong with each copy
+   */
+  async read(number: number, service: string, entry: ServiceEntry, withContents: boolean): Promise<StoredRevision> {
+    const { hosts, log } = this.#cluster
+    const faults: string[] = []
+    const damaged: string[] = []
+    for (const name of entry.hosts) {
+      const host = hosts.all.find((each) => each.name === name)
+      try {
+        if (host === undefined) throw new Refusal(`${name} is not in the cluster`)
+        if (hosts.failureOf(host)) throw hosts.failureOf(host)
+        const result = await this.#readFrom(host, service, entry.hash, withContents)
+        if (typeof result === 'string') {
+          damaged.push(name)
+          throw new Refusal(`the copy on ${name} ${result}`)
+        }
+        if (damaged.length > 0)
+          log(`Warning: revision ${number} of ${service} comes from ${name}, because ${faults.join(', and ')}.`)
+        entry.hosts = entry.hosts.filter((each) => !damaged.includes(each))
+        return result
+      } catch (error) {
+        if (!(error instanceof PluginError)) throw error
+        faults.push(error.message)
+      }
+    }
+    throw new Refusal(
+      `revision ${number} of ${service} is unusable: ${faults.join(', and ') || 'no host has a copy'}. Choose another revision, or deploy from the project's directory.`,
+    )
+  }
+
+  prune(host: Host, keptHashes: readonly string[]): Promise<void> {
+    return this.#diskOf(host).call('pruneRevisions', this.#project, keptHashes)
+  }
+
+  /** Never fails. */
+  async close(): Promise<void> {
+    await Promise.all([...this.#disks.values()].map((disk) => disk.close()))
+  }
+
+  /** @returns what is wrong with the copy, or the copy */
+  async #readFrom(host: Host, service: string, hash: string, withContents: boolean): Promise<StoredRevision | string> {
+    const disk = this.#diskOf(host)
+    const text = await disk.call('readRevision', this.#project, hash)
+    if (text === null) return 'is missing'
+    if (hashOfText(text) !== hash) return 'is damaged or was altered'
+    const schema = z.object({ project: z.literal(this.#project), service: z.literal(service) })
+    const revision = storedJson<ServiceRevision>(
+      text,
+      schema,
+      `the copy on ${host.name}`,
+      'The registry names a wrong file',
+    )
+    const lacked = withContents ? await disk.call('lackedContents', this.#project, contentsOf(revision)) : []
+    return lacked.length > 0 ? 'has a mounted file that is missing, damaged or altered' : { revision, text, host }
+  }
+
+  #diskOf(host: Host): HostDisk {
+    const disk = this.#disks.get(host) ?? this.#open(host)
+    this.#disks.set(host, disk)
+    return disk
+  }
+}
