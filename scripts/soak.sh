@@ -33,7 +33,7 @@
 #   scripts/soak.sh projects [MINUTES]  ten projects split over three Docker hosts while all of it ends at random; then 200 containers (default 20; as root)
 #   scripts/soak.sh differential [SEEDS]  generated Compose projects on one engine and on two hosts, compared (default 1-10, or such as 3,20-25; as root)
 #   scripts/soak.sh sequences [SEEDS]  random commands from two checkouts, with plain Compose and with the plugin, compared (default 1-30, or such as 3,20-25; as root)
-#   scripts/soak.sh deploy-speed [ROUNDS]  `up` of ten services with the plugin over ssh, and on one engine with Docker's ssh:// (default 5; as root)
+#   scripts/soak.sh deploy-speed [ROUNDS [--unchanged]]  `up` of ten services with the plugin over ssh, and on one engine with Docker's ssh:// (default 5; as root)
 #   scripts/soak.sh updates PROGRAM    ten updates, broken versions and a drain under load, behind nginx and that program of Traefik 3 (as root)
 #   scripts/soak.sh move-speed [MEGABYTES]  PostgreSQL moves while a client writes: its downtime against `tar | ssh` (default 1,000; as root)
 #   scripts/soak.sh five-commands PROGRAM  from three hosts with Docker and ssh to a site with HTTPS, with that program of Traefik 3 (as root)
@@ -166,7 +166,7 @@ soak() {
       ;;
     deploy-speed)
       scripts/hosts.sh install
-      node scripts/bench/deploy.ts --rounds "${count:-5}"
+      node scripts/bench/deploy.ts --rounds "${count:-5}" "${@:3}"
       ;;
     updates)
       scripts/hosts.sh install

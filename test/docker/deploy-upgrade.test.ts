@@ -65,9 +65,17 @@ describe('a project that f86eb943 has deployed', () => {
     for (const host of names) project.upgradeHost(host)
     assert.deepEqual(project.containers(), before)
     await assertUpKeepsContainers()
+    assert.match(await cluster.type('docker rollcall history shop'), /^1 .*found running/m)
   })
 
   it('is updated with its data', () => update(2))
+
+  it("returns to the release's containers in a rollback, and keeps its data", async () => {
+    await cluster.type('docker rollcall rollback --yes shop 1')
+    assert.deepEqual(project.run('web', 'echo $VERSION $(cat /site/*)'), Array(3).fill('edited'))
+    project.assertRows()
+    await update(2)
+  })
 
   it('is moved with its data', async () => {
     await project.moveDatabase('host2')

@@ -5,7 +5,7 @@ import { union } from './observed-record.ts'
 import type { ComposeProject } from './placement/compose-project.ts'
 import type { ContainerSpecification, KeptFile, ServiceDefinition, ServiceRevision } from './revision.ts'
 
-export type NameChanges = Record<'added' | 'changed' | 'removed', string[]>
+type NameChanges = Record<'added' | 'changed' | 'removed', string[]>
 
 export interface ServiceChanges {
   /** The two names are equal if only the version differs. */

@@ -40,7 +40,7 @@ interface PreviewInput extends ProjectModel {
   configHashes(): Promise<Record<string, string>>
 }
 
-export interface ProjectPreview {
+interface ProjectPreview {
   revision: Revision | undefined
   services: ServicePreview[]
   warnings: string[]

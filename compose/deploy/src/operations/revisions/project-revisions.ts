@@ -163,7 +163,7 @@ export class ProjectRevisions {
       if (recorded.length === 0 && (isDeployed || this.#declaredServices?.includes(service) === false))
         delete services[service]
       if (containers.length === 0 || recorded.length > containers.length) continue
-      if (isDeployed ? hasChanged || entry?.fingerprint !== fingerprintOf(containers) : !entry && !hasChanged)
+      if (isDeployed ? hasChanged || entry?.fingerprint !== fingerprintOf(containers) : entry === undefined)
         outdated.push(service)
       else if (isDeployed && entry && containers.some(({ container }) => container.State === 'running'))
         entry.isRunning = true
@@ -187,7 +187,7 @@ export class ProjectRevisions {
   async #capture(list: RevisionList, services: Revision['services'], names: readonly string[]): Promise<void> {
     const all = await inspectProject(this.#resources, this.#deployment.state)
     const hosts = union(all.flatMap(({ host, identity }) => (names.includes(identity.service) ? host : [])))
-    this.files.prepare(hosts)
+    await this.files.requireHelpers(hosts)
     // `down` must find the files, even if this process dies.
     if (hosts.some(({ name }) => !list.hosts.includes(name))) {
       list.hosts = union(

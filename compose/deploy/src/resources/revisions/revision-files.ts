@@ -42,6 +42,11 @@ export class RevisionFiles {
     for (const host of hosts) this.#diskOf(host).prepare()
   }
 
+  /** @throws Refusal if a host is too old for revisions */
+  async requireHelpers(hosts: readonly Host[]): Promise<void> {
+    await Promise.all(hosts.map((host) => this.#diskOf(host).call('lackedContents', this.#project, [])))
+  }
+
   /** Stores the files that the host has at `source`. */
   async keepMount(host: Host, { source, ...mount }: ProjectMount & { source: string }): Promise<KeptMount> {
     const manifest = manifestEntryOf({ project: this.#project, adoptedDirectory: undefined }, mount)
