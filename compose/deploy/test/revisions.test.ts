@@ -134,6 +134,21 @@ describe('revisions', () => {
       assert.deepEqual(siteOn('host1'), { a: '2', new: '' })
     })
 
+    it('restore the files that a failed migration shares, and the files of an unchanged service', async () => {
+      const servicesOf = (version: number, migrationStatus: number) => {
+        const { db, migrate, web, front } = shop(version, { migrationStatus, replicas: 1 })
+        const onThird = { labels: { 'rollcall.host': 'host3' } }
+        return { db: db!, migrate: withSite(migrate!), web: withSite(web!), front: { ...withSite(front!), ...onThird } }
+      }
+      await up(servicesOf(1, 0), { 'site/a': '1' })
+      await up(servicesOf(2, 1), { 'site/a': '2' }, 1)
+      assert.deepEqual(
+        ['migrate', 'web', 'front'].flatMap((name) => bench.hostsOf(name)),
+        ['host1', 'host1', 'host3'],
+      )
+      assert.deepEqual([siteOn('host1'), siteOn('host3')], [{ a: '1' }, { a: '1' }])
+    })
+
     it('restore the files before a stopped container starts again', async () => {
       await up({ db: withSite(database(1)) }, { 'site/a': '1' })
       const { Id } = bench.containers[0]!
@@ -192,6 +207,30 @@ describe('revisions', () => {
       await bench.command((client) => client.call('POST', '/containers/shop-db-1/stop'))
       await rollBack()
       assert.deepEqual(bench.states(), ['db-1 v1 created'])
+    })
+
+    it('undo a deployment of one service that shares its files with another service', async () => {
+      await up({ web: withSite(web(1)), worker: withSite(web(1)) }, { 'site/a': '1' })
+      bench.selection = ['web']
+      await up({ web: withSite(web(2)), worker: withSite(web(1)) }, { 'site/a': '2' })
+      await rollBack()
+      assert.deepEqual([bench.states(), siteOn('host1')], [['web-1 v1 ready', 'worker-1 v1 ready'], { a: '1' }])
+      await rollBack('2')
+      assert.deepEqual(siteOn('host1'), { a: '2' })
+    })
+
+    it('announce the files that a failed deployment has left, and a service that starts or stays stopped', async () => {
+      bench.isRolling = false
+      await up({ ...shop(1), web: withSite(shop(1).web!) }, { 'site/a': '1' })
+      await up({ ...shop(2, { migrationStatus: 1 }), web: withSite(shop(2).web!) }, { 'site/a': '2' }, 1)
+      bench.containers.find(({ name }) => name === 'shop-front-1')!.exit(0)
+      await assert.rejects(run(rollback, 'shop'), mentioning('--yes'))
+      assertMentions(
+        bench.log.join(),
+        'site/a changed',
+        'docker --context rollcall start shop-front-1',
+        /web.*rollcall\.job/,
+      )
     })
 
     it('change nothing without a confirmation', async () => {

@@ -39,6 +39,8 @@ export class RollingBench extends ProxyBench {
   override usesSockets = false
   directory = '/home/shop'
   isRolling = true
+  /** The services that the command line names. */
+  selection: string[] | undefined
   /** For each service, how many ready containers must get traffic at any time. */
   servingMin: Record<string, number> = {}
   /** Each container's changes during the latest command. */
@@ -78,7 +80,7 @@ export class RollingBench extends ProxyBench {
     const local = {
       project,
       directory: this.directory,
-      services: Object.keys(services),
+      services: this.selection ?? Object.keys(services),
       isRolling: this.isRolling,
       removesOrphans: false,
     }

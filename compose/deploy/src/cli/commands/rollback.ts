@@ -106,6 +106,17 @@ function notesOf({ services, jobs }: RollbackPlan): string[] {
   const running = services.flatMap(({ containers, files }) =>
     namesIn(files).length > 0 ? containers.filter(({ action, shouldRun }) => action === 'keep' && shouldRun) : [],
   )
+  const stopped = services.flatMap(({ containers }) =>
+    containers.filter((each) => each.specification && !each.shouldRun),
+  )
+  const mayBeJobs = services.filter(({ containers }) =>
+    containers.some(
+      ({ shouldRun, current, specification }) =>
+        shouldRun &&
+        !current?.details.State.Running &&
+        !/always|unless/.test(`${specification?.request.HostConfig.RestartPolicy?.Name}`),
+    ),
+  )
   return [
     'A rollback does not change data, and neither repeats nor undoes a migration.',
     ...named(
@@ -117,6 +128,16 @@ function notesOf({ services, jobs }: RollbackPlan): string[] {
       (names) => `Each container of ${names} stops before its replacement starts.`,
     ),
     ...(jobs.length > 0 ? [`These jobs do not run: ${jobs.join(', ')}`] : []),
+    ...named(
+      mayBeJobs,
+      (names) =>
+        `The rollback starts ${names}. Do not continue if that is a migration without the label rollcall.job=true.`,
+    ),
+    ...(stopped.length > 0
+      ? [
+          `Stopped containers stay stopped. To start them, run afterwards: docker --context rollcall start ${stopped.map(({ name }) => name).join(' ')}`,
+        ]
+      : []),
     ...named(withHooks, (names) => `The hooks of ${names} do not run.`),
     ...(running.length > 0
       ? [

@@ -137,7 +137,7 @@ export class DeployedFiles {
           isData ? [] : posix.resolve(directory, path),
         )
         if (name === host.name && changed.some((path) => sources.some((source) => contains(source, path))))
-          serviceRecordIn(state.record, composeIdentity(container.Labels)?.service ?? '').hasChanged = true
+          this.#deployment.revisions.noteChangedFiles(composeIdentity(container.Labels)?.service ?? '')
       }
       if (changed.length > 0) await this.#deployment.save()
       for (const mount of mounts) known.set(mountKey(mount), { ...mount, copiedFrom: directory })

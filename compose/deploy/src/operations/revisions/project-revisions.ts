@@ -10,7 +10,7 @@ import { composeIdentity, mountsInLabels } from '../../model/labels.ts'
 import type { HostContainer } from '../../model/observed-record.ts'
 import { serviceRecordIn, union } from '../../model/observed-record.ts'
 import type { Revision, RevisionList } from '../../model/revision.ts'
-import { configHashOf, keptRevisionsMax } from '../../model/revision.ts'
+import { configHashOf, isJob, keptRevisionsMax } from '../../model/revision.ts'
 import { SerialQueues } from '../../model/serial-queues.ts'
 import type { Resources } from '../../resources/resources.ts'
 import { RevisionFiles } from '../../resources/revisions/revision-files.ts'
@@ -34,6 +34,8 @@ export class ProjectRevisions {
   /** The services that this command has deployed, each with its project if the containers are known to match that project. */
   readonly #deployed = new Map<string, ProjectModel | undefined>()
   readonly #replaced = new Set<string>()
+  /** The services whose read-only files this command has changed. */
+  readonly #edited = new Set<string>()
   #declaredServices: string[] | undefined
   #removesProject = false
   #first: Promise<void> | undefined
@@ -69,6 +71,11 @@ export class ProjectRevisions {
     delete record.isStopped
     this.#replaced.add(service)
     this.#deployed.set(service, model)
+  }
+
+  noteChangedFiles(service: string): void {
+    serviceRecordIn(this.#deployment.state.record, service).hasChanged = true
+    this.#edited.add(service)
   }
 
   /** Call when `up` has succeeded. @param isCurrent whether Compose has recreated all outdated containers */
@@ -109,8 +116,11 @@ export class ProjectRevisions {
         return
       // Successors that have been discarded are still in the state.
       await this.#deployment.observe()
+      const allLabels = containersOf(state).map(({ container }) => container.Labels)
+      const isServing = ({ container: { State, Labels } }: HostContainer): boolean =>
+        State === 'running' && !isJob(composeIdentity(Labels)?.service ?? '', allLabels)
       const updated = containersOf(state)
-        .filter((each) => each.host === host.name && !isFormer(each) && each.container.State !== 'created')
+        .filter((each) => each.host === host.name && !isFormer(each) && isServing(each))
         .flatMap(({ container }) => mountsInLabels(container.Labels))
       const mounts = stored.revision.mounts.filter(({ path }) => !updated.some((each) => each.path === path))
       await files.restore(host, stored, mounts)
@@ -121,7 +131,10 @@ export class ProjectRevisions {
   async conclude(hasFailed: boolean): Promise<void> {
     const { state } = this.#deployment
     const ids = containersOf(state).map(({ container }) => container.Id)
-    for (const service of hasFailed ? this.#replaced : [])
+    const isUnfinished = (service: string): boolean =>
+      containersOf(state, service).some(({ container }) => this.#formerIds.includes(container.Id))
+    const hasFailedUpdate = hasFailed && [...this.#replaced].some(isUnfinished)
+    for (const service of hasFailedUpdate ? union([...this.#replaced], [...this.#edited]) : [])
       for (const host of await this.#resources.hosts.reachable())
         if (containersOf(state, service).some((each) => each.host === host.name)) await this.restoreFiles(service, host)
     const isEmpty = state.record.containers.length === 0 && this.#replaced.size === 0
@@ -163,8 +176,9 @@ export class ProjectRevisions {
       if (recorded.length === 0 && (isDeployed || this.#declaredServices?.includes(service) === false))
         delete services[service]
       if (containers.length === 0 || recorded.length > containers.length) continue
-      if (isDeployed ? hasChanged || entry?.fingerprint !== fingerprintOf(containers) : entry === undefined)
-        outdated.push(service)
+      // Services can share files, so a revision has the current files of every service whose containers it has.
+      const hasSameContainers = entry?.fingerprint === fingerprintOf(containers)
+      if (hasSameContainers ? hasChanged : isDeployed || entry === undefined) outdated.push(service)
       else if (isDeployed && entry && containers.some(({ container }) => container.State === 'running'))
         entry.isRunning = true
     }

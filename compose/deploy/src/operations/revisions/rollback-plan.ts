@@ -1,4 +1,4 @@
-/** Decides what a rollback does with each container, and finds its obstacles. Changes nothing. */
+/** Decides what a rollback does with each container, and finds its obstacles. Changes no container and no mounted file. */
 
 import { posix } from 'node:path'
 import { Refusal } from '../../model/errors.ts'
@@ -8,10 +8,10 @@ import { placeProject } from '../../model/placement/placement.ts'
 import { dataOf, noDirectory } from '../../model/placement/project-data.ts'
 import { describeData, listOf } from '../../model/placement/wording.ts'
 import { requestedMounts, setReplicaCount, sharedContainers } from '../../model/requested-project.ts'
-import type { ContainerSpecification, Revision } from '../../model/revision.ts'
+import type { ContainerSpecification, KeptMount, Revision } from '../../model/revision.ts'
 import { configHashOf, identityOfSpecification, isJob } from '../../model/revision.ts'
 import type { ContainerChange, ServicePreview } from '../../model/service-changes.ts'
-import { containerChanges, noChanges, revisionChanges } from '../../model/service-changes.ts'
+import { containerChanges, fileChanges, noChanges, revisionChanges } from '../../model/service-changes.ts'
 import { notesIn } from '../../model/service-notes.ts'
 import type { UpdatePolicy } from '../../model/update-policy.ts'
 import { updatePolicies } from '../../model/update-policy.ts'
@@ -91,6 +91,13 @@ export async function planRollback(
       isRolling: [wanted, running].some(
         (each) => each?.revision.isRolling || each?.revision.definition?.deploy?.update_config?.order === 'start-first',
       ),
+    }
+    const present = originals.findLast(({ identity }) => identity.service === service)
+    if (wanted && present && state.record.services[service]?.hasChanged) {
+      const mounts: KeptMount[] = []
+      for (const mount of present.projectMounts.filter(({ isData }) => !isData))
+        mounts.push(await revisions.files.keepMount(present.host, mount))
+      rollback.files = fileChanges(mounts, wanted.revision.mounts)
     }
     await planContainers(deployment, plan, rollback, originals, target.services[service]?.isRunning === true)
     plan.services.push(rollback)
