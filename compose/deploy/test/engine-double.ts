@@ -245,7 +245,7 @@ export class EngineDouble {
     return [204]
   }
 
-  /** Stands in for the program of `updates/sockets.ts`, which answers each line with the sockets, and exits when its input ends. */
+  /** Stands in for the program of `helper/perl/sockets.pl`, which answers each line with the sockets, and exits when its input ends. */
   #attachHelper(helper: ContainerDouble, socket: Duplex): void {
     const [listening, unanswered] = [
       [10, 80],

@@ -2,7 +2,7 @@ import type { Client } from 'registry/client'
 import type { Clock } from './clock.ts'
 import type { Hosts } from './hosts.ts'
 
-/** Everything that the plugin talks to. `access/open-cluster.ts` creates the value. */
+/** Everything that the plugin talks to. `cli/access/open-cluster.ts` creates the value. */
 export interface Cluster {
   /** All members of the cluster, including those that are down or to which the user has no access. */
   hosts: Hosts
