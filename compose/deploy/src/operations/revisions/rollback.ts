@@ -3,7 +3,6 @@
 import { nameInPhase } from 'registry/replacements'
 import type { ContainerOnHost, Host } from '../../engine/hosts.ts'
 import { inspect } from '../../engine/hosts.ts'
-import { discard } from '../updates/replacement.ts'
 import { Refusal } from '../../model/errors.ts'
 import { mountsLabel, sharesDataLabel } from '../../model/labels.ts'
 import { isAnonymousVolume, serviceRecordIn, union } from '../../model/observed-record.ts'
@@ -18,7 +17,7 @@ import { createFromSpecification } from '../create-container.ts'
 import type { Deployment } from '../projects/deployment.ts'
 import { untilReady } from '../updates/readiness.ts'
 import type { Replacement } from '../updates/replacement.ts'
-import { replaceIdle, startFirst, stopFirst, withdraw } from '../updates/replacement.ts'
+import { discard, replaceIdle, startFirst, stopFirst, withdraw } from '../updates/replacement.ts'
 import type { RollbackPlan, RollbackStep, ServiceRollback } from './rollback-plan.ts'
 
 type ProvidedImages = Map<RollbackStep, Map<string, ProvidedImage>>
