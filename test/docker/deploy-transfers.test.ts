@@ -29,7 +29,10 @@ describe('images and files on different engines', () => {
   const agentAddresses: Record<HostName, string> = { ...addresses }
   const cluster = {
     hosts: new EngineHosts(Object.values(hosts)),
-    registry: { ...memoryKeys(), catalog: { node: async (name: HostName) => ({ value: { Node: { Address: agentAddresses[name] } } }) } },
+    registry: {
+      ...memoryKeys(),
+      catalog: { node: async (name: HostName) => ({ value: { Node: { Address: agentAddresses[name] } } }) },
+    },
     log: (line: string) => void log.push(line),
   } as unknown as Cluster
   const images = new Images(cluster, { write() {} })
@@ -93,10 +96,14 @@ describe('images and files on different engines', () => {
   ] as const)
     it(`sends less than 1 % of an image from ${source} to ${target} after a change of one line, ${way}`, async () => {
       const [name, size] = [`large-${target}`, Number(process.env.IMAGE_MEGABYTES ?? 20) * 1e6]
-      const received = () => Number(lab.type(target, "awk '$1 != \"lo:\" { sum += $2 } END { print sum }' /proc/net/dev"))
+      const received = () =>
+        Number(lab.type(target, 'awk \'$1 != "lo:" { sum += $2 } END { print sum }\' /proc/net/dev'))
       const provide = async (version: string) => {
         const dockerfile = `FROM ${base}\\nRUN head -c ${size} /dev/urandom >/${name}\\nRUN echo ${version} >/version`
-        lab.type(source, `printf '${dockerfile}' | DOCKER_BUILDKIT=0 docker build -q --network none --label com.docker.compose.service=app -t ${name} -`)
+        lab.type(
+          source,
+          `printf '${dockerfile}' | DOCKER_BUILDKIT=0 docker build -q --network none --label com.docker.compose.service=app -t ${name} -`,
+        )
         await images.versions.assign(name, [hosts[source]], '')
         const before = received() + hosts[target].engine.traffic
         log.length = 0

@@ -71,7 +71,9 @@ export function revisionTests(cluster: DeployCluster): void {
   it('shows what the next up would change', async () => {
     edit(2)
     await type(site.command('build'))
-    const { services, revision } = JSON.parse(await cluster.type(`cd ${site.directory} && docker rollcall plan --format json`))
+    const { services, revision } = JSON.parse(
+      await cluster.type(`cd ${site.directory} && docker rollcall plan --format json`),
+    )
     assert.equal(revision.number, 1)
     assert.partialDeepStrictEqual(services, [
       { service: 'nginx', containers: [{ action: 'keep' }] },
@@ -128,11 +130,17 @@ export function revisionTests(cluster: DeployCluster): void {
     const search = (words: string) => `set -o pipefail; ${words} | { grep -ac ${password} || true; }`
     const { stdout: keys } = cluster.network.registry('host1', 'kv get -recurse rollcall/')
     assertMentions(keys, 'rollcall/deploy/revisions/wiki')
-    assert.deepEqual([keys, ...outputs].filter((text) => text.includes(password)), [])
+    assert.deepEqual(
+      [keys, ...outputs].filter((text) => text.includes(password)),
+      [],
+    )
     const ids = 'docker ps -q --filter label=com.docker.compose.project=rollcall'
     for (const host of names) {
       assert.equal(hosts.type(host, search(`${ids} | xargs -n1 docker logs 2>&1`)), '0')
-      assert.equal(hosts.type(host, search(`docker cp $(${ids} --filter label=com.docker.compose.service=registry):/data -`)), '0')
+      assert.equal(
+        hosts.type(host, search(`docker cp $(${ids} --filter label=com.docker.compose.service=registry):/data -`)),
+        '0',
+      )
     }
   })
 
@@ -144,7 +152,10 @@ export function revisionTests(cluster: DeployCluster): void {
     await until('host2 is abandoned', () => cluster.type('docker rollcall abandon --yes host2'))
     try {
       await type(asTeammate('rollback --yes wiki'))
-      assert.deepEqual(site.containers(['host3']).map(({ name, state }) => `${name} ${state}`), ['wiki-web-1 running'])
+      assert.deepEqual(
+        site.containers(['host3']).map(({ name, state }) => `${name} ${state}`),
+        ['wiki-web-1 running'],
+      )
       assert.equal(inWeb('host3', 'cat /run/secrets/token'), `${password}-2`)
       // Only an update forwards the former address.
       hosts.type('host1', 'docker restart -t 0 wiki-nginx-1')
