@@ -15,7 +15,7 @@ import { gunzipSync } from 'node:zlib'
 import zopfli from '@gfx/zopfli'
 import { bundle, programs, root } from './bundling.ts'
 import { compressParts } from './compressed-parts.ts'
-import { bundleParts } from './parts.ts'
+import { bundleParts, compact } from './parts.ts'
 import { thirdPartyLicenses } from './third-party-licenses.ts'
 
 const library = 'registry/src/client/node/client-library.ts'
@@ -46,7 +46,8 @@ async function build(folder: string): Promise<void> {
   rmSync(folder, { recursive: true, force: true })
   mkdirSync(folder, { recursive: true })
   const commands = Object.keys(programs)
-  const metafile = await bundleParts(programs, join(folder, 'parts'))
+  // Each forced line break costs about two compressed bytes.
+  const metafile = await bundleParts(programs, join(folder, 'parts'), { ...compact, lineLimit: 4000 })
   compressParts(join(folder, 'parts'), metafile)
   const parts = nameByContent(join(folder, 'parts'))
   for (const name of commands) await writePackagedProgram(join(folder, 'programs', `${name}.js`), name, parts)
