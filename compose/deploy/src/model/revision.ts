@@ -1,5 +1,5 @@
 /**
- * A revision says what a project should run. Hosts store one `ServiceRevision` for each service, which has secrets. The registry stores a
+ * A revision is the desired state of a project. Hosts store a `ServiceRevision` for each service, including secrets. The registry stores a
  * `RevisionList`, which has only numbers, hashes and the names of hosts. Field names are stored; never rename them. Pure.
  */
 
@@ -65,7 +65,7 @@ export interface KeptMount extends ProjectMount {
 export interface ServiceRevision {
   project: string
   service: string
-  /** Random, so that nobody can guess a password from the hash in the registry. */
+  /** Prevents guessing a password from the hash in the registry. */
   salt: string
   containers: ContainerSpecification[]
   /** The read-only mounts of the project's files. */

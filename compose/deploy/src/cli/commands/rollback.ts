@@ -73,7 +73,7 @@ function chooseRevision(state: ProjectState, { revisions }: RevisionList, wanted
   const chosen =
     wanted !== undefined
       ? revisions.find(({ number }) => number === Number(wanted))
-      : hasLeft(state, latest)
+      : differsFrom(state, latest)
         ? latest
         : previous
   if (chosen !== undefined) return chosen
@@ -83,8 +83,8 @@ function chooseRevision(state: ProjectState, { revisions }: RevisionList, wanted
   )
 }
 
-/** A rollback leaves jobs alone, so jobs do not count. */
-function hasLeft(state: ProjectState, { services }: Revision): boolean {
+/** Whether the project differs from the revision. Ignores jobs, because a rollback does not restore them. */
+function differsFrom(state: ProjectState, { services }: Revision): boolean {
   const labels = containersOf(state).map(({ container }) => container.Labels)
   return Object.entries({ ...state.record.services }).some(([service, { hasChanged }]) => {
     const [entry, containers] = [services[service], containersOf(state, service)]

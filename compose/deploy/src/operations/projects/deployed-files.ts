@@ -144,7 +144,7 @@ export class DeployedFiles {
     })
   }
 
-  /** Makes the host's copies of these mounts equal to those of a revision. */
+  /** Restores these mounts on the host from a revision. */
   restore(host: Host, { revision, host: source }: StoredRevision, mounts: readonly KeptMount[]): Promise<void> {
     return this.#queues.run(host, async () => {
       if (mounts.length === 0) return

@@ -129,7 +129,7 @@ async function changesOf(
   const present = variablesIn(details.Config.Env)
   const variablesOf = ({ environment = {} }: ServiceDefinition): Map<string, string | null | undefined> =>
     new Map(Object.entries(environment))
-  // Without a definition, the variables of the service cannot be told from those of its image.
+  // Docker merges the image's variables with the service's variables, so a removal shows only with a stored definition.
   const former = known
     ? variablesOf(known)
     : new Map(

@@ -83,7 +83,7 @@ export async function stopFirst(
   await complete(replacement)
 }
 
-/** For a predecessor that serves nobody. Does not start the successor. */
+/** Replaces a predecessor that is not running. Does not start the successor. */
 export async function replaceIdle({ predecessor, successor, name }: Replacement): Promise<void> {
   await rename(successor, nameInPhase(name, 'ready'))
   await predecessor.host.engine.containers.remove(predecessor.id, { force: true })

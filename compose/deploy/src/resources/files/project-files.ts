@@ -146,7 +146,7 @@ export class ProjectFiles {
   }
 
   /**
-   * Makes the host's copies of read-only mounts equal to those of a revision, and lists the changes.
+   * Restores read-only mounts on the host from a revision, and lists the changes.
    * @param checkout the ID of the directory that has deployed the mounts last. Its next `up` then removes what that directory lacks
    */
   async restore(

@@ -72,7 +72,7 @@ export class RevisionFiles {
   /**
    * Reads the first intact copy. Drops the hosts with a damaged copy from the entry if another host has an intact copy.
    * @param withContents whether the content of the mounted files must be intact as well
-   * @throws Refusal that says what is wrong with each copy
+   * @throws Refusal if no copy is intact
    */
   async read(number: number, service: string, entry: ServiceEntry, withContents: boolean): Promise<StoredRevision> {
     const { hosts, log } = this.#cluster
