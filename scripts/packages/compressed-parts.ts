@@ -1,5 +1,5 @@
 /**
- * Stores the parts of the npm package in one file, which `package-loader.ts` reads: a line of JSON with the offsets of each part, and then
+ * Stores the parts of the npm package in one file, which `package-loader.ts` reads: a line of JSON with the length of each part, and then
  * the parts. Brotli makes the parts a fifth smaller than the archive's gzip does, if it can use the text that they have in common.
  *
  * The loader decompresses the file only up to the part that it needs, so the parts of short-lived commands come first.
@@ -13,16 +13,14 @@ import { programs } from './bundling.ts'
 /** Replaces the parts in the folder with `parts.br`. */
 export function compressParts(folder: string, metafile: Metafile): void {
   const all = readdirSync(folder).sort((one, other) => one.localeCompare(other, 'en', { numeric: true }))
-  const offsets: Record<string, [start: number, end: number]> = {}
-  let length = 0
+  const lengths: Record<string, number> = {}
   const scripts = [...new Set([...commandParts(metafile), ...all])].map((name) => {
     const script = readFileSync(join(folder, name))
     rmSync(join(folder, name))
-    offsets[name] = [length, length + script.length]
-    length += script.length
+    lengths[name] = script.length
     return script
   })
-  const text = Buffer.concat([Buffer.from(`${JSON.stringify(offsets)}\n`), ...scripts])
+  const text = Buffer.concat([Buffer.from(`${JSON.stringify(lengths)}\n`), ...scripts])
   writeFileSync(join(folder, 'parts.br'), brotliCompressSync(text))
 }
 

@@ -23,7 +23,7 @@ export function runPackaged(program: string, folder: string): void {
   })
 }
 
-/** Compressed bytes that hold the offsets, the command line and the small commands. */
+/** Compressed bytes that hold the lengths, the command line and the small commands. */
 const firstPortion = 80_000
 
 /** Reads the file that `compressed-parts.ts` writes. Decompresses only as much as is needed: the whole takes longer than a command. */
@@ -34,9 +34,16 @@ function unpack(compressed: Buffer): (name: string) => Buffer {
   let portion = firstPortion
   let text = brotliDecompressSync(compressed.subarray(0, portion), options)
   const header = text.indexOf('\n') + 1
-  const offsets: Record<string, [number, number]> = JSON.parse(text.toString('utf8', 0, header))
+  const lengths: Record<string, number> = JSON.parse(text.toString('utf8', 0, header))
+  const starts = new Map<string, number>()
+  let total = 0
+  for (const [name, length] of Object.entries(lengths)) {
+    starts.set(name, total)
+    total += length
+  }
   return (name) => {
-    const [start, end] = offsets[name] as [number, number]
+    const start = starts.get(name) as number
+    const end = start + (lengths[name] as number)
     while (text.length < header + end) {
       if (portion >= compressed.length) throw new Error(`parts.br ends before ${name}; install the package again`)
       // Each attempt starts at the first byte. The parts shrink to less than a third.
