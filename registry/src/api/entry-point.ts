@@ -1,0 +1,72 @@
+/**
+ * The entry point of the cluster's websites: the Traefik of `scripts/join.sh` on one or more hosts. Beside each Traefik, a program
+ * registers an instance of `entryService`, and reports the sites that fail. These names are in the catalog: never rename them. Pure.
+ */
+import { privateNetworkService } from '../model.ts'
+import { isSiteUrl, reportLimits } from './container-reports.ts'
+
+export const proxyContainer = 'rollcall-traefik'
+
+/** The check of an instance passes while the host's Traefik responds. */
+export const entryService = 'rollcall-entry'
+/** The Meta of an instance of `entryService`. */
+export const entryMeta = {
+  /** `yes` if the host has an entry hook. */
+  hasHook: 'hook',
+  /** `yes` if the host's Traefik serves HTTPS. */
+  hasHttps: 'https',
+  /** The Raft index at which the host became the host that runs the hook. Missing on the other hosts. */
+  activeSince: 'active-since',
+} as const
+
+/** Each host that can hold a floating address has an instance. */
+export const floatingService = 'rollcall-floating-ip'
+/** The Meta of an instance of `floatingService`. `isHeld` is `yes` on the host that has the address. */
+export const floatingMeta = { address: 'address', isHeld: 'held' } as const
+
+/** Whether Rollcall has registered the service for itself. */
+export const isOwnService = (name: string): boolean =>
+  [privateNetworkService, entryService, floatingService].includes(name)
+
+/** The subject of the first two kinds is the site, as `siteName` returns it. The reason completes a sentence about the site or the hook. */
+export const entryNotices = {
+  site: 'site-failure',
+  certificate: 'site-certificate',
+  proxy: 'proxy-failure',
+  hook: 'entry-hook',
+} as const
+
+/** The key in a service's Meta with the path that is requested instead of the site's own path, or with `false`. */
+export const siteCheckKey = 'site_check'
+
+/** `blog.example.com`, or `example.com/blog`. */
+export const siteName = (url: string): string => url.replace(/^https?:\/\//, '')
+
+/** The sites of the Traefik tags of a service. Rollcall's Traefik ignores a service without `traefik.enable=true`. */
+export function sitesInTags(tags: readonly string[]): string[] {
+  if (!tags.includes('traefik.enable=true')) return []
+  return siteUrls(Object.fromEntries(tags.flatMap((tag) => (tag.startsWith('traefik.') ? [tag.split(/=(.*)/s)] : []))))
+}
+
+/** The sites of Traefik's `Host` rules. TLS is often set on the entry point, so a site is HTTP only if its router names entry points for HTTP alone. */
+export function siteUrls(labels: Readonly<Record<string, string>>): string[] {
+  const settings = new Map(Object.entries(labels).map(([key, value]) => [key.toLowerCase(), value ?? '']))
+  if (/^(false|0)$/i.test(settings.get('traefik.enable') ?? '')) return []
+  const urls = [...settings].flatMap(([key, rule]) => {
+    const router = /^(traefik\.http\.routers\.[^.]+\.)rule$/.exec(key)?.[1]
+    if (router === undefined) return []
+    const hasTls = [...settings].some(([each, value]) => each.startsWith(`${router}tls`) && value !== 'false')
+    const isPlain = !hasTls && /^\s*(web|http)\s*$/i.test(settings.get(`${router}entrypoints`) ?? '')
+    const argumentsOf = (matcher: RegExp) =>
+      [...rule.matchAll(matcher)].flatMap(([, list = '']) => list.match(/[^`",\s]+/g) ?? [])
+    const [path = ''] = rule.includes('||') ? [] : argumentsOf(/(?<![!\w])PathPrefix\(([^)]*)\)/g)
+    return argumentsOf(/(?<![!\w])Host\(([^)]*)\)/g).map(
+      (host) => `${isPlain ? 'http' : 'https'}://${host.toLowerCase()}${path.replace(/^\/$/, '')}`,
+    )
+  })
+  // A router for HTTP usually redirects to the same site.
+  const isRedirect = (url: string) => urls.includes(url.replace(/^http:/, 'https:')) && url.startsWith('http:')
+  return [...new Set(urls)]
+    .filter((url) => isSiteUrl(url) && url.length <= reportLimits.text && !isRedirect(url))
+    .sort()
+}
