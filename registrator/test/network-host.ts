@@ -10,6 +10,7 @@ import type { HostEntry } from '../src/network/host-entries.ts'
 import { initialState, plan } from '../src/network/host-plan.ts'
 import { type KernelState, type Route, readTunnel, type Tunnel } from '../src/network/kernel-state.ts'
 import { ContainerNames } from '../src/network/names/container-names.ts'
+import type { OutageStage } from '../src/network/outages/outage.ts'
 import { parseSubnet, type Subnet, subnetText } from '../src/subnet.ts'
 
 export const subnet = (text: string): Subnet => parseSubnet(text) ?? assert.fail(text)
@@ -116,6 +117,7 @@ export function host(containers: InspectedContainer[], files: Record<string, str
     now: 60_000,
     dead: new Set<string>(),
     suspected: new Set<string>(),
+    stages: new Map<string, OutageStage>(),
     pause: (_time: number) => new Promise<void>(() => {}),
     askPeer: async (
       _address: string,
@@ -150,7 +152,10 @@ export function host(containers: InspectedContainer[], files: Record<string, str
   async function apply(others: HostEntry[] = [], kernel: Partial<KernelState> = {}, maySpan = false) {
     const input = { ...(await observer.observe()), listener: { address: '172.17.0.1', port: 8656, servesAll: true } }
     const found = { ...emptyKernel, ...kernel, tunnel: emptyKernel.tunnel }
-    const next = plan({ ...settings, maySpan, own: entry(number), others, kernel: found, containers: input }, state)
+    const next = plan(
+      { ...settings, maySpan, stages: world.stages, own: entry(number), others, kernel: found, containers: input },
+      state,
+    )
     if (next.slotsToSave) files['/slots'] = JSON.stringify(next.slotsToSave)
     state = next.state
     names.serve({ ...planned(), owners: input.owners, revision: input.revision })

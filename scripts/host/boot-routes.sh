@@ -1,6 +1,7 @@
 # shellcheck shell=bash
 # Sourced by scripts/join.sh and scripts/leave.sh, after private-network.sh: the systemd unit that blocks the addresses of the private
 # network at boot. Docker may start other containers before the network container, and their packets would follow the default route.
+# The unit also holds back the DNS queries of deployed containers, for a minute at most (registrator/src/network/names/boot-hold.ts).
 # Both functions do nothing without root or systemd.
 
 routes_unit=/etc/systemd/system/rollcall-routes.service
@@ -25,6 +26,7 @@ ConditionPathExists=$folder/network/private-key.routes
 Type=oneshot
 WorkingDirectory=$folder
 ExecStart=/usr/bin/env ip -force -batch network/private-key.routes
+ExecStart=-/bin/sh -c 'test ! -e /sys/class/net/rollcall && test -e network/private-key.hold && systemd-run --quiet --on-active=60 --timer-property=AccuracySec=1 /usr/bin/env ip rule flush priority 4210 && ip -force -batch network/private-key.hold'
 
 [Install]
 WantedBy=docker.service"

@@ -11,6 +11,7 @@ import type { ContainerNames } from './names/container-names.ts'
 import type { ListenerProbe } from './names/listener-probe.ts'
 import type { NameListener } from './names/name-listener.ts'
 import type { DesiredNetwork } from './network-plan.ts'
+import type { OutageMonitor } from './outages/outage-monitor.ts'
 import type { PathMonitor } from './paths/path-monitor.ts'
 
 export interface NetworkContext extends Pick<DesiredNetwork, 'port' | 'mtu' | 'privateKeyFile' | 'dns'> {
@@ -21,6 +22,7 @@ export interface NetworkContext extends Pick<DesiredNetwork, 'port' | 'mtu' | 'p
   /** Undefined for the commands that end immediately. */
   containers?: ContainerParts | undefined
   paths?: PathMonitor | undefined
+  outages?: OutageMonitor | undefined
   /** Set if this host's agent runs inside the tunnel. */
   tunnel?: HostEntry['tunnel']
   /** Why the projects in the options stay on this host. */

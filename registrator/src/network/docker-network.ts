@@ -110,7 +110,17 @@ export class DockerNetwork {
   /** Whether any container runs that is not one of Rollcall's programs. */
   async hasOtherContainers(): Promise<boolean> {
     const containers = await this.#docker.listContainers()
-    return containers.some(({ Image }) => !/^rollcall\/(registry|registrator|network|distributed_\w+)(:|$)/.test(Image))
+    return containers.some(
+      ({ Image }) => !/^rollcall\/(registry|registrator|network|entry|distributed_\w+)(:|$)/.test(Image),
+    )
+  }
+
+  /** Docker closes its API before it stops the containers for its shutdown. */
+  isServing(): Promise<boolean> {
+    return this.#docker.listNetworks({ abortSignal: AbortSignal.timeout(1_000) }).then(
+      () => true,
+      () => false,
+    )
   }
 
   /** Removes the network, if there is one. @throws Error when containers are in it */

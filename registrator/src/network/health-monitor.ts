@@ -41,6 +41,11 @@ export class HealthMonitor {
     return this.#last?.alive.has(host) ?? true
   }
 
+  /** Whether the host answers probes while it runs. A firewall may drop them. */
+  usuallyAnswers(host: string): boolean {
+    return this.#last?.liveness.get(host)?.answers === true
+  }
+
   /** Also starts the placeholder and the next probe. An unanswered probe takes seconds, so only later checks use its result. */
   async check(
     subnet: Subnet,

@@ -14,7 +14,7 @@ export async function watchHostFailures(client: Client, { signal, onChange, paus
   let failed = ''
   for (let index = 0; !signal.aborted; ) {
     try {
-      const result = await client.health.service(privateNetworkService, { index, signal })
+      const result = await client.health.service(privateNetworkService, { index, wait: 60_000, signal })
       const hasFailed = result.value.filter(({ Checks }) =>
         Checks.some((each) => each.CheckID === serfHealthId && each.Status === 'critical'),
       )

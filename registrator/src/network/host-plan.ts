@@ -7,16 +7,20 @@ import type { Slots } from './containers/tunnel-addresses.ts'
 import { forwardedFlowPlan, forwardsInRules } from './firewall/forward-rules.ts'
 import { guardedRanges, guardedSubnets } from './firewall/leak-guard.ts'
 import { vacatedAddresses } from './firewall/member-rules.ts'
+import { detourFlowPlan } from './firewall/outage-rules.ts'
 import { masqueradedConnectionPlan, staleConnectionPlan } from './firewall/stale-connections.ts'
 import { needsTunnelRules } from './firewall/tunnel-rules.ts'
 import { endpointOf, type HostEntry } from './host-entries.ts'
 import type { KernelState, Routing, Tunnel } from './kernel-state.ts'
 import { type Command, type DesiredNetwork, networkPlan } from './network-plan.ts'
+import type { OutageStages } from './outages/outage.ts'
 import { gatewayOf, subnetOf } from './spanning/spanning-plan.ts'
 
 export interface Observation extends Omit<DesiredNetwork, 'moved' | 'guarded' | 'containers'> {
   /** Whether this host may join networks that span hosts. */
   maySpan?: boolean | undefined
+  /** The hosts that are unavailable, or have just returned. */
+  stages?: OutageStages | undefined
   kernel: KernelState & { tunnel: Tunnel }
   /** Undefined: the plan removes the rules that follow containers, and keeps their state. */
   containers?: ContainerInput | undefined
@@ -61,6 +65,7 @@ export function plan({ own, kernel, containers: input, ...observed }: Observatio
     forwards,
     spanningMtu,
     reservedPairs,
+    stages: observed.stages ?? new Map(),
   }
   const containers = input && planContainers(input, surroundings, before)
   const guarded = rangesToGuard(kernel, [own, ...others], [...(containers?.blocks.values() ?? [])])
@@ -79,6 +84,7 @@ export function plan({ own, kernel, containers: input, ...observed }: Observatio
       before?.spanning?.networks ?? [],
       containers.spanning?.networks ?? [],
     ),
+    ...detourFlowPlan(before?.spanning?.networks ?? [], containers.spanning?.networks ?? []),
   )
   // Right after the rules, because a stale entry delivers to the wrong container.
   commands.splice(commands.findIndex(({ program }) => program === 'iptables-restore') + 1, 0, ...deletions)

@@ -132,6 +132,11 @@ export class HostTools {
     else await run(name, args, lines, summary)
   }
 
+  /** The TCP connections that pass this host, as `conntrack` lists them. */
+  connections(): Promise<string> {
+    return run('conntrack', ['-L', '-p', 'tcp'])
+  }
+
   peer(publicKey: string): Promise<TunnelPeer | undefined> {
     return this.#withPeers(() => currentPeer(publicKey))
   }
@@ -173,6 +178,11 @@ export class HostTools {
       const made = existsSync(userspaceSocket) ? await this.state().catch(() => undefined) : undefined
       if (made?.tunnel !== undefined) return made.tunnel
     }
+  }
+
+  /** Whether the tunnel ends with this process. */
+  get hasUserspaceTunnel(): boolean {
+    return this.#userspace !== undefined
   }
 
   /** Ends the programs that run beside this one. Without the kernel's WireGuard, the interface goes with them. */

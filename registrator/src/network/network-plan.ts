@@ -57,7 +57,7 @@ export interface DesiredNetwork {
   guarded: readonly Subnet[]
   /** Undefined: no rule follows the containers. */
   containers?:
-    | (Pick<ContainerPlan, 'rules' | 'blocks' | 'ingresses'> & Partial<Pick<ContainerPlan, 'spanning'>>)
+    | (Pick<ContainerPlan, 'rules' | 'blocks' | 'ingresses'> & Partial<Pick<ContainerPlan, 'spanning' | 'outages'>>)
     | undefined
   /** Hosts that gave another address since the last plan. */
   moved: ReadonlySet<string>
@@ -211,7 +211,7 @@ function sliceLines(
     mtu,
   })
   const wanted = networks.flatMap((network) => {
-    const slices = network.remotes.map((remote) => remote.slice)
+    const slices = [...network.remotes, ...network.removed].map((remote) => remote.slice)
     // The bridge answers ARP only for an address whose route leads elsewhere. New connections are translated before they reach this route.
     const unanswered = unusedAddresses(network)
       .filter((address) => !slices.some((each) => contains(each, address)))

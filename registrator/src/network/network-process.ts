@@ -16,12 +16,15 @@ import { HealthMonitor } from './health-monitor.ts'
 import { watchHostFailures } from './host-failure-watch.ts'
 import { HostTools } from './host-tools.ts'
 import { InterfaceMonitor } from './interface-monitor.ts'
+import { holdAfterStart, holdRelease } from './names/boot-hold.ts'
 import { ContainerNames, type Lookup } from './names/container-names.ts'
 import { ListenerProbe } from './names/listener-probe.ts'
 import { NameListener } from './names/name-listener.ts'
 import { askPeer, isPeerInSync } from './names/peer-query.ts'
 import { SuspectedHosts } from './names/suspected-hosts.ts'
 import { hasToken, type NetworkOptions } from './network-command.ts'
+import { OutageMonitor } from './outages/outage-monitor.ts'
+import { isAnsweredOnce } from './packet-probe.ts'
 import { PathMonitor } from './paths/path-monitor.ts'
 import { PrivateNetwork } from './private-network.ts'
 import { ContainerReporter, reporterTick } from './reports/container-reporter.ts'
@@ -30,6 +33,8 @@ import { prepare } from './tunnel/preparation.ts'
 
 const retryMin: Millis = 500
 const retryMax: Millis = 1_000
+/** How long wireguard-go carries the last requests of containers that stop together with Docker. */
+const shutdownDelay: Millis = 3_000
 const openClusterText =
   'multi-host Compose projects are disabled on this host: in an unsecured cluster, any host could impersonate their databases. Run "scripts/join.sh --secure" to secure the cluster'
 
@@ -75,7 +80,12 @@ export async function runNetwork(options: NetworkOptions, client: Client, log: L
     onChange,
     onLookup,
   })
-  const network = new PrivateNetwork({ ...context, containers }, health)
+  const outages = new OutageMonitor({
+    ...{ health, log, pause, probe: isAnsweredOnce },
+    isSuspected: (host) => suspectedHosts.has(host),
+    onChange: coalesced(() => network.followOutages().catch(context.wake)),
+  })
+  const network: PrivateNetwork = new PrivateNetwork({ ...context, containers, outages }, health)
   const stopped = new AbortController()
   for (const signal of ['SIGTERM', 'SIGINT'] as const) process.on(signal, () => stopped.abort())
   stopped.signal.addEventListener('abort', () => context.paths?.stop())
@@ -86,6 +96,10 @@ export async function runNetwork(options: NetworkOptions, client: Client, log: L
   await network
     .restore()
     .catch((error: Error) => log('warn', `cannot restore the previous network state: ${error.message}`))
+  void containers.names.ready
+    .then(() => pause(holdAfterStart))
+    .then(() => tools.execute(holdRelease))
+    .catch(({ message }: Error) => log('warn', `cannot release the DNS queries that were held at boot: ${message}`))
   setInterval(() => reporter.tick(), reporterTick).unref()
   void watchHostFailures(client, {
     signal: stopped.signal,
@@ -93,7 +107,11 @@ export async function runNetwork(options: NetworkOptions, client: Client, log: L
     pause: () => pauseUnlessStopped(retryMax),
   })
   void network.peers.watch({ signal: stopped.signal, pause: pauseUnlessStopped })
-  void suspectedHosts.watch(client, { signal: stopped.signal, pause: pauseUnlessStopped })
+  void suspectedHosts.watch(client, {
+    signal: stopped.signal,
+    pause: pauseUnlessStopped,
+    onSuspicion: () => outages.follow(),
+  })
   let last = ''
   for (let failures = 0; !stopped.signal.aborted; ) {
     try {
@@ -123,6 +141,7 @@ export async function runNetwork(options: NetworkOptions, client: Client, log: L
       await pauseUnlessStopped(Math.min(retryMin * 2 ** failures++, retryMax))
     }
   }
+  if (tools.hasUserspaceTunnel && !(await context.docker.isServing())) await pause(shutdownDelay)
   await stop(containers, tools)
   return []
 }

@@ -19,6 +19,7 @@ import type { HealthMonitor } from './health-monitor.ts'
 import type { Claim, HostEntry, Hosts } from './host-entries.ts'
 import { HostRegistration } from './host-registration.ts'
 import type { KernelState } from './kernel-state.ts'
+import { holdFileOf } from './names/boot-hold.ts'
 import { guardPlan, removalPlan } from './network-plan.ts'
 import { type KernelSnapshot, Reconciler } from './reconciler.ts'
 import { hostsFileOf, readSavedCatalog, type SavedCatalog } from './saved-catalog.ts'
@@ -102,6 +103,11 @@ export class PrivateNetwork {
     this.#context.wake()
   }
 
+  /** Follows a change of another host's outage, without the registry. */
+  async followOutages(): Promise<void> {
+    await this.#reconcile()
+  }
+
   /** Replaces a failed round: keeps the known hosts connected, and leaves DNS to the host's resolver if the agent stays down. */
   async offlineRound(): Promise<void> {
     const { tools, dns, now } = this.#context
@@ -136,7 +142,7 @@ export class PrivateNetwork {
     await this.#reconciler.execute(removalPlan(await tools.state()))
     // A running container may have remembered an address, and would send to it unencrypted.
     if (!(await docker.hasOtherContainers())) await this.#reconciler.execute(guardPlan([], await tools.state()))
-    for (const fileOf of [hostsFileOf, tableFileOf, slotsFileOf, routesFileOf])
+    for (const fileOf of [hostsFileOf, tableFileOf, slotsFileOf, routesFileOf, holdFileOf])
       await tools.remove(fileOf(privateKeyFile))
     if (tunnel === undefined) await this.#registration.withdraw()
   }
@@ -176,9 +182,17 @@ export class PrivateNetwork {
   }
 
   #reconcile(snapshot?: KernelSnapshot): Promise<KernelState | undefined> {
-    return this.#reconciler
-      .reconcile(() => ({ ...this.#hosts, dns: this.#dns, downHosts: this.#health.downHosts }), snapshot)
-      .finally(() => this.#context.paths?.follow(this.#hosts))
+    const { paths, outages } = this.#context
+    const cluster = () => ({
+      ...this.#hosts,
+      dns: this.#dns,
+      downHosts: this.#health.downHosts,
+      stages: outages?.stages,
+    })
+    return this.#reconciler.reconcile(cluster, snapshot).finally(() => {
+      paths?.follow(this.#hosts)
+      outages?.follow(this.#hosts.others.filter(({ isUnregistered }) => !isUnregistered))
+    })
   }
 
   /** @returns false if a full round is needed */

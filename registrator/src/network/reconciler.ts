@@ -12,7 +12,9 @@ import { needsTunnelRules } from './firewall/tunnel-rules.ts'
 import type { HostEntry, Hosts } from './host-entries.ts'
 import { type HostPlan, initialState, type Observation, plan, rangesToGuard } from './host-plan.ts'
 import { type KernelState, settingsOf, tunnel } from './kernel-state.ts'
+import { holdFileOf, holdLines } from './names/boot-hold.ts'
 import { type Command, guardPlan } from './network-plan.ts'
+import { wakeUpPlan } from './outages/waiting-sockets.ts'
 import { isBridgeReady } from './spanning/spanning-plan.ts'
 
 /** The kernel's state, valid until this process changes the kernel. */
@@ -22,7 +24,7 @@ export interface KernelSnapshot {
 }
 
 /** What the control loop knows of the cluster. */
-type Cluster = Hosts & Pick<Observation, 'dns' | 'downHosts'>
+type Cluster = Hosts & Pick<Observation, 'dns' | 'downHosts' | 'stages'>
 
 /** A command with more lines of input is logged without them: projects may have thousands of rules. */
 const loggedLinesMax = 40
@@ -47,7 +49,10 @@ export class Reconciler {
   #needsContainerRules = true
   #containerError: string | undefined
   #listenerError: string | undefined
-  #savedRoutes: string | undefined
+  /** The content of the files for the next boot, by their names. */
+  readonly #savedFiles = new Map<string, string>()
+  /** The rejections for which the waiting sockets have been woken. */
+  #wokenFor = ''
   #meta: HostEntry['meta']
 
   constructor(context: NetworkContext) {
@@ -128,6 +133,7 @@ export class Reconciler {
         this.#applied = input
         this.#containerError = undefined
         if (input !== undefined) this.#serve(input)
+        await this.#wakeWaitingSockets()
       } catch (error) {
         this.#applied = undefined
         this.#meta = this.#state.containers && withoutRouted(this.#state.containers.meta)
@@ -229,6 +235,10 @@ export class Reconciler {
     await this.execute(commands)
     this.#state = state
     await this.#saveRoutes(guarded)
+    const networks = state.containers?.spanning?.networks ?? []
+    // At boot, the first plans may lack networks that Docker has not restored yet.
+    if (networks.length > 0 || this.#savedFiles.has(holdFileOf(privateKeyFile)))
+      await this.#saveForBoot(holdFileOf(privateKeyFile), holdLines(networks.map(({ subnet }) => subnet)))
   }
 
   #serve({ owners, revision }: ContainerObservation): void {
@@ -245,13 +255,31 @@ export class Reconciler {
     void this.#context.containers?.probe.run()
   }
 
-  /** A systemd unit adds these routes at boot, before Docker starts any container. */
-  async #saveRoutes(ranges: readonly Subnet[]): Promise<void> {
-    const { tools, privateKeyFile } = this.#context
-    const text = `${guardRouteLines(ranges, []).join('\n')}\n`
-    if (text === this.#savedRoutes) return
-    await tools.write(routesFileOf(privateKeyFile), text, { isHurried: true }).catch(() => {})
-    this.#savedRoutes = text
+  /** Call while the lease is held. */
+  async #wakeWaitingSockets(): Promise<void> {
+    const { tools, log } = this.#context
+    const { outages, spanning } = this.#state.containers ?? {}
+    const rejections = JSON.stringify([outages, spanning?.networks.map(({ detours }) => detours)])
+    if (rejections === this.#wokenFor) return
+    this.#wokenFor = rejections
+    if (!outages?.failedRanges.length) return
+    const connections = await tools.connections().catch(({ message }: Error) => {
+      log('warn', `clients may keep waiting for a failed host: ${message}`)
+      return ''
+    })
+    await this.execute(wakeUpPlan(connections, outages.failedRanges))
+  }
+
+  #saveRoutes(ranges: readonly Subnet[]): Promise<void> {
+    return this.#saveForBoot(routesFileOf(this.#context.privateKeyFile), guardRouteLines(ranges, []))
+  }
+
+  /** A systemd unit passes these lines to `ip` at boot, before Docker starts any container. */
+  async #saveForBoot(file: string, lines: readonly string[]): Promise<void> {
+    const text = `${lines.join('\n')}\n`
+    if (text === this.#savedFiles.get(file)) return
+    await this.#context.tools.write(file, text, { isHurried: true }).catch(() => {})
+    this.#savedFiles.set(file, text)
   }
 
   #enqueue<T>(work: () => Promise<T>): Promise<T> {

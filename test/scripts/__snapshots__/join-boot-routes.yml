@@ -13,6 +13,7 @@ scripts/join.sh blocks the ranges of the private network at boot with a unit tha
     Type=oneshot
     WorkingDirectory=/srv/100%% docker/volumes/data/_data
     ExecStart=/usr/bin/env ip -force -batch network/private-key.routes
+    ExecStart=-/bin/sh -c 'test ! -e /sys/class/net/rollcall && test -e network/private-key.hold && systemd-run --quiet --on-active=60 --timer-property=AccuracySec=1 /usr/bin/env ip rule flush priority 4210 && ip -force -batch network/private-key.hold'
 
     [Install]
     WantedBy=docker.service

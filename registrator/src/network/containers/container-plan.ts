@@ -1,6 +1,7 @@
 /** The addresses, Meta, rules and names that follow from the containers of all hosts. Pure. */
 import { nameFaultTexts } from 'registry/project-words'
 import { type ProjectContainer, projectMeta, publishedName, readProjects } from 'registry/projects'
+import { withReplicas } from 'registry/replicas'
 import { networksMeta, withEndpoints } from 'registry/spanning-networks'
 import { addressIn, type Subnet } from '../../subnet.ts'
 import { type ContainerRules, mergedRules } from '../firewall/chain.ts'
@@ -8,18 +9,20 @@ import { forwardRules } from '../firewall/forward-rules.ts'
 import type { Ingress } from '../firewall/fragmentation.ts'
 import { type ListenerTarget, listenerRules } from '../firewall/listener-rules.ts'
 import { memberRules } from '../firewall/member-rules.ts'
+import { detourChain, detourRules, type OutageRules, outageRules } from '../firewall/outage-rules.ts'
 import { projectRules } from '../firewall/project-rules.ts'
 import { spanningRules } from '../firewall/spanning-rules.ts'
 import type { HostEntry } from '../host-entries.ts'
 import { bridge, type Route } from '../kernel-state.ts'
 import { pairDigest } from '../names/listener-protocol.ts'
+import type { OutageStages } from '../outages/outage.ts'
 import type { Forward } from '../spanning/forwards.ts'
 import { planSpanning, type SpanningPlan } from '../spanning/spanning-plan.ts'
 import type { ContainerObservation } from './container-observer.ts'
 import { isNdots, type LocalContainer } from './local-containers.ts'
 import { readMembers, withMembers } from './member-meta.ts'
 import { Neighbourhood, remoteContainers } from './neighbourhood.ts'
-import { addressCount, assignSlots, blockOf, type Slots } from './tunnel-addresses.ts'
+import { addressCount, assignSlots, blockOf, rangesOf, type Slots } from './tunnel-addresses.ts'
 
 /** `listener`: undefined if this host has no DNS listener. */
 export type ContainerInput = ContainerObservation & { listener: ListenerTarget | undefined }
@@ -39,6 +42,7 @@ interface Surroundings {
   spanningMtu: number | undefined
   /** The number of Meta pairs to leave for the tunnel's paths and devices. */
   reservedPairs: number
+  stages: OutageStages
 }
 
 /** Another host that lists projects, its address in the tunnel, and what the two hosts know of each other. */
@@ -51,6 +55,7 @@ export interface PeerDigest {
 
 export interface ContainerPlan {
   rules: ContainerRules
+  outages: OutageRules
   ingresses: Ingress[]
   /** The address blocks of the hosts that share a project with this host, including its own. */
   blocks: ReadonlyMap<string, Subnet>
@@ -67,13 +72,13 @@ export interface ContainerPlan {
 
 export function planContainers(
   input: ContainerInput,
-  { own, others, routes, hasDns, vacated, forwards, spanningMtu: mtu, reservedPairs }: Surroundings,
+  { own, others, routes, hasDns, vacated, forwards, spanningMtu: mtu, reservedPairs, stages }: Surroundings,
   previous: ContainerPlan | undefined,
 ): ContainerPlan {
   const { projects, docker, resolver, savedSlots, listener } = input
   const cacheKey = {
     docker,
-    rest: JSON.stringify([own.host, own.subnet, others, routes, hasDns, vacated, listener, reservedPairs]),
+    rest: JSON.stringify([own.host, own.subnet, others, routes, hasDns, vacated, listener, reservedPairs, [...stages]]),
   }
   if (previous?.cacheKey.docker === docker && previous.cacheKey.rest === cacheKey.rest) return previous
   const { containers, members, bridges } = docker
@@ -82,7 +87,7 @@ export function planContainers(
   const spanning =
     mtu === undefined || docker.usesNftables
       ? undefined
-      : planSpanning(docker.spanning, others, routes, previous?.spanning, forwards)
+      : planSpanning(docker.spanning, others, routes, previous?.spanning, forwards, stages)
   const nameservers = [...resolver.servers, ...resolver.fallbacks.filter((each) => !each.startsWith('127.'))].slice(
     0,
     2,
@@ -91,7 +96,11 @@ export function planContainers(
   const endpoints = spanning?.containers.flatMap((each) => each.endpoints) ?? []
   const reserved = Object.fromEntries(Array.from({ length: reservedPairs }, (_, at) => [`reserved-${at}`, '']))
   const { meta, leftOut } = projectMeta(projects, runningFirst, { ...networks, ...reserved })
-  const allMeta = withMembers(withEndpoints({ ...networks, ...meta, ...reserved }, endpoints), members)
+  const replicas = spanning?.containers.flatMap(({ replica }) => replica ?? []) ?? []
+  const allMeta = withReplicas(
+    withMembers(withEndpoints({ ...networks, ...meta, ...reserved }, endpoints), members),
+    replicas,
+  )
   // Read the Meta back as other hosts do, so that both sides compare the same names.
   const published = new Map(readProjects(own.host, meta).containers.map((each) => [each.name, each]))
   const local = containers.flatMap(({ name, attachments, startedAt }) => {
@@ -109,8 +118,15 @@ export function planContainers(
       ...{ host: other.host, address: addressIn(other.subnet, 1), digest: pairDigest(meta, other.meta) },
       projects: readProjects(other.host, other.meta).projects,
     }))
+  const unavailable = others.flatMap((entry) => {
+    const stage = stages.get(entry.host)
+    return stage === undefined ? [] : { ...entry, stage, ranges: rangesOf(entry, { blocks, spanning }) }
+  })
   return {
+    outages: outageRules(unavailable, spanning?.networks ?? [], members),
     rules: mergedRules([
+      { chains: detourChain(spanning?.networks ?? []) },
+      ...(spanning?.networks.map(detourRules) ?? []),
       spanningRules(spanning?.networks ?? []),
       ...(spanning?.networks.map(forwardRules) ?? []),
       ...(projects.length > 0 ? [projectRules(local, remote)] : []),

@@ -27,7 +27,7 @@ type Inspection = { layout: string; fingerprint: string; container: InspectedCon
 const requestTimeout: Millis = 10_000
 const events = {
   type: ['container', 'network'],
-  event: ['create', 'start', 'die', 'destroy', 'rename', 'connect', 'disconnect'],
+  event: ['create', 'start', 'die', 'destroy', 'rename', 'connect', 'disconnect', 'health_status', 'pause', 'unpause'],
 }
 
 export class DockerContainers {
@@ -81,13 +81,13 @@ export class DockerContainers {
     const spanning = networks.filter(partOf).map(({ Name }) => Name)
     const inspected = new Map<string, Inspection>()
     const owners = new Map<string, string>()
-    for (const { Id, Names, State, Labels, NetworkSettings } of listed) {
+    for (const { Id, Names, State, Status = '', Labels, NetworkSettings } of listed) {
       const attached = NetworkSettings?.Networks ?? {}
       for (const { IPAddress } of Object.values(attached)) if (IPAddress) owners.set(IPAddress, Id)
       const isListed = projects.includes(Labels?.['com.docker.compose.project'] ?? '')
       const isDeployed = Labels?.[nameserversLabel] !== undefined || spanning.some((name) => name in attached)
       if (!isListed && !isDeployed && !attached[networkName]?.IPAddress) continue
-      const fingerprint = JSON.stringify([Names, State, NetworkSettings])
+      const fingerprint = JSON.stringify([Names, State, Status.endsWith('(healthy)'), NetworkSettings])
       const layout = JSON.stringify([Names, Object.keys(attached)])
       const known = this.#inspected.get(Id)
       let container = known?.fingerprint === fingerprint ? known.container : undefined
@@ -113,12 +113,13 @@ export class DockerContainers {
   async #inspect(id: string): Promise<InspectedContainer> {
     const inspected = await this.#docker.getContainer(id).inspect({ abortSignal: AbortSignal.timeout(requestTimeout) })
     const { Id, Name, Config, HostConfig, NetworkSettings = null } = inspected as InspectedContainer
-    const { Running, Status, StartedAt } = inspected.State
-    const State = { Running, Status, startedAt: Date.parse(StartedAt) || 0 }
+    const { Running, Status, StartedAt, Health } = inspected.State
+    const State = { Running, Status, startedAt: Date.parse(StartedAt) || 0, health: Health?.Status }
+    const Mounts = (inspected.Mounts ?? []).map(({ Type, Source, RW }) => ({ Type, Source, RW }))
     const { Dns = null, DnsOptions = null, DnsSearch = null } = HostConfig
     // Keeps only these fields: the rest has the environment, with its secrets.
     const Labels = Config.Labels ?? null
-    return { Id, Name, State, Config: { Labels }, HostConfig: { Dns, DnsOptions, DnsSearch }, NetworkSettings }
+    return { Id, Name, State, Mounts, Config: { Labels }, HostConfig: { Dns, DnsOptions, DnsSearch }, NetworkSettings }
   }
 }
 

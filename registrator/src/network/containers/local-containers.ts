@@ -32,7 +32,8 @@ export interface InspectedContainer {
   Id: string
   Name: string
   /** `startedAt` is in milliseconds since 1970. */
-  State: { Running: boolean; Status?: string; startedAt?: number }
+  State: { Running: boolean; Status?: string; startedAt?: number; health?: string | undefined }
+  Mounts?: { Type: string; Source: string; RW: boolean }[]
   Config: { Labels?: Record<string, string> | null }
   HostConfig: { Dns?: string[] | null; DnsOptions?: string[] | null; DnsSearch?: string[] | null }
   NetworkSettings?: { Networks?: Record<string, InspectedAttachment | null> | null } | null

@@ -35,8 +35,9 @@ export function desiredChains(desired: DesiredNetwork, kernel: KernelState): Cha
       from: ['DOCKER-USER', 'FORWARD'],
       rules: [
         jump(guard),
+        ...(containers?.outages?.rejections ?? []),
         ...hostRules.forward,
-        // Open connections are left alone: they survive a short outage.
+        // Open connections survive a short outage. `outage-rules.ts` decides when they end.
         ...down
           .flatMap((entry) => rangesOf(entry, containers))
           .map((range) => `-d ${range} -o ${tunnel} -m conntrack --ctstate NEW ${whileLeased} ${jump(rejection)}`),

@@ -74,6 +74,8 @@ export class ContainerNames implements NameSource {
   readonly #spanning: SpanningNames
   #served: ServedNames
   #nextUpdate = Promise.withResolvers<void>()
+  /** Resolves when the names of the first plan are served. */
+  readonly ready = this.#nextUpdate.promise
 
   constructor(options: ContainerNamesOptions) {
     this.#options = options

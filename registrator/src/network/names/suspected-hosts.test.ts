@@ -35,11 +35,11 @@ function watched() {
 describe('the suspected hosts', () => {
   it('follow the agent with blocking queries, which are short only during a suspicion', async () => {
     const { respond, pauses } = watched()
-    assert.deepEqual(await respond(list(4)), [[], 4, null])
+    assert.deepEqual(await respond(list(4)), [[], 4, '60000ms'])
     assert.deepEqual(await respond(list(5, 'Edge', 'db-7')), [['db-7', 'Edge'], 5, '2000ms'])
     assert.deepEqual(await respond(list(9, 'Edge')), [['Edge'], 9, '2000ms'])
     // The agent has restarted.
-    assert.deepEqual(await respond(list(1)), [[], 0, null])
+    assert.deepEqual(await respond(list(1)), [[], 0, '60000ms'])
     assert.deepEqual(pauses, [])
   })
 
@@ -52,7 +52,7 @@ describe('the suspected hosts', () => {
     it(`are empty with ${title}, and are read again after a pause`, async () => {
       const { respond, pauses } = watched()
       await respond(list(7, 'db-7'))
-      assert.deepEqual([await respond(failure()), pauses], [[[], 0, null], [pause]])
+      assert.deepEqual([await respond(failure()), pauses], [[[], 0, '60000ms'], [pause]])
       assert.deepEqual(await respond(list(7, 'db-7')), [['db-7'], 7, '2000ms'])
     })
 

@@ -141,7 +141,13 @@ describe('the routes to a host that may be relayed', () => {
     { host: 'vps', slice: subnet('10.216.1.0/25') },
   ]
   function lines(own: HostEntry, pattern: RegExp, kernel: Partial<KernelState> = {}): string[] {
-    const network = { subnet: subnet('10.216.0.0/21'), slice: subnet('10.216.0.0/25'), bridge: 'br-a', remotes }
+    const network = {
+      subnet: subnet('10.216.0.0/21'),
+      slice: subnet('10.216.0.0/25'),
+      bridge: 'br-a',
+      remotes,
+      removed: [],
+    }
     const containers: DesiredNetwork['containers'] = {
       rules: { chains: [], forward: [], source: [], destination: [], senders: [] },
       ingresses: [],

@@ -3,10 +3,10 @@ import {
   type Dependency,
   dataPerHostLabel,
   hasJobLabel,
-  isSiteUrl,
   type ReportedContainer,
   reportLimits,
 } from 'registry/container-reports'
+import { siteUrls } from 'registry/entry-point'
 import { parseRfc3339 } from 'registry/go-time'
 import { composeServiceOf } from '../../docker/compose-labels.ts'
 import { type Container, portText } from '../../docker/container.ts'
@@ -77,27 +77,4 @@ function declaredDependencies(labels: Container['labels']): Dependency[] {
           kind: Object.hasOwn(conditions, condition) ? (conditions[condition] as Dependency['kind']) : 'started',
         }
   })
-}
-
-/** The sites of Traefik's `Host` rules. TLS is often set on the entry point, so a site is HTTP only if its router names entry points for HTTP alone. */
-function siteUrls(labels: Container['labels']): string[] {
-  const settings = new Map(Object.entries(labels).map(([key, value]) => [key.toLowerCase(), value]))
-  if (/^(false|0)$/i.test(settings.get('traefik.enable') ?? '')) return []
-  const urls = [...settings].flatMap(([key, rule]) => {
-    const router = /^(traefik\.http\.routers\.[^.]+\.)rule$/.exec(key)?.[1]
-    if (router === undefined) return []
-    const hasTls = [...settings].some(([each, value]) => each.startsWith(`${router}tls`) && value !== 'false')
-    const isPlain = !hasTls && /^\s*(web|http)\s*$/i.test(settings.get(`${router}entrypoints`) ?? '')
-    const argumentsOf = (matcher: RegExp) =>
-      [...rule.matchAll(matcher)].flatMap(([, list = '']) => list.match(/[^`",\s]+/g) ?? [])
-    const [path = ''] = rule.includes('||') ? [] : argumentsOf(/(?<![!\w])PathPrefix\(([^)]*)\)/g)
-    return argumentsOf(/(?<![!\w])Host\(([^)]*)\)/g).map(
-      (host) => `${isPlain ? 'http' : 'https'}://${host.toLowerCase()}${path.replace(/^\/$/, '')}`,
-    )
-  })
-  // A router for HTTP usually redirects to the same site.
-  const isRedirect = (url: string) => urls.includes(url.replace(/^http:/, 'https:')) && url.startsWith('http:')
-  return [...new Set(urls)]
-    .filter((url) => isSiteUrl(url) && url.length <= reportLimits.text && !isRedirect(url))
-    .sort()
 }

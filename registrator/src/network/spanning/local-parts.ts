@@ -1,6 +1,8 @@
 /** This host's parts of the networks that span hosts, and their containers, from Docker's answers. Pure. */
+import { isNeverData } from 'registry/data-paths'
 import { isProjectName, publishedName } from 'registry/projects'
 import { splitPhase } from 'registry/replacements'
+import { interchangeableLabel, type Replica } from 'registry/replicas'
 import {
   type AddressClaim,
   type NetworkEndpoint,
@@ -9,6 +11,7 @@ import {
   partLabels,
   sliceBits,
 } from 'registry/spanning-networks'
+import { typedTruth } from 'registry/typed-values'
 import { claimOf } from '../../address-claims.ts'
 import { composeServiceOf } from '../../docker/compose-labels.ts'
 import { parseSubnet, type Subnet, subnetText } from '../../subnet.ts'
@@ -37,6 +40,8 @@ export interface SpanningContainer {
   /** The container's addresses in the networks that span hosts, including the fixed addresses of a stopped container. */
   assigned: string[]
   claims: AddressClaim[]
+  /** Undefined unless the container belongs to a Compose service. */
+  replica?: Replica | undefined
   /** The names of linked containers, by alias. */
   links: Record<string, string>
   /** Who resolves the names outside the container's networks: nobody if all its networks are internal. */
@@ -107,6 +112,7 @@ export function spanningFacts(
         endpoints: inParts.map(({ endpoint }) => endpoint),
         assigned: inParts.flatMap(({ assigned }) => assigned || []),
         claims: inParts.flatMap(({ claim }) => claim ?? []),
+        replica: compose && project !== '' && !compose.isOneOff ? replicaOf(container, compose.service) : undefined,
         addresses: State.Running ? attached.flatMap(({ IPAddress }) => IPAddress || []) : [],
         links: Object.fromEntries(links.map(([name, alias]) => [alias ?? name, name])),
         resolver: hasOwnServer ? 'own' : attached.every(({ network }) => network.Internal) ? 'none' : 'host',
@@ -115,4 +121,16 @@ export function spanningFacts(
     ]
   })
   return { parts, containers, projects: [...projects].sort() }
+}
+
+function replicaOf(container: InspectedContainer, service: string): Replica {
+  const { State, Config, Mounts = [] } = container
+  const hasData = Mounts.some(
+    ({ Type, Source, RW }) => Type === 'volume' || (Type === 'bind' && RW && !isNeverData(Source)),
+  )
+  return {
+    ...{ id: identityOf(container).id, service },
+    isReady: State.Running && (State.Status ?? 'running') === 'running' && (State.health ?? 'healthy') === 'healthy',
+    isInterchangeable: !hasData && typedTruth(Config.Labels?.[interchangeableLabel] ?? 'true').value === true,
+  }
 }

@@ -1,4 +1,6 @@
 /** Joins this host's parts of networks with the parts that other hosts announce. Pure. */
+
+import { type Replica, readReplicas } from 'registry/replicas'
 import {
   type AddressClaim,
   claimKey,
@@ -13,6 +15,8 @@ import {
 import { addressIn, contains, type Subnet, subnetText, widened } from '../../subnet.ts'
 import type { HostEntry } from '../host-entries.ts'
 import { bridge, type Route, tunnel } from '../kernel-state.ts'
+import { type Detour, detoursOf } from '../outages/detours.ts'
+import type { OutageStage, OutageStages } from '../outages/outage.ts'
 import { claimsIn, type Forward, forwardsOf } from './forwards.ts'
 import { type LocalPart, parseSlice, type SpanningContainer, type SpanningFacts } from './local-parts.ts'
 
@@ -24,12 +28,17 @@ export interface RemotePart {
   slice: Subnet
   endpoints: NetworkEndpoint[]
   claims: AddressClaim[]
+  replicas: Replica[]
+  /** Undefined while the host is available. */
+  stage: OutageStage | undefined
 }
 
 export interface SpanningNetwork extends Omit<LocalPart, 'slice'> {
   subnet: Subnet
   slice: Subnet
   remotes: RemotePart[]
+  /** The last known parts of the hosts that have failed, and were then abandoned or removed. Clients may still use their addresses. */
+  removed: RemotePart[]
   /** The local addresses that containers have given up. */
   vacated: string[]
   /** The addresses of the running containers of all hosts. */
@@ -37,6 +46,7 @@ export interface SpanningNetwork extends Omit<LocalPart, 'slice'> {
   /** The claims of all hosts. */
   claims: AddressClaim[]
   forwards: Forward[]
+  detours: Detour[]
 }
 
 export interface SpanningPlan {
@@ -71,11 +81,13 @@ export function planSpanning(
   routes: readonly Route[],
   previous: SpanningPlan | undefined,
   formerForwards: readonly Forward[],
+  stages: OutageStages = new Map(),
 ): SpanningPlan {
   const parts = all.filter((part) => isBridgeReady(part, routes))
   const peers = others.map(({ host, subnet, meta }) => {
     const { parts = [], claims = [] } = readNetworks(meta) ?? {}
-    return { host, hostAddress: addressIn(subnet, 1), parts, claims, endpoints: readEndpoints(meta) }
+    const [endpoints, replicas] = [readEndpoints(meta), readReplicas(meta)]
+    return { host, hostAddress: addressIn(subnet, 1), parts, claims, endpoints, replicas, stage: stages.get(host) }
   })
   const ownClaims = containers.flatMap(({ claims }) => claims)
   const used = new Set(containers.flatMap(({ addresses }) => addresses))
@@ -105,7 +117,33 @@ export function planSpanning(
     const claims = [...claimsIn(part.id, slice, ownClaims), ...remotes.flatMap((each) => each.claims)]
     const assigned = containers.flatMap((each) => each.assigned)
     const forwards = forwardsOf({ slice, claims, running, assigned, former: formerForwards })
-    return { ...part, subnet, slice, remotes, vacated, running, claims, forwards }
+    const removed = removedParts(
+      previous?.networks.find(({ id }) => id === part.id),
+      others,
+    ).filter((each) => !taken.has(each.slice.first))
+    const local = {
+      endpoints: endpointsIn(
+        part.id,
+        slice,
+        containers.flatMap(({ endpoints }) => endpoints),
+      ),
+      replicas: containers.flatMap(({ replica }) => replica ?? []),
+    }
+    const gone = removed.map((each) => ({ ...each, stage: 'removed' as const }))
+    // The claims of a removed host no longer count, but the addresses that its containers had inherited need detours.
+    const orphaned = forwardsOf({
+      slice,
+      claims: removed.flatMap((each) => each.claims),
+      running,
+      assigned,
+      former: [],
+    }).filter(
+      ({ address }) =>
+        ![...running, ...assigned].includes(address) && !forwards.some((each) => each.address === address),
+    )
+    forwards.push(...orphaned)
+    const detours = detoursOf(local, [...remotes, ...gone], forwards)
+    return { ...part, subnet, slice, remotes, removed, vacated, running, claims, forwards, detours }
   })
   const routed = networks.flatMap(({ id, remotes }) =>
     remotes.map(({ slice }) => routeKey({ id, slice: subnetText(slice) })),
@@ -117,6 +155,15 @@ export function planSpanning(
   const ranges = [...new Set(routes.filter(isForeign).map(({ subnet }) => subnetText(subnet)))].slice(0, rangesMax)
   const forwarded = networks.flatMap(({ claims }) => claims.map(claimKey))
   return { networks, containers, announced: { ranges, projects, parts, routed, claims: ownClaims, forwarded } }
+}
+
+function removedParts(before: SpanningNetwork | undefined, others: readonly HostEntry[]): RemotePart[] {
+  const isMember = (name: string) => others.some(({ host, isUnregistered }) => host === name && !isUnregistered)
+  const wasAway = ({ stage }: RemotePart) => stage === 'silent' || stage === 'failed' || stage === 'lost'
+  return [
+    ...(before?.removed ?? []),
+    ...(before?.remotes.filter((each) => wasAway(each) && !isMember(each.host)) ?? []),
+  ]
 }
 
 /** A host speaks only for the addresses of its own slice. */
