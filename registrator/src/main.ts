@@ -324,6 +324,11 @@ async function run(options: CommandLineOptions): Promise<void> {
     process.exit(0)
   }
   for (const signal of ['SIGTERM', 'SIGINT'] as const) process.on(signal, () => void stop())
+  // From the systemd unit of scripts/host/shutdown-unit.sh.
+  process.on('SIGUSR2', () => {
+    log('info', 'the host is shutting down')
+    for (const { registrator } of registrators) registrator.expectShutdown()
+  })
   log('info', `registrator ${rollcallVersion}, agent ${bareUrl(options.registry)}`)
   if (options.listen !== undefined) serveStatus(options.listen, () => registrators, log)
   const isThere = await waitForRegistry({

@@ -4,6 +4,7 @@ import type { Container } from './container.ts'
 
 /** Added to a container's stop timeout before we conclude that it ignores the signal. */
 const grace: Millis = 2_000
+const shutdownTimeout: Millis = 60_000
 
 /**
  * INT and TERM count as a stop besides the container's own stop signal: `docker stop --signal` may send another one, and its event
@@ -23,6 +24,11 @@ export class StoppingContainers {
     if (signal !== stop.signal && !stopSignals.includes(signal)) return false
     this.#until.set(id, { startedAt, until: now + stop.timeout + grace })
     return true
+  }
+
+  /** The host is about to stop Docker. If the host keeps running, the containers get their services back. */
+  recordShutdown(containers: Iterable<Container>, now: Millis): void {
+    for (const { id, startedAt } of containers) this.#until.set(id, { startedAt, until: now + shutdownTimeout })
   }
 
   /** False after a restart: entries hold for one start of the container. */

@@ -147,6 +147,12 @@ export class ContainerWatch {
     ]
   }
 
+  /** Treats all containers as stopping. */
+  expectShutdown(): void {
+    this.#stopping.recordShutdown(this.#containers?.values() ?? [], this.#options.clock())
+    this.#noteActivity()
+  }
+
   /** The next `refresh` inspects everything. */
   requestFullScan(): void {
     this.#needsFullScan = true

@@ -49,6 +49,17 @@ describe('Registrator', () => {
       assert.deepEqual(writes.sort(), [`deregister ${first}`, `register ${first}`, `register ${second}`])
     })
 
+  it('drains all services before a shutdown, and restores them if the host keeps running', async () => {
+    const bench = new Bench()
+    bench.engine.run('redis.0', 10_000)
+    await bench.pass(100)
+    bench.registrator.expectShutdown()
+    await bench.pass(100)
+    assert.equal(bench.condition, `critical: ${drainingOutput}`)
+    await bench.pass(61_000)
+    assert.deepEqual([bench.registered, Object.keys(bench.agent.checks)], [[redis0], []])
+  })
+
   it('removes a container that ends, and one that is removed', async () => {
     const bench = new Bench()
     bench.engine.run('redis.0', 10_000)

@@ -126,6 +126,11 @@ export class Registrator {
     if (deregister) await this.#sync.deregisterAll()
   }
 
+  /** Takes the services out of DNS and Traefik before Docker signals their containers. */
+  expectShutdown(): void {
+    this.#sync.expectShutdown()
+  }
+
   /** Result of the last reconciliation; undefined before the first. */
   get lastResult(): SyncResult | undefined {
     return this.#sync.lastResult

@@ -222,6 +222,10 @@ export class ServiceSync {
     if (!setUp.keepsContainers && (isDisconnected || stopping.length > serving.size / 2)) await this.#withdraw()
   }
 
+  expectShutdown(): void {
+    this.#watch.expectShutdown()
+  }
+
   /** Deregisters all services of this registrator and engine. */
   async deregisterAll(): Promise<void> {
     const identity = this.#identity
