@@ -10,7 +10,7 @@ import { registryThrough } from './access/registry-client.ts'
 import { serve } from './access/serve.ts'
 import type { Command } from './command-line.ts'
 import { abandon } from './commands/abandon.ts'
-import { compose, needsCluster } from './commands/compose.ts'
+import { compose, needsCluster, prepareCompose } from './commands/compose.ts'
 import { drain, undrain } from './commands/drain.ts'
 import { forget } from './commands/forget.ts'
 import { history } from './commands/history.ts'
@@ -29,12 +29,14 @@ export async function runCommand(command: Exclude<Command, 'version'>, args: str
   if (command === 'connect') return connect(env, logins, args)
   if (command === 'disconnect') return disconnect(env)
   if (command === 'serve') return serve(env)
+  const prepared = command === 'compose' ? await prepareCompose(args) : undefined
   const cluster =
     command === 'compose' && !needsCluster(args)
       ? { hosts: new Hosts([]), registry: registryThrough([], {}), log: printError, close: () => {} }
       : await openCluster(env, logins, ['hosts', 'abandon', 'readmit'].includes(command))
   try {
-    return await { compose, plan, history, rollback, move, hosts, drain, undrain, abandon, readmit, forget }[command](
+    if (command === 'compose') return await compose(cluster, args, prepared)
+    return await { plan, history, rollback, move, hosts, drain, undrain, abandon, readmit, forget }[command](
       cluster,
       args,
     )

@@ -9,7 +9,7 @@ export interface Located<T> {
   value: T
 }
 
-const ownImage = /^rollcall\/(registry|registrator|network)(:|$)/
+const ownImage = /^rollcall\/(registry|registrator|network|entry)(:|$)/
 /** Set by the installer on the DNS standby, the file server and Traefik, and by the plugin on its temporary containers. */
 const ownLabels = ['rollcall.former', 'rollcall.files', 'rollcall.settings', 'rollcall.helper']
 

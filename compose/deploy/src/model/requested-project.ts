@@ -81,7 +81,8 @@ export function requestedProject(
   project.services[name] = service
   // A one-off container must not move its service.
   if (!isOneOff || model.services[name] === undefined) service.labels = request.Labels
-  if (number > replicaCountOf(service)) setReplicaCount(service, number)
+  if (!isOneOff && !project.containerNumbers?.[name]?.includes(number)) delete project.containerNumbers?.[name]
+  if (number > replicaCountOf(service) && !project.containerNumbers?.[name]) setReplicaCount(service, number)
   service.volumes = requestedMounts(request)
     .filter(({ type, source }) => type === 'bind' || !isAnonymousVolume(source))
     .map(({ type, source, target, read_only, mustExist }) => {

@@ -95,12 +95,13 @@ export const lenientConfig: typeof composeConfig = (options, words, input) =>
 /**
  * Lets Compose resolve a project, with the services of all profiles where they are valid.
  * @param options Compose's options before the command, such as `-f`
+ * @param location the project directory
  * @param named the services that the command names, which enable their profiles
  * @throws PluginError with Compose's message
  */
 export async function readProject(
   options: readonly string[],
-  directory: string,
+  location: string | Promise<string>,
   input = '',
   named: readonly string[] = [],
 ): Promise<ComposeProject> {
@@ -110,7 +111,7 @@ export async function readProject(
       if (enabled && named.every((name) => name in enabled.services)) return enabled
       return lenientConfig(options, [...flags, ...Object.keys(enabled?.services ?? {}), ...named], input)
     })
-  const project = await readAll()
+  const [project, directory] = await Promise.all([readAll(), location])
   const mayHaveParentPaths = Object.values(project.services)
     .flatMap(({ volumes = [] }) => volumes)
     .some(

@@ -6,6 +6,7 @@
 import { print } from 'registrator/print'
 import { abandonedCheckId } from 'registry/abandoned-hosts'
 import { nextIndex } from 'registry/client'
+import { entryService } from 'registry/entry-point'
 import type { Cluster } from '../../engine/cluster.ts'
 import { Hosts } from '../../engine/hosts.ts'
 import { messageOf, Refusal } from '../../model/errors.ts'
@@ -77,6 +78,11 @@ export async function abandon(cluster: Cluster, args: string[], open = resources
       : `This data is on ${name}, and will start empty on another host:\n${table([['PROJECT', 'SERVICE', 'DATA'], ...rows])}`,
   )
   if (services.length > 0) log('Anonymous volumes of these services will start empty as well.')
+  const { value: proxies } = await inRegistry(() => registry.catalog.service(entryService))
+  if (proxies.length > 0 && proxies.every(({ Node }) => Node === name))
+    log(
+      `Only ${name} runs Traefik. Run "scripts/join.sh --with traefik --https EMAIL" on another host, and point your domains there.`,
+    )
   await confirm(`Abandon ${name}?`, isConfirmed)
 
   await markHost(registry, name, 'abandoned')

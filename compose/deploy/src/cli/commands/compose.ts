@@ -17,7 +17,7 @@ import { unknownSummary } from '../../proxy/container-directory.ts'
 import { runDocker } from '../../proxy/docker-cli.ts'
 import { createProxy, type DockerProxy } from '../../proxy/proxy.ts'
 import { isPerHostVolume } from '../../proxy/resource-routes.ts'
-import { type ComposeArguments, isSet, parseComposeArguments } from './compose-arguments.ts'
+import { type ComposeArguments, isSet, parseComposeArguments, requestedScales } from './compose-arguments.ts'
 import { type LocalProject, readInput, readLocalProject } from './local-project.ts'
 import { withoutPipes } from './piped-files.ts'
 import { planProject, previewProject } from './plan.ts'
@@ -28,7 +28,8 @@ import { runningTable } from './tables.ts'
 const creatingCommands = ['up', 'create', 'run', 'scale', 'watch']
 const changingCommands = ['down', 'stop', 'start', 'restart', 'kill', 'rm', 'pause', 'unpause']
 
-type RunCompose = () => Promise<number>
+/** @param options more options of the command */
+type RunCompose = (options?: readonly string[]) => Promise<number>
 
 /** Whether Compose talks to Docker for this command line. */
 export function needsCluster(args: readonly string[]): boolean {
@@ -36,10 +37,28 @@ export function needsCluster(args: readonly string[]): boolean {
   return !isSet(parsed, 'help') && !['', 'help', 'version'].includes(parsed.command)
 }
 
-export async function compose(cluster: Cluster, words: string[]): Promise<number> {
+interface ComposeCommand {
+  args: string[]
+  parsed: ComposeArguments
+  input: string | undefined
+  /** Only for the commands that need the project. */
+  local: Promise<LocalProject> | undefined
+}
+
+/** Begins to read the project, which takes about as long as the logins to the hosts. */
+export async function prepareCompose(words: string[]): Promise<ComposeCommand> {
   const args = await withoutPipes(words)
   const parsed = parseComposeArguments(args)
   const input = await readInput(parsed)
+  const others = isSet(parsed, 'dry-run') ? [] : [...changingCommands, 'pull', 'build']
+  const local = [...creatingCommands, ...others].includes(parsed.command) ? readLocalProject(parsed, input) : undefined
+  // A failure of the logins is reported first.
+  local?.catch(() => {})
+  return { args, parsed, input, local }
+}
+
+export async function compose(cluster: Cluster, words: string[], prepared?: ComposeCommand): Promise<number> {
+  const { args, parsed, input, local } = prepared ?? (await prepareCompose(words))
   let isComposeRunning = false
   // On a terminal, Compose would draw its progress over these lines.
   const postponedLines: string[] = []
@@ -53,10 +72,10 @@ export async function compose(cluster: Cluster, words: string[]): Promise<number
   // Only the user can enter the directory.
   const directory = mkdtempSync(join(tmpdir(), 'rollcall-'))
   const socket = join(directory, 'docker.sock')
-  const run: RunCompose = async () => {
+  const run: RunCompose = async (options = []) => {
     isComposeRunning = true
     try {
-      return await runDocker(socket, ['compose', ...args], input)
+      return await runDocker(socket, ['compose', ...args.toSpliced(parsed.commandEnd, 0, ...options)], input)
     } finally {
       isComposeRunning = false
       for (const line of postponedLines.splice(0)) cluster.log(line)
@@ -71,7 +90,7 @@ export async function compose(cluster: Cluster, words: string[]): Promise<number
   process.on('SIGINT', onSignal).on('SIGTERM', onSignal)
   try {
     await once(proxy.server.listen(socket), 'listening')
-    return await runCommand(proxy, parsed, input, run)
+    return await runCommand(proxy, parsed, local, run)
   } finally {
     process.off('SIGINT', onSignal).off('SIGTERM', onSignal)
     await proxy.close()
@@ -86,7 +105,7 @@ const staysAttached = (parsed: ComposeArguments): boolean =>
 async function runCommand(
   proxy: DockerProxy,
   parsed: ComposeArguments,
-  input: string | undefined,
+  reading: ComposeCommand['local'],
   run: RunCompose,
 ): Promise<number> {
   const { context } = proxy
@@ -94,11 +113,10 @@ async function runCommand(
   const { command } = parsed
   const creates = creatingCommands.includes(command)
   const changes = creates || changingCommands.includes(command)
-  if (creates && isSet(parsed, 'dry-run')) return dryRun(context, await readLocalProject(parsed, input), run)
-  if (isSet(parsed, 'dry-run') || (!changes && !['pull', 'build'].includes(command))) return run()
   // The other commands also work with only a project name.
-  const local = await readLocalProject(parsed, input).catch((error) => (creates ? Promise.reject(error) : undefined))
+  const local = await reading?.catch((error) => (creates ? Promise.reject(error) : undefined))
   if (local === undefined) return run()
+  if (isSet(parsed, 'dry-run')) return dryRun(context, parsed, local, run)
   deployments.announcement = {
     ...local,
     hosts: Object.fromEntries(command === 'build' ? local.services.map((name) => [name, []]) : []),
@@ -113,15 +131,19 @@ export async function changeProject(
   proxy: DockerProxy,
   parsed: ComposeArguments,
   local: LocalProject,
-  run: RunCompose,
+  runCompose: RunCompose,
 ): Promise<number> {
   const { context } = proxy
   const { deployments } = context
   const { command } = parsed
+  let scales: string[] = []
+  const run: RunCompose = () => runCompose(scales)
   const outcome = await deployments.change(local.project.name, async (deployment) => {
     await requireChangeable(context, deployment, local, parsed)
     if (command === 'down' && parsed.operands.length === 0) deployment.revisions.noteRemoval()
     if (!creatingCommands.includes(command)) return run()
+    await deployment.planner.countContainers(local)
+    scales = scaleOptions(parsed, local)
     const rolls = command === 'up' && !staysAttached(parsed) && !isSet(parsed, 'no-start')
     const rollout = rolls ? rolloutOf(context, deployment, local, parsed) : undefined
     const hosts = hostsOf(await deployment.place(local, local.services), local.services)
@@ -147,6 +169,22 @@ export async function changeProject(
     return status
   })
   return typeof outcome === 'number' ? outcome : runAttached(proxy, parsed, outcome, run)
+}
+
+/** The options that tell Compose the counts of global services. @throws Refusal if Compose would reduce such a service to one container */
+function scaleOptions(parsed: ComposeArguments, { project, services }: LocalProject): string[] {
+  const { command, operands } = parsed
+  const isScaled = (name: string): boolean => requestedScales(parsed).some(([service]) => service === name)
+  const global = Object.entries(project.services).flatMap(([name, { deploy, scale }]): [string, number][] =>
+    deploy?.mode === 'global' && scale !== undefined && services.includes(name) && !isScaled(name)
+      ? [[name, scale]]
+      : [],
+  )
+  if (command === 'up' || command === 'create') return global.map(([name, count]) => `--scale=${name}=${count}`)
+  const [name] = global.find(([name]) => command !== 'run' || name !== operands[0]) ?? []
+  if (name === undefined) return []
+  const advice = command === 'watch' ? 'Run "up --watch" instead.' : 'Start the project with "up", then add --no-deps.'
+  throw new Refusal(`"${command}" would leave only one container of the global service ${name}. ${advice}`)
 }
 
 async function requireChangeable(
@@ -194,11 +232,16 @@ function runAttached(
 }
 
 /** In a dry run, Compose sends no request that the proxy could refuse. */
-async function dryRun(context: ProxyContext, local: LocalProject, run: RunCompose): Promise<number> {
+async function dryRun(
+  context: ProxyContext,
+  parsed: ComposeArguments,
+  local: LocalProject,
+  run: RunCompose,
+): Promise<number> {
   const { table, warnings, errors } = await previewProject(context, local)
   if (errors.length > 0) throw new Refusal(errors.join('\n'))
   for (const warning of warnings) context.log(`Warning: ${warning}`)
-  const status = await run()
+  const status = await run(scaleOptions(parsed, local))
   if (status === 0) print(`\n${table}`)
   return status
 }

@@ -30,18 +30,27 @@ export async function readLocalProject(parsed: ComposeArguments, input: string |
   const givenFiles = parsed.options.get('file')
   const givenDirectory = parsed.options.get('project-directory')?.at(-1)
   const start = resolve(current, givenDirectory ?? '')
-  const first = givenFiles ? undefined : await readVariables(start, environmentFiles)
-  // `docker compose config` does not print the directory.
-  const files = givenFiles ?? first?.COMPOSE_FILE?.split(first.COMPOSE_PATH_SEPARATOR ?? delimiter) ?? []
-  const file = files.find((each) => each !== '-')
-  const implied = files.length === 0 ? directoryWithFile(current) : file && dirname(file)
-  const directory = resolve(current, givenDirectory ?? implied ?? '')
+  const locate = async () => {
+    const first = givenFiles ? undefined : await readVariables(start, environmentFiles)
+    // `docker compose config` does not print the directory.
+    const files = givenFiles ?? first?.COMPOSE_FILE?.split(first.COMPOSE_PATH_SEPARATOR ?? delimiter) ?? []
+    const file = files.find((each) => each !== '-')
+    const implied = files.length === 0 ? directoryWithFile(current) : file && dirname(file)
+    const directory = resolve(current, givenDirectory ?? implied ?? '')
+    const second = first && directory === start ? first : await readVariables(directory, environmentFiles)
+    return { directory, variables: { ...second, ...first } }
+  }
   const named = parsed.operands.map((word) => word.replace(/=.*/, ''))
-  const [project, second] = await Promise.all([
-    readProject(parsed.projectOptions, directory, input, named),
-    first && directory === start ? first : readVariables(directory, environmentFiles),
+  const located = locate()
+  const [{ directory, variables }, project] = await Promise.all([
+    located,
+    readProject(
+      parsed.projectOptions,
+      located.then(({ directory }) => directory),
+      input,
+      named,
+    ),
   ])
-  const variables = { ...second, ...first }
   for (const [name, count] of requestedScales(parsed)) {
     const service = project.services[name]
     if (service !== undefined) setReplicaCount(service, count)

@@ -135,5 +135,6 @@ export async function planProject(
   const { name } = local.project
   const state = await observeProject(resources, name, await resources.records.project(name))
   const planner = new ProjectPlanner(resources, state)
+  await planner.countContainers(local)
   return { ...(await planner.place(local)), anonymousVolumes: planner.servicesWithAnonymousVolumes(), state }
 }

@@ -184,13 +184,15 @@ function unitsOf(input: PlacementInput, { services, ties }: Group): Unit[] {
   const containers = services.flatMap((service) =>
     Array.from({ length: replicaCountOf(input.project.services[service]) }, (_, index) => ({
       service,
-      number: index + 1,
+      number: input.project.containerNumbers?.[service]?.[index] ?? index + 1,
     })),
   )
   if (ties.length > 0) return [{ containers, previous: previousHostsOf(input, services) }]
   const previous = input.previous[services[0] as string] ?? {}
   // After containers were removed, the remaining numbers can have gaps.
-  const renumbered = Object.entries(previous).flatMap(([number, host]) => (+number > containers.length ? [host] : []))
+  const renumbered = Object.entries(previous).flatMap(([number, host]) =>
+    containers.some((each) => each.number === +number) ? [] : [host],
+  )
   return containers.map((container) => {
     const host = previous[container.number] ?? renumbered.shift()
     return { containers: [container], previous: host === undefined ? [] : [host] }

@@ -9,6 +9,8 @@ export interface ComposeProject {
   secrets?: Record<string, { file?: string; external?: boolean }>
   /** Not from Compose: the bind mounts that the file writes as `../PATH`, as absolute paths. See `parentPathsOf`. */
   parentPaths?: string[]
+  /** Not from Compose: the numbers that a service's containers will have, if those have gaps. See `predictContainerNumbers`. */
+  containerNumbers?: Record<string, number[]>
 }
 
 export interface ComposeService {

@@ -4,6 +4,7 @@ import { byEffort } from '../../../../../test/effort.ts'
 import { assertMentions } from '../../../../../test/mentions.ts'
 import { matchSnapshot } from '../../../../../test/snapshot.ts'
 import type { ComposeNetwork, ComposeService } from './compose-project.ts'
+import { countGlobalServices, predictContainerNumbers } from './container-counts.ts'
 import { type HostFacts, type Placement, type PlacementInput, placeProject } from './placement.ts'
 
 type Services = Record<string, ComposeService>
@@ -14,7 +15,7 @@ function place(services: Services, { facts, network, ...input }: Setting = {}): 
     name,
     { ...(!service.network_mode && { networks: { default: null } }), ...service },
   ])
-  return placeProject({
+  const whole: PlacementInput = {
     project: { name: 'shop', services: Object.fromEntries(connected), networks: { default: network ?? {} } },
     directory: '/shop',
     hosts: ['a', 'b', 'c'].map((name) => ({
@@ -34,7 +35,11 @@ function place(services: Services, { facts, network, ...input }: Setting = {}): 
     containers: {},
     architectures: {},
     ...input,
-  })
+  }
+  countGlobalServices(whole)
+  const numbers = Object.entries(whole.existing ?? {}).map(([name, hosts]) => [name, Object.keys(hosts).map(Number)])
+  predictContainerNumbers(whole.project, Object.fromEntries(numbers))
+  return placeProject(whole)
 }
 
 /** Such as "web=abc db=b", for three replicas of web. */
@@ -420,5 +425,49 @@ describe('placeProject', () => {
     )
     fc.assert(property, { numRuns: byEffort(500, 20_000) })
     assert.ok(checked > 100, `only ${checked} projects had a placement`)
+  })
+})
+
+describe('a global service', () => {
+  const proxy = (more = {}): Services => ({ proxy: { ...publishes('80'), deploy: { mode: 'global' }, ...more } })
+  const running = (replicas: Record<number, string>) => ({
+    previous: { proxy: replicas },
+    existing: { proxy: replicas },
+  })
+
+  it('gets one container on each matching host', () => {
+    assert.equal(layout(proxy()), 'proxy=abc')
+    assert.equal(layout(proxy(on('b,c'))), 'proxy=bc')
+    assert.equal(
+      layout(proxy({ deploy: { mode: 'global', placement: { constraints: ['node.hostname != b'] } } })),
+      'proxy=ac',
+    )
+  })
+
+  it('gets no new container on a drained or unreachable host, and keeps an existing container there', () => {
+    for (const b of [{ isDrained: true }, { isReachable: false }]) {
+      assert.equal(layout(proxy(), { facts: { b } }), 'proxy=ac')
+      assert.equal(layout(proxy(), { facts: { b }, ...running({ 1: 'a', 2: 'b', 3: 'c' }) }), 'proxy=abc')
+    }
+  })
+
+  it('gives a host that replaces a lost host the number that Compose chooses', () => {
+    assert.deepEqual(place(proxy(), running({ 1: 'a', 3: 'c' })).services.proxy?.replicas, { 1: 'a', 3: 'c', 4: 'b' })
+  })
+
+  it('explains shared data and a label that matches no host', () => {
+    assertMentions(conflict(proxy({ ports: [], ...mounts('/srv/data') })), 'rollcall.data=per-host')
+    assertMentions(conflict(proxy(on('d'))), 'rollcall.host=d')
+  })
+})
+
+describe('replicas whose numbers have gaps', () => {
+  const web = { web: { deploy: { replicas: 3 } } }
+
+  it('stay spread when Compose continues after the highest number', () => {
+    const interrupted = { previous: { web: { 1: 'a', 2: 'b', 3: 'c' } }, existing: { web: { 3: 'c' } } }
+    assert.deepEqual(place(web, interrupted).services.web?.replicas, { 3: 'c', 4: 'a', 5: 'b' })
+    const abandoned = { previous: { web: { 1: 'a', 3: 'c' } }, existing: { web: { 1: 'a', 3: 'c' } } }
+    assert.deepEqual(place(web, abandoned).services.web?.replicas, { 1: 'a', 3: 'c', 4: 'b' })
   })
 })

@@ -30,6 +30,12 @@ describe('unsupportedKeys', () => {
     matchSnapshot(unsupportedKeys({ name: 'shop', services: { app, other } }))
   })
 
+  it('rejects a count for a global service, and an unclear rollcall.interchangeable', () => {
+    const app = { deploy: { mode: 'global', replicas: 2 }, labels: { 'rollcall.interchangeable': 'never' } }
+    const counted = { deploy: { mode: 'global', replicas: 3 }, scale: 3, labels: { 'rollcall.interchangeable': 'No' } }
+    matchSnapshot(unsupportedKeys({ name: 'shop', services: { app, counted } }))
+  })
+
   it('accepts what Compose ignores on a single host', () => {
     const deploy = { update_config: {}, placement: { constraints: ['node.role == manager'], preferences: [{}] } }
     assert.deepEqual(unsupportedKeys({ name: 'shop', services: { app: { deploy } }, secrets }), [])

@@ -1,4 +1,6 @@
 /** The Compose keys that cannot work across hosts. Pure. */
+import { interchangeableLabel } from 'registry/replicas'
+import { typedTruth } from 'registry/typed-values'
 import type { ComposeProject } from './compose-project.ts'
 import { parseConstraint } from './constraints.ts'
 
@@ -13,13 +15,16 @@ export function unsupportedKeys(project: ComposeProject): string[] {
         reject(key, 'Use rollcall.host.')
       if (label === 'rollcall.data' && value !== 'per-host')
         reject(`${key}: "${value}"`, 'Use per-host, or remove the label.')
+      if (label === interchangeableLabel && typedTruth(value).value === undefined)
+        reject(`${key}: "${value}"`, 'Use "false", or remove the label.')
     }
     if (service.deploy?.labels?.['rollcall.host'] !== undefined)
       reject(`services.${name}.deploy.labels.rollcall.host`, `Move the label to services.${name}.labels.`)
-    if (service.deploy?.mode === 'global')
+    // `countGlobalServices` and `--scale` set the scale.
+    if (service.deploy?.mode === 'global' && service.scale === undefined)
       reject(
-        `services.${name}.deploy.mode: global`,
-        'Set deploy.replicas to the number of hosts, and deploy.placement.max_replicas_per_node to 1.',
+        `services.${name}.deploy.mode: global ${service.deploy.replicas === undefined ? 'through the context' : 'with deploy.replicas'}`,
+        service.deploy.replicas === undefined ? 'Run "docker rollcall compose up".' : 'Remove one of the two keys.',
       )
     for (const constraint of service.deploy?.placement?.constraints ?? [])
       if (!parseConstraint(constraint))

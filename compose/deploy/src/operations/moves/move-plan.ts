@@ -10,6 +10,7 @@ import { dataPathsOf, isAnonymousVolume, union } from '../../model/observed-reco
 import { contains } from '../../model/placement/project-data.ts'
 import { listOf } from '../../model/placement/wording.ts'
 import { sharedContainers } from '../../model/requested-project.ts'
+import { inStartOrder } from '../../model/start-order.ts'
 import { containerRootOf, manifestEntryOf } from '../../resources/files/project-files.ts'
 import type { Resources } from '../../resources/resources.ts'
 import type { ProjectState } from '../projects/project-state.ts'
@@ -52,7 +53,7 @@ export async function planMove(
   diskOf: (host: Host) => HostDisk,
 ): Promise<MovePlan> {
   const { service, source, target } = request
-  const originals = inStartOrder(request.originals)
+  const originals = originalsInStartOrder(request.originals)
   const [[dockerRoot = '', targetRoot = ''], owners] = await Promise.all([
     Promise.all([source, target].map(async ({ engine }) => (await engine.info()).DockerRootDir)),
     Promise.all([source, target].map(containerRootOf)),
@@ -230,18 +231,13 @@ async function otherUsers(
 }
 
 /** A container follows those whose namespaces it shares, and the services on which it depends. */
-function inStartOrder(originals: readonly Original[]): Original[] {
-  const [seen, ordered] = [new Set<Original>(), [] as Original[]]
-  const visit = (original: Original): void => {
-    if (seen.has(original)) return
-    seen.add(original)
+function originalsInStartOrder(originals: readonly Original[]): Original[] {
+  return inStartOrder(originals, (original) => {
     const dependencies =
       original.summary.Labels['com.docker.compose.depends_on']?.split(',').map((each) => each.split(':')[0]) ?? []
     const needed = [...sharedContainers(copyRequest(original)), ...dependencies]
-    for (const other of originals)
-      if ([other.summary.Id, other.name, other.identity.service].some((each) => needed.includes(each))) visit(other)
-    ordered.push(original)
-  }
-  originals.forEach(visit)
-  return ordered
+    return originals.filter(({ summary, name, identity }) =>
+      [summary.Id, name, identity.service].some((each) => needed.includes(each)),
+    )
+  })
 }

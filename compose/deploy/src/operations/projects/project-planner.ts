@@ -7,6 +7,7 @@ import { composeIdentity } from '../../model/labels.ts'
 import { ambiguityOf, isAnonymousVolume } from '../../model/observed-record.ts'
 import type { ComposeProject } from '../../model/placement/compose-project.ts'
 import { architectureOf } from '../../model/placement/constraints.ts'
+import { countGlobalServices, predictContainerNumbers } from '../../model/placement/container-counts.ts'
 import { replicaCountOf } from '../../model/placement/groups.ts'
 import {
   type HostFacts,
@@ -68,6 +69,18 @@ export class ProjectPlanner {
       conflicts: [...this.ambiguities(), ...faults, ...mounts.conflicts, ...placement.conflicts],
       warnings: [...mounts.warnings, ...placement.warnings],
     }
+  }
+
+  /** Adds the counts of global services, and the numbers of all containers, to the model. Calls must not overlap. */
+  async countContainers(model: ProjectModel): Promise<void> {
+    const hasGlobal = Object.values(model.project.services).some(({ deploy }) => deploy?.mode === 'global')
+    if (hasGlobal) countGlobalServices(await this.inputOf(model))
+    const existing: Record<string, number[]> = {}
+    for (const { Labels } of this.#state.record.containers) {
+      const { service = '', number = 0, isOneOff = true } = composeIdentity(Labels) ?? {}
+      if (!isOneOff) existing[service] = [...(existing[service] ?? []), number]
+    }
+    predictContainerNumbers(model.project, existing)
   }
 
   /** Calls must not overlap. */

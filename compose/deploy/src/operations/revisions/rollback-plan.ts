@@ -13,6 +13,7 @@ import { configHashOf, identityOfSpecification, isJob } from '../../model/revisi
 import type { ContainerChange, ServicePreview } from '../../model/service-changes.ts'
 import { containerChanges, fileChanges, noChanges, revisionChanges } from '../../model/service-changes.ts'
 import { notesIn } from '../../model/service-notes.ts'
+import { inStartOrder } from '../../model/start-order.ts'
 import type { UpdatePolicy } from '../../model/update-policy.ts'
 import { updatePolicies } from '../../model/update-policy.ts'
 import type { Resources } from '../../resources/resources.ts'
@@ -79,7 +80,7 @@ export async function planRollback(
   const plan: RollbackPlan = { services: [], jobs, omissions: [] }
   for (const service of union(
     names.filter((name) => !stored.has(name)),
-    inStartOrder(model.project),
+    servicesInStartOrder(model.project),
   )) {
     if (jobs.includes(service)) continue
     const entry = latest.services[service]
@@ -135,17 +136,12 @@ function modelOfRevision(name: string, stored: ReadonlyMap<string, StoredRevisio
   return model
 }
 
-function inStartOrder({ services }: ComposeProject): string[] {
-  const [seen, ordered] = [new Set<string>(), [] as string[]]
-  const visit = (name: string): void => {
+function servicesInStartOrder({ services }: ComposeProject): string[] {
+  return inStartOrder(Object.keys(services).sort(), (name) => {
     const { depends_on = {}, volumes_from = [] } = services[name] ?? {}
-    if (seen.has(name) || !(name in services)) return
-    seen.add(name)
-    for (const other of [...Object.keys(depends_on), ...volumes_from]) visit(other.replace(/^service:/, ''))
-    ordered.push(name)
-  }
-  Object.keys(services).sort().forEach(visit)
-  return ordered
+    const needed = [...Object.keys(depends_on), ...volumes_from].map((other) => other.replace(/^service:/, ''))
+    return needed.filter((other) => other in services)
+  })
 }
 
 async function planContainers(
