@@ -197,6 +197,11 @@ export function* clusterStateSteps(
     projects: projectStates(hosts, api.view.containerReports().value, {
       hasLeader: leader !== '',
       hidesHosts: hidesHosts(catalog),
+      moving: api.view
+        .deployments()
+        .flatMap(({ deployment: { Action, Result, Project } }) =>
+          Action === 'move' && Result === 'running' ? Project : [],
+        ),
     }),
     network: networkState(api, hosts),
     servers: serverCounts(api, catalog, lan),

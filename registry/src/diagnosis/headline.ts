@@ -1,14 +1,17 @@
 /** The first two sentences about a cluster, on the overview and in commands. */
 
-import { count, listed, spelled } from '../lib/counts.ts'
-import { privateNetworkService } from '../model.ts'
+import { isOwnService } from '../api/entry-point.ts'
+import { count, listed, shortened, spelled } from '../lib/counts.ts'
 import type { ClusterApi, ClusterState, ServiceCounts } from './cluster-state.ts'
 import { toleranceSentence } from './labels.ts'
 import { code, phrase } from './phrase.ts'
-import type { Problem } from './problems/problem.ts'
+import { downSites, type Problem } from './problems/problem.ts'
 import { projectServices } from './projects/project-state.ts'
 
-export function headline({ services, projects }: ClusterState, { length }: readonly Problem[]): string {
+export function headline({ services, projects }: ClusterState, problems: readonly Problem[]): string {
+  const { length } = problems
+  const down = downSites(problems)
+  if (down.length > 0) return `${shortened(down)} ${down.length === 1 ? 'is' : 'are'} down`
   if (length > 0) return `${spelled(length)} ${length === 1 ? 'problem needs' : 'problems need'} attention`
   const containers = projectServices(projects).flatMap((each) => (each.isJob ? [] : each.containers))
   if (services.size + containers.length === 0) return 'Ready for the first service'
@@ -20,7 +23,7 @@ export function headline({ services, projects }: ClusterState, { length }: reado
 }
 
 export function summary({ hosts, services: all, projects, servers: { spare } }: ClusterState): string {
-  const services = new Map([...all].filter(([name]) => name !== privateNetworkService))
+  const services = new Map([...all].filter(([name]) => !isOwnService(name)))
   const sum = (field: keyof ServiceCounts) => [...services.values()].reduce((total, each) => total + each[field], 0)
   const [instances, answering, unchecked] = [sum('instances'), sum('answering'), sum('unchecked')]
   const containers = projectServices(projects).flatMap((each) => each.containers)

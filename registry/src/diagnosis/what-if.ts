@@ -4,6 +4,7 @@
  */
 import { containerPhase } from '../api/container-meta.ts'
 import { catalogSpelling } from '../api/container-reports.ts'
+import { isOwnService } from '../api/entry-point.ts'
 import { readNetworks } from '../api/spanning-networks.ts'
 import type { WhatIfShape } from '../api/what-if-shape.ts'
 import { count, listed, shortened } from '../lib/counts.ts'
@@ -28,6 +29,7 @@ import { plainText } from './plain-text.ts'
 import { isReady } from './projects/container-conditions.ts'
 import { projectServices, runsOn } from './projects/project-state.ts'
 import { splitData } from './projects/service-faults.ts'
+import { entryWithout, hostNames, sitesOf } from './sites.ts'
 
 type WhatIfApi = ClusterApi & { readonly view: Pick<SessionReads, 'nodeSessions' | 'lockedKeys'> }
 type Consequence = WhatIfShape['Consequences'][number]
@@ -62,6 +64,7 @@ export function* whatIfSteps(
   )
   const consequences = [
     ...unreachableText(state, gone),
+    ...entryText(state, gone),
     ...serviceText(Services),
     ...unansweredText(state, gone, Services),
     writeText(Servers, losesLeader, state.servers.nonVoting, hasCopy),
@@ -93,7 +96,7 @@ function errors(asked: readonly string[], { hosts }: ClusterState, hasHiddenHost
 function servicesWithout({ hosts, projects }: ClusterState, gone: readonly HostState[]): WhatIfShape['Services'] {
   const names = gone.flatMap(({ instances }) => instances.map(({ service }) => service.name))
   const elsewhere = new Map(names.map((name) => [name, new Set<string>()]))
-  elsewhere.delete(privateNetworkService)
+  for (const name of names.filter(isOwnService)) elsewhere.delete(name)
   for (const host of hosts) {
     if (host.isSilent || gone.includes(host)) continue
     for (const instance of host.instances) {
@@ -133,6 +136,30 @@ function unreachableText({ hosts }: ClusterState, gone: readonly HostState[]): C
   if (names.length === 0) return []
   const Text = `${count(names.length, 'other host is', 'other hosts are')} already unreachable: ${shortened(names, namedMax)}.`
   return [{ Topic: 'hosts', Status: 'warning', Text }]
+}
+
+function entryText(state: ClusterState, gone: readonly HostState[]): Consequence[] {
+  const Topic = 'services'
+  const sites = sitesOf(state).filter(({ backends }) => backends.length > 0)
+  const { outcome, lost = [], remaining = [] } = entryWithout(state, gone) ?? {}
+  const named = (some: typeof sites) =>
+    shortened(
+      some.map(({ name }) => name),
+      namedMax,
+    ) || 'all sites'
+  if (outcome === 'none')
+    return [{ Topic, Status: 'critical', Text: `No host would run Traefik, so ${named(sites)} would be down.` }]
+  const unserved = sites.filter(({ backends }) => backends.every(({ host }) => host.isSilent || gone.includes(host)))
+  const consequences: Consequence[] = []
+  if (unserved.length > 0)
+    consequences.push({ Topic, Status: 'critical', Text: `No container would serve ${named(unserved)}.` })
+  if (outcome === 'moves')
+    consequences.push({ Topic, Status: 'passing', Text: `Visitors would reach Traefik on ${hostNames(remaining)}.` })
+  if (outcome === 'stays') {
+    const Text = `Traefik would keep running on ${hostNames(remaining)}, but Rollcall would not move the visitors of ${hostNames(lost)} there. Use a load balancer, --floating-ip or --entry-hook.`
+    consequences.push({ Topic, Status: 'warning', Text })
+  }
+  return consequences
 }
 
 function serviceText(services: WhatIfShape['Services']): Consequence[] {

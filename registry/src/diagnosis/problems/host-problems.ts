@@ -2,6 +2,8 @@
 
 import { cutOffCheckId, type SyncProblem } from '../../agent/members/sync-problems.ts'
 import { catalogSpelling } from '../../api/container-reports.ts'
+import { isOwnService } from '../../api/entry-point.ts'
+import { readNetworks } from '../../api/spanning-networks.ts'
 import { count, shortened } from '../../lib/counts.ts'
 import { isPublicAddress } from '../../lib/ip.ts'
 import { shellWord } from '../../lib/shell-word.ts'
@@ -12,10 +14,12 @@ import { remainingToleranceText, voterNoun } from '../labels.ts'
 import { address, hostAddress } from '../links.ts'
 import { outputEnd } from '../output-line.ts'
 import { phrase, time } from '../phrase.ts'
-import { projectServices } from '../projects/project-state.ts'
+import { isServing } from '../projects/container-conditions.ts'
+import { projectServices, runsOn } from '../projects/project-state.ts'
+import { entryWithout, hostNames, instanceOn } from '../sites.ts'
 import { isBeyondUplink, silentSites, tunnelAdvice } from './path-problems.ts'
 import { collapseAbove, type NextStep, type Problem } from './problem.ts'
-import { lossText, silentId } from './project-problems.ts'
+import { lossText, restoreAdvice, silentId } from './project-problems.ts'
 
 /** Other agents reach this leader, which reaches none of them. Writes succeed, because no other server votes. */
 export const isCutOffSoleVoter = ({ isolation, servers, hosts }: ClusterState): boolean =>
@@ -52,7 +56,7 @@ function unreachedHosts(state: ClusterState): Problem[] {
     topic: 'members',
     tone: 'bad',
     title: `${count(unreached.length, 'host')} cannot be reached at their addresses`,
-    detail: phrase`${namesOf(unreached)}. ${each(unreached[0] as HostState).detail}`,
+    detail: phrase`${hostNames(unreached)}. ${each(unreached[0] as HostState).detail}`,
     next: { address: address('hosts'), label: 'View hosts' },
   }))
 }
@@ -73,19 +77,22 @@ export function silentHosts(state: ClusterState, times: ChangeTimes): Problem[] 
       since: at,
       tone: 'bad',
       title: phrase`${host.node.name} is unreachable${at !== undefined && phrase` (${time(at, 'since')})`}`,
-      detail: `${consequences([host], state)} ${tunnelAdvice(host)?.text ?? natHint(host, state)}`.trim(),
+      detail: [
+        `${consequences([host], state)} ${tunnelAdvice(host)?.text ?? natHint(host, state)}`.trim(),
+        hasLostDeployedService(host, state) && [' ', restoreAdvice(host.node.name)],
+      ],
       next: hostStep(host, 'What to do'),
     }
   }
   const site = ([router, hosts]: (typeof sites)[number]): Problem => {
-    const cause = `${namesOf(hosts)} last connected from ${router}, so the internet connection or the power at that site is probably down.`
+    const cause = `${hostNames(hosts)} last connected from ${router}, so the internet connection or the power at that site is probably down.`
     const [first] = hosts.map(each) as [Problem]
     return {
       id: `silent-site/${router}`,
       topic: 'members',
       since: first.since,
       tone: 'bad',
-      title: phrase`${namesOf(hosts)} are unreachable${first.since !== undefined && phrase` (${time(first.since, 'since')})`}`,
+      title: phrase`${hostNames(hosts)} are unreachable${first.since !== undefined && phrase` (${time(first.since, 'since')})`}`,
       detail:
         `${cause} The hosts reconnect automatically, also from a new address. ${consequences(hosts, state)}`.trim(),
       next: { ...first.next, address: 'hosts#network', label: 'View paths' },
@@ -97,7 +104,7 @@ export function silentHosts(state: ClusterState, times: ChangeTimes): Problem[] 
     topic: 'members',
     tone: 'bad',
     title: `${count(silent.length, 'host')} are unreachable`,
-    detail: phrase`${namesOf(silent)}. ${consequences(silent, state)}`,
+    detail: phrase`${hostNames(silent)}. ${consequences(silent, state)}`,
     next: { address: address('hosts', { health: 'silent' }), label: 'View hosts' },
   }))
   // Without a leader, the catalog is outdated.
@@ -110,17 +117,22 @@ export function silentHosts(state: ClusterState, times: ChangeTimes): Problem[] 
   return [...own.map(unheard), ...sites.map(site), ...others]
 }
 
+function hasLostDeployedService(host: HostState, { projects }: ClusterState): boolean {
+  const deployed = readNetworks(instanceOn(host, privateNetworkService)?.service.meta)?.projects ?? []
+  return projectServices(projects).some(
+    (each) => deployed.includes(each.project) && runsOn(each, [host.node.name]) && !each.containers.some(isServing),
+  )
+}
+
 /** The consequences of losing these hosts. */
 export function consequences(hosts: readonly HostState[], state: ClusterState): string {
   const whose = hosts.length === 1 ? 'Its' : 'Their'
-  const instances = hosts
-    .flatMap((host) => host.instances)
-    .filter(({ service }) => service.name !== privateNetworkService)
+  const instances = hosts.flatMap((host) => host.instances).filter(({ service }) => !isOwnService(service.name))
   const loss = lossText(
     hosts.map(({ node }) => node.name),
     projectServices(state.projects),
   )
-  const sentences = loss === '' ? [] : [loss]
+  const sentences = [entryText(hosts, state), loss].filter((each) => each !== '')
   if (instances.length > 0) {
     const [subject, verb] =
       instances.length === 1
@@ -143,14 +155,20 @@ export function consequences(hosts: readonly HostState[], state: ClusterState): 
   return sentences.join(' ')
 }
 
+function entryText(hosts: readonly HostState[], state: ClusterState): string {
+  const { outcome, lost = [], remaining = [] } = entryWithout(state, hosts) ?? {}
+  if (outcome === undefined) return ''
+  if (outcome === 'none') return 'No other host runs Traefik, so no site is reachable.'
+  const rest = `Traefik still runs on ${hostNames(remaining)}.`
+  return outcome === 'moves' ? rest : `Sites are down for the visitors whom DNS sends to ${hostNames(lost)}. ${rest}`
+}
+
 function agreement({ servers: { voters, answering, spare, nonVoting }, hasLeader }: ClusterState): string[] {
   if (!hasLeader || answering === voters || spare < 0) return []
   return [
     `The cluster still has a quorum (${answering} of ${voters} ${voterNoun(nonVoting)}s) and ${remainingToleranceText(spare)}.`,
   ]
 }
-
-const namesOf = (hosts: readonly HostState[]) => shortened(hosts.map(({ node }) => node.name))
 
 export const syncRemedies: Record<SyncProblem, (host: NodeName) => Pick<NextStep, 'command' | 'on'>> = {
   certificate: () => ({ command: 'registry secure join-token -client' }),
@@ -187,7 +205,7 @@ export function unsyncedHosts(state: ClusterState): Problem[] {
     topic: 'members',
     tone: 'bad',
     title: `${count(unsynced.length, 'host')} are running, but cannot write to the catalog`,
-    detail: phrase`${namesOf(unsynced)}. On ${unsynced[0]?.node.name}: ${each(unsynced[0] as HostState).detail}`,
+    detail: phrase`${hostNames(unsynced)}. On ${unsynced[0]?.node.name}: ${each(unsynced[0] as HostState).detail}`,
     next: { address: address('hosts'), label: 'View hosts' },
   }))
 }
@@ -202,7 +220,7 @@ export function unwellHosts({ hosts }: ClusterState): Problem[] {
     topic: 'members',
     tone: unwell.some(({ health }) => health.tone === 'bad') ? 'bad' : 'warn',
     title: `${count(unwell.length, 'host')} have host checks that are not passing`,
-    detail: `${namesOf(unwell)}.`,
+    detail: `${hostNames(unwell)}.`,
     next: { address: address('hosts', { health: 'unwell' }), label: 'View hosts' },
   }))
 }

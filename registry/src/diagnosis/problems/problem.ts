@@ -19,6 +19,8 @@ export interface Problem {
   service?: ServiceName
   /** The multi-host project that has the problem, if it is one. */
   project?: string
+  /** The website that no visitor can use, if the problem is that outage. */
+  downSite?: string
   /** When the problem began by the wall clock, if that is known. */
   since?: Millis | undefined
   /** A sentence without a full stop. */
@@ -52,3 +54,6 @@ export function collapseAbove<Item>(
 ): Problem[] {
   return items.length > rowsMax ? [{ ...collapsed(items), parts: () => items.map(each) }] : items.map(each)
 }
+
+export const downSites = (problems: readonly Problem[]): string[] =>
+  problems.flatMap((each) => (each.id === 'sites' && each.parts?.()) || each).flatMap(({ downSite }) => downSite ?? [])

@@ -16,14 +16,16 @@ import { messageProblems } from './message-problems.ts'
 import { missingNameProblems } from './missing-name-problems.ts'
 import { nameProblems } from './name-problems.ts'
 import { lostUplink, relayedNeighbours } from './path-problems.ts'
-import type { Problem } from './problem.ts'
+import { downSites, type Problem } from './problem.ts'
 import { projectProblems } from './project-problems.ts'
 import { registrationProblems } from './registration-problems.ts'
 import { ruleProblems } from './rule-problems.ts'
+import { siteProblems } from './site-problems.ts'
 
 /** The problems of the cluster, and those of this agent alone. */
 export function allProblems(agent: string, state: ClusterState, times: ChangeTimes, facts: OwnFacts): Problem[] {
-  return [...ownProblems(agent, facts), ...clusterProblems(state, times, facts.clock.wall())]
+  const problems = [...ownProblems(agent, facts), ...clusterProblems(state, times, facts.clock.wall())]
+  return problems.sort((one, other) => Number(downSites([other]).length > 0) - Number(downSites([one]).length > 0))
 }
 
 /** The problems that only this agent knows. */
@@ -66,5 +68,7 @@ export function clusterProblems(state: ClusterState, times: ChangeTimes, now: nu
     ...ruleProblems(state),
   ]
   problems.push(...missingNameProblems(state, problems))
+  // A host that is cut off cannot tell what visitors see.
+  if (uplink.length === 0 && state.isolation === undefined) problems.unshift(...siteProblems(state, problems))
   return [...problems.filter(({ tone }) => tone === 'bad'), ...problems.filter(({ tone }) => tone === 'warn')]
 }

@@ -48,8 +48,14 @@ function faultProblem(service: ProjectService, services: readonly ProjectService
   const { kind, tone, containers } = service.fault as ServiceFault
   const [first] = containers as [ContainerState]
   const name = service.qualifiedName
+  if (kind === 'moving')
+    return {
+      ...{ ...about(service, `registry projects ${service.project}`), id: faultId(service), tone },
+      title: `${name} is moving`,
+      detail: `The service is stopped while "docker rollcall move" copies its data between ${listed(hostsOf(containers))}. ${affectedText([service], services)}`,
+    }
   const serving = service.containers.filter(isServing)
-  const titles: Record<ServiceFault['kind'], string> = {
+  const titles: Record<typeof kind, string> = {
     down: service.isJob
       ? `${name} has failed`
       : containers.every(isRecovering)
@@ -59,7 +65,7 @@ function faultProblem(service: ProjectService, services: readonly ProjectService
     degraded: `${containers.length} of ${count(service.containers.length, 'container')} of ${name} ${containers.length === 1 ? 'is' : 'are'} down`,
     suspect: `${name} is stopped`,
   }
-  const effects: Record<ServiceFault['kind'], Phrase> = {
+  const effects: Record<typeof kind, Phrase> = {
     down: dependentsText(service),
     hiding: `Containers on ${first.host} always use the local ${service.name}, so they cannot reach ${shortened(serving.map(containerName))}. `,
     degraded: `${shortened(serving.map(containerName))} ${serving.length === 1 ? 'is' : 'are'} still running. `,
@@ -144,6 +150,9 @@ function outdatedHosts(state: ClusterState, services: readonly ProjectService[])
     next: { address: hostAddress(host), label: 'View host', command: 'docker ps -a --filter name=network', on: host },
   }))
 }
+
+export const restoreAdvice = (host: NodeName): Phrase =>
+  phrase`Start ${host} again. If it has failed permanently, run ${code(`docker rollcall abandon ${host}`)}, restore its data from a backup, and run ${code('docker rollcall compose up -d')} (docs/guides/replace-host.md).`
 
 const namedMax = 12
 

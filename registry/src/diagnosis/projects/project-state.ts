@@ -3,6 +3,7 @@
  * Containers come from the hosts' reports. For a host without a report, as during an upgrade, the Meta of the private network has
  * the names of its containers and whether they run.
  */
+import { abandonedCheckId } from '../../api/abandoned-hosts.ts'
 import { type ContainerReport, qualifiedName, type ReportedContainer } from '../../api/container-reports.ts'
 import type { ProjectHostShape } from '../../api/project-shapes.ts'
 import { oneOffServiceOf, serviceOf, setupNotes } from '../../api/project-text.ts'
@@ -47,17 +48,19 @@ interface HostContainers {
 const collator = new Intl.Collator('en', { numeric: true })
 const byName = (one: { name: string }, other: { name: string }): number => collator.compare(one.name, other.name)
 
-/** The projects, sorted by name. @param hosts sorted by name */
+/** The projects, sorted by name. `moving` lists the projects with a running move. @param hosts sorted by name */
 export function projectStates(
   hosts: readonly HostState[],
   reports: readonly HostReport[],
-  { hasLeader, hidesHosts }: { hasLeader: boolean; hidesHosts: boolean },
+  { hasLeader, hidesHosts, moving = [] }: { hasLeader: boolean; hidesHosts: boolean; moving?: readonly string[] },
 ): ProjectState[] {
   const announced = hosts.flatMap(({ node, instances }) => {
     const network = instances.find(({ service }) => service.name === privateNetworkService)
     return network === undefined ? [] : readProjects(node.name, network.service.meta)
   })
-  const all = hosts.map((host) => {
+  // No client reaches the containers of an abandoned host.
+  const included = hosts.filter(({ checks }) => !checks.some(({ id }) => id === abandonedCheckId))
+  const all = included.map((host) => {
     const listed = announced.find((each) => each.host === host.node.name)
     return hostContainers(host, reportOf(reports, host.node.name), listed, hasLeader)
   })
@@ -70,7 +73,7 @@ export function projectStates(
     return {
       name,
       hosts: members.map(({ name, report }) => ({ name, report })),
-      services: withFaults(servicesOf(containers)),
+      services: withFaults(servicesOf(containers), moving.includes(name)),
       notes: setupNotes(listing, hidesHosts),
     }
   })

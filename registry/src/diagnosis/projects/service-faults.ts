@@ -17,21 +17,24 @@ export interface ServiceFault {
    * - `hiding`: a local container that does not serve keeps the clients on its host from reaching containers on other hosts.
    * - `degraded`: some containers serve, and another has failed or is needed.
    * - `suspect`: the service is stopped, and a proxy may need it. Lookups within a host, or before an upgrade, are not known.
+   * - `moving`: a running `docker rollcall move` has created the service's containers on a second host.
    */
-  kind: 'down' | 'hiding' | 'degraded' | 'suspect'
+  kind: 'down' | 'hiding' | 'degraded' | 'suspect' | 'moving'
   tone: 'warn' | 'bad'
   /** The containers at fault; never empty. */
   containers: ContainerState[]
 }
 
 /** Sets `fault` and `cause` of the services of one project. */
-export function withFaults(services: ProjectService[]): ProjectService[] {
+export function withFaults(services: ProjectService[], hasRunningMove = false): ProjectService[] {
   const all = services.flatMap(({ containers }) => containers)
-  for (const service of services)
-    service.fault = faultOf(
-      service,
-      all.filter((each) => !service.containers.includes(each) && isActive(each)),
-    )
+  for (const service of services) {
+    const { containers } = service
+    const hasCopies = new Set(containers.map(({ name }) => name)).size < containers.length
+    const others = all.filter((each) => !containers.includes(each) && isActive(each))
+    service.fault =
+      hasRunningMove && hasCopies ? { kind: 'moving', tone: 'warn', containers } : faultOf(service, others)
+  }
   const causes = possibleCauses(services)
   for (const [service, found] of causes) service.cause = found.find((each) => !causes.get(each)?.length)
   return services
@@ -92,6 +95,7 @@ const onSameHost = (container: ContainerState, all: readonly ContainerState[]): 
 
 /** A container can get into these conditions because a dependency is down. */
 const mayFollow = ({ fault }: ProjectService): boolean =>
+  fault?.kind !== 'moving' &&
   fault?.containers.every(
     (each) => ['unhealthy', 'looping', 'crashed', 'stalled'].includes(each.condition) || isRecovering(each),
   ) === true
@@ -118,7 +122,11 @@ function possibleCauses(services: readonly ProjectService[]): Map<ProjectService
 function isOut({ fault, containers, isJob }: ProjectService): boolean {
   const isAway = ({ condition, state }: ContainerState) =>
     condition === 'changing' || (condition === 'unknown' && state === 'running')
-  return fault?.tone === 'bad' || (!isJob && !containers.some(isServing) && containers.some(isAway))
+  return (
+    fault?.tone === 'bad' ||
+    fault?.kind === 'moving' ||
+    (!isJob && !containers.some(isServing) && containers.some(isAway))
+  )
 }
 
 /** Works on the positions of the services, because a project can have 1,000 services with 64 dependencies each. */
@@ -138,9 +146,9 @@ function allDependencies(
 }
 
 /** The containers with data, if the service has such containers on several hosts and no label says that this is intended. */
-export function splitData({ containers, isJob }: ProjectService): ContainerState[] {
+export function splitData({ containers, isJob, fault }: ProjectService): ContainerState[] {
   // The label reaches the hosts one after the other.
-  if (isJob || containers.some(({ hasDataPerHost }) => hasDataPerHost)) return []
+  if (isJob || fault?.kind === 'moving' || containers.some(({ hasDataPerHost }) => hasDataPerHost)) return []
   const withData = containers.filter(({ mounts }) => mounts.some(isData))
   return new Set(withData.map(({ host }) => host)).size > 1 ? withData : []
 }

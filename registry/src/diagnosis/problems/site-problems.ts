@@ -1,0 +1,214 @@
+/** What the visitors of the websites see, with the cause and the way back. These problems come before all others. */
+import { isStarting } from '../../api/container-meta.ts'
+import {
+  entryMeta,
+  entryNotices,
+  entryService,
+  floatingMeta,
+  floatingService,
+  proxyContainer,
+} from '../../api/entry-point.ts'
+import type { Notice } from '../../api/notices.ts'
+import { count, shortened } from '../../lib/counts.ts'
+import type { ClusterState, HostState } from '../cluster-state.ts'
+import { address, hostAddress, serviceAddress } from '../links.ts'
+import { code, type Phrase, phrase } from '../phrase.ts'
+import { isServing } from '../projects/container-conditions.ts'
+import { projectServices, runsOn } from '../projects/project-state.ts'
+import { entryHosts, floatingAddressOf, hasWorkingProxy, hostNames, instanceOn, type Site, sitesOf } from '../sites.ts'
+import { hostStep } from './host-problems.ts'
+import { collapseAbove, type NextStep, type Problem } from './problem.ts'
+import { restoreAdvice } from './project-problems.ts'
+
+type Explanation = Pick<Problem, 'detail' | 'next'>
+
+/** @param others the cluster's other problems, which may be the cause */
+export function siteProblems(state: ClusterState, others: readonly Problem[]): Problem[] {
+  const sites = sitesOf(state)
+  const proxies = entryHosts(state).filter(hasWorkingProxy)
+  const entryFault = entryFaultOf(state, proxies)
+  const outages = sites.flatMap((site) => outageOf(site, state, proxies, entryFault, others) ?? [])
+  const certificates = sites.flatMap((site) => certificateProblem(site, proxies) ?? [])
+  return [
+    ...collapseAbove(outages, (each) => each, many('sites', 'are down or failing')),
+    ...collapseAbove(certificates, (each) => each, many('site-certificates', 'lack a valid certificate')),
+    ...sharedAddresses(state),
+    ...missingHttps(proxies),
+    ...proxies.flatMap(hookProblem),
+  ]
+}
+
+const noticeOn = ({ notices }: HostState, kind: string, subject = ''): Notice | undefined =>
+  notices.find((each) => each.kind === kind && each.subject === subject)
+
+const stepOn = ({ node }: HostState, command: string): NextStep => ({
+  ...{ address: hostAddress(node.name), label: 'View host' },
+  ...{ command, on: node.name },
+})
+
+function holdsAddress(host: HostState): boolean {
+  const instance = instanceOn(host, floatingService)
+  return !host.isSilent && instance?.isLeftOut === false && instance.service.meta?.[floatingMeta.isHeld] !== undefined
+}
+
+/** Why no visitor reaches any site. */
+function entryFaultOf(state: ClusterState, proxies: readonly HostState[]): Explanation | undefined {
+  const all = entryHosts(state)
+  const [first] = all
+  if (first === undefined) return undefined
+  const stopped = all.filter(({ isSilent }) => !isSilent)
+  if (proxies.length === 0 && stopped[0] !== undefined)
+    return {
+      detail: phrase`Traefik does not respond on ${hostNames(stopped)}. See ${code(`docker logs ${proxyContainer}`)}, then start Traefik again.`,
+      next: stepOn(stopped[0], `docker restart ${proxyContainer}`),
+    }
+  if (proxies.length === 0)
+    return {
+      detail: phrase`Traefik runs only on ${hostNames(all)}, which ${all.length === 1 ? 'is' : 'are'} unreachable. Start ${first.node.name} again, or run ${code('scripts/join.sh --with traefik --https EMAIL')} on another host and point the domain to that host.`,
+      next: hostStep(first, 'View host'),
+    }
+  const standby = proxies.find(floatingAddressOf)
+  // Without a leader, the catalog does not learn of a new holder.
+  if (standby === undefined || !state.hasLeader || all.some(holdsAddress)) return undefined
+  return {
+    detail: `No host holds the floating address ${floatingAddressOf(standby)}. Another host usually takes the address within five seconds.`,
+    next: stepOn(standby, `docker logs --tail 20 ${floatingService}`),
+  }
+}
+
+function outageOf(
+  site: Site,
+  state: ClusterState,
+  proxies: readonly HostState[],
+  entryFault: Explanation | undefined,
+  others: readonly Problem[],
+): Problem | undefined {
+  const { name, backends, services } = site
+  const isMeantToRun =
+    backends.length > 0 || services.some(({ fault }) => fault !== undefined && fault.kind !== 'suspect')
+  if (!isMeantToRun) return undefined
+  const about = {
+    id: `site/${name}`,
+    topic: 'services',
+    tone: 'bad',
+    ...(services[0] && { project: services[0].project }),
+  } as const
+  const down = { ...about, title: `${name} is down`, downSite: name }
+  if (entryFault !== undefined) return { ...down, ...entryFault }
+  const failing = proxies.filter((host) => noticeOn(host, entryNotices.site, name))
+  const notice = failing[0] && noticeOn(failing[0], entryNotices.site, name)
+  if (notice === undefined && hasBackend(site)) return undefined
+  const symptom = notice === undefined ? 'No container serves the site.' : `The site ${notice.reason}.`
+  const cause = causeOf(site, state, others)
+  if (notice === undefined || failing.length === proxies.length)
+    return { ...down, since: notice?.since, detail: [symptom, ' ', cause.detail], next: cause.next }
+  return {
+    ...{ ...about, since: notice.since, title: `${name} fails through the proxy on ${hostNames(failing)}` },
+    detail: `${symptom} It works through ${hostNames(proxies.filter((host) => !failing.includes(host)))}.`,
+    next: stepOn(failing[0] as HostState, `docker logs --tail 20 ${proxyContainer}`),
+  }
+}
+
+/** A container that is starting or being replaced counts. */
+const hasBackend = ({ backends, services }: Site): boolean =>
+  backends.some(({ host, instance }) => !host.isSilent && (!instance.isLeftOut || instance.checks.some(isStarting))) ||
+  services.some(({ containers }) => containers.some(({ condition }) => ['starting', 'changing'].includes(condition))) ||
+  (backends.length === 0 && services.some(({ containers }) => containers.some(isServing)))
+
+/** A silent host that had the only container of a service in the site's project, or else the first problem of that project. */
+function causeOf({ backends, services }: Site, state: ClusterState, others: readonly Problem[]): Explanation {
+  const projects = services.map(({ project }) => project)
+  const missing = projectServices(state.projects).filter(
+    ({ project, containers }) => projects.includes(project) && !containers.some(isServing),
+  )
+  const lostOn = ({ node }: HostState) => missing.filter((each) => runsOn(each, [node.name]))
+  const hasAllBackends = (host: HostState) => backends.length > 0 && backends.every((each) => each.host === host)
+  const host = state.hosts.find((each) => each.isSilent && (lostOn(each).length > 0 || hasAllBackends(each)))
+  const service = backends[0]?.instance.service.name ?? services[0]?.qualifiedName ?? ''
+  if (host !== undefined) {
+    const lost = lostOn(host).map(({ qualifiedName }) => qualifiedName)
+    const advice: Phrase = lost.length > 0 ? restoreAdvice(host.node.name) : `Start ${host.node.name} again.`
+    const detail = phrase`${host.node.name} is unreachable, and no other host runs ${shortened(lost) || service}. ${advice}`
+    return { detail, next: hostStep(host, 'View host') }
+  }
+  const cause = others
+    .flatMap((each) => each.parts?.() ?? each)
+    .find((each) => projects.includes(each.project ?? '') || each.service === service)
+  if (cause !== undefined) return { detail: phrase`${cause.title}.`, next: cause.next }
+  const command = projects[0]
+    ? `docker rollcall compose -p ${projects[0]} logs --tail 20`
+    : `registry status ${service}`
+  return {
+    detail: "See the logs of the site's containers.",
+    next: { address: serviceAddress(service), label: 'View service', command },
+  }
+}
+
+function certificateProblem({ name }: Site, proxies: readonly HostState[]): Problem | undefined {
+  const hosts = proxies.filter((host) => noticeOn(host, entryNotices.certificate, name))
+  const [first] = hosts
+  if (first === undefined) return undefined
+  const { reason, since } = noticeOn(first, entryNotices.certificate, name) as Notice
+  return {
+    ...{ id: `site-certificate/${name}`, topic: 'services', tone: 'bad', since },
+    title: `${name} ${reason} on ${hostNames(hosts)}`,
+    detail: phrase`Traefik cannot obtain or renew the certificate, which browsers require. Check that the domain leads to a proxy, and that port 80 of every proxy is reachable from the other hosts. ${code(`docker logs ${proxyContainer}`)} has the reason. Traefik orders the certificate again when it restarts.`,
+    next: stepOn(first, `docker restart ${proxyContainer}`),
+  }
+}
+
+function sharedAddresses(state: ClusterState): Problem[] {
+  const holders = state.hasLeader ? state.hosts.filter(holdsAddress) : []
+  return [...Map.groupBy(holders, floatingAddressOf)].flatMap(([floating, hosts]): Problem[] => {
+    const [first, second] = hosts
+    if (first === undefined || second === undefined) return []
+    return [
+      {
+        ...{ id: `floating/${floating}`, topic: 'services', tone: 'bad' },
+        title: `${hostNames(hosts)} hold the floating address ${floating} at the same time`,
+        detail:
+          "Visitors' connections may break. Allow VRRP (IP protocol 112) between these hosts in the firewall of each host.",
+        next: stepOn(first, `ufw allow proto vrrp from ${instanceOn(second, floatingService)?.service.address}`),
+      },
+    ]
+  })
+}
+
+/** A proxy that can take over the address, but would refuse the visitors of port 443. */
+function missingHttps(proxies: readonly HostState[]): Problem[] {
+  const metaOf = (host: HostState) => instanceOn(host, entryService)?.service.meta ?? {}
+  const sharing = proxies.filter((host) => floatingAddressOf(host) ?? metaOf(host)[entryMeta.hasHook])
+  const plain = sharing.filter((host) => !metaOf(host)[entryMeta.hasHttps])
+  if (plain[0] === undefined || plain.length === sharing.length) return []
+  return [
+    {
+      ...{ id: 'entry-https', topic: 'services', tone: 'bad' },
+      title: `Traefik on ${hostNames(plain)} serves no HTTPS`,
+      detail:
+        'The other entry hosts serve HTTPS. The sites are down while their address leads to a host without HTTPS.',
+      next: stepOn(plain[0], 'scripts/join.sh --https EMAIL'),
+    },
+  ]
+}
+
+function hookProblem(host: HostState): Problem[] {
+  const notice = noticeOn(host, entryNotices.hook)
+  if (notice === undefined) return []
+  const { name } = host.node
+  return [
+    {
+      ...{ id: `entry-hook/${hostAddress(name)}`, topic: 'services', tone: 'bad', host: name, since: notice.since },
+      title: `The entry hook fails on ${name}`,
+      detail: phrase`The hook ${notice.reason}, so the address of the sites may lead to a failed host. Correct the hook, then run ${code('scripts/join.sh --entry-hook FILE')} on each entry host.`,
+      next: stepOn(host, 'docker logs --tail 20 rollcall-entry'),
+    },
+  ]
+}
+
+const many =
+  (id: string, text: string) =>
+  (problems: readonly Problem[]): Problem => ({
+    ...{ id, topic: 'services', tone: 'bad', title: `${count(problems.length, 'site')} ${text}` },
+    detail: [problems.map(({ title }) => phrase`${title}. `), problems[0]?.detail],
+    next: problems[0]?.next ?? { address: address('services'), label: 'View services' },
+  })
