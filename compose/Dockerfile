@@ -1,4 +1,4 @@
-# The four images, one target each. Every image carries one bundled program (scripts/packages/parts.ts) and the Node that runs it.
+# The images, one target each. Every image carries one bundled program (scripts/packages/parts.ts) and the Node that runs it.
 #
 #   docker compose up -d       in this folder: builds images that are missing. Docker alone is enough
 #   scripts/images.sh          builds them anew; faster where npm is installed
@@ -82,7 +82,7 @@ LABEL org.opencontainers.image.title="rollcall/registrator" org.opencontainers.i
       org.opencontainers.image.description="Registers a Docker host's containers as services" \
       org.opencontainers.image.licenses="Apache-2.0"
 COPY --from=programs /rollcall/compose/image/registrator /usr/local/bin/registrator
-COPY --from=programs /rollcall/dist/starter.mjs /rollcall/dist/registrator.mjs /usr/local/lib/rollcall/
+COPY --from=programs /rollcall/dist/starter.mjs /rollcall/dist/entry.mjs /rollcall/dist/registrator.mjs /usr/local/lib/rollcall/
 COPY --from=programs /rollcall/dist/registrator-parts /usr/local/lib/rollcall/registrator-parts
 # scripts/host/docker-plugin.sh copies the Docker CLI plugin to the host.
 LABEL rollcall.plugin="yes"
@@ -121,8 +121,7 @@ USER 10001:10001
 STOPSIGNAL SIGTERM
 ENTRYPOINT ["/usr/local/bin/init", "INT TERM", "node", "--disable-sigusr1", "/usr/local/lib/rollcall/distributed_client.mjs"]
 
-# rollcall/network: connects the containers of all hosts (docs/guides/private-network.md). Changes the network of its host, so it runs as root there.
-FROM ${RUNTIME_IMAGE:-${NODE_IMAGE}} AS network
+FROM ${RUNTIME_IMAGE:-${NODE_IMAGE}} AS network-tools
 # Before anything that changes with a release, so that an upgrade needs no Debian mirror. Nor does a base image that has them.
 RUN set -e; \
     if ! command -v wg >/dev/null; then \
@@ -134,6 +133,9 @@ RUN set -e; \
     [ -L /var/run ] || { rmdir /var/run && ln -s /run /var/run; }; \
     # Mount point of its volume. With userns-remap, this container's root does not own the files of its image.
     mkdir -m 777 /data
+
+# rollcall/network: connects the containers of all hosts (docs/guides/private-network.md). Changes the network of its host, so it runs as root there.
+FROM network-tools AS network
 ARG VERSION=0.7.0
 LABEL org.opencontainers.image.title="rollcall/network" org.opencontainers.image.version="${VERSION}" \
       org.opencontainers.image.description="Connects the containers of all hosts in one private network" \
@@ -145,3 +147,23 @@ COPY --from=programs /rollcall/dist/registrator-parts /usr/local/lib/rollcall/re
 ENV NODE_ENV=production SERVICE_IGNORE=1
 STOPSIGNAL SIGTERM
 ENTRYPOINT ["/usr/local/bin/registrator", "network"]
+
+# rollcall/entry: keepalived for a floating address, and the programs that an entry hook may use (docs/reference/entry-point.md).
+# It is the last stage, so that only the hosts that need it install these packages.
+FROM network-tools AS entry
+RUN set -e; \
+    if ! command -v keepalived >/dev/null; then \
+      apt-get update; \
+      apt-get install -y --no-install-recommends ca-certificates curl jq keepalived; \
+      rm -rf /var/lib/apt/lists/*; \
+    fi
+ARG VERSION=0.7.0
+LABEL org.opencontainers.image.title="rollcall/entry" org.opencontainers.image.version="${VERSION}" \
+      org.opencontainers.image.description="Moves the address of the websites to a healthy proxy" \
+      org.opencontainers.image.licenses="Apache-2.0" com.centurylinklabs.watchtower.enable="false"
+COPY --from=programs /rollcall/base /
+COPY --from=programs /rollcall/dist/entry.mjs /usr/local/lib/rollcall/
+COPY --from=programs /rollcall/dist/registrator-parts /usr/local/lib/rollcall/registrator-parts
+ENV NODE_ENV=production SERVICE_IGNORE=1
+STOPSIGNAL SIGTERM
+ENTRYPOINT ["/usr/local/bin/init", "INT TERM", "node", "--disable-sigusr1", "/usr/local/lib/rollcall/entry.mjs"]

@@ -5,7 +5,7 @@
 #   scripts/images.sh [--stand-in] [--redis] [NAME...]
 #   scripts/images.sh --older [NAME...]
 #
-#   NAME         registry, registrator, distributed_app, distributed_client or network (default: all except network).
+#   NAME         registry, registrator, distributed_app, distributed_client, network or entry (default: the first four).
 #   --older      Do not build. List the images that were built from sources other than the current sources.
 #   --redis      Also build rollcall/redis from Debian's package.
 #   --stand-in   Build the base image locally (scripts/base-image.sh) instead of pulling it. The demo and the tests
@@ -45,8 +45,8 @@ for argument in "$@"; do
       sed -n '2,/^set -euo/{/^set -euo/d;s/^# \{0,1\}//;p}' "${BASH_SOURCE[0]}"
       exit 0
       ;;
-    registry | registrator | distributed_app | distributed_client | network) names+=("$argument") ;;
-    *) fail "expected --stand-in, --redis or any of ${all[*]} network, received \"$argument\"" ;;
+    registry | registrator | distributed_app | distributed_client | network | entry) names+=("$argument") ;;
+    *) fail "expected --stand-in, --redis or any of ${all[*]} network entry, received \"$argument\"" ;;
   esac
 done
 ((${#names[@]} > 0)) || names=("${all[@]}")

@@ -14,7 +14,8 @@
 #                        @FILE to read it from a file.
 #   USER@HOST            Another host to add or upgrade over SSH, also written ssh://[USER@]HOST[:PORT]. The host
 #                        needs only Docker with Compose. --secure, --insecure, --network, --no-network, --projects
-#                        and --docker-dns apply to all hosts. All other options apply only to this host.
+#                        and --docker-dns apply to all hosts. With --floating-ip or --entry-hook, the options for
+#                        Traefik also apply to the first two of these hosts. All other options apply only to this host.
 #
 # Security (docs/guides/security.md):
 #   --secure             Secure the cluster: hosts need a join token, and requests need an ACL token. On the first
@@ -46,6 +47,11 @@
 #   --no-traefik         Remove Traefik from this host.
 #   --https EMAIL        Get certificates for Traefik from Let's Encrypt. By passing your email address, you accept
 #                        the terms of Let's Encrypt. Pass "" to return to plain HTTP.
+#   --floating-ip ADDRESS
+#                        Share this unused IPv4 address of your network with the other hosts that have the same
+#                        option. keepalived moves the address to a host whose Traefik works. Pass "" to stop.
+#   --entry-hook FILE    Instead, run this script on one host whose Traefik works, to point a cloud address or a
+#                        DNS record to that host (docs/reference/entry-point.md). Pass "" to stop.
 #
 # Voting (docs/guides/hosts.md):
 #   --no-vote            Make this host a non-voting server. It stores all data and answers DNS queries, but writes
@@ -91,6 +97,7 @@ source "$root/scripts/host/protection.sh"
 source "$root/scripts/host/management-token.sh"
 source "$root/scripts/host/private-network.sh"
 source "$root/scripts/host/boot-routes.sh"
+source "$root/scripts/host/shutdown-unit.sh"
 source "$root/scripts/host/docker-dns.sh"
 source "$root/scripts/host/firewall-advice.sh"
 source "$root/scripts/host/join-files.sh"
@@ -142,8 +149,11 @@ main() {
   set_up_names
   registry=$(container_name registry)
   save_deploy_token
+  [[ $traefik != yes ]] || check_floating_address
+  # The first host takes the address, and a faulty hook reaches no other host.
+  [[ -z ${shares_entry_point:-} ]] || start_traefik
   set_up_further_hosts
-  start_traefik
+  [[ -n ${shares_entry_point:-} ]] || start_traefik
   end_if_over_ssh
   await_votes
   say_membership
@@ -175,6 +185,11 @@ parse_arguments() {
       --https)
         (($# > 1)) && [[ $2 != -* ]] || fail '--https requires your email address; pass "" to return to plain HTTP'
         acme_email=$2
+        shift
+        ;;
+      --floating-ip | --entry-hook)
+        (($# > 1)) && [[ $2 != -* ]] || fail "$1 requires a value; pass \"\" to stop using the option"
+        if [[ $1 == --floating-ip ]]; then floating_ip=$2; else entry_hook=$2; fi
         shift
         ;;
       --no-traefik) traefik=no ;;
@@ -344,6 +359,7 @@ build_needed_images() {
   # The other hosts of the demo may get their images from the first one. One whose images were loaded may lack the tools to build more.
   if [[ -z $join_ip ]] && ((${#needed[@]} > 2)) && { has_images "${demo[@]}" || ! has_images "${needed[@]}"; }; then needed=("${demo[@]}"); fi
   ! has_network || needed+=(network)
+  ! moves_address || needed+=(entry)
   build_images "${needed[@]}"
   [[ -z $build_failed ]] || say 'the build failed (see above); continuing with the existing images'
 }
@@ -421,6 +437,7 @@ start_project() {
   install_commands
   install_plugin
   ! has_network || install_boot_routes
+  ! has_network || install_shutdown_unit
 }
 
 # Compose ignores the services of disabled profiles, so their containers would keep running.

@@ -36,6 +36,7 @@ source "$root/scripts/host/dns-standby.sh"
 source "$root/scripts/host/join-files.sh"
 source "$root/scripts/host/private-network.sh"
 source "$root/scripts/host/boot-routes.sh"
+source "$root/scripts/host/shutdown-unit.sh"
 source "$root/scripts/host/traefik.sh"
 source "$root/scripts/host/docker-dns.sh"
 source "$root/scripts/host/leave-docker-dns.sh"
@@ -92,7 +93,7 @@ volumes() {
   docker volume ls --filter "label=com.docker.compose.project=$project" --format '{{.Name}} {{.Label "com.docker.compose.volume"}}' |
     sed -nE 's/ (registry-data|network-data|host-dns|traefik-acme|(registrator|app|client|network)-credentials)$//p'
 }
-images() { docker image ls --format '{{.Repository}}:{{.Tag}}' | grep -E '^rollcall/(registry|registrator|distributed_app|distributed_client|network):' || true; }
+images() { docker image ls --format '{{.Repository}}:{{.Tag}}' | grep -E '^rollcall/(registry|registrator|distributed_app|distributed_client|network|entry):' || true; }
 # Former builds, and the stages that the classic builder leaves: that of compose/Dockerfile which makes the programs has no label.
 untagged_images() {
   docker images -q --no-trunc --filter dangling=true | xargs -r docker image inspect --format '{{.Id}} {{json .Config}}' |
@@ -253,7 +254,7 @@ purge_all() {
   # Docker keeps images that containers use, and `say_what_stays` names them.
   images | xargs -r docker image rm 2>&1 >/dev/null | sed '/conflict: /d' >&2 || true
   untagged_images | xargs -r docker image rm >/dev/null 2>&1 || true
-  rm -f "$env_file"
+  rm -f "$env_file" "$hook_file" "$root/compose/acme-ca.pem"
 }
 
 # The files that scripts/host-dns.sh has written.
@@ -274,11 +275,13 @@ say_what_goes() {
   say 'the following parts of Rollcall will be removed from this host:'
   containers "$programs|registry" | xargs -r docker inspect --format '{{.Name}}' | sed 's|^/||' | say_removed containers
   docker ps -a --filter "name=^/?$traefik_container\$" --format '{{.Names}}' | say_removed 'Traefik, which serves the websites of all hosts'
+  entry_containers | say_removed 'the containers of the entry point'
   { installed_commands && installed_plugins; } | say_removed commands
   [[ -n $purge ]] || return 0
   volumes | say_removed 'volumes, including all their data'
   images | say_removed images
   [[ ! -e $env_file ]] || say '  settings: compose/.env'
+  [[ ! -e $hook_file ]] || say '  the copy of the entry hook: compose/entry-hook'
 }
 
 # The directory belongs to the user's containers. Only root may be able to read it.
@@ -303,6 +306,7 @@ say_what_stays() {
   [[ -z $purge || ${env_values[TRAEFIK]:-} != yes ]] ||
     say "kept Traefik's image, because other containers might use it. To delete it: docker image rm ${env_values[TRAEFIK_IMAGE]:-traefik:v3}"
   say_kept_projects
+  say_kept_hook
   [[ ! -e $env_file ]] || say 'kept the settings in compose/.env'
   [[ -d $root/registry/src ]] || say "kept the scripts and Compose files. To delete them: rm -r$(printf ' %q' "$root"/{scripts,compose})"
   [[ -n $purge || (-z $data$images && ! -e $env_file) ]] || say 'to delete the data, images and settings in one step, run scripts/leave.sh --purge'
@@ -369,6 +373,8 @@ leave_here() {
     say_network_guests
     announce_docker_dns
     confirm 'Continue?' "$risk"
+    # The other entry hosts take over while this host's Traefik still works.
+    remove_entry_point
     is_in_tunnel || remove_private_network "$([[ -n $registry && -z $left ]] || echo yes)"
     # The first host joins nobody: started again, it would begin a cluster of its own.
     if [[ -n $member && -e $env_file && -z ${env_values[JOIN_IP]:-} ]]; then env_write "$env_file" JOIN_IP "$member" || true; fi

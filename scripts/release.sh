@@ -65,7 +65,7 @@ if [[ -z $images_only ]]; then
   done
 fi
 
-images=(registry registrator distributed_app distributed_client network)
+images=(registry registrator distributed_app distributed_client network entry)
 archive=rollcall-images-$version.tar.gz
 scripts/images.sh "${images[@]}"
 save() { printf 'rollcall/%s:latest\n' "${images[@]}" | xargs docker save | gzip -n >"$folder/$archive.part"; }

@@ -11,7 +11,7 @@
 handing_out=rollcall-join-files
 # The files of this repository that a host needs.
 host_files=("${BASH_SOURCE[0]%/*}"/*.{sh,ts})
-host_files=(compose/{compose,host-network,ipv6,secure,network,on-host-network,tunnel}.yml compose/.env.example scripts/{join,upgrade,leave,host-dns}.sh
+host_files=(compose/{compose,host-network,ipv6,secure,network,on-host-network,tunnel,traefik-routes}.yml compose/.env.example scripts/{join,upgrade,leave,host-dns}.sh
   "${host_files[@]/#*\//scripts/host/}")
 
 files_setting() { echo "${JOIN_FILES_PORT:-$(was JOIN_FILES_PORT)}"; }
@@ -33,7 +33,7 @@ member_address() { if is_in_tunnel && [[ $(files_port) != 8510 ]]; then echo "$(
 # Prints each image with its key (`image_key` in join-host.sh). Its id would depend on the engine's image store.
 host_images() {
   local name content
-  for name in registry registrator distributed_app distributed_client network; do
+  for name in registry registrator distributed_app distributed_client network entry; do
     content=$(docker image inspect --format '{{.RootFS.Layers}} {{json .Config.Labels}}' "rollcall/$name" 2>/dev/null) || continue
     echo "rollcall/$name $(sha256sum <<<"$content" | cut -c1-64)"
   done

@@ -158,10 +158,10 @@ relay() { # NAME
 }
 
 set_up_further_hosts() {
-  local number words token its_name
+  local number words variables token its_name
   ((${#further_hosts[@]} > 0)) || return 0
   for number in "${!further_hosts[@]}"; do
-    its_name=${facts[$number name]} words=(${secure:+--secure}) token=''
+    its_name=${facts[$number name]} words=(${secure:+--secure}) variables=(JOIN_OVER_SSH=yes) token=''
     if [[ -z ${facts[$number cluster]} ]]; then
       words+=("$public_ip" ${secure:+-})
       [[ -z $secure ]] || token=$(CONSUL_HTTP_TOKEN=${management:-${CONSUL_HTTP_TOKEN:-}} docker exec -u 10001 -e CONSUL_HTTP_TOKEN \
@@ -176,8 +176,8 @@ set_up_further_hosts() {
     fi
     send_images "$number"
     {
-      tar -cC "$root" "${host_files[@]}" | run_join_host "$number" && printf '%s\n' "$token" |
-        on_host "$number" env JOIN_OVER_SSH=yes bash "${facts[$number folder]}/scripts/join.sh" "${words[@]}" "${further_options[@]}"
+      tar -cC "$root" "${host_files[@]}" | run_join_host "$number" && entry_options_for "$number" && printf '%s\n' "$token" |
+        on_host "$number" env "${variables[@]}" bash "${facts[$number folder]}/scripts/join.sh" "${words[@]}" "${further_options[@]}"
     } 2>&1 | relay "$its_name" ||
       fail "setting up $its_name failed (see above), and the hosts after it were skipped. Run this script again to continue from $its_name"
   done

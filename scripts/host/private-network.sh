@@ -223,6 +223,7 @@ end_network() {
   fi
   remove_keeper
   remove_boot_routes
+  remove_shutdown_unit
   say_kept_routes
 }
 

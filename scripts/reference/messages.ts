@@ -25,6 +25,7 @@ export const hostScripts: Readonly<Record<string, readonly string[]>> = {
     'host/private-network',
     'host/join-files',
     'host/traefik',
+    'host/entry-point',
   ],
   'scripts/join.sh with additional hosts': ['host/ssh-hosts', 'host/join-ssh', 'host/further-host'],
   'The join command': ['host/join-host'],

@@ -25,6 +25,7 @@ const registratorImports: Record<string, string[]> = {
   sync: ['docker', 'services', 'notices'],
   network: ['docker'],
   starter: ['docker', 'notices'],
+  entry: [],
 }
 
 /** The folders of `compose/deploy/src`, from the lowest layer to the highest. */

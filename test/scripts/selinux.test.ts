@@ -22,6 +22,7 @@ const relabels = /:(\w+,)?[zZ]\b/
 const partialCommands = {
   'docs/reference/registrator.md': 'an alternative to the mount of the socket',
   'registrator/src/docker/docker.ts': 'advice for a missing socket; the advice for a denied socket names the option',
+  'scripts/host/entry-point.sh': 'an argument of a command that has the option',
   'scripts/host/private-network.sh': 'an argument of a command that has the option',
 }
 

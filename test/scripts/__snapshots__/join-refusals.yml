@@ -7,6 +7,21 @@ scripts/join.sh says plainly what is wrong its own address:
 scripts/join.sh says plainly what is wrong an unknown program:
   - |
     scripts/join.sh: --with: expected app, client or traefik, received "database"
+scripts/join.sh says plainly what is wrong a floating address without Traefik:
+  - |
+    scripts/join.sh: --floating-ip and --entry-hook require Traefik; add --with traefik
+scripts/join.sh says plainly what is wrong a floating address that is none:
+  - |
+    scripts/join.sh: --floating-ip: expected an IPv4 address without a prefix length, such as 192.168.1.50, received "10.0.77.50/24"
+scripts/join.sh says plainly what is wrong a floating address and a hook:
+  - |
+    scripts/join.sh: --floating-ip cannot be combined with --entry-hook; use --floating-ip in your own network, and --entry-hook in a cloud
+scripts/join.sh says plainly what is wrong a missing hook:
+  - |
+    scripts/join.sh: --entry-hook: cannot read the file "no-such-hook"; expected the path of a script
+scripts/join.sh says plainly what is wrong a hook that is no script:
+  - |
+    scripts/join.sh: --entry-hook: /etc/passwd must begin with a line such as #!/bin/sh. Save it as UTF-8 without a byte order mark
 scripts/join.sh says plainly what is wrong an unknown option:
   - |
     scripts/join.sh: unknown option "--join"; see scripts/join.sh --help

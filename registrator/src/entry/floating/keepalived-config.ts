@@ -1,0 +1,37 @@
+/** The configuration of keepalived on one host. Pure. */
+
+export interface FloatingPlace {
+  /** The floating address. */
+  address: string
+  /** The interface whose subnet contains the floating address, and this host's address there. */
+  device: string
+  ownAddress: string
+}
+
+/**
+ * Another host takes the address after three to four seconds without an advertisement. A shorter interval would let busy cores move the
+ * address. Without preemption, a returning host interrupts no connection.
+ * @param peers the other hosts' addresses in the same subnet
+ */
+export function keepalivedConfig({ address, device, ownAddress }: FloatingPlace, peers: readonly string[]): string {
+  // With different priorities, two backups do not take the address at the same moment.
+  const rank = peers.filter((peer) => peer < ownAddress).length
+  return `global_defs {
+  vrrp_version 3
+}
+vrrp_instance rollcall {
+  state BACKUP
+  nopreempt
+  interface ${device}
+  virtual_router_id ${Number(address.split('.')[3]) || 255}
+  priority ${Math.max(1, 230 - 50 * rank)}
+  advert_int 1
+  garp_master_delay 1
+  garp_master_refresh 10
+  unicast_src_ip ${ownAddress}
+${peers.length === 0 ? '' : `  unicast_peer {\n${peers.map((peer) => `    ${peer}\n`).join('')}  }\n`}  virtual_ipaddress {
+    ${address}/32 dev ${device}
+  }
+}
+`
+}

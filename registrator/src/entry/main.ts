@@ -1,0 +1,49 @@
+/**
+ * The programs that `scripts/host/entry-point.sh` runs beside Traefik (docs/reference/entry-point.md). They are in the images, and in no package.
+ *
+ *   entry.mjs proxy                     relays ACME challenges, checks the sites, and runs the entry hook
+ *   entry.mjs await-hook                in the container of `proxy`: fails if the first run of the hook fails
+ *   entry.mjs try-hook                  in the container of `proxy`: runs the hook once, whichever host is active
+ *   entry.mjs floating-ip ADDRESS       runs keepalived while this host's Traefik responds
+ *   entry.mjs check-address ADDRESS     fails unless this host can use the floating address
+ *   entry.mjs release-address ADDRESS   removes what a killed `floating-ip` has left on the host
+ *
+ *   CONSUL_HTTP_ADDR, CONSUL_HTTP_TOKEN_FILE   environment: the agent
+ *   ENTRY_HTTPS, ENTRY_HOOK                    environment: `yes` if Traefik serves HTTPS, and the path of the hook
+ *   ROLLCALL_HOST, ROLLCALL_ADDRESS            environment: this host
+ */
+import { asProgram, connect } from 'registry/connect'
+import { createLog } from '../log.ts'
+import { printError } from '../print.ts'
+import { runFloatingAddress } from './floating/floating-process.ts'
+import { checkAddress, releaseAddress } from './floating/host-address.ts'
+import { awaitHook, tryHook } from './hook.ts'
+import { runProxyCompanion } from './proxy-process.ts'
+
+async function main(): Promise<void> {
+  const [command, address = ''] = process.argv.slice(2)
+  const { ENTRY_HTTPS, ENTRY_HOOK: hook, ROLLCALL_HOST: host = '' } = process.env
+  const log = createLog({ minLevel: 'info', format: 'text', now: () => new Date().toISOString(), write: console.log })
+  const client = () => connect({ timeout: 5_000 }, process.env, asProgram('registrator'))
+  const stopped = new AbortController()
+  for (const name of ['SIGTERM', 'SIGINT']) process.on(name, () => stopped.abort())
+  const context = () => ({ client: client(), host, log, signal: stopped.signal })
+  if (command === 'proxy') await runProxyCompanion(context(), { hasHttps: ENTRY_HTTPS === 'yes', hook })
+  else if (command === 'await-hook') await awaitHook()
+  else if (command === 'try-hook') await tryHook(hook ?? '')
+  else if (command === 'floating-ip') await runFloatingAddress(context(), address)
+  else if (command === 'check-address') await checkAddress(client(), address)
+  else if (command === 'release-address') await releaseAddress(address)
+  else
+    throw new Error(
+      `expected proxy, await-hook, try-hook, floating-ip, check-address or release-address, received "${command}"`,
+    )
+}
+
+main().then(
+  () => process.exit(0),
+  ({ message }: Error) => {
+    printError(message)
+    process.exit(1)
+  },
+)
