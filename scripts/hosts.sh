@@ -8,6 +8,7 @@
 #   scripts/hosts.sh start HOST             powers it on again; containers with a restart policy come back,
 #                                           the others stay stopped, as on any machine
 #   scripts/hosts.sh start HOST --late      the same, but its address comes later than its engine: with heal HOST
+#   scripts/hosts.sh shut-down HOST         stops its engine, which stops its containers, and then cuts its power
 #   scripts/hosts.sh restart HOST           its engine alone, as an update of Docker does it
 #   scripts/hosts.sh down                   everything gone, disks included
 #   scripts/hosts.sh install                only what hosts need of Debian's packages, where it is missing; `up` does so too
@@ -184,6 +185,8 @@ boot_script='
   cgroup=$3 features=$4
   trap "kill -TERM \$engine" TERM
   trap "again=yes; kill -TERM \$engine" HUP
+  # Stands in for systemd units that run before Docker.
+  [ ! -e "$folder/before-docker" ] || bash "$folder/before-docker"
   engine_again
   echo "$outer" >"$folder/init"
   while
@@ -376,6 +379,14 @@ restart() { # HOST
   wait_until "$ready_seconds" "restart of $1's engine" has_new_engine "$1" "$before"
 }
 
+shut_down() { # HOST
+  local pid
+  pid=$(init_of "$1") || fail "$1 is not running"
+  kill -TERM "$pid"
+  wait_until "$ready_seconds" "the shutdown of $1" no_process_left "$1" "$pid"
+  power_off "$1"
+}
+
 has_new_engine() { # HOST SOCKET
   [[ $(stat -c %Y.%i "$folder/$1/run/docker.sock" 2>/dev/null) != "$2" ]] && docker -H "$(docker_host "$1")" version >/dev/null 2>&1
 }
@@ -420,8 +431,8 @@ case $verb in
     usage
     exit 0
     ;;
-  up | down | cut | heal | kill | start | restart | run | install | status) ;;
-  *) fail "unknown verb \"$verb\"; expected up, down, run, cut, heal, kill, start, restart, install or status" ;;
+  up | down | cut | heal | kill | shut-down | start | restart | run | install | status) ;;
+  *) fail "unknown verb \"$verb\"; expected up, down, run, cut, heal, kill, shut-down, start, restart, install or status" ;;
 esac
 ((EUID == 0)) || fail "$verb needs root: it makes network namespaces and starts engines"
 [[ $set_name =~ ^[a-z][a-z0-9-]{0,30}$ ]] || fail "ROLLCALL_HOSTS: expected up to 31 of a-z, 0-9 and -, received \"$set_name\""
@@ -444,6 +455,6 @@ case $verb in
     ;;
   *)
     expect_host "${1:-}"
-    "$verb" "$@"
+    "${verb/-/_}" "$@"
     ;;
 esac

@@ -34,9 +34,10 @@
 #   scripts/soak.sh differential [SEEDS]  generated Compose projects on one engine and on two hosts, compared (default 1-10, or such as 3,20-25; as root)
 #   scripts/soak.sh sequences [SEEDS]  random commands from two checkouts, with plain Compose and with the plugin, compared (default 1-30, or such as 3,20-25; as root)
 #   scripts/soak.sh deploy-speed [ROUNDS [--unchanged]]  `up` of ten services with the plugin over ssh, and on one engine with Docker's ssh:// (default 5; as root)
-#   scripts/soak.sh updates PROGRAM    ten updates, broken versions and a drain under load, behind nginx and that program of Traefik 3 (as root)
+#   scripts/soak.sh updates [PROGRAM]  ten updates, broken versions and a drain under load, behind nginx and Traefik 3, or that program (as root)
+#   scripts/soak.sh host-loss [SECONDS]  HTTPS visitors while each host loses power, loses its cable and reboots; then SECONDS of loaded cores (default 600; as root)
 #   scripts/soak.sh move-speed [MEGABYTES]  PostgreSQL moves while a client writes: its downtime against `tar | ssh` (default 1,000; as root)
-#   scripts/soak.sh five-commands PROGRAM  from three hosts with Docker and ssh to a site with HTTPS, with that program of Traefik 3 (as root)
+#   scripts/soak.sh five-commands [PROGRAM]  from three hosts with Docker and ssh to a site with HTTPS, with Traefik 3, or that program (as root)
 #   scripts/soak.sh registrator        the registrator's figures: to DNS, many containers, cycles (as root)
 #   scripts/soak.sh explore            every state of three Raft cores within bounds
 #   scripts/soak.sh seeded             every seeded bug is caught, and after how many seeds
@@ -172,6 +173,10 @@ soak() {
       scripts/hosts.sh install
       TRAEFIK_PROGRAM=$count mocha test/docker/updates-soak.ts
       ;;
+    host-loss)
+      scripts/hosts.sh install
+      BUSY_SECONDS=${count:-600} mocha --reporter spec test/docker/host-loss-soak.ts
+      ;;
     move-speed)
       scripts/hosts.sh install
       node scripts/bench/move.ts --megabytes "${count:-1000}"
@@ -192,7 +197,7 @@ soak() {
       ;;
     all) for each in raft sim agents gossip processes faults properties; do soak "$each"; done ;;
     *)
-      echo "scripts/soak.sh: expected raft, sim, agents, gossip, swarm, fuzz-gossip, fuzz-rpc, fuzz-http, fuzz-dns, dns-saturation, busy-cores, dns-changes, idle, clients, peer, waits, go-library, processes, slow-disk, upgrades, faults, cuts, chaos, network, nat, nat-speed, kernel-relay, real-host, names, projects, differential, sequences, deploy-speed, updates, move-speed, five-commands, registrator, explore, seeded, properties or all, received \"$name\"" >&2
+      echo "scripts/soak.sh: expected raft, sim, agents, gossip, swarm, fuzz-gossip, fuzz-rpc, fuzz-http, fuzz-dns, dns-saturation, busy-cores, dns-changes, idle, clients, peer, waits, go-library, processes, slow-disk, upgrades, faults, cuts, chaos, network, nat, nat-speed, kernel-relay, real-host, names, projects, differential, sequences, deploy-speed, updates, host-loss, move-speed, five-commands, registrator, explore, seeded, properties or all, received \"$name\"" >&2
       exit 2
       ;;
   esac

@@ -98,6 +98,7 @@ export const testRows: readonly TestRow[] = [
   // The rest: with --all, and with their suite.
   ['test/docker/upgrade', 'all', 'install', 200],
   ['test/docker/registrator', 'all', 'registrator', 150],
+  ['test/docker/host-loss', 'all', 'deploy', 900],
   ['test/docker/day-two', 'all', 'network', 800],
   ['test/docker/deploy{,-data}', 'all', 'deploy', 1000],
   ['test/docker/deploy-oldest', 'all', 'deploy', 200],
@@ -144,7 +145,7 @@ export const testRows: readonly TestRow[] = [
 
 /** These files count elections or lost requests, which a busy machine causes too. No other file runs beside them. */
 export const aloneFiles: readonly string[] = [
-  'test/docker/{protected-cluster,deploy-update,day-two,upgrade,nat-upgrade,network-upgrade,network-life}',
+  'test/docker/{protected-cluster,deploy-update,host-loss,day-two,upgrade,nat-upgrade,network-upgrade,network-life}',
   'registry/test/processes/{encryption,garbage,limits,protection}',
   'test/released/{protection,rolling-upgrade}',
 ]
@@ -159,7 +160,7 @@ export const pathRows: readonly PathRow[] = [
   ['registry/src/{agent,io,certificates,health,notifications}/**', 'agents', 'released'],
   ['registry/src/api/{project*,container-reports}.ts', 'network'],
   ['registry/src/api/{spanning-networks,container-meta,meta-text,name-resolution}.ts', 'network', 'deploy'],
-  ['registry/src/api/{abandoned-hosts,deployment*,replacements}.ts', 'deploy'],
+  ['registry/src/api/{abandoned-hosts,deployment*,entry-point,replacements,replicas}.ts', 'deploy'],
   ['registry/src/api/network-{paths,peers}.ts', 'nat'],
   ['registry/src/dns/**', 'consul', 'agents'],
   ['registry/src/{http,acl,api}/**', 'consul'],
@@ -167,9 +168,10 @@ export const pathRows: readonly PathRow[] = [
   ['registry/src/{diagnosis,cli/doctor}/**', 'doctor'],
   ['registry/src/{cli,client,config,daemon}/**', 'agents', 'consul'],
   ['registry/{src/{formats,lib}/**,src/*,bin/*}', 'agents', 'consul'],
-  ['{compose/deploy/src,registrator/src/plugin}/**', 'deploy'],
+  ['{compose/deploy/src,registrator/src/{entry,plugin}}/**', 'deploy'],
+  ['{compose/traefik-routes.yml,scripts/host/{entry-point,traefik}.sh}', 'install', 'deploy'],
   ['registrator/src/network/{paths/*,tunnel/*,firewall/{device,tunnel}-rules.ts}', 'nat'],
-  ['registrator/src/network/{spanning/*,firewall/spanning-rules.ts}', 'deploy'],
+  ['registrator/src/network/{outages/*,spanning/*,firewall/{outage,spanning}-rules.ts}', 'deploy'],
   ['registrator/src/network/reports/*', 'network'],
   ['registrator/src/network/{containers,names}/*', 'network', 'deploy'],
   ['registrator/src/{network/**,address-claims.ts}', 'network', 'deploy', 'nat'],
@@ -190,7 +192,7 @@ export const pathRows: readonly PathRow[] = [
   ['scripts/peer-compose.sh', 'install', 'deploy'],
   ['scripts/{node.sh,tools/debian.sh,tools/peer-docker.sh}', 'install'],
   ['scripts/tools/sim.ts', 'consensus'],
-  ['scripts/tools/peer-buildx.sh', 'deploy'],
+  ['scripts/tools/peer-{buildx,traefik}.sh', 'deploy'],
   ['scripts/peer-consul.sh', 'consul'],
   ['scripts/{packages/**,bundle.ts,release.sh,test.sh,test/*}', 'packages'],
   ['test/packages/start-report.cjs', 'packages'],
@@ -203,7 +205,7 @@ export const pathRows: readonly PathRow[] = [
   ['test/docker/*', 'install', 'network'],
   ['test/docker/{day-two,differential}/*', 'network', 'deploy'],
   ['{test/docker/nat/*,scripts/tools/routers.sh}', 'nat'],
-  ['test/docker/deploy/{site/*,load.ts}', 'deploy'],
+  ['test/docker/{deploy/{site/*,load.ts},host-loss/visitor.ts}', 'deploy'],
   ['test/*.ts'],
   ['test/scripts/*/*', 'install'],
   ['registry/test/data/**', 'consul'],

@@ -3,6 +3,7 @@
  * order. Emulation is slow, so no case asserts a duration. scripts/README.md explains how to add and repeat a case.
  */
 import { deployingTests } from './real-host/cases/deploying.ts'
+import { entryPointTests } from './real-host/cases/entry-point.ts'
 import { faultTests } from './real-host/cases/faults.ts'
 import { joiningTests } from './real-host/cases/joining.ts'
 import { leavingTests } from './real-host/cases/leaving.ts'
@@ -18,5 +19,6 @@ describe('a real host', () => {
   describe('joining', joiningTests)
   describe('deploying', deployingTests)
   describe('faults', faultTests)
+  describe('entry point', entryPointTests)
   describe('leaving', leavingTests)
 })

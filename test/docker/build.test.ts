@@ -1,7 +1,7 @@
 /** A fresh clone on a host that has Docker and nothing else: Compose builds the images and starts them. */
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
-import { mkdirSync, mkdtempSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs'
+import { copyFileSync, mkdirSync, mkdtempSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { address, DockerDaemon, type RunningProcess, untilServes } from './docker-daemon.ts'
@@ -152,6 +152,15 @@ describe('docker compose up in a fresh clone, with Docker alone', () => {
   it('archives the images without npm, for hosts that build nothing', async () => {
     const tools = 'bash cat cut dirname find gzip mkdir mktemp mv rm sed sha256sum sort tar xargs'
     for (const name of tools.split(' ')) symlinkSync(join('/usr/bin', name), join(folder, 'bin', name))
+    // The Dockerfile installs keepalived with apt, which this engine cannot reach.
+    const packages = execFileSync('test/docker/debian-image.sh', ['keepalived', 'curl'], {
+      cwd: root,
+      encoding: 'utf8',
+    })
+    mkdirSync(join(folder, 'base'))
+    copyFileSync(packages.trim(), join(folder, 'base/files.tar'))
+    writeFileSync(join(folder, 'base/Dockerfile'), 'FROM node:24-bookworm-slim\nADD files.tar /\n')
+    engine.docker('build', '-qt', 'node:24-bookworm-slim', join(folder, 'base'))
     await type('.', 'scripts/release.sh', '--images', join(folder, 'release'))
     const archive = execFileSync('sha256sum', ['-c', 'SHA256SUMS'], { cwd: join(folder, 'release'), encoding: 'utf8' })
     assert.match(archive, /^rollcall-images-[\d.]+\.tar\.gz: OK\nrollcall-docker-[\d.]+\.tar: OK\n$/)

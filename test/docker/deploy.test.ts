@@ -10,6 +10,7 @@ import { drainTests } from './deploy/drain.ts'
 import { groupsOn, shortTimeout } from './deploy/groups.ts'
 import { interruptionTests } from './deploy/interruptions.ts'
 import { rebootTests } from './deploy/reboot.ts'
+import { redisClusterTests } from './deploy/redis-cluster.ts'
 import { sentinelTests } from './deploy/sentinel.ts'
 import { siteTests } from './deploy/site.ts'
 import { suspectedHostTests } from './deploy/suspected-host.ts'
@@ -40,6 +41,7 @@ describe('docker rollcall', () => {
   group('the context', contextTests)
   group('a generated Compose project', differentialTests)
   group('Redis Sentinel', sentinelTests)
+  group('Redis Cluster', redisClusterTests)
   group('a suspected host', suspectedHostTests)
   group('an interrupted up', interruptionTests, shortTimeout)
   group('a power cut', rebootTests, shortTimeout)

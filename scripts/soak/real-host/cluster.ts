@@ -6,6 +6,7 @@ import { addresses, type CommandResult, composeConfig, type HostName, names } fr
 import { PrivateHosts } from '../../../test/docker/private-hosts.ts'
 import { startPublicResolver } from '../../../test/docker/public-resolver.ts'
 import { startSshServer, writeSshFiles } from '../../../test/docker/ssh-servers.ts'
+import { buildEntryImage, importTraefik } from '../../../test/docker/traefik.ts'
 import { VirtualMachine } from './virtual-machine.ts'
 
 export const network = new PrivateHosts('real-host')
@@ -21,6 +22,8 @@ export async function startHosts(keepsHosts: boolean): Promise<void> {
     network.up()
     writeSshFiles(hosts, sshFolder, addresses)
     for (const host of ['host1', 'host2'] as const) startSshServer(hosts, sshFolder, host)
+    importTraefik(hosts, ['host1', 'host3'])
+    buildEntryImage(hosts)
     adaptImagesToEmulation()
     machine.create()
   }

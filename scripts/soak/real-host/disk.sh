@@ -27,6 +27,7 @@ ufw allow 22/tcp
 for host in 10.0.77.22 10.0.77.16; do
   ufw allow proto tcp from "$host" to any port 8300:8302,8501,8510
   ufw allow proto udp from "$host" to any port 8301,8302,51820
+  ufw allow proto vrrp from "$host"
 done
 for each in docker0 br-+ rollcall+; do ufw allow in on "$each"; done
 sed -i 's/^ENABLED=no/ENABLED=yes/' etc/ufw/ufw.conf

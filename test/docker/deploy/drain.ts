@@ -84,7 +84,8 @@ export function drainTests(cluster: DeployCluster): void {
     assert.equal(inContainer('host3', 'web', 'redis-cli -h db get migrations'), '1')
     for (const name of ['web', address])
       assert.equal(inContainer('host1', 'client', `redis-cli -h ${name} ping`), 'PONG')
-    assert.equal(hosts.try('host2', 'grep -rq welcome /var/lib/rollcall-projects').code, 1)
+    const { code: found, output: files } = hosts.try('host2', 'grep -rl welcome /var/lib/rollcall-projects')
+    assert.equal(found, 1, files)
   })
 
   it('changes nothing with the next up', async () => {

@@ -155,7 +155,7 @@ export function siteTests(cluster: DeployCluster): void {
 
   it('rejects an unsupported key and a contradicting label before it changes anything', async () => {
     const before = site.containers()
-    site.write('global.yml', { services: { redis: { deploy: { mode: 'global' } } } })
+    site.write('global.yml', { services: { redis: { deploy: { mode: 'global', replicas: 2 } } } })
     assertMentions(
       await site.refused('-f compose.yml -f global.yml up -d --force-recreate'),
       'deploy.mode',

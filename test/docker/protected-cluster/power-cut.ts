@@ -1,10 +1,18 @@
 /** host2 loses its power, and comes back without a command. */
 import assert from 'node:assert/strict'
+import { DeployCluster } from '../deploy/cluster.ts'
+import { OutageProject } from '../deploy/outage-project.ts'
 import { addresses, type HostName, until } from '../hosts.ts'
-import { hosts, networkStatus, projects, redis, registry, untilDemoRuns, untilFailed } from './cluster.ts'
+import { hosts, network, networkStatus, projects, redis, registry, untilDemoRuns, untilFailed } from './cluster.ts'
 
 export function powerCutTests(): void {
   const blogDatabase = async () => (await projects.reached('blog', ['db'])).join()
+  const cluster = new DeployCluster(network)
+  const deployed = new OutageProject(cluster)
+  before(() => {
+    cluster.useEngineSockets()
+    return deployed.launch()
+  })
 
   it('the other hosts go on, and leave the failed host out of DNS', async () => {
     hosts.hosts('kill', 'host2')
@@ -25,6 +33,13 @@ export function powerCutTests(): void {
     await until('the project refuses', () => isRefused('host1', 'blog-web-1', 'db'))
   })
 
+  it("the addresses of the host's replicas lead to other replicas, and their waiting clients are reset", async () => {
+    await deployed.untilDetoured()
+    await until('the connections are reset', () =>
+      ['far', 'near'].every((each) => deployed.logged('closed').includes(each)),
+    )
+  })
+
   it('the host comes back with its vote, its tokens, its network and its projects', async () => {
     hosts.hosts('start', 'host2')
     hosts.untilVotingAndSaved()
@@ -37,5 +52,11 @@ export function powerCutTests(): void {
       (await projects.answers('ever')).answers.filter(({ isForeign }) => isForeign),
       [],
     )
+  })
+
+  it('the addresses lead to its replicas again', async () => {
+    const own = deployed.nameOn('host2', 'near')
+    await until('the replica on host2 answers', () => deployed.reach('near') === own)
+    await deployed.compose('down --volumes')
   })
 }

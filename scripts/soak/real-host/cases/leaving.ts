@@ -32,6 +32,6 @@ export function leavingTests(): void {
       removed: [...before].filter((line) => !after.has(line)),
     }
     assert.deepEqual(changes, { added: [], removed: [] })
-    assert.equal(docker('host3', `images --format '{{.Repository}}' | sort`), 'node\nrollcall/redis')
+    assert.equal(docker('host3', `images --format '{{.Repository}}' | sort`), 'node\nrollcall/redis\ntraefik')
   })
 }

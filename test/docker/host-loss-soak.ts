@@ -1,0 +1,47 @@
+/** The times that visitors see while each host fails in each way, and loaded cores: `scripts/soak.sh host-loss`. */
+import assert from 'node:assert/strict'
+import { spawn } from 'node:child_process'
+import { availableParallelism } from 'node:os'
+import { setTimeout as pause } from 'node:timers/promises'
+import { OutageProject } from './deploy/outage-project.ts'
+import { EntryCluster } from './host-loss/entry-cluster.ts'
+import { faults, loseHost, outcomeText } from './host-loss/faults.ts'
+import type { HostName } from './hosts.ts'
+
+/** In seconds. */
+const limits = { worker: 3, entry: 5, request: 15 }
+
+describe('a replicated site under 50 visitors a second', () => {
+  const cluster = new EntryCluster('host-loss')
+  before(async () => {
+    await cluster.join()
+    await cluster.deployBlog()
+  })
+  after(() => cluster.stop())
+
+  // host1 holds the address, and the other hosts are workers.
+  for (const fault of faults)
+    for (const host of ['host1', 'host2', 'host3'] satisfies HostName[])
+      it(`survives a ${fault} of ${host}`, async () => {
+        await cluster.moveAddressTo('host1')
+        const role = host === 'host1' ? 'entry' : 'worker'
+        const isLeader = cluster.hosts.leader(host) === host
+        const outcome = await loseHost(cluster, host, fault)
+        console.log(`      ${role}${isLeader ? ' and leader' : ''}: ${outcomeText(outcome)}`)
+        assert.deepEqual(outcome.failed.afterReturn, [])
+        if (fault === 'clean reboot') assert.deepEqual(outcome.failed.during, [])
+        assert.ok(outcome.lastFailure <= limits[role] && outcome.longest <= limits.request, outcomeText(outcome))
+      })
+
+  it('resets no connection and fails no request on fully loaded cores', async () => {
+    const project = new OutageProject(cluster)
+    await project.launch()
+    const visits = await cluster.withVisitors(async () => {
+      const loops = Array.from({ length: 2 * availableParallelism() }, () => spawn('sh', ['-c', 'while :; do :; done']))
+      await pause(Number(process.env.BUSY_SECONDS) * 1000)
+      for (const loop of loops) loop.kill()
+    })
+    console.log(`      ${visits.length} requests`)
+    assert.deepEqual([project.logged('closed'), visits.filter(({ failure }) => failure !== '')], [[], []])
+  })
+})

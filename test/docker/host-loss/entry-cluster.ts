@@ -1,0 +1,163 @@
+/** Three entry hosts with a floating address, and the site blog.example.com: Traefik, an unmodified nginx, and a replicated application. */
+import assert from 'node:assert/strict'
+import { spawn } from 'node:child_process'
+import { X509Certificate } from 'node:crypto'
+import { once } from 'node:events'
+import { openSync, readFileSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { DeployCluster } from '../deploy/cluster.ts'
+import { Project } from '../deploy/project.ts'
+import { ProxiedSite, program } from '../deploy/proxied-site.ts'
+import { addresses, type HostName, names, root, until } from '../hosts.ts'
+import { PrivateHosts } from '../private-hosts.ts'
+import { behindSwitch, buildEntryImage, importTraefik, Pebble } from '../traefik.ts'
+import type { Visit } from './visitor.ts'
+
+export const floatingAddress = '10.0.77.50'
+export const siteName = 'blog.example.com'
+
+/** Finishes its requests when it stops, as a production server does. */
+const application = program(`const server = http.createServer((_, response) => response.end(os.hostname())).listen(8000)
+process.on('SIGTERM', () => server.close(() => process.exit()))`)
+
+const nginxConfiguration = `daemon off; pid /nginx.pid; error_log stderr warn; events { worker_connections 1024; }
+http { access_log off; server { listen 80; location / { proxy_pass http://web:8000; } } }`
+
+export class EntryCluster extends DeployCluster {
+  readonly pebble: Pebble
+  readonly blog = new Project(this, 'blog')
+
+  constructor(purpose: string) {
+    super(new PrivateHosts(purpose))
+    this.pebble = new Pebble(this.hosts)
+  }
+
+  /** Sets up all hosts with one command. @returns its output */
+  async join(): Promise<string> {
+    const { hosts, network } = this
+    await this.startHosts()
+    importTraefik(hosts, names)
+    buildEntryImage(hosts)
+    ProxiedSite.importNginx(this)
+    await this.pebble.start(floatingAddress)
+    // The hosts share this machine's files.
+    for (const host of ['host2', 'host3'] as const)
+      this.#writeBootScript(host, 'mkdir -p /var/local/opt && mount --bind /var/local/opt /opt')
+    this.#writeBootScript('host1', '')
+    const options = `--secure --network --with traefik --https you@example.com --floating-ip ${floatingAddress}`
+    const output = await this.type(
+      `${this.pebble.variables} ${network.script('host1', 'join.sh')} ${options} root@host2 root@host3 2>&1`,
+    )
+    network.managementToken = /Management token.*: (\S+)/.exec(output)?.[1] ?? assert.fail(output)
+    await this.type('docker rollcall connect')
+    return output
+  }
+
+  async deployBlog(): Promise<void> {
+    const nginx = {
+      ...{ image: 'nginx', command: ['nginx', '-c', '/nginx.conf'], stop_signal: 'SIGQUIT', restart: 'unless-stopped' },
+      ...{ ports: ['80'], volumes: ['./nginx.conf:/nginx.conf:ro'], depends_on: ['web'], deploy: { mode: 'global' } },
+      labels: ['traefik.enable=true', `traefik.http.routers.blog.rule=Host(\`${siteName}\`)`],
+    }
+    this.blog.write('nginx.conf', nginxConfiguration)
+    this.blog.write('compose.yml', {
+      services: { nginx, web: { ...application, restart: 'unless-stopped', deploy: { replicas: 3 } } },
+    })
+    await this.blog.compose('up -d')
+    await this.untilServing()
+  }
+
+  /** The command for a script on that host. */
+  script(host: HostName, words: string): string {
+    return host === 'host1' ? this.network.script(host, words) : `/opt/rollcall/scripts/${words}`
+  }
+
+  /** Whether the site responds at this address, with a valid certificate. */
+  serves(address = floatingAddress): boolean {
+    const curl = ['curl', '-fsS', '--noproxy', '*', '--max-time', '5', '--cacert', this.pebble.rootFile]
+    return (
+      behindSwitch(this.hosts, ...curl, '--resolve', `${siteName}:443:${address}`, `https://${siteName}`).code === 0
+    )
+  }
+
+  certificateOn(host: HostName): string {
+    const { stdout } = behindSwitch(
+      this.hosts,
+      'openssl',
+      's_client',
+      '-connect',
+      `${addresses[host]}:443`,
+      '-servername',
+      siteName,
+    )
+    return new X509Certificate(stdout).serialNumber
+  }
+
+  holders(among: readonly HostName[] = names): HostName[] {
+    return among.filter((host) => this.hosts.type(host, `ip -oneline address show to ${floatingAddress}`) !== '')
+  }
+
+  /** Stops keepalived on the other running hosts for a moment. */
+  async moveAddressTo(host: HostName, running: readonly HostName[] = names): Promise<void> {
+    if (`${this.holders(running)}` === host) return
+    const others = running.filter((each) => each !== host)
+    for (const each of others) this.hosts.type(each, 'docker stop rollcall-floating-ip')
+    await until(`${host} holds the address`, () => `${this.holders(running)}` === host)
+    for (const each of others) this.hosts.type(each, 'docker start rollcall-floating-ip')
+  }
+
+  /** Waits until every proxy serves the site and stands by for the address, and status finds no problem. */
+  async untilServing(): Promise<void> {
+    await until('every proxy serves the site', () =>
+      [floatingAddress, ...Object.values(addresses)].every((each) => this.serves(each)),
+    )
+    await until('the cluster has no problem', () => {
+      const { code, output } = this.network.registry('host1', 'status')
+      assert.equal(code, 0, output)
+      return names.every((host) => this.hosts.type(host, 'docker top rollcall-floating-ip').includes('keepalived'))
+    })
+  }
+
+  /** Runs the work under visitors. The work can wait until the visitors have had a second without a failed or slow request. */
+  async withVisitors(work: (untilServed: () => Promise<unknown>) => Promise<void>): Promise<Visit[]> {
+    const file = join(dirname(this.hosts.disk('host1')), 'visits')
+    const visitor = [
+      process.execPath,
+      `${root}/test/docker/host-loss/visitor.ts`,
+      floatingAddress,
+      siteName,
+      this.pebble.rootFile,
+    ]
+    const child = spawn('ip', ['netns', 'exec', `${this.hosts.set}-switch`, ...visitor], {
+      stdio: ['ignore', openSync(file, 'w'), 'inherit'],
+    })
+    const visits = (): Visit[] => (readFileSync(file, 'utf8').match(/^\{.*\}$/gm) ?? []).map((line) => JSON.parse(line))
+    const untilServed = () => {
+      const since = Date.now()
+      return until('the visitors are served', () => {
+        const last = visits()
+          .filter(({ at }) => at > since)
+          .slice(-100)
+        return last.length === 100 && last.every(({ failure, duration }) => failure === '' && duration < 1000)
+      })
+    }
+    try {
+      await untilServed()
+      await work(untilServed)
+    } finally {
+      child.kill('SIGINT')
+      await once(child, 'exit')
+    }
+    return visits()
+  }
+
+  /** These hosts have no systemd, so a script stands in for the unit of `scripts/host/boot-routes.sh`. */
+  #writeBootScript(host: HostName, first: string): void {
+    const files = `${this.hosts.disk(host)}/data/volumes/rollcall_network-data/_data/network/private-key`
+    writeFileSync(
+      `${this.hosts.disk(host)}/before-docker`,
+      `${first}\nip -force -batch ${files}.routes\nip -force -batch ${files}.hold\n`,
+    )
+    if (first !== '') this.hosts.type(host, first)
+  }
+}
