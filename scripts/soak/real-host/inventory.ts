@@ -6,7 +6,8 @@ const listCommands: Record<string, string> = {
     -o -regex '/usr/\\(share\\|lib\\)' \\) -prune -o \\( ! -type d -o -name '*rollcall*' \\) -print`,
   setting: 'find /etc/docker /etc/ufw /etc/systemd /etc/hosts -type f -exec md5sum {} +',
   unit: `systemctl list-units --all --plain --no-legend '*rollcall*'`,
-  process: `ps -eo comm= | sed -nE '/node|MainThread|rollcall|regist|monitor|^ssh$/p'`,
+  // An idle worker thread of the kernel keeps the name of its last job, such as wg-crypt-rollcall.
+  process: `ps -eo comm= | sed -nE '/^kworker/d; /node|MainThread|rollcall|regist|monitor|^ssh$/p'`,
   // containerd chooses another port at each boot.
   port: `ss -Hlntup | awk '!/"containerd"/ { print $1, $5 }'`,
   interface: 'ls /sys/class/net',
