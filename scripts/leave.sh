@@ -291,6 +291,13 @@ say_kept_projects() {
   say "kept the files, secrets and data of deployed projects. To delete them after you have removed their containers and saved their data, run this as root: rm -r $directory"
 }
 
+# Such a tag may be the only name of one of the user's images.
+say_kept_revision_tags() {
+  local tags
+  tags=$(docker image ls --format '{{.Repository}}:{{.Tag}}' | sed -n '/:rollcall-revision-/p' | paste -sd' ' -)
+  [[ -z $tags ]] || say "kept the tags that preserve the images of deployed revisions. To delete them: docker image rm $tags"
+}
+
 say_what_stays() {
   local data images users
   data=$(volumes | paste -sd' ' -) images=$(images | paste -sd' ' -)
@@ -306,6 +313,7 @@ say_what_stays() {
   [[ -z $purge || ${env_values[TRAEFIK]:-} != yes ]] ||
     say "kept Traefik's image, because other containers might use it. To delete it: docker image rm ${env_values[TRAEFIK_IMAGE]:-traefik:v3}"
   say_kept_projects
+  say_kept_revision_tags
   say_kept_hook
   [[ ! -e $env_file ]] || say 'kept the settings in compose/.env'
   [[ -d $root/registry/src ]] || say "kept the scripts and Compose files. To delete them: rm -r$(printf ' %q' "$root"/{scripts,compose})"

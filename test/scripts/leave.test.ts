@@ -361,6 +361,15 @@ describe('scripts/leave.sh', () => {
     assert.equal(readFileSync(join(folder, 'told'), 'utf8'), 'image rm i1 i3\n')
   })
 
+  it('keeps the images of revisions, and names them', async () => {
+    const { output } = await leave(
+      '--purge',
+      `"image ls"*) printf '%s\\n' shop/web:latest shop/web:rollcall-revision-1a2b ;;`,
+    )
+    assert.match(output.replace(/\s+/g, ' '), /docker image rm shop\/web:rollcall-revision-1a2b/)
+    assert.doesNotMatch(output, /shop\/web:latest/)
+  })
+
   it('names the container that keeps an image from --purge, and does not advise --purge', async () => {
     const answers = `"image rm"*) echo 'Error: conflict: unable to remove' >&2; exit 1 ;; *ancestor=rollcall/registry*) echo mine ;;`
     const { code, output } = await leave('--purge', answers)

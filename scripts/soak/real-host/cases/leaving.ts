@@ -16,7 +16,9 @@ const advisedCommands = [
 export function leavingTests(): void {
   it("leave.sh removes the host from the cluster, and keeps the user's containers and data", async () => {
     docker('host3', 'rm -f peer-host3')
-    assertMentions(run('host3', '/opt/rollcall/scripts/leave.sh --yes --purge'), ...advisedCommands)
+    const output = run('host3', '/opt/rollcall/scripts/leave.sh --yes --purge')
+    assertMentions(output, ...advisedCommands)
+    run('host3', /docker image rm .*:rollcall-revision-.*/.exec(output)?.[0] ?? assert.fail(output))
     assert.deepEqual(run('host3', `docker ps --format '{{.Names}}' | sort`).split('\n'), ['sender', 'shop-db-1'])
     assertData()
     for (const command of ['registry operator raft list-peers', 'registry catalog nodes', 'registry network'])
