@@ -34,6 +34,7 @@ program_requirements() {
   local needed=(curl:curl jq:jq dig:bind9-dnsutils kdig:knot-dnsutils redis-server:redis-server git:git python3:python3 zsh:zsh fish:fish shellcheck:shellcheck)
   if ((EUID == 0)); then needed+=(iptables:iptables wget:wget); fi
   if [[ $files == *test/web/* ]]; then needed+=("${CHROMIUM:-chromium-headless-shell}:chromium-headless-shell"); fi
+  if [[ $EUID == 0 && $files == *test/docker/* ]]; then needed+=(nft:nftables); fi
   if [[ $files =~ $deployment_tests ]]; then needed+=(docker-registry:docker-registry openssl:openssl); fi
   if [[ $files == *test/examples/* ]]; then
     needed+=(haproxy:haproxy promtool:prometheus caddy:caddy pg_lsclusters:postgresql patroni:'patroni python3-consul')
