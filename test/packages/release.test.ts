@@ -66,7 +66,11 @@ describe('scripts/release.sh', () => {
       .toString()
       .trim()
     const built = readFileSync(join(folder, 'built'), 'utf8').trim()
-    assert.match(built, /^registry registrator .*network$/, 'docs/guides/private-network.md needs the last one')
+    assert.match(
+      built,
+      /^registry registrator .*network entry$/,
+      'the private network and the entry point need the last two',
+    )
     assert.equal(images, `save ${built.replaceAll(/\w+/g, 'rollcall/$&:latest')}`)
   })
 

@@ -40,7 +40,7 @@ case "$*" in
   *Config.Env*) echo NODE_NAME=host1 ;;
   *State.Status*) if [[ -e $removed.left ]]; then echo exited; else echo running; fi ;;
   wait*) [[ ! -e $removed.left ]] || echo 0 ;;
-  "inspect rollcall-dns-standby" | *rollcall-network-keeper) exit 1 ;;
+  "inspect rollcall-dns-standby" | *rollcall-network-keeper | "network inspect rollcall-proxy") exit 1 ;;
   "image ls"*) echo rollcall/registry:latest ;;
   rm* | stop* | update* | "volume rm"* | "image rm"*) echo "TOLD: $*" >&2; [[ $* != rm* ]] || touch "$removed" ;;
 esac
