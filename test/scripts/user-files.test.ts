@@ -34,6 +34,20 @@ const writers: [script: string, file: string, content: string, command: string][
     `routes_unit=$PWD/routes.service; can_manage_units() { :; }; network_volume() { :; }; xargs() { echo /data; }; systemctl() { :; }
      install_boot_routes`,
   ],
+  [
+    'host/shutdown-unit.sh',
+    'shutdown.service',
+    '# mine',
+    `source "$ROOT/scripts/host/shutdown-unit.sh"; shutdown_unit=$PWD/shutdown.service
+     can_manage_units() { :; }; container_name() { echo c1; }; systemctl() { :; }; install_shutdown_unit`,
+  ],
+  [
+    'host/entry-point.sh',
+    'compose/entry-hook',
+    '# mine',
+    `root=$PWD; source "$ROOT/scripts/host/entry-point.sh"; entry_hook=$TMPDIR/node acme_email=
+     outer_address() { :; }; describe_entry_program() { :; }; runs_with() { :; }; start_proxy_companion agent`,
+  ],
   ['host/host-commands.sh', 'registry', "# Rollcall's command of a Docker host", 'ROLLCALL_BIN=$PWD install_commands'],
   ['host/docker-plugin.sh', 'docker-rollcall', '# mine', 'write_plugin_launcher "$TMPDIR" docker-rollcall'],
   [
