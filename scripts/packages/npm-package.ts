@@ -47,7 +47,7 @@ async function build(folder: string): Promise<void> {
   mkdirSync(folder, { recursive: true })
   const commands = Object.keys(programs)
   // Each forced line break costs about two compressed bytes.
-  const metafile = await bundleParts(programs, join(folder, 'parts'), { ...compact, lineLimit: 4000 })
+  const metafile = await bundleParts(programs, join(folder, 'parts'), { ...compact, lineLimit: 16_000 })
   compressParts(join(folder, 'parts'), metafile)
   const parts = nameByContent(join(folder, 'parts'))
   for (const name of commands) await writePackagedProgram(join(folder, 'programs', `${name}.js`), name, parts)
