@@ -282,6 +282,7 @@ say_what_goes() {
   images | say_removed images
   [[ ! -e $env_file ]] || say '  settings: compose/.env'
   [[ ! -e $hook_file ]] || say '  the copy of the entry hook: compose/entry-hook'
+  [[ ! -e $root/compose/acme-ca.pem ]] || say "  the ACME server's CA certificate: compose/acme-ca.pem"
 }
 
 # The directory belongs to the user's containers. Only root may be able to read it.
