@@ -1,5 +1,5 @@
 /**
- * The programs that `scripts/host/entry-point.sh` runs beside Traefik (docs/reference/entry-point.md). They are in the images, and in no package.
+ * Traefik's sidecars, which `scripts/host/entry-point.sh` starts (docs/reference/entry-point.md). Only the images include this program.
  *
  *   entry.mjs proxy                     relays ACME challenges, checks the sites, and runs the entry hook
  *   entry.mjs await-hook                in the container of `proxy`: fails if the first run of the hook fails

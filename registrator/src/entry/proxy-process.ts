@@ -1,4 +1,4 @@
-/** Runs beside Traefik, in a network that only the two containers share. Only the entry hook needs a quorum. */
+/** Traefik's sidecar, in a network that only the two containers share. Only the entry hook needs a quorum. */
 import { nextIndex } from 'registry/client'
 import { entryMeta, entryNotices, entryService, proxyContainer } from 'registry/entry-point'
 import type { Millis } from 'registry/model'
@@ -92,7 +92,7 @@ class ProxyCompanion {
     ])
   }
 
-  /** The faults of sites count only once a later check has confirmed them. */
+  /** A site's failure is reported only after a second check has confirmed the failure. */
   async #checkSites(): Promise<Millis> {
     const { client } = this.#context
     const ports = { host: ownProxy.host, http: ownProxy.port, https: this.#settings.hasHttps ? 443 : undefined }

@@ -41,7 +41,7 @@ export class HealthMonitor {
     return this.#last?.alive.has(host) ?? true
   }
 
-  /** Whether the host answers probes while it runs. A firewall may drop them. */
+  /** Whether the host normally responds to probes. A firewall may drop the probes. */
   usuallyAnswers(host: string): boolean {
     return this.#last?.liveness.get(host)?.answers === true
   }

@@ -7,7 +7,7 @@ import { requirementsOf } from './requirements.ts'
 
 /**
  * `deploy.mode: global` means one container on each matching host. Compose ignores the key, so the plugin must tell Compose the count.
- * A drained or unreachable host counts only while it has a container of the service.
+ * A drained or unreachable host is included only if it already has a container of the service.
  */
 export function countGlobalServices(input: PlacementInput): void {
   const { project, hosts, existing = {} } = input
