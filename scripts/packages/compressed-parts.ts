@@ -9,13 +9,14 @@ import { basename, join } from 'node:path'
 import { brotliCompressSync } from 'node:zlib'
 import type { Metafile } from 'esbuild'
 import { programs } from './bundling.ts'
+import { shortenConstants } from './short-constants.ts'
 
 /** Replaces the parts in the folder with `parts.br`. */
-export function compressParts(folder: string, metafile: Metafile): void {
+export function compressParts(folder: string, metafile: Metafile, lineLimit: number): void {
   const all = readdirSync(folder).sort((one, other) => one.localeCompare(other, 'en', { numeric: true }))
   const lengths: Record<string, number> = {}
   const scripts = [...new Set([...commandParts(metafile), ...all])].map((name) => {
-    const script = readFileSync(join(folder, name))
+    const script = Buffer.from(shortenConstants(readFileSync(join(folder, name), 'utf8'), lineLimit))
     rmSync(join(folder, name))
     lengths[name] = script.length
     return script

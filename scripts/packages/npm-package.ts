@@ -47,8 +47,9 @@ async function build(folder: string): Promise<void> {
   mkdirSync(folder, { recursive: true })
   const commands = Object.keys(programs)
   // Each forced line break costs about two compressed bytes.
-  const metafile = await bundleParts(programs, join(folder, 'parts'), { ...compact, lineLimit: 16_000 })
-  compressParts(join(folder, 'parts'), metafile)
+  const lineLimit = 16_000
+  const metafile = await bundleParts(programs, join(folder, 'parts'), { ...compact, lineLimit })
+  compressParts(join(folder, 'parts'), metafile, lineLimit)
   const parts = nameByContent(join(folder, 'parts'))
   for (const name of commands) await writePackagedProgram(join(folder, 'programs', `${name}.js`), name, parts)
   // Readable, since people debug their programs with it. It contains no other package.
