@@ -373,6 +373,7 @@ export const clusterEventKinds = [
   /** A command of `docker rollcall` ended. These events are read from the projects' history, and are not stored in the log. */
   'project-deployment',
   'project-move',
+  'project-restore',
   'project-drain',
   /** More happened at once than the log keeps; `count` says how much. */
   'events-skipped',

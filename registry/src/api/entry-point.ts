@@ -3,6 +3,7 @@
  * registers an instance of `entryService`, and reports the sites that fail. These names are in the catalog: never rename them. Pure.
  */
 import { privateNetworkService } from '../model.ts'
+import { recoveryService } from './backup-reports.ts'
 import { isSiteUrl, reportLimits } from './container-reports.ts'
 
 export const proxyContainer = 'rollcall-traefik'
@@ -26,7 +27,7 @@ export const floatingMeta = { address: 'address', isHeld: 'held' } as const
 
 /** Whether Rollcall has registered the service for itself. */
 export const isOwnService = (name: string): boolean =>
-  [privateNetworkService, entryService, floatingService].includes(name)
+  [privateNetworkService, entryService, floatingService, recoveryService].includes(name)
 
 /** The subject of the first two kinds is the site, as `siteName` returns it. The reason completes a sentence about the site or the hook. */
 export const entryNotices = {

@@ -52,6 +52,25 @@ export interface ProjectServiceShape {
   DependsOn: string[]
   /** The containers, sorted by host and name. */
   Containers: ProjectContainerShape[]
+  /** Missing for a service without data, and for a job. */
+  Backup?: ProjectBackupShape
+}
+
+export interface ProjectBackupShape {
+  /** The time of the newest backup. '' if the service has no backup. */
+  At: string
+  /** Each place that gets the backups. Empty if backups are not configured. */
+  Targets: {
+    /** The name of a host, or a URL. */
+    Name: string
+    /** The host whose data is meant, if the service has separate data on several hosts. Otherwise ''. */
+    DataHost: string
+    At: string
+    /** When the repository was last read and found intact. */
+    VerifiedAt: string
+    /** Why the last backup or verification failed; '' if both succeeded. */
+    Failure: string
+  }[]
 }
 
 export interface ProjectContainerShape {

@@ -45,7 +45,10 @@ import { type ProjectState, projectStates } from './projects/project-state.ts'
 export interface ClusterApi extends SelfApi, Pick<MembersApi, 'members' | 'leader' | 'peers' | 'poolState'> {
   readonly view: CatalogReads &
     EventReads &
-    Pick<StoreView, 'containerReports' | 'deployments' | 'naming' | 'networkPeers' | 'notices' | 'security'>
+    Pick<
+      StoreView,
+      'containerReports' | 'deployments' | 'naming' | 'networkPeers' | 'notices' | 'replacedContainers' | 'security'
+    >
   readonly local: Pick<LocalApi, 'services'>
   readonly notices: Pick<NoticesApi, 'own'>
   readonly acl: Pick<AclApi, 'defaultPolicy'>
@@ -197,11 +200,8 @@ export function* clusterStateSteps(
     projects: projectStates(hosts, api.view.containerReports().value, {
       hasLeader: leader !== '',
       hidesHosts: hidesHosts(catalog),
-      moving: api.view
-        .deployments()
-        .flatMap(({ deployment: { Action, Result, Project } }) =>
-          Action === 'move' && Result === 'running' ? Project : [],
-        ),
+      replaced: api.view.replacedContainers(),
+      history: api.view.deployments().map(({ deployment }) => deployment),
     }),
     network: networkState(api, hosts),
     servers: serverCounts(api, catalog, lan),

@@ -76,6 +76,7 @@ function storyOf(event: LoggedEvent): Story {
       return story(...containerStory(kind, event.status))
     case 'project-deployment':
     case 'project-move':
+    case 'project-restore':
     case 'project-drain':
       return deployment ? story(deploymentTone(deployment), deploymentText(deployment)) : story(undefined, kind)
     case 'maintenance':

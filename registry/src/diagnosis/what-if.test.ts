@@ -10,7 +10,7 @@ import { whatIfSteps } from './what-if.ts'
 
 describe('the cluster without some hosts', () => {
   let reader: PageReader
-  const without = (...hosts: string[]) => [...whatIfSteps(reader.api, hosts)].at(-1) as WhatIfShape
+  const without = (...hosts: string[]) => [...whatIfSteps(reader.api, hosts, 0)].at(-1) as WhatIfShape
   const words = (...hosts: string[]) => without(...hosts).Consequences.map(({ Status, Text }) => `${Status}: ${Text}`)
   const statuses = (...hosts: string[]) => without(...hosts).Consequences.map(({ Status }) => Status)
   beforeEach(() => {

@@ -2,13 +2,14 @@
  * The effect of losing some hosts on services, writes and locks. Made from what this agent knows, so it also answers
  * without a leader. Hosts that have failed or do not respond count as down already.
  */
+import { ageText, newestBackupTime } from '../api/backup-reports.ts'
 import { containerPhase } from '../api/container-meta.ts'
 import { catalogSpelling } from '../api/container-reports.ts'
 import { isOwnService } from '../api/entry-point.ts'
 import { readNetworks } from '../api/spanning-networks.ts'
 import type { WhatIfShape } from '../api/what-if-shape.ts'
 import { count, listed, shortened } from '../lib/counts.ts'
-import { isLive, type Member, privateNetworkService } from '../model.ts'
+import { isLive, type Member, type Millis, privateNetworkService } from '../model.ts'
 import { majority } from '../raft/quorum.ts'
 import { caseFolded } from '../store/table.ts'
 import type { SessionReads } from '../store/view.ts'
@@ -28,6 +29,7 @@ import { nearNames } from './near-names.ts'
 import { plainText } from './plain-text.ts'
 import { isReady } from './projects/container-conditions.ts'
 import { projectServices, runsOn } from './projects/project-state.ts'
+import { coveringBackups } from './projects/service-backups.ts'
 import { splitData } from './projects/service-faults.ts'
 import { entryWithout, hostNames, sitesOf } from './sites.ts'
 
@@ -40,11 +42,13 @@ const namedMax = 12
 /**
  * Works in steps that leave time for other requests; all but the last step give undefined.
  * @param asked names of hosts, in any case
+ * @param now wall clock
  * @param unresponsive members that did not answer a ping, although gossip counts them as alive
  */
 export function* whatIfSteps(
   api: WhatIfApi,
   asked: readonly string[],
+  now: Millis,
   unresponsive: readonly string[] = [],
 ): Generator<WhatIfShape | undefined> {
   const { view } = api
@@ -67,6 +71,7 @@ export function* whatIfSteps(
     ...entryText(state, gone),
     ...serviceText(Services),
     ...unansweredText(state, gone, Services),
+    ...backupText(state, gone, now),
     writeText(Servers, losesLeader, state.servers.nonVoting, hasCopy),
     ...lockText(Locks),
     ...gone.flatMap(deploymentText),
@@ -198,6 +203,28 @@ function unansweredText(
   if (names.length === 0) return []
   const Text = `Instances do not count until their port has accepted a connection from the agent: ${shortened([...new Set(names)], namedMax)}.`
   return [{ Topic: 'services', Status: 'warning', Text }]
+}
+
+/** A backup counts only if its target would remain. */
+function backupText({ hosts, projects }: ClusterState, gone: readonly HostState[], now: Millis): Consequence[] {
+  const goneNames = gone.map(({ node }) => node.name)
+  const away = [...goneNames, ...hosts.flatMap(({ isSilent, node }) => (isSilent ? node.name : []))]
+  const lost = projects.flatMap(({ services }) =>
+    services.flatMap((service) => {
+      const containers = service.containers.filter(({ host }) => goneNames.includes(host))
+      const reports = service.isJob || containers.length === 0 ? undefined : coveringBackups(service, services)
+      const usable = reports
+        ?.filter(({ host }) => goneNames.includes(host))
+        .map((report) => (away.includes(report.target) ? { ...report, at: 0 } : report))
+      return usable ? { name: service.qualifiedName, at: newestBackupTime(usable) } : []
+    }),
+  )
+  const unsaved = lost.flatMap(({ name, at }) => (at === 0 ? name : []))
+  const saved = lost.flatMap(({ name, at }) => (at === 0 ? [] : `${name} (${ageText(now - at)} old)`))
+  return [
+    unsaved.length > 0 && `There would be no backup of the data of ${shortened(unsaved, namedMax)}.`,
+    saved.length > 0 && `"docker rollcall restore" could use the backup of ${shortened(saved, namedMax)}.`,
+  ].flatMap((Text) => (Text ? { Topic: 'services', Status: 'warning', Text } : []))
 }
 
 /** @param hasCopy a non-voting server would remain */

@@ -12,6 +12,7 @@
  *
  * Time is that of the agents that write. Where their clocks differ by more than a second, more than 100 may be kept.
  */
+import { recoveryService } from '../api/backup-reports.ts'
 import type { FormatVersion } from '../format-versions.ts'
 import type { ClusterEvent, ClusterEventKind, Index, Millis } from '../model.ts'
 import type { EventDraft } from './state-changes.ts'
@@ -83,7 +84,11 @@ export class ClusterEvents {
     // Check changes that once filled half of the log lost their oldest. They may take less now, as repetitions are folded.
     const wasCrowded = this.#checkChanges.size > rowsMax / 3 || this.#checkBytes > bytesMax / 3
     const completeSince = (wasCrowded ? this.#checkChanges : rows).first()?.at
-    return { index: rows.last()?.index ?? 1, value: { [Symbol.iterator]: () => rows.rowsFromLast() }, completeSince }
+    return {
+      index: rows.last()?.index ?? 1,
+      value: { [Symbol.iterator]: () => withoutBackupReports(rows.rowsFromLast()) },
+      completeSince,
+    }
   }
 
   /**
@@ -261,4 +266,9 @@ function shortened(text: string, max: number): string {
   if (text.length <= max) return text
   const isPair = /[\ud800-\udbff]/.test(text.charAt(max - 2))
   return Buffer.from(`${text.slice(0, isPair ? max - 2 : max - 1)}…`).toString()
+}
+
+/** Each backup changes the Meta of the recovery process. The log stores these events, because older releases at the same level do. */
+function* withoutBackupReports(events: Iterable<ClusterEvent>): Generator<ClusterEvent> {
+  for (const event of events) if (event.kind !== 'service-changed' || event.service !== recoveryService) yield event
 }

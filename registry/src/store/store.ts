@@ -4,6 +4,7 @@
  */
 
 import type { AclView } from '../acl/model.ts'
+import { replacedPrefix } from '../api/replaced-containers.ts'
 import { assert, TooNew } from '../errors.ts'
 import { type FormatVersion, firstFormat, newestFormat } from '../format-versions.ts'
 import type {
@@ -407,6 +408,10 @@ export class Store implements StoreView {
 
   networkPeers(): Indexed<NetworkPeers> {
     return { index: Math.max(1, this.#networkPeers.changed), value: this.#networkPeers.peers }
+  }
+
+  replacedContainers(): ReadonlySet<string> {
+    return new Set(this.kvKeys(replacedPrefix).value.map((key) => key.slice(replacedPrefix.length)))
   }
 
   deployments(): DeploymentRow[] {

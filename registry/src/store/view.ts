@@ -252,6 +252,8 @@ export interface StoreView extends KeyReads, CatalogReads, SessionReads, Coordin
   networkPeers(): Indexed<NetworkPeers>
   /** The history of all projects, newest first. Watch `deploymentTopics`. */
   deployments(): DeploymentRow[]
+  /** The first twelve digits of the IDs of the containers that a restore has replaced. */
+  replacedContainers(): ReadonlySet<string>
   /** Whether registrators check the TCP ports of containers that have no check. */
   readonly hasDefaultChecks: boolean
   /** Entries by kind, then name. Answers about entries have the index of the last change of any; watch topic `configEntries`. */

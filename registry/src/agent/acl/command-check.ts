@@ -8,12 +8,14 @@ import { aclFormat } from '../../store/acl/acl-commands.ts'
 import type { Command } from '../../store/command.ts'
 import type { StoreView } from '../../store/view.ts'
 import { refuseAbandoned } from '../leader/abandoned-hosts.ts'
+import { refuseReplaced } from '../leader/replaced-containers.ts'
 import type { AccessControl } from './access-control.ts'
 import { missingPermission, refusedOperations } from './command-permissions.ts'
 
 /** @param tokenKey '' for the anonymous one @throws PermissionDenied, AclNotFound, Refused */
 export function checkCommand(command: Command, tokenKey: string, acl: AccessControl, view: StoreView): void {
   refuseAbandoned(command, view)
+  refuseReplaced(command, view)
   if (!acl.enabled || view.level < aclFormat) return
   if (isLogout(command, tokenKey, acl, view)) return
   const access = acl.forwardedAccess(tokenKey)

@@ -102,6 +102,11 @@ export class RestrictedView implements StoreView {
     return this.#view.notices.map((list) => ({ ...list, notices: this.#rows.notices(list.node, list.notices) }))
   }
 
+  /** The IDs only remove containers from the reports. */
+  replacedContainers(): ReadonlySet<string> {
+    return this.#view.replacedContainers()
+  }
+
   containerReports(): Indexed<readonly HostReport[]> {
     const found = this.#view.containerReports()
     if (this.#rows.readsCatalog) return found

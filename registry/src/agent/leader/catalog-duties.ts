@@ -23,6 +23,7 @@ import { cutOffCheck, cutOffCheckId, reachesLeader, syncProblemOf } from '../mem
 import { type ServerMember, serverOf } from '../servers/bootstrap.ts'
 import type { ServerSituation } from '../servers/server-changes.ts'
 import { abandonmentDuties } from './abandoned-hosts.ts'
+import { replacementDuties } from './replaced-containers.ts'
 
 export interface CatalogSituation extends Pick<ServerSituation, 'configuration' | 'statuses'> {
   datacenter: string
@@ -53,7 +54,7 @@ export function catalogDuties(situation: CatalogSituation): Duty[] {
     const known = view.node(member.name).value
     if (isTaken(known, member, members)) continue
     const isSelf = member.tags.id === self
-    duties.push(...abandonmentDuties(view, member.name))
+    duties.push(...abandonmentDuties(view, member.name), ...replacementDuties(view, member.name))
     if (member.status === 'left' && !isSelf) {
       if (known !== undefined) {
         duties.push({

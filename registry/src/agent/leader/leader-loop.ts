@@ -5,6 +5,7 @@
  */
 import { secretHash } from '../../acl/secret-hash.ts'
 import { abandonedPrefix } from '../../api/abandoned-hosts.ts'
+import { replacedPrefix } from '../../api/replaced-containers.ts'
 import { LeadershipLost, NotLeader, Refused } from '../../errors.ts'
 import type { FormatVersion } from '../../format-versions.ts'
 import type { GossipEvent } from '../../gossip/gossip.ts'
@@ -152,7 +153,7 @@ export class LeaderLoop {
   watchCatalog(): void {
     const { view, pools } = this.#options
     view.watch({ kind: 'replacement' }, () => this.wake())
-    view.watch({ kind: 'prefix', prefix: abandonedPrefix }, () => this.wake())
+    for (const prefix of [abandonedPrefix, replacedPrefix]) view.watch({ kind: 'prefix', prefix }, () => this.wake())
     // The last write of an agent may arrive after its node was deregistered.
     view.watch({ kind: 'nodes' }, () => {
       if (!this.#isLeader) return

@@ -30,6 +30,7 @@ import type { CatalogReads, StoreView } from '../../store/view.ts'
 import type { AccessControl } from '../acl/access-control.ts'
 import type { LocalApi } from '../agent-api.ts'
 import { isAbandoned } from '../leader/abandoned-hosts.ts'
+import { withoutReplaced } from '../leader/replaced-containers.ts'
 import type { AcceptedRegistrations } from './accepted-registrations.ts'
 import type { LocalState } from './local-state.ts'
 import type { Registered } from './registration-notes.ts'
@@ -335,7 +336,7 @@ export class CatalogSync {
       }
       this.#logWhatWaits(localNode)
       const registered = isAbandoned(view, node.name) ? { ...localNode, services: [], checks: [] } : localNode
-      const steps = differences(registered, catalogNode)
+      const steps = differences(withoutReplaced(view, registered), catalogNode)
       const digests = await this.#noteAccepted(localNode, catalogNode)
       const failures = new Set<ServiceId>()
       const refused = new Map<string, RefusedWrite>()

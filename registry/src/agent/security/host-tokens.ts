@@ -3,6 +3,7 @@
  * Their secrets are files of the data directory, so that programs beside the agent can be given theirs without manual steps.
  */
 import type { AclPolicyDefinition, AclToken, AclView } from '../../acl/model.ts'
+import { replacedPrefix } from '../../api/replaced-containers.ts'
 import type { Disk } from '../../io/io.ts'
 import type { NodeName } from '../../model.ts'
 import { writeFileAtomically } from '../storage/json-file.ts'
@@ -32,6 +33,11 @@ key "rollcall/upgrade" { policy = "write" }
 /** Rules for notifications about problems, which an agent other than the leader may send. */
 const notifyRules = 'key_prefix "_rollcall/notify/" { policy = "write" }\n'
 
+const registratorRules =
+  'service_prefix "" { policy = "write" }\nagent_prefix "" { policy = "read" }\nnode_prefix "" { policy = "read" }\n'
+/** Rules for the recovery process, which uses the registrator's token. */
+const recoveryRules = `key_prefix "${replacedPrefix}" { policy = "read" }\n`
+
 /** The names are also file names, and must not change. */
 export const hostTokenPolicies: readonly HostTokenPolicy[] = [
   {
@@ -43,8 +49,8 @@ export const hostTokenPolicies: readonly HostTokenPolicy[] = [
   {
     name: 'registrator',
     description: "Lets the registrator register a host's containers",
-    rules:
-      'service_prefix "" { policy = "write" }\nagent_prefix "" { policy = "read" }\nnode_prefix "" { policy = "read" }\n',
+    rules: registratorRules + recoveryRules,
+    formerRules: [registratorRules],
   },
   {
     name: 'distributed_app',

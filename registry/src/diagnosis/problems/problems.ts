@@ -20,6 +20,7 @@ import { downSites, type Problem } from './problem.ts'
 import { projectProblems } from './project-problems.ts'
 import { registrationProblems } from './registration-problems.ts'
 import { ruleProblems } from './rule-problems.ts'
+import { serviceBackupProblems, unfinishedRestores } from './service-backup-problems.ts'
 import { siteProblems } from './site-problems.ts'
 
 /** The problems of the cluster, and those of this agent alone. */
@@ -53,6 +54,8 @@ export function clusterProblems(state: ClusterState, times: ChangeTimes, now: nu
     ...projectProblems(state),
     ...services,
     ...registrators,
+    ...unfinishedRestores(state),
+    ...serviceBackupProblems(state, now),
     ...containerProblems(state),
     ...unwellHosts(state),
     ...instances,

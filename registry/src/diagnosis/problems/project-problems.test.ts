@@ -39,7 +39,7 @@ function shop(changes: Record<string, Changes | null> = {}) {
     titles: () => status().Problems.map(({ Status, Title }) => `${Status}: ${Title}`),
     project: () => [...projectShapeSteps(reader.api, 0)].at(-1)![0]!,
     whatIf: (...gone: string[]) =>
-      [...whatIfSteps(reader.api, gone)].at(-1)!.Services.map(({ Name, Elsewhere }) => `${Name}:${Elsewhere}`),
+      [...whatIfSteps(reader.api, gone, 0)].at(-1)!.Services.map(({ Name, Elsewhere }) => `${Name}:${Elsewhere}`),
     notified: () => reportedProblems(reader.api, clusterState(reader.api), reader.node.options),
   }
 }

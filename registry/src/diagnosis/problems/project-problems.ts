@@ -152,7 +152,7 @@ function outdatedHosts(state: ClusterState, services: readonly ProjectService[])
 }
 
 export const restoreAdvice = (host: NodeName): Phrase =>
-  phrase`Start ${host} again. If it has failed permanently, run ${code(`docker rollcall abandon ${host}`)}, restore its data from a backup, and run ${code('docker rollcall compose up -d')} (docs/guides/replace-host.md).`
+  phrase`Start ${host} again. If it has failed permanently, run ${code(`docker rollcall abandon ${host}`)}, which offers to restore its backups, and then run ${code('docker rollcall compose up -d')} (docs/guides/replace-host.md).`
 
 const namedMax = 12
 

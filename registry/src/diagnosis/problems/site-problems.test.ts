@@ -50,7 +50,7 @@ function blog(proxies: string[], holders?: string[]) {
       reader.register({ name, serfHealth: 'critical' })
     },
     whatIf: (...gone: string[]) =>
-      [...whatIfSteps(reader.api, gone)].at(-1)!.Consequences.map(({ Status, Text }) => `${Status}: ${Text}`),
+      [...whatIfSteps(reader.api, gone, 0)].at(-1)!.Consequences.map(({ Status, Text }) => `${Status}: ${Text}`),
   }
 }
 

@@ -1,7 +1,9 @@
 /** Projects as the API, `registry projects` and the web UI show them. */
 
+import { newestBackupTime } from '../../api/backup-reports.ts'
 import { catalogSpelling } from '../../api/container-reports.ts'
 import type {
+  ProjectBackupShape,
   ProjectContainerShape,
   ProjectServiceShape,
   ProjectShape,
@@ -10,7 +12,7 @@ import type {
 import { rfc3339Time } from '../../formats/go-time.ts'
 import { count, listed, shortened } from '../../lib/counts.ts'
 import { containerReportsFormat } from '../../store/container-reports.ts'
-import { plainTitle } from '../plain-text.ts'
+import { plainText, plainTitle } from '../plain-text.ts'
 import type { Problem } from '../problems/problem.ts'
 import {
   type ContainerState,
@@ -22,12 +24,13 @@ import {
   isServing,
 } from './container-conditions.ts'
 import { type ProjectService, type ProjectState, runsOn } from './project-state.ts'
+import { coveringBackups, type HostBackup } from './service-backups.ts'
 import { splitData } from './service-faults.ts'
 
 /** @param problems the project's problems, the worst first. Failed lookups and health checks of the catalog do not show in its containers */
 export function projectShape(project: ProjectState, problems: readonly Problem[] = []): ProjectShape {
   const { name, hosts, services, notes } = project
-  const Services = services.map(serviceShape)
+  const Services = services.map((each) => serviceShape(each, services))
   const basic = hosts.filter(({ report }) => report === 'basic').map((host) => host.name)
   const upgradeNote = `Health, exit codes, images and mounts on ${shortened(basic)} are not known. Upgrade all hosts, then run "registry operator levels -raise": they need data format level ${containerReportsFormat}.`
   const status = worst(Services)
@@ -59,7 +62,8 @@ const severities: readonly ProjectStatus[] = ['critical', 'warning', 'unknown', 
 const worst = (parts: readonly { Status: ProjectStatus | '' }[]): ProjectStatus | '' =>
   severities.find((each) => parts.some(({ Status }) => Status === each)) ?? ''
 
-function serviceShape(service: ProjectService): ProjectServiceShape {
+function serviceShape(service: ProjectService, all: readonly ProjectService[]): ProjectServiceShape {
+  const backups = service.isJob ? undefined : coveringBackups(service, all)
   const { name, qualifiedName, containers, oneOffs, dependencies, fault } = service
   const shapes = containers.map((each) => containerShape(each, service))
   const faultStatus = splitData(service).length > 0 || fault?.tone === 'bad' ? 'critical' : fault && 'warning'
@@ -74,7 +78,21 @@ function serviceShape(service: ProjectService): ProjectServiceShape {
     Ready: containers.filter(isReady).length,
     DependsOn: dependencies,
     Containers: [...shapes, ...oneOffs.map((each) => containerShape(each, service))],
+    ...(backups && { Backup: backupShape(backups) }),
   }
+}
+
+function backupShape(reports: readonly HostBackup[]): ProjectBackupShape {
+  const timeText = (at = 0): string => (at > 0 ? rfc3339Time(at) : '')
+  const { upload = [], verification = [] } = Object.groupBy(reports, ({ kind }) => kind)
+  const Targets = upload.map(({ target, dataHost, at, failure }) => {
+    const check = verification.find((each) => each.target === target && each.dataHost === dataHost)
+    return {
+      ...{ Name: plainText(target), DataHost: dataHost, At: timeText(at), VerifiedAt: timeText(check?.at) },
+      Failure: plainText(failure || (check?.failure ?? '')),
+    }
+  })
+  return { At: timeText(newestBackupTime(reports)), Targets }
 }
 
 function statusOf(container: ContainerState, { fault }: ProjectService): ProjectStatus | '' {

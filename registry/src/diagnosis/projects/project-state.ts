@@ -3,8 +3,10 @@
  * Containers come from the hosts' reports. For a host without a report, as during an upgrade, the Meta of the private network has
  * the names of its containers and whether they run.
  */
+
 import { abandonedCheckId } from '../../api/abandoned-hosts.ts'
 import { type ContainerReport, qualifiedName, type ReportedContainer } from '../../api/container-reports.ts'
+import type { DeploymentShape } from '../../api/deployments.ts'
 import type { ProjectHostShape } from '../../api/project-shapes.ts'
 import { oneOffServiceOf, serviceOf, setupNotes } from '../../api/project-text.ts'
 import { type HostProjects, type ProjectContainer, readProjects } from '../../api/projects.ts'
@@ -12,6 +14,7 @@ import { type NodeName, privateNetworkService, type ServiceName } from '../../mo
 import { type HostReport, isReportCurrent, reportOf } from '../../store/container-reports.ts'
 import type { HostState } from '../cluster-state.ts'
 import { type ContainerState, conditionOf, isActive } from './container-conditions.ts'
+import { backupsOf, type HostBackup } from './service-backups.ts'
 import { type ServiceFault, withFaults } from './service-faults.ts'
 
 export interface ProjectState {
@@ -19,6 +22,8 @@ export interface ProjectState {
   hosts: { name: NodeName; report: ProjectHostShape['Report'] }[]
   services: ProjectService[]
   notes: string[]
+  /** The newest entry of the project's history. */
+  lastCommand?: DeploymentShape | undefined
 }
 
 export interface ProjectService {
@@ -33,6 +38,7 @@ export interface ProjectService {
   dependencies: string[]
   /** The containers of other services that need this service now. */
   dependents: ContainerState[]
+  backups: HostBackup[]
   fault?: ServiceFault | undefined
   /** The service whose outage explains the fault. */
   cause?: ProjectService | undefined
@@ -48,11 +54,20 @@ interface HostContainers {
 const collator = new Intl.Collator('en', { numeric: true })
 const byName = (one: { name: string }, other: { name: string }): number => collator.compare(one.name, other.name)
 
-/** The projects, sorted by name. `moving` lists the projects with a running move. @param hosts sorted by name */
+interface ProjectFacts {
+  hasLeader: boolean
+  hidesHosts: boolean
+  /** The commands of all projects, newest first. */
+  history?: readonly DeploymentShape[]
+  /** The IDs of the containers that a restore has replaced. */
+  replaced?: ReadonlySet<string>
+}
+
+/** The projects, sorted by name. @param hosts sorted by name */
 export function projectStates(
   hosts: readonly HostState[],
   reports: readonly HostReport[],
-  { hasLeader, hidesHosts, moving = [] }: { hasLeader: boolean; hidesHosts: boolean; moving?: readonly string[] },
+  { hasLeader, hidesHosts, history = [], replaced }: ProjectFacts,
 ): ProjectState[] {
   const announced = hosts.flatMap(({ node, instances }) => {
     const network = instances.find(({ service }) => service.name === privateNetworkService)
@@ -64,16 +79,24 @@ export function projectStates(
     const listed = announced.find((each) => each.host === host.node.name)
     return hostContainers(host, reportOf(reports, host.node.name), listed, hasLeader)
   })
+  const backups = backupsOf(included)
   return [...new Set(all.flatMap(({ projects }) => projects))].sort(collator.compare).map((name) => {
     const members = all.filter(({ projects }) => projects.includes(name))
-    const containers = members.flatMap((host) => host.containers.filter(({ project }) => project === name))
+    const containers = members.flatMap((host) =>
+      host.containers.filter(({ project, id }) => project === name && !replaced?.has(id)),
+    )
     const listing = announced
       .filter(({ projects }) => projects.includes(name))
       .map(({ host, containers }) => ({ host, containers: containers.filter(({ project }) => project === name) }))
+    const commands = history.filter(({ Project }) => Project === name)
     return {
       name,
       hosts: members.map(({ name, report }) => ({ name, report })),
-      services: withFaults(servicesOf(containers), moving.includes(name)),
+      services: withFaults(
+        servicesOf(containers, backups),
+        commands.some(({ Action, Result }) => Action === 'move' && Result === 'running'),
+      ),
+      lastCommand: commands[0],
       notes: setupNotes(listing, hidesHosts),
     }
   })
@@ -127,7 +150,7 @@ function basicContainer(container: ProjectContainer): ReportedContainer {
 /** Names from DNS are in lower case. */
 export const isSameService = (one: string, other: string): boolean => one.toLowerCase() === other.toLowerCase()
 
-function servicesOf(all: readonly ContainerState[]): ProjectService[] {
+function servicesOf(all: readonly ContainerState[], backups: readonly HostBackup[]): ProjectService[] {
   const groups = [...Map.groupBy(all, ({ service }) => service.toLowerCase()).values()]
   const names = new Map(
     groups.map(([first]) => (first as ContainerState).service).map((name) => [name.toLowerCase(), name]),
@@ -151,6 +174,7 @@ function servicesOf(all: readonly ContainerState[]): ProjectService[] {
     )
     return {
       ...{ project, name, qualifiedName: qualifiedName({ project, service: name }), containers, isJob },
+      backups: backups.filter((each) => each.project === project && each.service === name),
       oneOffs: group.filter(({ isOneOff }) => isOneOff),
       dependencies: [...new Set(needed)].filter((each) => each !== name).sort(),
       dependents: isJob ? [] : [...new Set(uses.map(({ client }) => client))].filter(isActive),

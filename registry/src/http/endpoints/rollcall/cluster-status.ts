@@ -56,7 +56,7 @@ async function whatIf(call: EndpointCall): Promise<HttpResponse<WhatIfShape | un
   const { whatIfSteps } = await import('../../../diagnosis/what-if.ts')
   const unresponsive = await call.api.unresponsiveMembers()
   let found: WhatIfShape | undefined
-  await forEachSliced(call, whatIfSteps(call.api, hosts, unresponsive), (step) => {
+  await forEachSliced(call, whatIfSteps(call.api, hosts, call.services.clock.wall(), unresponsive), (step) => {
     found = step
   })
   return json(call, found, filteredHeader(found))

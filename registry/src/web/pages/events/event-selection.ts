@@ -45,7 +45,10 @@ export const eventGroups = {
     ],
   },
   containers: { title: 'Containers', kinds: clusterEventKinds.filter(isContainerEvent) },
-  deployments: { title: 'Deployments', kinds: ['project-deployment', 'project-move', 'project-drain'] },
+  deployments: {
+    title: 'Deployments',
+    kinds: ['project-deployment', 'project-move', 'project-drain', 'project-restore'],
+  },
   checks: { title: 'Checks', kinds: ['check-changed'] },
   hosts: {
     title: 'Hosts',

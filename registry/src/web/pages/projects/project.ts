@@ -10,6 +10,7 @@ import { type Html, html } from '../../html.ts'
 import type { Page, PageContext, PageDefinition } from '../../page.ts'
 import { eventList } from '../../parts/event-list.ts'
 import { problemList } from '../../parts/problem-list.ts'
+import { backupList } from './backup-list.ts'
 import { dependencyDiagram } from './dependency-diagram.ts'
 import { projectHistory } from './deployment-list.ts'
 import { siteLink } from './project-table.ts'
@@ -48,6 +49,7 @@ ${problemList(problems.slice(0, problemsMax), projectAddress(Name))}
 ${others.length > 0 && html`<details class="more"><summary>${count(others.length, 'more problem')}</summary>${problemList(others, projectAddress(Name))}</details>`}
 <div class="project"><section><h2>Services by host</h2>${servicesByHost(found, query.get('q') ?? '')}</section>
 ${diagram && html`<section><h2>Dependencies</h2>${diagram}</section>`}</div>
+${backupList(shape)}
 ${Notes.length > 0 && html`<h2>Notes</h2><ul class="why text">${Notes.map((note) => html`<li>${note}</li>`)}</ul>`}
 ${history}
 <h2>Recent events</h2>${events.length === 0 ? html`<p class="soft">No recent events.</p>` : eventList(events, { limit: eventsMax })}

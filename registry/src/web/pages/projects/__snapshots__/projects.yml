@@ -8,7 +8,7 @@ page Projects lists the projects with their state, hosts and sites:
   - - 1 of 2 projects is running
     - 2 multi-host Compose projects with 7 containers on 4 hosts.
     - Project State Hosts Sites
-    - blog ✓ All 4 services are healthy 6 containers on host1, host2, host3
+    - blog ✓ All 4 services are healthy No backup of db and redis 6 containers on host1, host2, host3
     - blog.example.com
     - wiki – No service is running 1 container on host4
   - blog needs attention
@@ -69,6 +69,9 @@ page of a project shows the sites, the containers of each host and the dependenc
     - Dependencies
     - nginx on host1 nginx ✓ healthy host1 web on host2 and host3 web ✓ healthy host2, host3 migrate on host2 migrate ✓ finished host2 redis on host2 redis ✓ healthy host2 db on host3 db ✓ healthy host3
     - Arrows point to dependencies. Dashed arrows cross hosts.
+    - Backups
+    - "db: no backup. To make one every hour, add the label rollcall.backup: 1h."
+    - "redis: no backup. To make one every hour, add the label rollcall.backup: 1h."
     - Recent events
     - No recent events.
     - All events of containers
@@ -108,6 +111,9 @@ page of a project keeps an unreachable host in its place, with the last report o
     - Dependencies
     - nginx on host1 nginx ✓ healthy host1 web on host2 and host3 web ? 1 of 2 up host2, host3 migrate on host2 migrate ✓ finished host2 redis on host2 redis ✓ healthy host2 db on host3 db ? unknown host3
     - Arrows point to dependencies. Dashed arrows cross hosts.
+    - Backups
+    - "db: no backup. To make one every hour, add the label rollcall.backup: 1h."
+    - "redis: no backup. To make one every hour, add the label rollcall.backup: 1h."
 page of a project does not call a project healthy whose containers look up a missing service:
   - "blog: blog-queue is down"
 page of a project suggests near names for an unknown project:
@@ -123,7 +129,7 @@ projects on other pages lead the overview, which shows each container once and l
     - View project
     - Projects
     - Project State Hosts Sites
-    - blog ✕ db is down 6 containers on host1, host2, host3
+    - blog ✕ db is down No backup of db and redis 6 containers on host1, host2, host3
     - blog.example.com
     - Services by host
     - golden leader

@@ -1,0 +1,124 @@
+import assert from 'node:assert/strict'
+import { assertMentions } from '../../../../test/mentions.ts'
+import { matchSnapshot } from '../../../../test/snapshot.ts'
+import { mounted, reported } from '../../../test/reported-containers.ts'
+import { PageReader } from '../../../test/web/page-reader.ts'
+import { type BackupReport, backupMeta, readBackupReports, recoveryService } from '../../api/backup-reports.ts'
+import { replacedKey } from '../../api/replaced-containers.ts'
+import { projectFamilies } from '../../http/endpoints/agent/project-metrics.ts'
+import { prometheusPage } from '../../http/endpoints/agent/prometheus-page.ts'
+import { clusterState } from '../cluster-state.ts'
+import { clusterStatusSteps, projectShapeSteps } from '../cluster-status.ts'
+import { whatIfSteps } from '../what-if.ts'
+import { reportedProblems } from './reported-problems.ts'
+
+const [minute, hour] = [60_000, 3_600_000]
+
+/** db and worker share a volume on host2, and cache has a volume on host3. */
+function shop() {
+  const reader = new PageReader()
+  const db = reported('db', mounted('my_shop_data'))
+  reader.report({
+    host2: [db, reported('worker', mounted('my_shop_data'))],
+    host3: [reported('cache', mounted('my_shop_cache'))],
+  })
+  const now = Date.UTC(2026, 11, 31)
+  reader.node.options.clock.wall = () => now
+  const upload: BackupReport = {
+    ...{ kind: 'upload', project: 'my_shop', service: 'db', dataHost: '', target: 'host3' },
+    ...{ epoch: 5, interval: hour, at: now - 5 * minute, since: now - 100 * hour, failure: '' },
+  }
+  const status = () => [...clusterStatusSteps(reader.api, reader.node.options)].at(-1)!
+  return {
+    ...{ reader, now, db, upload },
+    tell: (name: string, ...changes: Partial<BackupReport>[]) =>
+      reader.register({
+        name,
+        services: [{ name: recoveryService, meta: backupMeta(changes.map((each) => ({ ...upload, ...each }))) }],
+      }),
+    problems: () =>
+      status()
+        .Problems.filter(({ Title }) => /backup|restore|separate data/.test(Title))
+        .map(({ Title, Detail, Next }) => `${Title}. ${Detail} ${Next.Node}$ ${Next.Command}`),
+    whatIf: (...gone: string[]) =>
+      [...whatIfSteps(reader.api, gone, now)]
+        .at(-1)!
+        .Consequences.map(({ Text }) => Text)
+        .filter((text) => /backup/.test(text)),
+    metrics: () => String(prometheusPage(projectFamilies([...projectShapeSteps(reader.api, now)].at(-1)!)).body),
+  }
+}
+
+describe('the backups of services', () => {
+  it('are no problem while they succeed, and neither is data without a backup', async () => {
+    const { reader, tell, problems, now } = shop()
+    tell('host2', {})
+    tell('host2', { at: now - 69 * minute })
+    assert.deepEqual(problems(), [])
+    assertMentions(await reader.read('projects'), 'No backup of cache')
+    const { lines } = await reader.open('projects/my_shop')
+    matchSnapshot(lines.slice(lines.findIndex((line) => line.includes('Backups'))))
+  })
+
+  it('are a notified problem and a metric if they fail, are overdue or cannot be verified', async () => {
+    const { reader, tell, problems, now, metrics } = shop()
+    tell('host2', { failure: 'the disk of host3 is full' }, { target: 's3:example.com/<b>' })
+    const failed = problems()
+    assertMentions(
+      reportedProblems(reader.api, clusterState(reader.api), reader.node.options).cluster.map(({ title }) => title),
+      'The backup of my_shop-db to host3 has failed',
+    )
+    assertMentions(
+      metrics(),
+      /^rollcall_project_backup_failed\{.*service="db".*target="host3".*\} 1$/m,
+      `} ${Math.floor((now - 5 * minute) / 1000)}`,
+    )
+    assert.doesNotMatch(String((await reader.render('projects/my_shop')).body), /example\.com\/<b>/)
+    tell('host2', { at: now - 91 * minute })
+    const overdue = problems()
+    tell('host2', {})
+    tell('host3', { kind: 'verification', interval: 24 * hour, failure: 'restic found a damaged pack' })
+    matchSnapshot([...failed, ...overdue, ...problems()])
+  })
+
+  it('count in what-if only if their target would remain', () => {
+    const { tell, whatIf } = shop()
+    tell('host2', {})
+    matchSnapshot([whatIf('host2'), whatIf('host3'), whatIf('host2', 'host3')])
+  })
+
+  it('ignore the former host after a restore', async () => {
+    const { reader, tell, problems, db, now } = shop()
+    tell('host2', { failure: 'host3 rejects the credentials' })
+    reader.report({ host4: [{ ...db, id: 'abcdefabcdef' }] })
+    tell('host4', { epoch: 6, at: 0, since: now })
+    assertMentions(problems(), 'separate data')
+    await reader.node.request('PUT', `/v1/kv/${replacedKey(db.id)}`, 'host2')
+    assert.deepEqual(problems(), [])
+  })
+
+  it('report a restore that has left a service stopped', async () => {
+    const { reader, db, problems } = shop()
+    const entry = {
+      format: 1,
+      Action: 'restore',
+      Result: 'failed',
+      Reason: 'the backup has vanished',
+      StartedAt: '2026-12-30T10:00:00Z',
+    }
+    await reader.node.request('PUT', '/v1/kv/rollcall/deploy/history/my_shop/1', JSON.stringify(entry))
+    assert.deepEqual(problems(), [])
+    reader.report({ host2: [{ ...db, state: 'exited', end: 'stopped' }] })
+    assertMentions(problems(), 'has left db stopped. the backup has vanished', 'docker rollcall restore my_shop db')
+  })
+
+  it('keep their failures if not all reports fit into the Meta, and skip invalid rows', () => {
+    const { upload } = shop()
+    const failed = { ...upload, failure: 'Größe 💾'.repeat(20) }
+    const meta = backupMeta([...Array.from({ length: 1000 }, () => upload), failed])
+    assert.ok(Object.keys(meta).length < 64 && Object.values(meta).every((value) => Buffer.byteLength(value) <= 512))
+    assert.deepEqual(readBackupReports(meta).slice(0, 2), [failed, upload])
+    for (const text of ['[1,2', 'null,7,["upload"]', backupMeta([{ ...upload, at: 1e300 }])['backups-1']!])
+      assert.deepEqual(readBackupReports({ 'backups-1': text }), [])
+  })
+})

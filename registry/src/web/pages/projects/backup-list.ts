@@ -1,0 +1,34 @@
+/** The backups of a project's services. */
+import type { ProjectBackupShape, ProjectShape } from '../../../api/project-shapes.ts'
+import { time } from '../../../diagnosis/phrase.ts'
+import { parseRfc3339 } from '../../../formats/go-time.ts'
+import { shortened } from '../../../lib/counts.ts'
+import { type Content, type Html, html } from '../../html.ts'
+
+function ago(text: string, otherwise: string): Content {
+  const at = parseRfc3339(text)
+  return at === undefined ? otherwise : time(at, 'ago')
+}
+
+/** One line for the list of all projects: the services without a backup, or else the age of the oldest backup. */
+export function backupSummary({ Services }: ProjectShape): Html | false {
+  const missing = Services.filter(({ Backup }) => Backup?.At === '').map(({ Name }) => Name)
+  const [oldest] = Services.flatMap(({ Backup }) => Backup?.At ?? []).sort()
+  if (missing.length > 0) return html`<small>No backup of ${shortened(missing)}</small>`
+  return oldest !== undefined && html`<small>Backed up ${ago(oldest, '')}</small>`
+}
+
+export function backupList({ Services }: ProjectShape): Html | false {
+  const rows = Services.flatMap(({ Name, Backup }) =>
+    Backup ? html`<li><b>${Name}</b>: ${ago(Backup.At, 'no backup')}${details(Backup)}</li>` : [],
+  )
+  return rows.length > 0 && html`<h2>Backups</h2><ul class="why text">${rows}</ul>`
+}
+
+function details({ Targets }: ProjectBackupShape): Content {
+  if (Targets.length === 0) return html`. To make one every hour, add the label <code>rollcall.backup: 1h</code>.`
+  return Targets.map(
+    ({ Name, DataHost, At, VerifiedAt }) =>
+      html`<div class="soft">${DataHost && `Data of ${DataHost}: `}${ago(At, 'none yet')} on ${Name}, ${VerifiedAt && 'verified '}${ago(VerifiedAt, 'not verified yet')}</div>`,
+  )
+}
