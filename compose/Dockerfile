@@ -135,15 +135,19 @@ RUN set -e; \
     mkdir -m 777 /data
 
 # rollcall/network: connects the containers of all hosts (docs/guides/private-network.md). Changes the network of its host, so it runs as root there.
+# The container rollcall-recovery, which makes backups, also runs this image (docs/reference/backups.md).
 FROM network-tools AS network
+COPY compose/image/install-backup-tools /usr/local/lib/rollcall/
+RUN command -v restic-rest-server >/dev/null || sh /usr/local/lib/rollcall/install-backup-tools
 ARG VERSION=0.7.0
 LABEL org.opencontainers.image.title="rollcall/network" org.opencontainers.image.version="${VERSION}" \
       org.opencontainers.image.description="Connects the containers of all hosts in one private network" \
       org.opencontainers.image.licenses="Apache-2.0" com.centurylinklabs.watchtower.enable="false"
 COPY --from=programs /rollcall/base /
 COPY --from=programs /rollcall/compose/image/registrator /usr/local/bin/registrator
-COPY --from=programs /rollcall/dist/registrator.mjs /usr/local/lib/rollcall/
+COPY --from=programs /rollcall/compose/image/thaw /rollcall/dist/recovery.mjs /rollcall/dist/registrator.mjs /usr/local/lib/rollcall/
 COPY --from=programs /rollcall/dist/registrator-parts /usr/local/lib/rollcall/registrator-parts
+LABEL rollcall.recovery="1"
 ENV NODE_ENV=production SERVICE_IGNORE=1
 STOPSIGNAL SIGTERM
 ENTRYPOINT ["/usr/local/bin/registrator", "network"]

@@ -20,7 +20,7 @@ image=${NODE_IMAGE:-node:24-bookworm-slim}
 # Shells with the usual commands (setpriv is in util-linux, getent in libc-bin), the C++ runtime Node is linked with, names of services and users.
 packages=(base-files base-passwd bash coreutils dash findutils grep sed mawk netbase libc-bin util-linux libstdc++6 libatomic1)
 # The official image installs these when rollcall/network is built.
-packages+=(conntrack iproute2 iptables nftables perl-base wireguard-go wireguard-tools)
+packages+=(conntrack iproute2 iptables nftables openssh-client perl-base wireguard-go wireguard-tools)
 npm_version=11.19.1
 # Additional packages of compose/redis.
 redis_packages=(redis-server)
@@ -41,7 +41,7 @@ make_files() {
   ((EUID == 0)) || fail "run it as root: the files of a root file system belong to root"
   mkdir -p "$cache"
   # Parallel runs share the state of apt in the cache, and would unpack each other's packages.
-  local lock
+  local lock restic_folder
   exec {lock}>"$cache/lock"
   flock "$lock"
   if has_files; then
@@ -52,6 +52,8 @@ make_files() {
   trap 'rm -rf "$stage"' EXIT
   echo "building a Debian root file system with Node $("$node_folder/node" --version) (cached in ${cache#"$root/"})" >&2
   debian_rootfs "$stage/base" "$cache" "${packages[@]}" || fail "found no way to download Debian's packages"
+  restic_folder=$("$root/scripts/tools/peer-restic.sh") || fail "found no way to download restic"
+  cp "$restic_folder"/restic{,-rest-server} "$stage/base/usr/bin"
   ln -sf dash "$stage/base/usr/bin/sh"
   ln -sf mawk "$stage/base/usr/bin/awk"
   cp "$stage/base/usr/share/base-passwd/passwd.master" "$stage/base/etc/passwd"

@@ -23,8 +23,12 @@ for (const [program, entry] of Object.entries(programs)) {
     process.exit(1)
   }
   const folder = join(root, 'dist', `${program}-parts`)
-  // These programs are in the image of the registrator, and in no package.
-  const companions = { starter: 'registrator/src/starter/main.ts', entry: 'registrator/src/entry/main.ts' }
+  // These programs share the parts of the registrator, and are in no package.
+  const companions = {
+    starter: 'registrator/src/starter/main.ts',
+    entry: 'registrator/src/entry/main.ts',
+    recovery: 'compose/deploy/src/recovery/main.ts',
+  }
   const entries = { [program]: entry, ...(program === 'registrator' && companions) }
   await bundleParts(entries, folder)
   for (const name of Object.keys(entries)) await writeProgram(join(root, 'dist', `${name}.mjs`), name, folder)

@@ -161,8 +161,8 @@ boot_script='
     ln -sfn "$(readlink "$each" || echo "/run/machine-bin/$name")" "$folder/bin/$name"
   done
   mount --bind "$folder/bin" /usr/local/bin
-  # Directories that each host has for itself: the files of projects, a place for data, and CLI plugins.
-  for each in /var/lib/rollcall-projects /var/local /usr/local/lib/docker; do
+  # Directories that each host has for itself: the files of projects, backups, a place for data, and CLI plugins.
+  for each in /var/lib/rollcall-projects /var/lib/rollcall-backups /var/local /usr/local/lib/docker; do
     mkdir -p "$each" "$folder/disk$each"
     mount --bind "$folder/disk$each" "$each"
   done

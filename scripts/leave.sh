@@ -292,6 +292,12 @@ say_kept_projects() {
   say "kept the files, secrets and data of deployed projects. To delete them after you have removed their containers and saved their data, run this as root: rm -r $directory"
 }
 
+say_kept_backups() {
+  local directory=/var/lib/rollcall-backups
+  [[ -n $(ls -A "$directory" 2>/dev/null) || (-d $directory && ! -r $directory) ]] || return 0
+  say "kept the backups that other hosts have sent here. To delete them, run this as root: rm -r $directory"
+}
+
 # Such a tag may be the only name of one of the user's images.
 say_kept_revision_tags() {
   local tags
@@ -314,6 +320,7 @@ say_what_stays() {
   [[ -z $purge || ${env_values[TRAEFIK]:-} != yes ]] ||
     say "kept Traefik's image, because other containers might use it. To delete it: docker image rm ${env_values[TRAEFIK_IMAGE]:-traefik:v3}"
   say_kept_projects
+  say_kept_backups
   say_kept_revision_tags
   say_kept_hook
   [[ ! -e $env_file ]] || say 'kept the settings in compose/.env'

@@ -283,5 +283,6 @@ else
 fi
 for service in "${services[@]:1}"; do keep_former "$service"; done
 compose_up -d || fail "the agent is up to date, but Rollcall's other containers could not be started (see above). Fix the error, then run this script again"
+! has_network || ! has_recovery || update_recovery
 install_plugin
 say "the agent and the registrator are running build $(build_of "$new_image")"

@@ -161,7 +161,7 @@ guard_network() {
 remove_keeper() { docker rm -fv rollcall-network-keeper >/dev/null 2>&1 || true; }
 
 # Joins the names on standard input, without Rollcall's own containers.
-network_guests() { sed '/^rollcall-network-keeper$/d; /^rollcall-traefik$/d' | paste -sd' ' -; }
+network_guests() { sed '/^rollcall-network-keeper$/d; /^rollcall-traefik$/d; /^rollcall-recovery$/d' | paste -sd' ' -; }
 
 say_network_guests() {
   local guests
@@ -189,12 +189,32 @@ say_kept_routes() {
   say 'to delete the routes now, run this as root: ip route flush type unreachable metric 4210'
 }
 
-remove_network() { # CONTAINER NO_AGENT
+has_recovery() { [[ -n $(docker ps -aq --filter 'name=^/?rollcall-recovery$' --filter label=rollcall.settings) ]]; }
+
+# Gives the container that makes and receives backups the current image. An older image cannot run that container, which then stays as it is.
+update_recovery() {
   local output
+  [[ -n $(docker image inspect --format '{{index .Config.Labels "rollcall.recovery"}}' rollcall/network) ]] || return 0
+  output=$(docker run --rm --network none --userns host --security-opt label=disable -v /:/host --entrypoint node rollcall/network \
+    /usr/local/lib/rollcall/recovery.mjs update "${env_values[DOCKER_SOCKET]:-/var/run/docker.sock}" 2>&1) ||
+    say "warning: could not start the container rollcall-recovery: $output. Run \"docker rollcall backup now\" for a project with backups"
+}
+
+# Sets `had_recovery`. A stop thaws the containers of a running backup.
+remove_recovery() {
+  has_recovery || return 0
+  had_recovery=yes
+  docker stop rollcall-recovery >/dev/null && docker rm rollcall-recovery >/dev/null
+  say 'this host no longer makes or receives backups. Run "docker rollcall backup now" for each project with backups, which chooses other hosts'
+}
+
+remove_network() { # CONTAINER NO_AGENT
+  local output had_recovery=''
   guard_network
   # The running container would create everything again.
   [[ -z $1 ]] || docker stop "$1" >/dev/null
   docker network disconnect rollcall "$traefik_container" 2>/dev/null || true
+  remove_recovery
   output=$(run_network remove "$1") || {
     output=${output:-the program printed no reason}
     withdrawal_error=${output##*registrator: }
@@ -202,6 +222,7 @@ remove_network() { # CONTAINER NO_AGENT
     if [[ -z $2 ]] || has_docker_network || has_tunnel; then
       [[ -z $1 ]] || docker start "$1" >/dev/null
       docker network connect rollcall "$traefik_container" 2>/dev/null || true
+      [[ -z $had_recovery ]] || update_recovery
       fail "could not remove the private network from this host: $withdrawal_error"
     fi
   }

@@ -29,7 +29,18 @@ const registratorImports: Record<string, string[]> = {
 }
 
 /** The folders of `compose/deploy/src`, from the lowest layer to the highest. */
-const pluginLayers = ['model', 'engine', 'store', 'helper', 'resources', 'operations', 'proxy', 'cli', 'main.ts']
+const pluginLayers = [
+  'model',
+  'engine',
+  'store',
+  'helper',
+  'recovery',
+  'resources',
+  'operations',
+  'proxy',
+  'cli',
+  'main.ts',
+]
 
 const files = sourceFiles()
 const registry = files.filter(({ path }) => path.startsWith('registry/src/'))
@@ -136,6 +147,19 @@ describe('layers of the Docker plugin', () => {
 
   it('let a file import only from its own layer or a lower layer', () => {
     assertNoImport(prefix, (from, to) => pluginLayerOf(to) < 0 || pluginLayerOf(to) > pluginLayerOf(from))
+  })
+
+  it('keep the recovery process out of the plugin', () => {
+    const importing = files.filter(
+      ({ path, text }) =>
+        path.startsWith(prefix) &&
+        /^import (?!type )[^']*'(\.\.\/)+recovery\//m.test(text) &&
+        !path.endsWith('.test.ts'),
+    )
+    assert.deepEqual(
+      importing.map(({ path }) => path),
+      [],
+    )
   })
 
   it('keep the code that runs on hosts apart from the registry and from other engines', () => {

@@ -92,10 +92,12 @@ class ComposeUp {
       volumes = [],
       ports = [],
       depends_on = {},
+      labels,
     } = project.services[service]!
     const request = composeRequest(service, {
       directory: this.#run.directory,
       labels: {
+        ...labels,
         'com.docker.compose.depends_on': Object.entries(depends_on)
           .map(([name, { condition }]) => `${name}:${condition}:false`)
           .join(),
@@ -156,7 +158,10 @@ class ComposeUp {
   }
 
   #hashOf(service: string): string {
-    return JSON.stringify(this.#run.project.services[service]?.environment)
+    return JSON.stringify({
+      ...this.#run.project.services[service]?.environment,
+      ...this.#run.project.services[service]?.labels,
+    })
   }
 
   #call<T>(method: string, path: string, body?: object): Promise<T> {

@@ -59,6 +59,10 @@ export class ContainerDouble implements ContainerSummary {
     return this.State === 'running' && this.#health === 'healthy'
   }
 
+  get processId(): number {
+    return Number.parseInt(this.Id.slice(0, 6), 16)
+  }
+
   get starts(): number {
     return this.#starts
   }
@@ -111,7 +115,14 @@ export class ContainerDouble implements ContainerSummary {
     const { HostConfig, NetworkingConfig: _, ...Config } = this.#request
     const { Id, Mounts, NetworkSettings } = this
     const Health = this.#hasHealthCheck && this.State !== 'created' ? { Status: this.#health } : null
-    const State = { Status: this.State, Running: this.isRunning, ExitCode: this.#exitStatus, Health }
+    const State = {
+      Status: this.State,
+      Running: this.isRunning,
+      ExitCode: this.#exitStatus,
+      Health,
+      Pid: this.processId,
+      StartedAt: `${this.#starts}`,
+    }
     const Created = new Date(this.Created * 1000)
     return { Id, Created, Name: this.Names[0], Image: this.ImageID, Config, HostConfig, State, Mounts, NetworkSettings }
   }

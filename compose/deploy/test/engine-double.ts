@@ -42,6 +42,8 @@ export class EngineDouble {
   intercept: Interceptor = () => undefined
   /** Called after each request other than GET, and when a container changes its state without a request. */
   onChange = (): void => {}
+  /** Where Docker keeps the files of a volume. */
+  volumePath = (name: string): string => `/volumes/${name}`
   /** Whether a client waits for a response of the container. */
   isBusy = (_container: ContainerDouble): boolean => false
   readonly server = http.createServer(async (request, response) => {
@@ -77,7 +79,12 @@ export class EngineDouble {
   }
 
   createVolume(request: Volume) {
-    const volume = { Driver: 'local', ...request, Options: request.DriverOpts, Mountpoint: `/volumes/${request.Name}` }
+    const volume = {
+      Driver: 'local',
+      ...request,
+      Options: request.DriverOpts,
+      Mountpoint: this.volumePath(request.Name),
+    }
     this.volumes.set(request.Name, volume)
     return volume
   }
@@ -98,7 +105,7 @@ export class EngineDouble {
       if (Type !== 'volume') return mount
       const Name = Source || randomBytes(32).toString('hex')
       if (!this.volumes.has(Name)) this.createVolume({ Name })
-      return { ...mount, Name, Source: `/volumes/${Name}` }
+      return { ...mount, Name, Source: this.volumePath(Name) }
     })
     const container = new ContainerDouble(name, request, mounts)
     this.containers.push(container)
@@ -147,7 +154,7 @@ export class EngineDouble {
       case 'GET /version':
         return [200, { ApiVersion: this.apiVersion, MinAPIVersion: '1.24' }]
       case 'GET /info':
-        return [200, { Architecture: 'x86_64', Labels: [] }]
+        return [200, { Architecture: 'x86_64', Labels: [], DockerRootDir: '' }]
       case 'GET /events':
         this.events = new PassThrough()
         return [200, this.events]
@@ -241,7 +248,7 @@ export class EngineDouble {
     if (this.containers.some(({ Mounts }) => Mounts.some(({ Name }) => Name === name)))
       return failure(409, 'volume is in use')
     this.volumes.delete(name)
-    this.paths.delete(`/volumes/${name}`)
+    this.paths.delete(this.volumePath(name))
     return [204]
   }
 

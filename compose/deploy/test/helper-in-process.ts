@@ -9,9 +9,10 @@ import { HostDisk } from '../src/helper/host-disk.ts'
 import { serveOperations } from '../src/helper/serve-operations.ts'
 import { PluginError } from '../src/model/errors.ts'
 
-async function helperOf(serveChannel: (channel: Channel) => Promise<void>): Promise<Helper> {
+export async function helperOf(serveChannel: (channel: Channel) => Promise<void>): Promise<Helper> {
   const [toPlugin, toHost] = [new PassThrough(), new PassThrough()]
-  const failure = serveChannel(new Channel(toHost, toPlugin)).then(
+  const serving = serveChannel(new Channel(toHost, toPlugin))
+  const failure = serving.then(
     () => new Promise<never>(() => {}),
     (error) => Promise.reject(new PluginError(500, `the helper container failed: ${error.message}`)),
   )
@@ -22,7 +23,11 @@ async function helperOf(serveChannel: (channel: Channel) => Promise<void>): Prom
     channel,
     version,
     converse: (work) => Promise.race([work(channel), failure]),
-    close: async () => void toHost.end(),
+    close: async () => {
+      toHost.end()
+      toPlugin.destroy()
+      await serving.catch(() => {})
+    },
   }
 }
 

@@ -39,6 +39,10 @@ export class RollingBench extends ProxyBench {
   override usesSockets = false
   directory = '/home/shop'
   isRolling = true
+  /** The value of ROLLCALL_BACKUP. */
+  defaultBackup: string | undefined
+  /** Whether each mount must keep its place. */
+  checksData = true
   /** The services that the command line names. */
   selection: string[] | undefined
   /** For each service, how many ready containers must get traffic at any time. */
@@ -82,6 +86,7 @@ export class RollingBench extends ProxyBench {
       directory: this.directory,
       services: this.selection ?? Object.keys(services),
       isRolling: this.isRolling,
+      defaultBackup: this.defaultBackup,
       removesOrphans: false,
     }
     const parsed = parseComposeArguments(['up', '-d', ...flags])
@@ -127,7 +132,7 @@ export class RollingBench extends ProxyBench {
         if (container.variable('SERVICE_NAME')) this.#register(name, container)
       }
     this.#checkTraffic()
-    this.#checkData()
+    if (this.checksData) this.#checkData()
   }
 
   /** Stands in for the registrator and for Traefik, which both lag behind Docker. */

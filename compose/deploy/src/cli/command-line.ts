@@ -25,6 +25,33 @@ or none if the member has no Docker.`,
     `Without a revision, undoes the last deployment. Does not need the project's directory.
 Never changes data, and never repeats or undoes a migration.`,
   ],
+  backup: [
+    'COMMAND',
+    'Make and list backups of the data of services',
+    `Commands:
+  now PROJECT [SERVICE...]       Make a backup now
+  ls PROJECT [SERVICE...]        List the backups
+  password                       Show the password, which a restore without this cluster needs
+  target                         List the further targets
+  target s3:URL                  Also send all backups to S3. Reads AWS_ACCESS_KEY_ID,
+                                 AWS_SECRET_ACCESS_KEY and AWS_DEFAULT_REGION
+  target --identity FILE sftp:USER@HOST:/PATH
+                                 Also send all backups to an SFTP server, with this private key
+  target --remove URL            Stop sending backups to a target. Deletes no backup`,
+    `To turn backups on, give a service the label rollcall.backup with an interval such as 1h, or set
+ROLLCALL_BACKUP in the project's .env, and run "docker rollcall compose up -d".`,
+  ],
+  restore: [
+    '[--yes] [--at TIME] [--host HOST] [--to DIRECTORY] PROJECT SERVICE',
+    'Restore the data of a service from a backup, also if its host is gone',
+    `Options:
+  --at TIME         Use the newest backup up to this time: 2030-01-02T03:04:05Z, a local
+                    "2030-01-02 03:04", or an age such as 2h. Default: the newest backup
+  --host HOST       Run the service on this host. Default: its present host, if that is reachable
+  --to DIRECTORY    Only fetch the files into a new directory on this machine
+  -y, --yes         Do not ask for confirmation`,
+    'Keeps the present data under another name. If the command is interrupted, run it again.',
+  ],
   move: ['[--yes] PROJECT SERVICE HOST', 'Move a service and its data to another host'],
   hosts: ['', 'List the hosts, and show which are drained or abandoned'],
   drain: [
@@ -35,10 +62,12 @@ Exits with status 0 if nothing is left on the host, 3 if something stays, and 1 
   ],
   undrain: ['HOST', 'Place new containers on a drained host again'],
   abandon: [
-    '[--yes] HOST',
+    '[--yes] [--restore] HOST',
     'Give up a host that has failed permanently, and its data',
-    `Names the data that will start empty, and asks for confirmation. Afterwards, "compose up"
-places the services on other hosts. If the host returns, it is kept out until you readmit it.`,
+    `Names the data that was on the host, and asks for confirmation. Then offers to restore that data
+from its backups and to recreate the containers on other hosts; --restore accepts the offer.
+Otherwise, "compose up" starts the services with empty data. If the host returns, it is kept out
+until you readmit it.`,
   ],
   readmit: ['[--yes] HOST', 'Remove the old containers of an abandoned host, and use the host again'],
   forget: ['PROJECT [SERVICE...]', 'Give up the recorded hosts and data of services'],
@@ -95,19 +124,25 @@ export function parseCommandLine(words: readonly string[]): CommandLine {
   return { command, args, help, config }
 }
 
-/** Separates a command's operands from its options, which have no values. `-y` is short for `--yes`. */
+/** Separates a command's operands from its options. `-y` is short for `--yes`. @param valued the options that have a value */
 export function parseOperands(
   command: Command,
   args: readonly string[],
-  flags: readonly string[] = ['yes'],
-): { operands: string[]; flags: Set<string> } {
-  const options = args.filter((word) => word.startsWith('-')).map((word) => (word === '-y' ? '--yes' : word))
-  const unknown = options.find((option) => !flags.some((flag) => option === `--${flag}`))
-  if (unknown !== undefined) throw new UsageError(`${command} has no option "${unknown}"`)
-  return {
-    operands: args.filter((word) => !word.startsWith('-')),
-    flags: new Set(options.map((each) => each.slice(2))),
+  known: readonly string[] = ['yes'],
+  valued: readonly string[] = [],
+): { operands: string[]; flags: Set<string>; values: Partial<Record<string, string>> } {
+  const [operands, flags, values] = [[] as string[], new Set<string>(), Object.create(null) as Record<string, string>]
+  const rest = [...args]
+  for (let word = rest.shift(); word !== undefined; word = rest.shift()) {
+    const [, name = '', inline] = /^--([^=]+)(?:=(.*))?$/s.exec(word === '-y' ? '--yes' : word) ?? []
+    if (!word.startsWith('-')) operands.push(word)
+    else if (known.includes(name) && inline === undefined) flags.add(name)
+    else if (!valued.includes(name)) throw new UsageError(`${command} has no option "${word}"`)
+    else values[name] = inline ?? rest.shift() ?? ''
+    if (values[name] === '' || values[name]?.startsWith('--'))
+      throw new UsageError(`the option --${name} requires a value`)
   }
+  return { operands, flags, values }
 }
 
 export function usageOf(command: CommandLine['command']): string {

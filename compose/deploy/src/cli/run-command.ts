@@ -10,6 +10,7 @@ import { registryThrough } from './access/registry-client.ts'
 import { serve } from './access/serve.ts'
 import type { Command } from './command-line.ts'
 import { abandon } from './commands/abandon.ts'
+import { backup } from './commands/backup.ts'
 import { compose, needsCluster, prepareCompose } from './commands/compose.ts'
 import { drain, undrain } from './commands/drain.ts'
 import { forget } from './commands/forget.ts'
@@ -18,6 +19,7 @@ import { hosts } from './commands/hosts.ts'
 import { move } from './commands/move.ts'
 import { plan } from './commands/plan.ts'
 import { readmit } from './commands/readmit.ts'
+import { restore } from './commands/restore.ts'
 import { rollback } from './commands/rollback.ts'
 
 export async function runCommand(command: Exclude<Command, 'version'>, args: string[]): Promise<number> {
@@ -36,10 +38,9 @@ export async function runCommand(command: Exclude<Command, 'version'>, args: str
       : await openCluster(env, logins, ['hosts', 'abandon', 'readmit'].includes(command))
   try {
     if (command === 'compose') return await compose(cluster, args, prepared)
-    return await { plan, history, rollback, move, hosts, drain, undrain, abandon, readmit, forget }[command](
-      cluster,
-      args,
-    )
+    return await { plan, history, rollback, backup, restore, move, hosts, drain, undrain, abandon, readmit, forget }[
+      command
+    ](cluster, args)
   } finally {
     cluster.close()
   }

@@ -3,14 +3,11 @@
 import { execFileSync } from 'node:child_process'
 import { printError } from 'registrator/print'
 import { messageOf } from '../model/errors.ts'
-import { Channel } from './channel.ts'
 import { serve } from './files/serve.ts'
 import { acceptsOperationsFlag } from './operation-versions.ts'
 import { filesFlag, type TreeName } from './protocol.ts'
 import { serveOperations } from './serve-operations.ts'
-
-/** Ends the container if the user's machine has lost its connection without closing it. */
-const idleTimeout = 120_000
+import { standardChannel } from './standard-channel.ts'
 
 export async function runFilesCommand(args: readonly string[]): Promise<void> {
   const servesOperations = acceptsOperationsFlag(args.join(' '))
@@ -19,7 +16,7 @@ export async function runFilesCommand(args: readonly string[]): Promise<void> {
     process.exit(2)
   }
   try {
-    const channel = new Channel(input(), process.stdout)
+    const channel = standardChannel()
     await (servesOperations ? serveOperations(channel, '/host') : serve(channel, '', flush))
     // A child process may still wait for its reader.
     process.exit(0)
@@ -32,14 +29,4 @@ export async function runFilesCommand(args: readonly string[]): Promise<void> {
 /** An adopted directory may span several file systems. */
 function flush(tree: TreeName): void {
   execFileSync('sync', tree === 'project' ? ['--file-system', '/project'] : [])
-}
-
-async function* input(): AsyncIterable<Buffer> {
-  const startTimer = () => setTimeout(() => process.exit(1), idleTimeout).unref()
-  let timer = startTimer()
-  for await (const chunk of process.stdin) {
-    clearTimeout(timer)
-    yield chunk
-    timer = startTimer()
-  }
 }

@@ -14,11 +14,13 @@ import { filesFlag } from './protocol.ts'
 export interface HelperContainer {
   /** Containers of the same name run one after the other. */
   name: string
+  /** Default: the registrator's image. */
+  image?: string
   /** Docker creates a missing source. */
   Binds?: string[]
   /** Docker rejects a missing source with status 400. */
   Mounts?: MountRequest[]
-  /** `container:ID`. Without it, the container has no network. */
+  /** A network, or `container:ID`. Without it, the container has no network. */
   NetworkMode?: string
   /** Replaces `registrator files`. The program must also begin by printing a line of JSON. */
   program?: string[]
@@ -40,7 +42,7 @@ export interface Helper {
 
 export type Conversation<T> = (channel: Channel, version: number) => Promise<T>
 
-const image = 'rollcall/registrator'
+const registratorImage = 'rollcall/registrator'
 /** A container that is not running after this many milliseconds was left by a plugin that was killed before it could start it. */
 const startTimeout = 5000
 const bufferedOutputMax = 1 << 20
@@ -48,7 +50,14 @@ const bufferedOutputMax = 1 << 20
 /** @throws PluginError 404 if the host lacks the image, 400 if it lacks the source of one of `Mounts` */
 export async function createHelper(
   host: Host,
-  { name, program, capabilities = [], replacesPredecessor = false, ...settings }: HelperContainer,
+  {
+    name,
+    image = registratorImage,
+    program,
+    capabilities = [],
+    replacesPredecessor = false,
+    ...settings
+  }: HelperContainer,
 ): Promise<string> {
   const request = {
     Image: image,
@@ -153,7 +162,7 @@ export async function startHelper(host: Host, id: string): Promise<Helper> {
 
 export const tooOld = ({ name }: Host): Refusal =>
   new Refusal(
-    `${name} needs a current image ${image} for the mounted files of a project; run scripts/upgrade.sh on ${name}`,
+    `${name} needs a current image ${registratorImage} for the mounted files of a project; run scripts/upgrade.sh on ${name}`,
   )
 
 /** Writes an empty line to `stdout` once attached, and then the container's output. `signal` tells that nobody reads `stdout` any more. @returns the error output */

@@ -45,7 +45,7 @@ export interface ContainerRequest {
   NetworkingConfig?: { EndpointsConfig?: Record<string, EndpointSettings | null> | null } | null
 }
 
-interface MountPoint {
+export interface MountPoint {
   Type: string
   Name?: string
   Source: string
@@ -65,6 +65,7 @@ export interface ContainerSummary {
   State: string
   Status: string
   Labels: Labels
+  HostConfig?: { NetworkMode?: string }
   Ports: { IP?: string; PrivatePort: number; PublicPort?: number; Type: string }[] | null
   Mounts: MountPoint[] | null
   NetworkSettings: { Networks: Record<string, EndpointSettings> | null } | null
@@ -84,7 +85,7 @@ export interface ContainerDetails {
     Hostname?: string
     MacAddress?: string
     Tty?: boolean
-    Healthcheck?: { Test?: string[] | null } | null
+    Healthcheck?: { Test?: string[] | null; Interval?: number } | null
     ExposedPorts?: object | null
     StopTimeout?: number | null
   }
@@ -94,9 +95,10 @@ export interface ContainerDetails {
     Status: string
     Running: boolean
     StartedAt: string
+    Pid?: number
     ExitCode?: number
     OOMKilled?: boolean
-    Health?: { Status: string; Log?: { Output: string }[] | null } | null
+    Health?: { Status: string; Log?: { Output: string; End?: string }[] | null } | null
   }
   Mounts: MountPoint[] | null
   NetworkSettings: { Networks: Record<string, EndpointSettings> | null } | null

@@ -1,5 +1,6 @@
 /** The records of projects and volumes, which `store/records.ts` keeps in the registry. Field names are stored; never rename them. */
 
+import type { BackupAssignment, RestoreRecord } from './backups/backup-records.ts'
 import type { ContainerSummary, Volume } from './docker-shapes.ts'
 import type { MoveRecord } from './moves/move-record.ts'
 import type { ReplicaHosts } from './placement/placement.ts'
@@ -22,6 +23,8 @@ export interface ServiceRecord {
   hasChanged?: true | undefined
   /** Whether a user has stopped the service, so that only a user may start it. */
   isStopped?: true | undefined
+  /** The value of ROLLCALL_BACKUP when the service was last deployed. */
+  defaultBackup?: string | undefined
 }
 
 export type RecordedContainer = Pick<ContainerSummary, 'Id' | 'Names' | 'Image' | 'Created' | 'Labels'> & {
@@ -41,6 +44,14 @@ export interface ProjectRecord {
   outdatedContainers?: Record<string, string>
   /** While this is set, only `move` may change the project. */
   move?: MoveRecord
+  /** While this is set, only `restore` may change the project. */
+  restore?: RestoreRecord
+  /** By the name of the repository. */
+  backups?: Record<string, BackupAssignment>
+  /** For each host that may have a recovery plan of the project: the hash of that plan, or '' if it is not known. */
+  recoveryHosts?: Record<string, string>
+  /** The hosts of the containers that a restore has replaced and that may still exist, by container ID. */
+  replacedContainers?: Record<string, string>
 }
 
 export interface VolumeRecord {

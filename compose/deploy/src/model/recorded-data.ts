@@ -44,6 +44,11 @@ export function dropHost(record: ProjectRecord, host: string): void {
       if (paths[key].length === 0) delete paths[key]
     }
   }
+  for (const [name, assignment] of Object.entries(record.backups ?? {})) {
+    if (assignment.host === host) delete record.backups?.[name]
+    else if (assignment.receiver?.name === host) delete assignment.receiver
+  }
+  if (record.restore?.host === host) delete record.restore
   delete record.adoptedDirectories[host]
   record.fileHosts = record.fileHosts.filter((each) => each !== host)
   record.containers = record.containers.filter((each) => each.host !== host)

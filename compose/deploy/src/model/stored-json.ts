@@ -8,6 +8,8 @@ import { messageOf, Refusal } from './errors.ts'
 
 export const storedFormat = 1
 
+export class NewerFormat extends Refusal {}
+
 /** @param place `the label a` @param advice how to repair the text @throws Refusal */
 export function storedJson<T>(text: string, schema: z.ZodMiniType, place: string, advice: string): T {
   let value: unknown
@@ -25,7 +27,7 @@ export function storedJson<T>(text: string, schema: z.ZodMiniType, place: string
 export function storedFault(value: unknown, schema: z.ZodMiniType, place: string, advice: string): Refusal | undefined {
   const { format = storedFormat } = Object(value)
   if (format !== storedFormat)
-    return new Refusal(
+    return new NewerFormat(
       `${place} has format ${JSON.stringify(format)}, and this plugin reads format ${storedFormat}. Upgrade docker-rollcall.`,
     )
   const [issue] = schema.safeParse(value, { error: problemOf }).error?.issues ?? []

@@ -3,7 +3,7 @@
 import { posix } from 'node:path'
 import { compareApiVersions } from '../engine/engine.ts'
 import type { ContainerOnHost, Host } from '../engine/hosts.ts'
-import type { ContainerRequest, ContainerSummary, CreatedContainer } from '../model/docker-shapes.ts'
+import type { ContainerRequest, CreatedContainer } from '../model/docker-shapes.ts'
 import { pathOnHost } from '../model/host-paths.ts'
 import { serviceRecordIn } from '../model/observed-record.ts'
 import { requestedMounts } from '../model/requested-project.ts'
@@ -11,6 +11,7 @@ import type { ContainerSpecification, KeptImage } from '../model/revision.ts'
 import { identityOfSpecification } from '../model/revision.ts'
 import type { ProvidedImage } from '../resources/images/images.ts'
 import { redirectImages } from '../resources/images/requested-images.ts'
+import type { Predecessor } from '../resources/networks/inheritance.ts'
 import type { NewContainer } from '../resources/networks/networks.ts'
 import type { Resources } from '../resources/resources.ts'
 import type { Deployment } from './projects/deployment.ts'
@@ -51,7 +52,7 @@ export function createOn(
 export interface CreationOptions {
   /** The name at creation, if it differs from the final name. */
   name?: string
-  predecessor: ContainerSummary | undefined
+  predecessor: Predecessor | undefined
   /** Whether the container starts while its predecessor runs. The record then keeps the predecessor's host. */
   overlapsPredecessor?: boolean
   provideImage(image: KeptImage): Promise<ProvidedImage>

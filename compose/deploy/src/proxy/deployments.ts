@@ -32,6 +32,8 @@ interface OpenDeployment {
 
 export class Deployments {
   announcement: Announcement | undefined
+  /** Whether a deployment has ended without setting up its backups. */
+  hasBackupFailure = false
   readonly #resources: Resources
   readonly #open = new Map<string, OpenDeployment>()
   /** A deployment begins only after its predecessor has ended. */
@@ -140,7 +142,10 @@ export class Deployments {
     this.#open.delete(project)
     const ending = this.#queues.run(project, () =>
       open.deployment.then(
-        (deployment) => deployment.end(),
+        async (deployment) => {
+          await deployment.end()
+          this.hasBackupFailure ||= deployment.backups.failures.length > 0
+        },
         () => {},
       ),
     )

@@ -1,6 +1,7 @@
 /** Asks Compose for variables, by letting Compose interpolate them. `config --environment` is missing from older releases. */
 import { existsSync } from 'node:fs'
 import { typedTruth } from 'registry/typed-values'
+import { checkedDefault } from '../model/backups/backup-policy.ts'
 import { Refusal } from '../model/errors.ts'
 import type { ComposeProject } from '../model/placement/compose-project.ts'
 import type { ProjectModel } from '../operations/projects/project-planner.ts'
@@ -11,6 +12,8 @@ const names = [
   'COMPOSE_PATH_SEPARATOR',
   'COMPOSE_REMOVE_ORPHANS',
   'DOCKER_DEFAULT_PLATFORM',
+  'ROLLCALL_BACKUP',
+  'ROLLCALL_BACKUPS',
   'ROLLCALL_REMOVE_FILES',
   'ROLLCALL_ROLLING',
 ] as const
@@ -49,5 +52,14 @@ export function modelWith(
   }
   const platform = variables.DOCKER_DEFAULT_PLATFORM
   if (platform) for (const service of Object.values(project.services)) service.platform ??= platform
-  return { project, directory, isRolling: isOn('ROLLCALL_ROLLING'), removesFiles: isOn('ROLLCALL_REMOVE_FILES') }
+  if (variables.ROLLCALL_BACKUPS)
+    throw new Refusal('ROLLCALL_BACKUPS is not a variable of Rollcall. Use ROLLCALL_BACKUP')
+  const defaultBackup = checkedDefault(variables.ROLLCALL_BACKUP)
+  return {
+    project,
+    directory,
+    defaultBackup,
+    isRolling: isOn('ROLLCALL_ROLLING'),
+    removesFiles: isOn('ROLLCALL_REMOVE_FILES'),
+  }
 }

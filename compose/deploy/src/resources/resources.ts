@@ -6,6 +6,7 @@ import { Inventory } from '../engine/inventory.ts'
 import { HostDisk } from '../helper/host-disk.ts'
 import { SerialQueues } from '../model/serial-queues.ts'
 import { Records } from '../store/records.ts'
+import { type OpenRecovery, openRecovery } from './backups/recovery-hosts.ts'
 import { ProjectFiles } from './files/project-files.ts'
 import { Images } from './images/images.ts'
 import { Networks } from './networks/networks.ts'
@@ -24,6 +25,7 @@ export interface Resources extends Cluster {
   queues: SerialQueues
   /** Starts a helper that knows revisions. */
   openDisk: OpenDisk
+  openRecovery: OpenRecovery
 }
 
 export function resourcesOf(cluster: Cluster): Resources {
@@ -43,5 +45,6 @@ export function resourcesOf(cluster: Cluster): Resources {
     files,
     queues: new SerialQueues(),
     openDisk,
+    openRecovery,
   }
 }

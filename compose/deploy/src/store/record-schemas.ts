@@ -23,6 +23,26 @@ const service = z.object({
   ports: z.optional(texts),
   hasChanged: z.optional(z.literal(true)),
   isStopped: z.optional(z.literal(true)),
+  defaultBackup: z.optional(text),
+})
+
+const assignment = z.object({
+  service: text,
+  dataHost: text,
+  host: text,
+  receiver: z.optional(z.object({ name: text, address: text.check(z.regex(/^10(\.\d+){3}$/)) })),
+  epoch: z.int(),
+  isNew: z.boolean(),
+  revision: z.int(),
+  hash: text,
+})
+
+const restore = z.object({
+  service: text,
+  host: text,
+  at: text,
+  created: texts,
+  stopped: z.record(containerId, z.object({ wasRunning: z.boolean() })),
 })
 
 export const projectSchema = (project: string): z.ZodMiniType =>
@@ -44,6 +64,10 @@ export const projectSchema = (project: string): z.ZodMiniType =>
     outdatedDirectories: z.optional(texts),
     outdatedContainers: z.optional(z.record(containerId, text)),
     move: z.optional(z.lazy(() => moveSchema(project))),
+    restore: z.optional(restore),
+    backups: z.optional(z.record(text, assignment)),
+    recoveryHosts: z.optional(textMap),
+    replacedContainers: z.optional(z.record(containerId, text)),
   })
 
 export const volumeSchema = (name: string): z.ZodMiniType =>

@@ -1,11 +1,11 @@
 /** Connects to the cluster that the user's settings or variables name. The list of hosts always comes from the registry. */
 import { printError } from 'registrator/print'
+import { findAgent } from '../../engine/agent-container.ts'
 import type { Cluster } from '../../engine/cluster.ts'
 import { Engine } from '../../engine/engine.ts'
 import { type Host, Hosts } from '../../engine/hosts.ts'
 import { HostUnreachable, messageOf, PluginError } from '../../model/errors.ts'
 import { markedHosts } from '../../store/host-records.ts'
-import { findAgent } from './agent-container.ts'
 import { confirmedHost, guessUrl, localUrl, tunnelUrl } from './discovery.ts'
 import { enroll } from './enrollment.ts'
 import { Logins } from './logins.ts'

@@ -5,6 +5,7 @@
 
 import { print } from 'registrator/print'
 import { abandonedCheckId } from 'registry/abandoned-hosts'
+import { ageText, newestBackupTime } from 'registry/backup-reports'
 import { nextIndex } from 'registry/client'
 import { entryService } from 'registry/entry-point'
 import type { Cluster } from '../../engine/cluster.ts'
@@ -13,13 +14,16 @@ import { messageOf, Refusal } from '../../model/errors.ts'
 import { composeIdentity } from '../../model/labels.ts'
 import { concludeIn, movedVolume } from '../../model/moves/concluded-record.ts'
 import { type MoveRecord, mayHaveStarted, moveCommand } from '../../model/moves/move-record.ts'
+import { union } from '../../model/observed-record.ts'
 import type { ProjectRecord } from '../../model/project-record.ts'
 import { dataOnHost, dropHost, mentionsHost } from '../../model/recorded-data.ts'
 import { Deployment } from '../../operations/projects/deployment.ts'
+import { reportedBackups } from '../../resources/backups/backup-list.ts'
 import { resourcesOf } from '../../resources/resources.ts'
 import { markedHosts, markHost, unmarkHost } from '../../store/host-records.ts'
 import { inRegistry } from '../../store/records.ts'
 import { confirm } from '../confirmation.ts'
+import { acceptsRecreation, recreateProjects } from './abandon-recreation.ts'
 import { hostNamed, parseHostArguments } from './hosts.ts'
 import { table } from './tables.ts'
 
@@ -28,7 +32,7 @@ const leaderTimeout = 10_000
 
 /** @param cluster includes the abandoned hosts */
 export async function abandon(cluster: Cluster, args: string[], open = resourcesOf): Promise<number> {
-  const { name, isConfirmed } = parseHostArguments('abandon', args, ['yes'])
+  const { name, isConfirmed } = parseHostArguments('abandon', args, ['yes', 'restore'])
   const { registry, log } = cluster
   const abandoned = await markedHosts(registry, 'abandoned')
   const hosts = new Hosts(cluster.hosts.all.filter((each) => each.name !== name && !abandoned.has(each.name)))
@@ -71,13 +75,22 @@ export async function abandon(cluster: Cluster, args: string[], open = resources
       .filter((service) => mayRun || deployed.includes(service))
   })
   log(`Services on ${name}: ${services.join(', ') || 'none'}`)
-  const rows = lost.map(({ project, service = '-', data }) => [project || '-', service, data])
+  const reports = (await reportedBackups(cluster)).filter(({ host }) => host === name)
+  const rows = lost.map(({ project, service = '-', data }) => {
+    const sharing = lost.filter((other) => other.data === data && other.project === project)
+    const at = Math.max(
+      ...sharing.map((other) =>
+        newestBackupTime(reports.filter((each) => each.project === project && each.service === other.service)),
+      ),
+    )
+    return [project || '-', service, data, at > 0 ? `${ageText(Date.now() - at)} old` : 'no backup']
+  })
   log(
     rows.length === 0
       ? `No named volume or data directory is recorded on ${name}.`
-      : `This data is on ${name}, and will start empty on another host:\n${table([['PROJECT', 'SERVICE', 'DATA'], ...rows])}`,
+      : `This data is on ${name}, and will start empty on another host unless you restore it:\n${table([['PROJECT', 'SERVICE', 'DATA', 'BACKUP'], ...rows])}`,
   )
-  if (services.length > 0) log('Anonymous volumes of these services will start empty as well.')
+  if (services.length > 0) log('The same applies to the anonymous volumes of these services.')
   const { value: proxies } = await inRegistry(() => registry.catalog.service(entryService))
   if (proxies.length > 0 && proxies.every(({ Node }) => Node === name))
     log(
@@ -85,12 +98,14 @@ export async function abandon(cluster: Cluster, args: string[], open = resources
     )
   await confirm(`Abandon ${name}?`, isConfirmed)
 
+  // The leader removes the host's addresses from the catalog.
+  const predecessors = await resources.networks.announcedContainers(name)
   await markHost(registry, name, 'abandoned')
   await unmarkHost(registry, name, 'drained')
   await untilKeptOut(cluster, name)
   try {
     for (const [project] of projects) {
-      const deployment = await Deployment.begin(resources, project, { resumesMove: true })
+      const deployment = await Deployment.begin(resources, project, { resumesMove: true, resumesRestore: true })
       // A move needs the records of its hosts, and drops an abandoned host when it ends.
       if (!isInMove(deployment.state.record)) dropHost(deployment.state.record, name)
       await deployment.save().finally(() => deployment.end())
@@ -102,18 +117,28 @@ export async function abandon(cluster: Cluster, args: string[], open = resources
       })
     }
   } catch (error) {
+    hosts.close()
     throw new Refusal(
       `${messageOf(error)}\nThe records still name ${name}. To finish, run "docker rollcall abandon ${name}" again.`,
     )
-  } finally {
-    hosts.close()
   }
   print(`${name} is abandoned. If it returns, its services stay out of DNS and the private network.`)
   for (const [project, move] of moves) print(`To end the unfinished move, run "${moveCommand(project, move)}".`)
-  const affected = new Set([...services.map((service) => service.split('/')[0]), ...moves.map(([project]) => project)])
-  if (affected.size > 0) print(`Run "docker rollcall compose up -d" for: ${[...affected].join(', ')}`)
+  let affected = union(
+    services.map((service) => service.split('/')[0] ?? ''),
+    moves.map(([project]) => project),
+  )
+  const recreates = args.includes('--restore') || (affected.length > 0 && (await acceptsRecreation(name, isConfirmed)))
+  // An earlier run has removed the host from the records.
+  const earlier = abandoned.has(name) ? [...records.keys()] : []
+  if (recreates)
+    affected = await recreateProjects(resources, affected, earlier, predecessors).finally(() => hosts.close())
+  else if (reports.some(({ at }) => at > 0))
+    print(`To restore the backups before "up" starts with empty data, run "docker rollcall abandon --restore ${name}".`)
+  hosts.close()
+  if (affected.length > 0) print(`Run "docker rollcall compose up -d" for: ${affected.join(', ')}`)
   if (isMember) print(`To remove its vote from the cluster, run "scripts/leave.sh ${name}" on another host.`)
-  return 0
+  return Number(recreates && affected.length > 0)
 }
 
 /** A host that only this machine cannot reach still serves its clients. */

@@ -10,6 +10,7 @@ import type { Cluster } from '../../engine/cluster.ts'
 import { messageOf, Refusal } from '../../model/errors.ts'
 import { composeIdentity, pathsLabel } from '../../model/labels.ts'
 import type { HostContainer } from '../../model/observed-record.ts'
+import { backupObstacles } from '../../operations/backups/backup-obstacles.ts'
 import type { Deployment } from '../../operations/projects/deployment.ts'
 import type { ProjectState } from '../../operations/projects/project-state.ts'
 import type { ProxyContext } from '../../proxy/call.ts'
@@ -146,7 +147,11 @@ export async function changeProject(
     scales = scaleOptions(parsed, local)
     const rolls = command === 'up' && !staysAttached(parsed) && !isSet(parsed, 'no-start')
     const rollout = rolls ? rolloutOf(context, deployment, local, parsed) : undefined
-    const hosts = hostsOf(await deployment.place(local, local.services), local.services)
+    const placed = await deployment.place(local, local.services)
+    const hosts = hostsOf(placed, local.services)
+    const selected = Object.fromEntries(Object.entries(placed).filter(([name]) => name in hosts && command !== 'run'))
+    const [obstacle] = await backupObstacles(context, deployment.backups.recovery, local, selected)
+    if (obstacle) throw new Refusal(obstacle)
     const preparation = new Preparation(context, local, parsed, hosts)
     await preparation.check(deployment)
     await deployment.revisions.storeFirst()
@@ -158,6 +163,7 @@ export async function changeProject(
     if (status === 0 && command === 'up') {
       deployment.revisions.noteSuccess(local, !isSet(parsed, 'no-recreate'))
       await deployment.observe()
+      for (const service of local.services) deployment.backups.noteModel(service, local)
       await context.volumes.confirmAdoption(
         deployment.state.containers.filter(
           ({ container: { Labels } }) =>
@@ -168,7 +174,11 @@ export async function changeProject(
     }
     return status
   })
-  return typeof outcome === 'number' ? outcome : runAttached(proxy, parsed, outcome, run)
+  if (typeof outcome !== 'number') return runAttached(proxy, parsed, outcome, run)
+  if (outcome !== 0 || command !== 'up') return outcome
+  // A pipeline must notice that the project runs without its backups.
+  await deployments.close()
+  return Number(deployments.hasBackupFailure)
 }
 
 /** The options that tell Compose the counts of global services. @throws Refusal if Compose would reduce such a service to one container */

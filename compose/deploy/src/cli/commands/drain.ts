@@ -5,7 +5,7 @@ import type { Host } from '../../engine/hosts.ts'
 import { messageOf, Refusal } from '../../model/errors.ts'
 import { composeIdentity, mountsLabel } from '../../model/labels.ts'
 import { dataPathsOf } from '../../model/observed-record.ts'
-import { abandonAdvice } from '../../model/placement/wording.ts'
+import { abandonAdvice, listOf } from '../../model/placement/wording.ts'
 import { dataOnHost } from '../../model/recorded-data.ts'
 import { Deployment } from '../../operations/projects/deployment.ts'
 import { modelOf } from '../../operations/relocation/container-model.ts'
@@ -37,7 +37,14 @@ export async function drain(cluster: Cluster, args: string[], resources = resour
   }
   const records = await resources.records.projects()
   const outcome: Outcome = { leftovers: [], hasFailed: false }
-  const deployed = new Set<string>()
+  const senders = [...records].flatMap(([project, { backups = {} }]) =>
+    Object.values(backups).some(({ receiver }) => receiver?.name === name) ? project : [],
+  )
+  if (senders.length > 0)
+    cluster.log(
+      `${name} keeps the backups of ${listOf(senders)} that it has received. New backups go to another host if there is one.`,
+    )
+  const deployed = new Set(senders)
   for (const { value: container } of containers) {
     const { Id, Labels, Names, State, Mounts } = container
     const { project = '', isOneOff = true } = composeIdentity(Labels) ?? {}

@@ -7,11 +7,13 @@ import { unsupportedKeys } from '../../model/placement/unsupported.ts'
 import { describeRevision } from '../../model/revision.ts'
 import type { UpdatePolicy } from '../../model/update-policy.ts'
 import { updatePolicies } from '../../model/update-policy.ts'
+import { backupObstacles } from '../../operations/backups/backup-obstacles.ts'
 import { ProjectPlanner } from '../../operations/projects/project-planner.ts'
 import type { ProjectState } from '../../operations/projects/project-state.ts'
 import { observeProject } from '../../operations/projects/project-state.ts'
 import { previewChanges } from '../../operations/revisions/preview.ts'
 import { readConfigHashes } from '../../proxy/docker-cli.ts'
+import { RecoveryHosts } from '../../resources/backups/recovery-hosts.ts'
 import {
   disagreementOf,
   imagesOfService,
@@ -20,6 +22,7 @@ import {
 } from '../../resources/images/project-images.ts'
 import { type Resources, resourcesOf } from '../../resources/resources.ts'
 import { UsageError } from '../command-line.ts'
+import { backupTables, plannedBackups } from './backup-table.ts'
 import { parseComposeArguments } from './compose-arguments.ts'
 import { type LocalProject, readInput, readLocalProject } from './local-project.ts'
 import { withoutPipes } from './piped-files.ts'
@@ -49,11 +52,13 @@ export async function plan(cluster: Cluster, args: string[], resources = resourc
   }
   const { revision, ...changes } = await previewChanges(resources, { ...local, state, placed, configHashes })
   const warnings = [...placement.warnings, ...changes.warnings]
+  const backups = await plannedBackups(resources, local)
   if (format === 'json') {
     const services = changes.services.map((each) => ({
       ...each,
       placement: placed[each.service]?.reason ?? null,
       update: policies[each.service]?.order ?? 'recreate',
+      backup: backups[each.service] ?? null,
     }))
     const running = revision ? { number: revision.number, by: revision.by, at: revision.at } : null
     const hasChanges = changeSections(changes.services).length > 0
@@ -68,9 +73,12 @@ export async function plan(cluster: Cluster, args: string[], resources = resourc
     const sections = changeSections(changes.services)
     const origin = revision ? [`The project runs ${describeRevision(revision)}.`] : []
     print(
-      [table, ...origin, ...(sections.length > 0 || errors.length > 0 ? sections : ['Nothing would change.'])].join(
-        '\n\n',
-      ),
+      [
+        table,
+        ...backupTables(backups),
+        ...origin,
+        ...(sections.length > 0 || errors.length > 0 ? sections : ['Nothing would change.']),
+      ].join('\n\n'),
     )
   }
   for (const warning of warnings) cluster.log(`Warning: ${warning}`)
@@ -93,8 +101,10 @@ export async function previewProject(resources: Resources, local: LocalProject):
   const selected = <T>(all: Record<string, T>): Record<string, T> =>
     Object.fromEntries(Object.entries(all).filter(([name]) => local.services.includes(name)))
   const usedHosts = Object.values(selected(services)).flatMap(({ replicas }) => Object.values(replicas))
+  const recovery = new RecoveryHosts(resources)
   const errors = [
     ...unsupportedKeys({ ...local.project, services: selected(local.project.services) }),
+    ...(await backupObstacles(resources, recovery, local, selected(services)).finally(() => recovery.close())),
     ...conflicts
       .filter((conflict) => conflict.services.some((name) => local.services.includes(name)))
       .map(({ message }) => message),

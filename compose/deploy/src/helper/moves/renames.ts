@@ -12,6 +12,9 @@ import { removeAcls, stagedPathOf, tarOptions } from './archive.ts'
 import { addManifestPart } from './manifest-part.ts'
 import { placeOf } from './survey.ts'
 
+/** The file system's own directory, staging directories and old copies. */
+const staysAtMountPoint = /^(lost\+found$|\.rollcall-)/
+
 /** Docker creates no container whose mounts are missing. @param rootGroup the host's group that a container sees as root */
 export function reserve(root: string, item: MovedItem, rootGroup: number): void {
   // The user may have taken a long time to confirm the plan.
@@ -87,7 +90,7 @@ export function setAside(root: string, item: MovedItem): boolean {
   if (!holdsData(from)) return flushRenames()
   if (isWithin(oldCopy, from)) {
     fs.mkdirSync(oldCopy, { recursive: true, mode: 0o700 })
-    renameEntries(from, oldCopy, ['lost+found', posix.basename(oldCopy)])
+    renameEntries(from, oldCopy, staysAtMountPoint)
   } else if (holdsData(oldCopy)) return false
   else {
     fs.renameSync(from, oldCopy)
@@ -101,8 +104,8 @@ export function setAside(root: string, item: MovedItem): boolean {
 function vacate(root: string, { to, isFile, staging }: MovedItem): boolean {
   const top = toBytes(root + to)
   if (!fs.existsSync(root + to)) return true
-  const kept = isWithin(staging, to) ? [`${top}/lost+found`, toBytes(root + staging)] : []
-  const paths = isFile ? [top] : entriesOf(top).filter((path) => !kept.includes(path))
+  const isKept = (path: string): boolean => isWithin(staging, to) && staysAtMountPoint.test(posix.basename(path))
+  const paths = isFile ? [top] : entriesOf(top).filter((path) => !isKept(path))
   if (!paths.every(holdsNothing)) return false
   for (const path of paths) fs.rmSync(toBuffer(path), { recursive: true })
   return true
@@ -116,8 +119,8 @@ function holdsNothing(path: string): boolean {
   return stats.isDirectory() ? entriesOf(path).every(holdsNothing) : stats.isFile() && stats.size === 0
 }
 
-function renameEntries(from: string, to: string, except: string[] = []): void {
-  for (const name of fs.readdirSync(from, 'latin1').filter((name) => !except.includes(name))) {
+function renameEntries(from: string, to: string, except?: RegExp): void {
+  for (const name of fs.readdirSync(from, 'latin1').filter((name) => !except?.test(name))) {
     const [before, after] = [from, to].map((each) => toBuffer(`${toBytes(each)}/${name}`)) as [Buffer, Buffer]
     // Renaming replaces a file, but only an empty directory.
     if (fs.lstatSync(after, { throwIfNoEntry: false })?.isDirectory() === false) throw new Error(`${after} exists`)

@@ -1,6 +1,12 @@
 /** The paths that a move creates. They follow from the move's ID, so a record cannot substitute another directory. Pure. */
+
 import { posix } from 'node:path'
+import { rfc3339Time } from 'registry/go-time'
 import type { MovedItem } from './move-record.ts'
+
+/** Part of each name that one move or restore creates. */
+export const changeId = (project: string, now: number): string =>
+  `${project}-${rfc3339Time(now).slice(0, 19).replace(/[-:]/g, '')}`
 
 /** A rename cannot cross a mount point. */
 export const stagingPath = (to: string, isMountPoint: boolean, id: string, number: number): string =>

@@ -4,7 +4,16 @@ export interface ComposeProject {
   name: string
   services: Record<string, ComposeService>
   networks?: Record<string, ComposeNetwork>
-  volumes?: Record<string, { name?: string; external?: boolean; driver?: string; driver_opts?: Record<string, string> }>
+  volumes?: Record<
+    string,
+    {
+      name?: string
+      external?: boolean
+      driver?: string
+      driver_opts?: Record<string, string>
+      labels?: Record<string, string>
+    }
+  >
   configs?: Record<string, { file?: string; external?: boolean }>
   secrets?: Record<string, { file?: string; external?: boolean }>
   /** Not from Compose: the bind mounts that the file writes as `../PATH`, as absolute paths. See `parentPathsOf`. */

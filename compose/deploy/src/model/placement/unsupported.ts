@@ -1,6 +1,7 @@
 /** The Compose keys that cannot work across hosts. Pure. */
 import { interchangeableLabel } from 'registry/replicas'
 import { typedTruth } from 'registry/typed-values'
+import { backupLabelFaults, meantBackupLabel } from '../backups/backup-policy.ts'
 import type { ComposeProject } from './compose-project.ts'
 import { parseConstraint } from './constraints.ts'
 
@@ -8,6 +9,12 @@ import { parseConstraint } from './constraints.ts'
 export function unsupportedKeys(project: ComposeProject): string[] {
   const messages = new Set<string>()
   const reject = (key: string, alternative: string) => messages.add(`${key} is not supported. ${alternative}`)
+  const requireServiceLabels = (key: string, labels: Record<string, string> = {}): void => {
+    for (const label of Object.keys(labels).filter(meantBackupLabel))
+      reject(`${key}.${label}`, 'Move the label to the labels of the service.')
+  }
+  for (const [name, volume] of Object.entries(project.volumes ?? {}))
+    requireServiceLabels(`volumes.${name}.labels`, volume.labels)
   for (const [name, service] of Object.entries(project.services)) {
     for (const [label, value] of Object.entries(service.labels ?? {})) {
       const key = `services.${name}.labels.${label}`
@@ -18,6 +25,8 @@ export function unsupportedKeys(project: ComposeProject): string[] {
       if (label === interchangeableLabel && typedTruth(value).value === undefined)
         reject(`${key}: "${value}"`, 'Use "false", or remove the label.')
     }
+    for (const fault of backupLabelFaults(`services.${name}.labels`, service.labels ?? {})) messages.add(fault)
+    requireServiceLabels(`services.${name}.deploy.labels`, service.deploy?.labels)
     if (service.deploy?.labels?.['rollcall.host'] !== undefined)
       reject(`services.${name}.deploy.labels.rollcall.host`, `Move the label to services.${name}.labels.`)
     // `countGlobalServices` and `--scale` set the scale.

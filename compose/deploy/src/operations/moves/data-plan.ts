@@ -3,6 +3,15 @@
 import { posix } from 'node:path'
 import { isNeverData } from 'registry/data-paths'
 import type { Content, Place } from '../../helper/moves/survey.ts'
+import {
+  deviceOf,
+  hostLogs,
+  isSystemPath,
+  networkFileSystem,
+  quoted,
+  sharedWithHost,
+  sizeText,
+} from '../../model/data-places.ts'
 import type { InspectedVolume } from '../../model/docker-shapes.ts'
 import { oldCopyPath, stagingPath } from '../../model/moves/move-paths.ts'
 import type { MovedItem } from '../../model/moves/move-record.ts'
@@ -40,25 +49,6 @@ interface DataPlan {
   notes: string[]
   conflicts: string[]
 }
-
-/** Placement counts these paths as data, but they belong to the host. */
-const hostPaths = [
-  /^\/(home|media|mnt|opt|root|srv|tmp|usr(\/local|\/share)?|var(\/(cache|lib|local|spool|tmp))?)$/,
-  /^\/(boot|(usr\/(local\/)?)?(s?bin|lib(32|64|exec)?))(\/|$)|\/\.(ssh|docker)(\/|$)/,
-]
-export const hostLogs = /^\/var\/log(\/(syslog|messages|(auth|kern)\.log|journal(\/.*)?))?$/
-/** The host's own programs may need these paths, so a move copies them without renaming them. */
-const sharedWithHost = /^\/(etc\/.+|home\/[^/]+)$/
-const networkFileSystem = /^(nfs|cifs|smb|fuse|9p|ceph|gluster|lustre|afs|gfs|ocfs|virtiofs|vboxsf|autofs)/
-
-export const isSystemPath = (path: string): boolean =>
-  isNeverData(path) || [hostLogs, ...hostPaths].some((pattern) => pattern.test(path))
-
-export const quoted = (path: string): string => (/^[\w./-]+$/.test(path) ? path : `'${path.replaceAll("'", "'\\''")}'`)
-
-/** The host's directory that a volume with the option `bind` stands for. */
-export const deviceOf = ({ Driver, Options }: InspectedVolume): string | undefined =>
-  Driver === 'local' && /\br?bind\b/.test(Options?.o ?? '') ? Options?.device : undefined
 
 export function planData(input: DataPlanInput): DataPlan {
   const plan: DataPlan = { items: [], notes: [], conflicts: [] }
@@ -199,9 +189,6 @@ export function restoreAdvice(item: MovedItem, isSetAside: boolean): string {
       : `mv -T ${old} ${place}`
   return `${title} is in ${old}. To restore it, run as root: ${command}`
 }
-
-export const sizeText = (bytes: number): string =>
-  bytes < 1e9 ? `${Math.ceil(bytes / 1e6)} MB` : `${(bytes / 1e9).toFixed(1)} GB`
 
 /** Leaves room for another block size, and for the service to start. */
 export function spaceConflicts(target: string, copies: readonly { to: Place; content: Content }[]): string[] {

@@ -1,12 +1,12 @@
 import { posix } from 'node:path'
 import type { Host } from '../../engine/hosts.ts'
+import { deviceOf, isSystemPath } from '../../model/data-places.ts'
 import type { ContainerDetails } from '../../model/docker-shapes.ts'
 import { Refusal } from '../../model/errors.ts'
 import { pathOnHost } from '../../model/host-paths.ts'
 import { composeIdentity, mountsInLabels, mountsLabel } from '../../model/labels.ts'
 import type { MovedItem } from '../../model/moves/move-record.ts'
 import { contains } from '../../model/placement/project-data.ts'
-import { deviceOf, isSystemPath } from './data-plan.ts'
 import type { MoveContext } from './mover.ts'
 
 /** The items whose place on this host corresponds to a mount of the containers, which may be on either host of the move. */

@@ -3,8 +3,9 @@ import { isNeverData } from 'registry/data-paths'
 import type { Host } from '../../engine/hosts.ts'
 import type { HostDisk } from '../../helper/host-disk.ts'
 import type { Content, Place } from '../../helper/moves/survey.ts'
-import type { ContainerSummary } from '../../model/docker-shapes.ts'
+import { deviceOf, hostLogs, isSystemPath, sizeText } from '../../model/data-places.ts'
 import { pathOnHost } from '../../model/host-paths.ts'
+import { changeId } from '../../model/moves/move-paths.ts'
 import type { MovedItem, MoveRecord } from '../../model/moves/move-record.ts'
 import { dataPathsOf, isAnonymousVolume, union } from '../../model/observed-record.ts'
 import { contains } from '../../model/placement/project-data.ts'
@@ -16,15 +17,7 @@ import type { Resources } from '../../resources/resources.ts'
 import type { ProjectState } from '../projects/project-state.ts'
 import { copyRequest } from '../relocation/copy-request.ts'
 import type { Original } from '../relocation/original.ts'
-import {
-  deviceOf,
-  hostLogs,
-  isSystemPath,
-  planData,
-  type SurveyedMount,
-  sizeText,
-  spaceConflicts,
-} from './data-plan.ts'
+import { planData, type SurveyedMount, spaceConflicts } from './data-plan.ts'
 
 interface MoveRequest {
   service: string
@@ -70,7 +63,7 @@ export async function planMove(
     ),
   ])
   const mounts = found.map((mount, at) => ({ ...mount, from: from[at] as Place, to: to[at] as Place }))
-  const id = `${state.name}-${new Date().toISOString().slice(0, 19).replace(/[-:]/g, '')}`
+  const id = changeId(state.name, Date.now())
   const { items, notes, conflicts } = planData({ id, source: source.name, target: target.name, mounts, dockerRoot })
 
   const copies: { item: MovedItem; to: Place; content: Content }[] = []
@@ -218,7 +211,7 @@ async function otherUsers(
     ]
   })
   for (const { container } of others) {
-    const mode = (container as ContainerSummary & { HostConfig?: { NetworkMode?: string } }).HostConfig?.NetworkMode
+    const mode = container.HostConfig?.NetworkMode
     const owner = originals.find(({ summary, name }) =>
       [`container:${summary.Id}`, `container:${name}`].includes(`${mode}`),
     )
@@ -231,7 +224,7 @@ async function otherUsers(
 }
 
 /** A container follows those whose namespaces it shares, and the services on which it depends. */
-function originalsInStartOrder(originals: readonly Original[]): Original[] {
+export function originalsInStartOrder(originals: readonly Original[]): Original[] {
   return inStartOrder(originals, (original) => {
     const dependencies =
       original.summary.Labels['com.docker.compose.depends_on']?.split(',').map((each) => each.split(':')[0]) ?? []

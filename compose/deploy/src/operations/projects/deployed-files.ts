@@ -168,7 +168,7 @@ export class DeployedFiles {
   /** Call when the containers have been observed at the end of the deployment. */
   async removeUnused(host: Host): Promise<void> {
     const { record, name } = this.#deployment.state
-    if (record.move || !record.fileHosts.includes(host.name)) return
+    if (record.move || record.restore || !record.fileHosts.includes(host.name)) return
     const mounts = this.mountsInUse(host)
     const unused = [...(this.#known.get(host)?.values() ?? [])].filter(
       ({ path }) => !mounts.some((mount) => mount.path === path),

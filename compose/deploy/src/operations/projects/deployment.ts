@@ -4,6 +4,7 @@
  */
 
 import type { Host } from '../../engine/hosts.ts'
+import { unfinishedRestore } from '../../model/backups/backup-records.ts'
 import type { ContainerSummary } from '../../model/docker-shapes.ts'
 import { messageOf, Refusal } from '../../model/errors.ts'
 import { composeIdentity, projectLabel } from '../../model/labels.ts'
@@ -19,6 +20,7 @@ import { SerialQueues } from '../../model/serial-queues.ts'
 import type { Resources } from '../../resources/resources.ts'
 import { requireCurrentHosts } from '../../store/host-records.ts'
 import { lockProject, type ProjectLock } from '../../store/project-lock.ts'
+import { ProjectBackups } from '../backups/project-backups.ts'
 import { ProjectRevisions } from '../revisions/project-revisions.ts'
 import { recoverReplacements } from '../updates/recovery.ts'
 import { Adoptions } from './adoptions.ts'
@@ -34,6 +36,7 @@ export class Deployment {
   readonly files: DeployedFiles
   readonly adoptions: Adoptions
   readonly revisions: ProjectRevisions
+  readonly backups: ProjectBackups
   /** The services of which a client has stopped a container. */
   readonly stoppedServices = new Set<string>()
   readonly #resources: Resources
@@ -51,11 +54,16 @@ export class Deployment {
     this.files = new DeployedFiles(resources, this)
     this.adoptions = new Adoptions(resources, state)
     this.revisions = new ProjectRevisions(resources, this, lock?.session)
+    this.backups = new ProjectBackups(resources, this)
     this.#savedRecord = JSON.stringify(saved)
   }
 
   /** Takes the lock, and records the containers and data that the project has already. */
-  static async begin(resources: Resources, name: string, { resumesMove = false } = {}): Promise<Deployment> {
+  static async begin(
+    resources: Resources,
+    name: string,
+    { resumesMove = false, resumesRestore = false } = {},
+  ): Promise<Deployment> {
     for (const host of await resources.hosts.reachable()) {
       if (await resources.inventory.isOwn(host, { Labels: { [projectLabel]: name } })) {
         throw new Refusal(
@@ -68,6 +76,7 @@ export class Deployment {
       if (lock) await requireCurrentHosts(resources)
       const saved = lock ? await resources.records.project(name) : emptyProjectRecord()
       if (saved.move && !resumesMove) throw unfinishedMove(name, saved.move)
+      if (saved.restore && !resumesRestore) throw unfinishedRestore(name, saved.restore)
       const state = await observeProject(resources, name, structuredClone(saved))
       if (saved.move) return new Deployment(resources, lock, state, saved)
       if (lock && (await recoverReplacements(resources, state))) await refreshProject(resources, state)
@@ -197,6 +206,7 @@ export class Deployment {
       await this.observe()
       this.#recordStops()
       await this.revisions.conclude(this.history.hasFailed())
+      await this.backups.conclude()
       const observed = (await this.#resources.hosts.reachable()).filter(
         ({ name }) => !this.state.unobservedHosts.includes(name),
       )
@@ -205,7 +215,7 @@ export class Deployment {
     } catch (error) {
       this.warn(`cannot update the record of project ${this.state.name}: ${messageOf(error)}`)
     }
-    await Promise.all([this.history.save(), this.revisions.close()])
+    await Promise.all([this.history.save(), this.revisions.close(), this.backups.recovery.close()])
     await this.#lock.release()
   }
 

@@ -93,7 +93,7 @@ export class History {
     const key = folder + this.#startedAt.replace(/\D/g, '')
     const options = { signal: AbortSignal.timeout(writeTimeout) }
     const { Result, Changes } = this.#entry(hasEnded)
-    if (hasEnded && Result !== 'failed' && Changes.length === 0) {
+    if (hasEnded && Result !== 'failed' && Changes.length === 0 && this.#action !== 'restore') {
       if (this.#earlier !== undefined) await kv.delete(key, options)
       return
     }

@@ -39,6 +39,8 @@ export interface ProjectModel {
   isRolling?: boolean
   /** ROLLCALL_REMOVE_FILES is set. */
   removesFiles?: boolean | undefined
+  /** The value of ROLLCALL_BACKUP. */
+  defaultBackup?: string | undefined
 }
 
 export class ProjectPlanner {

@@ -28,9 +28,10 @@ export async function observeProject(resources: Resources, name: string, record:
 export async function refreshProject({ hosts }: Resources, state: ProjectState): Promise<void> {
   const lists = await hosts.collect<ContainerSummary[]>('/containers/json?all=1')
   const all = lists.flatMap(({ host, value: list }) => list.map((value) => ({ host, value })))
-  const { outdatedContainers = {} } = state.record
+  const { outdatedContainers = {}, replacedContainers = {} } = state.record
   const isMember = ({ value }: Located<ContainerSummary>): boolean =>
-    composeIdentity(value.Labels)?.project === state.name && !(value.Id in outdatedContainers)
+    composeIdentity(value.Labels)?.project === state.name &&
+    !(value.Id in outdatedContainers || value.Id in replacedContainers)
   const containers = all.filter(isMember).map(({ host, value }) => ({ host: host.name, container: value }))
   const unreachable = hosts.all.filter((host) => !lists.some((list) => list.host === host)).map((host) => host.name)
   for (const [id, host] of Object.entries(outdatedContainers))

@@ -19,15 +19,17 @@ interface MoveCheck {
   pins: string[]
 }
 
-/** Checks a move of the service's containers on one host. */
+/** Checks a move of the service's containers on one host. @param absent the containers that no reachable host has */
 export async function checkMove(
   deployment: Deployment,
   model: ProjectModel,
   service: string,
   from: string,
   to: string,
+  absent: PlacementInput['previous'] = {},
 ): Promise<MoveCheck> {
-  const input = await currentInput(deployment, model)
+  const current = await currentInput(deployment, model)
+  const input = { ...current, previous: { ...absent, ...current.previous } }
   const group = groupsOf(input, 'ignore').find(({ services }) => services.includes(service))
   const { services = [], requirements = [] } = group ?? {}
   const residentsOf = (host: string): string[] =>

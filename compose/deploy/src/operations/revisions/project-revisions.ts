@@ -127,6 +127,19 @@ export class ProjectRevisions {
     })
   }
 
+  /** Gives the host the images of the latest revision of these services. The host keeps them as long as that revision. */
+  async provideImages(host: Host, services: readonly string[]): Promise<void> {
+    const list = await this.#list()
+    const latest = list.revisions.at(-1)
+    if (latest === undefined) throw new Refusal('the project has no revision')
+    if (!list.hosts.includes(host.name)) await this.#write({ ...list, hosts: [...list.hosts, host.name] })
+    for (const [service, entry] of Object.entries(latest.services).filter(([name]) => services.includes(name))) {
+      const { revision } = await this.files.read(latest.number, service, entry, false)
+      for (const image of revision.containers.flatMap(({ images }) => images))
+        await this.#resources.images.provideKept(host, revision.project, image)
+    }
+  }
+
   /** Call when the containers have been observed at the end of the deployment. */
   async conclude(hasFailed: boolean): Promise<void> {
     const { state } = this.#deployment
@@ -137,12 +150,17 @@ export class ProjectRevisions {
     for (const service of hasFailedUpdate ? union([...this.#replaced], [...this.#edited]) : [])
       for (const host of await this.#resources.hosts.reachable())
         if (containersOf(state, service).some((each) => each.host === host.name)) await this.restoreFiles(service, host)
-    const isEmpty = state.record.containers.length === 0 && this.#replaced.size === 0
+    const isEmpty = state.record.containers.length === 0 && this.#replaced.size === 0 && !state.record.restore
     if (isEmpty && (this.#removesProject || this.#formerIds.length > 0))
       await this.#attempt('remove the revisions', () => this.#removeAll())
     else if (!hasFailed && this.#deployed.size > 0)
       await this.#attempt('store a revision', async () => this.#store(await this.#list(), this.#user()))
-    else if (this.#replaced.size === 0 && ids.some((id) => !this.#formerIds.includes(id)) && !state.record.move)
+    else if (
+      this.#replaced.size === 0 &&
+      ids.some((id) => !this.#formerIds.includes(id)) &&
+      !state.record.move &&
+      !state.record.restore
+    )
       await this.#attempt('copy the revisions', () => this.#follow())
   }
 

@@ -108,7 +108,7 @@ export async function planRollback(
   return plan
 }
 
-function modelOfRevision(name: string, stored: ReadonlyMap<string, StoredRevision>): ProjectModel {
+export function modelOfRevision(name: string, stored: ReadonlyMap<string, StoredRevision>): ProjectModel {
   const containers = [...stored.values()].flatMap(({ revision }) => revision.containers)
   const directory = (containers[0] && identityOfSpecification(containers[0]).directory) || noDirectory
   // Services may come from different checkouts.
@@ -136,7 +136,7 @@ function modelOfRevision(name: string, stored: ReadonlyMap<string, StoredRevisio
   return model
 }
 
-function servicesInStartOrder({ services }: ComposeProject): string[] {
+export function servicesInStartOrder({ services }: ComposeProject): string[] {
   return inStartOrder(Object.keys(services).sort(), (name) => {
     const { depends_on = {}, volumes_from = [] } = services[name] ?? {}
     const needed = [...Object.keys(depends_on), ...volumes_from].map((other) => other.replace(/^service:/, ''))

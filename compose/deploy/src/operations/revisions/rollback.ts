@@ -78,7 +78,7 @@ export async function applyRollback(
       const container = { host, id: current?.summary.Id ?? '' }
       if (action.endsWith('create'))
         await create(resources, deployment, rollback, step, provided.get(step) ?? new Map())
-      else if (action === 'start') await start(resources, container)
+      else if (action === 'start') await startContainer(resources, container)
       else if (action === 'stop') await host.engine.containers.stop(container.id)
       else {
         if (isRolling && stored) await withdraw(resources, container)
@@ -133,7 +133,7 @@ async function create(
       },
     },
   )
-  if (current === undefined) return shouldRun ? start(resources, successor) : undefined
+  if (current === undefined) return shouldRun ? startContainer(resources, successor) : undefined
   const replacement: Replacement = {
     ...{ name, predecessor: { host, id: current.summary.Id }, successor, monitor, ignoresPorts: !isRolling },
     beforeReinstatement: () => deployment.revisions.restoreFiles(service, host),
@@ -145,7 +145,7 @@ async function create(
     await stopFirst(resources, replacement, hasReplicas, (isRunning) => mayRollBack(policy as UpdatePolicy, isRunning))
 }
 
-async function start(resources: Resources, container: ContainerOnHost): Promise<void> {
+export async function startContainer(resources: Resources, container: ContainerOnHost): Promise<void> {
   await resources.networks.untilRouted(container.host, await inspect(container))
   await container.host.engine.containers.start(container.id)
   await untilReady(resources, container, [])

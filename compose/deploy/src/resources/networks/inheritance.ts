@@ -3,15 +3,18 @@
 import { addressLabels, inheritanceIn, isFixedAddress } from 'registrator/address-claims'
 import { contains } from 'registrator/subnet'
 import { generationLabel, generationOf } from 'registry/replacements'
+import type { HostNetworks, NetworkEndpoint } from 'registry/spanning-networks'
 import type { Host } from '../../engine/hosts.ts'
 import type { ContainerSummary, Labels } from '../../model/docker-shapes.ts'
 import type { Network } from './parts.ts'
+
+export type Predecessor = Pick<ContainerSummary, 'Labels' | 'NetworkSettings'>
 
 /** Covers all networks of the predecessor, because Compose may connect the successor to some of them after its creation. */
 export function successorLabels(
   host: Host,
   networks: readonly Network[],
-  predecessor: Pick<ContainerSummary, 'Labels' | 'NetworkSettings'> | undefined,
+  predecessor: Predecessor | undefined,
   overlapsPredecessor: boolean,
 ): Labels {
   const own: string[] = []
@@ -39,4 +42,27 @@ export function successorLabels(
 export function withoutSuccessorLabels(labels: Labels): Labels {
   const keys: string[] = [generationLabel, ...Object.values(addressLabels)]
   return Object.fromEntries(Object.entries(labels).filter(([key]) => !keys.includes(key)))
+}
+
+/** By the name of the container. */
+export function announcedContainers({
+  networks,
+  endpoints = [],
+}: {
+  networks?: HostNetworks | undefined
+  endpoints?: readonly NetworkEndpoint[]
+} = {}): Map<string, Predecessor> {
+  const entries = [...Map.groupBy(endpoints, ({ name }) => name)].map(([name, own]): [string, Predecessor] => {
+    const claims = networks?.claims.filter(({ container }) => container === own[0]?.id) ?? []
+    const Labels = {
+      [generationLabel]: `${Math.max(0, ...claims.map(({ generation }) => generation))}`,
+      [addressLabels.inherited]: `${claims.flatMap(({ addresses }) => addresses)}`,
+    }
+    const Networks = own.map(({ network, address: IPv4Address }) => [
+      networks?.parts.find(({ id }) => id === network)?.name,
+      { IPAMConfig: { IPv4Address } },
+    ])
+    return [name, { Labels, NetworkSettings: { Networks: Object.fromEntries(Networks) } }]
+  })
+  return new Map(entries)
 }

@@ -21,9 +21,9 @@ import { messageOf, PluginError, Refusal } from '../../model/errors.ts'
 import { projectLabel } from '../../model/labels.ts'
 import { fixedAddress, gatewayOf } from './addresses.ts'
 import { ClusterNetworks, type CreatedNetwork, containersIn, findNetwork } from './cluster-networks.ts'
-import { successorLabels, withoutSuccessorLabels } from './inheritance.ts'
+import { announcedContainers, type Predecessor, successorLabels, withoutSuccessorLabels } from './inheritance.ts'
 import { NetworkRegistry } from './network-registry.ts'
-import { clientDetails, type Network, type Part, predefinedNames } from './parts.ts'
+import { clientDetails, type Network, type Part, predefinedNames, requestOf } from './parts.ts'
 
 export interface NetworkSurvey {
   /** By name. */
@@ -37,7 +37,7 @@ export interface NewContainer {
   name: string
   request: ContainerRequest
   /** The container that this container replaces. */
-  predecessor: ContainerSummary | undefined
+  predecessor: Predecessor | undefined
   /** Whether the service has several replicas, so that its name must resolve to containers on other hosts as well. */
   hasReplicas: boolean
   /** Whether the container starts while its predecessor runs. It then needs other addresses, and a higher generation. */
@@ -114,6 +114,18 @@ export class Networks {
 
   remove(reference: string, query = ''): Promise<void> {
     return this.#networks.remove(reference, query)
+  }
+
+  /** The requests that would create these networks again. Leaves out the networks that do not span hosts. */
+  async requestsOf(names: readonly string[]): Promise<NetworkRequest[]> {
+    return (await this.#networks.all())
+      .filter(({ name, isSpanning }) => isSpanning && names.includes(name))
+      .map(requestOf)
+  }
+
+  /** The addresses of the containers that hosts have last announced, by name. Those of a host that is down are known only this way. */
+  async announcedContainers(host: string): Promise<Map<string, Predecessor>> {
+    return announcedContainers((await this.#registry.announcements()).get(host))
   }
 
   /** Extends the container's networks to its host, and sets their names, the addresses and the name servers in `request`. */

@@ -1,8 +1,8 @@
 /** What a host's Docker engine knows about the agent that `scripts/join.sh` installed. Works while the agent is stopped. */
 
 import { text } from 'node:stream/consumers'
-import type { Engine } from '../../engine/engine.ts'
-import { filterQuery } from '../../engine/filters.ts'
+import type { Engine } from './engine.ts'
+import { filterQuery } from './filters.ts'
 
 interface AgentContainer {
   id: string

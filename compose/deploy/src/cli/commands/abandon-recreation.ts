@@ -1,0 +1,33 @@
+/** The second half of `abandon`: the offer to restore and recreate what the host ran. */
+import { print } from 'registrator/print'
+import { Refusal } from '../../model/errors.ts'
+import { recreateLostServices } from '../../operations/backups/lost-services.ts'
+import type { Predecessor } from '../../resources/networks/inheritance.ts'
+import type { Resources } from '../../resources/resources.ts'
+import { confirm } from '../confirmation.ts'
+
+/** Without a terminal, and with `--yes` alone, the offer is declined. */
+export const acceptsRecreation = (name: string, isConfirmed: boolean): Promise<boolean> =>
+  isConfirmed
+    ? Promise.resolve(false)
+    : confirm(`Restore the backups and recreate the containers of ${name} on other hosts?`, false).then(
+        () => true,
+        (error) => (error instanceof Refusal ? false : Promise.reject(error)),
+      )
+
+/** @param affected the projects that are known to have lost containers @returns the projects that still lack containers */
+export async function recreateProjects(
+  resources: Resources,
+  affected: readonly string[],
+  others: readonly string[],
+  predecessors: ReadonlyMap<string, Predecessor>,
+): Promise<string[]> {
+  const incomplete: string[] = []
+  for (const project of new Set([...affected, ...others])) {
+    const faults = await recreateLostServices(resources, project, predecessors)
+    for (const fault of faults ?? []) resources.log(`Error: ${fault}`)
+    if (faults === undefined ? affected.includes(project) : faults.length > 0) incomplete.push(project)
+    else if (faults) print(`Project ${project} has all its containers.`)
+  }
+  return incomplete
+}

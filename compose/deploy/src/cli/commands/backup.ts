@@ -1,0 +1,175 @@
+/** `docker rollcall backup`: makes and lists backups, and shows the password. */
+import { print } from 'registrator/print'
+import { ageText } from 'registry/backup-reports'
+import type { Cluster } from '../../engine/cluster.ts'
+import type { Host } from '../../engine/hosts.ts'
+import { timeText } from '../../model/backups/backup-choice.ts'
+import { backupLabel } from '../../model/backups/backup-policy.ts'
+import type { BackupAssignment } from '../../model/backups/backup-records.ts'
+import type { DataSet } from '../../model/backups/recovery-plan.ts'
+import { sizeOf } from '../../model/backups/snapshots.ts'
+import { sizeText } from '../../model/data-places.ts'
+import { messageOf, PluginError } from '../../model/errors.ts'
+import { listOf } from '../../model/placement/wording.ts'
+import type { ProjectRecord } from '../../model/project-record.ts'
+import { Deployment } from '../../operations/projects/deployment.ts'
+import { listBackups } from '../../resources/backups/backup-list.ts'
+import { readSettings, settingsVersion } from '../../resources/backups/backup-settings.ts'
+import { RecoveryHosts } from '../../resources/backups/recovery-hosts.ts'
+import { type Resources, resourcesOf } from '../../resources/resources.ts'
+import { parseOperands, UsageError } from '../command-line.ts'
+import { backupTarget } from './backup-target.ts'
+import { table } from './tables.ts'
+
+const labelAdvice = `Add a label such as "${backupLabel}: 1h" to the service, and run "docker rollcall compose up -d".`
+
+export async function backup(
+  cluster: Cluster,
+  [action = '', ...args]: string[],
+  resources = resourcesOf(cluster),
+): Promise<number> {
+  const actions = { now: backUpNow, ls: list, list, password: showPassword, target: backupTarget }
+  if (!Object.hasOwn(actions, action))
+    throw new UsageError(`backup requires now, ls, password or target${action && `, and received "${action}"`}`)
+  const recovery = new RecoveryHosts(resources)
+  return actions[action as keyof typeof actions](resources, recovery, args).finally(() => recovery.close())
+}
+
+/** @throws PluginError 404 */
+export async function requireProject({ records }: Resources, project: string): Promise<ProjectRecord> {
+  const projects = await records.projects()
+  const record = projects.get(project)
+  if (record !== undefined) return record
+  throw new PluginError(
+    404,
+    `there is no project ${JSON.stringify(project)}. Recorded projects: ${[...projects.keys()].join(', ') || 'none'}. In a new cluster, deploy the project first.`,
+  )
+}
+
+const titleOf = ({ service, dataHost }: Omit<DataSet, 'project'>): string =>
+  dataHost ? `${service} on ${dataHost}` : service
+
+function parseServices(action: string, args: readonly string[]): { project: string; services: string[] } {
+  const [project, ...services] = parseOperands('backup', args, []).operands
+  if (project === undefined) throw new UsageError(`backup ${action} requires a project`)
+  return { project, services }
+}
+
+/** Exits with status 1 unless each target has received the backup of each service. */
+async function backUpNow(resources: Resources, recovery: RecoveryHosts, args: string[]): Promise<number> {
+  const { hosts, log } = resources
+  const { project, services } = parseServices('now', args)
+  let record = await requireProject(resources, project)
+  let status = 0
+  try {
+    const deployment = await Deployment.begin(resources, project)
+    deployment.backups.rewritePlans()
+    await deployment.end()
+    record = deployment.state.record
+    if (deployment.backups.failures.length > 0) status = 1
+  } catch (error) {
+    // The hosts need no quorum for a backup.
+    if (!(error instanceof PluginError && error.status === 503)) throw error
+    log(`Warning: the hosts use their stored plans: ${messageOf(error)}`)
+  }
+  const all = Object.values(record.backups ?? {})
+  const unknown = services.find((name) => !all.some(({ service }) => service === name))
+  if (unknown !== undefined || all.length === 0) {
+    const others = all.length > 0 ? ` Services with backups: ${listOf(all.map(({ service }) => service))}.` : ''
+    throw new PluginError(
+      404,
+      `project ${project} has no backups${unknown === undefined ? '' : ` of a service ${JSON.stringify(unknown)}`}.${others} ${labelAdvice}`,
+    )
+  }
+  const fail = (message: string): void => {
+    log(`Error: ${message}`)
+    status = 1
+  }
+  const backUp = async (assignment: BackupAssignment): Promise<void> => {
+    const title = titleOf(assignment)
+    const host = hosts.all.find(({ name }) => name === assignment.host)
+    if (host === undefined) throw new Error(`${assignment.host} is not in the cluster`)
+    log(`Backing up ${title}`)
+    const { at, bytes, pause, skipped, failures } = await recovery.call(host, 'backUp', { ...assignment, project })
+    for (const [failure, targets] of Map.groupBy(Object.keys(failures), (target) => failures[target])) {
+      if (failure) fail(`the backup of ${title} to ${listOf(targets)} has failed: ${failure}.`)
+      else
+        print(
+          `Backed up ${title} to ${listOf(targets)} at ${timeText(at)}: ${sizeText(bytes)}, with a pause of ${(pause / 1000).toFixed(2)} s.`,
+        )
+    }
+    for (const reason of skipped) log(`Warning: ${reason}, and is not in the backup of ${title}.`)
+  }
+  const selected = all.filter(({ service }) => services.length === 0 || services.includes(service))
+  await Promise.all(
+    [...Map.groupBy(selected, ({ host }) => host).values()].map(async (assignments) => {
+      for (const each of assignments)
+        await backUp(each).catch((error) => fail(`cannot back up ${titleOf(each)}: ${messageOf(error)}`))
+    }),
+  )
+  return status
+}
+
+/** The data sets that a project may have at a further target. */
+const dataSetsOf = (project: string, { services, backups = {} }: ProjectRecord): DataSet[] => [
+  ...Object.values(backups).map(({ service, dataHost }) => ({ project, service, dataHost })),
+  ...Object.entries(services).flatMap(([service, { volumes, paths }]) =>
+    volumes.length + Object.keys(paths).length > 0 ? { project, service, dataHost: '' } : [],
+  ),
+]
+
+/** Exits with status 1 if a repository cannot be read. */
+async function list(resources: Resources, recovery: RecoveryHosts, args: string[]): Promise<number> {
+  const { hosts, log } = resources
+  const { project, services } = parseServices('ls', args)
+  const record = (await resources.records.projects()).get(project)
+  const known = [
+    ...(record ? dataSetsOf(project, record) : []),
+    ...services.map((service) => ({ project, service, dataHost: '' })),
+  ]
+  const { backups, faults } = await listBackups(
+    resources,
+    recovery,
+    project,
+    known,
+    ({ service }) => services.length === 0 || services.includes(service),
+  )
+  const rows = backups
+    .toSorted((one, other) => titleOf(one).localeCompare(titleOf(other)))
+    .map((each) => [
+      ...[
+        titleOf(each),
+        timeText(each.at),
+        ageText(Date.now() - each.at),
+        sizeText(sizeOf(each)),
+        `${each.revision || '-'}`,
+      ],
+      each.copies
+        .map(({ place }) => place)
+        .sort()
+        .join(', '),
+    ])
+  const unknown = services.find((name) => !Object.hasOwn(record?.services ?? {}, name))
+  if (rows.length > 0) print(table([['SERVICE', 'TIME', 'AGE', 'SIZE', 'REVISION', 'STORED ON'], ...rows]))
+  else if (record === undefined && faults.length === 0) await requireProject(resources, project)
+  else if (record && unknown !== undefined)
+    throw new PluginError(
+      404,
+      `project ${project} has no service ${JSON.stringify(unknown)}. Its services: ${listOf(Object.keys(record.services))}`,
+    )
+  else log(`Found no backup. ${record?.backups ? `The first backup begins a minute after "up".` : labelAdvice}`)
+  for (const { name } of hosts.all.filter((host: Host) => hosts.failureOf(host)))
+    log(`Warning: ${name} is unreachable, so its backups are not listed.`)
+  for (const fault of faults) log(`Error: ${fault}`)
+  return Number(faults.length > 0)
+}
+
+async function showPassword(resources: Resources, recovery: RecoveryHosts, args: string[]): Promise<number> {
+  if (args.length > 0) throw new UsageError('backup password takes no arguments')
+  const settings = await readSettings(recovery, await settingsVersion(resources, 'stale'))
+  if (settings === undefined) throw new PluginError(404, `the cluster has no backup password yet. ${labelAdvice}`)
+  process.stdout.write(`${settings.password}\n`)
+  for (const { url } of settings.targets.filter(({ password }) => password !== settings.password))
+    resources.log(`Warning: the backups at ${url} keep the password with which you added that target.`)
+  return 0
+}

@@ -1,0 +1,13 @@
+/** What a host needs to find the data of a container, which need not exist yet. Pure. */
+import type { ContainerSummary, MountPoint } from '../docker-shapes.ts'
+import { composeIdentity } from '../labels.ts'
+
+export interface MountList {
+  number: number
+  mounts: readonly MountPoint[]
+}
+
+export const mountListOf = ({ Labels, Mounts }: ContainerSummary): MountList => ({
+  number: composeIdentity(Labels)?.number ?? 1,
+  mounts: Mounts ?? [],
+})

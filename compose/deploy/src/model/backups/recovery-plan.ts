@@ -1,0 +1,83 @@
+/**
+ * What the plugin stores on a host for its recovery process. Only root can read these files, and the process acts on nothing else.
+ * Field names are stored; never rename them. Pure.
+ */
+import type { Millis } from 'registry/model'
+import { projectsDirectory } from '../host-paths.ts'
+
+export const recoveryDirectory = `${projectsDirectory}/.recovery`
+export const repositoriesDirectory = '/var/lib/rollcall-backups'
+export const recoveryImage = 'rollcall/network'
+/** The images that have the recovery process have this label. */
+export const recoveryImageLabel = 'rollcall.recovery'
+export const recoveryProgram = [
+  'node',
+  '--disable-sigusr1',
+  '--max-semi-space-size=1',
+  '--optimize-for-size',
+  '/usr/local/lib/rollcall/recovery.mjs',
+]
+/** For device files, file capabilities, and extended attributes in the namespace `trusted`. */
+export const fileCapabilities = ['MKNOD', 'SETFCAP', 'SYS_ADMIN']
+
+/** The same on all hosts. */
+export interface BackupSettings {
+  /** Increases with each change. */
+  version: number
+  password: string
+  targets: FurtherTarget[]
+}
+
+export interface FurtherTarget {
+  /** In restic's syntax. Each repository is a directory below this URL. */
+  url: string
+  /** Differs from the cluster's password if the target has the backups of a former cluster. */
+  password: string
+  /** The credentials for S3. */
+  environment: Record<string, string>
+  /** The private key and the server's public keys, for SFTP. */
+  ssh?: { identity: string; knownHosts: string }
+}
+
+/** The data that one repository holds. */
+export interface DataSet {
+  project: string
+  service: string
+  /** The host that has the data, if the service has separate data on several hosts. Otherwise ''. */
+  dataHost: string
+}
+
+/** Compose allows no dot in the name of a project. */
+export const repositoryNameOf = ({ project, service, dataHost }: DataSet): string =>
+  `${project}.${service}${dataHost && `@${dataHost}`}`
+
+export interface BackupJob extends DataSet {
+  /** Begins anew with each deployment of new data, move and restore. The time of that beginning, in seconds. */
+  epoch: number
+  /** Whether the epoch began with a deployment, and so perhaps with empty data. */
+  isNew: boolean
+  interval: Millis
+  /** 0 uploads the files while the service changes them. */
+  pauseMax: Millis
+  /** The number of the project's revision; 0 if unknown. */
+  revision: number
+  receiver?: { name: string; address: string } | undefined
+}
+
+export interface ReceivedBackup extends DataSet {
+  epoch: number
+  /** The hash of the sender's password, as in an htpasswd file. Undefined if the sender was unreachable. */
+  credential?: string | undefined
+}
+
+/** The part of one host in the backups of one project. */
+export interface RecoveryPlan {
+  jobs: BackupJob[]
+  received: ReceivedBackup[]
+}
+
+/** A repository, as the plugin names it to a host. */
+export type BackupSource =
+  | { kind: 'local' }
+  | { kind: 'target'; url: string }
+  | { kind: 'host'; name: string; url: string; user: string; secret: string; password: string }

@@ -1,0 +1,27 @@
+/** Which paths and volumes of a host can hold the data of a service. Pure. */
+
+import { isNeverData } from 'registry/data-paths'
+import type { InspectedVolume } from './docker-shapes.ts'
+
+/** Placement counts these paths as data, but they belong to the host. */
+const hostPaths = [
+  /^\/(home|media|mnt|opt|root|srv|tmp|usr(\/local|\/share)?|var(\/(cache|lib|local|spool|tmp))?)$/,
+  /^\/(boot|(usr\/(local\/)?)?(s?bin|lib(32|64|exec)?))(\/|$)|\/\.(ssh|docker)(\/|$)/,
+]
+export const hostLogs = /^\/var\/log(\/(syslog|messages|(auth|kern)\.log|journal(\/.*)?))?$/
+export const networkFileSystem = /^(nfs|cifs|smb|fuse|9p|ceph|gluster|lustre|afs|gfs|ocfs|virtiofs|vboxsf|autofs)/
+
+/** The host's own programs may need these paths, so they keep their names when a service leaves the host. */
+export const sharedWithHost = /^\/(etc\/.+|home\/[^/]+)$/
+
+export const isSystemPath = (path: string): boolean =>
+  isNeverData(path) || [hostLogs, ...hostPaths].some((pattern) => pattern.test(path))
+
+export const quoted = (path: string): string => (/^[\w./-]+$/.test(path) ? path : `'${path.replaceAll("'", "'\\''")}'`)
+
+/** The host's directory that a volume with the option `bind` stands for. */
+export const deviceOf = ({ Driver, Options }: InspectedVolume): string | undefined =>
+  Driver === 'local' && /\br?bind\b/.test(Options?.o ?? '') ? Options?.device : undefined
+
+export const sizeText = (bytes: number): string =>
+  bytes < 1e9 ? `${Math.ceil(bytes / 1e6)} MB` : `${(bytes / 1e9).toFixed(1)} GB`

@@ -1,0 +1,149 @@
+/** Makes one backup of one service: copies its data locally, and uploads the copy to each repository. */
+
+import { lstatSync } from 'node:fs'
+import type { Millis } from 'registry/model'
+import { mountListOf } from '../model/backups/mount-list.ts'
+import type { BackupJob } from '../model/backups/recovery-plan.ts'
+import { repositoryNameOf } from '../model/backups/recovery-plan.ts'
+import { type SnapshotFacts, sizeOf, tagsOf } from '../model/backups/snapshots.ts'
+import type { ContainerDetails } from '../model/docker-shapes.ts'
+import { messageOf } from '../model/errors.ts'
+import type { SerialQueues } from '../model/serial-queues.ts'
+import { manifestsDirectory, stageManifests } from './backed-up-manifests.ts'
+import type { RecoveryContext } from './context.ts'
+import { containersOfService, type DataItem, dataItemsOf, rootOwnerOf, usersOf } from './data-items.ts'
+import { diskUsage } from './programs.ts'
+import type { Repository } from './restic.ts'
+import { foreignEntries } from './staged-copy.ts'
+import { Staging } from './staging.ts'
+
+export interface BackupOutcome {
+  /** 0 if no copy was made. */
+  at: Millis
+  bytes: number
+  pause: Millis
+  /** Explains each mount that the backup leaves out. */
+  skipped: string[]
+  /** By the title of each repository; '' for a success. */
+  failures: Record<string, string>
+}
+
+interface Observation {
+  items: DataItem[]
+  skipped: string[]
+  /** The running containers that can change the items. */
+  writers: ContainerDetails[]
+  /** Changes when a container starts or stops, or when an item is replaced. */
+  signature: string
+}
+
+/** A deployment may replace the containers during the copy. */
+const attemptsMax = 3
+
+/** Never fails. @param queues lets only one backup of this host freeze containers at a time */
+export async function backUp(
+  context: RecoveryContext,
+  job: BackupJob,
+  repositories: readonly Repository[],
+  queues: SerialQueues,
+): Promise<BackupOutcome> {
+  const { restic, host, log } = context
+  const outcome: BackupOutcome = { at: 0, bytes: 0, pause: 0, skipped: [], failures: {} }
+  const staging = new Staging(context, repositoryNameOf(job))
+  const attempt = async (
+    targets: readonly Repository[],
+    work: (repository: Repository) => Promise<void>,
+  ): Promise<Repository[]> => {
+    for (const repository of targets)
+      outcome.failures[repository.title] = await work(repository).then(() => '', messageOf)
+    return targets.filter(({ title }) => outcome.failures[title] === '')
+  }
+  // The service is not frozen for a backup that no repository can take.
+  const usable = await attempt(repositories, (repository) => restic.prepare(repository))
+  if (usable.length === 0) return outcome
+  try {
+    const { items, skipped, pause, facts } = await queues.run('freezer', () => stage(context, job, staging))
+    Object.assign(outcome, { at: facts.at, bytes: sizeOf(facts), pause, skipped })
+    const paths = items.map(Staging.pathOf)
+    const isLive = job.pauseMax === 0
+    const literal = (path: string): string => path.replace(/[*?[\]\\]/g, '\\$&')
+    const excluded = isLive
+      ? paths.flatMap((path) => foreignEntries.map((name) => `${literal(`${staging.directory}/${path}`)}/${name}`))
+      : []
+    if (facts.hasManifests) paths.push(manifestsDirectory)
+    const upload = { cwd: staging.directory, paths, excluded, at: facts.at, host, tags: tagsOf(facts), isLive }
+    await attempt(usable, (repository) => restic.upload(repository, upload))
+  } catch (error) {
+    await attempt(usable, () => Promise.reject(error))
+  }
+  await staging.remove().catch((error) => log('warn', `cannot remove a temporary copy: ${messageOf(error)}`))
+  return outcome
+}
+
+async function stage(
+  context: RecoveryContext,
+  job: BackupJob,
+  staging: Staging,
+): Promise<Observation & { pause: Millis; facts: SnapshotFacts }> {
+  const { epoch, isNew, revision, pauseMax } = job
+  for (let attempt = 1; ; attempt++) {
+    await staging.remove()
+    const observation = await observe(context, job)
+    const { items, writers, signature } = observation
+    const sizes: Record<string, number> = {}
+    for (const { name, place } of items) sizes[name] = await diskUsage(context.root + place.path)
+    const copy = async (): Promise<{ at: Millis; pause: Millis }> => {
+      if (pauseMax > 0)
+        return staging.copy(
+          items,
+          sizes,
+          writers.filter(({ State }) => State.Status !== 'paused'),
+          pauseMax,
+        )
+      staging.link(items)
+      return { at: context.now(), pause: 0 }
+    }
+    const [result] = await Promise.allSettled([copy()])
+    if ((await observe(context, job)).signature !== signature) {
+      if (attempt < attemptsMax) continue
+      throw new Error(`the containers of ${job.service} kept starting or stopping during the copy`)
+    }
+    if (result.status === 'rejected') throw result.reason
+    const { at, pause } = result.value
+    const hasManifests = stageManifests(context.root, job.project, items, staging.directory)
+    const facts = {
+      at: at - (at % 1000),
+      epoch,
+      isNew,
+      revision,
+      rootOwner: await rootOwnerOf(context),
+      sizes,
+      hasManifests,
+    }
+    return { ...observation, pause, facts }
+  }
+}
+
+async function observe(context: RecoveryContext, { project, service }: BackupJob): Promise<Observation> {
+  const { engine, files, host, root } = context
+  if (files.isSwapping(project)) throw new Error(`a restore of project ${project} is unfinished. Run the restore again`)
+  const all = await engine.containers.list({})
+  const own = containersOfService(all, project, service)
+  if (own.length === 0) throw new Error(`${service} has no container on ${host}. Run "docker rollcall compose up -d"`)
+  const { items, skipped } = await dataItemsOf(context, own.map(mountListOf))
+  if (items.length === 0)
+    throw new Error(
+      `${service} has no data that can be backed up${skipped.map((each) => `: ${each}`).join('')}. Set its label rollcall.backup to "off"`,
+    )
+  const missing = items.find(({ place }) => place.type === 'missing')
+  if (missing) throw new Error(`${missing.title} does not exist on ${host}`)
+  const users = await Promise.all(
+    usersOf(context, all, items, { writersOnly: true }).map(({ Id }) => engine.containers.find(Id)),
+  )
+  const present = users.flatMap((each) => each ?? [])
+  const signature = JSON.stringify([
+    present.map(({ Id, State }) => [Id, State.Status, State.StartedAt]).sort(),
+    items.map(({ place }) => [place.path, `${lstatSync(root + place.path, { bigint: true }).ino}`]),
+  ])
+  return { items, skipped, writers: present.filter(({ State }) => /^(running|paused)$/.test(State.Status)), signature }
+}

@@ -1,0 +1,27 @@
+/** What the parts of the recovery process share. Tests replace the programs, the clock and the root directory. */
+import type { Millis } from 'registry/model'
+import type { Engine } from '../engine/engine.ts'
+import type { Helper } from '../helper/helper-container.ts'
+import type { RecoveryFiles } from './recovery-files.ts'
+import type { StartRestServer } from './rest-server.ts'
+import type { Restic } from './restic.ts'
+
+export interface RecoveryContext {
+  /** The name of this host in the cluster. */
+  host: string
+  /** The address of this container in the private network. */
+  address: string
+  /** Where the host's root directory is mounted. */
+  root: string
+  engine: Engine
+  files: RecoveryFiles
+  restic: Restic
+  startRestServer: StartRestServer
+  /** Starts `compose/image/thaw` outside this container. */
+  startThawGuard(args: readonly string[]): Promise<Helper>
+  /** The bytes that may still be written to the file system of a path in this container. */
+  usableSpace(path: string): number
+  /** The wall clock. */
+  now(): Millis
+  log(level: 'info' | 'warn' | 'error', message: string): void
+}

@@ -1,0 +1,66 @@
+/** The socket through which the plugin's helper reaches the recovery process of its host. Each connection carries one request. */
+import { once } from 'node:events'
+import { rmSync } from 'node:fs'
+import { connect, createServer, type Server } from 'node:net'
+import { setTimeout as pause } from 'node:timers/promises'
+import { recoveryService } from 'registry/backup-reports'
+import { Channel, ChannelClosed } from '../helper/channel.ts'
+import { messageOf } from '../model/errors.ts'
+import type { BackupOutcome } from './backup-run.ts'
+import type { RecoveryContext } from './context.ts'
+
+interface ControlRequests {
+  reload(): Promise<void>
+  backUp(name: string): Promise<BackupOutcome>
+}
+
+const startTimeout = 60_000
+
+export async function serveControl({ files }: RecoveryContext, requests: ControlRequests): Promise<Server> {
+  const server = createServer(async (socket) => {
+    const channel = new Channel(
+      socket.on('error', () => {}),
+      socket,
+    )
+    const answer = async (): Promise<object> => {
+      const [name, argument] = await channel.receive<[keyof ControlRequests, string]>()
+      return { result: await requests[name](argument) }
+    }
+    await channel.send(await answer().catch((error) => ({ error: messageOf(error) }))).catch(() => {})
+    socket.end()
+  })
+  files.folder()
+  rmSync(files.socket, { force: true })
+  await once(server.listen(files.socket), 'listening')
+  return server
+}
+
+/** Waits for a process that is starting. */
+export async function askProcess<N extends keyof ControlRequests>(
+  { files, host }: RecoveryContext,
+  name: N,
+  ...args: Parameters<ControlRequests[N]>
+): Promise<Awaited<ReturnType<ControlRequests[N]>>> {
+  const advice = `Run "docker logs ${recoveryService}" on ${host}`
+  for (const start = performance.now(); performance.now() - start < startTimeout; await pause(100)) {
+    const socket = connect(files.socket)
+    if (!(await once(socket, 'connect').catch(() => {}))) continue
+    const channel = new Channel(
+      socket.on('error', () => {}),
+      socket,
+    )
+    try {
+      await channel.send([name, ...args])
+      const { result, error } = await channel.receive<{ result: never; error?: string }>()
+      if (error !== undefined) throw new Error(error)
+      return result
+    } catch (error) {
+      throw error instanceof ChannelClosed
+        ? new Error(`the container ${recoveryService} has stopped. ${advice}`)
+        : error
+    } finally {
+      socket.destroy()
+    }
+  }
+  throw new Error(`the container ${recoveryService} does not respond. ${advice}`)
+}

@@ -1,0 +1,111 @@
+/** Finds the data of containers on this host, and the containers that use it. */
+import { posix } from 'node:path'
+import { splitPhase } from 'registry/replacements'
+import { type Place, placeOf } from '../helper/moves/survey.ts'
+import { isWithin } from '../helper/protocol.ts'
+import type { MountList } from '../model/backups/mount-list.ts'
+import { directoryNameOf } from '../model/backups/snapshots.ts'
+import { deviceOf, isSystemPath, networkFileSystem } from '../model/data-places.ts'
+import type { ContainerSummary, InspectedVolume, MountPoint } from '../model/docker-shapes.ts'
+import { composeIdentity } from '../model/labels.ts'
+import { isAnonymousVolume } from '../model/observed-record.ts'
+import type { RecoveryContext } from './context.ts'
+
+export interface DataItem {
+  /** The directory in a snapshot. */
+  name: string
+  /** Such as "the volume shop_data". */
+  title: string
+  place: Place
+  /** Set for a volume in Docker's own directory. */
+  volume?: string | undefined
+  /** How Docker lists a mount of this item. */
+  source: string
+}
+
+/** `skipped` explains each writable mount that may hold data, but belongs to the host or to another system. */
+export async function dataItemsOf(
+  { root, engine }: RecoveryContext,
+  containers: readonly MountList[],
+  plannedVolumes: readonly InspectedVolume[] = [],
+): Promise<{ items: DataItem[]; skipped: string[] }> {
+  const found: DataItem[] = []
+  const skipped = new Set<string>()
+  for (const { number, mounts } of containers.toSorted((one, other) => one.number - other.number))
+    for (const { Type, Name = '', Source, Destination, RW } of mounts.toSorted(byDestination)) {
+      if (!RW || (Type !== 'volume' && Type !== 'bind')) continue
+      const volume =
+        Type === 'volume'
+          ? (plannedVolumes.find((each) => each.Name === Name) ?? (await engine.volumes.inspect(Name)))
+          : undefined
+      const title = !volume
+        ? `the path ${Source}`
+        : isAnonymousVolume(Name)
+          ? `the anonymous volume at ${Destination}`
+          : `the volume ${Name}`
+      const path = volume ? deviceOf(volume) : Source
+      if (volume && path === undefined && (volume.Driver !== 'local' || volume.Options?.type)) {
+        if (volume.Options?.type !== 'tmpfs') skipped.add(`${title} is not on this host's disk`)
+        continue
+      }
+      const place = placeOf(root, path ?? volume?.Mountpoint ?? '')
+      if (place.type === 'other' || (path !== undefined && [path, place.path].some(isSystemPath))) {
+        if (place.type === 'directory') skipped.add(`${title} is a system path`)
+      } else if (networkFileSystem.test(place.fileSystem)) skipped.add(`${title} is on a network mount`)
+      else {
+        const isTaken = found.some(({ name }) => name === directoryNameOf(Destination))
+        const name = directoryNameOf(Destination, isTaken ? number : 1)
+        found.push({
+          name,
+          title,
+          place,
+          volume: path === undefined ? Name : undefined,
+          source: volume?.Mountpoint ?? Source,
+        })
+      }
+    }
+  const isInside = ({ place: { path } }: DataItem, at: number): boolean =>
+    found.some(({ place }, other) => (place.path === path ? other < at : isWithin(path, place.path)))
+  return { items: found.filter((item, at) => !isInside(item, at)), skipped: [...skipped] }
+}
+
+const byDestination = (one: MountPoint, other: MountPoint): number => (one.Destination < other.Destination ? -1 : 1)
+
+/** Includes stopped containers. A container that mounts a system path, such as `/`, does not count. */
+export function usersOf(
+  { root }: RecoveryContext,
+  all: readonly ContainerSummary[],
+  items: readonly DataItem[],
+  { writersOnly = false } = {},
+): ContainerSummary[] {
+  const paths = items.flatMap(({ place, source }) => [place.path, source])
+  const overlaps = (path: string): boolean =>
+    paths.some(
+      (each) =>
+        isWithin(path, each) || (isWithin(each, path) && !isSystemPath(path) && !/\/docker(\/volumes)?$/.test(path)),
+    )
+  const isUse = ({ Type, Source, RW }: MountPoint): boolean =>
+    (RW || !writersOnly) &&
+    posix.isAbsolute(Source) &&
+    Source !== '/' &&
+    (overlaps(Source) || (Type === 'bind' && !isSystemPath(Source) && overlaps(placeOf(root, Source).path)))
+  return all.filter(({ Labels, Mounts }) => !Labels['rollcall.helper'] && Mounts?.some(isUse))
+}
+
+/** Without one-off containers, and without a successor that has not started. */
+export const containersOfService = (
+  all: readonly ContainerSummary[],
+  project: string,
+  service: string,
+): ContainerSummary[] =>
+  all.filter(({ Labels, Names, State }) => {
+    const identity = composeIdentity(Labels)
+    const isWaiting = State === 'created' && splitPhase(Names[0] ?? '').phase !== undefined
+    return identity?.project === project && identity.service === service && !identity.isOneOff && !isWaiting
+  })
+
+/** The host's `UID.GID` that containers see as root. */
+export async function rootOwnerOf({ engine }: RecoveryContext): Promise<string> {
+  const { SecurityOptions, DockerRootDir } = await engine.info()
+  return (SecurityOptions?.includes('name=userns') && /\/(\d+\.\d+)$/.exec(DockerRootDir)?.[1]) || '0.0'
+}

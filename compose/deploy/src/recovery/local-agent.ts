@@ -1,0 +1,28 @@
+/** A client of this host's agent, with the registrator's token. The addresses and the token come from Rollcall's own containers. */
+import { isIPv6 } from 'node:net'
+import type { Client } from 'registry/client'
+import { asProgram, connect } from 'registry/connect'
+import { readToken } from '../engine/agent-container.ts'
+import type { Engine } from '../engine/engine.ts'
+
+export async function connectToAgent(engine: Engine): Promise<Client> {
+  const [starter] = await engine.containers.list({ label: ['com.docker.compose.service=starter'] })
+  const variables = starter ? ((await engine.containers.inspect(starter.Id)).Config.Env ?? []) : []
+  const variable = (name: string): string | undefined =>
+    variables.find((each) => each.startsWith(`${name}=`))?.split('=')[1]
+  const CONSUL_HTTP_TOKEN = await readToken(engine, 'security/tokens/registrator')
+  let failure: unknown
+  // Unless the API listens on one address of the host, containers reach it at the address of the agent's DNS.
+  for (const address of [variable('DNS_BIND') ?? '172.17.0.1', variable('HTTP_BIND') ?? '0.0.0.0']) {
+    if (address === '0.0.0.0') continue
+    const CONSUL_HTTP_ADDR = `${isIPv6(address) ? `[${address}]` : address}:8500`
+    const client = connect({ timeout: 10_000 }, { CONSUL_HTTP_ADDR, CONSUL_HTTP_TOKEN }, asProgram('registrator'))
+    try {
+      await client.status.leader()
+      return client
+    } catch (error) {
+      failure ??= error
+    }
+  }
+  throw failure
+}

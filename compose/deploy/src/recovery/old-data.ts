@@ -1,0 +1,95 @@
+/** Takes data out of use without deleting it, under the same names as a move. */
+import { posix } from 'node:path'
+import { setAside } from '../helper/moves/renames.ts'
+import { placeOf } from '../helper/moves/survey.ts'
+import { mountListOf } from '../model/backups/mount-list.ts'
+import { quoted, sharedWithHost } from '../model/data-places.ts'
+import { composeIdentity } from '../model/labels.ts'
+import { changeId, oldCopyPath } from '../model/moves/move-paths.ts'
+import type { MovedItem } from '../model/moves/move-record.ts'
+import type { RecoveryContext } from './context.ts'
+import { type DataItem, dataItemsOf, usersOf } from './data-items.ts'
+
+/** The parts of a move's item that the renames read. */
+export function movedItemOf({ title, place, volume }: DataItem, staging = ''): MovedItem {
+  const { path, type } = place
+  return {
+    title,
+    from: path,
+    to: path,
+    isFile: type === 'file',
+    staging,
+    existing: path,
+    inner: [],
+    ...(volume && { volume }),
+  }
+}
+
+/** Creates the volume for the old data, so that nothing is left to fail between the renames. Undefined if the item holds nothing. */
+export async function prepareSettingAside(
+  { root, engine }: RecoveryContext,
+  item: DataItem,
+  id: string,
+): Promise<{ setAside(): void; removal: string } | undefined> {
+  const place = placeOf(root, item.place.path)
+  if (place.isEmpty) return undefined
+  const { path, mountPoint } = place
+  const volume = path.endsWith(`/${item.volume}/_data`) && mountPoint !== path ? item.volume : undefined
+  const oldCopy = oldCopyPath(path, mountPoint === path, id, volume)
+  const oldVolume = posix.basename(posix.dirname(oldCopy))
+  // Without Compose's labels, `down --volumes` leaves this volume alone.
+  if (volume) await engine.volumes.create({ Name: oldVolume })
+  return {
+    removal: volume ? `docker volume rm ${oldVolume}` : `rm -r ${quoted(oldCopy)}`,
+    setAside(): void {
+      if (!setAside(root, { ...movedItemOf({ ...item, place, volume }), oldCopy }))
+        throw new Error(`cannot set ${item.title} aside, because ${oldCopy} exists. Run the command again`)
+    },
+  }
+}
+
+/**
+ * Removes containers that a restore has replaced, ends their backups, and sets their data aside. Can be repeated after an interruption.
+ * @param ids at least twelve digits of each. Only the project's containers count
+ * @returns the commands that remove the old data
+ */
+export async function retireContainers(
+  context: RecoveryContext,
+  project: string,
+  ids: readonly string[],
+): Promise<string[]> {
+  const { engine, files, root, log } = context
+  const all = await engine.containers.list({})
+  const old = all.filter(
+    ({ Id, Labels }) =>
+      composeIdentity(Labels)?.project === project && ids.some((id) => id.slice(0, 12) === Id.slice(0, 12)),
+  )
+  if (old.length === 0) return []
+  for (const { Id } of old) await engine.containers.setRestartPolicy(Id, { Name: 'no' })
+  await Promise.all(old.map(({ Id }) => engine.containers.stop(Id)))
+  // Until the plan has changed, no backup may upload the emptied data.
+  files.setSwapping(project, true)
+  const { items } = await dataItemsOf(context, old.map(mountListOf))
+  const others = all.filter((each) => !old.includes(each))
+  const unshared = items.filter(
+    (item) => !sharedWithHost.test(item.place.path) && usersOf(context, others, [item]).length === 0,
+  )
+  const removals: string[] = []
+  for (const item of unshared) {
+    const step = await prepareSettingAside(context, item, changeId(project, context.now()))
+    step?.setAside()
+    if (step) removals.push(step.removal)
+  }
+  for (const { Id } of old) await engine.containers.remove(Id, { force: true })
+  const [plan, services] = [files.plan(project), old.map(({ Labels }) => composeIdentity(Labels)?.service)]
+  if (plan) files.savePlan(project, { ...plan, jobs: plan.jobs.filter(({ service }) => !services.includes(service)) })
+  files.setSwapping(project, false)
+  for (const { volume, place } of unshared)
+    if (volume && placeOf(root, place.path).isEmpty) await engine.volumes.remove(volume).catch(() => {})
+  const names = old.map(({ Names }) => Names[0]?.slice(1)).join(', ')
+  log(
+    'info',
+    `removed ${names}, which a restore has replaced. To delete the old data: ${removals.join('; ') || 'there is none'}`,
+  )
+  return removals
+}

@@ -1,0 +1,50 @@
+/** Keeps rest-server running while other hosts send backups to this host. Uploads never take the last free space of the disk. */
+import { existsSync, mkdirSync } from 'node:fs'
+import type { ReceivedBackup } from '../model/backups/recovery-plan.ts'
+import { repositoryNameOf } from '../model/backups/recovery-plan.ts'
+import type { RecoveryContext } from './context.ts'
+import { type RestServer, restServerPort } from './rest-server.ts'
+
+/** A full disk accepts uploads again with this many bytes to spare, so that the server does not restart all the time. */
+const resumeSpace = 5e6
+
+export class Receiver {
+  readonly #context: RecoveryContext
+  #server: RestServer | undefined
+  #users = ''
+  #isFull = false
+
+  constructor(context: RecoveryContext) {
+    this.#context = context
+  }
+
+  /** Calls must not overlap. */
+  async serve(received: readonly ReceivedBackup[]): Promise<void> {
+    const { files, address, usableSpace, startRestServer, log } = this.#context
+    if (received.length === 0) return this.stop()
+    if (!existsSync(files.repositories)) mkdirSync(files.repositories, { recursive: true, mode: 0o700 })
+    const users = Object.fromEntries(
+      received.flatMap((each) => (each.credential ? [[repositoryNameOf(each), each.credential]] : [])),
+    )
+    const isFull = usableSpace(files.repositories) <= (this.#isFull ? resumeSpace : 0)
+    if (isFull !== this.#isFull)
+      log('warn', isFull ? 'the disk is nearly full, so this host refuses backups' : 'this host accepts backups again')
+    if (isFull !== this.#isFull || !this.#server?.isRunning()) await this.stop()
+    this.#isFull = isFull
+    if (this.#server === undefined)
+      this.#server = await startRestServer({
+        directory: files.repositories,
+        address,
+        port: restServerPort,
+        users,
+        isFull,
+      })
+    else if (JSON.stringify(users) !== this.#users) await this.#server.setUsers(users)
+    this.#users = JSON.stringify(users)
+  }
+
+  async stop(): Promise<void> {
+    await this.#server?.stop()
+    this.#server = undefined
+  }
+}

@@ -1,0 +1,58 @@
+/** Creates, replaces and removes the container of the recovery process. */
+import { hash } from 'node:crypto'
+import { recoveryService } from 'registry/backup-reports'
+import type { Engine } from '../engine/engine.ts'
+import { recoveryNetwork as network, recoveryAddress } from '../engine/recovery-address.ts'
+import { fileCapabilities, recoveryImage, recoveryProgram } from '../model/backups/recovery-plan.ts'
+
+const settingsLabel = 'rollcall.settings'
+/** Leaves a running container with the same image and settings alone. @param socket the path of Docker's socket on the host */
+export async function startRecoveryContainer(engine: Engine, socket: string): Promise<void> {
+  const [address, image, present] = await Promise.all([
+    recoveryAddress(engine),
+    engine.call<{ Id: string }>('GET', `/images/${recoveryImage}/json`),
+    engine.containers.find(recoveryService),
+  ])
+  const request = {
+    Image: recoveryImage,
+    // restic recognizes its own stale locks by the host name.
+    Hostname: `${recoveryService}-${address.replaceAll('.', '-')}`,
+    Entrypoint: ['/usr/local/bin/init', 'INT TERM', ...recoveryProgram, 'run', socket],
+    Env: ['MALLOC_ARENA_MAX=1'],
+    HostConfig: {
+      // Through the host's root directory, the process also finds Docker's socket after Docker has created it anew.
+      Binds: ['/:/host'],
+      NetworkMode: network,
+      RestartPolicy: { Name: 'unless-stopped' },
+      ReadonlyRootfs: true,
+      ShmSize: 512e6,
+      UsernsMode: 'host',
+      CgroupnsMode: 'host',
+      CapDrop: ['ALL'],
+      CapAdd: ['CHOWN', 'DAC_OVERRIDE', 'FOWNER', 'FSETID', ...fileCapabilities],
+      SecurityOpt: ['no-new-privileges', 'label=disable'],
+      LogConfig: { Type: 'json-file', Config: { 'max-size': '10m', 'max-file': '3' } },
+    },
+    NetworkingConfig: { EndpointsConfig: { [network]: { IPAMConfig: { IPv4Address: address } } } },
+  }
+  const key = hash('sha256', JSON.stringify([request, image.Id]))
+  if (present?.Config.Labels?.[settingsLabel] !== key) {
+    await removeRecoveryContainer(engine)
+    // An image that Compose has built passes the labels of its project on to its containers.
+    const Labels = { [settingsLabel]: key, 'com.docker.compose.project': '', 'com.docker.compose.service': '' }
+    await engine.call('POST', `/containers/create?name=${recoveryService}`, { ...request, Labels }).catch((error) => {
+      // The deployment of another project may have been faster.
+      if (error.status !== 409) throw error
+    })
+  }
+  await engine.containers.start(recoveryService)
+}
+
+export async function removeRecoveryContainer(engine: Engine): Promise<void> {
+  const present = await engine.containers.find(recoveryService)
+  if (present === undefined) return
+  if (!(settingsLabel in (present.Config.Labels ?? {})))
+    throw new Error(`Rollcall needs the container name ${recoveryService}; rename the container that has it`)
+  await engine.containers.stop(present.Id)
+  await engine.containers.remove(present.Id)
+}

@@ -1,0 +1,150 @@
+/** The files of the recovery process on one host. The plugin's helper writes the plans and the settings, and the process writes the rest. */
+
+import { createHash, createHmac, randomBytes } from 'node:crypto'
+import fs from 'node:fs'
+import { dirname } from 'node:path'
+import * as z from 'zod/mini'
+import { resolveBelow } from '../helper/files/examine.ts'
+import { flushPaths } from '../helper/moves/renames.ts'
+import type { BackupJob, BackupSettings, RecoveryPlan } from '../model/backups/recovery-plan.ts'
+import { recoveryDirectory, repositoriesDirectory, repositoryNameOf } from '../model/backups/recovery-plan.ts'
+import type { NetworkRequest } from '../model/docker-shapes.ts'
+import { isProjectName } from '../model/host-paths.ts'
+import { storedFormat, storedJson } from '../model/stored-json.ts'
+
+const text = z.string()
+/** These names become paths. */
+const name = text.check(z.regex(/^[\w.-]*$/))
+const dataSet = { project: name, service: name, dataHost: name, epoch: z.number() }
+const planSchema = z.object({
+  jobs: z.array(z.object({ ...dataSet, interval: z.number().check(z.positive()), pauseMax: z.number() })),
+  received: z.array(z.object({ ...dataSet, credential: z.optional(text) })),
+})
+const networksSchema = z.object({ networks: z.array(z.object({ Name: text })) })
+const settingsSchema = z.object({
+  version: z.number(),
+  password: text,
+  targets: z.array(z.object({ url: text, password: text, environment: z.record(text, text) })),
+})
+
+export class RecoveryFiles {
+  /** Paths in this container. */
+  readonly directory: string
+  readonly repositories: string
+
+  constructor(root: string) {
+    const below = (path: string): string => {
+      const { existing, rest } = resolveBelow(root, path)
+      return [root + existing.replace(/\/$/, ''), ...rest].join('/')
+    }
+    this.directory = below(recoveryDirectory)
+    this.repositories = below(repositoriesDirectory)
+  }
+
+  get socket(): string {
+    return `${this.directory}/control.sock`
+  }
+
+  /** Creates a directory below the private directory. */
+  folder(path = ''): string {
+    // Containers with remapped users pass through the directory of all projects.
+    fs.mkdirSync(dirname(this.directory), { recursive: true })
+    fs.mkdirSync(`${this.directory}/${path}`, { recursive: true, mode: 0o700 })
+    return `${this.directory}/${path}`.replace(/\/$/, '')
+  }
+
+  projects(): string[] {
+    const names = fs.existsSync(`${this.directory}/plans`) ? fs.readdirSync(`${this.directory}/plans`) : []
+    return names.flatMap((each) => /^(.*)\.json$/.exec(each)?.[1] ?? [])
+  }
+
+  /** @throws Refusal if the file is damaged or has a newer format */
+  plan(project: string): RecoveryPlan | undefined {
+    return this.#read(planFile(project), planSchema, 'Run "docker rollcall backup now" for the project.')
+  }
+
+  savePlan(project: string, plan: RecoveryPlan): void {
+    if (plan.jobs.length + plan.received.length > 0) this.write(planFile(project), plan)
+    else fs.rmSync(`${this.directory}/${planFile(project)}`, { force: true })
+  }
+
+  /** Outlasts the plan, as the repositories do. @throws Refusal if the file is damaged or has a newer format */
+  networks(project: string): NetworkRequest[] | undefined {
+    return this.#read<{ networks: NetworkRequest[] }>(networksFile(project), networksSchema, 'Delete the file.')
+      ?.networks
+  }
+
+  saveNetworks(project: string, networks: readonly NetworkRequest[]): void {
+    this.write(networksFile(project), { networks })
+  }
+
+  /** @throws Refusal if the file is damaged or has a newer format */
+  settings(): BackupSettings | undefined {
+    return this.#read('settings.json', settingsSchema, 'Run "docker rollcall backup now" for a project.')
+  }
+
+  /** Keeps a file that may have the only copy of another password. */
+  saveSettings(settings: BackupSettings): void {
+    const file = `${this.directory}/settings.json`
+    const present = fs.existsSync(file) ? fs.readFileSync(file, 'utf8') : undefined
+    if (present?.includes(JSON.stringify(settings.password)) === false) fs.linkSync(file, `${file}.${Date.now()}`)
+    this.write('settings.json', settings)
+  }
+
+  /** The password with which this host uploads to the receiver, and its hash for an htpasswd file. Both change with the epoch. */
+  uploadSecret(job: Pick<BackupJob, 'project' | 'service' | 'dataHost' | 'epoch'>): { secret: string; hash: string } {
+    const file = `${this.folder()}/upload-key`
+    if (!fs.existsSync(file)) this.writeText('upload-key', randomBytes(32).toString('hex'))
+    const secret = createHmac('sha256', fs.readFileSync(file))
+      .update(`${repositoryNameOf(job)} ${job.epoch}`)
+      .digest('hex')
+    return { secret, hash: htpasswdHash(secret) }
+  }
+
+  /** While a restore exchanges the project's data, and after its interruption, that data must not be backed up. */
+  isSwapping(project: string): boolean {
+    return fs.existsSync(`${this.directory}/swapping/${project}`)
+  }
+
+  setSwapping(project: string, isSwapping: boolean): void {
+    if (isSwapping) this.writeText(`swapping/${project}`, '')
+    else fs.rmSync(`${this.directory}/swapping/${project}`, { force: true })
+  }
+
+  write(path: string, value: object): void {
+    this.writeText(path, JSON.stringify({ ...value, format: storedFormat }))
+  }
+
+  /** @returns the path in this container */
+  writeText(path: string, content: string): string {
+    const file = `${this.directory}/${path}`
+    // Several processes write here.
+    const temporary = `${file}.${randomBytes(4).toString('hex')}`
+    this.folder(dirname(path))
+    try {
+      fs.writeFileSync(temporary, content, { mode: 0o600, flush: true })
+      fs.renameSync(temporary, file)
+    } finally {
+      fs.rmSync(temporary, { force: true })
+    }
+    flushPaths(dirname(file), this.directory, dirname(this.directory))
+    return file
+  }
+
+  #read<T>(path: string, schema: z.ZodMiniType, advice: string): T | undefined {
+    const file = `${this.directory}/${path}`
+    if (!fs.existsSync(file)) return undefined
+    return storedJson<T>(fs.readFileSync(file, 'utf8'), schema, `the file ${recoveryDirectory}/${path}`, advice)
+  }
+}
+
+/** The secrets are random and long, so a fast hash is enough. */
+export const htpasswdHash = (secret: string): string => `{SHA}${createHash('sha1').update(secret).digest('base64')}`
+
+const planFile = (project: string): string => fileIn('plans', project)
+const networksFile = (project: string): string => fileIn('networks', project)
+
+function fileIn(folder: string, name: string): string {
+  if (isProjectName(name)) return `${folder}/${name}.json`
+  throw new Error(`invalid name ${JSON.stringify(name)}`)
+}

@@ -1,0 +1,70 @@
+/** How restic reaches each kind of repository. */
+import { hash } from 'node:crypto'
+import { existsSync } from 'node:fs'
+import type { BackupJob, BackupSettings, BackupSource, DataSet, FurtherTarget } from '../model/backups/recovery-plan.ts'
+import { repositoryNameOf } from '../model/backups/recovery-plan.ts'
+import type { RecoveryContext } from './context.ts'
+import type { RecoveryFiles } from './recovery-files.ts'
+import { restServerPort } from './rest-server.ts'
+import type { Repository } from './restic.ts'
+
+export function requireSettings({ files, host }: RecoveryContext): BackupSettings {
+  const settings = files.settings()
+  if (settings !== undefined) return settings
+  throw new Error(`${host} lacks the backup password. Run "docker rollcall backup now" for the project`)
+}
+
+export const localRepository = (context: RecoveryContext, set: DataSet): Repository => ({
+  title: context.host,
+  url: `${context.files.repositories}/${repositoryNameOf(set)}`,
+  password: requireSettings(context).password,
+})
+
+/** The receiver comes first. */
+export function repositoriesOf(context: RecoveryContext, job: BackupJob): Repository[] {
+  const { files } = context
+  const { password, targets } = requireSettings(context)
+  const user = repositoryNameOf(job)
+  const further = targets.map((target) => furtherRepository(files, target, user))
+  if (job.receiver === undefined) return further
+  const { name, address } = job.receiver
+  const url = `rest:http://${address}:${restServerPort}/${user}/`
+  return [
+    restRepository({ kind: 'host', name, url, user, secret: files.uploadSecret(job).secret, password }),
+    ...further,
+  ]
+}
+
+export function repositoryAt(context: RecoveryContext, source: BackupSource, set: DataSet): Repository {
+  if (source.kind === 'local') return localRepository(context, set)
+  if (source.kind === 'host') return restRepository(source)
+  const target = requireSettings(context).targets.find(({ url }) => url === source.url)
+  if (target === undefined) throw new Error(`${context.host} does not know the target ${source.url}`)
+  return furtherRepository(context.files, target, repositoryNameOf(set))
+}
+
+function restRepository({ name, url, user, secret, password }: BackupSource & { kind: 'host' }): Repository {
+  return { title: name, url, password, environment: { RESTIC_REST_USERNAME: user, RESTIC_REST_PASSWORD: secret } }
+}
+
+/** @param knownHostsFile lets ssh accept the server's key, and add the key to this file */
+export function furtherRepository(
+  files: RecoveryFiles,
+  { url, password, environment, ssh }: FurtherTarget,
+  name: string,
+  knownHostsFile?: string,
+): Repository {
+  const repository = { title: url, url: `${url}/${name}`, password, environment }
+  if (ssh === undefined) return repository
+  const fileWith = (content: string): string => {
+    const path = `ssh/${hash('sha256', content).slice(0, 16)}`
+    return existsSync(`${files.directory}/${path}`) ? `${files.directory}/${path}` : files.writeText(path, content)
+  }
+  const settings = {
+    ...{ BatchMode: 'yes', IdentitiesOnly: 'yes', ConnectTimeout: 15, ServerAliveInterval: 15, LogLevel: 'ERROR' },
+    ...{ IdentityFile: fileWith(ssh.identity), UserKnownHostsFile: knownHostsFile ?? fileWith(ssh.knownHosts) },
+    ...{ StrictHostKeyChecking: knownHostsFile ? 'accept-new' : 'yes', HashKnownHosts: 'no', UpdateHostKeys: 'no' },
+  }
+  const args = Object.entries(settings).map(([key, value]) => `-o${key}=${value}`)
+  return { ...repository, options: [`--option=sftp.args=-F none ${args.join(' ')}`] }
+}

@@ -1,0 +1,83 @@
+/** When each upload and each verification has last run, and when it is due. Survives a restart if the disk has room. */
+import { readFileSync } from 'node:fs'
+import type { Millis } from 'registry/model'
+import { messageOf } from '../model/errors.ts'
+import type { RecoveryContext } from './context.ts'
+
+/** Field names are stored; never rename them. */
+interface TaskState {
+  /** When the host was given the task. */
+  since: Millis
+  /** The time of the last success; 0 if there is none. */
+  at: Millis
+  failure: string
+  failedAt: Millis
+  /** The number of failures in a row. */
+  failureCount: number
+}
+
+const file = 'history.json'
+const firstRetry: Millis = 60_000
+
+export class TaskHistory {
+  readonly #context: RecoveryContext
+  readonly #states: Map<string, TaskState>
+
+  constructor(context: RecoveryContext) {
+    this.#context = context
+    try {
+      this.#states = new Map(JSON.parse(readFileSync(`${context.files.directory}/${file}`, 'utf8')).tasks)
+    } catch {
+      // Without the file, every task is due.
+      this.#states = new Map()
+    }
+  }
+
+  /** Keeps exactly these tasks. */
+  keep(keys: readonly string[]): void {
+    const before = JSON.stringify([...this.#states.keys()])
+    for (const key of this.#states.keys()) if (!keys.includes(key)) this.#states.delete(key)
+    for (const key of keys) this.#states.set(key, this.stateOf(key))
+    if (JSON.stringify([...this.#states.keys()]) !== before) this.#save()
+  }
+
+  stateOf(key: string): TaskState {
+    return this.#states.get(key) ?? { since: this.#context.now(), at: 0, failure: '', failedAt: 0, failureCount: 0 }
+  }
+
+  /** The delay after a failure doubles up to the interval. @param firstDelay before the first attempt */
+  dueAt(key: string, interval: Millis, firstDelay: Millis): Millis {
+    const { since, at, failure, failedAt, failureCount } = this.stateOf(key)
+    const [last, delay] = failure
+      ? [failedAt, Math.min(interval, firstRetry * 2 ** (failureCount - 1))]
+      : at > 0
+        ? [at, interval]
+        : [since, firstDelay]
+    // The clock may have been set back.
+    return last > this.#context.now() ? 0 : last + delay
+  }
+
+  /** @param failure '' for a success */
+  record(key: string, at: Millis, failure: string): void {
+    const state = this.stateOf(key)
+    const change = failure
+      ? { failedAt: this.#context.now(), failureCount: state.failureCount + 1 }
+      : { at, failureCount: 0 }
+    this.#states.set(key, { ...state, ...change, failure })
+    this.#save()
+  }
+
+  /** Starts the task anew, as if the host had just been given it. */
+  postpone(key: string): void {
+    this.#states.delete(key)
+    this.#states.set(key, this.stateOf(key))
+  }
+
+  #save(): void {
+    try {
+      this.#context.files.write(file, { tasks: [...this.#states] })
+    } catch (error) {
+      this.#context.log('warn', `cannot save the times of the backups: ${messageOf(error)}`)
+    }
+  }
+}

@@ -1,0 +1,95 @@
+/** The helpers through which one command works with the backups on the hosts. */
+import { randomBytes } from 'node:crypto'
+import type { Host, Hosts } from '../../engine/hosts.ts'
+import { recoveryNetwork } from '../../engine/recovery-address.ts'
+import { HelperClient } from '../../helper/helper-client.ts'
+import { createHelper, startHelper } from '../../helper/helper-container.ts'
+import {
+  fileCapabilities,
+  recoveryImage,
+  recoveryImageLabel,
+  recoveryProgram,
+} from '../../model/backups/recovery-plan.ts'
+import type { ContainerSummary } from '../../model/docker-shapes.ts'
+import { HostUnreachable, Refusal } from '../../model/errors.ts'
+import type { RecoveryOperations } from '../../recovery/serve-recovery.ts'
+
+type RecoveryClient = HelperClient<RecoveryOperations>
+/** @param socket the path of Docker's socket on the host */
+export type OpenRecovery = (host: Host, name: string, socket: string) => RecoveryClient
+
+export const openRecovery: OpenRecovery = (host, name, socket) =>
+  new HelperClient(async () => {
+    const id = await createHelper(host, {
+      ...{ name, image: recoveryImage, replacesPredecessor: true, NetworkMode: recoveryNetwork, Binds: ['/:/host'] },
+      ...{ program: [...recoveryProgram, 'serve', socket], capabilities: fileCapabilities },
+    })
+    return startHelper(host, id)
+  })
+
+export const unableHost = (name: string): string =>
+  `backups need the private network and this release of Rollcall on ${name}. Run "scripts/join.sh --secure --network" of this release there`
+
+export class RecoveryHosts {
+  readonly #hosts: Hosts
+  readonly #open: OpenRecovery
+  readonly #name: string
+  readonly #clients = new Map<Host, RecoveryClient>()
+  #sockets: Promise<Map<Host, string>> | undefined
+
+  /** @param lockedProject ends the helpers of an interrupted command of that project */
+  constructor({ hosts, openRecovery }: { hosts: Hosts; openRecovery: OpenRecovery }, lockedProject?: string) {
+    this.#hosts = hosts
+    this.#open = openRecovery
+    this.#name = `rollcall-backups-${lockedProject ?? randomBytes(4).toString('hex')}`
+  }
+
+  /** The reachable hosts that can take part in backups. */
+  async capable(): Promise<Host[]> {
+    return [...(await this.#findSockets()).keys()]
+  }
+
+  /** Calls on one host must not overlap. An error names the host. @throws Refusal if the host cannot take part in backups */
+  async call<N extends keyof RecoveryOperations>(
+    host: Host,
+    name: N,
+    ...args: Parameters<RecoveryOperations[N]>
+  ): Promise<Awaited<ReturnType<RecoveryOperations[N]>>> {
+    const client = await this.clientOf(host)
+    return client.call(name, ...args).catch((error) => {
+      if (!(error instanceof HostUnreachable) && !error.message.includes(host.name))
+        error.message = `${host.name}: ${error.message}`
+      throw error
+    })
+  }
+
+  async clientOf(host: Host): Promise<RecoveryClient> {
+    const socket = (await this.#findSockets()).get(host)
+    if (socket === undefined) throw this.#hosts.failureOf(host) ?? new Refusal(unableHost(host.name))
+    const client = this.#clients.get(host) ?? this.#open(host, this.#name, socket)
+    this.#clients.set(host, client)
+    return client
+  }
+
+  /** Never fails. */
+  async close(): Promise<void> {
+    await Promise.all([...this.#clients.values()].map((client) => client.close()))
+  }
+
+  /** The network container shows the release, and where Docker's socket is. */
+  #findSockets(): Promise<Map<Host, string>> {
+    const filters = encodeURIComponent(
+      JSON.stringify({ label: [recoveryImageLabel, 'com.docker.compose.service=network'] }),
+    )
+    this.#sockets ??= this.#hosts.collect<ContainerSummary[]>(`/containers/json?all=1&filters=${filters}`).then(
+      (lists) =>
+        new Map(
+          lists.flatMap(({ host, value: [container] }) => {
+            const socket = container?.Mounts?.find(({ Destination }) => Destination === '/var/run/docker.sock')
+            return socket ? [[host, socket.Source] as const] : []
+          }),
+        ),
+    )
+    return this.#sockets
+  }
+}

@@ -1,0 +1,259 @@
+/**
+ * Three hosts with the real recovery process and helpers, on directories that stand for their disks. Docker, the agent and restic are
+ * doubles, and a cgroup is a plain file. Nothing is scheduled until a test calls `advance`.
+ */
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import fs from 'node:fs'
+import { dirname, join } from 'node:path'
+import { recoveryService } from 'registry/backup-reports'
+import type { Client } from 'registry/client'
+import { backup } from '../src/cli/commands/backup.ts'
+import { restore } from '../src/cli/commands/restore.ts'
+import { Channel } from '../src/helper/channel.ts'
+import { HelperClient } from '../src/helper/helper-client.ts'
+import type { Helper } from '../src/helper/helper-container.ts'
+import { HostUnreachable, PluginError } from '../src/model/errors.ts'
+import type { RecoveryContext } from '../src/recovery/context.ts'
+import { RecoveryFiles } from '../src/recovery/recovery-files.ts'
+import { RecoveryProcess } from '../src/recovery/recovery-process.ts'
+import { type RecoveryOperations, serveRecovery } from '../src/recovery/serve-recovery.ts'
+import type { Resources } from '../src/resources/resources.ts'
+import { composeDouble } from './compose-double.ts'
+import type { ContainerDouble } from './container-double.ts'
+import type { EngineDouble, Interceptor } from './engine-double.ts'
+import { put, read } from './file-site.ts'
+import { helperOf } from './helper-in-process.ts'
+import { ResticDouble } from './restic-double.ts'
+import { RollingBench } from './rolling-bench.ts'
+import { type ServiceModel, web } from './rolling-projects.ts'
+
+export type HostName = 'host1' | 'host2' | 'host3'
+
+const thawScript = join(import.meta.dirname, '../../image/thaw')
+
+/** `compose/image/thaw` as a child process. */
+export async function startThawGuard(args: readonly string[]): Promise<Helper> {
+  const child = spawn('bash', [thawScript, ...args], { stdio: ['pipe', 'pipe', 'inherit'] })
+  const [channel, exit] = [new Channel(child.stdout, child.stdin), once(child, 'exit')]
+  await channel.receive()
+  return {
+    channel,
+    converse: (work) => work(channel),
+    close: () => Promise.all([child.stdin.end(), exit]).then(() => {}),
+  }
+}
+
+/** A database with two volumes on host2. */
+export const database = (labels: Record<string, string> = { 'rollcall.backup': '1h' }): ServiceModel => ({
+  ...web(1),
+  restart: 'always',
+  labels: { 'rollcall.host': 'host2', ...labels },
+  volumes: [
+    { type: 'volume', source: 'rows', target: '/rows' },
+    { type: 'volume', target: '/log' },
+  ],
+})
+
+export class BackupBench extends RollingBench {
+  readonly restic = new ResticDouble(this.rootOf('targets'))
+  /** By host. */
+  readonly space: Record<string, number> = {}
+  readonly processes = new Map<string, { process: RecoveryProcess; stop(): void }>()
+  /** `HOST OPERATION` for each call of a helper. */
+  readonly helperCalls: string[] = []
+  #interceptHelper: Interceptor = () => undefined
+  #time = Date.now()
+
+  constructor() {
+    super(composeDouble('5.5'))
+    this.isRolling = false
+    this.checksData = false
+    for (const [at, engine] of this.engines.entries()) {
+      engine.volumePath = (name) => `/volumes/${name}/_data`
+      engine.networks.push({ Name: 'rollcall', Id: 'private', IPAM: { Config: [{ Subnet: `10.210.${at + 1}.0/24` }] } })
+      const Labels = { 'rollcall.recovery': '1', 'com.docker.compose.service': 'network' }
+      engine.create('network', {
+        Image: 'rollcall/network',
+        Labels,
+        HostConfig: { Binds: ['/run/docker.sock:/var/run/docker.sock'] },
+      })
+      const { onChange } = engine
+      engine.onChange = () => {
+        this.#mirror(engine)
+        onChange()
+      }
+    }
+  }
+
+  engineOf(host: string): EngineDouble {
+    return this.engines.find(({ name }) => name === host)!
+  }
+
+  /** The container of a service on a host. */
+  containerOn(host: HostName, service = 'db'): ContainerDouble | undefined {
+    return this.engineOf(host).containers.find(({ Labels }) => Labels['com.docker.compose.service'] === service)
+  }
+
+  freezerOf(host: string, { Id }: ContainerDouble): string {
+    return `${this.rootOf(host)}/sys/fs/cgroup/freezer/docker/${Id}/freezer.state`
+  }
+
+  /** Writes one file into each mount of the container. */
+  write(host: HostName, content: string, service = 'db'): void {
+    for (const { Source } of this.containerOn(host, service)!.Mounts) put(this.rootOf(host) + Source, { file: content })
+  }
+
+  /** The file in each mount of the container. */
+  contents(host: HostName, service = 'db'): unknown[] {
+    return this.containerOn(host, service)!.Mounts.map(({ Source }) => read(this.rootOf(host) + Source).file)
+  }
+
+  /** The contents of all files named `file` in the host's volumes, including those that were set aside. */
+  allContents(host: HostName): unknown[] {
+    const files = Object.entries(read(`${this.rootOf(host)}/volumes`))
+    return files.flatMap(([path, content]) => (/^[^/]+\/_data\/file$/.test(path) ? content : [])).sort()
+  }
+
+  /** What a backup or a restore has left of its temporary files. */
+  leftovers(host: HostName): string[] {
+    return fs
+      .readdirSync(this.rootOf(host), { recursive: true })
+      .map(String)
+      .filter((path) => /\.rollcall-(backup|move)-|staging\/./.test(path))
+  }
+
+  /** Runs `docker rollcall backup` or `restore`. An error becomes the last line of the log. @returns the exit status */
+  async type(line: string): Promise<number> {
+    const [command, ...args] = line.split(' ')
+    return this.runCommand(command === 'backup' ? backup : restore, args)
+  }
+
+  async runCommand(command: typeof backup, args: string[]): Promise<number> {
+    this.#time += 1000
+    const status = await this.run((cluster, open) => command(cluster, args, open(cluster))).catch((error) => {
+      if (!(error instanceof PluginError)) throw error
+      this.log.push(error.message)
+      return 1
+    })
+    await this.agent.expireSessions()
+    return status
+  }
+
+  /** Lets the time pass, and runs what is then due on the running hosts. */
+  async advance(duration: number): Promise<void> {
+    this.#time += duration
+    for (const [host, { process }] of this.processes) {
+      if (this.engineOf(host).isDown) continue
+      await process.scheduler.serve()
+      await process.followCluster(0).catch(() => {})
+      await process.startDue()
+      await process.report().catch(() => {})
+    }
+  }
+
+  /** Also stands for a restart after a kill. */
+  async startProcess(host: string): Promise<void> {
+    this.killProcess(host)
+    const process = new RecoveryProcess(this.contextOf(host), async () => this.#agentOf(host))
+    this.processes.set(host, { process, stop: await process.start() })
+    const engine = this.engineOf(host)
+    engine.start(engine.create(recoveryService, { Image: 'rollcall/network', Labels: {}, HostConfig: {} }))
+  }
+
+  killProcess(host: string): void {
+    const engine = this.engineOf(host)
+    this.processes.get(host)?.stop()
+    this.processes.delete(host)
+    this.restic.servers.delete(`${this.contextOf(host).address}:8000`)
+    engine.containers = engine.containers.filter(({ name }) => name !== recoveryService)
+  }
+
+  cutPower(host: HostName): void {
+    this.killProcess(host)
+    this.engineOf(host).isDown = true
+  }
+
+  async boot(host: HostName): Promise<void> {
+    this.engineOf(host).isDown = false
+    await this.startProcess(host)
+  }
+
+  contextOf(host: string): RecoveryContext {
+    const root = this.rootOf(host)
+    return {
+      ...{
+        host,
+        root,
+        address: `10.210.${host.at(-1)}.253`,
+        engine: this.engineOf(host).engine(false),
+        files: new RecoveryFiles(root),
+      },
+      ...{ restic: this.restic, startRestServer: this.restic.startRestServer, startThawGuard },
+      usableSpace: () => this.space[host] ?? 1e12,
+      now: () => this.#time,
+      log: () => {},
+    }
+  }
+
+  /** Also receives the calls of helpers. */
+  override intercept(interceptor: Interceptor): void {
+    super.intercept(interceptor)
+    this.#interceptHelper = interceptor
+  }
+
+  override withFiles<T extends Resources>(resources: T): T {
+    super.withFiles(resources).openRecovery = ({ name }) => {
+      const control = {
+        start: async () => (this.processes.has(name) ? undefined : this.startProcess(name)),
+        stop: async () => this.killProcess(name),
+        agent: async () => this.#agentOf(name),
+      }
+      const client = new HelperClient<RecoveryOperations>(() =>
+        helperOf((channel) => serveRecovery(channel, this.contextOf(name), control)),
+      )
+      const call = client.call.bind(client) as (...args: unknown[]) => Promise<never>
+      client.call = async (operation, ...args) => {
+        this.helperCalls.push(`${name} ${operation}`)
+        const fault = this.#interceptHelper(`HELPER ${operation}`)
+        const result = fault === undefined || fault === 'lost' ? await call(operation, ...args) : (undefined as never)
+        if (fault !== undefined) throw new HostUnreachable(name, 'socket hang up')
+        return result
+      }
+      return client
+    }
+    return resources
+  }
+
+  override close(): void {
+    for (const host of this.processes.keys()) this.killProcess(host)
+    super.close()
+  }
+
+  /** Gives each volume its directory, and each container its cgroup. */
+  #mirror(engine: EngineDouble): void {
+    const root = this.rootOf(engine.name)
+    for (const name of fs.existsSync(`${root}/volumes`) ? fs.readdirSync(`${root}/volumes`) : [])
+      if (!engine.volumes.has(name)) fs.rmSync(`${root}/volumes/${name}`, { recursive: true })
+    for (const name of engine.volumes.keys()) fs.mkdirSync(root + engine.volumePath(name), { recursive: true })
+    for (const container of engine.containers.filter((each) => !fs.existsSync(this.freezerOf(engine.name, each)))) {
+      put(root, { [`proc/${container.processId}/cgroup`]: `5:freezer:/docker/${container.Id}\n0::/\n` })
+      put(dirname(this.freezerOf(engine.name, container)), { 'freezer.state': 'THAWED' })
+    }
+  }
+
+  /** The agent double has one node, so the registrations go straight into the catalog. */
+  #agentOf(Node: string): Client {
+    const { client } = this.agent
+    const send = (action: string, body: object) =>
+      this.agent.json(`/v1/catalog/${action}`, 'PUT', JSON.stringify({ Node, ...body }))
+    const agent = {
+      services: async () => ({ value: {} }),
+      registerService: ({ Meta }: { Meta: object }) =>
+        send('register', { Address: '192.0.2.1', Service: { Service: recoveryService, Meta } }),
+      deregisterService: (ServiceID: string) => send('deregister', { ServiceID }),
+      updateCheck: async () => {},
+    }
+    return { kv: client.kv, health: client.health, agent } as never
+  }
+}

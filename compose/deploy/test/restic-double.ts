@@ -1,0 +1,109 @@
+/** Repositories as plain directories, and rest-server as a table of users. `slow/restic.test.ts` runs the real programs. */
+import { randomBytes } from 'node:crypto'
+import fs from 'node:fs'
+import { join } from 'node:path'
+import type { ResticSnapshot } from '../src/model/backups/snapshots.ts'
+import { runProgram } from '../src/recovery/programs.ts'
+import { htpasswdHash } from '../src/recovery/recovery-files.ts'
+import type { RestServerSettings, StartRestServer } from '../src/recovery/rest-server.ts'
+import type { Repository, Restic, Upload } from '../src/recovery/restic.ts'
+
+export class ResticDouble implements Restic {
+  /** `OPERATION TITLE` for each call. */
+  readonly calls: string[] = []
+  /** Runs before each operation, and may throw. */
+  intercept = (_call: string): unknown => undefined
+  /** Those of the last prune. */
+  keptEpochs: readonly number[] = []
+  /** By `ADDRESS:PORT`. */
+  readonly servers = new Map<string, RestServerSettings>()
+  readonly #directory: string
+
+  /** @param directory holds the repositories of further targets */
+  constructor(directory: string) {
+    this.#directory = directory
+  }
+
+  readonly startRestServer: StartRestServer = async (settings) => {
+    const port = settings.port || 20_000 + this.calls.push('share')
+    const key = `${settings.address}:${port}`
+    this.servers.set(key, settings)
+    return {
+      port,
+      isRunning: () => this.servers.get(key) === settings,
+      setUsers: async (users) => void Object.assign(settings, { users }),
+      stop: async () => void (this.servers.get(key) === settings && this.servers.delete(key)),
+    }
+  }
+
+  async prepare(repository: Repository): Promise<void> {
+    const path = await this.#open('prepare', repository)
+    fs.mkdirSync(`${path}/snapshots`, { recursive: true })
+    fs.writeFileSync(`${path}/password`, repository.password)
+  }
+
+  async upload(repository: Repository, { cwd, paths, at, tags }: Upload): Promise<void> {
+    const [path, id] = [await this.#open('upload', repository), randomBytes(8).toString('hex')]
+    for (const each of paths) copy(join(cwd, each), `${path}/data/${id}/${each}`)
+    fs.writeFileSync(`${path}/snapshots/${id}`, JSON.stringify({ id, time: new Date(at), tags }))
+  }
+
+  async list(repository: Repository): Promise<ResticSnapshot[]> {
+    const folder = `${await this.#open('list', repository)}/snapshots`
+    const ids = fs.existsSync(folder) ? fs.readdirSync(folder) : []
+    return ids.map((id) => JSON.parse(fs.readFileSync(`${folder}/${id}`, 'utf8')))
+  }
+
+  async download(repository: Repository, id: string, directory: string, target: string): Promise<void> {
+    // A failure leaves a part of the files.
+    fs.mkdirSync(`${target}/partial`, { recursive: true })
+    const path = await this.#open('download', repository)
+    fs.rmdirSync(`${target}/partial`)
+    copy(`${path}/data/${id}/${directory}`, target)
+  }
+
+  async *archive(repository: Repository, id: string): AsyncIterable<Buffer> {
+    const archive = await runProgram(['tar', '-c', '.'], {
+      cwd: `${await this.#open('archive', repository)}/data/${id}`,
+    })
+    yield archive.subarray(0, 2048)
+    await this.#open('continue', repository)
+    yield archive.subarray(2048)
+  }
+
+  async verify(repository: Repository): Promise<void> {
+    await this.#open('verify', repository)
+  }
+
+  async prune(repository: Repository, keptEpochs: readonly number[]): Promise<void> {
+    await this.#open('prune', repository)
+    this.keptEpochs = keptEpochs
+  }
+
+  async unlock(repository: Repository): Promise<void> {
+    await this.#open('unlock', repository)
+  }
+
+  async #open(operation: string, { title, url, password, environment = {} }: Repository): Promise<string> {
+    this.calls.push(`${operation} ${title}`)
+    await this.intercept(`${operation} ${title}`)
+    let path = url.startsWith('/') ? url : join(this.#directory, encodeURIComponent(url))
+    const [, address = '', name = ''] = /^rest:http:\/\/(.*?)\/(.*)\/$/.exec(url) ?? []
+    if (address) {
+      const server = this.servers.get(address)
+      if (server === undefined) throw new Error(`${title} refuses the connection`)
+      if (
+        environment.RESTIC_REST_USERNAME !== name ||
+        server.users[name] !== htpasswdHash(environment.RESTIC_REST_PASSWORD ?? '')
+      )
+        throw new Error(`${title} rejects the credentials`)
+      if (server.isFull && operation === 'upload') throw new Error(`the disk of ${title} is full`)
+      path = `${server.directory}/${name}`
+    }
+    if (fs.existsSync(`${path}/password`) && fs.readFileSync(`${path}/password`, 'utf8') !== password)
+      throw new Error(`the backup password does not open the repository on ${title}`)
+    return path
+  }
+}
+
+const copy = (from: string, to: string): void => fs.cpSync(from, to, { recursive: true, verbatimSymlinks: true })
