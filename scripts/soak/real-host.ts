@@ -2,6 +2,7 @@
  * `scripts/soak.sh real-host`: the life of a Debian 13 host under QEMU, in a cluster with two simulated hosts. The suites depend on their
  * order. Emulation is slow, so no case asserts a duration. scripts/README.md explains how to add and repeat a case.
  */
+import { backupTests } from './real-host/cases/backups.ts'
 import { deployingTests } from './real-host/cases/deploying.ts'
 import { entryPointTests } from './real-host/cases/entry-point.ts'
 import { faultTests } from './real-host/cases/faults.ts'
@@ -18,6 +19,7 @@ describe('a real host', () => {
 
   describe('joining', joiningTests)
   describe('deploying', deployingTests)
+  describe('backups', backupTests)
   describe('faults', faultTests)
   describe('entry point', entryPointTests)
   describe('leaving', leavingTests)

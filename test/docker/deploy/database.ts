@@ -8,7 +8,7 @@ const psql = '/usr/lib/postgresql/*/bin/psql -qAt'
 
 export class Database extends Project {
   /** Starts the database on host2. Afterwards, only its data ties it to a host. @param mounts in addition to the database's volume */
-  async start(mounts: string[] = []): Promise<void> {
+  async start(mounts: string[] = [], settings: object = {}): Promise<void> {
     const { hosts } = this.cluster
     const archive = hosts.must(['test/docker/debian-image.sh', 'postgresql', 'dash', 'coreutils']).trim()
     hosts.type('host2', `docker image inspect postgres >/dev/null || docker import - postgres <${archive}`)
@@ -22,6 +22,7 @@ export class Database extends Project {
       environment: { ...environment, PGHOST: '127.0.0.1' },
       volumes: ['data:/tmp', './postgres.sh:/postgres.sh:ro', ...mounts],
       healthcheck: { test: '/usr/lib/postgresql/*/bin/pg_isready', interval: '1s', retries: 120 },
+      ...settings,
     }
     const insert = `timeout 3 ${psql} -c "insert into rows values ($$n)" 2>/dev/null && echo $$n`
     const writer = {

@@ -1,4 +1,4 @@
-/** A deployment, a move, an upgrade and rolling updates with `docker rollcall`, as in a pipeline: with variables instead of `connect`. The files deploy*.test.ts have the rest. */
+/** A deployment, a move, a backup, an upgrade, a restore and rolling updates with `docker rollcall`, as in a pipeline: with variables instead of `connect`. The files deploy*.test.ts have the rest. */
 import assert from 'node:assert/strict'
 import { byEffort } from '../../effort.ts'
 import { DeployCluster } from '../deploy/cluster.ts'
@@ -12,6 +12,7 @@ import { hosts, network, runScript } from './cluster.ts'
 export function pluginTests(): void {
   const cluster = new DeployCluster(network)
   const ledger = new Ledger(cluster, 'pipeline')
+  let backedUpAt: string
   before(() => {
     cluster.installCompose()
     ProxiedSite.importNginx(cluster)
@@ -35,6 +36,13 @@ export function pluginTests(): void {
     ledger.assertRows()
   })
 
+  it('backs the database up with one variable', async () => {
+    ledger.write('.env', 'ROLLCALL_BACKUP=1d\n')
+    await ledger.compose('up -d --wait')
+    const output = await cluster.type('docker rollcall backup now pipeline')
+    backedUpAt = /Backed up db to host2 at (\S+Z)/.exec(output)?.[1] ?? assert.fail(output)
+  })
+
   it("keeps the project's containers while a host is upgraded", async () => {
     const before = ledger.containers()
     hosts.type('host1', changeImages('registry', 'network'))
@@ -42,6 +50,15 @@ export function pluginTests(): void {
     assert.equal(hosts.type('host1', runningImages), hosts.type('host1', wantedImages))
     await ledger.compose('up -d --wait')
     assert.deepEqual(ledger.containers(), before)
+    ledger.assertRows()
+  })
+
+  it('restores the database on another host', async () => {
+    const imageOf = (name: string) => hosts.type('host1', `docker inspect -f {{.Image}} ${name}`)
+    assert.equal(imageOf('rollcall-recovery'), imageOf('rollcall-network-1'))
+    hosts.type('host1', 'docker exec pipeline-db-1 redis-cli flushall')
+    await cluster.type(`docker rollcall restore --yes pipeline db --host host2 --at ${backedUpAt}`)
+    assert.equal(ledger.layout().db, 'host2')
     ledger.assertRows()
   })
 

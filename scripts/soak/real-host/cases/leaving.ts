@@ -10,6 +10,7 @@ import { assertData } from '../workload.ts'
 const advisedCommands = [
   'ip route flush type unreachable metric 4210',
   'rm -r /var/lib/rollcall-projects',
+  'rm -r /var/lib/rollcall-backups',
   'rm -r /opt/rollcall/scripts /opt/rollcall/compose',
 ] as const
 
