@@ -112,7 +112,9 @@ function writeTypes(folder: string): void {
       for (const [, other = ''] of text.matchAll(/ from '(\.[^']+)\.js'/g))
         needed.add(`${join(dirname(path), other)}.d.ts`)
       mkdirSync(join(folder, 'types', dirname(path)), { recursive: true })
-      writeFileSync(join(folder, 'types', path), text)
+      // The other files describe the agent's internals, of which the library needs only a few types.
+      const isDocumented = /^client\/|shapes?\.d\.ts$/.test(path)
+      writeFileSync(join(folder, 'types', path), isDocumented ? text : text.replace(/^ *\/\*\*.*?\*\/\n/gms, ''))
     }
     writeFileSync(join(folder, 'client.d.ts'), `export * from './types/${entry.replace('.d.ts', '.js')}'\n`)
   } finally {
