@@ -1,6 +1,7 @@
 /** PostgreSQL servers that fail over, with the configuration of compose/examples/patroni and the names that clients use. */
 import assert from 'node:assert/strict'
-import { spawnSync } from 'node:child_process'
+import { spawn, spawnSync } from 'node:child_process'
+import { once } from 'node:events'
 import { chmodSync, copyFileSync, existsSync, globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Cluster, freshAddresses, Process } from '../../registry/test/processes/cluster.ts'
@@ -84,20 +85,44 @@ describe('the example of PostgreSQL with Patroni', () => {
     await cluster.end()
   })
 
-  it('another server takes over when the primary stops, with its data', async () => {
-    const [first = '', second = ''] = freshAddresses(2)
+  it('another server takes over from a primary that is cut off, with every acknowledged row', async () => {
+    const [first = '', ...others] = freshAddresses(3)
     try {
       start('host1', first)
       await until('there is a primary', async () => (await found('primary')).includes(first), patience)
-      start('host2', second)
-      await until('there is a replica', async () => (await found('replica')).includes(second), patience)
+      for (const [at, address] of others.entries()) start(`host${at + 2}`, address)
+      const senders = (condition: string) =>
+        query(first, `SELECT pid FROM pg_stat_replication WHERE ${condition}`).match(/\d+/g) ?? []
+      await until('two replicas follow', () => senders(`state = 'streaming'`).length === 2, patience)
+      await until('one replica is synchronous', () => senders(`sync_state = 'sync'`).length === 1, patience)
+      await until(
+        'Patroni has stored that replica',
+        async () =>
+          /"sync_standby": ?"host/.test(await (await host.http('GET', '/v1/kv/service/pg/sync?raw&token=root')).text()),
+        patience,
+      )
       query(first, 'CREATE TABLE visits AS SELECT 42 AS count')
-      // It is registered before it follows the primary, and would lose what it has not received.
-      await until('the replica has it', () => query(second, 'SELECT count FROM visits') === '42', patience)
+      // From here on, the replicas receive nothing.
+      const stopped = senders('true').map(Number)
+      for (const pid of stopped) process.kill(pid, 'SIGSTOP')
+      const insert = spawn('psql', ['-h', first, '-U', 'postgres', '-c', 'INSERT INTO visits VALUES (43)'], {
+        env: { ...process.env, PGPASSWORD: password },
+        stdio: 'ignore',
+      })
+      const ending = once(insert, 'exit')
+      const isWaiting = () => query(first, `SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'SyncRep'`) === '1'
+      await until('the insert has ended or waits', () => insert.exitCode !== null || isWaiting(), patience)
+      // The death of a sender ends all sessions, as a crash of the host would.
+      for (const pid of stopped) process.kill(pid, 'SIGKILL')
       await servers.get(first)?.signal('SIGTERM')
-      // Patroni takes the former one's entry away when that has ended, which may be a moment later.
-      await until('the replica is the primary', async () => (await found('primary')).join() === second, patience)
-      assert.equal(query(second, 'SELECT count FROM visits'), '42')
+      const [status] = await ending
+      // Patroni takes the former primary's entry away when that has ended, which may be a moment later.
+      const primary = await until(
+        'a replica is the primary',
+        async () => (await found('primary')).find((each) => each !== first),
+        patience,
+      )
+      assert.deepEqual([status === 0, query(primary, 'SELECT min(count) FROM visits')], [false, '42'])
     } catch (error) {
       const said = [...servers.values()].map(({ output }) => output.split('\n').slice(-30).join('\n'))
       throw new Error(`${(error as Error).message}\n${said.join('\n\n')}`)

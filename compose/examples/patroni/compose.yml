@@ -1,4 +1,4 @@
-# Runs PostgreSQL with automatic failover. Run this on two or more hosts. It reads the host's name and address from compose/.env:
+# Runs PostgreSQL with automatic failover. Run this on three hosts. It reads the host's name and address from compose/.env:
 #
 #   POSTGRES_PASSWORD=… docker-compose --env-file ../../.env up -d
 services:

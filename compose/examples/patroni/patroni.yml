@@ -16,6 +16,12 @@ bootstrap:
     ttl: 30
     loop_wait: 5
     retry_timeout: 10
+    # A commit waits for a replica, and only that replica can take over, so no acknowledged write is lost.
+    # Writes block while no replica is reachable. Run three servers, so that one may fail.
+    synchronous_mode: true
+    synchronous_mode_strict: true
+    # While Rollcall has no quorum, a primary that reaches all other servers stays the primary.
+    failsafe_mode: true
     postgresql:
       use_pg_rewind: true
   initdb: [encoding: UTF8, data-checksums]
