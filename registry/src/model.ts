@@ -374,6 +374,7 @@ export const clusterEventKinds = [
   'project-deployment',
   'project-move',
   'project-restore',
+  'project-failover',
   'project-drain',
   /** More happened at once than the log keeps; `count` says how much. */
   'events-skipped',

@@ -24,7 +24,8 @@ export const deploymentDetails = (deployment: DeploymentShape, changesMax?: numb
 ]
 
 /** `shop:1 (5d0da3dc9764) on host1 → shop:2 (0b5c1e9a77f2) on host1` */
-function changeText(change: ServiceChangeShape, { EndedAt }: DeploymentShape): string {
+function changeText(change: ServiceChangeShape, { EndedAt, Action }: DeploymentShape): string {
+  if (Action === 'failover') return [...change.Before, ...change.After].map(hostsText).join(' → ')
   const [before, after, attempted] = [change.Before, change.After, change.Attempted].map((all) =>
     all.map((each) => `${imageText(each)} on ${hostsText(each)}`).join(' and '),
   )

@@ -12,7 +12,7 @@ export const historyFormat = 1
 /** The number of entries that are kept for each project. */
 export const historyLength = 50
 
-const actions = ['deployment', 'move', 'drain', 'restore'] as const
+const actions = ['deployment', 'move', 'drain', 'restore', 'failover'] as const
 const results = ['running', 'succeeded', 'finished', 'failed', 'interrupted'] as const
 
 export interface DeploymentShape {

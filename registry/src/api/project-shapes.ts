@@ -54,6 +54,8 @@ export interface ProjectServiceShape {
   Containers: ProjectContainerShape[]
   /** Missing for a service without data, and for a job. */
   Backup?: ProjectBackupShape
+  /** Only for a service with failover. `Standby` is '' if no host stands by, and `Reason` says why the standby is not armed. */
+  Failover?: { Exclusive: boolean; Standby: string; Armed: boolean; Reason: string }
 }
 
 export interface ProjectBackupShape {

@@ -47,7 +47,14 @@ export interface ClusterApi extends SelfApi, Pick<MembersApi, 'members' | 'leade
     EventReads &
     Pick<
       StoreView,
-      'containerReports' | 'deployments' | 'naming' | 'networkPeers' | 'notices' | 'replacedContainers' | 'security'
+      | 'containerReports'
+      | 'deployments'
+      | 'naming'
+      | 'networkPeers'
+      | 'notices'
+      | 'ownerships'
+      | 'replacedContainers'
+      | 'security'
     >
   readonly local: Pick<LocalApi, 'services'>
   readonly notices: Pick<NoticesApi, 'own'>
@@ -201,6 +208,7 @@ export function* clusterStateSteps(
       hasLeader: leader !== '',
       hidesHosts: hidesHosts(catalog),
       replaced: api.view.replacedContainers(),
+      ownerships: api.view.ownerships(),
       history: api.view.deployments().map(({ deployment }) => deployment),
     }),
     network: networkState(api, hosts),

@@ -77,6 +77,7 @@ function storyOf(event: LoggedEvent): Story {
     case 'project-deployment':
     case 'project-move':
     case 'project-restore':
+    case 'project-failover':
     case 'project-drain':
       return deployment ? story(deploymentTone(deployment), deploymentText(deployment)) : story(undefined, kind)
     case 'maintenance':

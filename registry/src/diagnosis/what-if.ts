@@ -2,6 +2,7 @@
  * The effect of losing some hosts on services, writes and locks. Made from what this agent knows, so it also answers
  * without a leader. Hosts that have failed or do not respond count as down already.
  */
+
 import { ageText, newestBackupTime } from '../api/backup-reports.ts'
 import { containerPhase } from '../api/container-meta.ts'
 import { catalogSpelling } from '../api/container-reports.ts'
@@ -28,6 +29,7 @@ import { voterNoun } from './labels.ts'
 import { nearNames } from './near-names.ts'
 import { plainText } from './plain-text.ts'
 import { isReady } from './projects/container-conditions.ts'
+import { type ExpectedTakeover, takeoversWithout } from './projects/expected-takeovers.ts'
 import { projectServices, runsOn } from './projects/project-state.ts'
 import { coveringBackups } from './projects/service-backups.ts'
 import { splitData } from './projects/service-faults.ts'
@@ -59,8 +61,9 @@ export function* whatIfSteps(
   const wanted = new Set(asked.map(caseFolded))
   const gone = state.hosts.filter(({ node }) => wanted.has(caseFolded(node.name)))
   const Hosts = gone.map(({ node }) => node.name)
-  const Services = servicesWithout(state, gone)
   const Servers = serversWithout(api, members, state, Hosts)
+  const takeovers = Servers.Answering < Servers.Needed ? [] : takeoversWithout(state, gone)
+  const Services = servicesWithout(state, gone, takeovers)
   const Locks = Hosts.flatMap((host) => view.nodeSessions(host).value.flatMap(({ id }) => view.lockedKeys(id))).sort()
   const losesLeader = gone.some(({ role }) => role === 'leader')
   const hasCopy = state.hosts.some(
@@ -68,10 +71,14 @@ export function* whatIfSteps(
   )
   const consequences = [
     ...unreachableText(state, gone),
-    ...entryText(state, gone),
-    ...serviceText(Services),
+    ...entryText(state, gone, takeovers),
+    ...serviceText(
+      Services.filter(({ Name }) => !takeovers.some(({ names }) => names.includes(Name))),
+      takeovers.length > 0,
+    ),
+    ...takeoverText(takeovers, now),
     ...unansweredText(state, gone, Services),
-    ...backupText(state, gone, now),
+    ...backupText(state, gone, takeovers, now),
     writeText(Servers, losesLeader, state.servers.nonVoting, hasCopy),
     ...lockText(Locks),
     ...gone.flatMap(deploymentText),
@@ -98,7 +105,11 @@ function errors(asked: readonly string[], { hosts }: ClusterState, hasHiddenHost
     })
 }
 
-function servicesWithout({ hosts, projects }: ClusterState, gone: readonly HostState[]): WhatIfShape['Services'] {
+function servicesWithout(
+  { hosts, projects }: ClusterState,
+  gone: readonly HostState[],
+  takeovers: readonly ExpectedTakeover[],
+): WhatIfShape['Services'] {
   const names = gone.flatMap(({ instances }) => instances.map(({ service }) => service.name))
   const elsewhere = new Map(names.map((name) => [name, new Set<string>()]))
   for (const name of names.filter(isOwnService)) elsewhere.delete(name)
@@ -118,6 +129,7 @@ function servicesWithout({ hosts, projects }: ClusterState, gone: readonly HostS
     const others = remaining.filter((host) => ready.includes(host) && registered?.has(host) !== false)
     elsewhere.set(registered === undefined ? service.qualifiedName : catalogName, new Set(others))
   }
+  for (const { names, standby } of takeovers) for (const name of names) elsewhere.get(name)?.add(standby)
   return [...elsewhere]
     .map(([Name, others]) => ({ Name, Elsewhere: [...others] }))
     .sort((one, other) => byName(one.Name, other.Name))
@@ -143,7 +155,11 @@ function unreachableText({ hosts }: ClusterState, gone: readonly HostState[]): C
   return [{ Topic: 'hosts', Status: 'warning', Text }]
 }
 
-function entryText(state: ClusterState, gone: readonly HostState[]): Consequence[] {
+function entryText(
+  state: ClusterState,
+  gone: readonly HostState[],
+  takeovers: readonly ExpectedTakeover[],
+): Consequence[] {
   const Topic = 'services'
   const sites = sitesOf(state).filter(({ backends }) => backends.length > 0)
   const { outcome, lost = [], remaining = [] } = entryWithout(state, gone) ?? {}
@@ -154,7 +170,12 @@ function entryText(state: ClusterState, gone: readonly HostState[]): Consequence
     ) || 'all sites'
   if (outcome === 'none')
     return [{ Topic, Status: 'critical', Text: `No host would run Traefik, so ${named(sites)} would be down.` }]
-  const unserved = sites.filter(({ backends }) => backends.every(({ host }) => host.isSilent || gone.includes(host)))
+  const unserved = sites.filter(({ backends }) =>
+    backends.every(
+      ({ host, instance }) =>
+        (host.isSilent || gone.includes(host)) && !takeovers.some(({ names }) => names.includes(instance.service.name)),
+    ),
+  )
   const consequences: Consequence[] = []
   if (unserved.length > 0)
     consequences.push({ Topic, Status: 'critical', Text: `No container would serve ${named(unserved)}.` })
@@ -167,9 +188,10 @@ function entryText(state: ClusterState, gone: readonly HostState[]): Consequence
   return consequences
 }
 
-function serviceText(services: WhatIfShape['Services']): Consequence[] {
+function serviceText(services: WhatIfShape['Services'], hasTakeovers: boolean): Consequence[] {
   const Topic = 'services'
-  if (services.length === 0) return [{ Topic, Status: 'passing', Text: 'No service would lose an instance.' }]
+  if (services.length === 0 && !hasTakeovers)
+    return [{ Topic, Status: 'passing', Text: 'No service would lose an instance.' }]
   const lost = services.filter(({ Elsewhere }) => Elsewhere.length === 0).map(({ Name }) => Name)
   const others = services
     .filter(({ Elsewhere }) => Elsewhere.length > 0)
@@ -205,12 +227,30 @@ function unansweredText(
   return [{ Topic: 'services', Status: 'warning', Text }]
 }
 
+function takeoverText(takeovers: readonly ExpectedTakeover[], now: Millis): Consequence[] {
+  return takeovers.map(({ service: { qualifiedName, backups }, standby }) => {
+    const at = newestBackupTime(backups.filter(({ target }) => target === standby))
+    const data = at > 0 ? ` after three minutes, from a backup that is now ${ageText(now - at)} old` : ''
+    return {
+      Topic: 'services',
+      Status: at > 0 ? 'warning' : 'passing',
+      Text: `${qualifiedName} would fail over to ${standby}${data}.`,
+    }
+  })
+}
+
 /** A backup counts only if its target would remain. */
-function backupText({ hosts, projects }: ClusterState, gone: readonly HostState[], now: Millis): Consequence[] {
+function backupText(
+  { hosts, projects }: ClusterState,
+  gone: readonly HostState[],
+  takeovers: readonly ExpectedTakeover[],
+  now: Millis,
+): Consequence[] {
   const goneNames = gone.map(({ node }) => node.name)
   const away = [...goneNames, ...hosts.flatMap(({ isSilent, node }) => (isSilent ? node.name : []))]
   const lost = projects.flatMap(({ services }) =>
     services.flatMap((service) => {
+      if (takeovers.some((each) => each.service === service)) return []
       const containers = service.containers.filter(({ host }) => goneNames.includes(host))
       const reports = service.isJob || containers.length === 0 ? undefined : coveringBackups(service, services)
       const usable = reports

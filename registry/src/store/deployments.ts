@@ -1,7 +1,9 @@
 /** Reads the history of projects from the keys that `docker rollcall` writes. The history is not replicated state of its own. */
 import { type DeploymentShape, historyPrefix, lockPrefix, parseDeployment } from '../api/deployments.ts'
+import { ownershipPrefix } from '../api/ownership.ts'
 import { parseRfc3339 } from '../formats/go-time.ts'
 import type { ClusterEvent, Index } from '../model.ts'
+import { takeoverRows } from './ownerships.ts'
 import type { EventReads, KeyReads, Topic } from './view.ts'
 
 export interface DeploymentRow {
@@ -14,6 +16,7 @@ export interface DeploymentRow {
 export const deploymentTopics: readonly Topic[] = [
   { kind: 'prefix', prefix: historyPrefix },
   { kind: 'prefix', prefix: lockPrefix },
+  { kind: 'prefix', prefix: ownershipPrefix },
 ]
 
 /** By key. The store makes a new pair for each read, so the pair cannot identify a value. */
@@ -41,7 +44,7 @@ export function readDeployments(view: KeyReads & EventReads, parsed: ParsedDeplo
     const { index, at } = lockLoss(view, lockPrefix + Project, row.index) ?? row
     return [{ index, at, deployment: { ...deployment, Result: 'interrupted' } }]
   })
-  return rows.sort((one, other) => other.index - one.index)
+  return [...rows, ...takeoverRows(view)].sort((one, other) => other.index - one.index)
 }
 
 /** The first loss of the lock after the index. */

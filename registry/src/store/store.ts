@@ -4,6 +4,7 @@
  */
 
 import type { AclView } from '../acl/model.ts'
+import type { Ownership } from '../api/ownership.ts'
 import { replacedPrefix } from '../api/replaced-containers.ts'
 import { assert, TooNew } from '../errors.ts'
 import { type FormatVersion, firstFormat, newestFormat } from '../format-versions.ts'
@@ -53,6 +54,7 @@ import { applyNetworkPeers, type NetworkPeers, noNetworkPeers } from './network/
 import { type NetworkPeerCommand, networkPeersFormat } from './network/peer-commands.ts'
 import { type NoticeList, noticesFormat, withNoticeList } from './notices.ts'
 import type { ReadOperation } from './operation.ts'
+import { readOwnerships } from './ownerships.ts'
 import { PreparedQueryTable } from './prepared-queries.ts'
 import {
   type ReplacementPair,
@@ -412,6 +414,10 @@ export class Store implements StoreView {
 
   replacedContainers(): ReadonlySet<string> {
     return new Set(this.kvKeys(replacedPrefix).value.map((key) => key.slice(replacedPrefix.length)))
+  }
+
+  ownerships(): ReadonlyMap<string, Ownership> {
+    return readOwnerships(this)
   }
 
   deployments(): DeploymentRow[] {

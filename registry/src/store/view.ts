@@ -5,6 +5,7 @@
 
 import type { AclPolicy, AclRole, AclToken, AclView, AuthMethod, BindingRule } from '../acl/model.ts'
 import type { NamingScheme } from '../api/container-meta.ts'
+import type { Ownership } from '../api/ownership.ts'
 import type { FormatVersion } from '../format-versions.ts'
 import type {
   Check,
@@ -254,6 +255,8 @@ export interface StoreView extends KeyReads, CatalogReads, SessionReads, Coordin
   deployments(): DeploymentRow[]
   /** The first twelve digits of the IDs of the containers that a restore has replaced. */
   replacedContainers(): ReadonlySet<string>
+  /** The hosts of the services with failover, by `PROJECT/SERVICE`. Watch `deploymentTopics`. */
+  ownerships(): ReadonlyMap<string, Ownership>
   /** Whether registrators check the TCP ports of containers that have no check. */
   readonly hasDefaultChecks: boolean
   /** Entries by kind, then name. Answers about entries have the index of the last change of any; watch topic `configEntries`. */

@@ -5,6 +5,7 @@
 
 import type { AclView } from '../../acl/model.ts'
 import { lookedUp, refusalMessage } from '../../acl/refusal-message.ts'
+import type { Ownership } from '../../api/ownership.ts'
 import { PermissionDenied } from '../../errors.ts'
 import type { FormatVersion } from '../../format-versions.ts'
 import type {
@@ -105,6 +106,11 @@ export class RestrictedView implements StoreView {
   /** The IDs only remove containers from the reports. */
   replacedContainers(): ReadonlySet<string> {
     return this.#view.replacedContainers()
+  }
+
+  /** A reason can name any host. */
+  ownerships(): ReadonlyMap<string, Ownership> {
+    return this.#rows.readsCatalog ? this.#view.ownerships() : new Map()
   }
 
   containerReports(): Indexed<readonly HostReport[]> {

@@ -2,7 +2,9 @@
  * The tokens that a host of a protected cluster gets: one for its agent, and one with the least rights for each of our other programs.
  * Their secrets are files of the data directory, so that programs beside the agent can be given theirs without manual steps.
  */
+
 import type { AclPolicyDefinition, AclToken, AclView } from '../../acl/model.ts'
+import { ownershipPrefix } from '../../api/ownership.ts'
 import { replacedPrefix } from '../../api/replaced-containers.ts'
 import type { Disk } from '../../io/io.ts'
 import type { NodeName } from '../../model.ts'
@@ -36,7 +38,7 @@ const notifyRules = 'key_prefix "_rollcall/notify/" { policy = "write" }\n'
 const registratorRules =
   'service_prefix "" { policy = "write" }\nagent_prefix "" { policy = "read" }\nnode_prefix "" { policy = "read" }\n'
 /** Rules for the recovery process, which uses the registrator's token. */
-const recoveryRules = `key_prefix "${replacedPrefix}" { policy = "read" }\n`
+const recoveryRules = `key_prefix "${replacedPrefix}" { policy = "read" }\nkey_prefix "${ownershipPrefix}" { policy = "write" }\n`
 
 /** The names are also file names, and must not change. */
 export const hostTokenPolicies: readonly HostTokenPolicy[] = [
@@ -50,7 +52,7 @@ export const hostTokenPolicies: readonly HostTokenPolicy[] = [
     name: 'registrator',
     description: "Lets the registrator register a host's containers",
     rules: registratorRules + recoveryRules,
-    formerRules: [registratorRules],
+    formerRules: [registratorRules, `${registratorRules}key_prefix "${replacedPrefix}" { policy = "read" }\n`],
   },
   {
     name: 'distributed_app',

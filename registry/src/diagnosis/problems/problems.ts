@@ -9,6 +9,7 @@ import { buildProblems, leaderProblems, serverProblems, voteProblems } from './c
 import { containerProblems } from './container-problems.ts'
 import { diskProblems, slowDisks } from './disk-problems.ts'
 import { dockerHostProblems } from './docker-host-problems.ts'
+import { failoverProblems } from './failover-problems.ts'
 import { silentHosts, unsyncedHosts, unwellHosts } from './host-problems.ts'
 import { instanceProblems } from './instance-problems.ts'
 import { loginProblems } from './login-problems.ts'
@@ -54,6 +55,7 @@ export function clusterProblems(state: ClusterState, times: ChangeTimes, now: nu
     ...projectProblems(state),
     ...services,
     ...registrators,
+    ...failoverProblems(state, now),
     ...unfinishedRestores(state),
     ...serviceBackupProblems(state, now),
     ...containerProblems(state),

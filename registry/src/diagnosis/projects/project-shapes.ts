@@ -64,7 +64,7 @@ const worst = (parts: readonly { Status: ProjectStatus | '' }[]): ProjectStatus 
 
 function serviceShape(service: ProjectService, all: readonly ProjectService[]): ProjectServiceShape {
   const backups = service.isJob ? undefined : coveringBackups(service, all)
-  const { name, qualifiedName, containers, oneOffs, dependencies, fault } = service
+  const { name, qualifiedName, containers, oneOffs, dependencies, fault, ownership } = service
   const shapes = containers.map((each) => containerShape(each, service))
   const faultStatus = splitData(service).length > 0 || fault?.tone === 'bad' ? 'critical' : fault && 'warning'
   const unknownHosts = containers.filter(({ condition }) => condition === 'unknown').map(({ host }) => host)
@@ -79,6 +79,14 @@ function serviceShape(service: ProjectService, all: readonly ProjectService[]): 
     DependsOn: dependencies,
     Containers: [...shapes, ...oneOffs.map((each) => containerShape(each, service))],
     ...(backups && { Backup: backupShape(backups) }),
+    ...(ownership && {
+      Failover: {
+        Exclusive: ownership.isExclusive,
+        Standby: plainText(ownership.standby),
+        Armed: ownership.isArmed,
+        Reason: plainText(ownership.reason),
+      },
+    }),
   }
 }
 

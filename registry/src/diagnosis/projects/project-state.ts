@@ -7,6 +7,7 @@
 import { abandonedCheckId } from '../../api/abandoned-hosts.ts'
 import { type ContainerReport, qualifiedName, type ReportedContainer } from '../../api/container-reports.ts'
 import type { DeploymentShape } from '../../api/deployments.ts'
+import type { Ownership } from '../../api/ownership.ts'
 import type { ProjectHostShape } from '../../api/project-shapes.ts'
 import { oneOffServiceOf, serviceOf, setupNotes } from '../../api/project-text.ts'
 import { type HostProjects, type ProjectContainer, readProjects } from '../../api/projects.ts'
@@ -39,6 +40,8 @@ export interface ProjectService {
   /** The containers of other services that need this service now. */
   dependents: ContainerState[]
   backups: HostBackup[]
+  /** Set for a service with failover. */
+  ownership?: Ownership | undefined
   fault?: ServiceFault | undefined
   /** The service whose outage explains the fault. */
   cause?: ProjectService | undefined
@@ -61,13 +64,15 @@ interface ProjectFacts {
   history?: readonly DeploymentShape[]
   /** The IDs of the containers that a restore has replaced. */
   replaced?: ReadonlySet<string>
+  /** By `PROJECT/SERVICE`. */
+  ownerships?: ReadonlyMap<string, Ownership>
 }
 
 /** The projects, sorted by name. @param hosts sorted by name */
 export function projectStates(
   hosts: readonly HostState[],
   reports: readonly HostReport[],
-  { hasLeader, hidesHosts, history = [], replaced }: ProjectFacts,
+  { hasLeader, hidesHosts, history = [], replaced, ownerships }: ProjectFacts,
 ): ProjectState[] {
   const announced = hosts.flatMap(({ node, instances }) => {
     const network = instances.find(({ service }) => service.name === privateNetworkService)
@@ -80,10 +85,15 @@ export function projectStates(
     return hostContainers(host, reportOf(reports, host.node.name), listed, hasLeader)
   })
   const backups = backupsOf(included)
+  const ownershipOf = ({ project, service }: ContainerState) => ownerships?.get(`${project}/${service}`)
+  const isSucceeded = (container: ContainerState): boolean => {
+    const { owner = container.host, isStarting, isSuspended } = ownershipOf(container) ?? {}
+    return owner !== container.host && !isStarting && !container.isOneOff && !isSuspended
+  }
   return [...new Set(all.flatMap(({ projects }) => projects))].sort(collator.compare).map((name) => {
     const members = all.filter(({ projects }) => projects.includes(name))
     const containers = members.flatMap((host) =>
-      host.containers.filter(({ project, id }) => project === name && !replaced?.has(id)),
+      host.containers.filter((each) => each.project === name && !replaced?.has(each.id) && !isSucceeded(each)),
     )
     const listing = announced
       .filter(({ projects }) => projects.includes(name))
@@ -93,7 +103,7 @@ export function projectStates(
       name,
       hosts: members.map(({ name, report }) => ({ name, report })),
       services: withFaults(
-        servicesOf(containers, backups),
+        servicesOf(containers, backups, ownershipOf),
         commands.some(({ Action, Result }) => Action === 'move' && Result === 'running'),
       ),
       lastCommand: commands[0],
@@ -150,7 +160,11 @@ function basicContainer(container: ProjectContainer): ReportedContainer {
 /** Names from DNS are in lower case. */
 export const isSameService = (one: string, other: string): boolean => one.toLowerCase() === other.toLowerCase()
 
-function servicesOf(all: readonly ContainerState[], backups: readonly HostBackup[]): ProjectService[] {
+function servicesOf(
+  all: readonly ContainerState[],
+  backups: readonly HostBackup[],
+  ownershipOf: (container: ContainerState) => Ownership | undefined,
+): ProjectService[] {
   const groups = [...Map.groupBy(all, ({ service }) => service.toLowerCase()).values()]
   const names = new Map(
     groups.map(([first]) => (first as ContainerState).service).map((name) => [name.toLowerCase(), name]),
@@ -175,6 +189,7 @@ function servicesOf(all: readonly ContainerState[], backups: readonly HostBackup
     return {
       ...{ project, name, qualifiedName: qualifiedName({ project, service: name }), containers, isJob },
       backups: backups.filter((each) => each.project === project && each.service === name),
+      ownership: containers[0] && ownershipOf(containers[0]),
       oneOffs: group.filter(({ isOneOff }) => isOneOff),
       dependencies: [...new Set(needed)].filter((each) => each !== name).sort(),
       dependents: isJob ? [] : [...new Set(uses.map(({ client }) => client))].filter(isActive),

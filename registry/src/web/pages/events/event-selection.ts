@@ -47,7 +47,7 @@ export const eventGroups = {
   containers: { title: 'Containers', kinds: clusterEventKinds.filter(isContainerEvent) },
   deployments: {
     title: 'Deployments',
-    kinds: ['project-deployment', 'project-move', 'project-drain', 'project-restore'],
+    kinds: ['project-deployment', 'project-move', 'project-drain', 'project-restore', 'project-failover'],
   },
   checks: { title: 'Checks', kinds: ['check-changed'] },
   hosts: {

@@ -1,6 +1,12 @@
 /** The deployments, moves and drains of projects, with the images before and after. */
 
-import { deploymentText, deploymentTone, hostsText, imageText } from '../../../api/deployment-text.ts'
+import {
+  deploymentDetails,
+  deploymentText,
+  deploymentTone,
+  hostsText,
+  imageText,
+} from '../../../api/deployment-text.ts'
 import type { DeploymentShape, ImagePlacementShape } from '../../../api/deployments.ts'
 import { projectAddress } from '../../../diagnosis/links.ts'
 import { link, time } from '../../../diagnosis/phrase.ts'
@@ -39,7 +45,9 @@ ${Reason !== '' && html`<p>${Reason}</p>`}${changes(deployment)}</div></li>`
 /** The command line lists all changes. */
 const changesMax = 40
 
-function changes({ Changes, EndedAt }: DeploymentShape): Html[] {
+function changes(deployment: DeploymentShape): Html[] {
+  const { Action, Changes, EndedAt } = deployment
+  if (Action === 'failover') return deploymentDetails({ ...deployment, Reason: '' }).map((each) => html`<p>${each}</p>`)
   const shown = Changes.slice(0, changesMax).map(
     ({ Service, Before, After, Attempted }) =>
       html`<div class="change"><b>${Service}</b><dl>${images('Before', Before)}${Attempted.length > 0 && images('Attempted', Attempted)}${EndedAt !== '' && images('After', After)}</dl></div>`,

@@ -1,4 +1,5 @@
 /** One multi-host Compose project: its problems, sites, containers, dependencies and events. */
+
 import { ChangeTimes, clusterState } from '../../../diagnosis/cluster-state.ts'
 import { projectAddress } from '../../../diagnosis/links.ts'
 import { nearNames } from '../../../diagnosis/near-names.ts'
@@ -13,6 +14,7 @@ import { problemList } from '../../parts/problem-list.ts'
 import { backupList } from './backup-list.ts'
 import { dependencyDiagram } from './dependency-diagram.ts'
 import { projectHistory } from './deployment-list.ts'
+import { failoverList } from './failover-list.ts'
 import { siteLink } from './project-table.ts'
 import { type ProjectView, projectTopics, projectViews } from './project-view.ts'
 import { servicesByHost } from './services-by-host.ts'
@@ -49,7 +51,7 @@ ${problemList(problems.slice(0, problemsMax), projectAddress(Name))}
 ${others.length > 0 && html`<details class="more"><summary>${count(others.length, 'more problem')}</summary>${problemList(others, projectAddress(Name))}</details>`}
 <div class="project"><section><h2>Services by host</h2>${servicesByHost(found, query.get('q') ?? '')}</section>
 ${diagram && html`<section><h2>Dependencies</h2>${diagram}</section>`}</div>
-${backupList(shape)}
+${failoverList(shape)}${backupList(shape)}
 ${Notes.length > 0 && html`<h2>Notes</h2><ul class="why text">${Notes.map((note) => html`<li>${note}</li>`)}</ul>`}
 ${history}
 <h2>Recent events</h2>${events.length === 0 ? html`<p class="soft">No recent events.</p>` : eventList(events, { limit: eventsMax })}

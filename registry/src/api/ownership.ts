@@ -1,0 +1,113 @@
+/**
+ * Which of two hosts runs a service with failover. `docker rollcall` and the recovery processes of both hosts change the key only with
+ * check-and-set, and agents only read it. Field names are stored; never rename them. Pure.
+ */
+import { parseJsonText } from '../formats/json-text.ts'
+import type { Index, Millis } from '../model.ts'
+import { ageText } from './backup-reports.ts'
+
+export const ownershipPrefix = 'rollcall/deploy/failover/'
+export const ownershipKey = (project: string, service: string): string => `${ownershipPrefix}${project}/${service}`
+export const ownershipFormat = 1
+
+export interface Ownership {
+  /** Increases with each write, because the store ignores a write of an equal value. */
+  serial: number
+  /** Names the files that the plugin has given both hosts. */
+  plan: string
+  /** Increases with each new plan, and with each change of the owner. */
+  epoch: number
+  owner: string
+  /** '' if no host is suitable. */
+  standby: string
+  isExclusive: boolean
+  /** Whether the standby may take over. Only the owner sets this field. */
+  isArmed: boolean
+  /** From the plugin's first change of the service until its next plan. */
+  isSuspended: boolean
+  /** From a takeover until the new owner has started the service. */
+  isStarting: boolean
+  /** Whether the former owner has stopped the service before its last backup. */
+  isLossless: boolean
+  /** Whether the service goes back to its former container, because the other host could not start it. */
+  isReturn: boolean
+  /** Why the standby is not armed or has not taken over, or why the service has not started. A sentence without a full stop. */
+  reason: string
+  /** When the key was written, by the wall clock. */
+  changedAt: Millis
+  /** Newest first. */
+  takeovers: Takeover[]
+}
+
+export interface Takeover {
+  from: string
+  to: string
+  at: Millis
+  /** The index of the write that changed the owner. */
+  index: Index
+  /** The time of the backup from which the service has started; 0 for a service without data. */
+  backupAt: Millis
+  /** How long the former owner may have written after that backup. */
+  loss: Millis
+}
+
+export const takeoversMax = 10
+/** This reason is no problem. */
+export const stoppedReason = 'The service is stopped'
+
+const fieldTypes = {
+  ...{ serial: 'number', epoch: 'number', changedAt: 'number', takeovers: 'object' },
+  ...{ plan: 'string', owner: 'string', standby: 'string', reason: 'string' },
+  ...{
+    isExclusive: 'boolean',
+    isArmed: 'boolean',
+    isSuspended: 'boolean',
+    isStarting: 'boolean',
+    isLossless: 'boolean',
+    isReturn: 'boolean',
+  },
+}
+const takeoverTypes = {
+  from: 'string',
+  to: 'string',
+  at: 'number',
+  index: 'number',
+  backupAt: 'number',
+  loss: 'number',
+}
+
+const hasFields = (value: Record<string, unknown>, types: Record<string, string>): boolean =>
+  Object.entries(types).every(([field, type]) => {
+    const each = value[field]
+    return typeof each === type && (typeof each !== 'number' || (each >= 0 && each < 1e14))
+  })
+
+/** Undefined if the value is damaged or has a newer format. */
+export function parseOwnership(text: string): Ownership | undefined {
+  try {
+    const { format, ...value } = parseJsonText(text) as Record<string, unknown> & { takeovers: never[] }
+    const isValid = hasFields(value, fieldTypes) && value.takeovers.every((each) => hasFields(each, takeoverTypes))
+    return format === ownershipFormat && isValid ? (value as unknown as Ownership) : undefined
+  } catch {
+    return undefined
+  }
+}
+
+/** The value to write in place of `ownership`'s predecessor. @param now wall clock */
+export const ownershipText = (ownership: Ownership, now: Millis): string =>
+  JSON.stringify({ format: ownershipFormat, ...ownership, serial: ownership.serial + 1, changedAt: now })
+
+/** The ownership after a takeover. */
+export const withSwappedHosts = (ownership: Ownership): Ownership => ({
+  ...ownership,
+  ...{ owner: ownership.standby, standby: ownership.owner, epoch: ownership.epoch + 1 },
+  ...{ isArmed: false, isStarting: true, isLossless: false, isReturn: false, reason: '' },
+})
+
+/** A sentence without a full stop. */
+export const lossText = ({ backupAt, loss }: Pick<Takeover, 'backupAt' | 'loss'>): string =>
+  backupAt === 0
+    ? 'The service has no data'
+    : loss === 0
+      ? 'No data was lost'
+      : `The writes of up to ${ageText(loss + (loss < 120_000 ? 999 : 59_999))} were lost`

@@ -1,0 +1,32 @@
+/** The services that would fail over after the loss of some hosts. */
+import { markOf } from '../../api/container-meta.ts'
+import { catalogSpelling } from '../../api/container-reports.ts'
+import type { NodeName, ServiceName } from '../../model.ts'
+import type { ClusterState, HostState } from '../cluster-state.ts'
+import { type ProjectService, projectServices } from './project-state.ts'
+
+export interface ExpectedTakeover {
+  service: ProjectService
+  /** Its names in the catalog. */
+  names: ServiceName[]
+  standby: NodeName
+}
+
+/** Call only if a quorum would remain. */
+export function takeoversWithout({ hosts, projects }: ClusterState, gone: readonly HostState[]): ExpectedTakeover[] {
+  return projectServices(projects).flatMap((service) => {
+    const { owner, standby = '', isArmed } = service.ownership ?? {}
+    const lost = gone.find(({ node }) => node.name === owner)
+    const remains = hosts.some((host) => host.node.name === standby && !host.isSilent && !gone.includes(host))
+    if (!isArmed || lost === undefined || !remains) return []
+    const registered = lost.instances.filter((each) =>
+      service.containers.some(({ id }) => id === markOf(each.service, 'container')),
+    )
+    const { qualifiedName } = service
+    return {
+      service,
+      standby,
+      names: [qualifiedName, catalogSpelling(qualifiedName), ...registered.map((each) => each.service.name)],
+    }
+  })
+}

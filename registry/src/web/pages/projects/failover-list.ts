@@ -1,0 +1,13 @@
+/** The standbys of a project's services. */
+import type { ProjectShape } from '../../../api/project-shapes.ts'
+import { type Html, html } from '../../html.ts'
+
+export function failoverList({ Services }: ProjectShape): Html | false {
+  const rows = Services.flatMap(({ Name, Failover }) => {
+    if (Failover === undefined) return []
+    const { Exclusive, Standby, Armed, Reason } = Failover
+    const text = Armed ? `${Standby} would take over` : 'no host would take over now'
+    return html`<li><b>${Name}</b>${Exclusive && ' (exclusive)'}: ${text}.${Reason && ` ${Reason}.`}</li>`
+  })
+  return rows.length > 0 && html`<h2>Failover</h2><ul class="why text">${rows}</ul>`
+}
