@@ -161,7 +161,7 @@ guard_network() {
 remove_keeper() { docker rm -fv rollcall-network-keeper >/dev/null 2>&1 || true; }
 
 # Joins the names on standard input, without Rollcall's own containers.
-network_guests() { sed '/^rollcall-network-keeper$/d; /^rollcall-traefik$/d; /^rollcall-recovery$/d' | paste -sd' ' -; }
+network_guests() { sed '/^rollcall-network-keeper$/d; /^rollcall-traefik$/d; /^rollcall-recovery$/d; /^rollcall-standby-/d' | paste -sd' ' -; }
 
 say_network_guests() {
   local guests
@@ -205,7 +205,8 @@ remove_recovery() {
   has_recovery || return 0
   had_recovery=yes
   docker stop rollcall-recovery >/dev/null && docker rm rollcall-recovery >/dev/null
-  say 'this host no longer makes or receives backups. Run "docker rollcall backup now" for each project with backups, which chooses other hosts'
+  docker ps -aq --filter 'name=^/?rollcall-standby-' --filter label=rollcall.settings | xargs -r docker rm -fv >/dev/null
+  say 'this host no longer takes part in backups or failover. Run "docker rollcall compose up -d" for each project that has either, which chooses other hosts'
 }
 
 remove_network() { # CONTAINER NO_AGENT

@@ -19,6 +19,7 @@ After=docker.service
 [Service]
 Type=oneshot
 RemainAfterExit=yes
+ExecStop=-/usr/bin/env timeout 9 docker exec rollcall-recovery node /usr/local/lib/rollcall/recovery.mjs shutdown
 ExecStop=-/usr/bin/env docker exec $registrator sh -c 'kill -USR2 -1; sleep 2'
 TimeoutStopSec=10
 

@@ -2,6 +2,7 @@
  * Three hosts with the real recovery process and helpers, on directories that stand for their disks. Docker, the agent and restic are
  * doubles, and a cgroup is a plain file. Nothing is scheduled until a test calls `advance`.
  */
+import assert from 'node:assert/strict'
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import fs from 'node:fs'
@@ -63,7 +64,7 @@ export class BackupBench extends RollingBench {
   /** `HOST OPERATION` for each call of a helper. */
   readonly helperCalls: string[] = []
   #interceptHelper: Interceptor = () => undefined
-  #time = Date.now()
+  time = Date.now()
 
   constructor() {
     super(composeDouble('5.5'))
@@ -101,12 +102,12 @@ export class BackupBench extends RollingBench {
 
   /** Writes one file into each mount of the container. */
   write(host: HostName, content: string, service = 'db'): void {
-    for (const { Source } of this.containerOn(host, service)!.Mounts) put(this.rootOf(host) + Source, { file: content })
+    for (const { Source } of this.containerOn(host, service)!.Mounts.filter(({ RW }) => RW)) put(this.rootOf(host) + Source, { file: content })
   }
 
   /** The file in each mount of the container. */
   contents(host: HostName, service = 'db'): unknown[] {
-    return this.containerOn(host, service)!.Mounts.map(({ Source }) => read(this.rootOf(host) + Source).file)
+    return this.containerOn(host, service)!.Mounts.filter(({ RW }) => RW).map(({ Source }) => read(this.rootOf(host) + Source).file)
   }
 
   /** The contents of all files named `file` in the host's volumes, including those that were set aside. */
@@ -130,7 +131,7 @@ export class BackupBench extends RollingBench {
   }
 
   async runCommand(command: typeof backup, args: string[]): Promise<number> {
-    this.#time += 1000
+    this.time += 1000
     const status = await this.run((cluster, open) => command(cluster, args, open(cluster))).catch((error) => {
       if (!(error instanceof PluginError)) throw error
       this.log.push(error.message)
@@ -142,7 +143,7 @@ export class BackupBench extends RollingBench {
 
   /** Lets the time pass, and runs what is then due on the running hosts. */
   async advance(duration: number): Promise<void> {
-    this.#time += duration
+    this.time += duration
     for (const [host, { process }] of this.processes) {
       if (this.engineOf(host).isDown) continue
       await process.scheduler.serve()
@@ -155,7 +156,7 @@ export class BackupBench extends RollingBench {
   /** Also stands for a restart after a kill. */
   async startProcess(host: string): Promise<void> {
     this.killProcess(host)
-    const process = new RecoveryProcess(this.contextOf(host), async () => this.#agentOf(host))
+    const process = new RecoveryProcess(this.contextOf(host), async () => this.agentOf(host))
     this.processes.set(host, { process, stop: await process.start() })
     const engine = this.engineOf(host)
     engine.start(engine.create(recoveryService, { Image: 'rollcall/network', Labels: {}, HostConfig: {} }))
@@ -191,9 +192,15 @@ export class BackupBench extends RollingBench {
       },
       ...{ restic: this.restic, startRestServer: this.restic.startRestServer, startThawGuard },
       usableSpace: () => this.space[host] ?? 1e12,
-      now: () => this.#time,
+      now: () => this.time,
+      ...this.failoverPartsOf(host),
       log: () => {},
     }
+  }
+
+  failoverPartsOf(_host: string): Pick<RecoveryContext, 'clock' | 'fences' | 'openHeartbeatLink'> {
+    const fences = { set: () => assert.fail(), remove: () => assert.fail() }
+    return { clock: () => this.time, fences, openHeartbeatLink: () => assert.fail() }
   }
 
   /** Also receives the calls of helpers. */
@@ -207,7 +214,7 @@ export class BackupBench extends RollingBench {
       const control = {
         start: async () => (this.processes.has(name) ? undefined : this.startProcess(name)),
         stop: async () => this.killProcess(name),
-        agent: async () => this.#agentOf(name),
+        agent: async () => this.agentOf(name),
       }
       const client = new HelperClient<RecoveryOperations>(() =>
         helperOf((channel) => serveRecovery(channel, this.contextOf(name), control)),
@@ -243,7 +250,7 @@ export class BackupBench extends RollingBench {
   }
 
   /** The agent double has one node, so the registrations go straight into the catalog. */
-  #agentOf(Node: string): Client {
+  agentOf(Node: string): Client {
     const { client } = this.agent
     const send = (action: string, body: object) =>
       this.agent.json(`/v1/catalog/${action}`, 'PUT', JSON.stringify({ Node, ...body }))

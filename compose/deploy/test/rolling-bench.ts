@@ -41,6 +41,8 @@ export class RollingBench extends ProxyBench {
   isRolling = true
   /** The value of ROLLCALL_BACKUP. */
   defaultBackup: string | undefined
+  /** Whether ROLLCALL_FAILOVER is set. */
+  defaultFailover: boolean | undefined
   /** Whether each mount must keep its place. */
   checksData = true
   /** The services that the command line names. */
@@ -87,6 +89,7 @@ export class RollingBench extends ProxyBench {
       services: this.selection ?? Object.keys(services),
       isRolling: this.isRolling,
       defaultBackup: this.defaultBackup,
+      defaultFailover: this.defaultFailover,
       removesOrphans: false,
     }
     const parsed = parseComposeArguments(['up', '-d', ...flags])

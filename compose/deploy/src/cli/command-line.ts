@@ -52,6 +52,12 @@ ROLLCALL_BACKUP in the project's .env, and run "docker rollcall compose up -d".`
   -y, --yes         Do not ask for confirmation`,
     'Keeps the present data under another name. If the command is interrupted, run it again.',
   ],
+  failover: [
+    '[--yes] PROJECT SERVICE',
+    'Let the standby of a service take over now',
+    `While the service's host is running, no data is lost. That host then becomes the standby.
+To give a service a standby, add the label rollcall.failover, and run "docker rollcall compose up -d".`,
+  ],
   move: ['[--yes] PROJECT SERVICE HOST', 'Move a service and its data to another host'],
   hosts: ['', 'List the hosts, and show which are drained or abandoned'],
   drain: [

@@ -13,6 +13,7 @@ import { abandon } from './commands/abandon.ts'
 import { backup } from './commands/backup.ts'
 import { compose, needsCluster, prepareCompose } from './commands/compose.ts'
 import { drain, undrain } from './commands/drain.ts'
+import { failover } from './commands/failover.ts'
 import { forget } from './commands/forget.ts'
 import { history } from './commands/history.ts'
 import { hosts } from './commands/hosts.ts'
@@ -38,9 +39,21 @@ export async function runCommand(command: Exclude<Command, 'version'>, args: str
       : await openCluster(env, logins, ['hosts', 'abandon', 'readmit'].includes(command))
   try {
     if (command === 'compose') return await compose(cluster, args, prepared)
-    return await { plan, history, rollback, backup, restore, move, hosts, drain, undrain, abandon, readmit, forget }[
-      command
-    ](cluster, args)
+    return await {
+      plan,
+      history,
+      rollback,
+      backup,
+      restore,
+      failover,
+      move,
+      hosts,
+      drain,
+      undrain,
+      abandon,
+      readmit,
+      forget,
+    }[command](cluster, args)
   } finally {
     cluster.close()
   }

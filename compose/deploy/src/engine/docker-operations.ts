@@ -62,6 +62,13 @@ export class ContainerOperations {
     return this.#engine.call('POST', path, { Container: reference, EndpointConfig })
   }
 
+  /** Also removes the anonymous volumes, and accepts a container that is missing or is being removed. */
+  async discard(reference: string): Promise<void> {
+    await this.#engine.call('DELETE', `${containerPath(reference)}?force=1&v=1`).catch((error) => {
+      if (error.status !== 404 && error.status !== 409) throw error
+    })
+  }
+
   /** Keeps the container's volumes. */
   remove(reference: string, { force = false } = {}): Promise<void> {
     return this.#engine.call('DELETE', `${containerPath(reference)}${force ? '?force=1' : ''}`)

@@ -98,6 +98,8 @@ export interface ContainerDetails {
     Pid?: number
     ExitCode?: number
     OOMKilled?: boolean
+    /** Why the last start has failed. */
+    Error?: string
     Health?: { Status: string; Log?: { Output: string; End?: string }[] | null } | null
   }
   Mounts: MountPoint[] | null

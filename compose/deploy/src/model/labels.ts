@@ -13,6 +13,9 @@ export const pathsLabel = 'rollcall.deploy.paths'
 /** Marks a successor that shares data with its predecessor. */
 export const sharesDataLabel = 'rollcall.deploy.shares-data'
 
+/** Marks a container that a standby has created. */
+export const takeoverLabel = 'rollcall.deploy.takeover'
+
 export interface ComposeIdentity {
   project: string
   service: string

@@ -2,6 +2,7 @@
 
 import type { BackupAssignment, RestoreRecord } from './backups/backup-records.ts'
 import type { ContainerSummary, Volume } from './docker-shapes.ts'
+import type { FailoverAssignment } from './failover/failover-records.ts'
 import type { MoveRecord } from './moves/move-record.ts'
 import type { ReplicaHosts } from './placement/placement.ts'
 
@@ -25,6 +26,8 @@ export interface ServiceRecord {
   isStopped?: true | undefined
   /** The value of ROLLCALL_BACKUP when the service was last deployed. */
   defaultBackup?: string | undefined
+  /** Whether ROLLCALL_FAILOVER was set when the service was last deployed. */
+  defaultFailover?: boolean | undefined
 }
 
 export type RecordedContainer = Pick<ContainerSummary, 'Id' | 'Names' | 'Image' | 'Created' | 'Labels'> & {
@@ -48,6 +51,8 @@ export interface ProjectRecord {
   restore?: RestoreRecord
   /** By the name of the repository. */
   backups?: Record<string, BackupAssignment>
+  /** By the name of the service. */
+  failovers?: Record<string, FailoverAssignment>
   /** For each host that may have a recovery plan of the project: the hash of that plan, or '' if it is not known. */
   recoveryHosts?: Record<string, string>
   /** The hosts of the containers that a restore has replaced and that may still exist, by container ID. */

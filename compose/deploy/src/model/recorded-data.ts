@@ -48,6 +48,7 @@ export function dropHost(record: ProjectRecord, host: string): void {
     if (assignment.host === host) delete record.backups?.[name]
     else if (assignment.receiver?.name === host) delete assignment.receiver
   }
+  for (const { hosts } of Object.values(record.failovers ?? {})) delete hosts[host]
   if (record.restore?.host === host) delete record.restore
   delete record.adoptedDirectories[host]
   record.fileHosts = record.fileHosts.filter((each) => each !== host)

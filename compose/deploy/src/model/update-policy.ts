@@ -1,8 +1,10 @@
 /** Decides how the containers of each service are replaced. Pure. */
+
 import { hasJobLabel } from 'registry/container-reports'
 import { parseDuration } from 'registry/duration'
 import type { Millis } from 'registry/model'
 import { Refusal } from './errors.ts'
+import { isExclusive } from './failover/failover-policy.ts'
 import type { ComposeProject, ComposeService } from './placement/compose-project.ts'
 import { dataMountsOf, type Mount, sharesData } from './placement/project-data.ts'
 import { referencesOf } from './placement/requirements.ts'
@@ -75,6 +77,7 @@ const isJob = ({ services }: ComposeProject, name: string): boolean =>
 function exclusionOf(service: ComposeService): string | undefined {
   const { ports = [], network_mode, devices = [], gpus, deploy, networks = {}, mac_address } = service
   const port = ports.find(({ published = '0' }) => !/^0?$/.test(published))
+  if (isExclusive(service.labels)) return 'is exclusive'
   if (network_mode === 'host') return "uses the host's network"
   if (port !== undefined) return `publishes the fixed port ${port.published}`
   if (devices.length > 0 || gpus || deploy?.resources?.reservations?.devices?.length) return 'uses devices'

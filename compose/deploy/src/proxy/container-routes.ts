@@ -101,6 +101,7 @@ export function changeUnlessIntercepted(
   work: (owner: Owner, deployment?: Deployment) => Promise<void> = ({ host }) => call.forward(host),
 ): Promise<void> {
   return change(context, call, id, async (owner, deployment) => {
+    await deployment?.failover.beforeChange(owner.host, owner.labels, { starts: action === 'start' })
     if (await context.rollout?.view?.intercepts({ host: owner.host, id }, action, call.query)) return call.send(204)
     const identity = composeIdentity(owner.labels)
     if (identity?.isOneOff === false && /^(stop|kill)$/.test(action)) deployment?.stoppedServices.add(identity.service)

@@ -32,8 +32,8 @@ interface OpenDeployment {
 
 export class Deployments {
   announcement: Announcement | undefined
-  /** Whether a deployment has ended without setting up its backups. */
-  hasBackupFailure = false
+  /** Whether a deployment has ended without setting up its backups or standbys. */
+  lacksProtection = false
   readonly #resources: Resources
   readonly #open = new Map<string, OpenDeployment>()
   /** A deployment begins only after its predecessor has ended. */
@@ -144,7 +144,7 @@ export class Deployments {
       open.deployment.then(
         async (deployment) => {
           await deployment.end()
-          this.hasBackupFailure ||= deployment.backups.failures.length > 0
+          this.lacksProtection ||= deployment.lacksProtection
         },
         () => {},
       ),

@@ -14,6 +14,7 @@ const names = [
   'DOCKER_DEFAULT_PLATFORM',
   'ROLLCALL_BACKUP',
   'ROLLCALL_BACKUPS',
+  'ROLLCALL_FAILOVER',
   'ROLLCALL_REMOVE_FILES',
   'ROLLCALL_ROLLING',
 ] as const
@@ -59,6 +60,7 @@ export function modelWith(
     project,
     directory,
     defaultBackup,
+    defaultFailover: isOn('ROLLCALL_FAILOVER') || undefined,
     isRolling: isOn('ROLLCALL_ROLLING'),
     removesFiles: isOn('ROLLCALL_REMOVE_FILES'),
   }

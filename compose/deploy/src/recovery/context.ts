@@ -1,7 +1,10 @@
 /** What the parts of the recovery process share. Tests replace the programs, the clock and the root directory. */
+
 import type { Millis } from 'registry/model'
 import type { Engine } from '../engine/engine.ts'
 import type { Helper } from '../helper/helper-container.ts'
+import type { Fences } from './failover/fence.ts'
+import type { OpenHeartbeatLink } from './failover/heartbeats.ts'
 import type { RecoveryFiles } from './recovery-files.ts'
 import type { StartRestServer } from './rest-server.ts'
 import type { Restic } from './restic.ts'
@@ -21,6 +24,10 @@ export interface RecoveryContext {
   startThawGuard(args: readonly string[]): Promise<Helper>
   /** The bytes that may still be written to the file system of a path in this container. */
   usableSpace(path: string): number
+  fences: Fences
+  openHeartbeatLink: OpenHeartbeatLink
+  /** A monotonic clock. */
+  clock(): Millis
   /** The wall clock. */
   now(): Millis
   log(level: 'info' | 'warn' | 'error', message: string): void

@@ -11,6 +11,7 @@ import type { RecoveryContext } from './context.ts'
 
 interface ControlRequests {
   reload(): Promise<void>
+  handOver(): Promise<void>
   backUp(name: string): Promise<BackupOutcome>
 }
 
@@ -37,7 +38,7 @@ export async function serveControl({ files }: RecoveryContext, requests: Control
 
 /** Waits for a process that is starting. */
 export async function askProcess<N extends keyof ControlRequests>(
-  { files, host }: RecoveryContext,
+  { files, host }: Pick<RecoveryContext, 'files' | 'host'>,
   name: N,
   ...args: Parameters<ControlRequests[N]>
 ): Promise<Awaited<ReturnType<ControlRequests[N]>>> {

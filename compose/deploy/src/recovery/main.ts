@@ -1,11 +1,13 @@
 /**
- * The programs that back up and restore the data of services (docs/reference/backups.md). Only the image rollcall/network includes them.
+ * The programs that back up, restore and fail over services (docs/reference/backups.md and failover.md). Only the image rollcall/network includes them.
  * Each needs the host's root directory at /host. SOCKET is the path of Docker's socket on the host.
  *
  *   recovery.mjs run SOCKET      the recovery process
  *   recovery.mjs serve SOCKET    the plugin's helper, on standard input and output
- *   recovery.mjs update SOCKET   gives the container of the recovery process the current image, if the host has backups
+ *   recovery.mjs update SOCKET   gives the container of the recovery process the current image, if the host has plans
+ *   recovery.mjs shutdown        passes services to their standbys, because the host is shutting down
  */
+
 import { once } from 'node:events'
 import { connect } from 'node:net'
 import { networkInterfaces } from 'node:os'
@@ -19,6 +21,9 @@ import { standardChannel } from '../helper/standard-channel.ts'
 import { recoveryImage } from '../model/backups/recovery-plan.ts'
 import { messageOf } from '../model/errors.ts'
 import type { RecoveryContext } from './context.ts'
+import { askProcess } from './control.ts'
+import { kernelFences } from './failover/fence.ts'
+import { openHeartbeatLink } from './failover/heartbeats.ts'
 import { connectToAgent } from './local-agent.ts'
 import { usableSpace } from './programs.ts'
 import { removeRecoveryContainer, startRecoveryContainer } from './recovery-container.ts'
@@ -29,9 +34,11 @@ import { ResticProgram } from './restic.ts'
 import { serveRecovery } from './serve-recovery.ts'
 
 const root = '/host'
+const tickInterval = 250
 
 async function main(): Promise<void> {
   const [command = '', socket] = process.argv.slice(2)
+  if (command === 'shutdown') return askProcess({ files: new RecoveryFiles(root), host: 'this host' }, 'handOver')
   if (!['run', 'serve', 'update'].includes(command) || socket === undefined)
     throw new Error(
       `expected run, serve or update, and the path of Docker's socket; received "${process.argv.slice(2).join(' ')}"`,
@@ -41,23 +48,42 @@ async function main(): Promise<void> {
   // restic sends this signal to the process that a stale lock names.
   process.on('SIGHUP', () => {})
   // The handlers of `exit` end a freeze.
-  for (const signal of ['SIGTERM', 'SIGINT']) process.on(signal, () => process.exit(0))
+  let recovery: RecoveryProcess | undefined
+  for (const signal of ['SIGTERM', 'SIGINT'])
+    process.on(signal, () => Promise.resolve(recovery?.failovers.prepareStop()).finally(() => process.exit(0)))
   const engine = new Engine('Docker', async () => {
     const connection = connect({ path: root + resolveBelow(root, socket).existing, allowHalfOpen: true })
     await once(connection, 'connect')
     return connection
   })
   const control = {
-    start: () => startRecoveryContainer(engine, socket),
+    start: () => startRecoveryContainer(engine, socket, needsFences(context.files)),
     stop: () => removeRecoveryContainer(engine),
     agent: () => connectToAgent(engine),
   }
   const context = await contextOf(engine, command === 'run')
   if (command === 'serve') return serveRecovery(standardChannel(), context, control)
   if (command === 'update') return context.files.projects().length > 0 ? control.start() : undefined
-  const recovery = new RecoveryProcess(context, control.agent)
+  recovery = new RecoveryProcess(context, control.agent)
+  // The heartbeats cannot wait until the start has removed a large copy.
+  setInterval(() => recovery.failovers.tick(), tickInterval)
   await recovery.start()
   await recovery.run()
+}
+
+/** Only a host with an exclusive service gives the process access to the host's network. */
+function needsFences(files: RecoveryFiles): boolean {
+  const isNeeded = (read: () => boolean | undefined): boolean => {
+    try {
+      return read() === true
+    } catch {
+      return true
+    }
+  }
+  return (
+    files.units('failovers').some((name) => isNeeded(() => files.failoverPlan(name)?.isExclusive)) ||
+    files.units('roles').some((name) => isNeeded(() => files.unitState(name)?.hasFence))
+  )
 }
 
 async function contextOf(engine: Engine, isProcess: boolean): Promise<RecoveryContext> {
@@ -78,6 +104,7 @@ async function contextOf(engine: Engine, isProcess: boolean): Promise<RecoveryCo
   }
   return {
     ...{ host, address, root, engine, files, startRestServer, startThawGuard, usableSpace, now: Date.now },
+    ...{ fences: kernelFences, openHeartbeatLink, clock: () => performance.now() },
     restic: new ResticProgram(isProcess ? { cache: `${files.directory}/cache`, isBackground: true } : {}),
     // The standard output of the helper belongs to the plugin.
     log: (level, message) =>

@@ -89,7 +89,7 @@ export async function retireContainers(
   const names = old.map(({ Names }) => Names[0]?.slice(1)).join(', ')
   log(
     'info',
-    `removed ${names}, which a restore has replaced. To delete the old data: ${removals.join('; ') || 'there is none'}`,
+    `removed ${names}, which a restore or a takeover has replaced. To delete the old data: ${removals.join('; ') || 'there is none'}`,
   )
   return removals
 }

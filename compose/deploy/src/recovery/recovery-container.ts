@@ -1,13 +1,15 @@
 /** Creates, replaces and removes the container of the recovery process. */
+
 import { hash } from 'node:crypto'
 import { recoveryService } from 'registry/backup-reports'
 import type { Engine } from '../engine/engine.ts'
 import { recoveryNetwork as network, recoveryAddress } from '../engine/recovery-address.ts'
 import { fileCapabilities, recoveryImage, recoveryProgram } from '../model/backups/recovery-plan.ts'
+import { hostNetworkPath } from './failover/fence.ts'
 
 const settingsLabel = 'rollcall.settings'
 /** Leaves a running container with the same image and settings alone. @param socket the path of Docker's socket on the host */
-export async function startRecoveryContainer(engine: Engine, socket: string): Promise<void> {
+export async function startRecoveryContainer(engine: Engine, socket: string, needsFences: boolean): Promise<void> {
   const [address, image, present] = await Promise.all([
     recoveryAddress(engine),
     engine.call<{ Id: string }>('GET', `/images/${recoveryImage}/json`),
@@ -21,7 +23,7 @@ export async function startRecoveryContainer(engine: Engine, socket: string): Pr
     Env: ['MALLOC_ARENA_MAX=1'],
     HostConfig: {
       // Through the host's root directory, the process also finds Docker's socket after Docker has created it anew.
-      Binds: ['/:/host'],
+      Binds: ['/:/host', ...(needsFences ? [`/proc/1/ns/net:${hostNetworkPath}`] : [])],
       NetworkMode: network,
       RestartPolicy: { Name: 'unless-stopped' },
       ReadonlyRootfs: true,
@@ -29,7 +31,7 @@ export async function startRecoveryContainer(engine: Engine, socket: string): Pr
       UsernsMode: 'host',
       CgroupnsMode: 'host',
       CapDrop: ['ALL'],
-      CapAdd: ['CHOWN', 'DAC_OVERRIDE', 'FOWNER', 'FSETID', ...fileCapabilities],
+      CapAdd: ['CHOWN', 'DAC_OVERRIDE', 'FOWNER', 'FSETID', ...fileCapabilities, ...(needsFences ? ['NET_ADMIN'] : [])],
       SecurityOpt: ['no-new-privileges', 'label=disable'],
       LogConfig: { Type: 'json-file', Config: { 'max-size': '10m', 'max-file': '3' } },
     },

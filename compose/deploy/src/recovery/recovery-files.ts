@@ -9,8 +9,11 @@ import { flushPaths } from '../helper/moves/renames.ts'
 import type { BackupJob, BackupSettings, RecoveryPlan } from '../model/backups/recovery-plan.ts'
 import { recoveryDirectory, repositoriesDirectory, repositoryNameOf } from '../model/backups/recovery-plan.ts'
 import type { NetworkRequest } from '../model/docker-shapes.ts'
+import type { FailoverPlan } from '../model/failover/failover-plan.ts'
 import { isProjectName } from '../model/host-paths.ts'
+import { union } from '../model/observed-record.ts'
 import { storedFormat, storedJson } from '../model/stored-json.ts'
+import type { UnitState } from './failover/failover-unit.ts'
 
 const text = z.string()
 /** These names become paths. */
@@ -20,6 +23,9 @@ const planSchema = z.object({
   jobs: z.array(z.object({ ...dataSet, interval: z.number().check(z.positive()), pauseMax: z.number() })),
   received: z.array(z.object({ ...dataSet, credential: z.optional(text) })),
 })
+const failoverSchema = z.object({ id: text, project: name, service: name, epoch: z.number(), isExclusive: z.boolean() })
+const roleSchema = z.object({ plan: text, epoch: z.number(), isActive: z.boolean(), swaps: z.number() })
+const redeployAdvice = 'Run "docker rollcall compose restart" for the service.'
 const networksSchema = z.object({ networks: z.array(z.object({ Name: text })) })
 const settingsSchema = z.object({
   version: z.number(),
@@ -53,9 +59,36 @@ export class RecoveryFiles {
     return `${this.directory}/${path}`.replace(/\/$/, '')
   }
 
+  /** The projects with a plan of backups or of a failover. */
   projects(): string[] {
-    const names = fs.existsSync(`${this.directory}/plans`) ? fs.readdirSync(`${this.directory}/plans`) : []
+    return union(
+      this.units('plans'),
+      this.units('failovers').map((name) => name.replace(/\..*/, '')),
+    )
+  }
+
+  /** The names of the JSON files in a directory, without their suffix. */
+  units(folder: 'plans' | 'failovers' | 'roles'): string[] {
+    const names = fs.existsSync(`${this.directory}/${folder}`) ? fs.readdirSync(`${this.directory}/${folder}`) : []
     return names.flatMap((each) => /^(.*)\.json$/.exec(each)?.[1] ?? [])
+  }
+
+  /** @throws Refusal if the file is damaged or has a newer format */
+  failoverPlan(unit: string): FailoverPlan | undefined {
+    return this.#read(fileIn('failovers', unit), failoverSchema, redeployAdvice)
+  }
+
+  saveFailoverPlan(unit: string, plan: FailoverPlan | undefined): void {
+    this.#writeOrRemove(fileIn('failovers', unit), plan)
+  }
+
+  /** @throws Refusal if the file is damaged or has a newer format */
+  unitState(unit: string): UnitState | undefined {
+    return this.#read(fileIn('roles', unit), roleSchema, `Delete the file. ${redeployAdvice}`)
+  }
+
+  saveUnitState(unit: string, state: UnitState | undefined): void {
+    this.#writeOrRemove(fileIn('roles', unit), state)
   }
 
   /** @throws Refusal if the file is damaged or has a newer format */
@@ -64,8 +97,7 @@ export class RecoveryFiles {
   }
 
   savePlan(project: string, plan: RecoveryPlan): void {
-    if (plan.jobs.length + plan.received.length > 0) this.write(planFile(project), plan)
-    else fs.rmSync(`${this.directory}/${planFile(project)}`, { force: true })
+    this.#writeOrRemove(planFile(project), plan.jobs.length + plan.received.length > 0 ? plan : undefined)
   }
 
   /** Outlasts the plan, as the repositories do. @throws Refusal if the file is damaged or has a newer format */
@@ -129,6 +161,11 @@ export class RecoveryFiles {
     }
     flushPaths(dirname(file), this.directory, dirname(this.directory))
     return file
+  }
+
+  #writeOrRemove(path: string, value: object | undefined): void {
+    if (value) this.write(path, value)
+    else fs.rmSync(`${this.directory}/${path}`, { force: true })
   }
 
   #read<T>(path: string, schema: z.ZodMiniType, advice: string): T | undefined {

@@ -1,4 +1,5 @@
-/** The process in the container rollcall-recovery. It runs the schedules, reports to the agent, and removes replaced containers. */
+/** The process in the container rollcall-recovery. It runs the schedules and the failover, reports to the agent, and removes replaced containers. */
+
 import { setTimeout as pause } from 'node:timers/promises'
 import { abandonedCheckId } from 'registry/abandoned-hosts'
 import { backupMeta, recoveryService } from 'registry/backup-reports'
@@ -9,6 +10,7 @@ import { messageOf } from '../model/errors.ts'
 import { SerialQueues } from '../model/serial-queues.ts'
 import type { RecoveryContext } from './context.ts'
 import { serveControl } from './control.ts'
+import { Failovers } from './failover/failovers.ts'
 import { thawLeftovers } from './freezer.ts'
 import { retireContainers } from './old-data.ts'
 import { Scheduler } from './scheduler.ts'
@@ -22,6 +24,7 @@ const checkId = `service:${recoveryService}`
 
 export class RecoveryProcess {
   readonly scheduler: Scheduler
+  readonly failovers: Failovers
   readonly #context: RecoveryContext
   readonly #connect: () => Promise<Client>
   readonly #queues = new SerialQueues()
@@ -34,33 +37,47 @@ export class RecoveryProcess {
     this.#context = context
     this.#connect = connect
     this.#startedAt = context.now()
-    this.scheduler = new Scheduler(context)
+    this.failovers = new Failovers(context, {
+      withAgent: (work) => this.#withAgent(work),
+      onRoleChange: () => void this.scheduler.reload().catch((error) => context.log('error', messageOf(error))),
+    })
+    this.scheduler = new Scheduler(context, (project, plan) => this.failovers.backupsIn(project, plan))
   }
 
   /** Undoes what a killed process has left, and answers the plugin's helper. @returns a function that stops answering */
   async start(): Promise<() => void> {
     const context = this.#context
     const { scheduler } = this
+    const reload = (): Promise<void> =>
+      this.#queues.run('plans', () => this.failovers.reload().then(() => scheduler.reload()))
+    await this.failovers.reload()
     await thawLeftovers(context)
     await Staging.removeAll(context)
-    await scheduler.reload().catch((error) => context.log('error', messageOf(error)))
+    await reload().catch((error) => context.log('error', messageOf(error)))
     // A failed report does not fail the request.
     const reported = <T>(result: Promise<T>): Promise<T> => result.finally(() => this.report().catch(() => {}))
     const server = await serveControl(context, {
-      reload: () => reported(scheduler.reload()),
+      reload: () => reported(reload()),
+      handOver: () => this.failovers.handOver(),
       backUp: (name) => reported(scheduler.backUpNow(name)),
     })
-    return () => void server.close()
+    return () => {
+      server.close()
+      this.failovers.close()
+    }
   }
 
   /** Never returns. */
   async run(): Promise<unknown> {
-    let index = 0
+    let [index, ownershipIndex] = [0, 0]
     return Promise.all([
       this.scheduler.removeStaleLocks(),
       this.#repeat('receive backups', 1000, () => this.scheduler.serve()),
       this.#repeat('start the backups', 5000, async () => void this.startDue()),
       this.#repeat('report to the agent', 2000, () => this.report()),
+      this.#repeat('follow the owners', 50, async () => {
+        ownershipIndex = await this.failovers.follow(ownershipIndex)
+      }),
       this.#repeat('look for replaced containers', 500, async () => {
         index = await this.followCluster(index)
       }),

@@ -30,7 +30,14 @@ export function repositoriesOf(context: RecoveryContext, job: BackupJob): Reposi
   const { name, address } = job.receiver
   const url = `rest:http://${address}:${restServerPort}/${user}/`
   return [
-    restRepository({ kind: 'host', name, url, user, secret: files.uploadSecret(job).secret, password }),
+    restRepository({
+      kind: 'host',
+      name,
+      url,
+      user,
+      secret: files.uploadSecret({ ...job, epoch: job.secretEpoch ?? job.epoch }).secret,
+      password,
+    }),
     ...further,
   ]
 }

@@ -10,6 +10,7 @@ import { messageOf } from '../model/errors.ts'
 import { SerialQueues } from '../model/serial-queues.ts'
 import { type BackupOutcome, backUp } from './backup-run.ts'
 import type { RecoveryContext } from './context.ts'
+import type { Failovers } from './failover/failovers.ts'
 import { Receiver } from './receiver.ts'
 import { localRepository, repositoriesOf } from './repositories.ts'
 import type { Repository } from './restic.ts'
@@ -38,6 +39,7 @@ const parallelBackupsMax = 2
 
 export class Scheduler {
   readonly #context: RecoveryContext
+  readonly #corrected: Failovers['backupsIn']
   readonly #history: TaskHistory
   readonly #receiver: Receiver
   readonly #queues = new SerialQueues()
@@ -47,7 +49,9 @@ export class Scheduler {
   #tasks: Task[] = []
   #received: ReceivedBackup[] = []
 
-  constructor(context: RecoveryContext) {
+  /** @param corrected applies the takeovers to the plan of a project */
+  constructor(context: RecoveryContext, corrected: Failovers['backupsIn']) {
+    this.#corrected = corrected
     this.#context = context
     this.#history = new TaskHistory(context)
     this.#receiver = new Receiver(context)
@@ -58,7 +62,7 @@ export class Scheduler {
     const { files, log } = this.#context
     const plans = files.projects().flatMap((project) => {
       try {
-        return files.plan(project) ?? []
+        return this.#corrected(project, files.plan(project) ?? { jobs: [], received: [] })
       } catch (error) {
         log('error', messageOf(error))
         return []

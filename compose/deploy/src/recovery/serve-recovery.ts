@@ -2,6 +2,7 @@
  * The host's side of the plugin's work with backups, in a helper container. The plugin sends `[operation, ...arguments]`, and receives
  * `{ result }` or `{ error }`. New operations must leave the existing operations unchanged.
  */
+
 import { randomBytes } from 'node:crypto'
 import fs from 'node:fs'
 import { recoveryService } from 'registry/backup-reports'
@@ -20,10 +21,12 @@ import { repositoryNameOf } from '../model/backups/recovery-plan.ts'
 import { type Snapshot, snapshotOf } from '../model/backups/snapshots.ts'
 import type { InspectedVolume, NetworkRequest } from '../model/docker-shapes.ts'
 import { messageOf } from '../model/errors.ts'
+import { type FailoverPlan, unitNameOf } from '../model/failover/failover-plan.ts'
 import { NewerFormat } from '../model/stored-json.ts'
 import type { RecoveryContext } from './context.ts'
 import { askProcess } from './control.ts'
 import { type DataItem, dataItemsOf, usersOf } from './data-items.ts'
+import { grantPermit } from './failover/service-container.ts'
 import { retireContainers } from './old-data.ts'
 import { htpasswdHash } from './recovery-files.ts'
 import { furtherRepository, repositoryAt, requireSettings } from './repositories.ts'
@@ -106,6 +109,15 @@ function planOperations(context: RecoveryContext, process: ProcessControl) {
       files.setSwapping(project, false)
       await reconcileProcess()
     },
+    /** @param plan null ends this host's part in the failover of the service */
+    async applyFailover(unit: Pick<FailoverPlan, 'project' | 'service'>, plan: FailoverPlan | null): Promise<void> {
+      files.saveFailoverPlan(unitNameOf(unit), plan ?? undefined)
+      // The process removes its fence and its placeholder.
+      if (files.projects().length === 0 && files.units('roles').length > 0)
+        await process.start().then(() => askProcess(context, 'reload'))
+      await reconcileProcess()
+    },
+    grantPermit: (unit: Pick<FailoverPlan, 'project' | 'service'>) => grantPermit(context, unit),
     backUp: (set: DataSet) => askProcess(context, 'backUp', repositoryNameOf(set)),
   }
 }

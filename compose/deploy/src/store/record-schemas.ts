@@ -10,6 +10,7 @@ const texts = z.array(text)
 const textMap = z.record(text, text)
 const dockerName = text.check(z.regex(/^[a-zA-Z0-9][\w.-]*$/))
 const containerId = text.check(z.regex(/^[0-9a-f]{64}$/))
+const privateAddress = text.check(z.regex(/^10(\.\d+){3}$/))
 const normalPath = text.check(z.refine((path) => posix.resolve('/', path) === path))
 
 const service = z.object({
@@ -24,17 +25,29 @@ const service = z.object({
   hasChanged: z.optional(z.literal(true)),
   isStopped: z.optional(z.literal(true)),
   defaultBackup: z.optional(text),
+  defaultFailover: z.optional(z.boolean()),
 })
 
 const assignment = z.object({
   service: text,
   dataHost: text,
   host: text,
-  receiver: z.optional(z.object({ name: text, address: text.check(z.regex(/^10(\.\d+){3}$/)) })),
+  receiver: z.optional(z.object({ name: text, address: privateAddress })),
   epoch: z.int(),
   isNew: z.boolean(),
   revision: z.int(),
   hash: text,
+})
+
+const failover = z.object({
+  epoch: z.int(),
+  owner: text,
+  standby: text,
+  hosts: z.record(text, privateAddress),
+  hash: text,
+  mounts: z.array(z.object({ path: text, isData: z.boolean() })),
+  volumes: texts,
+  paths: texts,
 })
 
 const restore = z.object({
@@ -66,6 +79,7 @@ export const projectSchema = (project: string): z.ZodMiniType =>
     move: z.optional(z.lazy(() => moveSchema(project))),
     restore: z.optional(restore),
     backups: z.optional(z.record(text, assignment)),
+    failovers: z.optional(z.record(dockerName, failover)),
     recoveryHosts: z.optional(textMap),
     replacedContainers: z.optional(z.record(containerId, text)),
   })

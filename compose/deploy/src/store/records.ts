@@ -6,9 +6,11 @@
 
 import { type Client, type KvOperation, textOf, UnexpectedAnswer } from 'registry/client'
 import { messageOf, PluginError, Refusal } from '../model/errors.ts'
+import { followTakeover } from '../model/failover/failover-records.ts'
 import type { ProjectRecord, VolumeRecord } from '../model/project-record.ts'
 import { emptyProjectRecord } from '../model/project-record.ts'
 import { storedFormat, storedJson } from '../model/stored-json.ts'
+import { readOwnerships } from './ownership-records.ts'
 import { projectSchema, volumeSchema } from './record-schemas.ts'
 import { recordedRequest } from './volume-options.ts'
 
@@ -67,15 +69,24 @@ export class Records {
     this.#registry = registry
   }
 
-  /** Needs a quorum. */
+  /** Includes the takeovers since the record was saved, and records the volumes on their new hosts. Needs a quorum. */
   async project(name: string): Promise<ProjectRecord> {
     const text = await inRegistry(() => this.#registry.kv.text(`${prefix}projects/${name}`, { consistent: true }))
-    return text === undefined ? emptyProjectRecord() : parse('project', name, text)
+    const record = text === undefined ? emptyProjectRecord() : parse<ProjectRecord>('project', name, text)
+    for (const { owner, volumes } of await this.#followTakeovers(name, record, 'consistent'))
+      for (const volume of volumes)
+        await this.changeVolume(
+          volume,
+          (stored) => stored && { ...stored, hosts: { [owner]: 'created' }, adoptedHosts: undefined },
+        )
+    return record
   }
 
   /** Works without a quorum, and may be outdated. */
-  projects(): Promise<RecordMap<ProjectRecord>> {
-    return this.#list('project', { stale: true })
+  async projects(): Promise<RecordMap<ProjectRecord>> {
+    const records = await this.#list<ProjectRecord>('project', { stale: true })
+    for (const [name, record] of records) await this.#followTakeovers(name, record, 'stale')
+    return records
   }
 
   /** With `consistent`, also removes the options that release 0.6.0 has stored. */
@@ -106,6 +117,19 @@ export class Records {
         if (await (after === undefined ? kv.delete(key, { cas }) : kv.put(key, after, { cas }))) return
       }
     })
+  }
+
+  /** @returns the new host and the volumes of each service that has failed over */
+  async #followTakeovers(
+    project: string,
+    record: ProjectRecord,
+    freshness: 'stale' | 'consistent',
+  ): Promise<{ owner: string; volumes: string[] }[]> {
+    if (record.failovers === undefined) return []
+    const ownerships = await inRegistry(() => readOwnerships(this.#registry, project, freshness))
+    return Object.entries(record.failovers)
+      .filter(([service]) => followTakeover(record, service, ownerships.get(service)))
+      .map(([, { owner, volumes }]) => ({ owner, volumes }))
   }
 
   async #list<T>(kind: RecordKind, options: { stale?: boolean; consistent?: boolean }): Promise<RecordMap<T>> {

@@ -19,8 +19,9 @@ import type { ProjectRecord } from '../../model/project-record.ts'
 import { dataOnHost, dropHost, mentionsHost } from '../../model/recorded-data.ts'
 import { Deployment } from '../../operations/projects/deployment.ts'
 import { reportedBackups } from '../../resources/backups/backup-list.ts'
-import { resourcesOf } from '../../resources/resources.ts'
+import { type Resources, resourcesOf } from '../../resources/resources.ts'
 import { markedHosts, markHost, unmarkHost } from '../../store/host-records.ts'
+import { readOwnerships } from '../../store/ownership-records.ts'
 import { inRegistry } from '../../store/records.ts'
 import { confirm } from '../confirmation.ts'
 import { acceptsRecreation, recreateProjects } from './abandon-recreation.ts'
@@ -37,7 +38,9 @@ export async function abandon(cluster: Cluster, args: string[], open = resources
   const abandoned = await markedHosts(registry, 'abandoned')
   const hosts = new Hosts(cluster.hosts.all.filter((each) => each.name !== name && !abandoned.has(each.name)))
   const resources = open({ ...cluster, hosts })
-  const [records, volumes] = await Promise.all([resources.records.projects(), resources.records.volumes('consistent')])
+  const records = await resources.records.projects()
+  for (const [project, { failovers }] of records) if (failovers) await requireNoTakeover(resources, project, name)
+  const volumes = await resources.records.volumes('consistent')
   for (const { message } of [...records.faults.values(), ...volumes.faults.values()])
     log(`Warning: ${message} Then run this command again, because the record may name ${name}.`)
   const isInMove = ({ move }: ProjectRecord): boolean => move?.source === name || move?.target === name
@@ -166,4 +169,14 @@ async function untilKeptOut({ registry, log }: Cluster, name: string): Promise<v
     index = nextIndex(index, result.index)
   }
   log(`Warning: the leader is too old to keep ${name} out. Upgrade the servers, and until then, do not start ${name}.`)
+}
+
+/** An `up` would start the service with empty data before its standby has taken over. Also records the volumes that have failed over. */
+async function requireNoTakeover({ records, registry }: Resources, project: string, host: string): Promise<void> {
+  await records.project(project)
+  for (const [service, ownership] of await inRegistry(() => readOwnerships(registry, project, 'consistent')))
+    if (ownership?.owner === host && ownership.isArmed)
+      throw new Refusal(
+        `${ownership.standby} stands by for ${service} of project ${project}, and has not taken over yet. First run "docker rollcall failover ${project} ${service}".`,
+      )
 }

@@ -11,6 +11,7 @@ import { messageOf, Refusal } from '../../model/errors.ts'
 import { composeIdentity, pathsLabel } from '../../model/labels.ts'
 import type { HostContainer } from '../../model/observed-record.ts'
 import { backupObstacles } from '../../operations/backups/backup-obstacles.ts'
+import { obstaclesIn, plannedStandbys } from '../../operations/failover/standby-choices.ts'
 import type { Deployment } from '../../operations/projects/deployment.ts'
 import type { ProjectState } from '../../operations/projects/project-state.ts'
 import type { ProxyContext } from '../../proxy/call.ts'
@@ -152,6 +153,8 @@ export async function changeProject(
     const selected = Object.fromEntries(Object.entries(placed).filter(([name]) => name in hosts && command !== 'run'))
     const [obstacle] = await backupObstacles(context, deployment.backups.recovery, local, selected)
     if (obstacle) throw new Refusal(obstacle)
+    const unkept = obstaclesIn(await plannedStandbys(context, deployment.backups.recovery, deployment, local, selected))
+    if (unkept.length > 0) throw new Refusal(unkept.join('\n'))
     const preparation = new Preparation(context, local, parsed, hosts)
     await preparation.check(deployment)
     await deployment.revisions.storeFirst()
@@ -176,9 +179,9 @@ export async function changeProject(
   })
   if (typeof outcome !== 'number') return runAttached(proxy, parsed, outcome, run)
   if (outcome !== 0 || command !== 'up') return outcome
-  // A pipeline must notice that the project runs without its backups.
+  // A pipeline must notice that the project runs without its backups or standbys.
   await deployments.close()
-  return Number(deployments.hasBackupFailure)
+  return Number(deployments.lacksProtection)
 }
 
 /** The options that tell Compose the counts of global services. @throws Refusal if Compose would reduce such a service to one container */

@@ -1,4 +1,5 @@
 /** `docker rollcall drain HOST` and `undrain HOST`. A drain keeps no progress of its own, so repeating the command continues it. */
+
 import { print } from 'registrator/print'
 import type { Cluster } from '../../engine/cluster.ts'
 import type { Host } from '../../engine/hosts.ts'
@@ -44,7 +45,10 @@ export async function drain(cluster: Cluster, args: string[], resources = resour
     cluster.log(
       `${name} keeps the backups of ${listOf(senders)} that it has received. New backups go to another host if there is one.`,
     )
-  const deployed = new Set(senders)
+  const owners = [...records].flatMap(([project, { failovers = {} }]) =>
+    Object.values(failovers).some(({ standby }) => standby === name) ? project : [],
+  )
+  const deployed = new Set([...senders, ...owners])
   for (const { value: container } of containers) {
     const { Id, Labels, Names, State, Mounts } = container
     const { project = '', isOneOff = true } = composeIdentity(Labels) ?? {}

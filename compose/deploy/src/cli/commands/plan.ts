@@ -8,6 +8,7 @@ import { describeRevision } from '../../model/revision.ts'
 import type { UpdatePolicy } from '../../model/update-policy.ts'
 import { updatePolicies } from '../../model/update-policy.ts'
 import { backupObstacles } from '../../operations/backups/backup-obstacles.ts'
+import { obstaclesIn, plannedStandbys, type ServiceChoice } from '../../operations/failover/standby-choices.ts'
 import { ProjectPlanner } from '../../operations/projects/project-planner.ts'
 import type { ProjectState } from '../../operations/projects/project-state.ts'
 import { observeProject } from '../../operations/projects/project-state.ts'
@@ -24,6 +25,7 @@ import { type Resources, resourcesOf } from '../../resources/resources.ts'
 import { UsageError } from '../command-line.ts'
 import { backupTables, plannedBackups } from './backup-table.ts'
 import { parseComposeArguments } from './compose-arguments.ts'
+import { failoverTables, plannedFailover } from './failover-table.ts'
 import { type LocalProject, readInput, readLocalProject } from './local-project.ts'
 import { withoutPipes } from './piped-files.ts'
 import { changeSections, planTable, updateTable } from './tables.ts'
@@ -44,7 +46,7 @@ export async function plan(cluster: Cluster, args: string[], resources = resourc
     )
     return 2
   }
-  const { table, placed, policies, state, errors, ...placement } = await previewProject(resources, local)
+  const { table, placed, policies, state, errors, standbys, ...placement } = await previewProject(resources, local)
   let hashes: Promise<Record<string, string>> | undefined
   const configHashes = () => {
     hashes ??= readConfigHashes(parsed.projectOptions, local.services, input)
@@ -59,6 +61,7 @@ export async function plan(cluster: Cluster, args: string[], resources = resourc
       placement: placed[each.service]?.reason ?? null,
       update: policies[each.service]?.order ?? 'recreate',
       backup: backups[each.service] ?? null,
+      failover: plannedFailover(standbys.get(each.service)),
     }))
     const running = revision ? { number: revision.number, by: revision.by, at: revision.at } : null
     const hasChanges = changeSections(changes.services).length > 0
@@ -75,6 +78,7 @@ export async function plan(cluster: Cluster, args: string[], resources = resourc
     print(
       [
         table,
+        ...failoverTables(standbys),
         ...backupTables(backups),
         ...origin,
         ...(sections.length > 0 || errors.length > 0 ? sections : ['Nothing would change.']),
@@ -91,20 +95,23 @@ interface PlacementPreview {
   placed: Placement['services']
   policies: Record<string, UpdatePolicy>
   state: ProjectState
+  standbys: Map<string, ServiceChoice>
   warnings: string[]
   errors: string[]
 }
 
 /** The plan for the services that the command may change, and the reasons why the command would be refused. */
 export async function previewProject(resources: Resources, local: LocalProject): Promise<PlacementPreview> {
-  const { services, conflicts, warnings, anonymousVolumes, state } = await planProject(resources, local)
+  const { services, conflicts, warnings, anonymousVolumes, state, planner } = await planProject(resources, local)
   const selected = <T>(all: Record<string, T>): Record<string, T> =>
     Object.fromEntries(Object.entries(all).filter(([name]) => local.services.includes(name)))
   const usedHosts = Object.values(selected(services)).flatMap(({ replicas }) => Object.values(replicas))
   const recovery = new RecoveryHosts(resources)
+  const standbys = await plannedStandbys(resources, recovery, { planner, state }, local, selected(services))
   const errors = [
     ...unsupportedKeys({ ...local.project, services: selected(local.project.services) }),
     ...(await backupObstacles(resources, recovery, local, selected(services)).finally(() => recovery.close())),
+    ...obstaclesIn(standbys),
     ...conflicts
       .filter((conflict) => conflict.services.some((name) => local.services.includes(name)))
       .map(({ message }) => message),
@@ -124,6 +131,7 @@ export async function previewProject(resources: Resources, local: LocalProject):
     placed: selected(services),
     policies,
     state,
+    standbys,
     warnings: [...warnings, ...versions],
     errors,
   }
@@ -141,10 +149,10 @@ async function versionWarnings({ images, records }: Resources, planned: PlannedP
 export async function planProject(
   resources: Resources,
   local: LocalProject,
-): Promise<Placement & { anonymousVolumes: string[]; state: ProjectState }> {
+): Promise<Placement & { anonymousVolumes: string[]; state: ProjectState; planner: ProjectPlanner }> {
   const { name } = local.project
   const state = await observeProject(resources, name, await resources.records.project(name))
   const planner = new ProjectPlanner(resources, state)
   await planner.countContainers(local)
-  return { ...(await planner.place(local)), anonymousVolumes: planner.servicesWithAnonymousVolumes(), state }
+  return { ...(await planner.place(local)), anonymousVolumes: planner.servicesWithAnonymousVolumes(), state, planner }
 }

@@ -62,6 +62,8 @@ export interface BackupJob extends DataSet {
   /** The number of the project's revision; 0 if unknown. */
   revision: number
   receiver?: { name: string; address: string } | undefined
+  /** After a takeover, the epoch from which the password for the receiver is derived. */
+  secretEpoch?: number | undefined
 }
 
 export interface ReceivedBackup extends DataSet {

@@ -55,6 +55,8 @@ export interface ComposeService {
   post_start?: unknown[]
   pre_stop?: unknown[]
   network_mode?: string
+  privileged?: boolean
+  cap_add?: string[]
   pid?: string
   ipc?: string
   links?: string[]

@@ -16,7 +16,7 @@ export interface Anchor {
 }
 
 /** A service that mounts one of these paths works on this particular host. */
-const hostState = /\.sock(et)?$|^\/$|^\/(proc|sys|run|var\/(run|log|lib\/docker))(\/|$)/
+export const hostState = /\.sock(et)?$|^\/$|^\/(proc|sys|run|var\/(run|log|lib\/docker))(\/|$)/
 
 export const isDrained = ({ hosts }: PlacementInput, name: string): boolean =>
   hosts.some((host) => host.name === name && host.isDrained)

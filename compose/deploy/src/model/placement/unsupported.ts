@@ -1,7 +1,9 @@
 /** The Compose keys that cannot work across hosts. Pure. */
+
 import { interchangeableLabel } from 'registry/replicas'
 import { typedTruth } from 'registry/typed-values'
 import { backupLabelFaults, meantBackupLabel } from '../backups/backup-policy.ts'
+import { failoverLabelFaults, meantFailoverLabel } from '../failover/failover-policy.ts'
 import type { ComposeProject } from './compose-project.ts'
 import { parseConstraint } from './constraints.ts'
 
@@ -10,7 +12,7 @@ export function unsupportedKeys(project: ComposeProject): string[] {
   const messages = new Set<string>()
   const reject = (key: string, alternative: string) => messages.add(`${key} is not supported. ${alternative}`)
   const requireServiceLabels = (key: string, labels: Record<string, string> = {}): void => {
-    for (const label of Object.keys(labels).filter(meantBackupLabel))
+    for (const label of Object.keys(labels).filter((each) => meantBackupLabel(each) ?? meantFailoverLabel(each)))
       reject(`${key}.${label}`, 'Move the label to the labels of the service.')
   }
   for (const [name, volume] of Object.entries(project.volumes ?? {}))
@@ -25,7 +27,8 @@ export function unsupportedKeys(project: ComposeProject): string[] {
       if (label === interchangeableLabel && typedTruth(value).value === undefined)
         reject(`${key}: "${value}"`, 'Use "false", or remove the label.')
     }
-    for (const fault of backupLabelFaults(`services.${name}.labels`, service.labels ?? {})) messages.add(fault)
+    for (const faultsIn of [backupLabelFaults, failoverLabelFaults])
+      for (const fault of faultsIn(`services.${name}.labels`, service.labels ?? {})) messages.add(fault)
     requireServiceLabels(`services.${name}.deploy.labels`, service.deploy?.labels)
     if (service.deploy?.labels?.['rollcall.host'] !== undefined)
       reject(`services.${name}.deploy.labels.rollcall.host`, `Move the label to services.${name}.labels.`)

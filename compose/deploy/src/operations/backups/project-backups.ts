@@ -43,9 +43,9 @@ export class ProjectBackups {
   }
 
   /** Call when a service is deployed from its Compose file. */
-  noteModel(service: string, { defaultBackup }: ProjectModel): void {
+  noteModel(service: string, { defaultBackup, defaultFailover }: ProjectModel): void {
     const record = this.#deployment.state.record.services[service]
-    if (record !== undefined) record.defaultBackup = defaultBackup
+    if (record !== undefined) Object.assign(record, { defaultBackup, defaultFailover })
   }
 
   noteRestore(service: string, highestEpoch: number): void {
@@ -144,7 +144,10 @@ export class ProjectBackups {
       const kept = hosts.all.find((other) => other !== host && other.name === former?.receiver?.name)
       const others = (await this.recovery.capable()).filter((other) => other !== host && !drained.has(other.name))
       const receiver =
-        kept && !(drained.has(kept.name) && others.length > 0) ? kept : await this.#chooseReceiver(host, others, after)
+        this.#deployment.failover.standbyOf(service) ??
+        (kept && !(drained.has(kept.name) && others.length > 0)
+          ? kept
+          : await this.#chooseReceiver(host, others, after))
       const address =
         receiver && (hosts.failureOf(receiver) ? former?.receiver?.address : await recoveryAddress(receiver.engine))
       after[name] = {

@@ -92,7 +92,7 @@ export async function planRecreation(
     return { service: name, stored: own, shouldRun, mounts: listsOf(false), dataMounts: listsOf(true) }
   })
   const specifications = services.flatMap(({ stored }) => stored.revision.containers)
-  await requireHostPaths(resources, deployment, host, services)
+  await requireHostPaths(resources, deployment, host, specifications)
   return {
     ...{ host, services, notes: pins.map((pin) => `Edit the Compose file before the next \`up\`: ${pin}`) },
     volumes: await missingVolumes(resources, host, specifications),
@@ -122,13 +122,14 @@ function mountsOn(
 }
 
 /** Docker would replace a missing path with an empty directory. */
-async function requireHostPaths(
+export async function requireHostPaths(
   { files }: Resources,
-  { state, adoptions }: Deployment,
+  deployment: Deployment,
   host: Host,
-  services: readonly RecreatedService[],
+  specifications: readonly ContainerSpecification[],
 ): Promise<void> {
-  const mounts = services.flatMap(({ dataMounts }) => dataMounts.flatMap((each) => each.mounts))
+  const { state, adoptions } = deployment
+  const mounts = specifications.flatMap((each) => mountsOn(deployment, host, each, true).mounts)
   const written = mounts.flatMap(({ RW, Source }) => (RW && Source ? Source : []))
   const paths = union(
     mounts.flatMap(({ RW, Source }) =>
@@ -141,9 +142,7 @@ async function requireHostPaths(
     throw new Refusal(
       `project ${state.name} mounts ${listOf(missing)} from its host, which ${host.name} lacks. Copy the files to ${host.name}, or choose another host with --host.`,
     )
-  const data = services
-    .flatMap(({ stored }) => stored.revision.containers.flatMap(({ projectMounts }) => projectMounts))
-    .filter(({ isData }) => isData)
+  const data = specifications.flatMap(({ projectMounts }) => projectMounts).filter(({ isData }) => isData)
   if (data.length > 0) await adoptions.verify(host, undefined, data)
 }
 

@@ -182,7 +182,7 @@ function backupFinder(
 }
 
 /** A host that only this machine cannot reach still serves its clients. */
-async function requireSilent({ registry }: Resources, hosts: readonly string[], service: string): Promise<void> {
+export async function requireSilent({ registry }: Resources, hosts: readonly string[], service: string): Promise<void> {
   const { value: members } = hosts.length === 0 ? { value: [] } : await inRegistry(() => registry.agent.members())
   const { Name } = members.find(({ Name, Status }) => hosts.includes(Name) && Status === aliveStatus) ?? {}
   if (Name !== undefined)

@@ -48,6 +48,11 @@ export async function applyRestore(
       : new PluginError(500, `${messageOf(error).replace(/\.$/, '')}. Nothing was changed.`, { cause: error })
   })
   const predecessors = new Map([...knownPredecessors, ...(await predecessorsOf(resources, deployment, plan))])
+  for (const service of union(
+    [plan.service],
+    plan.stopped.map(({ identity }) => identity.service),
+  ))
+    await deployment.failover.suspend(service)
   const restore = await commit(resources, deployment, plan)
   let startable: Startable[]
   let refusal: string | undefined

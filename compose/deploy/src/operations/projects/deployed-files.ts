@@ -136,8 +136,9 @@ export class DeployedFiles {
         const sources = mountsInLabels(container.Labels).flatMap(({ path, isData }) =>
           isData ? [] : posix.resolve(directory, path),
         )
-        if (name === host.name && changed.some((path) => sources.some((source) => contains(source, path))))
-          this.#deployment.revisions.noteChangedFiles(composeIdentity(container.Labels)?.service ?? '')
+        if (name !== host.name || !changed.some((path) => sources.some((source) => contains(source, path)))) continue
+        this.#deployment.revisions.noteChangedFiles(composeIdentity(container.Labels)?.service ?? '')
+        await this.#deployment.failover.beforeChange(host, container.Labels)
       }
       if (changed.length > 0) await this.#deployment.save()
       for (const mount of mounts) known.set(mountKey(mount), { ...mount, copiedFrom: directory })
@@ -169,7 +170,10 @@ export class DeployedFiles {
   async removeUnused(host: Host): Promise<void> {
     const { record, name } = this.#deployment.state
     if (record.move || record.restore || !record.fileHosts.includes(host.name)) return
-    const mounts = this.mountsInUse(host)
+    const standby = Object.values(record.failovers ?? {}).flatMap(({ hosts, mounts }) =>
+      host.name in hosts ? mounts : [],
+    )
+    const mounts = [...this.mountsInUse(host), ...standby]
     const unused = [...(this.#known.get(host)?.values() ?? [])].filter(
       ({ path }) => !mounts.some((mount) => mount.path === path),
     )

@@ -21,6 +21,7 @@ import type { Resources } from '../../resources/resources.ts'
 import { requireCurrentHosts } from '../../store/host-records.ts'
 import { lockProject, type ProjectLock } from '../../store/project-lock.ts'
 import { ProjectBackups } from '../backups/project-backups.ts'
+import { ProjectFailover } from '../failover/project-failover.ts'
 import { ProjectRevisions } from '../revisions/project-revisions.ts'
 import { recoverReplacements } from '../updates/recovery.ts'
 import { Adoptions } from './adoptions.ts'
@@ -37,6 +38,7 @@ export class Deployment {
   readonly adoptions: Adoptions
   readonly revisions: ProjectRevisions
   readonly backups: ProjectBackups
+  readonly failover: ProjectFailover
   /** The services of which a client has stopped a container. */
   readonly stoppedServices = new Set<string>()
   readonly #resources: Resources
@@ -55,7 +57,9 @@ export class Deployment {
     this.adoptions = new Adoptions(resources, state)
     this.revisions = new ProjectRevisions(resources, this, lock?.session)
     this.backups = new ProjectBackups(resources, this)
-    this.#savedRecord = JSON.stringify(saved)
+    this.failover = new ProjectFailover(resources, this)
+    // The record may include takeovers that the registry's copy lacks.
+    this.#savedRecord = saved.failovers ? '' : JSON.stringify(saved)
   }
 
   /** Takes the lock, and records the containers and data that the project has already. */
@@ -118,6 +122,7 @@ export class Deployment {
       const containers = record.containers.filter(({ Labels }) => composeIdentity(Labels)?.service === name)
       const used = union(
         containers.map(({ host }) => host),
+        [record.failovers?.[name]?.owner ?? ''],
         ...Object.values(service.paths),
         ...service.volumes.map((volume) => Object.keys(volumes.get(volume)?.hosts ?? {})),
       )
@@ -206,7 +211,9 @@ export class Deployment {
       await this.observe()
       this.#recordStops()
       await this.revisions.conclude(this.history.hasFailed())
+      await this.failover.choose()
       await this.backups.conclude()
+      await this.failover.conclude()
       const observed = (await this.#resources.hosts.reachable()).filter(
         ({ name }) => !this.state.unobservedHosts.includes(name),
       )
@@ -215,8 +222,18 @@ export class Deployment {
     } catch (error) {
       this.warn(`cannot update the record of project ${this.state.name}: ${messageOf(error)}`)
     }
+    await this.release()
+  }
+
+  /** Ends a deployment that has changed no container. Never fails. */
+  async release(): Promise<void> {
     await Promise.all([this.history.save(), this.revisions.close(), this.backups.recovery.close()])
-    await this.#lock.release()
+    await this.#lock?.release()
+  }
+
+  /** Whether a service lacks the backups or the standby that it asks for. Call after `end`. */
+  get lacksProtection(): boolean {
+    return this.backups.failures.length + this.failover.failures.length > 0
   }
 
   /** Compose also stops the containers that it replaces, and their dependents. */

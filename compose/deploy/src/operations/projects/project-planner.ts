@@ -41,6 +41,8 @@ export interface ProjectModel {
   removesFiles?: boolean | undefined
   /** The value of ROLLCALL_BACKUP. */
   defaultBackup?: string | undefined
+  /** ROLLCALL_FAILOVER is set. */
+  defaultFailover?: boolean | undefined
 }
 
 export class ProjectPlanner {

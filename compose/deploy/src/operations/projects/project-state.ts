@@ -2,6 +2,7 @@
 
 import type { Located } from '../../engine/inventory.ts'
 import type { ContainerSummary } from '../../model/docker-shapes.ts'
+import { hidePermit } from '../../model/failover/failover-plan.ts'
 import { composeIdentity } from '../../model/labels.ts'
 import { type HostContainer, observedRecord } from '../../model/observed-record.ts'
 import type { ProjectRecord } from '../../model/project-record.ts'
@@ -28,6 +29,7 @@ export async function observeProject(resources: Resources, name: string, record:
 export async function refreshProject({ hosts }: Resources, state: ProjectState): Promise<void> {
   const lists = await hosts.collect<ContainerSummary[]>('/containers/json?all=1')
   const all = lists.flatMap(({ host, value: list }) => list.map((value) => ({ host, value })))
+  for (const { value } of all) hidePermit(value)
   const { outdatedContainers = {}, replacedContainers = {} } = state.record
   const isMember = ({ value }: Located<ContainerSummary>): boolean =>
     composeIdentity(value.Labels)?.project === state.name &&

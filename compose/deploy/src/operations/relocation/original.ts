@@ -4,6 +4,7 @@ import { posix } from 'node:path'
 import { splitPhase } from 'registry/replacements'
 import type { Host } from '../../engine/hosts.ts'
 import type { ContainerDetails, ContainerSummary } from '../../model/docker-shapes.ts'
+import { hidePermit } from '../../model/failover/failover-plan.ts'
 import { pathOnHost } from '../../model/host-paths.ts'
 import { type ComposeIdentity, composeIdentity, mountsInLabels, mountsLabel } from '../../model/labels.ts'
 import { contains, type ProjectMount } from '../../model/placement/project-data.ts'
@@ -30,6 +31,7 @@ export async function inspectProject({ hosts, networks }: Resources, state: Proj
     if (host === undefined || identity === undefined || identity.isOneOff) return []
     const details = await host.engine.containers.inspect(summary.Id)
     await networks.present([details])
+    for (const each of [details, details.HostConfig]) hidePermit(each)
     const projectMounts = projectMountsOn(state, hostName, summary, identity.directory)
     return [{ host, name: splitPhase(details.Name).name, identity, summary, details, projectMounts }]
   })

@@ -2,7 +2,7 @@
 
 import { posix } from 'node:path'
 import type { ContainerRequest } from '../../model/docker-shapes.ts'
-import { mountsLabel, pathsLabel, sharesDataLabel } from '../../model/labels.ts'
+import { mountsLabel, pathsLabel, sharesDataLabel, takeoverLabel } from '../../model/labels.ts'
 import { moveLabel } from '../../model/moves/move-record.ts'
 import { dataPathsOf } from '../../model/observed-record.ts'
 import { requestedMounts } from '../../model/requested-project.ts'
@@ -14,7 +14,7 @@ import { injectedFilesOf } from './injected-files.ts'
 import type { Original } from './original.ts'
 
 /** Labels that say how a container came to be. */
-const incidentalLabels = [moveLabel, sharesDataLabel, 'com.docker.compose.replace']
+const incidentalLabels = [moveLabel, sharesDataLabel, takeoverLabel, 'com.docker.compose.replace']
 
 /** @param companions replaces the IDs of the containers whose namespaces or volumes the original shares */
 export async function specificationOf(

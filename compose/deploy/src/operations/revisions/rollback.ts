@@ -63,6 +63,7 @@ export async function applyRollback(
         specification && (action.endsWith('create') || mountsLabel in (current?.summary.Labels ?? {})),
     )
     if (containers.some(({ action }) => action !== 'keep') || namesIn(rollback.files).length > 0) {
+      await deployment.failover.suspend(service)
       serviceRecordIn(state.record, service).hasChanged = true
       await deployment.save()
     }

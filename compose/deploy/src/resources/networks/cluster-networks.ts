@@ -11,6 +11,7 @@ import type { Cluster } from '../../engine/cluster.ts'
 import type { Host } from '../../engine/hosts.ts'
 import type { ContainerSummary, NetworkDetails, NetworkRequest } from '../../model/docker-shapes.ts'
 import { PluginError, Refusal } from '../../model/errors.ts'
+import { placeholderPrefix } from '../../model/failover/failover-plan.ts'
 import { projectLabel } from '../../model/labels.ts'
 import { listOf } from '../../model/placement/wording.ts'
 import { SerialQueues } from '../../model/serial-queues.ts'
@@ -124,7 +125,9 @@ export class ClusterNetworks {
         .map(({ host }) => host.name)
       const reachable = (await this.#cluster.hosts.reachable()).map((host) => host.name)
       for (const [host, { endpoints }] of isSpanning ? await this.#registry.announcements() : []) {
-        const isUsed = endpoints.some(({ network, address }) => id.startsWith(network) && address !== '')
+        const isUsed = endpoints.some(
+          (each) => id.startsWith(each.network) && each.address !== '' && !each.name.startsWith(placeholderPrefix),
+        )
         if (isUsed && !reachable.includes(host) && this.#cluster.hosts.all.some((each) => each.name === host))
           users.push(`${host}, which is unreachable`)
       }

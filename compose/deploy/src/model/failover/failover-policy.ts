@@ -1,0 +1,51 @@
+/** The labels that turn failover on. Pure. */
+import type { Millis } from 'registry/model'
+import { nearestWord } from 'registry/nearest-word'
+import { typedTruth } from 'registry/typed-values'
+import { durationIn } from '../backups/backup-policy.ts'
+import type { Labels } from '../docker-shapes.ts'
+
+export const failoverLabel = 'rollcall.failover'
+export const lossLabel = 'rollcall.max-data-loss'
+
+export interface FailoverPolicy {
+  isExclusive: boolean
+  /** Undefined if the user accepts no loss. */
+  lossMax: Millis | undefined
+  /** Whether the service has its own label. */
+  isExplicit: boolean
+}
+
+const lossRange = [60_000, 366 * 86_400_000] as const
+
+export const isExclusive = (labels: Labels | null = {}): boolean =>
+  labels?.[failoverLabel]?.trim().toLowerCase() === 'exclusive'
+
+/** Undefined if the service does not ask for failover. @param isDefault whether ROLLCALL_FAILOVER is set */
+export function failoverPolicyOf(labels: Labels = {}, isDefault = false): FailoverPolicy | undefined {
+  const value = labels[failoverLabel]
+  if (!(value === undefined ? isDefault : isExclusive(labels) || typedTruth(value).value)) return undefined
+  const lossMax = durationIn(labels[lossLabel] ?? '', lossRange)
+  return { isExclusive: isExclusive(labels), lossMax, isExplicit: value !== undefined }
+}
+
+/** The label of failover that a label is, or that its author probably meant. */
+export function meantFailoverLabel(label: string): string | undefined {
+  const letters = (text: string): string => text.toLowerCase().replace(/[^a-z]/g, '')
+  const nearest = [failoverLabel, lossLabel].find((each) => nearestWord(letters(label), [letters(each)]))
+  return nearest ?? (/^rollcall[._-].*loss$/i.test(label) ? lossLabel : undefined)
+}
+
+/** A mistake would leave the service without a standby. @param key the place of the labels in the Compose file */
+export function failoverLabelFaults(key: string, labels: Labels): string[] {
+  return Object.entries(labels).flatMap(([label, value]) => {
+    const meant = meantFailoverLabel(label)
+    const fault = (expected: string): string => `${key}.${label} is ${JSON.stringify(value)}; expected ${expected}.`
+    if (meant === undefined) return []
+    if (meant !== label) return `${key}.${label} is not a label of Rollcall. Use ${meant}.`
+    if (label === failoverLabel)
+      return isExclusive(labels) || typedTruth(value).value !== undefined ? [] : fault('"true", "false" or exclusive')
+    if (durationIn(value, lossRange) === undefined) return fault('a duration from 1m to 366d, such as 15m')
+    return isExclusive(labels) ? [] : `${key}.${label} has no effect without the label ${failoverLabel}: exclusive.`
+  })
+}

@@ -1,0 +1,137 @@
+/** The services with failover that this host runs or stands by for. */
+import { once } from 'node:events'
+import { setTimeout as pause } from 'node:timers/promises'
+import { nextIndex } from 'registry/client'
+import type { Index, Millis } from 'registry/model'
+import { ownershipKey, ownershipPrefix, withSwappedHosts } from 'registry/ownership'
+import type { RecoveryPlan } from '../../model/backups/recovery-plan.ts'
+import { messageOf } from '../../model/errors.ts'
+import type { RecoveryContext } from '../context.ts'
+import { FailoverUnit, type UnitServices } from './failover-unit.ts'
+import type { HeartbeatLink } from './heartbeats.ts'
+import { removePlaceholder } from './placeholder.ts'
+
+const watchWait: Millis = 30_000
+const stopTimeout: Millis = 3000
+/** The unit of scripts/host/shutdown-unit.sh waits ten seconds. */
+const handoverTimeout: Millis = 8000
+
+export class Failovers {
+  readonly #context: RecoveryContext
+  readonly #services: Omit<UnitServices, 'link'>
+  readonly #units = new Map<string, FailoverUnit>()
+  #link: HeartbeatLink | undefined
+  #watch: AbortController | undefined
+
+  constructor(context: RecoveryContext, services: Omit<UnitServices, 'link'>) {
+    this.#context = context
+    this.#services = services
+  }
+
+  /** Reads the plans again, and removes what a former plan has left. Calls must not overlap. */
+  async reload(): Promise<void> {
+    const context = this.#context
+    const { files, fences, log } = context
+    const planned = files.units('failovers')
+    for (const name of new Set([...planned, ...files.units('roles'), ...this.#units.keys()])) {
+      try {
+        const [plan, present] = [files.failoverPlan(name), this.#units.get(name)]
+        if (plan !== undefined && plan.id === present?.plan.id) continue
+        this.#units.delete(name)
+        await present?.settled()
+        if (plan !== undefined) {
+          this.#link ??= context.openHeartbeatLink((datagram) =>
+            [...this.#units.values()].some((unit) => unit.receive(datagram)),
+          )
+          this.#units.set(name, new FailoverUnit(context, { ...this.#services, link: this.#link }, plan))
+          continue
+        }
+        const [project = '', ...service] = name.split('.')
+        await removePlaceholder(context, { project, service: service.join('.') })
+        if (files.unitState(name)?.hasFence) await fences.remove(name)
+        files.saveUnitState(name, undefined)
+      } catch (error) {
+        log('error', `cannot apply the failover plan ${name}: ${messageOf(error)}`)
+      }
+    }
+    this.#watch?.abort()
+  }
+
+  tick(): void {
+    for (const unit of this.#units.values()) unit.tick()
+  }
+
+  /** Waits for a change of an owner or of the plans. @returns the index for the next call */
+  async follow(index: Index): Promise<Index> {
+    const watch = new AbortController()
+    this.#watch = watch
+    if (this.#units.size === 0) return once(watch.signal, 'abort').then(() => 0)
+    const hasRead = [...this.#units.values()].every(({ machine }) => machine.index > 0)
+    return this.read(hasRead ? index : 0, watch.signal)
+  }
+
+  /** @returns the index for the next call */
+  async read(index: Index = 0, signal = new AbortController().signal): Promise<Index> {
+    const units = [...this.#units.values()]
+    const requestedAt = this.#context.clock()
+    const options = { consistent: true, index, wait: watchWait, signal }
+    const result = await this.#services.withAgent(({ kv }) =>
+      kv.list(ownershipPrefix, options).catch((error) => (signal.aborted ? undefined : Promise.reject(error))),
+    )
+    if (result === undefined) return 0
+    for (const unit of units) {
+      const key = ownershipKey(unit.plan.project, unit.plan.service)
+      unit.observe(
+        result.value.find(({ Key }) => Key === key),
+        result.index,
+        requestedAt,
+      )
+    }
+    this.tick()
+    return nextIndex(index, result.index)
+  }
+
+  /** The plugin's plan of the backups, corrected for the takeovers since. */
+  backupsIn(
+    project: string,
+    { jobs, received }: Pick<RecoveryPlan, 'jobs' | 'received'>,
+  ): Pick<RecoveryPlan, 'jobs' | 'received'> {
+    const changed = [...this.#units.values()].filter(({ plan, backups }) => plan.project === project && backups)
+    const isKept = ({ service }: { service: string }): boolean => !changed.some(({ plan }) => plan.service === service)
+    return {
+      jobs: [...jobs.filter(isKept), ...changed.flatMap(({ backups }) => backups?.jobs ?? [])],
+      received: [...received.filter(isKept), ...changed.flatMap(({ backups }) => backups?.received ?? [])],
+    }
+  }
+
+  /** Before a shutdown, passes the services that may run twice to their standbys. Resolves when those have started the services. */
+  async handOver(): Promise<void> {
+    const units = [...this.#units.values()].filter(({ plan, machine }) => !plan.isExclusive && machine.isOwner)
+    await Promise.allSettled(
+      units.map((unit) => {
+        const { current, index } = unit.machine
+        return current?.isArmed ? unit.write(withSwappedHosts(current), index) : undefined
+      }),
+    )
+    await this.#until(handoverTimeout, () => units.every(({ machine }) => !machine.current?.isStarting))
+  }
+
+  /** Asks the standbys to wait for this process's successor. */
+  async prepareStop(): Promise<void> {
+    for (const { machine } of this.#units.values()) machine.isStopping = true
+    await this.#until(stopTimeout, () => [...this.#units.values()].every(({ mayStop }) => mayStop))
+  }
+
+  async settled(): Promise<void> {
+    for (const unit of this.#units.values()) await unit.settled()
+  }
+
+  close(): void {
+    this.#watch?.abort()
+    this.#link?.close()
+  }
+
+  async #until(timeout: Millis, isDone: () => boolean): Promise<void> {
+    for (const start = performance.now(); !isDone() && performance.now() - start < timeout; await pause(50)) this.tick()
+  }
+}

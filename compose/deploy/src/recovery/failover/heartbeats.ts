@@ -1,0 +1,37 @@
+/** Heartbeats and their replies, as UDP datagrams in the private network. The two hosts of a service sign them with the key in their plans. */
+import { createHmac, timingSafeEqual } from 'node:crypto'
+import { createSocket } from 'node:dgram'
+import type { Heartbeat, Reply } from '../../model/failover/ownership-machine.ts'
+
+const heartbeatPort = 8001
+
+/** `sender` tells the processes of one host apart, so that no process takes a reply to its predecessor's clock for its own. */
+type Message = { sender: string } & ({ heartbeat: Heartbeat } | { reply: Reply; epoch: number })
+
+export interface HeartbeatLink {
+  send(address: string, datagram: Buffer): void
+  close(): void
+}
+
+export type OpenHeartbeatLink = (receive: (datagram: Buffer) => void) => HeartbeatLink
+
+export const openHeartbeatLink: OpenHeartbeatLink = (receive) => {
+  // A lost datagram is no error.
+  const socket = createSocket('udp4', receive).on('error', () => {})
+  socket.bind(heartbeatPort)
+  return { send: (address, datagram) => socket.send(datagram, heartbeatPort, address), close: () => socket.close() }
+}
+
+const signatureLength = 32
+const signatureOf = (secret: string, body: Buffer): Buffer => createHmac('sha256', secret).update(body).digest()
+
+export function signed(secret: string, message: Message): Buffer {
+  const body = Buffer.from(JSON.stringify(message))
+  return Buffer.concat([signatureOf(secret, body), body])
+}
+
+/** Undefined unless the datagram was signed with this key. */
+export function verified(secret: string, datagram: Buffer): Message | undefined {
+  const [signature, body] = [datagram.subarray(0, signatureLength), datagram.subarray(signatureLength)]
+  return body.length > 0 && timingSafeEqual(signature, signatureOf(secret, body)) ? JSON.parse(`${body}`) : undefined
+}
