@@ -6,6 +6,7 @@ import { Ledger } from '../deploy/ledger.ts'
 import { ProxiedSite } from '../deploy/proxied-site.ts'
 import { sequenceTests } from '../deploy/sequences.ts'
 import { uninterruptedTests } from '../deploy/uninterrupted.ts'
+import { untilOwnership } from '../failover/worker.ts'
 import { changeImages, runningImages, wantedImages } from '../nat/new-images.ts'
 import { hosts, network, runScript } from './cluster.ts'
 
@@ -36,11 +37,13 @@ export function pluginTests(): void {
     ledger.assertRows()
   })
 
-  it('backs the database up with one variable', async () => {
-    ledger.write('.env', 'ROLLCALL_BACKUP=1d\n')
+  it('backs the database up to its standby', async () => {
+    const labels = { 'rollcall.failover': 'exclusive', 'rollcall.backup': '1h', 'rollcall.max-data-loss': '2h' }
+    ledger.write('compose.override.yml', { services: { db: { labels } } })
     await ledger.compose('up -d --wait')
     const output = await cluster.type('docker rollcall backup now pipeline')
     backedUpAt = /Backed up db to host2 at (\S+Z)/.exec(output)?.[1] ?? assert.fail(output)
+    await untilOwnership(cluster, 'pipeline/db', { standby: 'host2', isArmed: true })
   })
 
   it("keeps the project's containers while a host is upgraded", async () => {
