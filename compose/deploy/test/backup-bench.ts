@@ -102,12 +102,15 @@ export class BackupBench extends RollingBench {
 
   /** Writes one file into each mount of the container. */
   write(host: HostName, content: string, service = 'db'): void {
-    for (const { Source } of this.containerOn(host, service)!.Mounts.filter(({ RW }) => RW)) put(this.rootOf(host) + Source, { file: content })
+    for (const { Source } of this.containerOn(host, service)!.Mounts.filter(({ RW }) => RW))
+      put(this.rootOf(host) + Source, { file: content })
   }
 
   /** The file in each mount of the container. */
   contents(host: HostName, service = 'db'): unknown[] {
-    return this.containerOn(host, service)!.Mounts.filter(({ RW }) => RW).map(({ Source }) => read(this.rootOf(host) + Source).file)
+    return this.containerOn(host, service)!
+      .Mounts.filter(({ RW }) => RW)
+      .map(({ Source }) => read(this.rootOf(host) + Source).file)
   }
 
   /** The contents of all files named `file` in the host's volumes, including those that were set aside. */
