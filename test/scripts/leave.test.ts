@@ -34,7 +34,7 @@ case "$*" in
   "volume ls -q"*) ;;
   "volume ls"*registry-data*'Label "com'*) echo rollcall ;;
   "volume ls"*) printf 'rollcall_%s\\n' 'registry-data registry-data' 'mine mine' ;;
-  "ps -aq"*service=network*) ;;
+  "ps -aq"*service=network* | "ps -aq"*rollcall-recovery*) ;;
   "ps -aq"*) [[ -e $removed ]] || echo 'c1 c2' ;;
   *"{{.Config.Image}}"*) printf '%s\\n' 'c1 registry rollcall/registry' 'c2 registrator rollcall/registrator' 'c3 mine rollcall/registry' ;;
   *Config.Env*) echo NODE_NAME=host1 ;;
@@ -217,6 +217,20 @@ describe('scripts/leave.sh', () => {
     assert.equal(code, 0, output)
     matchSnapshot(linesWith(output, 'REASON'))
     assert.match(output, /TOLD: rm -v n1\n/)
+  })
+
+  it('removes the recovery process and the placeholders before the private network', async () => {
+    const { code, output } = await leave(
+      '',
+      '"ps -aq"*service=network*) echo n1 ;; "ps -aq"*rollcall-recovery*) echo r1 ;; "ps -aq"*rollcall-standby*) echo s1 ;;',
+    )
+    assert.equal(code, 0, output)
+    assertMentions(
+      output,
+      'TOLD: stop rollcall-recovery',
+      'TOLD: rm -fv s1',
+      'no longer takes part in backups or failover',
+    )
   })
 
   describe('after the containers of the private network were removed', () => {

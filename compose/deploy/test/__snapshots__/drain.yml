@@ -44,12 +44,12 @@ the plugin's commands for hosts abandon refuses a host whose engine or agent is 
 the plugin's commands for hosts abandon names the data, and changes nothing without confirmation:
   - |-
     Services on host2: web-shop_2/db
-    This data is on host2, and will start empty on another host:
-    PROJECT      SERVICE   DATA
-    web-shop_2   db        volume shop_data
-    web-shop_2   db        /srv/uploads
-    web-shop_2   db        /var/lib/rollcall-projects/web-shop_2/files/logs
-    Anonymous volumes of these services will start empty as well.
+    This data is on host2, and will start empty on another host unless you restore it:
+    PROJECT      SERVICE   DATA                                               BACKUP
+    web-shop_2   db        volume shop_data                                   no backup
+    web-shop_2   db        /srv/uploads                                       no backup
+    web-shop_2   db        /var/lib/rollcall-projects/web-shop_2/files/logs   no backup
+    The same applies to the anonymous volumes of these services.
 the plugin's commands for hosts abandon lets the service start elsewhere before the host has left the cluster:
   - - host2 is abandoned. If it returns, its services stay out of DNS and the private network.
     - 'Run "docker rollcall compose up -d" for: web-shop_2'

@@ -12,11 +12,11 @@ move tells how to restore the old copy if the target is lost, and starts no empt
 move ends on the target after the source is abandoned, whose other services start elsewhere:
   - |-
     Services on host2: web-shop_2/cache
-    This data is on host2, and will start empty on another host:
-    PROJECT      SERVICE   DATA
-    web-shop_2   cache     volume cache
-    web-shop_2   cache     /srv/cache
-    Anonymous volumes of these services will start empty as well.
+    This data is on host2, and will start empty on another host unless you restore it:
+    PROJECT      SERVICE   DATA           BACKUP
+    web-shop_2   cache     volume cache   no backup
+    web-shop_2   cache     /srv/cache     no backup
+    The same applies to the anonymous volumes of these services.
     host2 is abandoned. If it returns, its services stay out of DNS and the private network.
     To end the unfinished move, run "docker rollcall move web-shop_2 db host3".
     Run "docker rollcall compose up -d" for: web-shop_2
