@@ -112,11 +112,15 @@ describe('the example of PostgreSQL with Patroni', () => {
       const ending = once(insert, 'exit')
       const isWaiting = () => query(first, `SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'SyncRep'`) === '1'
       await until('the insert has ended or waits', () => insert.exitCode !== null || isWaiting(), patience)
-      // The death of a sender ends all sessions, as a crash of the host would.
-      for (const pid of stopped) process.kill(pid, 'SIGKILL')
-      await servers.get(first)?.signal('SIGTERM')
+      const postmaster = Number.parseInt(
+        readFileSync(join(cluster.folder, 'postgres-host1/data/postmaster.pid'), 'utf8'),
+        10,
+      )
+      const crash = servers.get(first)?.signal('SIGKILL')
+      servers.delete(first)
+      for (const pid of [postmaster, ...stopped]) process.kill(pid, 'SIGKILL')
+      await crash
       const [status] = await ending
-      // Patroni takes the former primary's entry away when that has ended, which may be a moment later.
       const primary = await until(
         'a replica is the primary',
         async () => (await found('primary')).find((each) => each !== first),
