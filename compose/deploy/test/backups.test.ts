@@ -272,7 +272,7 @@ describe('backups', () => {
     fs.rmSync(freezer())
     await bench.advance(hour)
     assertMentions(await failures(), 'password does not open')
-    assertMentions(await type('restore --yes shop db', 1), 'password does not open', 'found no backup')
+    assertMentions(await type('restore --yes shop db', 1), 'password does not open', 'no backup found')
   })
 
   it('are pruned only after a successful verification', async () => {

@@ -5,7 +5,7 @@ import { Refusal } from '../model/errors.ts'
 import type { Engine } from './engine.ts'
 
 export const recoveryNetwork = 'rollcall'
-/** Beside the network's placeholder. Other hosts store this address, so that they need no agent to find the container. */
+/** Next to the address of the network's placeholder. Other hosts store this address, so they can find the container without an agent. */
 const position = 253
 
 export async function recoveryAddress(engine: Engine): Promise<string> {

@@ -22,7 +22,7 @@ export async function startRecoveryContainer(engine: Engine, socket: string, nee
     Entrypoint: ['/usr/local/bin/init', 'INT TERM', ...recoveryProgram, 'run', socket],
     Env: ['MALLOC_ARENA_MAX=1'],
     HostConfig: {
-      // Through the host's root directory, the process also finds Docker's socket after Docker has created it anew.
+      // Through the host's root directory, the process also finds Docker's socket after Docker has recreated it.
       Binds: ['/:/host', ...(needsFences ? [`/proc/1/ns/net:${hostNetworkPath}`] : [])],
       NetworkMode: network,
       RestartPolicy: { Name: 'unless-stopped' },

@@ -67,7 +67,7 @@ export class TaskHistory {
     this.#save()
   }
 
-  /** Starts the task anew, as if the host had just been given it. */
+  /** Resets the task, as if the host had just been given it. */
   postpone(key: string): void {
     this.#states.delete(key)
     this.#states.set(key, this.stateOf(key))

@@ -23,7 +23,7 @@ backups explain bad arguments:
     - 'backup target --identity /key.pub sftp:ann@nas:/backups: /key.pub is not a private key of OpenSSH. Create a key with: ssh-keygen -t ed25519 -N "" -f backup-key'
     - 'restore shop: restore requires the names of a project and a service. See "docker rollcall --help"'
     - 'restore shop web: project shop has no service "web". Its services: db'
-    - 'restore shop db: found no backup of db. To list the backups, run "docker rollcall backup ls shop".'
+    - 'restore shop db: no backup found for db. To list the backups, run "docker rollcall backup ls shop".'
     - 'restore shop db --at yesterday: --at is "yesterday"; expected a time such as 2030-01-02T03:04:05Z or "2030-01-02 03:04", or an age such as 2h. See "docker rollcall --help"'
     - 'restore shop db --at: the option --at requires a value. See "docker rollcall --help"'
     - 'restore shop db --host host9: there is no host "host9". The hosts are host1, host2, host3.'

@@ -52,7 +52,7 @@ export const hostTokenPolicies: readonly HostTokenPolicy[] = [
     name: 'registrator',
     description: "Lets the registrator register a host's containers",
     rules: registratorRules + recoveryRules,
-    formerRules: [registratorRules, `${registratorRules}key_prefix "${replacedPrefix}" { policy = "read" }\n`],
+    formerRules: [registratorRules],
   },
   {
     name: 'distributed_app',

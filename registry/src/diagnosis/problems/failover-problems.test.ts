@@ -55,6 +55,11 @@ describe('the failover of services', () => {
     }
   })
 
+  it('is no problem after its removal, while the key waits for an unreachable standby', async () => {
+    const removed = { owner: '', standby: '', isArmed: false, isSuspended: true }
+    assert.deepEqual(await shop().after(removed, 11 * minute), [])
+  })
+
   it('reports a takeover with its loss, a missing standby, and a takeover that cannot happen', async () => {
     const { after } = shop()
     matchSnapshot([

@@ -85,15 +85,19 @@ export function projectStates(
     return hostContainers(host, reportOf(reports, host.node.name), listed, hasLeader)
   })
   const backups = backupsOf(included)
-  const ownershipOf = ({ project, service }: ContainerState) => ownerships?.get(`${project}/${service}`)
-  const isSucceeded = (container: ContainerState): boolean => {
+  const ownershipOf = ({ project, service }: ContainerState): Ownership | undefined => {
+    const ownership = ownerships?.get(`${project}/${service}`)
+    // After failover is turned off, the key stays without an owner until both hosts have removed their plans.
+    return ownership?.owner ? ownership : undefined
+  }
+  const hasSuccessor = (container: ContainerState): boolean => {
     const { owner = container.host, isStarting, isSuspended } = ownershipOf(container) ?? {}
     return owner !== container.host && !isStarting && !container.isOneOff && !isSuspended
   }
   return [...new Set(all.flatMap(({ projects }) => projects))].sort(collator.compare).map((name) => {
     const members = all.filter(({ projects }) => projects.includes(name))
     const containers = members.flatMap((host) =>
-      host.containers.filter((each) => each.project === name && !replaced?.has(each.id) && !isSucceeded(each)),
+      host.containers.filter((each) => each.project === name && !replaced?.has(each.id) && !hasSuccessor(each)),
     )
     const listing = announced
       .filter(({ projects }) => projects.includes(name))

@@ -44,7 +44,7 @@ export async function backupTarget(resources: Resources, recovery: RecoveryHosts
     if (added === undefined) return
     const target = { ...added, password: givenPassword() ?? former?.password ?? settings.password }
     const knownHosts = await recovery.call(tester, 'testTarget', target).catch((error) => {
-      const advice = `If the target has the backups of a former cluster, set ROLLCALL_BACKUP_PASSWORD to their password`
+      const advice = `If the target contains backups from a previous cluster, set ROLLCALL_BACKUP_PASSWORD to their password`
       throw new Refusal(
         `cannot use the target: ${messageOf(error).replace(/\.$/, '')}. Nothing was changed. ${advice}.`,
       )

@@ -157,7 +157,7 @@ async function list(resources: Resources, recovery: RecoveryHosts, args: string[
       404,
       `project ${project} has no service ${JSON.stringify(unknown)}. Its services: ${listOf(Object.keys(record.services))}`,
     )
-  else log(`Found no backup. ${record?.backups ? `The first backup begins a minute after "up".` : labelAdvice}`)
+  else log(`No backups found. ${record?.backups ? `The first backup starts one minute after "up".` : labelAdvice}`)
   for (const { name } of hosts.all.filter((host: Host) => hosts.failureOf(host)))
     log(`Warning: ${name} is unreachable, so its backups are not listed.`)
   for (const fault of faults) log(`Error: ${fault}`)

@@ -122,7 +122,7 @@ async function fetchFiles(
           : `To list the backups, run "docker rollcall backup ls ${project}"`
     throw new PluginError(
       404,
-      `found no backup of ${service}${dataHost && ` with the data of ${dataHost}`}. ${advice}.`,
+      `no backup found for ${service}${dataHost && ` with the data of ${dataHost}`}. ${advice}.`,
     )
   }
   const backup = chooseBackup(backups, at, Date.now())

@@ -49,7 +49,7 @@ export function chooseBackup(backups: readonly Backup[], at: Millis | undefined,
   const { project, service } = newest
   throw new Refusal(
     [
-      `${service} was deployed anew at ${timeText(newest.epoch * 1000)}, perhaps with empty data. Add one of these to "docker rollcall restore ${project} ${service}":`,
+      `${service} was redeployed at ${timeText(newest.epoch * 1000)}, perhaps with empty data. Add one of these to "docker rollcall restore ${project} ${service}":`,
       ...choices
         .map((each) => `  --at ${describeBackup(each, now)} has the data since ${timeText(each.epoch * 1000)}`)
         .reverse(),

@@ -73,7 +73,7 @@ describe('the choice of a backup', () => {
     )
   })
 
-  it('is left to the user for a day after the service was deployed anew', () => {
+  it('is left to the user for a day after the service was redeployed', () => {
     const backups = [backup(30, 50), backup(1, 2, true)]
     assert.throws(
       () => chooseBackup(backups, undefined, now),

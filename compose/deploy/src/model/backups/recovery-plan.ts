@@ -31,7 +31,7 @@ export interface BackupSettings {
 export interface FurtherTarget {
   /** In restic's syntax. Each repository is a directory below this URL. */
   url: string
-  /** Differs from the cluster's password if the target has the backups of a former cluster. */
+  /** Differs from the cluster's password if the target has the backups of a previous cluster. */
   password: string
   /** The credentials for S3. */
   environment: Record<string, string>
@@ -52,7 +52,7 @@ export const repositoryNameOf = ({ project, service, dataHost }: DataSet): strin
   `${project}.${service}${dataHost && `@${dataHost}`}`
 
 export interface BackupJob extends DataSet {
-  /** Begins anew with each deployment of new data, move and restore. The time of that beginning, in seconds. */
+  /** When the data was first deployed, or last moved or restored, in seconds. */
   epoch: number
   /** Whether the epoch began with a deployment, and so perhaps with empty data. */
   isNew: boolean

@@ -66,13 +66,13 @@ export function directoryNameOf(target: string, containerNumber = 1): string {
 
 export const sizeOf = ({ sizes }: SnapshotFacts): number => Object.values(sizes).reduce((sum, each) => sum + each, 0)
 
-/** A former owner can upload after a restore, so the epoch outranks the time. */
+/** The old host can still upload after a restore, so the epoch takes precedence over the time. */
 export const newestFirst = (one: SnapshotFacts, other: SnapshotFacts): number =>
   other.epoch - one.epoch || other.at - one.at
 
 const formerEpochAge: Millis = 28 * 86_400_000
 
-/** The data may have been deployed anew by mistake, so newer backups must not displace those from before. */
+/** The data may have been redeployed empty by mistake, so newer backups must not cause the earlier backups to be pruned. */
 export function protectedEpochs(snapshots: readonly SnapshotFacts[], now: Millis): number[] {
   const newest = Math.max(...snapshots.map(({ epoch }) => epoch))
   return [...new Set(snapshots.flatMap(({ epoch, at }) => (epoch < newest && now - at < formerEpochAge ? epoch : [])))]

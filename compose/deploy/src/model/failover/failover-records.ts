@@ -21,7 +21,7 @@ export interface FailoverAssignment {
   paths: string[]
 }
 
-/** The hosts change the owner without the plugin, so the ownership outranks the record. @returns whether the record has changed */
+/** The hosts change the owner without the plugin, so the ownership takes precedence over the record. @returns whether the record has changed */
 export function followTakeover(record: ProjectRecord, service: string, ownership: Ownership | undefined): boolean {
   const assignment = record.failovers?.[service]
   if (!assignment || !ownership || ownership.isStarting || ownership.epoch <= assignment.epoch) return false

@@ -2,8 +2,7 @@
  * What one deployment does with its project's backups. At its end, each involved host gets the plan that follows from the containers. A
  * project without backups, and an unchanged plan, start no helper.
  */
-import { hash } from 'node:crypto'
-import { recoveryService } from 'registry/backup-reports'
+
 import { replacedKey } from 'registry/replaced-containers'
 import type { Host } from '../../engine/hosts.ts'
 import { recoveryAddress } from '../../engine/recovery-address.ts'
@@ -23,8 +22,7 @@ import type { Deployment } from '../projects/deployment.ts'
 import type { ProjectModel } from '../projects/project-planner.ts'
 import { containersOf } from '../projects/project-state.ts'
 import { type BackedUpData, backedUpData, companionsOf, serviceOf } from './backed-up-data.ts'
-
-const hashOf = (value: unknown): string => hash('sha256', JSON.stringify(value)).slice(0, 16)
+import { hasRecoveryProcess, planHashOf } from './host-processes.ts'
 
 export class ProjectBackups {
   readonly recovery: RecoveryHosts
@@ -197,11 +195,12 @@ export class ProjectBackups {
     const outdated = resources.hosts.all.flatMap((host) => {
       if (!(host.name in hashes) || state.unobservedHosts.includes(host.name)) return []
       const plan = this.#planOf(host, data)
-      const hash = hashOf([plan, version, assignments.map((each) => each.receiver?.name === host.name && each.hash)])
-      const isRunning = state.otherContainers.some(
-        (each) =>
-          each.host === host && each.value.Names.includes(`/${recoveryService}`) && each.value.State === 'running',
-      )
+      const hash = planHashOf([
+        plan,
+        version,
+        assignments.map((each) => each.receiver?.name === host.name && each.hash),
+      ])
+      const isRunning = hasRecoveryProcess(state, host)
       return hash === hashes[host.name] && isRunning && !this.#rewritesPlans ? [] : { host, plan, hash }
     })
     if (outdated.length === 0) return
@@ -258,7 +257,7 @@ export class ProjectBackups {
     const receiver = (await this.#resources.hosts.reachable()).find(({ name }) => name === assignment?.receiver?.name)
     if (assignment === undefined || receiver === undefined || data.dataHost !== '') return
     const [latest, services] = [await this.#latestRevision(), companionsOf(state, data)]
-    const sentImages = hashOf([receiver.name, services.map((service) => latest?.services[service]?.images)])
+    const sentImages = planHashOf([receiver.name, services.map((service) => latest?.services[service]?.images)])
     if (sentImages === assignment.sentImages) return
     await revisions.provideImages(receiver, services)
     assignment.sentImages = sentImages

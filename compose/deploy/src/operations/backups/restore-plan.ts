@@ -67,7 +67,7 @@ export async function planRestore(
   if (backups.length === 0)
     throw new PluginError(
       404,
-      `found no backup of ${service}. To list the backups, run "docker rollcall backup ls ${state.name}".`,
+      `no backup found for ${service}. To list the backups, run "docker rollcall backup ls ${state.name}".`,
     )
   const now = Date.now()
   const backup = chooseBackup(backups, request.at, now)

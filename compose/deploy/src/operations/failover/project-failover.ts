@@ -2,8 +2,8 @@
  * What one deployment does with the failover of its project's services. The first change to a service suspends its failover, and the end of
  * the deployment gives both hosts new plans. An interrupted or failed update therefore leaves no standby that would start the old version.
  */
-import { hash, randomBytes } from 'node:crypto'
-import { recoveryService } from 'registry/backup-reports'
+
+import { randomBytes } from 'node:crypto'
 import type { Ownership } from 'registry/ownership'
 import type { Host } from '../../engine/hosts.ts'
 import { recoveryAddress } from '../../engine/recovery-address.ts'
@@ -21,6 +21,7 @@ import { changeOwnership, readOwnership } from '../../store/ownership-records.ts
 import { inRegistry } from '../../store/records.ts'
 import { readRevisions } from '../../store/revision-records.ts'
 import { serviceOf } from '../backups/backed-up-data.ts'
+import { hasRecoveryProcess, planHashOf } from '../backups/host-processes.ts'
 import type { Deployment } from '../projects/deployment.ts'
 import { containersOf } from '../projects/project-state.ts'
 import { modelOf } from '../relocation/container-model.ts'
@@ -30,7 +31,7 @@ import { fingerprintOf } from '../revisions/capture.ts'
 import { prepareHosts } from './host-plans.ts'
 import { obstacleText, type ServiceChoice, standbyChoices } from './standby-choices.ts'
 
-interface Wish {
+interface RequestedStandby {
   original: Original
   choice: ServiceChoice
   /** Undefined if the container is not that of the latest revision. */
@@ -46,7 +47,7 @@ export class ProjectFailover {
   readonly #deployment: Deployment
   readonly #queues = new SerialQueues()
   readonly #suspended = new Set<string>()
-  readonly #wishes = new Map<string, Wish>()
+  readonly #requested = new Map<string, RequestedStandby>()
 
   constructor(resources: Resources, deployment: Deployment) {
     this.#resources = resources
@@ -103,7 +104,7 @@ export class ProjectFailover {
         const isCurrent =
           entry?.fingerprint === fingerprintOf(containersOf(state, service)) && !record.services[service]?.hasChanged
         const original = originals.find(({ identity }) => identity.service === service) as Original
-        this.#wishes.set(service, {
+        this.#requested.set(service, {
           original,
           choice,
           revision: latest && entry && isCurrent ? { number: latest.number, entry } : undefined,
@@ -116,7 +117,7 @@ export class ProjectFailover {
 
   /** The host that must receive the backups of the service. */
   standbyOf(service: string): Host | undefined {
-    const { standby = '' } = this.#wishes.get(service)?.choice ?? {}
+    const { standby = '' } = this.#requested.get(service)?.choice ?? {}
     return this.#observed([standby])[0]
   }
 
@@ -124,19 +125,19 @@ export class ProjectFailover {
   async conclude(): Promise<void> {
     const { record } = this.#deployment.state
     if (record.move || record.restore || this.failures.length > 0) return
-    for (const service of union([...this.#wishes.keys()], Object.keys(record.failovers ?? {}))) {
-      const wish = this.#wishes.get(service)
-      await (wish ? this.#arrange(service, wish) : this.#withdraw(service)).catch((error) =>
+    for (const service of union([...this.#requested.keys()], Object.keys(record.failovers ?? {}))) {
+      const requested = this.#requested.get(service)
+      await (requested ? this.#arrange(service, requested) : this.#withdraw(service)).catch((error) =>
         this.#fail(`cannot prepare the standby of ${service}: ${messageOf(error)}`),
       )
     }
     if (Object.keys(record.failovers ?? {}).length === 0) delete record.failovers
   }
 
-  async #arrange(service: string, { original, choice, revision }: Wish): Promise<void> {
+  async #arrange(service: string, { original, choice, revision }: RequestedStandby): Promise<void> {
     const { registry, inform } = this.#resources
     const deployment = this.#deployment
-    const { name: project, record, otherContainers } = deployment.state
+    const { name: project, record } = deployment.state
     const { host: owner, summary } = original
     const [standby] = revision ? this.#observed([choice.standby]) : []
     const backup = choice.hasData ? record.backups?.[unitNameOf({ project, service })] : undefined
@@ -144,7 +145,7 @@ export class ProjectFailover {
     const { ownership } = await inRegistry(() => readOwnership(registry, project, service))
     // A takeover is under way.
     if (ownership && before && ownership.epoch > before.epoch && !ownership.isSuspended) return
-    const wanted = hashOf([
+    const wanted = planHashOf([
       revision?.entry.hash,
       summary.Id,
       choice.standby,
@@ -152,11 +153,7 @@ export class ProjectFailover {
       backup?.epoch,
       record.services[service]?.defaultBackup,
     ])
-    const hasProcess = (host: Host): boolean =>
-      otherContainers.some(
-        (each) =>
-          each.host === host && each.value.Names.includes(`/${recoveryService}`) && each.value.State === 'running',
-      )
+    const hasProcess = (host: Host): boolean => hasRecoveryProcess(deployment.state, host)
     const isInForce =
       ownership !== undefined && !ownership.isSuspended && ownership.epoch === before?.epoch && before.hash !== ''
     if (choice.obstacle) this.#fail(obstacleText(service, choice.obstacle))
@@ -211,7 +208,7 @@ export class ProjectFailover {
     await this.#release(service, hosts.slice(0, plans.length))
   }
 
-  /** The service is gone, or asks for failover no more. */
+  /** The service is gone, or no longer asks for failover. */
   async #withdraw(service: string): Promise<void> {
     const { record, unobservedHosts } = this.#deployment.state
     const assignment = record.failovers?.[service] as FailoverAssignment
@@ -228,13 +225,10 @@ export class ProjectFailover {
     await this.#release(service, [])
     const isFinished = Object.keys(assignment.hosts).length === 0
     // A host that returns must learn that it is not the owner.
-    await this.#change(service, (former) =>
-      isFinished
-        ? undefined
-        : former && former.owner === ''
-          ? former
-          : former && { ...former, owner: '', standby: '', isStarting: false },
-    )
+    await this.#change(service, (former) => {
+      if (isFinished) return undefined
+      return former?.owner ? { ...former, owner: '', standby: '', isStarting: false } : former
+    })
     if (isFinished) delete record.failovers?.[service]
     else Object.assign(assignment, { owner: '', standby: '', hash: '', mounts: [] })
   }
@@ -274,5 +268,3 @@ export class ProjectFailover {
     this.#deployment.warn(message)
   }
 }
-
-const hashOf = (value: unknown): string => hash('sha256', JSON.stringify(value)).slice(0, 16)

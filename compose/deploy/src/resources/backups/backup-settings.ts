@@ -71,5 +71,5 @@ export async function changeSettings(
   }
 }
 
-/** The password of a former cluster. restic also trims a password from a file. */
+/** The password of a previous cluster. restic also trims a password from a file. */
 export const givenPassword = (): string | undefined => process.env.ROLLCALL_BACKUP_PASSWORD?.trim() || undefined
