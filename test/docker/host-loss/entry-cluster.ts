@@ -32,9 +32,9 @@ export class EntryCluster extends DeployCluster {
     this.pebble = new Pebble(this.hosts)
   }
 
-  /** Sets up all hosts with one command. @returns its output */
-  async join(): Promise<string> {
-    const { hosts, network } = this
+  /** Starts the ACME server, and hosts that have the images and belong to no cluster. */
+  async prepare(): Promise<void> {
+    const { hosts } = this
     await this.startHosts()
     importTraefik(hosts, names)
     buildEntryImage(hosts)
@@ -44,6 +44,12 @@ export class EntryCluster extends DeployCluster {
     for (const host of ['host2', 'host3'] as const)
       this.#writeBootScript(host, 'mkdir -p /var/local/opt && mount --bind /var/local/opt /opt')
     this.#writeBootScript('host1', '')
+  }
+
+  /** Sets up all hosts with one command. @returns its output */
+  async join(): Promise<string> {
+    const { network } = this
+    await this.prepare()
     const options = `--secure --network --with traefik --https you@example.com --floating-ip ${floatingAddress}`
     const output = await this.type(
       `${this.pebble.variables} ${network.script('host1', 'join.sh')} ${options} root@host2 root@host3 2>&1`,
