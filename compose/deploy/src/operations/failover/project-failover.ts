@@ -134,8 +134,10 @@ export class ProjectFailover {
     if (Object.keys(record.failovers ?? {}).length === 0) delete record.failovers
   }
 
-  async #arrange(service: string, { original, choice, revision }: RequestedStandby): Promise<void> {
-    const { registry, inform } = this.#resources
+  /** Replaces the hosts' plans only if they are outdated. */
+  async #arrange(service: string, requested: RequestedStandby): Promise<void> {
+    const { original, choice, revision } = requested
+    const { registry } = this.#resources
     const deployment = this.#deployment
     const { name: project, record } = deployment.state
     const { host: owner, summary } = original
@@ -164,11 +166,25 @@ export class ProjectFailover {
     if (isInForce && revision && !standby && waitsForStandby) return
     const hosts = [owner, ...(standby ? [standby] : [])]
     if (isInForce && wanted === before.hash && hosts.every(hasProcess)) return this.#release(service, hosts)
+    const epoch = Math.max(ownership?.epoch ?? 0, before?.epoch ?? 0, Math.floor(Date.now() / 1000)) + 1
+    await this.#replacePlans(service, requested, hosts, { epoch, hash: wanted })
+  }
 
+  /** @param hosts the owner, and the standby if there is one */
+  async #replacePlans(
+    service: string,
+    { original, choice, revision }: RequestedStandby,
+    hosts: readonly Host[],
+    { epoch, hash }: Pick<FailoverAssignment, 'epoch' | 'hash'>,
+  ): Promise<void> {
+    const deployment = this.#deployment
+    const { name: project, record } = deployment.state
+    const { host: owner, summary } = original
+    const [, standby] = hosts
+    const before = record.failovers?.[service]
     await this.suspend(service)
     const addresses = { ...before?.hosts }
     for (const { name, engine } of hosts) addresses[name] = await recoveryAddress(engine)
-    const epoch = Math.max(ownership?.epoch ?? 0, before?.epoch ?? 0, Math.floor(Date.now() / 1000)) + 1
     const assignment: FailoverAssignment = {
       ...{ epoch, owner: owner.name, standby: standby?.name ?? '', hosts: addresses, hash: '' },
       ...{ mounts: mountsInLabels(summary.Labels), volumes: namedVolumesOf(summary), paths: dataPathsOf(summary, '') },
@@ -202,9 +218,9 @@ export class ProjectFailover {
     }))
     for (const [at, plan] of [...plans.entries()].reverse()) await this.#call(hosts[at] as Host, plan, plan)
     this.#suspended.delete(service)
-    if (plans.length > 1 || choice.obstacle) assignment.hash = wanted
+    if (plans.length > 1 || choice.obstacle) assignment.hash = hash
     if (plans.length > 1 && (before?.standby !== standby?.name || before?.owner !== owner.name))
-      inform?.(`${standby?.name} stands by for ${service}, which runs on ${owner.name}`)
+      this.#resources.inform?.(`${standby?.name} stands by for ${service}, which runs on ${owner.name}`)
     await this.#release(service, hosts.slice(0, plans.length))
   }
 

@@ -4,7 +4,6 @@ import { type Client, textOf } from 'registry/client'
 import type { Index, Millis } from 'registry/model'
 import { lossText, type Ownership, ownershipKey, ownershipText, parseOwnership, takeoversMax } from 'registry/ownership'
 import type { BackupJob, ReceivedBackup } from '../../model/backups/recovery-plan.ts'
-import { messageOf } from '../../model/errors.ts'
 import { type FailoverPlan, fixedAddressesOf, unitNameOf } from '../../model/failover/failover-plan.ts'
 import {
   type Decision,
@@ -15,6 +14,7 @@ import {
 } from '../../model/failover/ownership-machine.ts'
 import type { RecoveryContext } from '../context.ts'
 import { retireContainers } from '../old-data.ts'
+import { BackgroundSteps } from './background-steps.ts'
 import { type HeartbeatLink, signed, verified } from './heartbeats.ts'
 import { keepPlaceholder, removePlaceholder } from './placeholder.ts'
 import { awaitsPermit, createSuccessor, grantPermit } from './service-container.ts'
@@ -60,9 +60,7 @@ export class FailoverUnit {
   readonly #sender = randomBytes(8).toString('hex')
   readonly #state: UnitState
   readonly #data: StandbyData | undefined
-  readonly #running = new Map<string, Promise<void>>()
-  readonly #startedAt = new Map<string, Millis>()
-  readonly #failures = new Map<string, string>()
+  readonly #steps: BackgroundSteps
   #savedText = ''
   #backupRole = ''
   #seenRunningAt: Millis
@@ -79,6 +77,7 @@ export class FailoverUnit {
     this.#context = context
     this.#services = services
     this.#name = unitNameOf(plan)
+    this.#steps = new BackgroundSteps(context, this.#name)
     const stored = context.files.unitState(this.#name)
     // A new standby may still have the container of a former plan.
     const initial = {
@@ -154,21 +153,21 @@ export class FailoverUnit {
     this.#followFence(decision, now)
     this.#sendHeartbeat(now)
     if (machine.isStopping) return
-    this.#attempt('inspect the container', intervals.inspect, () => this.#inspect())
-    if (wantsRead) this.#attempt('read the owner', intervals.read, () => this.#read())
+    this.#steps.attempt('inspect the container', intervals.inspect, () => this.#inspect())
+    if (wantsRead) this.#steps.attempt('read the owner', intervals.read, () => this.#read())
     if (write && (isSaved || !write.ownership.isStarting))
-      this.#attempt('change the owner', intervals.write, () => this.write(write.ownership, write.index))
+      this.#steps.attempt('change the owner', intervals.write, () => this.write(write.ownership, write.index))
     const isOpen = !plan.isExclusive || (this.#fence.applied ?? 0) > now
-    const retry = (purpose: string): Millis => (this.#failures.has(purpose) ? intervals.retry : 0)
+    const retry = (purpose: string): Millis => (this.#steps.failures.has(purpose) ? intervals.retry : 0)
     if (this.#isBusy) return
-    if (action === 'start' && isOpen && isSaved) this.#attempt('start', retry('start'), () => this.#start())
-    else if (action === 'retire') this.#attempt('retire', retry('retire'), () => this.#retire())
+    if (action === 'start' && isOpen && isSaved) this.#steps.attempt('start', retry('start'), () => this.#start())
+    else if (action === 'retire') this.#steps.attempt('retire', retry('retire'), () => this.#retire())
     else if (keepsPlaceholder)
-      this.#attempt('prepare', this.#hasPlaceholder === false ? retry('prepare') : intervals.standby, () =>
+      this.#steps.attempt('prepare', this.#hasPlaceholder === false ? retry('prepare') : intervals.standby, () =>
         this.#prepare(),
       )
     else if (this.#hasPlaceholder !== false && machine.index > 0 && !machine.isOwner)
-      this.#attempt('dismiss', retry('dismiss'), () => this.#dismiss())
+      this.#steps.attempt('dismiss', retry('dismiss'), () => this.#dismiss())
   }
 
   /** Whether the standby has promised to wait, and the fence allows for that. */
@@ -180,8 +179,8 @@ export class FailoverUnit {
   }
 
   /** Resolves when no step is running. */
-  async settled(): Promise<void> {
-    while (this.#running.size > 0) await Promise.all(this.#running.values())
+  settled(): Promise<void> {
+    return this.#steps.settled()
   }
 
   /** Changes the key, unless another write was faster. */
@@ -200,14 +199,16 @@ export class FailoverUnit {
   }
 
   get #isBusy(): boolean {
-    return ['start', 'retire', 'prepare', 'dismiss'].some((purpose) => this.#running.has(purpose))
+    return ['start', 'retire', 'prepare', 'dismiss'].some((purpose) => this.#steps.isRunning(purpose))
   }
 
   #facts(): Facts {
     const { host, now, clock } = this.#context
     const { machine } = this
     const failed = (purpose: string, text: string): string =>
-      this.#failures.has(purpose) ? `${host} cannot ${text}: ${this.#failures.get(purpose)}`.slice(0, 400) : ''
+      this.#steps.failures.has(purpose)
+        ? `${host} cannot ${text}: ${this.#steps.failures.get(purpose)}`.slice(0, 400)
+        : ''
     const remaining = machine.promisedUntil - clock()
     if (remaining <= 0 && !machine.saved.isActive) this.#state.writesEnd ??= now() + remaining
     const asStandby = (): string =>
@@ -239,7 +240,7 @@ export class FailoverUnit {
       this.#savedText = text
       return true
     } catch (error) {
-      this.#noteFailure('save the role', error)
+      this.#steps.noteFailure('save the role', error)
       return false
     }
   }
@@ -260,24 +261,28 @@ export class FailoverUnit {
     const until = machine.isOwner || this.#container !== 'missing' ? openUntil : Infinity
     if (until === undefined) return
     if (plan.isExclusive && machine.isOwner && until > now && (until === Infinity || (this.#fence.applied ?? 0) > now))
-      this.#attempt('grant the permit', intervals.inspect, () => this.#permit())
+      this.#steps.attempt('grant the permit', intervals.inspect, () => this.#permit())
     const addresses = plan.isExclusive && plan.container ? fixedAddressesOf(plan.container.request) : []
     if (addresses.length === 0 && !this.#state.hasFence) {
       this.#fence = { latest: until, applied: until }
       return
     }
-    const isChanged = until !== this.#fence.applied && !this.#failures.has('set the fence')
-    this.#attempt('set the fence', isChanged ? 0 : until < now ? intervals.inspect : intervals.fence, async () => {
-      this.#state.hasFence = true
-      this.#fence.latest = Math.max(this.#fence.latest, until)
-      const start = clock()
-      await (addresses.length > 0 ? fences.set(this.#name, addresses, until - start) : fences.remove(this.#name))
-      if (addresses.length === 0) delete this.#state.hasFence
-      // The kernel counts from the moment of the call, which a busy host may have delayed.
-      const delay = clock() - start
-      this.#fence =
-        delay < timing.margin / 2 ? { latest: until, applied: until } : { latest: until + delay, applied: undefined }
-    })
+    const isChanged = until !== this.#fence.applied && !this.#steps.failures.has('set the fence')
+    this.#steps.attempt(
+      'set the fence',
+      isChanged ? 0 : until < now ? intervals.inspect : intervals.fence,
+      async () => {
+        this.#state.hasFence = true
+        this.#fence.latest = Math.max(this.#fence.latest, until)
+        const start = clock()
+        await (addresses.length > 0 ? fences.set(this.#name, addresses, until - start) : fences.remove(this.#name))
+        if (addresses.length === 0) delete this.#state.hasFence
+        // The kernel counts from the moment of the call, which a busy host may have delayed.
+        const delay = clock() - start
+        this.#fence =
+          delay < timing.margin / 2 ? { latest: until, applied: until } : { latest: until + delay, applied: undefined }
+      },
+    )
   }
 
   async #permit(): Promise<void> {
@@ -318,7 +323,7 @@ export class FailoverUnit {
     if (container) await keepPlaceholder(this.#context, this.plan, container.request)
     await this.#data?.refresh()
     this.#hasPlaceholder = true
-    this.#failures.delete('start')
+    this.#steps.failures.delete('start')
   }
 
   async #dismiss(): Promise<void> {
@@ -363,7 +368,7 @@ export class FailoverUnit {
       }
       throw error
     }
-    this.#failures.delete('start')
+    this.#steps.failures.delete('start')
     this.#setContainer(id)
     const { current, index } = machine
     if (!current?.isStarting || current.epoch !== epoch) return
@@ -374,7 +379,7 @@ export class FailoverUnit {
     // A failure of this write is no failure of the start.
     await this.write({ ...current, isStarting: false, isLossless: false, isReturn: false, takeovers }, index).then(
       () => log('warn', `${this.#name} runs on this host. ${isReturn ? current.reason : lossText(takeover)}`),
-      (error) => this.#noteFailure('change the owner', error),
+      (error) => this.#steps.noteFailure('change the owner', error),
     )
   }
 
@@ -382,28 +387,6 @@ export class FailoverUnit {
     this.#state.containerId = id
     this.#container = id === undefined ? 'missing' : 'running'
     this.#seenRunningAt = this.#context.clock()
-  }
-
-  /** Starts the step unless it is running, or has begun within the interval. @param purpose completes "cannot …" */
-  #attempt(purpose: string, interval: Millis, work: () => Promise<void>): void {
-    const now = this.#context.clock()
-    if (this.#running.has(purpose) || now - (this.#startedAt.get(purpose) ?? -Infinity) < interval) return
-    this.#startedAt.set(purpose, now)
-    const result = work().then(
-      () => void this.#failures.delete(purpose),
-      (error) => this.#noteFailure(purpose, error),
-    )
-    this.#running.set(
-      purpose,
-      result.finally(() => this.#running.delete(purpose)),
-    )
-  }
-
-  #noteFailure(purpose: string, error: unknown): void {
-    const message = messageOf(error).replace(/\.$/, '')
-    if (!this.#failures.has(purpose))
-      this.#context.log('warn', `${this.#name}: cannot ${purpose}, retrying: ${message}`)
-    this.#failures.set(purpose, message)
   }
 }
 
