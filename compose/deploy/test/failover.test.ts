@@ -1,11 +1,13 @@
 /** The plugin and the recovery processes together. `ownership-machine.test.ts` has the faults of the protocol. */
 import assert from 'node:assert/strict'
+import { withSwappedHosts } from 'registry/ownership'
 import { byEffort } from '../../../test/effort.ts'
 import { assertMentions } from '../../../test/mentions.ts'
 import { matchSnapshot } from '../../../test/snapshot.ts'
 import { abandon } from '../src/cli/commands/abandon.ts'
 import { drain } from '../src/cli/commands/drain.ts'
 import { failover } from '../src/cli/commands/failover.ts'
+import { changeOwnership } from '../src/store/ownership-records.ts'
 import { database } from './backup-bench.ts'
 import { FailoverBench } from './failover-bench.ts'
 import { type Services, web } from './rolling-projects.ts'
@@ -242,6 +244,22 @@ describe('failover', () => {
     assert.deepEqual([bench.running('db'), bench.contents('host2')], [['host2 v1'], ['newest', 'newest']])
   })
 
+  it('starts from the backup if a former owner gets the service back before it could remove its container', async () => {
+    await upWithBackup()
+    bench.engineOf('host2').failing = /^DELETE/
+    assert.equal(await failOver('db'), 0)
+    await bench.pass(5)
+    bench.write('host3', 'newest')
+    await bench.advance(300_000)
+    bench.cutPower('host3')
+    await changeOwnership(bench.agent.client, 'shop', 'db', (ownership) => withSwappedHosts(ownership!))
+    await bench.pass(30)
+    assert.deepEqual(bench.running('db'), [])
+    bench.engineOf('host2').failing = undefined
+    await bench.pass(6)
+    assert.deepEqual([bench.running('db'), bench.contents('host2')], [['host2 v1'], ['newest', 'newest']])
+  })
+
   it('restores the data once while the start keeps failing, also across a restart of the standby', async () => {
     await upWithBackup()
     bench.cutPower('host2')
@@ -296,6 +314,16 @@ describe('failover', () => {
     bench.restic.intercept = () => {}
     assert.equal(await failOver('db'), 0, bench.report())
     assert.deepEqual([bench.running('db'), bench.contents('host3')], [['host3 v1'], ['later', 'later']])
+  })
+
+  it('by hand starts the service again if the user interrupts the last backup', async () => {
+    await upWithBackup()
+    const ofMocha = process.listeners('SIGINT')
+    const ofCommand = () => process.listeners('SIGINT').filter((each) => !ofMocha.includes(each))
+    bench.restic.intercept = (call) => call.startsWith('upload') && ofCommand()[0]?.('SIGINT')
+    assert.equal(await failOver('db'), 1)
+    assertMentions(bench.log, 'interrupted', 'db stays on host2')
+    assert.deepEqual([bench.running('db'), ofCommand()], [['host2 v1'], []])
   })
 
   it('by hand returns the service with its own data if the standby cannot read the backup', async () => {

@@ -21,6 +21,7 @@ import { changeOwnership, readOwnership } from '../../store/ownership-records.ts
 import { inRegistry } from '../../store/records.ts'
 import { parseOperands, UsageError } from '../command-line.ts'
 import { confirm } from '../confirmation.ts'
+import { deferInterruption } from '../interruption.ts'
 import { requireProject } from './backup.ts'
 
 const pollInterval: Millis = 250
@@ -95,14 +96,18 @@ async function handOver(
   await confirm('Continue?', isConfirmed)
 
   const stopped = hasData && owner && current ? { host: owner, id: current.container.Id } : undefined
+  const interruption = deferInterruption('failover', log)
   try {
     if (stopped) {
       log(`Stopping ${service} on ${stopped.host.name}`)
       await stopped.host.engine.containers.stop(stopped.id)
+      interruption.signal.throwIfAborted()
+      // The service must stay stopped until its data has been copied, also after an interruption.
       const { failures } = await backups.recovery.call(stopped.host, 'backUp', set)
       if (failures[standby.name] !== '') throw new Refusal(`the last backup has failed: ${failures[standby.name]}`)
     }
     await deployment.confirmLock()
+    interruption.signal.throwIfAborted()
     await inRegistry(() =>
       changeOwnership(registry, project, service, (ownership) => {
         if (ownership?.epoch === before.epoch && !ownership.isSuspended && (ownership.isArmed || !owner || hasData))
@@ -115,17 +120,31 @@ async function handOver(
     if (stopped && (await read().catch(() => before)).epoch === before.epoch)
       await stopped.host.engine.containers.start(stopped.id)
     throw new Refusal(`${messageOf(error).replace(/\.$/, '')}. ${service} stays on ${before.owner}.`)
+  } finally {
+    interruption.end()
   }
+  return untilTakenOver(resources, set, standby, read, owner !== undefined)
+}
+
+/** @param canReturn whether the former owner is alive, and takes the service back after a failure */
+async function untilTakenOver(
+  resources: Resources,
+  { project, service }: { project: string; service: string },
+  standby: Host,
+  read: () => Promise<Ownership>,
+  canReturn: boolean,
+): Promise<Ownership> {
+  const { clock, log } = resources
   log(`Waiting for ${standby.name}`)
   for (let failedAt = clock.now(); ; await clock.pause(pollInterval)) {
     const after = await read()
-    if (after.owner === before.owner)
+    if (after.owner !== standby.name)
       throw new Refusal(
-        `${standby.name} could not start ${service}, so the service returns to ${before.owner}. For the cause, run "docker logs ${recoveryService}" on ${standby.name}.`,
+        `${standby.name} could not start ${service}, so the service returns to ${after.owner}. For the cause, run "docker logs ${recoveryService}" on ${standby.name}.`,
       )
     // A return takes a few seconds.
     failedAt = after.reason === '' ? clock.now() : failedAt
-    if (after.isStarting && after.reason !== '' && clock.now() - failedAt >= (owner ? armingTimeout : 0))
+    if (after.isStarting && after.reason !== '' && clock.now() - failedAt >= (canReturn ? armingTimeout : 0))
       throw new Refusal(`${after.reason}. ${standby.name} keeps trying.`)
     if (resources.hosts.failureOf(standby)) throw resources.hosts.failureOf(standby)
     if (after.isStarting) continue

@@ -21,6 +21,7 @@ import { checkMove } from '../../operations/relocation/suitability.ts'
 import { resourcesOf } from '../../resources/resources.ts'
 import { parseOperands, UsageError } from '../command-line.ts'
 import { confirm } from '../confirmation.ts'
+import { deferInterruption } from '../interruption.ts'
 import { hostNamed } from './hosts.ts'
 
 interface Order {
@@ -39,17 +40,8 @@ export async function move(cluster: Cluster, args: string[], resources = resourc
   const disks = new Map<Host, HostDisk>()
   const diskOf = (host: Host): HostDisk =>
     disks.get(host) ?? (disks.set(host, HostDisk.of(host, `rollcall-move-${project}`, 'host')).get(host) as HostDisk)
-  const cancellation = new AbortController()
-  const context: MoveContext = { resources, deployment, diskOf, signal: cancellation.signal }
-  const signals = new Set<string>()
-  const onSignal = (signal: string): void => {
-    // Docker may pass Ctrl-C on as SIGTERM, so only a repeated signal means impatience.
-    if (signals.has(signal) || deployment.state.record.move === undefined) process.exit(130)
-    signals.add(signal)
-    if (cancellation.signal.aborted) return
-    cluster.log('\nInterrupted. Waiting until the service runs on one of the hosts.')
-    cancellation.abort(new Refusal('the move was interrupted'))
-  }
+  const interruption = deferInterruption('move', cluster.log, () => deployment.state.record.move === undefined)
+  const context: MoveContext = { resources, deployment, diskOf, signal: interruption.signal }
   const approve: Order['approve'] = async (lines, conflicts, originals) => {
     const services = listOf(originals.map(({ identity }) => identity.service))
     if (conflicts.length > 0)
@@ -61,7 +53,6 @@ export async function move(cluster: Cluster, args: string[], resources = resourc
     for (const { identity, details } of originals)
       await deployment.history.attempt(identity.service, details.Config.Image, details.Image, target)
   }
-  process.on('SIGINT', onSignal).on('SIGTERM', onSignal)
   try {
     const unfinished = deployment.state.record.move
     if (unfinished !== undefined) {
@@ -71,7 +62,7 @@ export async function move(cluster: Cluster, args: string[], resources = resourc
       const mover = new Mover(context, unfinished)
       if ((await settle(context, unfinished, mover, mover.resume())) === 'moved') return 0
       await deployment.observe()
-      cancellation.signal.throwIfAborted()
+      interruption.signal.throwIfAborted()
     }
     await moveService(context, { service, target, approve })
     return 0
@@ -81,7 +72,7 @@ export async function move(cluster: Cluster, args: string[], resources = resourc
   } finally {
     await Promise.all([...disks.values()].map((disk) => disk.close()))
     await deployment.end()
-    process.off('SIGINT', onSignal).off('SIGTERM', onSignal)
+    interruption.end()
   }
 }
 
