@@ -35,7 +35,7 @@
 #   scripts/soak.sh sequences [SEEDS]  random commands from two checkouts, with plain Compose and with the plugin, compared (default 1-30, or such as 3,20-25; as root)
 #   scripts/soak.sh deploy-speed [ROUNDS [--unchanged]]  `up` of ten services with the plugin over ssh, and on one engine with Docker's ssh:// (default 5; as root)
 #   scripts/soak.sh updates [PROGRAM]  ten updates, broken versions and a drain under load, behind nginx and Traefik 3, or that program (as root)
-#   scripts/soak.sh host-loss [SECONDS]  HTTPS visitors while each host loses power, loses its cable and reboots; then SECONDS of loaded cores (default 600; as root)
+#   scripts/soak.sh host-loss [SECONDS [REGEX]]  HTTPS visitors while each host loses power, loses its cable and reboots; failover of a worker and PostgreSQL; then SECONDS of loaded cores (default 600; as root)
 #   scripts/soak.sh move-speed [MEGABYTES]  PostgreSQL moves while a client writes: its downtime against `tar | ssh` (default 1,000; as root)
 #   scripts/soak.sh backup-speed [MEGABYTES]  PostgreSQL on XFS and ext4: the pause of a backup, and a restore against plain restic (as root)
 #   scripts/soak.sh failover-speed [ROUNDS]  the time from a power cut until a service runs on its standby, against Docker Swarm (as root)
@@ -177,7 +177,7 @@ soak() {
       ;;
     host-loss)
       scripts/hosts.sh install
-      BUSY_SECONDS=${count:-600} mocha --reporter spec test/docker/host-loss-soak.ts
+      BUSY_SECONDS=${count:-600} mocha --reporter spec --fail-zero --grep "${3:-.}" test/docker/host-loss-soak.ts
       ;;
     move-speed)
       scripts/hosts.sh install

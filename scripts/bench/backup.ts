@@ -7,7 +7,7 @@
 import assert from 'node:assert/strict'
 import { parseArgs } from 'node:util'
 import { DeployCluster } from '../../test/docker/deploy/cluster.ts'
-import { Database } from '../../test/docker/deploy/database.ts'
+import { ballastRows, Database } from '../../test/docker/deploy/database.ts'
 import { ProxiedSite, program, withoutFailedRequests } from '../../test/docker/deploy/proxied-site.ts'
 import { until } from '../../test/docker/hosts.ts'
 
@@ -21,8 +21,7 @@ const { values } = parseArgs({
 const [megabytes, rounds] = [Number(values.megabytes), Number(values.rounds)]
 assert.ok(megabytes >= 1 && rounds >= 1, '--megabytes and --rounds expect a positive number')
 const goals = { pause: { xfs: 0.5, ext4: 3 } as Record<string, number>, restore: 1.3, megabytes: 100 }
-/** Four rows fill a page of 8 KB. */
-const rows = Math.ceil((megabytes * 1e6) / 2048)
+const rows = ballastRows(megabytes)
 
 /** Answers each request when PostgreSQL has committed an update. Speaks the simple query protocol, without a password. */
 const application = `
@@ -68,16 +67,7 @@ async function deploy(name: string, directory: string): Promise<{ database: Data
     volumes: [`${directory}/data:/tmp`, './postgres.sh:/postgres.sh:ro'],
   })
   hosts.type('host2', `sed -i '1i host all all all trust' ${directory}/data/postgres/pg_hba.conf`)
-  // restic compresses random hexadecimal digits to half their size.
-  const text = 'select string_agg(md5((n * 64 + k)::text), $$$$) from generate_series(1, 61) k'.replaceAll('$', '\\$')
-  for (const sql of [
-    'alter system set max_wal_size = 64',
-    'select pg_reload_conf()',
-    `create table ballast as select n, (${text}) from generate_series(1::bigint, ${rows}) n`,
-    'create index on ballast (n)',
-    'checkpoint',
-  ])
-    database.query(sql)
+  database.addBallast(rows)
   const web = { ...program(application), restart: 'always', networks: ['default', 'db'] }
   const site = new ProxiedSite(cluster, `${name}-site`, 8080, { web })
   site.write('compose.override.yml', { networks: { db: { name: `${name}_default`, external: true } } })

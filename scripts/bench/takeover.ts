@@ -1,21 +1,28 @@
 /**
  * Cuts the power of a service's host, and measures the time until its successor runs: with Docker Swarm, and then with both kinds of failover.
- * All settings are defaults. Exits with status 1 if Rollcall's median exceeds half of Swarm's, or if an exclusive service needs more than 20 s.
+ * Then measures the time until PostgreSQL accepts writes on its standby. All settings are defaults. Exits with status 1 if Rollcall's median
+ * for a follower exceeds half of Swarm's, if an exclusive service needs more than 20 s, or if PostgreSQL needs more than four minutes.
  *
- *   node scripts/bench/takeover.ts [--rounds 3]      as root
+ *   node scripts/bench/takeover.ts [--rounds 3] [--megabytes 1000]      as root
  */
 import assert from 'node:assert/strict'
 import { parseArgs } from 'node:util'
 import { DeployCluster } from '../../test/docker/deploy/cluster.ts'
+import { ballastRows, Database } from '../../test/docker/deploy/database.ts'
 import { Project } from '../../test/docker/deploy/project.ts'
 import { untilOwnership } from '../../test/docker/failover/worker.ts'
 import { addresses, type HostName, names, until } from '../../test/docker/hosts.ts'
 
-const { values } = parseArgs({ options: { rounds: { type: 'string', default: '3' } } })
+const { values } = parseArgs({
+  options: { rounds: { type: 'string', default: '3' }, megabytes: { type: 'string', default: '1000' } },
+})
 const rounds = Number(values.rounds)
 assert.ok(rounds >= 1, `--rounds: expected a positive number, received "${values.rounds}"`)
+const rows = ballastRows(Number(values.megabytes))
+assert.ok(rows >= 1, `--megabytes: expected a positive number, received "${values.megabytes}"`)
 const image = 'rollcall/redis'
 const exclusiveMax = 20
+const databaseMax = 240
 
 /** The host on which a container of this name runs, and its start in milliseconds. */
 function untilRunning(
@@ -71,13 +78,22 @@ async function measureSwarm(cluster: DeployCluster): Promise<number[]> {
   return times
 }
 
-async function measureRollcall(cluster: DeployCluster): Promise<number[][]> {
+function makeLeader({ hosts, network }: DeployCluster, host: HostName): Promise<boolean> {
+  const id = new RegExp(`^${host} +(\\S+)`, 'm').exec(network.registry('host1', 'operator raft list-peers').stdout)?.[1]
+  return until(`${host} is the leader`, () => {
+    if (hosts.leader(host) !== host) network.registry(host, `operator raft transfer-leader -id=${id}`)
+    return hosts.leader(host) === host
+  })
+}
+
+/** @param role of the host that loses power @returns the medians of `"true"` and `exclusive` */
+async function measureRollcall(cluster: DeployCluster, role: 'follower' | 'leader'): Promise<[number, number]> {
   const project = new Project(cluster, 'jobs')
   const service = (mode: string): object => ({
     ...{ image, entrypoint: 'sleep 1d', init: true, restart: 'always', healthcheck: { disable: true } },
     labels: { 'rollcall.host': 'host2,host3', 'rollcall.failover': mode },
   })
-  await cluster.startConnected()
+  await cluster.untilRecovered()
   project.write('compose.yml', { services: { plain: service('true'), exclusive: service('exclusive') } })
   await project.compose('up -d')
   const times: number[][] = []
@@ -87,11 +103,41 @@ async function measureRollcall(cluster: DeployCluster): Promise<number[][]> {
     const { plain, exclusive } = project.layout()
     if (plain !== exclusive) await cluster.type('docker rollcall failover --yes jobs plain')
     else {
-      console.log(`${plain} is ${cluster.hosts.leader('host1') === plain ? 'the leader' : 'a follower'}`)
+      await makeLeader(cluster, role === 'leader' ? (plain as HostName) : 'host1')
       times.push(await cutPower(cluster, plain as HostName, ['jobs-plain', 'jobs-exclusive']))
     }
   }
-  return times
+  const median = (mode: string, column: number): number =>
+    report(
+      `rollcall.failover: ${mode}, on the ${role}`,
+      times.map((each) => each[column] as number),
+    )
+  return [median('"true"', 0), median('exclusive', 1)]
+}
+
+async function measureDatabase(cluster: DeployCluster): Promise<number> {
+  const { hosts } = cluster
+  const shop = new Database(cluster, 'shop')
+  const labels = {
+    'rollcall.host': 'host2,host3',
+    'rollcall.failover': 'exclusive',
+    'rollcall.backup': '5m',
+    'rollcall.max-data-loss': '15m',
+  }
+  await cluster.untilRecovered()
+  await shop.start()
+  shop.addBallast(rows)
+  shop.write('compose.override.yml', { services: { db: { labels } } })
+  await shop.compose('up -d --wait')
+  await untilOwnership(cluster, 'shop/db', { owner: 'host2', isArmed: true })
+  const size = Number.parseInt(hosts.type('host2', 'docker exec shop-db-1 du -sBMB /tmp'), 10)
+  const start = Date.now()
+  hosts.must(['scripts/hosts.sh', 'kill', 'host2'])
+  const { at } = await until('the client writes again', () =>
+    shop.acknowledgements().find((each) => each.at > start + 10_000),
+  )
+  assert.equal(shop.query('select count(*) from ballast'), `${rows}`)
+  return report(`PostgreSQL with ${size} MB`, [(at - start) / 1000])
 }
 
 function report(title: string, times: number[]): number {
@@ -105,15 +151,14 @@ function onHosts<T>(measure: (cluster: DeployCluster) => Promise<T>): Promise<T>
   return measure(cluster).finally(() => cluster.stop())
 }
 
-const swarm = report('Swarm', await onHosts(measureSwarm))
-const own = await onHosts(measureRollcall)
-const plain = report(
-  'rollcall.failover: "true"',
-  own.map(([each]) => each as number),
-)
-const exclusive = report(
-  'rollcall.failover: exclusive',
-  own.map(([, each]) => each as number),
-)
-console.log(`"true" takes ${(plain / swarm).toFixed(2)} times as long as Swarm.`)
-process.exitCode = Number(plain > swarm / 2 || exclusive > exclusiveMax)
+const swarm = report('Swarm, on the follower', await onHosts(measureSwarm))
+await onHosts(async (cluster) => {
+  await cluster.startConnected()
+  const [plain, exclusive] = await measureRollcall(cluster, 'follower')
+  console.log(`"true" takes ${(plain / swarm).toFixed(2)} times as long as Swarm.`)
+  const [, exclusiveOnLeader] = await measureRollcall(cluster, 'leader')
+  const database = await measureDatabase(cluster)
+  process.exitCode = Number(
+    plain > swarm / 2 || Math.max(exclusive, exclusiveOnLeader) > exclusiveMax || database > databaseMax,
+  )
+})

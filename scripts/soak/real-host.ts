@@ -5,6 +5,7 @@
 import { backupTests } from './real-host/cases/backups.ts'
 import { deployingTests } from './real-host/cases/deploying.ts'
 import { entryPointTests } from './real-host/cases/entry-point.ts'
+import { failoverTests } from './real-host/cases/failover.ts'
 import { faultTests } from './real-host/cases/faults.ts'
 import { joiningTests } from './real-host/cases/joining.ts'
 import { leavingTests } from './real-host/cases/leaving.ts'
@@ -20,6 +21,7 @@ describe('a real host', () => {
   describe('joining', joiningTests)
   describe('deploying', deployingTests)
   describe('backups', backupTests)
+  describe('failover', failoverTests)
   describe('faults', faultTests)
   describe('entry point', entryPointTests)
   describe('leaving', leavingTests)

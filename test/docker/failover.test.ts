@@ -3,6 +3,8 @@ import { DeployCluster } from './deploy/cluster.ts'
 import { groupsOn, shortTimeout } from './deploy/groups.ts'
 import { dataTests } from './failover/data.ts'
 import { exclusiveTests } from './failover/exclusive.ts'
+import { maintenanceTests } from './failover/maintenance.ts'
+import { patroniTests } from './failover/patroni.ts'
 import { statelessTests } from './failover/stateless.ts'
 
 describe('failover', () => {
@@ -14,4 +16,6 @@ describe('failover', () => {
   group('of a service without data', statelessTests, shortTimeout)
   group('of an exclusive service', exclusiveTests, shortTimeout)
   group('of a database', dataTests, shortTimeout)
+  group('with Patroni', patroniTests)
+  group('with routine work', maintenanceTests)
 })

@@ -6,7 +6,14 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { OutageProject } from './deploy/outage-project.ts'
 import { EntryCluster } from './host-loss/entry-cluster.ts'
 import { faults, loseHost, outcomeText } from './host-loss/faults.ts'
-import type { HostName } from './hosts.ts'
+import {
+  backUpAndArm,
+  deploySingleServices,
+  loseHostForGood,
+  ownersOf,
+  untilRowsServed,
+} from './host-loss/single-services.ts'
+import { names } from './hosts.ts'
 
 /** In seconds. */
 const limits = { worker: 3, entry: 5, request: 15 }
@@ -21,7 +28,7 @@ describe('a replicated site under 50 visitors a second', () => {
 
   // host1 holds the address, and the other hosts are workers.
   for (const fault of faults)
-    for (const host of ['host1', 'host2', 'host3'] satisfies HostName[])
+    for (const host of names)
       it(`survives a ${fault} of ${host}`, async () => {
         await cluster.moveAddressTo('host1')
         const role = host === 'host1' ? 'entry' : 'worker'
@@ -33,15 +40,30 @@ describe('a replicated site under 50 visitors a second', () => {
         assert.ok(outcome.lastFailure <= limits[role] && outcome.longest <= limits.request, outcomeText(outcome))
       })
 
-  it('resets no connection and fails no request on fully loaded cores', async () => {
-    const project = new OutageProject(cluster)
-    await project.launch()
-    const visits = await cluster.withVisitors(async () => {
-      const loops = Array.from({ length: 2 * availableParallelism() }, () => spawn('sh', ['-c', 'while :; do :; done']))
-      await pause(Number(process.env.BUSY_SECONDS) * 1000)
-      for (const loop of loops) loop.kill()
+  describe('with a single worker and PostgreSQL', () => {
+    before(() => deploySingleServices(cluster))
+
+    for (const host of names)
+      it(`returns without any command after the loss of ${host}, with every row up to its last backup`, async () => {
+        console.log(`      ${await loseHostForGood(cluster, host)}`)
+      })
+
+    it('has no takeover, resets no connection and fails no request on fully loaded cores', async () => {
+      const project = new OutageProject(cluster)
+      await project.launch()
+      await backUpAndArm(cluster)
+      const owners = ownersOf(cluster)
+      const visits = await cluster.withVisitors(async () => {
+        const loops = Array.from({ length: 2 * availableParallelism() }, () =>
+          spawn('sh', ['-c', 'while :; do :; done']),
+        )
+        await pause(Number(process.env.BUSY_SECONDS) * 1000)
+        for (const loop of loops) loop.kill()
+      })
+      console.log(`      ${visits.length} requests`)
+      assert.deepEqual(ownersOf(cluster), owners)
+      await untilRowsServed(cluster)
+      assert.deepEqual([project.logged('closed'), visits.filter(({ failure }) => failure !== '')], [[], []])
     })
-    console.log(`      ${visits.length} requests`)
-    assert.deepEqual([project.logged('closed'), visits.filter(({ failure }) => failure !== '')], [[], []])
   })
 })

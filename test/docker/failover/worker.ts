@@ -14,9 +14,12 @@ const start = () => dns.lookup('logger', (error, address) => error ? setTimeout(
 start()`
 const logger = `dgram.createSocket('udp4', (text) => console.log(Date.now() + ' ' + text)).bind(9)`
 
+export const ownershipOf = (cluster: DeployCluster, unit: string): Ownership =>
+  JSON.parse(cluster.network.registry('host1', `kv get rollcall/deploy/failover/${unit}`).stdout)
+
 export async function untilOwnership(cluster: DeployCluster, unit: string, wanted: Partial<Ownership>): Promise<void> {
   await until(`${unit} has ${JSON.stringify(wanted)}`, () => {
-    const ownership = JSON.parse(cluster.network.registry('host1', `kv get rollcall/deploy/failover/${unit}`).stdout)
+    const ownership = ownershipOf(cluster, unit)
     assert.deepEqual(ownership, { ...ownership, ...wanted })
     return true
   })

@@ -8,7 +8,7 @@ import { dirname, join } from 'node:path'
 import { DeployCluster } from '../deploy/cluster.ts'
 import { Project } from '../deploy/project.ts'
 import { ProxiedSite, program } from '../deploy/proxied-site.ts'
-import { addresses, type HostName, names, root, until } from '../hosts.ts'
+import { addresses, type CommandResult, type HostName, names, root, until } from '../hosts.ts'
 import { PrivateHosts } from '../private-hosts.ts'
 import { behindSwitch, buildEntryImage, importTraefik, Pebble } from '../traefik.ts'
 import type { Visit } from './visitor.ts'
@@ -20,7 +20,7 @@ export const siteName = 'blog.example.com'
 const application = program(`const server = http.createServer((_, response) => response.end(os.hostname())).listen(8000)
 process.on('SIGTERM', () => server.close(() => process.exit()))`)
 
-const nginxConfiguration = `daemon off; pid /nginx.pid; error_log stderr warn; events { worker_connections 1024; }
+export const nginxConfiguration = `daemon off; pid /nginx.pid; error_log stderr warn; events { worker_connections 1024; }
 http { access_log off; server { listen 80; location / { proxy_pass http://web:8000; } } }`
 
 export class EntryCluster extends DeployCluster {
@@ -80,10 +80,12 @@ export class EntryCluster extends DeployCluster {
 
   /** Whether the site responds at this address, with a valid certificate. */
   serves(address = floatingAddress): boolean {
+    return this.visit('/', address).code === 0
+  }
+
+  visit(path: string, address = floatingAddress): CommandResult {
     const curl = ['curl', '-fsS', '--noproxy', '*', '--max-time', '5', '--cacert', this.pebble.rootFile]
-    return (
-      behindSwitch(this.hosts, ...curl, '--resolve', `${siteName}:443:${address}`, `https://${siteName}`).code === 0
-    )
+    return behindSwitch(this.hosts, ...curl, '--resolve', `${siteName}:443:${address}`, `https://${siteName}${path}`)
   }
 
   certificateOn(host: HostName): string {

@@ -1,0 +1,103 @@
+/** The virtual machine runs a service with each kind of failover, and host2 stands by. Both services report to a logger on host1. */
+import assert from 'node:assert/strict'
+import type { Ownership } from 'registry/ownership'
+import { type HostName, until } from '../../../../test/docker/hosts.ts'
+import { docker, machine, run, withToken, writeFile } from '../cluster.ts'
+import { untilWorking } from '../workload.ts'
+
+type Service = 'plain' | 'exclusive'
+
+const directory = '/var/local/jobs'
+const compose = (words: string): string => run('host3', `cd ${directory} && docker rollcall compose ${words}`)
+const hasFence = (): boolean => run('host3', 'nft list tables').includes('rollcall_fence')
+const ownershipOf = (service: Service): Ownership =>
+  JSON.parse(run('host1', withToken(`registry kv get rollcall/deploy/failover/jobs/${service}`)))
+
+export function failoverTests(): void {
+  it('the standby is armed behind ufw', async () => {
+    // Services stay on the host on which they first ran.
+    deploy(() => ({ 'rollcall.host': 'host3' }))
+    deploy((mode) => ({ 'rollcall.host': 'host2,host3', 'rollcall.failover': mode }))
+    await untilProtected('plain', 'host3')
+    await untilProtected('exclusive', 'host3')
+    assert.ok(hasFence())
+  })
+
+  it('a reload of the firewall causes no takeover, and the fence returns', async () => {
+    run('host3', 'ufw reload && nft delete $(nft list tables | grep rollcall_fence)')
+    await until('the fence is back', hasFence)
+    for (const service of ['plain', 'exclusive'] as const) {
+      await untilProtected(service, 'host3')
+      assert.deepEqual(ownershipOf(service).takeovers, [])
+    }
+  })
+
+  it('a clean reboot hands the plain service over, and the exclusive service waits for its host', async () => {
+    await machine.reboot()
+    await untilProtected('plain', 'host2')
+    await untilProtected('exclusive', 'host3')
+    // The host that changes the owner logs this line.
+    assert.match(docker('host3', 'logs rollcall-recovery'), /jobs\.plain passes from host3 to host2/)
+    assert.deepEqual(ownershipOf('exclusive').takeovers, [])
+  })
+
+  it('the kernel fences the exclusive service while the recovery process hangs', async () => {
+    docker('host3', 'pause rollcall-recovery')
+    await untilReporting('exclusive', 'host2')
+    assert.equal(docker('host3', 'inspect -f {{.State.Status}} jobs-exclusive-1'), 'running')
+    docker('host3', 'unpause rollcall-recovery')
+    await untilProtected('exclusive', 'host2')
+    const turns = reporters('exclusive').filter((id, at, all) => id !== all[at - 1])
+    assert.deepEqual(turns, [...new Set(turns)])
+  })
+
+  it('down removes the fence and the standbys', async () => {
+    compose('down')
+    assert.deepEqual(
+      [hasFence(), docker('host3', 'ps -aq --filter name=rollcall-recovery --filter name=rollcall-standby')],
+      [false, ''],
+    )
+    await untilWorking()
+  })
+}
+
+function deploy(labelsOf: (mode: string) => Record<string, string>): void {
+  const common = { image: 'node:24-bookworm-slim', init: true, restart: 'unless-stopped' }
+  // The socket stays open, so that only the fence can stop the reports.
+  const reporter = (service: Service, mode: string): object => ({
+    ...{ ...common, stdin_open: true, depends_on: ['logger'], labels: labelsOf(mode) },
+    command: [
+      'bash',
+      '-c',
+      `until exec 3>/dev/udp/logger/9; do read -t 1; done; while :; do echo ${service} $$HOSTNAME >&3; read -t 0.5; done`,
+    ],
+  })
+  const logger = {
+    ...{ ...common, labels: { 'rollcall.host': 'host1' } },
+    command: ['node', '-e', `dgram.createSocket('udp4', (text) => process.stdout.write(text)).bind(9)`],
+  }
+  const services = { plain: reporter('plain', 'true'), exclusive: reporter('exclusive', 'exclusive'), logger }
+  writeFile('host3', `${directory}/compose.yml`, JSON.stringify({ services }))
+  compose('up -d')
+}
+
+/** The container that sent each report, oldest first. */
+const reporters = (service: Service): string[] =>
+  docker('host1', 'logs jobs-logger-1').match(new RegExp(`(?<=^${service} )\\w+`, 'gm')) ?? []
+
+async function untilReporting(service: Service, host: HostName): Promise<void> {
+  const count = reporters(service).length
+  await until(`${service} reports from ${host}`, () => {
+    const id = docker(host, `ps -q --filter name=^jobs-${service}`)
+    return reporters(service).includes(id, count + 5)
+  })
+}
+
+async function untilProtected(service: Service, host: HostName): Promise<void> {
+  await until(`${host} owns ${service}, and the standby is armed`, () => {
+    const { owner, isArmed, reason } = ownershipOf(service)
+    assert.deepEqual({ owner, isArmed, reason }, { owner: host, isArmed: true, reason: '' })
+    return true
+  })
+  await untilReporting(service, host)
+}
