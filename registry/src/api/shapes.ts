@@ -6,6 +6,7 @@
 import type { CheckStatus } from '../model.ts'
 import type { NamingScheme } from './container-meta.ts'
 import type { DeploymentShape } from './deployments.ts'
+import type { OverviewShape } from './overview.ts'
 import type { ProjectServiceShape, ProjectShape } from './project-shapes.ts'
 
 export interface KvPairShape {
@@ -403,6 +404,8 @@ export interface ClusterStatusShape extends KnownServersShape {
   Services: ServiceStatusShape[]
   /** The multi-host Compose projects; `/v1/rollcall/projects` has their containers. Absent from older agents. */
   Projects?: Omit<ProjectShape, 'Services' | 'Notes'>[]
+  /** Sites, the effects of losing each host, and backups. Absent without projects, and from older agents. */
+  Overview?: OverviewShape
   /** The latest events, newest first; `/v1/rollcall/events` has all of them, with details. */
   Events: { ID: number; Time: string; Status: StatusWord | ''; Text: string }[]
   /** Unknown names that programs asked DNS for; `Times` is a lower bound. Absent from older agents. */

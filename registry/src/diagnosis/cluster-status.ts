@@ -24,6 +24,7 @@ import { headline, noClusterText, nothingVisibleText, summary } from './headline
 import type { Tone } from './health.ts'
 import { knownServers } from './known-servers.ts'
 import { listedMissingNames } from './missing-names.ts'
+import { overviewOf } from './overview/overview.ts'
 import type { OwnFacts } from './own-facts.ts'
 import type { Phrase } from './phrase.ts'
 import { plainText } from './plain-text.ts'
@@ -70,6 +71,7 @@ function describe(
   const problems = withPoolProblems(api, allProblems(name, state, times, facts))
   const warnings = exposureWarnings(api, state).map((warning) => problemShape(warning, state, now))
   const isPartial = hidesRows(view)
+  const Overview = overviewOf(api, state, problems, now)
   const text = wordsOf(api, state, problems, isPartial)
   return {
     ...knownServers(api),
@@ -84,6 +86,7 @@ function describe(
     Projects: state.projects
       .map((each) => projectShape(each, problemsOf(each, problems)))
       .map(({ Services, Notes, ...overview }) => overview),
+    ...(Overview && { Overview }),
     Events: recentEvents(view, eventsMax).map((event) => ({
       ID: publicId(event),
       Time: rfc3339Time(event.at),

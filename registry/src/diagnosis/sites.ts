@@ -8,12 +8,14 @@ import {
   siteName,
   sitesInTags,
 } from '../api/entry-point.ts'
+import type { Notice } from '../api/notices.ts'
 import { shortened } from '../lib/counts.ts'
 import type { ClusterState, HostState, InstanceState } from './cluster-state.ts'
 import { type ProjectService, projectServices } from './projects/project-state.ts'
 
 export interface Site {
   name: string
+  url: string
   /** The registered instances that have the site's Traefik rule. */
   backends: { host: HostState; instance: InstanceState }[]
   /** The services of projects that have the rule, also while their containers are stopped. */
@@ -22,6 +24,11 @@ export interface Site {
 
 export const instanceOn = ({ instances }: HostState, name: string): InstanceState | undefined =>
   instances.find(({ service }) => service.name === name)
+
+export const isPassingOn = (host: HostState, name: string): boolean => instanceOn(host, name)?.isLeftOut === false
+
+export const noticeOn = ({ notices }: HostState, kind: string, subject = ''): Notice | undefined =>
+  notices.find((each) => each.kind === kind && each.subject === subject)
 
 export const entryHosts = ({ hosts }: ClusterState): HostState[] =>
   hosts.filter((host) => instanceOn(host, entryService))
@@ -34,13 +41,18 @@ export const floatingAddressOf = (host: HostState): string | undefined =>
 
 export const hostNames = (hosts: readonly HostState[]): string => shortened(hosts.map(({ node }) => node.name))
 
-/** Sorted by name. */
-export function sitesOf(state: ClusterState): Site[] {
-  if (entryHosts(state).length === 0) return []
+export const projectsOf = (sites: readonly Site[]): string[] => [
+  ...new Set(sites.flatMap(({ services }) => services.map(({ project }) => project))),
+]
+
+export const sitesOf = (state: ClusterState): Site[] => (entryHosts(state).length === 0 ? [] : declaredSites(state))
+
+/** The sites of all Traefik rules, whichever proxy serves them. Sorted by name. */
+export function declaredSites(state: ClusterState): Site[] {
   const sites = new Map<string, Site>()
   const siteAt = (url: string): Site => {
     const name = siteName(url)
-    if (!sites.has(name)) sites.set(name, { name, backends: [], services: [] })
+    if (!sites.has(name)) sites.set(name, { name, url, backends: [], services: [] })
     return sites.get(name) as Site
   }
   for (const host of state.hosts)
@@ -67,6 +79,11 @@ export function entryWithout(
   const remaining = all.filter((host) => !gone.includes(host) && hasWorkingProxy(host))
   const meansOf = (host: HostState) =>
     floatingAddressOf(host) ?? instanceOn(host, entryService)?.service.meta?.[entryMeta.hasHook]
-  const moves = lost.every((host) => meansOf(host) && remaining.some((other) => meansOf(other) === meansOf(host)))
+  const successors = remaining.filter((host) =>
+    floatingAddressOf(host)
+      ? isPassingOn(host, floatingService)
+      : isPassingOn(host, entryService) && !noticeOn(host, entryNotices.hook),
+  )
+  const moves = lost.every((host) => meansOf(host) && successors.some((other) => meansOf(other) === meansOf(host)))
   return { outcome: remaining.length === 0 ? 'none' : moves ? 'moves' : 'stays', lost, remaining }
 }

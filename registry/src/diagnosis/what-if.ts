@@ -105,7 +105,7 @@ function errors(asked: readonly string[], { hosts }: ClusterState, hasHiddenHost
     })
 }
 
-function servicesWithout(
+export function servicesWithout(
   { hosts, projects }: ClusterState,
   gone: readonly HostState[],
   takeovers: readonly ExpectedTakeover[],
@@ -139,7 +139,12 @@ function servicesWithout(
 const awaitsAnswer = ({ checks }: InstanceState): boolean =>
   checks.some((check) => containerPhase(check) === 'unanswered')
 
-function serversWithout(api: ClusterApi, lan: readonly Member[], { servers }: ClusterState, gone: readonly string[]) {
+export function serversWithout(
+  api: ClusterApi,
+  lan: readonly Member[],
+  { servers }: ClusterState,
+  gone: readonly string[],
+) {
   const members = membersByRpcAddress(lan)
   const lost = api.peers().filter((address) => {
     const member = members.get(address)

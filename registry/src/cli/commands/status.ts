@@ -3,6 +3,7 @@
  * listed; where there are many, the healthy ones are only counted.
  */
 
+import { overviewLines } from '../../api/overview-text.ts'
 import type { ClusterStatusShape, HostStatusShape } from '../../api/shapes.ts'
 import { datacenterFlag } from '../../client/node/connection-flags.ts'
 import {
@@ -21,7 +22,7 @@ import { formatFlag, printedAsJson } from '../format-flag.ts'
 import { absence, failureTolerance, leaderlessNote } from '../known-servers.ts'
 import { unservedReason, unservedTitle } from '../unserved-agent.ts'
 import { problemLines } from './shared/problem-lines.ts'
-import { projectTable } from './shared/project-table.ts'
+import { markedStatus, projectTable } from './shared/project-table.ts'
 import { namedColumns, serviceTable, tones } from './shared/service-table.ts'
 import { upgradeAdvice } from './shared/upgrade-advice.ts'
 
@@ -41,9 +42,10 @@ export const status = defineCommand({
   usage: 'status [options]',
   takesNoArguments: true,
   help: `Shows the cluster's problems, projects, hosts, services and recent events. Each problem is followed by the command to run next.
+With projects, first shows whether the sites are up, what the loss of each host would stop, and how old the backups are.
 The agent responds from its local state, so this command also works without a leader.
 Exits with status 2 if a problem needs attention, or with status 1 if the status cannot be determined.
-Warnings about ports on a public address do not change the exit status.
+Single points of failure, data without backups, and warnings about ports on a public address do not change the exit status.
 
     $ registry status || send-alert`,
   errorPrefix: 'Error reading the status',
@@ -63,9 +65,11 @@ Warnings about ports on a public address do not change the exit status.
     }
     const exitCode = exitCodeOf(found)
     if (printedAsJson(call, found)) return exitCode
+    const answers = overviewLines(found, { marked: (status, text) => markedStatus(status, text, style.out) })
     const lines = [
       style.out.strong(found.Headline),
       ...wrap(shortSummary(found), width, '').split('\n'),
+      ...(answers.length > 0 ? ['', ...answers, ''] : []),
       ...serverLines(found).flatMap((line) => wrap(line, width, '').split('\n')),
       ...found.Problems.flatMap((problem) => ['', ...problemLines(problem, style.out)]),
       ...(found.Warnings ?? []).flatMap((warning) => [

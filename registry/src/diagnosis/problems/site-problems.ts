@@ -15,7 +15,16 @@ import { address, hostAddress, serviceAddress } from '../links.ts'
 import { code, type Phrase, phrase } from '../phrase.ts'
 import { isServing } from '../projects/container-conditions.ts'
 import { projectServices, runsOn } from '../projects/project-state.ts'
-import { entryHosts, floatingAddressOf, hasWorkingProxy, hostNames, instanceOn, type Site, sitesOf } from '../sites.ts'
+import {
+  entryHosts,
+  floatingAddressOf,
+  hasWorkingProxy,
+  hostNames,
+  instanceOn,
+  noticeOn,
+  type Site,
+  sitesOf,
+} from '../sites.ts'
 import { hostStep } from './host-problems.ts'
 import { collapseAbove, type NextStep, type Problem } from './problem.ts'
 import { restoreAdvice } from './project-problems.ts'
@@ -37,9 +46,6 @@ export function siteProblems(state: ClusterState, others: readonly Problem[]): P
     ...proxies.flatMap(hookProblem),
   ]
 }
-
-const noticeOn = ({ notices }: HostState, kind: string, subject = ''): Notice | undefined =>
-  notices.find((each) => each.kind === kind && each.subject === subject)
 
 const stepOn = ({ node }: HostState, command: string): NextStep => ({
   ...{ address: hostAddress(node.name), label: 'View host' },

@@ -15,10 +15,11 @@ export interface ExpectedTakeover {
 /** Call only if a quorum would remain. */
 export function takeoversWithout({ hosts, projects }: ClusterState, gone: readonly HostState[]): ExpectedTakeover[] {
   return projectServices(projects).flatMap((service) => {
-    const { owner, standby = '', isArmed } = service.ownership ?? {}
+    const { owner, standby = '', isArmed, reason } = service.ownership ?? {}
     const lost = gone.find(({ node }) => node.name === owner)
     const remains = hosts.some((host) => host.node.name === standby && !host.isSilent && !gone.includes(host))
-    if (!isArmed || lost === undefined || !remains) return []
+    // An armed standby has a reason only if it refuses to take over.
+    if (!isArmed || reason || lost === undefined || !remains) return []
     const registered = lost.instances.filter((each) =>
       service.containers.some(({ id }) => id === markOf(each.service, 'container')),
     )

@@ -1,0 +1,141 @@
+/**
+ * `Overview` in `GET /v1/rollcall/status`, and the three answers that follow from it: whether the sites are up, whether the projects
+ * would survive the loss of each host, and how old the backups are. Texts are for people, and have no full stop. Pure.
+ */
+import { count, shortened } from '../lib/counts.ts'
+import type { ProjectStatus } from './project-shapes.ts'
+
+export interface OverviewShape {
+  /** Why the agent cannot confirm that anything is well, such as a missing leader; otherwise ''. `HostLosses` is then empty. */
+  Uncertainty: string
+  Sites: SiteShape[]
+  HostLosses: HostLossShape[]
+  /** One entry for each service with data. */
+  Backups: ServiceBackupShape[]
+}
+
+export interface Answer {
+  /** '' if there is nothing to judge. */
+  Status: ProjectStatus | ''
+  Text: string
+}
+
+export interface SiteShape extends Answer {
+  Name: string
+  URL: string
+  Projects: string[]
+}
+
+export interface HostLossShape {
+  Host: string
+  /** The host is lost already. */
+  Unreachable: boolean
+  Effects: LossEffect[]
+}
+
+export interface LossEffect {
+  Kind: 'service' | 'site' | 'proxy' | 'cluster'
+  /** For a service, its qualified name. */
+  Subject: string
+  /** The affected projects. An effect of the kind `cluster` affects all projects, and lists none. */
+  Projects: string[]
+  /** `uncertain`: survival depends on something that Rollcall cannot confirm. */
+  Outcome: 'stops' | 'uncertain' | 'fails-over' | 'continues'
+  Text: string
+  /** How to avoid the effect, in a sentence. */
+  Advice?: string
+}
+
+export interface ServiceBackupShape extends Answer {
+  Project: string
+  /** The qualified name. */
+  Service: string
+  /** The time of the newest backup, in RFC 3339; '' if there is none. */
+  At: string
+}
+
+/** The part of the overview that concerns one project. */
+export function projectOverview(overview: OverviewShape, project: string): OverviewShape {
+  return {
+    ...overview,
+    Sites: overview.Sites.filter(({ Projects }) => Projects.includes(project)),
+    HostLosses: overview.HostLosses.map((loss) => ({
+      ...loss,
+      Effects: loss.Effects.filter(({ Kind, Projects }) => Kind === 'cluster' || Projects.includes(project)),
+    })),
+    Backups: overview.Backups.filter(({ Project }) => Project === project),
+  }
+}
+
+const severities: readonly Answer['Status'][] = ['critical', 'warning', 'unknown', 'passing', '']
+const unknown: Answer = { Status: 'unknown', Text: 'Unknown' }
+
+export const worstFirst = <Row extends Answer>(rows: readonly Row[]): Row[] =>
+  rows.toSorted((one, other) => severities.indexOf(one.Status) - severities.indexOf(other.Status))
+
+function worstRows<Row extends Answer>(rows: readonly Row[]): { Status: Answer['Status']; worst: Row[] } {
+  const Status = worstFirst(rows)[0]?.Status ?? ''
+  return { Status, worst: rows.filter((row) => row.Status === Status) }
+}
+
+export function sitesAnswer({ Sites, Uncertainty }: OverviewShape): Answer {
+  const { Status, worst } = worstRows(Sites)
+  if (Uncertainty !== '' && Status !== 'critical') return unknown
+  if (Sites.length === 0) return { Status, Text: 'No sites' }
+  const state = { critical: 'down', warning: 'degraded', unknown: 'not checked', passing: 'up', '': 'stopped' }[Status]
+  const all = ['The site', 'Both sites'][Sites.length - 1] ?? `All ${Sites.length} sites`
+  const subject = worst.length === Sites.length ? all : `${worst.length} of ${Sites.length} sites`
+  return { Status, Text: `${subject} ${worst.length === 1 ? 'is' : 'are'} ${state}` }
+}
+
+/** The worst first. */
+const outcomes: Readonly<Record<LossEffect['Outcome'], Answer>> = {
+  stops: { Status: 'critical', Text: 'outage' },
+  uncertain: { Status: 'warning', Text: 'possible outage' },
+  'fails-over': { Status: 'passing', Text: 'failover' },
+  continues: { Status: 'passing', Text: 'no outage' },
+}
+const rank = ({ Outcome }: LossEffect): number => Object.keys(outcomes).indexOf(Outcome)
+
+/** The result of losing one host, and its reasons. Services with the same reason share an entry. */
+export function lossAnswer({ Effects }: HostLossShape): Answer & { Reasons: string[] } {
+  const effects = Effects.filter(({ Outcome }) => Outcome !== 'continues').sort((one, other) => rank(one) - rank(other))
+  const Reasons = [...new Set(effects.map(({ Text }) => Text))].map(
+    (text) => `${shortened(effects.flatMap(({ Subject, Text }) => (Text === text ? Subject : [])))}: ${text}`,
+  )
+  // A newer agent may know more outcomes.
+  return { ...(outcomes[effects[0]?.Outcome ?? 'continues'] ?? outcomes.uncertain), Reasons }
+}
+
+export function survivalAnswer({ HostLosses, Uncertainty }: OverviewShape): Answer {
+  if (Uncertainty !== '') return unknown
+  if (!HostLosses.some(({ Effects }) => Effects.some(({ Kind }) => Kind === 'service')))
+    return { Status: '', Text: 'No service is running' }
+  const { Status, worst } = worstRows(HostLosses.map((loss) => ({ ...loss, ...lossAnswer(loss) })))
+  const remaining = HostLosses.filter(({ Unreachable }) => !Unreachable)
+  const any = remaining.length < HostLosses.length ? 'another host' : 'any one host'
+  if (Status === 'passing') return { Status, Text: `Survives the loss of ${any}` }
+  const names = worst.flatMap(({ Host, Unreachable }) => (Unreachable ? [] : Host))
+  if (names.length === 0) return { Status, Text: `Affected by the loss of ${shortened(worst.map(({ Host }) => Host))}` }
+  const some = names.length > 2 ? `any of ${names.length} hosts` : names.join(' or ')
+  const hosts = names.length > 1 && names.length === remaining.length ? any : some
+  return { Status, Text: `${Status === 'critical' ? 'Would' : 'Might'} not survive the loss of ${hosts}` }
+}
+
+export const survivalAdvice = ({ HostLosses }: OverviewShape): string[] => [
+  ...new Set(
+    HostLosses.flatMap(({ Effects, Unreachable }) => (Unreachable ? [] : Effects.flatMap((each) => each.Advice ?? []))),
+  ),
+]
+
+/** If `At` is set, the age of that backup completes the text. The service with the oldest backup counts. */
+export function backupsAnswer({ Backups, Uncertainty }: OverviewShape): Answer & { At?: string | undefined } {
+  const { Status, worst } = worstRows(Backups)
+  if (Status === 'unknown' || (Uncertainty !== '' && (Status === '' || Status === 'passing'))) return unknown
+  if (Status === '') return { Status, Text: 'No service has data' }
+  if (Status === 'passing') return { Status, Text: 'All data was backed up', At: worst.map(({ At }) => At).sort()[0] }
+  const Text = worst.every(({ At }) => At === '')
+    ? `${count(worst.length, 'service has', 'services have')} no backup`
+    : `${count(worst.length, 'backup needs', 'backups need')} attention`
+  return { Status, Text }
+}

@@ -1,0 +1,124 @@
+/**
+ * What the loss of each host means for the projects and sites, by the rules of `what-if.ts`. Every service of a project counts,
+ * because not all dependencies are known. Unreachable hosts count as lost already.
+ */
+import { catalogSpelling } from '../../api/container-reports.ts'
+import { entryMeta, entryNotices, entryService } from '../../api/entry-point.ts'
+import type { HostLossShape, LossEffect } from '../../api/overview.ts'
+import type { Millis } from '../../model.ts'
+import type { ClusterApi, ClusterState, HostState } from '../cluster-state.ts'
+import { takeoversWithout } from '../projects/expected-takeovers.ts'
+import { projectServices, runsOn } from '../projects/project-state.ts'
+import { entryHosts, entryWithout, hostNames, instanceOn, noticeOn, projectsOf, type Site } from '../sites.ts'
+import { serversWithout, servicesWithout } from '../what-if.ts'
+import { serviceLoss } from './service-loss.ts'
+
+export function hostLosses(api: ClusterApi, state: ClusterState, sites: readonly Site[], now: Millis): HostLossShape[] {
+  const services = projectServices(state.projects)
+  const narrowed = withInstancesOf(state, new Set(services.map(({ qualifiedName }) => catalogSpelling(qualifiedName))))
+  const routed = entryHosts(state).length === 0 ? [] : sites.filter(({ backends }) => backends.length > 0)
+  const proxied = projectsOf(routed)
+
+  function serviceEffects(host: HostState, at: number, hasQuorum: boolean): LossEffect[] {
+    const { name } = host.node
+    const own = services.filter(
+      (each) => runsOn(each, [name]) || (each.ownership?.isStarting && each.ownership.owner === name),
+    )
+    if (own.length === 0) return []
+    const remaining = servicesWithout(narrowed, narrowed.hosts.slice(at, at + 1), [])
+    const elsewhere = new Map(remaining.map(({ Name, Elsewhere }) => [Name, Elsewhere]))
+    const takeovers = hasQuorum ? takeoversWithout(state, [host]) : []
+    return own.map((service) => {
+      const { qualifiedName, project } = service
+      const takeover = takeovers.find((each) => each.service === service)
+      const loss = serviceLoss(service, {
+        host: name,
+        elsewhere: elsewhere.get(qualifiedName) ?? elsewhere.get(catalogSpelling(qualifiedName)) ?? [],
+        standby: takeover && state.hosts.find(({ node }) => node.name === takeover.standby),
+        isProxied: proxied.includes(project),
+        now,
+      })
+      return { Kind: 'service', Subject: qualifiedName, Projects: [project], ...loss }
+    })
+  }
+
+  return state.hosts.flatMap((host, at) => {
+    const quorum = quorumEffects(api, state, host)
+    const own = serviceEffects(host, at, quorum.length === 0)
+    const Effects = [
+      ...quorum,
+      ...relayEffects(state, host),
+      ...proxyEffects(state, host, routed),
+      ...own,
+      ...routed.flatMap((site) => siteEffects(site, host, own)),
+    ]
+    if (host.role === 'external' && Effects.length === 0) return []
+    return { Host: host.node.name, Unreachable: host.isSilent, Effects }
+  })
+}
+
+/** Keeps the work for each host independent of the size of the catalog. */
+function withInstancesOf(state: ClusterState, names: ReadonlySet<string>): ClusterState {
+  const hosts = state.hosts.map((host) => ({
+    ...host,
+    instances: host.instances.filter(({ service }) => names.has(service.name)),
+  }))
+  return { ...state, hosts }
+}
+
+function quorumEffects(api: ClusterApi, state: ClusterState, { node, role }: HostState): LossEffect[] {
+  if (role !== 'leader' && role !== 'server') return []
+  const { Answering, Needed, Voters } = serversWithout(api, api.members('lan'), state, [node.name])
+  if (Answering >= Needed) return []
+  const Text = 'loses its quorum, so failover and deployments stop'
+  const advice = Voters < 3 && { Advice: 'Use three voting servers to keep a quorum.' }
+  return [{ Kind: 'cluster', Subject: 'Cluster', Projects: [], Outcome: 'stops', Text, ...advice }]
+}
+
+function relayEffects({ network: { running } }: ClusterState, { node }: HostState): LossEffect[] {
+  if (running.some(({ name, endpoint }) => endpoint !== undefined && name !== node.name)) return []
+  const paths = running.flatMap((each) => [...each.paths.values()])
+  if (!paths.some((path) => path.kind === 'relay' && path.relay === node.name)) return []
+  return [{ Kind: 'cluster', Subject: 'Private network', Projects: [], Outcome: 'stops', Text: 'has no other relay' }]
+}
+
+function proxyEffects(state: ClusterState, host: HostState, sites: readonly Site[]): LossEffect[] {
+  const entry = sites.length > 0 && instanceOn(host, entryService) && entryWithout(state, [host])
+  if (!entry) return []
+  const about = { Kind: 'proxy' as const, Subject: 'Traefik', Projects: projectsOf(sites) }
+  if (entry.outcome === 'none') {
+    const advice = entryHosts(state).length === 1 && {
+      Advice: 'Run "scripts/join.sh --with traefik" on a second host.',
+    }
+    return [{ ...about, Outcome: 'stops', Text: 'runs on no other host', ...advice }]
+  }
+  if (entry.outcome === 'stays') {
+    const Advice =
+      'Unless you have a load balancer, give each host with Traefik a working --floating-ip or --entry-hook.'
+    return [{ ...about, Outcome: 'uncertain', Text: 'the address does not move to another host', Advice }]
+  }
+  const hasHttps = (each: HostState): boolean => !!instanceOn(each, entryService)?.service.meta?.[entryMeta.hasHttps]
+  // Any of the remaining hosts may get the address.
+  const unfit = entry.remaining.filter(
+    (other) =>
+      (hasHttps(host) && !hasHttps(other)) ||
+      sites.some(
+        ({ name }) => noticeOn(other, entryNotices.site, name) ?? noticeOn(other, entryNotices.certificate, name),
+      ),
+  )
+  if (unfit.length > 0) return [{ ...about, Outcome: 'uncertain', Text: `a site fails on ${hostNames(unfit)}` }]
+  return [{ ...about, Outcome: 'continues', Text: `keeps running on ${hostNames(entry.remaining)}` }]
+}
+
+/** A site can belong to no project, and a running replica can lack the site's route. */
+function siteEffects(site: Site, host: HostState, known: readonly LossEffect[]): LossEffect[] {
+  const { name, backends, services } = site
+  if (!backends.some((each) => each.host === host)) return []
+  if (backends.some((each) => each.host !== host && !each.host.isSilent && !each.instance.isLeftOut)) return []
+  const isExplained = ({ Subject, Outcome }: LossEffect): boolean =>
+    services.some((each) => each.qualifiedName === Subject && (Outcome === 'stops' || each.ownership !== undefined))
+  if (known.some(isExplained)) return []
+  return [
+    { Kind: 'site', Subject: name, Projects: projectsOf([site]), Outcome: 'stops', Text: 'served by no other host' },
+  ]
+}

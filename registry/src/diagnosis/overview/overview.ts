@@ -1,0 +1,33 @@
+/** The data behind the three answers of the overview. Whatever this agent cannot confirm counts as unknown, never as well. */
+import type { OverviewShape } from '../../api/overview.ts'
+import type { Millis } from '../../model.ts'
+import { type ClusterApi, type ClusterState, hidesRows } from '../cluster-state.ts'
+import type { Problem } from '../problems/problem.ts'
+import { declaredSites } from '../sites.ts'
+import { backupAges } from './backup-ages.ts'
+import { hostLosses } from './host-losses.ts'
+import { siteHealth } from './site-health.ts'
+
+/** Undefined for a cluster without projects. @param now wall clock */
+export function overviewOf(
+  api: ClusterApi,
+  state: ClusterState,
+  problems: readonly Problem[],
+  now: Millis,
+): OverviewShape | undefined {
+  if (state.projects.length === 0) return undefined
+  // Events and standbys are filtered for every token with limited rules, even if those rules cover all current rows.
+  const isRestricted = hidesRows(api.view) || api.view.clusterEvents().leftOut === true
+  const Uncertainty = isRestricted
+    ? 'These answers need a token that can read all hosts and services'
+    : !state.hasLeader || state.servers.spare < 0 || state.isolation !== undefined
+      ? 'Without a leader, this host gets no current reports, and no service can fail over'
+      : ''
+  const sites = declaredSites(state)
+  return {
+    Uncertainty,
+    Sites: siteHealth(state, sites, problems, Uncertainty === ''),
+    HostLosses: Uncertainty === '' ? hostLosses(api, state, sites, now) : [],
+    Backups: backupAges(state, isRestricted, now),
+  }
+}
