@@ -1,84 +1,115 @@
 /**
- * From three hosts that have Docker and ssh to a web site with HTTPS, with a real Traefik and Debian's pebble as the ACME server.
- * `scripts/soak.sh five-commands` runs it.
+ * Types docs/tutorials/quickstart.md on three hosts that have Docker and ssh, cuts their power, and judges by the pages that a visitor gets.
+ * `scripts/soak.sh five-commands` runs it, with a real Traefik and Debian's Pebble as the ACME server.
  *
- * No image can be pulled on these hosts, so host1 has ours and Traefik's beforehand, and the plugin copies the site's image to the others.
+ * These hosts cannot pull or build from the internet, so all have the public images beforehand, and host1 has Rollcall's images.
  */
 import assert from 'node:assert/strict'
-import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
-import { addresses, composeConfig, Hosts, root, skipAfterFailure, until } from './hosts.ts'
-import { startSshServers } from './ssh-servers.ts'
-import { importTraefik, Pebble } from './traefik.ts'
+import { readFileSync } from 'node:fs'
+import { stepsOf } from '../manual/manual-page.ts'
+import { typeStep } from '../manual/type-step.ts'
+import { Project } from './deploy/project.ts'
+import { EntryCluster, floatingAddress, siteName } from './host-loss/entry-cluster.ts'
+import { addresses, type HostName, names, root, skipAfterFailure, until } from './hosts.ts'
+import { behindSwitch } from './traefik.ts'
 
-const hosts = new Hosts('five', 'newest')
-const pebble = new Pebble(hosts)
+const path = 'docs/tutorials/quickstart.md'
+const page = readFileSync(`${root}/${path}`, 'utf8')
+const blockOf = (language: string): string =>
+  page.split(`\`\`\`${language}\n`)[1]?.split('```')[0] ?? assert.fail(`${path} has no ${language} block`)
 
-const blog = `services:
-  web:
-    image: node:24-bookworm-slim
-    entrypoint: [node, -e, "http.createServer((_, reply) => net.connect(5432, 'db').on('error', () => reply.end()).pipe(reply)).listen(8080)"]
-    ports: ["8080"]
-    deploy: { replicas: 3 }
-    depends_on: [db]
-    labels:
-      - traefik.enable=true
-      - traefik.http.routers.blog.rule=Host(\`blog.example.com\`)
-  db:
-    image: node:24-bookworm-slim
-    entrypoint: [node, -e, "net.createServer((socket) => socket.end('from the database')).listen(5432)"]
-    labels: { rollcall.host: host2 }
-`
-
-describe('three hosts with Docker and ssh', () => {
+describe('the quickstart', () => {
+  const cluster = new EntryCluster('five')
+  const { hosts, pebble } = cluster
+  const counter = new Project(cluster, 'counter')
   skipAfterFailure()
-  const folder = mkdtempSync(join(tmpdir(), 'rollcall-five-'))
-  let environment = ''
-  const type = (command: string) => {
-    const output = hosts.type('host1', `cd ${folder}; export ${environment}; ${command}`)
-    console.log(`$ ${command}\n${output}`)
-    return output
-  }
 
   before(async () => {
-    hosts.up()
-    hosts.images(['host1'])
-    for (const host of ['host2', 'host3'] as const) hosts.type(host, 'mount -t tmpfs none /opt')
-    mkdirSync(join(folder, 'blog'))
-    writeFileSync(`${folder}/blog/compose.yml`, blog)
-    importTraefik(hosts, ['host1'])
-    await pebble.start(addresses.host1)
-    const ssh = startSshServers(hosts, `${folder}/ssh`)
-    cpSync(composeConfig(), `${folder}/docker`, { recursive: true })
-    environment = `DOCKER_CONFIG=${folder}/docker PATH=${ssh}:$PATH ${pebble.variables}`
+    await cluster.prepare()
+    cluster.variables = pebble.variables
+    for (const host of names) hosts.type(host, 'docker tag rollcall/redis redis')
+    for (const host of ['host2', 'host3'] as const)
+      hosts.type(host, `docker rmi $(docker images --format '{{.Repository}}:{{.Tag}}' 'rollcall/*')`)
   })
-  after(() => {
-    if (process.env.KEEP) return console.log(hosts.set, folder)
-    hosts.hosts('down')
-    rmSync(folder, { recursive: true, force: true })
+  after(() => (process.env.KEEP ? console.log(hosts.set) : cluster.stop()))
+
+  /** Loads the page several times in a row, from outside the cluster, and throws at the first failure. @returns the first visit number */
+  function visit(times: number, address = floatingAddress, scheme = 'https'): number {
+    const curl = ['curl', '-fsS', '--fail-early', '--noproxy', '*', '--max-time', '3', '--cacert', pebble.rootFile]
+    const request = ['--connect-to', `::${address}:`, `${scheme}://${siteName}/?[1-${times}]`]
+    const { stdout, output } = behindSwitch(hosts, ...curl, ...request)
+    const numbers = stdout.match(/(?<=^Visit number )\d+$/gm) ?? []
+    assert.equal(numbers.length, times, output)
+    return Number(numbers[0])
+  }
+
+  /** @returns the first visit number after the power cut */
+  async function cutPower(host: HostName): Promise<number> {
+    hosts.hosts('kill', host)
+    const start = performance.now()
+    const first = await until('the site responds', () => visit(1))
+    await until('30 visits in a row succeed', () => visit(30))
+    console.log(`      without ${host}, the site worked after ${Math.round((performance.now() - start) / 1000)} s`)
+    return first
+  }
+
+  async function powerOn(host: HostName): Promise<void> {
+    cluster.boot(host)
+    await cluster.untilRecovered()
+    await until(`${host} serves the site`, () => visit(30, addresses[host]))
+  }
+
+  it('serves the site with HTTPS after one override file and three commands', async () => {
+    await cluster.type(`set -e\n${blockOf('sh').replace('URL-OF-THIS-REPOSITORY', root)}`)
+    counter.write('compose.override.yaml', blockOf('yaml'))
+    const type = async (command: string) => {
+      const { code, output } = await cluster.start(`cd ${counter.directory} && ${command}`).result
+      console.log(`$ ${command}\n${output}`)
+      cluster.network.managementToken ||= /Management token.*: (\S+)/.exec(output)?.[1] ?? ''
+      return { code: code ?? 1, output }
+    }
+    const steps = stepsOf(page)
+    assert.equal(steps.length, 3)
+    for (const step of steps) await typeStep(step, { type }, path)
+    await until('the site responds', () => visit(1))
+    assert.deepEqual(counter.layout(), { redis: 'host1', web: 'host1 host2 host3' })
   })
 
-  const curl = `curl -fsS --noproxy '*' --resolve blog.example.com:443:${addresses.host1} --resolve blog.example.com:80:${addresses.host1}`
-  const shows = (scheme: string) =>
-    until('the site', () => {
-      const page = hosts.type('host3', `${curl} --cacert ${pebble.rootFile} ${scheme}://blog.example.com`)
-      return page === 'from the database'
+  it("continues the count after a power cut of the database's host", async () => {
+    // Far more visits than the site checks could add to an empty database.
+    await until('300 visits in a row succeed', () => visit(300))
+    const [saved, savedAt] = [visit(1), Date.now()]
+    await until('a scheduled backup has these visits', async () => {
+      const times = (await cluster.type('docker rollcall backup ls counter')).match(/\S+T\S+Z/g)
+      return times?.some((time) => Date.parse(time) > savedAt)
     })
-
-  it('serve a Compose file, spread over all of them, with HTTPS after four commands', async () => {
-    type(`git clone -q ${root} rollcall`)
-    type('rollcall/scripts/join.sh --secure --network --with traefik --https you@example.com root@host2 root@host3')
-    type('docker rollcall connect')
-    type('docker rollcall compose -f blog/compose.yml up -d')
-    await shows('https')
+    await until('the standby is ready', () =>
+      cluster.network.registry('host1', 'what-if host1').output.includes('would fail over'),
+    )
+    const first = await cutPower('host1')
+    assert.ok(first > saved, `the count went from ${saved} to ${first}`)
   })
 
-  it('serve it without HTTPS, too, and leave.sh removes Traefik', async () => {
-    type('rollcall/scripts/join.sh --https ""')
-    await shows('http')
-    type('docker rollcall compose -f blog/compose.yml down')
-    type('rollcall/scripts/leave.sh --yes --purge')
-    assert.equal(hosts.type('host1', 'docker ps -aq; docker volume ls -q'), '')
+  it('keeps the newer count when that host returns', async () => {
+    await until('300 visits in a row succeed', () => visit(300))
+    const count = visit(1)
+    await powerOn('host1')
+    for (const address of Object.values(addresses)) assert.ok(visit(1, address) > count)
+  })
+
+  it('loses no visit after a power cut of the host that never had the database', async () => {
+    const host = counter.layout().redis === 'host2' ? 'host3' : 'host2'
+    await cluster.moveAddressTo(host)
+    const count = await until('the site responds', () => visit(1))
+    assert.ok((await cutPower(host)) > count)
+    await powerOn(host)
+  })
+
+  it('serves the site without HTTPS, too, and leave.sh removes Traefik', async () => {
+    await cluster.type('rollcall/scripts/join.sh --https "" --floating-ip ""')
+    await until('the site responds', () => visit(1, addresses.host1, 'http'))
+    await counter.compose('down --volumes')
+    await cluster.type('rollcall/scripts/leave.sh --yes --purge')
+    assert.equal(hosts.type('host1', "docker ps -a --format '{{.Names}}'; docker volume ls -q"), '')
   })
 })
