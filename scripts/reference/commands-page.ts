@@ -13,7 +13,7 @@ This page describes every \`registry\` command. Run \`registry COMMAND -help\` t
 
 - Commands connect to the agent on the local host by default. Use the [connection options](#connection-options) to choose another agent.
 - Flags start with one or two dashes. Separate a flag from its value with \`=\` or a space.
-- On a Docker host, \`registry\` runs in the agent's container and [cannot use most of the host's files](../guides/install.md#run-commands-on-a-docker-host).
+- On a Docker host, \`registry\` runs in the agent's container and [cannot use most of the host's files](../guides/install-methods.md#run-commands-on-a-docker-host).
 - Some options take a [filter expression](http-api.md#filters).
 - A command exits with status 0 on success and 1 on failure. Some commands also use status 2. See [Exit statuses](exit-statuses.md).
 

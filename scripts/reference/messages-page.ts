@@ -5,7 +5,7 @@ import { answersWithAdvice, hostScripts, type Message, programMessages, scriptMe
 const introduction = `# Messages
 
 This page lists the errors and warnings that suggest a fix, grouped by where they appear. \`…\` stands for a value that varies, such as a name, a number or
-a reason. [Troubleshooting](../guides/troubleshooting.md) explains the most common errors, and also covers problems that produce no message.
+a reason. [Troubleshooting](../guides/troubleshoot-cluster.md) explains the most common errors, and also covers problems that produce no message.
 
 This page is generated from the source code by \`npm run reference\`.`
 

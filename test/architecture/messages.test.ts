@@ -13,13 +13,14 @@ import { matchSnapshot } from '../snapshot.ts'
 import { root, sourceFiles } from './source.ts'
 
 describe('messages that say what to do', () => {
-  it('are quoted in the tables of docs/guides/troubleshooting.md as the product prints them', () => {
-    const page = readFileSync(join(root, 'docs/guides/troubleshooting.md'), 'utf8')
+  it('are quoted in the tables of the troubleshooting guides as the product prints them', () => {
+    const page = ['troubleshooting', 'troubleshoot-cluster']
+      .map((name) => readFileSync(join(root, `docs/guides/${name}.md`), 'utf8'))
+      .join('\n')
     const scripts = Object.values(hostScripts)
       .flat()
       .map((name) => readFileSync(join(root, `scripts/${name}.sh`), 'utf8').replaceAll('\\"', '"'))
     const sources = [...scripts, ...sourceFiles().map(({ text }) => text)]
-    // Checks of `doctor` have a table, too: their names are single words.
     const messages = [...page.matchAll(/^\| `([^`]+ [^`]+)` \|/gm)].map(([, message]) => message as string)
     assert.ok(messages.length > 30)
     assert.deepEqual(

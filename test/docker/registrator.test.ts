@@ -579,7 +579,7 @@ describe('the registrator on a real engine', () => {
         const made = engine.run(consul, ['acl', ...words], { CONSUL_HTTP_TOKEN: 'root' })
         return (await made.ended) === 0
       }
-      // As docs/guides/containers.md has it.
+      // As docs/guides/security.md has it.
       const rules = 'service_prefix "" { policy = "write" } agent_prefix "" { policy = "read" }'
       await until('it makes policies', () => acl('policy', 'create', '-name=registrator', `-rules=${rules}`))
       const CONSUL_HTTP_TOKEN = '6b3b1a9e-6d0c-4b0c-9d4f-0d1b5a2f7c11'
