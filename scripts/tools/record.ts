@@ -1,8 +1,8 @@
 /**
- * Makes the pictures of the web page that README and manual show, in light and dark, from a demo that runs:
+ * Makes the pictures of the web UI that the README and the manual show, in light and dark:
  *
- *   scripts/demo.sh --loopback
- *   npm run record [URL]           of the demo without one
+ *   npm run record        the overview, from the sample projects of the tests
+ *   npm run record URL    also a service of the demo; `scripts/demo.sh --loopback` prints the URL
  *
  * They are in docs/images/, reduced to 256 colours by `pngquant` (Debian's package of that name).
  */
@@ -11,38 +11,35 @@ import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { launchChromium } from '../../registry/test/web/chromium.ts'
+import { SampleSites } from '../../registry/test/web/sample-sites.ts'
+import { servePages } from '../../registry/test/web/served-pages.ts'
 
 const folder = fileURLToPath(new URL('../../docs/images/', import.meta.url))
-const [root = 'http://127.0.77.17:8500/ui/'] = process.argv.slice(2)
+const [root] = process.argv.slice(2)
 
-/** Name of the picture, address below the root. */
-const pictures = {
-  overview: '',
-  service: 'services/distributed_app',
-}
-
-const isThere = await fetch(root).then(
-  ({ ok }) => ok,
-  () => false,
-)
+const isThere = root === undefined || (await fetch(root).catch(() => undefined))?.ok
 if (!isThere) {
   console.error(`scripts/tools/record.ts: no page answers at ${root}; start the demo first: scripts/demo.sh --loopback`)
   process.exit(1)
 }
 const browser = await launchChromium()
 if (browser === undefined) process.exit(1)
+const sample = await servePages(await SampleSites.create())
+const pictures = { overview: sample.url, ...(root && { service: new URL('services/distributed_app', root).href }) }
 mkdirSync(folder, { recursive: true })
 for (const colorScheme of ['light', 'dark'] as const) {
   const page = await browser.newPage({
-    viewport: { width: 1280, height: 800 },
+    viewport: { width: 1280, height: 860 },
     colorScheme,
     reducedMotion: 'reduce',
     locale: 'en-GB',
     timezoneId: 'UTC',
   })
   for (const [name, address] of Object.entries(pictures)) {
-    await page.goto(new URL(address, root).href)
+    await page.goto(address)
     await page.getByText('Live ·').waitFor()
+    // Ages follow the agent's clock from the next second on.
+    if (name === 'overview') await page.getByText('Backed up 2 minutes ago').waitFor()
     const path = join(folder, `${name}-${colorScheme}.png`)
     const picture = execFileSync('pngquant', ['--nofs', '--strip', '-'], { input: await page.screenshot() })
     writeFileSync(path, picture)
@@ -50,3 +47,4 @@ for (const colorScheme of ['light', 'dark'] as const) {
   }
 }
 await browser.close()
+sample.close()

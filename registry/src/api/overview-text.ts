@@ -12,6 +12,7 @@ import {
   sitesAnswer,
   survivalAdvice,
   survivalAnswer,
+  survivalCaveats,
   worstFirst,
 } from './overview.ts'
 import type { ClusterStatusShape } from './shapes.ts'
@@ -50,7 +51,7 @@ export function overviewLines(
   const losses = worstFirst(overview.HostLosses.map((loss) => ({ ...loss, ...lossAnswer(loss) })))
   const reasons = [...new Set(losses.flatMap(({ Reasons }) => Reasons))].map((reason) => {
     const hosts = losses.flatMap(({ Host, Reasons }) => (Reasons.includes(reason) ? Host : []))
-    return `[${shortened(hosts).replace(' and ', ' or ')}] ${reason}`
+    return `Without ${shortened(hosts).replace(' and ', ' or ')}, ${reason}.`
   })
   const backups = backupsAnswer(overview)
   return [
@@ -59,12 +60,10 @@ export function overviewLines(
       sitesAnswer(overview),
       worstFirst(overview.Sites).map(({ URL, Text }) => `${URL}: ${Text}`),
     ),
-    ...section(
-      'Host loss',
-      survivalAnswer(overview),
-      reasons,
-      overview.Uncertainty === '' ? survivalAdvice(overview) : [`${overview.Uncertainty}.`],
-    ),
+    ...section('Host loss', survivalAnswer(overview), reasons, [
+      ...survivalAdvice(overview),
+      ...survivalCaveats(overview).map((each) => `${each}.`),
+    ]),
     ...section(
       'Backups',
       { ...backups, Text: `${backups.Text}${ago(backups.At)}` },

@@ -10,6 +10,8 @@ export interface OverviewShape {
   Uncertainty: string
   Sites: SiteShape[]
   HostLosses: HostLossShape[]
+  /** The number of registered services outside projects, which `HostLosses` covers only if they have a site. */
+  OtherServices: number
   /** One entry for each service with data. */
   Backups: ServiceBackupShape[]
 }
@@ -41,6 +43,7 @@ export interface LossEffect {
   Projects: string[]
   /** `uncertain`: survival depends on something that Rollcall cannot confirm. */
   Outcome: 'stops' | 'uncertain' | 'fails-over' | 'continues'
+  /** Completes a sentence about one or several subjects. */
   Text: string
   /** How to avoid the effect, in a sentence. */
   Advice?: string
@@ -58,6 +61,7 @@ export interface ServiceBackupShape extends Answer {
 export function projectOverview(overview: OverviewShape, project: string): OverviewShape {
   return {
     ...overview,
+    OtherServices: 0,
     Sites: overview.Sites.filter(({ Projects }) => Projects.includes(project)),
     HostLosses: overview.HostLosses.map((loss) => ({
       ...loss,
@@ -82,7 +86,7 @@ export function sitesAnswer({ Sites, Uncertainty }: OverviewShape): Answer {
   const { Status, worst } = worstRows(Sites)
   if (Uncertainty !== '' && Status !== 'critical') return unknown
   if (Sites.length === 0) return { Status, Text: 'No sites' }
-  const state = { critical: 'down', warning: 'degraded', unknown: 'not checked', passing: 'up', '': 'stopped' }[Status]
+  const state = { critical: 'down', warning: 'degraded', unknown: 'unchecked', passing: 'up', '': 'stopped' }[Status]
   const all = ['The site', 'Both sites'][Sites.length - 1] ?? `All ${Sites.length} sites`
   const subject = worst.length === Sites.length ? all : `${worst.length} of ${Sites.length} sites`
   return { Status, Text: `${subject} ${worst.length === 1 ? 'is' : 'are'} ${state}` }
@@ -90,21 +94,24 @@ export function sitesAnswer({ Sites, Uncertainty }: OverviewShape): Answer {
 
 /** The worst first. */
 const outcomes: Readonly<Record<LossEffect['Outcome'], Answer>> = {
-  stops: { Status: 'critical', Text: 'outage' },
-  uncertain: { Status: 'warning', Text: 'possible outage' },
+  stops: { Status: 'warning', Text: 'would cause an outage' },
+  uncertain: { Status: 'unknown', Text: 'could cause an outage' },
   'fails-over': { Status: 'passing', Text: 'failover' },
   continues: { Status: 'passing', Text: 'no outage' },
 }
 const rank = ({ Outcome }: LossEffect): number => Object.keys(outcomes).indexOf(Outcome)
 
-/** The result of losing one host, and its reasons. Services with the same reason share an entry. */
-export function lossAnswer({ Effects }: HostLossShape): Answer & { Reasons: string[] } {
+/** The result of losing one host, and its reasons. Services with the same reason share an entry. Only a present outage is critical. */
+export function lossAnswer({ Effects, Unreachable }: HostLossShape): Answer & { Reasons: string[] } {
   const effects = Effects.filter(({ Outcome }) => Outcome !== 'continues').sort((one, other) => rank(one) - rank(other))
   const Reasons = [...new Set(effects.map(({ Text }) => Text))].map(
-    (text) => `${shortened(effects.flatMap(({ Subject, Text }) => (Text === text ? Subject : [])))}: ${text}`,
+    (text) => `${shortened(effects.flatMap(({ Subject, Text }) => (Text === text ? Subject : [])))} ${text}`,
   )
   // A newer agent may know more outcomes.
-  return { ...(outcomes[effects[0]?.Outcome ?? 'continues'] ?? outcomes.uncertain), Reasons }
+  const answer = outcomes[effects[0]?.Outcome ?? 'continues'] ?? outcomes.uncertain
+  if (!Unreachable) return { ...answer, Reasons }
+  const Status = answer === outcomes.stops ? 'critical' : answer === outcomes.continues ? '' : 'unknown'
+  return { Status, Text: 'already unreachable', Reasons }
 }
 
 export function survivalAnswer({ HostLosses, Uncertainty }: OverviewShape): Answer {
@@ -119,7 +126,13 @@ export function survivalAnswer({ HostLosses, Uncertainty }: OverviewShape): Answ
   if (names.length === 0) return { Status, Text: `Affected by the loss of ${shortened(worst.map(({ Host }) => Host))}` }
   const some = names.length > 2 ? `any of ${names.length} hosts` : names.join(' or ')
   const hosts = names.length > 1 && names.length === remaining.length ? any : some
-  return { Status, Text: `${Status === 'critical' ? 'Would' : 'Might'} not survive the loss of ${hosts}` }
+  return { Status, Text: `${Status === 'warning' ? 'Would' : 'Might'} not survive the loss of ${hosts}` }
+}
+
+/** What limits the answer about host losses. */
+export function survivalCaveats({ Uncertainty, OtherServices }: OverviewShape): string[] {
+  if (Uncertainty !== '') return [Uncertainty]
+  return OtherServices > 0 ? [`For ${count(OtherServices, 'service')} outside projects, run "registry what-if"`] : []
 }
 
 export const survivalAdvice = ({ HostLosses }: OverviewShape): string[] => [
@@ -133,9 +146,10 @@ export function backupsAnswer({ Backups, Uncertainty }: OverviewShape): Answer &
   const { Status, worst } = worstRows(Backups)
   if (Status === 'unknown' || (Uncertainty !== '' && (Status === '' || Status === 'passing'))) return unknown
   if (Status === '') return { Status, Text: 'No service has data' }
-  if (Status === 'passing') return { Status, Text: 'All data was backed up', At: worst.map(({ At }) => At).sort()[0] }
-  const Text = worst.every(({ At }) => At === '')
-    ? `${count(worst.length, 'service has', 'services have')} no backup`
-    : `${count(worst.length, 'backup needs', 'backups need')} attention`
+  if (Status === 'passing') return { Status, Text: 'Backed up', At: worst.map(({ At }) => At).sort()[0] }
+  const faulty = Backups.filter((each) => each.Status === 'critical' || each.Status === 'warning')
+  const Text = faulty.every(({ At }) => At === '')
+    ? `${count(faulty.length, 'service has', 'services have')} no backup`
+    : `${count(faulty.length, 'backup needs', 'backups need')} attention`
   return { Status, Text }
 }

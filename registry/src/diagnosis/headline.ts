@@ -6,6 +6,7 @@ import type { ClusterApi, ClusterState, ServiceCounts } from './cluster-state.ts
 import { toleranceSentence } from './labels.ts'
 import { code, phrase } from './phrase.ts'
 import { downSites, type Problem } from './problems/problem.ts'
+import { otherServiceCount } from './projects/other-instances.ts'
 import { projectServices } from './projects/project-state.ts'
 
 export function headline({ services, projects }: ClusterState, problems: readonly Problem[]): string {
@@ -22,19 +23,25 @@ export function headline({ services, projects }: ClusterState, problems: readonl
   return isSure ? 'All services are healthy' : 'All services are running'
 }
 
-export function summary({ hosts, services: all, projects, servers: { spare } }: ClusterState): string {
+export const summary = (state: ClusterState): string =>
+  state.projects.length > 0 ? projectSummary(state) : catalogSummary(state)
+
+/** Leaves out the fault tolerance of the servers, which would read as a promise about the projects. */
+function projectSummary(state: ClusterState): string {
+  const { projects, hosts } = state
+  const containers = projectServices(projects).flatMap((each) => each.containers)
+  const others = otherServiceCount(state)
+  const rest = others === 0 ? '' : `${count(others, 'other service')}, `
+  return `${count(projects.length, 'project')} with ${count(containers.length, 'container')}, ${rest}${count(hosts.length, 'host')}.`
+}
+
+function catalogSummary({ hosts, services: all, servers: { spare } }: ClusterState): string {
   const services = new Map([...all].filter(([name]) => !isOwnService(name)))
   const sum = (field: keyof ServiceCounts) => [...services.values()].reduce((total, each) => total + each[field], 0)
   const [instances, answering, unchecked] = [sum('instances'), sum('answering'), sum('unchecked')]
-  const containers = projectServices(projects).flatMap((each) => each.containers)
-  const lead =
-    projects.length === 0 ? '' : `${count(projects.length, 'project')} with ${count(containers.length, 'container')}. `
-  if (instances === 0) {
-    const rest = lead === '' ? ' No services are registered yet.' : spare > 0 ? ` ${toleranceSentence(spare)}` : ''
-    return `${lead}${count(hosts.length, 'host')}.${rest}`
-  }
+  if (instances === 0) return `${count(hosts.length, 'host')}. No services are registered yet.`
   return [
-    `${lead}${count(services.size, lead === '' ? 'service' : 'registered service')}, ${count(instances, 'instance')}, ${count(hosts.length, 'host')}.`,
+    `${count(services.size, 'service')}, ${count(instances, 'instance')}, ${count(hosts.length, 'host')}.`,
     answering < instances && `${count(answering, 'instance is', 'instances are')} in DNS.`,
     unchecked > 0 && `${count(unchecked, 'instance has', 'instances have')} no health check.`,
     answering === instances && spare > 0 && toleranceSentence(spare),

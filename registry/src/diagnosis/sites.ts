@@ -39,6 +39,11 @@ export const hasWorkingProxy = ({ isSilent, notices }: HostState): boolean =>
 export const floatingAddressOf = (host: HostState): string | undefined =>
   instanceOn(host, floatingService)?.service.meta?.[floatingMeta.address]
 
+export function holdsAddress(host: HostState): boolean {
+  const instance = instanceOn(host, floatingService)
+  return !host.isSilent && instance?.isLeftOut === false && instance.service.meta?.[floatingMeta.isHeld] !== undefined
+}
+
 export const hostNames = (hosts: readonly HostState[]): string => shortened(hosts.map(({ node }) => node.name))
 
 export const projectsOf = (sites: readonly Site[]): string[] => [

@@ -12,6 +12,7 @@ import { services } from '../../src/cli/commands/services.ts'
 import { status } from '../../src/cli/commands/status.ts'
 import { explainCommand } from '../../src/diagnosis/dns-names.ts'
 import { toleranceText } from '../../src/diagnosis/labels.ts'
+import { SampleSites } from '../web/sample-sites.ts'
 import { answered } from './answered.ts'
 import { lineWith } from './output.ts'
 
@@ -60,6 +61,12 @@ describe('status', () => {
     assertMentions(out, /^service10 +3 +3 +0 +0 +host1, host2, host3$/m)
     assertMentions(out.at(-1), 4, 'web registered on host2')
     matchSnapshot(out.join('\n'))
+  })
+
+  it('leads with sites, host loss and backups, and exits with status 0 despite a single point of failure', async () => {
+    const { code, out } = await shown((await SampleSites.create({ proxies: ['host1'] })).status())
+    assert.equal(code, 0)
+    assert.match(out.slice(3).join('\n'), /^Sites .*\nHost loss +Would not .*\nBackups .*\nLeader: /s)
   })
 
   it('reports the fault tolerance once, also with the summary of an older agent', async () => {

@@ -33,11 +33,16 @@ export const samplePageClient = {
 }
 
 export class PageReader {
-  readonly node = new SingleNode()
+  readonly node: SingleNode
   client = { ...samplePageClient }
   services: Partial<WebServices> = {}
   /** Change it to have other members or another leader. */
-  readonly api: AgentApi = Object.create(this.node.api)
+  readonly api: AgentApi
+
+  constructor(node = new SingleNode()) {
+    this.node = node
+    this.api = Object.create(node.api)
+  }
 
   /** Members besides the one that a `SingleNode` has; all are servers, and voters while they are in `peers`. */
   setServers(statuses: Readonly<Record<NodeName, Member['status']>>): void {

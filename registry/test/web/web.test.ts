@@ -5,6 +5,7 @@ import { editors } from './editors.ts'
 import { everyPage, withoutLeader } from './every-page.ts'
 import { keyboard } from './keyboard.ts'
 import { live } from './live.ts'
+import { projectOverview } from './project-overview.ts'
 import { Site } from './site.ts'
 
 describe('the web page', () => {
@@ -20,6 +21,7 @@ describe('the web page', () => {
   after(() => site?.end())
 
   describe('every page', () => everyPage(present))
+  describe('the overview of projects', () => projectOverview(present))
   describe('by keyboard', () => keyboard(present))
   describe('left open', () => live(present))
   describe('with two people who edit one key', () => editors(present))

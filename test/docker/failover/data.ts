@@ -28,6 +28,13 @@ export function dataTests(cluster: DeployCluster): void {
     await backUpAndArm('host2')
   })
 
+  it('is in the answers of status, with its standby and its backup', () =>
+    until('status counts on the standby', () => {
+      const output = cluster.network.registry('host1', 'status').output.replace(/\s+/g, ' ')
+      assertMentions(output, 'Without host2, shop-db will restart on host3', /shop-db: \d+ \w+ ago, stored on host3/)
+      return true
+    }))
+
   it('loses no row in a rehearsal, in either direction', async () => {
     for (const host of ['host3', 'host2']) {
       assertMentions(

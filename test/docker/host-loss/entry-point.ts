@@ -59,6 +59,9 @@ export function statusTests(cluster: EntryCluster): void {
     await cluster.untilServing()
   })
 
+  it('says that the site is up, and survives the loss of any host', () =>
+    statusMatches(cluster, /The site is up .* 3 proxies Host loss Survives the loss of any one host/))
+
   it('includes the entry point in what-if', () => {
     assertMentions(cluster.network.registry('host1', 'what-if host1').output, 'Traefik on host2 and host3')
     assertMentions(cluster.network.registry('host1', 'what-if host1 host2 host3').output, siteName)

@@ -42,6 +42,7 @@ function healthOf(service: ProjectService, reports: readonly HostBackup[], state
   const omitted = service.containers.find(({ host }) => !uploads.some(({ dataHost }) => ['', host].includes(dataHost)))
   if (omitted !== undefined) return warning(`no backup of the data on ${omitted.host}`)
   const made = uploads.filter(({ at }) => at > 0)
+  if (made.every((each) => now > overdueAt({ ...each, since: 0 }))) return warning('waiting for a new backup')
   const away = made.filter(({ target }) => state.hosts.some(({ node, isSilent }) => isSilent && node.name === target))
   if (away.length > 0) return warning(`unreachable on ${targetsOf(away)}`)
   if (made.every(({ host, target }) => host === target)) return warning('only on the host that has the data')

@@ -7,11 +7,11 @@ import { entryMeta, entryNotices, entryService } from '../../api/entry-point.ts'
 import type { HostLossShape, LossEffect } from '../../api/overview.ts'
 import type { Millis } from '../../model.ts'
 import type { ClusterApi, ClusterState, HostState } from '../cluster-state.ts'
-import { takeoversWithout } from '../projects/expected-takeovers.ts'
-import { projectServices, runsOn } from '../projects/project-state.ts'
+import { successorOf, takeoversWithout } from '../projects/expected-takeovers.ts'
+import { type ProjectService, projectServices, runsOn } from '../projects/project-state.ts'
 import { entryHosts, entryWithout, hostNames, instanceOn, noticeOn, projectsOf, type Site } from '../sites.ts'
 import { serversWithout, servicesWithout } from '../what-if.ts'
-import { serviceLoss } from './service-loss.ts'
+import { serviceLoss, stops, uncertain } from './service-loss.ts'
 
 export function hostLosses(api: ClusterApi, state: ClusterState, sites: readonly Site[], now: Millis): HostLossShape[] {
   const services = projectServices(state.projects)
@@ -21,9 +21,7 @@ export function hostLosses(api: ClusterApi, state: ClusterState, sites: readonly
 
   function serviceEffects(host: HostState, at: number, hasQuorum: boolean): LossEffect[] {
     const { name } = host.node
-    const own = services.filter(
-      (each) => runsOn(each, [name]) || (each.ownership?.isStarting && each.ownership.owner === name),
-    )
+    const own = services.filter((each) => runsOn(each, [name]) || nextOwner(each, state) === name)
     if (own.length === 0) return []
     const remaining = servicesWithout(narrowed, narrowed.hosts.slice(at, at + 1), [])
     const elsewhere = new Map(remaining.map(({ Name, Elsewhere }) => [Name, Elsewhere]))
@@ -57,6 +55,14 @@ export function hostLosses(api: ClusterApi, state: ClusterState, sites: readonly
   })
 }
 
+/** During a takeover, a service depends on a host that has no container of the service yet. */
+function nextOwner(service: ProjectService, state: ClusterState): string | undefined {
+  const { owner, isStarting } = service.ownership ?? {}
+  if (owner === undefined || isStarting) return owner
+  const lost = state.hosts.find(({ node, isSilent }) => isSilent && node.name === owner)
+  return lost && successorOf(service, lost, state)
+}
+
 /** Keeps the work for each host independent of the size of the catalog. */
 function withInstancesOf(state: ClusterState, names: ReadonlySet<string>): ClusterState {
   const hosts = state.hosts.map((host) => ({
@@ -70,16 +76,18 @@ function quorumEffects(api: ClusterApi, state: ClusterState, { node, role }: Hos
   if (role !== 'leader' && role !== 'server') return []
   const { Answering, Needed, Voters } = serversWithout(api, api.members('lan'), state, [node.name])
   if (Answering >= Needed) return []
-  const Text = 'loses its quorum, so failover and deployments stop'
+  const Text = 'will have no quorum for failover and deployments'
   const advice = Voters < 3 && { Advice: 'Use three voting servers to keep a quorum.' }
-  return [{ Kind: 'cluster', Subject: 'Cluster', Projects: [], Outcome: 'stops', Text, ...advice }]
+  return [{ Kind: 'cluster', Subject: 'the cluster', Projects: [], Outcome: 'stops', Text, ...advice }]
 }
 
 function relayEffects({ network: { running } }: ClusterState, { node }: HostState): LossEffect[] {
   if (running.some(({ name, endpoint }) => endpoint !== undefined && name !== node.name)) return []
   const paths = running.flatMap((each) => [...each.paths.values()])
   if (!paths.some((path) => path.kind === 'relay' && path.relay === node.name)) return []
-  return [{ Kind: 'cluster', Subject: 'Private network', Projects: [], Outcome: 'stops', Text: 'has no other relay' }]
+  return [
+    { Kind: 'cluster', Subject: 'the private network', Projects: [], Outcome: 'stops', Text: 'will have no relay' },
+  ]
 }
 
 function proxyEffects(state: ClusterState, host: HostState, sites: readonly Site[]): LossEffect[] {
@@ -90,35 +98,39 @@ function proxyEffects(state: ClusterState, host: HostState, sites: readonly Site
     const advice = entryHosts(state).length === 1 && {
       Advice: 'Run "scripts/join.sh --with traefik" on a second host.',
     }
-    return [{ ...about, Outcome: 'stops', Text: 'runs on no other host', ...advice }]
+    return [{ ...about, Outcome: 'stops', Text: 'will run on no host', ...advice }]
   }
   if (entry.outcome === 'stays') {
     const Advice =
       'Unless you have a load balancer, give each host with Traefik a working --floating-ip or --entry-hook.'
-    return [{ ...about, Outcome: 'uncertain', Text: 'the address does not move to another host', Advice }]
+    return [{ ...about, Outcome: 'uncertain', Text: 'will be reachable only at the addresses of other hosts', Advice }]
   }
   const hasHttps = (each: HostState): boolean => !!instanceOn(each, entryService)?.service.meta?.[entryMeta.hasHttps]
   // Any of the remaining hosts may get the address.
-  const unfit = entry.remaining.filter(
-    (other) =>
-      (hasHttps(host) && !hasHttps(other)) ||
-      sites.some(
-        ({ name }) => noticeOn(other, entryNotices.site, name) ?? noticeOn(other, entryNotices.certificate, name),
-      ),
-  )
-  if (unfit.length > 0) return [{ ...about, Outcome: 'uncertain', Text: `a site fails on ${hostNames(unfit)}` }]
-  return [{ ...about, Outcome: 'continues', Text: `keeps running on ${hostNames(entry.remaining)}` }]
+  const plain = entry.remaining.filter((other) => hasHttps(host) && !hasHttps(other))
+  if (plain.length > 0) return [{ ...about, Outcome: 'uncertain', Text: `will serve no HTTPS on ${hostNames(plain)}` }]
+  const isFaulty = ({ name }: Site): boolean =>
+    entry.remaining.some(
+      (other) => noticeOn(other, entryNotices.site, name) ?? noticeOn(other, entryNotices.certificate, name),
+    )
+  return sites
+    .filter(isFaulty)
+    .map((site) => ({ ...aboutSite(site), ...uncertain('it fails its check on another host') }))
 }
+
+const aboutSite = (site: Site): Pick<LossEffect, 'Kind' | 'Subject' | 'Projects'> => ({
+  Kind: 'site',
+  Subject: site.name,
+  Projects: projectsOf([site]),
+})
 
 /** A site can belong to no project, and a running replica can lack the site's route. */
 function siteEffects(site: Site, host: HostState, known: readonly LossEffect[]): LossEffect[] {
-  const { name, backends, services } = site
+  const { backends, services } = site
   if (!backends.some((each) => each.host === host)) return []
   if (backends.some((each) => each.host !== host && !each.host.isSilent && !each.instance.isLeftOut)) return []
   const isExplained = ({ Subject, Outcome }: LossEffect): boolean =>
     services.some((each) => each.qualifiedName === Subject && (Outcome === 'stops' || each.ownership !== undefined))
   if (known.some(isExplained)) return []
-  return [
-    { Kind: 'site', Subject: name, Projects: projectsOf([site]), Outcome: 'stops', Text: 'served by no other host' },
-  ]
+  return [{ ...aboutSite(site), ...stops('no container on another host') }]
 }

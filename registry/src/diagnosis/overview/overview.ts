@@ -3,6 +3,7 @@ import type { OverviewShape } from '../../api/overview.ts'
 import type { Millis } from '../../model.ts'
 import { type ClusterApi, type ClusterState, hidesRows } from '../cluster-state.ts'
 import type { Problem } from '../problems/problem.ts'
+import { otherServiceCount } from '../projects/other-instances.ts'
 import { declaredSites } from '../sites.ts'
 import { backupAges } from './backup-ages.ts'
 import { hostLosses } from './host-losses.ts'
@@ -28,6 +29,7 @@ export function overviewOf(
     Uncertainty,
     Sites: siteHealth(state, sites, problems, Uncertainty === ''),
     HostLosses: Uncertainty === '' ? hostLosses(api, state, sites, now) : [],
+    OtherServices: otherServiceCount(state),
     Backups: backupAges(state, isRestricted, now),
   }
 }

@@ -4,7 +4,7 @@ import type { LossEffect } from '../../api/overview.ts'
 import { shortened } from '../../lib/counts.ts'
 import type { Millis, NodeName } from '../../model.ts'
 import type { HostState } from '../cluster-state.ts'
-import { isData, isEntryPoint, isServing } from '../projects/container-conditions.ts'
+import { isEntryPoint, isServing } from '../projects/container-conditions.ts'
 import type { ProjectService } from '../projects/project-state.ts'
 import { writtenData } from '../projects/service-backups.ts'
 import { splitData } from '../projects/service-faults.ts'
@@ -23,8 +23,8 @@ interface LossFacts {
 
 type Loss = Pick<LossEffect, 'Outcome' | 'Text' | 'Advice'>
 
-const stops = (Text: string): Loss => ({ Outcome: 'stops', Text })
-const uncertain = (Text: string): Loss => ({ Outcome: 'uncertain', Text })
+export const stops = (reason: string): Loss => ({ Outcome: 'stops', Text: `will be down (${reason})` })
+export const uncertain = (reason: string): Loss => ({ Outcome: 'uncertain', Text: `may be down (${reason})` })
 
 export function serviceLoss(service: ProjectService, { host, elsewhere, standby, isProxied, now }: LossFacts): Loss {
   const loss = standby
@@ -33,7 +33,9 @@ export function serviceLoss(service: ProjectService, { host, elsewhere, standby,
       ? replicas(service, elsewhere)
       : outage(service, host)
   if (isProxied || loss.Outcome === 'stops' || loss.Outcome === 'uncertain') return loss
-  return service.containers.some(isEntryPoint) ? uncertain("clients must switch to another host's address") : loss
+  return service.containers.some(isEntryPoint)
+    ? { Outcome: 'uncertain', Text: 'will be reachable only at the addresses of other hosts' }
+    : loss
 }
 
 function takeover({ containers, backups }: ProjectService, standby: HostState, now: Millis): Loss {
@@ -42,21 +44,21 @@ function takeover({ containers, backups }: ProjectService, standby: HostState, n
   if (!isPassingOn(standby, recoveryService)) return uncertain(`${recoveryService} does not report on ${name}`)
   if (!containers.some((each) => isServing(each) || each.condition === 'unknown'))
     return uncertain('not running properly now')
-  if (writtenData(containers).length === 0) return { Outcome: 'fails-over', Text: `restarts on ${name}` }
+  if (writtenData(containers).length === 0) return { Outcome: 'fails-over', Text: `will restart on ${name}` }
   const reports = backups.filter(({ target }) => target === name)
   const isCurrent = reports.some(
     (each) => each.kind === 'upload' && each.at > 0 && now <= overdueAt({ ...each, since: 0 }),
   )
   if (!isCurrent || reports.some(({ failure }) => failure !== ''))
     return uncertain(`the standby ${name} may lack a usable backup`)
-  return { Outcome: 'fails-over', Text: `restarts on ${name} after 3 minutes, from the last backup` }
+  return { Outcome: 'fails-over', Text: `will restart on ${name} after 3 minutes, from the last backup` }
 }
 
 function replicas({ containers }: ProjectService, elsewhere: readonly NodeName[]): Loss {
   if (containers.some(({ isBasic }) => isBasic))
     return uncertain('health and data are unknown until all hosts are upgraded')
-  if (containers.some(({ mounts }) => mounts.some(isData))) return uncertain('the other replicas have separate data')
-  return { Outcome: 'continues', Text: `keeps running on ${shortened(elsewhere)}` }
+  if (writtenData(containers).length > 0) return uncertain('the other replicas have separate data')
+  return { Outcome: 'continues', Text: `will keep running on ${shortened(elsewhere)}` }
 }
 
 function outage(service: ProjectService, host: NodeName): Loss {
@@ -64,13 +66,18 @@ function outage(service: ProjectService, host: NodeName): Loss {
   if (ownership !== undefined) {
     const { owner, standby, isStarting, isArmed, reason } = ownership
     if (isStarting && owner !== host)
-      return reason ? stops(`cannot start on ${owner}`) : uncertain(`starting on ${owner}`)
+      return reason
+        ? stops(`cannot start on ${owner}`)
+        : { Outcome: 'uncertain', Text: `will start on ${owner} shortly` }
     return stops(
       standby === '' ? 'no standby' : `the standby ${standby} ${isArmed ? 'cannot take over' : 'is not armed'}`,
     )
   }
   if (splitData(service).length > 0) return stops('the other hosts have different data')
   if (containers.some((each) => each.host !== host)) return stops('no replica is ready on another host')
-  const Advice = 'Give each service replicas on two hosts, or the label "rollcall.failover".'
+  const Advice =
+    writtenData(containers).length > 0
+      ? 'Give a service with data the labels rollcall.failover, rollcall.backup and rollcall.max-data-loss.'
+      : 'Give a service without data a second replica, or the label rollcall.failover.'
   return { ...stops('no replica or standby'), Advice }
 }

@@ -2,7 +2,7 @@
 import { entryNotices, entryService, siteCheckKey } from '../../api/entry-point.ts'
 import type { Answer, SiteShape } from '../../api/overview.ts'
 import { typedTruth } from '../../formats/typed-values.ts'
-import { shortened } from '../../lib/counts.ts'
+import { count, shortened } from '../../lib/counts.ts'
 import type { ClusterState } from '../cluster-state.ts'
 import { downSites, type Problem } from '../problems/problem.ts'
 import { isServing } from '../projects/container-conditions.ts'
@@ -55,7 +55,7 @@ export function siteHealth(
       reported(entryNotices.certificate, 'certificate problem') ||
       entryFault ||
       (isWaiting && 'no container is ready')
-    if (fault) return { Status: 'warning', Text: fault }
+    if (fault) return { Status: 'warning', Text: `degraded; ${fault}` }
     const obstacle =
       (proxies.length === 0 && "no host runs Rollcall's Traefik") ||
       (checking.length === 0 && `${entryService} does not report`) ||
@@ -65,7 +65,7 @@ export function siteHealth(
       ) &&
         'the check is turned off')
     if (obstacle) return { Status: 'unknown', Text: `not checked, because ${obstacle}` }
-    return { Status: 'passing', Text: `up on ${hostNames(checking)}` }
+    return { Status: 'passing', Text: `up, checked through ${count(checking.length, 'proxy', 'proxies')}` }
   }
 
   return sites.map((site) => ({ Name: site.name, URL: site.url, Projects: projectsOf([site]), ...healthOf(site) }))
@@ -75,6 +75,6 @@ export function siteHealth(
 function entryFaultOf(state: ClusterState, problems: readonly Problem[]): string | false {
   const broken = entryHosts(state).filter((host) => !hasWorkingProxy(host))
   if (broken.length > 0 && entryWithout(state, broken)?.outcome !== 'moves')
-    return `down for the visitors of ${hostNames(broken)}`
+    return `no response at the address of ${hostNames(broken)}`
   return problems.some(({ id }) => /^(floating\/|entry-)/.test(id)) && 'the address may lead to the wrong host'
 }

@@ -15,6 +15,7 @@ import { address, hostAddress } from '../links.ts'
 import { outputEnd } from '../output-line.ts'
 import { phrase, time } from '../phrase.ts'
 import { isServing } from '../projects/container-conditions.ts'
+import { successorOf } from '../projects/expected-takeovers.ts'
 import { projectServices, runsOn } from '../projects/project-state.ts'
 import { entryWithout, hostNames, instanceOn } from '../sites.ts'
 import { isBeyondUplink, silentSites, tunnelAdvice } from './path-problems.ts'
@@ -117,10 +118,14 @@ export function silentHosts(state: ClusterState, times: ChangeTimes): Problem[] 
   return [...own.map(unheard), ...sites.map(site), ...others]
 }
 
-function hasLostDeployedService(host: HostState, { projects }: ClusterState): boolean {
+function hasLostDeployedService(host: HostState, state: ClusterState): boolean {
   const deployed = readNetworks(instanceOn(host, privateNetworkService)?.service.meta)?.projects ?? []
-  return projectServices(projects).some(
-    (each) => deployed.includes(each.project) && runsOn(each, [host.node.name]) && !each.containers.some(isServing),
+  return projectServices(state.projects).some(
+    (each) =>
+      deployed.includes(each.project) &&
+      runsOn(each, [host.node.name]) &&
+      !each.containers.some(isServing) &&
+      successorOf(each, host, state) === undefined,
   )
 }
 

@@ -1,24 +1,19 @@
 /** What the visitors of the websites see, with the cause and the way back. These problems come before all others. */
 import { isStarting } from '../../api/container-meta.ts'
-import {
-  entryMeta,
-  entryNotices,
-  entryService,
-  floatingMeta,
-  floatingService,
-  proxyContainer,
-} from '../../api/entry-point.ts'
+import { entryMeta, entryNotices, entryService, floatingService, proxyContainer } from '../../api/entry-point.ts'
 import type { Notice } from '../../api/notices.ts'
 import { count, shortened } from '../../lib/counts.ts'
 import type { ClusterState, HostState } from '../cluster-state.ts'
 import { address, hostAddress, serviceAddress } from '../links.ts'
 import { code, type Phrase, phrase } from '../phrase.ts'
 import { isServing } from '../projects/container-conditions.ts'
+import { successorOf } from '../projects/expected-takeovers.ts'
 import { projectServices, runsOn } from '../projects/project-state.ts'
 import {
   entryHosts,
   floatingAddressOf,
   hasWorkingProxy,
+  holdsAddress,
   hostNames,
   instanceOn,
   noticeOn,
@@ -51,11 +46,6 @@ const stepOn = ({ node }: HostState, command: string): NextStep => ({
   ...{ address: hostAddress(node.name), label: 'View host' },
   ...{ command, on: node.name },
 })
-
-function holdsAddress(host: HostState): boolean {
-  const instance = instanceOn(host, floatingService)
-  return !host.isSilent && instance?.isLeftOut === false && instance.service.meta?.[floatingMeta.isHeld] !== undefined
-}
 
 /** Why no visitor reaches any site. */
 function entryFaultOf(state: ClusterState, proxies: readonly HostState[]): Explanation | undefined {
@@ -133,7 +123,13 @@ function causeOf({ backends, services }: Site, state: ClusterState, others: read
   const service = backends[0]?.instance.service.name ?? services[0]?.qualifiedName ?? ''
   if (host !== undefined) {
     const lost = lostOn(host).map(({ qualifiedName }) => qualifiedName)
-    const advice: Phrase = lost.length > 0 ? restoreAdvice(host.node.name) : `Start ${host.node.name} again.`
+    const successors = lostOn(host).flatMap((each) => successorOf(each, host, state) ?? [])
+    const advice: Phrase =
+      lost.length === 0
+        ? `Start ${host.node.name} again.`
+        : successors.length < lost.length
+          ? restoreAdvice(host.node.name)
+          : `Wait for ${shortened([...new Set(successors)])} to take over, which takes three to five minutes for a service with data.`
     const detail = phrase`${host.node.name} is unreachable, and no other host runs ${shortened(lost) || service}. ${advice}`
     return { detail, next: hostStep(host, 'View host') }
   }

@@ -1,8 +1,10 @@
 /** The services that would fail over after the loss of some hosts. */
+import { recoveryService } from '../../api/backup-reports.ts'
 import { markOf } from '../../api/container-meta.ts'
 import { catalogSpelling } from '../../api/container-reports.ts'
 import type { NodeName, ServiceName } from '../../model.ts'
 import type { ClusterState, HostState } from '../cluster-state.ts'
+import { isPassingOn } from '../sites.ts'
 import { type ProjectService, projectServices } from './project-state.ts'
 
 export interface ExpectedTakeover {
@@ -30,4 +32,13 @@ export function takeoversWithout({ hosts, projects }: ClusterState, gone: readon
       names: [qualifiedName, catalogSpelling(qualifiedName), ...registered.map((each) => each.service.name)],
     }
   })
+}
+
+/** The host that is about to start the service of an unreachable host, without any command. */
+export function successorOf(service: ProjectService, lost: HostState, state: ClusterState): NodeName | undefined {
+  const { owner, isStarting, reason } = service.ownership ?? {}
+  if (owner === undefined || !state.hasLeader || reason) return undefined
+  const name = isStarting ? owner : takeoversWithout(state, [lost]).find((each) => each.service === service)?.standby
+  return state.hosts.find((host) => host.node.name === name && !host.isSilent && isPassingOn(host, recoveryService))
+    ?.node.name
 }

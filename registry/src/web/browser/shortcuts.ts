@@ -45,8 +45,8 @@ function go(letter: string): void {
 
 /** Moves the focus to the first link of the next row. */
 function move(by: number): void {
-  const rows = [...document.querySelectorAll<HTMLElement>('main :is(tbody tr, li[id])')].filter((row) =>
-    row.querySelector('a'),
+  const rows = [...document.querySelectorAll<HTMLElement>('main :is(tbody tr, li[id])')].filter(
+    (row) => row.querySelector('a') && !row.closest('details:not([open])'),
   )
   // The innermost row: that of a host contains those of its instances.
   const at = rows.findLastIndex((row) => row.contains(document.activeElement))

@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict'
 import { matchSnapshot } from '../../../../../test/snapshot.ts'
 import { PageReader } from '../../../../test/web/page-reader.ts'
+import { projectContainer } from '../../../../test/web/sample-projects.ts'
+import { SampleSites } from '../../../../test/web/sample-sites.ts'
+import { containerMarks } from '../../../api/container-meta.ts'
 
 const services = (number: number) =>
   Array.from({ length: number }, (_, at) => ({ name: `service-${at}`, port: 8000 + at }))
@@ -44,5 +47,43 @@ describe('page Overview', () => {
     for (let number = 1; number <= 20; number++) reader.register({ name: `host${number}`, services: services(2) })
     const text = await reader.read('')
     assert.match(text, /✓ ?host1 ?2\D+✓ ?host2 ?2\D/)
+  })
+})
+
+describe('projects by host', () => {
+  /** The words in each host's cell. */
+  async function cells(sites: SampleSites, id: string): Promise<string[]> {
+    const [row = ''] = new RegExp(`<tr id="${id}">.*?</tr>`).exec(String((await sites.render('')).body)) ?? []
+    return row
+      .split('<td>')
+      .slice(1)
+      .map((cell) => cell.match(/(?<="word">)[^<]*/g)?.join(', ') ?? '')
+  }
+
+  it('follow a database from its armed standby through a takeover', async () => {
+    const sites = await SampleSites.create()
+    const db = () => cells(sites, 'projects/blog/db')
+    sites.backUp('host3', {}, { target: 'host1' })
+    assert.deepEqual(await db(), ['backup', 'standby', 'healthy'])
+    await sites.own('db', { isArmed: false })
+    assert.deepEqual(await db(), ['backup', 'standby, not ready', 'healthy, single point of failure'])
+    await sites.beginTakeover()
+    assert.deepEqual(await db(), ['backup', 'taking over', 'unknown'])
+  })
+
+  it('mark a single proxy, and count replicas of which one fails a check of the catalog', async () => {
+    const sites = await SampleSites.create({ proxies: ['host2'] })
+    assert.deepEqual(await cells(sites, 'proxies'), ['', 'holds 10.0.0.50, single point of failure', ''])
+    const second = projectContainer('blog', 'web')
+    sites.run('host1', 'blog', 'web', second)
+    sites.offer('host1', 'metrics', { [containerMarks.container]: second.id }, 'critical')
+    assert.deepEqual(await cells(sites, 'projects/blog/web'), ['1 of 2 unhealthy', 'healthy', 'healthy'])
+  })
+
+  it('are followed only by the services outside projects', async () => {
+    const sites = await SampleSites.create()
+    assert.doesNotMatch(await sites.read(''), /other service/i)
+    sites.offer('host2', 'grafana')
+    assert.match(await sites.read(''), /1 other service.*Other services by host ?host2[^✓]*✓ ?grafana ?\d+ Recent/)
   })
 })

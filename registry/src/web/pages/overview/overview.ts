@@ -2,9 +2,11 @@
 
 import { ChangeTimes, clusterState } from '../../../diagnosis/cluster-state.ts'
 import { headline, summary } from '../../../diagnosis/headline.ts'
+import { overviewOf } from '../../../diagnosis/overview/overview.ts'
 import { exposureWarnings } from '../../../diagnosis/problems/exposure-warnings.ts'
 import { isKeptOut, withPoolProblems } from '../../../diagnosis/problems/pool-problems.ts'
 import { allProblems } from '../../../diagnosis/problems/problems.ts'
+import { withOtherInstances } from '../../../diagnosis/projects/other-instances.ts'
 import { recentEvents } from '../../../diagnosis/recent-events.ts'
 import { html } from '../../html.ts'
 import type { Page, PageContext, PageDefinition } from '../../page.ts'
@@ -14,38 +16,34 @@ import { tokenLinks } from '../../parts/token-names.ts'
 import { TimeZone } from '../../time-zone.ts'
 import { unfoundedCluster } from '../../unfounded-cluster.ts'
 import { eventDays } from '../events/event-days.ts'
-import { projectTable } from '../projects/project-table.ts'
 import { projectTopics, projectViews } from '../projects/project-view.ts'
+import { answers } from './answers.ts'
 import { firstSteps } from './first-steps.ts'
 import { hostMap } from './host-map.ts'
-import { chosen } from './urgency.ts'
+import { projectGrid } from './project-grid.ts'
 
 export const overviewPage: PageDefinition = { path: '', section: 'Overview', render: overview }
 
 const eventsMax = 8
-const projectsMax = 12
 
 function overview({ view, api, access, services, timeZone }: PageContext): Page {
   const state = clusterState(api)
   if (!state.hasLeader && state.servers.voters === 0 && !isKeptOut(api)) return unfoundedCluster('Overview', state, api)
   const times = new ChangeTimes(view)
   const problems = withPoolProblems(api, allProblems(api.identity.name, state, times, services))
-  const projects = projectViews(state, problems)
-  const shown = chosen(projects, projectsMax, ({ shape }) =>
-    shape.Status === 'passing' || shape.Status === '' ? 'good' : 'bad',
-  )
-  const containers = projects.flatMap((each) => each.containers)
-  const isEmpty = state.services.size + projects.length === 0
+  const facts = overviewOf(api, state, problems, services.clock.wall())
+  const others = facts ? withOtherInstances(state).filter(({ instances }) => instances.length > 0) : []
+  const isEmpty = state.services.size + state.projects.length === 0
   if (isEmpty && problems.length === 0 && access.extent !== 'everything') return nothingToSee('Overview')
   const latest = recentEvents(view, eventsMax)
   return {
     title: 'Overview',
     content: html`<h1>${headline(state, problems)}</h1><p class="sub">${summary(state)}</p>
+${facts && answers(facts)}
 ${problemList([...problems, ...exposureWarnings(api, state)])}
 ${isEmpty && access.extent === 'everything' && firstSteps(state, api)}
-${projects.length > 0 && html`<h2>Projects</h2>${projectTable(shown)}`}
-${shown.length < projects.length && html`<p class="more"><a href="projects">All ${projects.length} projects</a></p>`}
-<h2>${projects.length > 0 ? 'Services' : 'Instances'} by host</h2>${hostMap(state, containers, times)}
+${facts ? projectGrid(state, projectViews(state, problems), facts, times) : html`<h2>Instances by host</h2>${hostMap(state, times)}`}
+${others.length > 0 && html`<h2>Other services by host</h2>${hostMap({ ...state, hosts: others }, times)}`}
 <h2>Recent events</h2><div class="log">${eventDays(latest, { zone: new TimeZone(timeZone), tokenLink: tokenLinks({ access, view }), heading: 'h3' })}</div>
 <p><a href="events">All events</a></p>`,
     topics: [...projectTopics, { kind: 'clusterEvents' }, { kind: 'networkPeers' }],

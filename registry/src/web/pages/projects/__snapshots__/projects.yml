@@ -122,31 +122,37 @@ page of a project suggests near names for an unknown project:
     - Did you mean blog? Show all projects
 projects on other pages lead the overview, which shows each container once and leaves out the private network:
   - - One problem needs attention
-    - 1 project with 6 containers. 1 registered service, 1 instance, 4 hosts. 1 instance has no health check.
+    - 1 project with 6 containers, 4 hosts.
+    - Sites
+    - "! The site is degraded"
+    - "! blog.example.com Degraded; blog-db is unavailable"
+    - If a host fails
+    - "! Would not survive the loss of any one host"
+    - "! golden would cause an outage the cluster will have no quorum for failover and deployments"
+    - "! host1 would cause an outage blog-nginx will be down (no replica or standby)"
+    - "! host2 would cause an outage blog-redis will be down (no replica or standby)"
+    - "! host3 would cause an outage blog-db will be down (no replica or standby)"
+    - Backups
+    - "! 2 services have no backup"
+    - '! blog-db No backup; add the label "rollcall.backup: 1h"'
+    - '! blog-redis No backup; add the label "rollcall.backup: 1h"'
     - ✕
     - blog-db is down
     - blog-db-1 on host3 was killed (at 2026-01-31 03:00:00 UTC). web depends on db.
     - View project
-    - Projects
-    - Project State Hosts Sites
-    - blog ✕ db is down No backup of db and redis 6 containers on host1, host2, host3
-    - blog.example.com
-    - Services by host
-    - golden leader
-    - 127.0.0.1
-    - No instances.
-    - host1
-    - 10.0.0.9
-    - ✓blog-nginxhealthy
-    - host2
-    - 10.0.0.9
-    - ✓blog-migratefinished
-    - ✓blog-redishealthy
-    - ✓blog-webhealthy
-    - host3
-    - 10.0.0.9
-    - ✕blog-dbkilled
-    - ✓blog-webhealthy
+    - Projects by host
+    - Service golden leader host1 host2 host3
+    - blog ✕ db is down
+    - db ✕ killed
+    - migrate ✓ finished
+    - nginx ✓ healthy ▲ single point of failure
+    - redis ✓ healthy ▲ single point of failure
+    - web ✓ healthy ✓ healthy
+    - ✓ running ▲ single point of failure ○ standby ↓ backup ! not ready ✕ failed ? unknown
+    - "To survive the loss of any host:"
+    - Use three voting servers to keep a quorum.
+    - Give a service without data a second replica, or the label rollcall.failover.
+    - Give a service with data the labels rollcall.failover, rollcall.backup and rollcall.max-data-loss.
 projects on other pages are on the page of a host, which is not called healthy while a container is down:
   - - Hosts / host3
     - host3 is reachable, but blog-db-1 needs attention

@@ -1,0 +1,31 @@
+/** An open overview follows its projects into each state, and stays accessible. */
+import assert from 'node:assert/strict'
+import { byEffort } from '../../../test/effort.ts'
+import { focusFaults } from './focus-faults.ts'
+import { lookFaults } from './look-faults.ts'
+import { overviewStates } from './overview-states.ts'
+import { SampleSites } from './sample-sites.ts'
+import { servePages } from './served-pages.ts'
+import type { Site } from './site.ts'
+import { connected, Visitor } from './visitor.ts'
+
+export function projectOverview(site: () => Site): void {
+  for (const [name, { change, answers }] of Object.entries(overviewStates))
+    it(`has its three answers in the state "${name}"`, async () => {
+      const sites = await SampleSites.create()
+      const server = await servePages(sites)
+      const visitor = await Visitor.arrive(site().browser)
+      try {
+        const page = await visitor.context.newPage()
+        await page.goto(server.url)
+        await connected(page)
+        await change(sites)
+        for (const hasText of answers) await page.locator('.verdict', { hasText }).waitFor()
+        const faults = [...(await lookFaults(page, byEffort(true, false))), ...(await focusFaults(page))]
+        assert.deepEqual([...faults, ...visitor.complaints], [])
+      } finally {
+        await visitor.leave()
+        server.close()
+      }
+    })
+}
