@@ -3,7 +3,7 @@
 #
 # Usage:
 #   scripts/demo.sh [--docker | --book | --loopback] [--once] [--no-install]
-#   scripts/demo.sh --down
+#   scripts/demo.sh --power-cut | --power-on | --down
 #
 # Modes (by default, the script chooses a mode and explains its choice):
 #   --docker       Start three Docker daemons and set them up with scripts/join.sh, like three real hosts, and
@@ -14,6 +14,8 @@
 # Options:
 #   --once         Stop and remove the demo when it has finished.
 #   --no-install   Do not install anything on this machine. If a requirement is missing, report it and exit.
+#   --power-cut    Cut the power of host1 in the running demo, and show with requests how the application recovers.
+#   --power-on     Start host1 again, and wait until host1 answers requests.
 #   --down         Stop and remove a demo that an earlier run left running.
 #
 # Environment:
@@ -25,7 +27,7 @@ source "$(dirname "${BASH_SOURCE[0]}")/host/needs-linux.sh"
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 cd "$root"
-mode='' story=join once=no install=yes down=no
+mode='' story=join once=no install=yes down=no power=''
 
 if [[ -t 1 ]]; then bold=$'\e[1m' dim=$'\e[2m' plain=$'\e[0m'; else bold='' dim='' plain=''; fi
 title() { printf '\n%s== %s%s\n' "$bold" "$*" "$plain"; }
@@ -50,6 +52,10 @@ for argument in "$@"; do
     --once) once=yes ;;
     --no-install) install=no ;;
     --down) down=yes ;;
+    --power-cut | --power-on)
+      [[ -z $power || $power == "${argument#--power-}" ]] || fail '--power-cut cannot be combined with --power-on'
+      power=${argument#--power-}
+      ;;
     -h | --help)
       sed -n '2,/^set -euo/{/^set -euo/d;s/^# \{0,1\}//;p}' "${BASH_SOURCE[0]}"
       exit 0
@@ -57,6 +63,7 @@ for argument in "$@"; do
     *) fail "unknown option \"$argument\"; see scripts/demo.sh --help" ;;
   esac
 done
+[[ -z $power || ($story != book && $once == no && $down == no) ]] || fail "--power-$power acts on a running demo, and cannot be combined with --book, --once or --down"
 if [[ $story == book ]]; then
   [[ $mode != loopback ]] || fail '--book cannot be combined with --loopback, because the chapter requires Docker'
   mode=docker
@@ -143,10 +150,16 @@ source "$root/scripts/tools/debian.sh"
 source "$root/scripts/demo/loopback.sh"
 source "$root/scripts/demo/docker.sh"
 source "$root/scripts/demo/docker-$story.sh"
+source "$root/scripts/demo/power.sh"
 
 if [[ $down == yes ]]; then
   loopback_down
   docker_down
+  exit 0
+fi
+
+if [[ -n $power ]]; then
+  switch_power
   exit 0
 fi
 

@@ -36,6 +36,10 @@ services:
     <<: *common
     image: rollcall/distributed_app
     build: { <<: *build, target: distributed_app }
+    ports: ["2001:2001", "2002:2002"]
+    labels:
+      # The application registers itself.
+      SERVICE_IGNORE: "true"
     deploy:
       replicas: 2
       placement:

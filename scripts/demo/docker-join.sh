@@ -54,6 +54,9 @@ deploy_programs() {
   sed -n '/^SERVICE /,$p' "$folder/output"
 }
 
+# Only compose/demo/cluster.yml publishes the application's ports.
+publishes_application() { [[ -n $(on host2 docker ps -q --filter publish=2001) ]]; }
+
 docker_story() {
   local client registry=registry
   find_compose
@@ -80,12 +83,15 @@ docker_story() {
 
   on host3 test -f /usr/local/bin/registry || registry="docker exec $(container_on host3 registry) registry"
   docker_page
+  if publishes_application; then
+    say "  scripts/demo.sh --power-cut                              # cuts host1's power, and shows the application recovering"
+  else
+    say '  scripts/hosts.sh kill host1                              # simulates a power cut; undo with "start host1"'
+  fi
   cat <<WORDS
   scripts/hosts.sh run host3 -- docker logs -f $client
   scripts/hosts.sh run host3 -- $registry status
   scripts/hosts.sh run host2 -- docker stop redis.0        # removes redis.service.consul from DNS
-  scripts/hosts.sh kill host1                              # simulates a power cut; the client keeps using host2
-  scripts/hosts.sh start host1                             # its services return automatically
   scripts/hosts.sh cut host2                               # disconnects its network; undo with "heal host2"
   scripts/demo.sh --book                                   # replaces this demo with the chapter of The Docker Book
   scripts/demo.sh --down                                   # stops and removes the demo

@@ -2,7 +2,8 @@
 # the standard ports on it, so nothing but the addresses differs from three machines.
 
 loopback_prefix=${ROLLCALL_DEMO_PREFIX:-127.0.77}
-declare -A loopback_addresses=([host1]=$loopback_prefix.22 [host2]=$loopback_prefix.16 [host3]=$loopback_prefix.17)
+declare -A loopback_suffixes=([host1]=22 [host2]=16 [host3]=17)
+loopback_address() { echo "$loopback_prefix.${loopback_suffixes[$1]}"; }
 loopback_state=${ROLLCALL_CACHE:-$root/.cache}/demo-loopback
 
 # Identify a process by PID and start time: the PID alone may have been reused.
@@ -12,10 +13,35 @@ still_runs() { [[ -n $2 && $(started_at "$1") == "$2" ]]; }
 launch() { # NAME COMMAND...
   local name=$1 pid
   shift
-  setsid "$@" >"$folder/$name.log" 2>&1 </dev/null {told}>&- &
+  say "${name%%_*}\$ $*"
+  setsid "$@" >>"$folder/$name.log" 2>&1 </dev/null {told}>&- &
   pid=$!
   disown
   printf '%s %s %s\n' "$name" "$pid" "$(started_at "$pid")" >>"$loopback_state"
+}
+
+launch_agent() { # HOST
+  local address cluster=-retry-join=$loopback_prefix.22
+  address=$(loopback_address "$1")
+  [[ $1 != host1 ]] || cluster=-bootstrap-expect=3
+  launch "$1_agent" registry/bin/registry agent -server "-node=$1" "-bind=$address" "-client=$address" \
+    "-advertise=$address" "-data-dir=$folder/$1" "-dns-port=$dns_port" "$cluster"
+}
+
+launch_application() { # HOST
+  local address
+  address=$(loopback_address "$1")
+  launch "$1_distributed" node distributed_app/src/main.ts --registry "http://$address:8500" --dns "$address:$dns_port" --bind "$address"
+}
+
+# Fails if the program is not running.
+loopback_pid() { # NAME
+  local name pid start
+  [[ -e $loopback_state ]] || return 1
+  while read -r name pid start; do
+    [[ $name == "$1" ]] && still_runs "$pid" "$start" && echo "$pid" && return
+  done <"$loopback_state"
+  return 1
 }
 
 loopback_down() {
@@ -101,29 +127,16 @@ demo_loopback() {
     dns="dig -p $dns_port"
     say "Using port $dns_port for DNS, because port 53 requires root or is already in use."
   fi
-  for host in host1 host2 host3; do
-    address=${loopback_addresses[$host]}
-    local words=(registry/bin/registry agent -server "-node=$host" "-bind=$address" "-client=$address"
-      "-advertise=$address" "-data-dir=$folder/$host" "-dns-port=$dns_port")
-    if [[ $host == host1 ]]; then words+=(-bootstrap-expect=3); else words+=("-retry-join=$loopback_prefix.22"); fi
-    say "$host\$ ${words[*]}"
-    launch "${host}_agent" "${words[@]}"
-  done
+  echo "$loopback_prefix $dns_port" >"$folder/network"
+  for host in host1 host2 host3; do launch_agent "$host"; done
   until_so 60 'the three agents to join' three_members
   until_so 60 'the election of a leader' has_leader
   note "leader: $leader"
 
   step 'The application on host1 and host2, the client on host3'
-  for host in host1 host2; do
-    address=${loopback_addresses[$host]}
-    local words=(node distributed_app/src/main.ts --registry "http://$address:8500" --dns "$address:$dns_port" --bind "$address")
-    say "$host\$ ${words[*]}"
-    launch "${host}_distributed" "${words[@]}"
-  done
-  address=${loopback_addresses[host3]}
-  local words=(node distributed_client/src/main.ts --registry "http://$address:8500" --dns "$address:$dns_port")
-  say "host3\$ ${words[*]}"
-  launch host3_client "${words[@]}"
+  for host in host1 host2; do launch_application "$host"; done
+  address=$(loopback_address host3)
+  launch host3_client node distributed_client/src/main.ts --registry "http://$address:8500" --dns "$address:$dns_port"
   until_so 60 'a report of four instances' loopback_report
 
   step 'What the client on host3 reports'
@@ -132,13 +145,13 @@ demo_loopback() {
 
   last_step "$loopback_prefix.17:8500"
   cat <<WORDS
+  scripts/demo.sh --power-cut               # kills host1's processes, and shows the application recovering
   tail -f $folder/host3_client.log
   $dns @$loopback_prefix.17 distributed_app.service.consul SRV
   curl http://$loopback_prefix.16:8500/v1/catalog/service/distributed_app
   curl http://$loopback_prefix.22:2001/
   curl -X PUT -d 'Hello from the key-value store!' http://$loopback_prefix.17:8500/v1/kv/distributed_app/config/greeting
   registry/bin/registry members -http-addr=$loopback_prefix.16:8500
-  kill -9 $(awk '$1 == "host1_agent" { print $2 }' "$loopback_state")                    # kills host1's agent; the other agents keep working
   logs and data: $folder
   scripts/demo.sh --down                    # stops and removes the demo
 WORDS

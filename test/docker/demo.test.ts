@@ -9,6 +9,7 @@ import { existsSync, mkdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { byEffort } from '../effort.ts'
 import { assertMentions } from '../mentions.ts'
+import { assertRecovery } from '../scripts/power-cut-output.ts'
 import {
   addresses,
   assertReport,
@@ -109,11 +110,13 @@ describe('the demo on three Docker engines', () => {
     )
     assert.equal(output.match(/^Application .* found on node/gm)?.length, 4, output)
     assert.equal(output.match(/^We can also resolve DNS/gm)?.length, 1, output)
+    assertMentions(output, 'scripts/demo.sh --power-cut')
     assert.equal(settings(), before)
   })
 
-  it('its client goes on with host2 when host1 has no power', async () => {
-    hosts.hosts('kill', 'host1')
+  it('--power-cut shows that host2 takes all requests, and the client goes on with host2', async () => {
+    assertRecovery(hosts.must(['scripts/demo.sh', '--docker', '--power-cut']))
+    assert.match(hosts.must(['scripts/hosts.sh', 'status']), /^host1 \S+ off /)
     const client = '$(docker ps -q --filter label=com.docker.compose.service=distributed_client)'
     const report = [
       'Application distributed_app with element server1 on port 2001 found on node host2 (10.0.77.16).',
@@ -130,7 +133,7 @@ describe('the demo on three Docker engines', () => {
     it('host1 comes back by itself, and the demo goes on when join.sh --secure protects the running cluster', async () => {
       const joinScript = (host: HostName, words = '') =>
         hosts.type(host, `DOCKER_CONFIG=${composeConfig()} ${hosts.disk(host)}/rollcall/scripts/join.sh ${words}`)
-      hosts.hosts('start', 'host1')
+      hosts.must(['scripts/demo.sh', '--docker', '--power-on'])
       hosts.untilVotingAndSaved()
       await until('four healthy instances', () => hosts.dig('host3', 'distributed_app.service.consul').length === 2)
       // Only the containers that join.sh starts get tokens.
@@ -166,6 +169,12 @@ describe('the demo on three Docker engines', () => {
 
   it("--book types the book's chapter, on hosts that an earlier demo has left", () => {
     assertReport(demo('--book'))
+  })
+
+  it("--power-cut refuses the book's application, which publishes no port", () => {
+    const { code, output } = hosts.script(['scripts/demo.sh', '--docker', '--power-cut'])
+    assert.equal(code, 1, output)
+    assertMentions(output, 'scripts/demo.sh --docker')
   })
 
   it('leaves exactly four instances, whoever is asked', async () => {

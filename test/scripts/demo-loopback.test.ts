@@ -6,7 +6,10 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync 
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
 import { text } from 'node:stream/consumers'
+import { byEffort } from '../effort.ts'
+import { assertMentions } from '../mentions.ts'
 import { until } from '../until.ts'
+import { assertRecovery } from './power-cut-output.ts'
 
 const script = join(import.meta.dirname, '../../scripts/demo.sh')
 
@@ -42,16 +45,17 @@ describe('scripts/demo.sh --loopback', () => {
         }
       })
 
-  async function demo(addressPrefix: string) {
+  async function demo(addressPrefix: string, options = ['--once']) {
     const env = {
       PATH: join(folder, 'bin'),
       TMPDIR: join(folder, 'state'),
       ROLLCALL_CACHE: join(folder, 'state'),
+      ROLLCALL_HOSTS_DIR: join(folder, 'state'),
       ROLLCALL_DEMO_PREFIX: addressPrefix,
       NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE,
     }
     // After SIGTERM the demo stops its processes, and the failure shows how far it got.
-    const child = spawn(script, ['--loopback', '--once', '--no-install'], { env, timeout: 90_000 })
+    const child = spawn(script, ['--loopback', '--no-install', ...options], { env, timeout: 90_000 })
     const [stdout, stderr, [code]] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'close')])
     return { code, stdout, stderr }
   }
@@ -69,6 +73,28 @@ describe('scripts/demo.sh --loopback', () => {
     ])
     await until('the end of all processes of the demo', () => demoProcesses().length === 0, 10_000)
     assert.deepEqual(readdirSync(join(folder, 'state')), [])
+  })
+
+  if (byEffort(false, true)) {
+    it('recovers from --power-cut, and uses host1 again after --power-on', async () => {
+      assertMentions((await demo(prefix, [])).stdout, 'scripts/demo.sh --power-cut')
+      // The running demo remembers its prefix.
+      const cut = await demo('', ['--power-cut'])
+      assert.equal(cut.code, 0, cut.stdout + cut.stderr)
+      assertRecovery(cut.stdout)
+      await assert.rejects(fetch(`http://${prefix}.22:2001/`))
+      assertMentions((await demo('', ['--power-cut'])).stderr, 'host1', '--power-on')
+      assert.partialDeepStrictEqual(await demo('', ['--power-on']), { code: 0, stderr: '' })
+      assert.equal((await fetch(`http://${prefix}.22:2001/`)).status, 200)
+      await demo('', ['--down'])
+      await until('the end of all processes of the demo', () => demoProcesses().length === 0, 10_000)
+    })
+  }
+
+  it('refuses --power-cut without a running demo', async () => {
+    const { code, stdout, stderr } = await demo(prefix, ['--power-cut'])
+    assert.deepEqual({ code, stdout }, { code: 1, stdout: '' })
+    assertMentions(stderr, '--power-cut', 'run scripts/demo.sh')
   })
 
   it('refuses a prefix that is not three numbers of a loopback address', async () => {
