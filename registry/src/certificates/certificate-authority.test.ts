@@ -4,6 +4,7 @@ import { once } from 'node:events'
 import type { AddressInfo } from 'node:net'
 import { connect, createServer, type SecureContextOptions } from 'node:tls'
 import { matchSnapshot } from '../../../test/snapshot.ts'
+import * as library from '../../test/certificates/x509-library.ts'
 import {
   type CertificateAuthority,
   type CertificateRequest,
@@ -12,7 +13,7 @@ import {
   newPrivateKey,
 } from './certificate-authority.ts'
 import { certificateFacts } from './certificate-facts.ts'
-import { BasicConstraintsExtension, X509CertificateGenerator } from './x509-library.ts'
+import { childrenOf, decode } from './der.ts'
 
 const day = 86_400_000
 const { subtle } = globalThis.crypto
@@ -121,11 +122,11 @@ describe('a certificate authority', () => {
       { name: 'ECDSA', namedCurve: 'P-384' },
     ]) {
       const keys = (await subtle.generateKey(algorithm, true, ['sign', 'verify'])) as webcrypto.CryptoKeyPair
-      const made = await X509CertificateGenerator.createSelfSigned({
+      const made = await library.X509CertificateGenerator.createSelfSigned({
         name: 'CN=Elsewhere, O="A, B", C=NO',
         keys,
         signingAlgorithm: { name: algorithm.name, hash: 'SHA-256' },
-        extensions: [new BasicConstraintsExtension(true, undefined, true)],
+        extensions: [new library.BasicConstraintsExtension(true, undefined, true)],
       })
       const privateKey = KeyObject.from(keys.privateKey).export({ type: 'pkcs8', format: 'pem' }) as string
       const elsewhere = { certificate: made.toString('pem'), privateKey }
@@ -133,6 +134,88 @@ describe('a certificate authority', () => {
       assert.equal(issued.checkIssued(new X509Certificate(elsewhere.certificate)), true)
       assert.equal(issued.verify(KeyObject.from(keys.publicKey)), true)
     }
+  })
+
+  /** Compares all signed bytes with the library's encoding. */
+  async function assertEncoding(
+    pem: string,
+    by: CertificateAuthority,
+    name: string,
+    days: number,
+    extensions: library.Extension[],
+  ) {
+    const actual = new library.X509Certificate(pem)
+    const expected = await library.X509CertificateGenerator.create({
+      serialNumber: actual.serialNumber,
+      subject: new library.Name([{ CN: [{ utf8String: name }] }]),
+      issuer: new library.X509Certificate(by.certificate).subjectName,
+      notBefore: new Date(now - 300_000),
+      notAfter: new Date(now + days * day),
+      publicKey: actual.publicKey,
+      signingKey: createPrivateKey(by.privateKey).toCryptoKey({ name: 'ECDSA', namedCurve: 'P-256' }, false, ['sign']),
+      extensions,
+    })
+    const signedBytes = ({ rawData }: library.X509Certificate) => childrenOf(decode(Buffer.from(rawData)))[0]!.bytes
+    assert.equal(signedBytes(actual).toString('hex'), signedBytes(expected).toString('hex'))
+  }
+
+  function constraints(list: 'permittedSubtrees' | 'excludedSubtrees', ...names: Partial<library.GeneralName>[]) {
+    const subtrees = names.map((name) => new library.GeneralSubtree({ base: new library.GeneralName(name) }))
+    const value = new library.NameConstraints({ [list]: new library.GeneralSubtrees(subtrees) })
+    return new library.Extension(library.id_ce_nameConstraints, true, library.AsnConvert.serialize(value))
+  }
+
+  it('encodes the same bytes as another implementation, also with long names and after the year 2049', async () => {
+    const { KeyUsageFlags: usage, ExtendedKeyUsage: purpose } = library
+    const keyIdOf = (pem: string) =>
+      library.SubjectKeyIdentifierExtension.create(new library.X509Certificate(pem).publicKey)
+    const uri = 'spiffe://cluster.consul'
+    for (const [index, commonName] of [
+      'Zoë, "A+B"',
+      ...[127, 128, 255, 256].map((size) => 'n'.repeat(size)),
+    ].entries()) {
+      const days = 1 + index * 9000
+      const ca = await createCertificateAuthority({ commonName, days, now, uri, permittedDomains: ['consul'] })
+      const keyId = await keyIdOf(ca.certificate)
+      await assertEncoding(ca.certificate, ca, commonName, days, [
+        new library.BasicConstraintsExtension(true, undefined, true),
+        new library.KeyUsagesExtension(usage.keyCertSign | usage.cRLSign | usage.digitalSignature, true),
+        keyId,
+        new library.AuthorityKeyIdentifierExtension(keyId.keyId),
+        new library.SubjectAlternativeNameExtension([{ type: 'url', value: uri }]),
+        constraints('permittedSubtrees', { dNSName: 'consul' }),
+      ])
+      const addresses = ['::ffff:10.0.0.1', 'fd00::1']
+      const leaf = await issueCertificate(ca, request({ commonName, days, dnsNames: ['*.consul'], addresses }))
+      await assertEncoding(leaf, ca, commonName, days, [
+        new library.BasicConstraintsExtension(false, undefined, true),
+        new library.KeyUsagesExtension(usage.digitalSignature | usage.keyEncipherment, true),
+        await keyIdOf(leaf),
+        new library.SubjectAlternativeNameExtension([
+          { type: 'dns', value: '*.consul' },
+          { type: 'ip', value: '10.0.0.1' },
+          { type: 'ip', value: 'fd00::1' },
+        ]),
+        new library.ExtendedKeyUsageExtension([purpose.serverAuth, purpose.clientAuth]),
+        new library.AuthorityKeyIdentifierExtension(keyId.keyId),
+      ])
+    }
+  })
+
+  it('obeys the excluded domains of an authority that was made elsewhere', async () => {
+    const keys = await subtle.generateKey({ name: 'ECDSA', namedCurve: 'P-521' }, true, ['sign', 'verify'])
+    const made = await library.X509CertificateGenerator.createSelfSigned({
+      name: 'CN=Elsewhere',
+      keys,
+      extensions: [
+        new library.BasicConstraintsExtension(true, undefined, true),
+        constraints('excludedSubtrees', { rfc822Name: 'consul' }, { dNSName: 'example.com' }),
+      ],
+    })
+    const privateKey = KeyObject.from(keys.privateKey).export({ type: 'pkcs8', format: 'pem' }) as string
+    const elsewhere = { certificate: made.toString('pem'), privateKey }
+    await issueCertificate(elsewhere, request())
+    await assert.rejects(issueCertificate(elsewhere, request({ dnsNames: ['a.example.com'] })), /a\.example\.com/)
   })
 
   it('says what is wrong with a request', async () => {

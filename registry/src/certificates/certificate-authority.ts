@@ -1,21 +1,15 @@
 /**
  * Makes certificate authorities and certificates, like `consul tls`: elliptic curve P-256, signed with SHA-256. Node makes the keys and
- * signatures, `x509-library.ts` the encoding. Keys and serial numbers are random by nature and come from Node's generator; the
+ * signatures, `x509.ts` the encoding. Keys and serial numbers are random by nature and come from Node's generator; the
  * time is an argument. Touches no file.
  */
-import {
-  createPrivateKey,
-  createPublicKey,
-  generateKeyPairSync,
-  type KeyObject,
-  randomBytes,
-  type webcrypto,
-} from 'node:crypto'
+import { createPrivateKey, createPublicKey, generateKeyPairSync, type KeyObject, randomBytes } from 'node:crypto'
 import { BadRequest } from '../errors.ts'
-import { canonicalIp } from '../lib/ip.ts'
+import { parseIp } from '../lib/ip.ts'
 import { parseCertificate } from './certificate-facts.ts'
+import { encode, sequence } from './der.ts'
 import { assertPermitted, nameConstraints } from './name-constraints.ts'
-import type { Extension, X509Certificate } from './x509-library.ts'
+import * as x509 from './x509.ts'
 
 /** An authority's certificate and private key, both in PEM format. */
 export interface CertificateAuthority {
@@ -60,32 +54,17 @@ export function newPrivateKey(): string {
 export async function createCertificateAuthority(request: AuthorityRequest): Promise<CertificateAuthority> {
   const { commonName, days, now, permittedDomains = [], uri } = request
   for (const domain of permittedDomains) assertDnsName(domain)
-  const x509 = await import('./x509-library.ts')
   const privateKey = newPrivateKey()
   const key = createPrivateKey(privateKey)
   const serialNumber = newSerialNumber()
-  const name = commonNameOf(x509, commonName || `Consul Agent CA ${BigInt(`0x${serialNumber}`)}`)
+  const name = x509.distinguishedName(commonName || `Consul Agent CA ${BigInt(`0x${serialNumber}`)}`)
   const publicKey = publicKeyOf(key)
-  const { KeyUsageFlags: usage } = x509
-  const { keyId } = await x509.SubjectKeyIdentifierExtension.create(new x509.PublicKey(publicKey))
-  const extensions: Extension[] = [
-    new x509.BasicConstraintsExtension(true, undefined, true),
-    new x509.KeyUsagesExtension(usage.keyCertSign | usage.cRLSign | usage.digitalSignature, true),
-    new x509.SubjectKeyIdentifierExtension(keyId),
-    new x509.AuthorityKeyIdentifierExtension(keyId),
-  ]
-  if (uri !== undefined) extensions.push(new x509.SubjectAlternativeNameExtension([{ type: 'url', value: uri }]))
-  if (permittedDomains.length > 0) extensions.push(nameConstraints(x509, permittedDomains))
-  const certificate = await x509.X509CertificateGenerator.create({
-    serialNumber,
-    subject: name,
-    issuer: name,
-    ...validity(days, now),
-    publicKey: new x509.PublicKey(publicKey),
-    signingKey: signingKey(key),
-    extensions,
-  })
-  return { certificate: pem(certificate), privateKey }
+  const keyId = x509.keyIdOf(publicKey)
+  const extensions = [...x509.authorityExtensions, x509.subjectKeyId(keyId), x509.authorityKeyId(keyId)]
+  if (uri !== undefined) extensions.push(x509.extension('alternativeNames', sequence(encode(x509.nameTags.uri, uri))))
+  if (permittedDomains.length > 0) extensions.push(nameConstraints(permittedDomains))
+  const fields = { serialNumber, subject: name, issuer: name, ...validity(days, now), publicKey, extensions }
+  return { certificate: x509.signCertificate(fields, key), privateKey }
 }
 
 /**
@@ -97,37 +76,31 @@ export async function issueCertificate(authority: CertificateAuthority, request:
   for (const name of dnsNames) assertDnsName(name)
   const addresses = request.addresses.map(validAddress)
   const key = authorityKey(authority, now)
-  const x509 = await import('./x509-library.ts')
-  const issuer = new x509.X509Certificate(parseCertificate(authority.certificate).raw)
-  assertPermitted(x509, issuer, dnsNames)
-  const publicKey = new x509.PublicKey(publicKeyOf(ownerKey(request.key)))
-  const { KeyUsageFlags: usage, ExtendedKeyUsage } = x509
-  const extensions: Extension[] = [
-    new x509.BasicConstraintsExtension(false, undefined, true),
-    new x509.KeyUsagesExtension(usage.digitalSignature | usage.keyEncipherment, true),
-    await x509.SubjectKeyIdentifierExtension.create(publicKey),
-    new x509.SubjectAlternativeNameExtension([
-      ...dnsNames.map((value) => ({ type: 'dns' as const, value })),
-      ...addresses.map((value) => ({ type: 'ip' as const, value })),
-    ]),
+  const issuer = parseCertificate(authority.certificate)
+  assertPermitted(issuer, dnsNames)
+  const publicKey = publicKeyOf(ownerKey(request.key))
+  const names = sequence(
+    ...dnsNames.map((name) => encode(x509.nameTags.dns, name)),
+    ...addresses.map((address) => encode(x509.nameTags.address, address)),
+  )
+  const extensions = [
+    ...x509.leafExtensions,
+    x509.subjectKeyId(x509.keyIdOf(publicKey)),
+    x509.extension('alternativeNames', names),
   ]
-  if (usages.length > 0) {
-    const purposes = { server: ExtendedKeyUsage.serverAuth, client: ExtendedKeyUsage.clientAuth }
-    extensions.push(new x509.ExtendedKeyUsageExtension(usages.map((purpose) => purposes[purpose])))
-  }
+  if (usages.length > 0) extensions.push(x509.extendedKeyUsage(usages))
   // Verifiers find the authority by the identifier that it has itself; programs compute it in different ways.
-  const issuerKeyId = issuer.getExtension(x509.SubjectKeyIdentifierExtension)?.keyId
-  if (issuerKeyId !== undefined) extensions.push(new x509.AuthorityKeyIdentifierExtension(issuerKeyId))
-  const certificate = await x509.X509CertificateGenerator.create({
+  const issuerKeyId = x509.extensionOf(issuer, 'subjectKeyId')
+  if (issuerKeyId !== undefined) extensions.push(x509.authorityKeyId(issuerKeyId.content))
+  const fields = {
     serialNumber: newSerialNumber(),
-    subject: commonNameOf(x509, commonName),
-    issuer: issuer.subjectName,
+    subject: x509.distinguishedName(commonName),
+    issuer: x509.subjectOf(issuer),
     ...validity(days, now),
     publicKey,
-    signingKey: signingKey(key),
     extensions,
-  })
-  return pem(certificate)
+  }
+  return x509.signCertificate(fields, key)
 }
 
 function ownerKey(key: string): KeyObject {
@@ -180,32 +153,14 @@ const maxDays = 36_500
 const publicKeyOf = (key: KeyObject): Buffer =>
   (key.type === 'private' ? createPublicKey(key) : key).export({ type: 'spki', format: 'der' })
 
-/** Authorities made elsewhere have RSA keys, or other curves. */
-function signingKey(key: KeyObject): webcrypto.CryptoKey {
-  const curves: Record<string, string> = { prime256v1: 'P-256', secp384r1: 'P-384', secp521r1: 'P-521' }
-  const { asymmetricKeyType: type, asymmetricKeyDetails: { namedCurve = '' } = {} } = key
-  const curve = curves[namedCurve]
-  if (type === 'rsa') return key.toCryptoKey({ name: 'RSASSA-PKCS1-v1_5', hash: 'SHA-256' }, false, ['sign'])
-  if (type === 'ec' && curve !== undefined) {
-    return key.toCryptoKey({ name: 'ECDSA', namedCurve: curve }, false, ['sign'])
-  }
-  throw new BadRequest(`the CA must have an RSA or elliptic curve key, got ${type} ${namedCurve}`.trim())
-}
-
-/** In this form the library does not interpret escapes in the text. */
-const commonNameOf = (x509: typeof import('./x509-library.ts'), text: string) =>
-  new x509.Name([{ CN: [{ utf8String: text }] }])
-
-const pem = (certificate: X509Certificate) => `${certificate.toString('pem').trim()}\n`
-
 function assertDnsName(name: string): void {
   if (!/^(\*\.)?[a-z0-9_-]{1,63}(\.[a-z0-9_-]{1,63})*$/i.test(name) || name.length > 253) {
     throw new BadRequest(`expected a DNS name, such as consul.example.com, received "${name}"`)
   }
 }
 
-function validAddress(text: string): string {
-  const address = canonicalIp(text)
+function validAddress(text: string): number[] {
+  const address = parseIp(text)
   if (address === undefined) throw new BadRequest(`expected an IP address, received "${text}"`)
   return address
 }

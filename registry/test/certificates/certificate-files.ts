@@ -30,7 +30,7 @@ export class CertificateFiles {
 
   /** Another authority, which this one has signed. Its `caFile` has it alone. */
   async issuingAuthority(name: string): Promise<CertificateFiles> {
-    const x509 = await import('../../src/certificates/x509-library.ts')
+    const x509 = await import('./x509-library.ts')
     const privateKey = newPrivateKey()
     const algorithm = { name: 'ECDSA', namedCurve: 'P-256' }
     const certificate = await x509.X509CertificateGenerator.create({

@@ -1,7 +1,4 @@
-/**
- * The library that encodes certificates. It takes longer to load than most commands take to run, so this file is imported only where
- * a certificate is made: `await import('./x509-library.ts')`. Reading a certificate does not need it (`certificate-facts.ts`).
- */
+/** An independent implementation of X.509. Tests compare certificates with its output, and make other programs' authorities with it. */
 // Its dependency injection needs this, and does not import it.
 import 'reflect-metadata'
 
