@@ -48,7 +48,8 @@ async function build(folder: string): Promise<void> {
   const commands = Object.keys(programs)
   // Each forced line break costs about two compressed bytes.
   const lineLimit = 16_000
-  const metafile = await bundleParts(programs, join(folder, 'parts'), { ...compact, lineLimit })
+  const alias = { 'docker-rollcall/helper': './scripts/packages/absent-helper.ts' }
+  const metafile = await bundleParts(programs, join(folder, 'parts'), { ...compact, lineLimit, alias })
   compressParts(join(folder, 'parts'), metafile, lineLimit)
   const parts = nameByContent(join(folder, 'parts'))
   for (const name of commands) await writePackagedProgram(join(folder, 'programs', `${name}.js`), name, parts)

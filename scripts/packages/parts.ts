@@ -21,10 +21,10 @@ type PartOptions = Pick<BuildOptions, 'minifySyntax' | 'minifyWhitespace' | 'lin
 export async function bundleParts(
   entryPoints: Record<string, string>,
   folder: string,
-  options: PartOptions = compact,
+  { alias = {}, ...options }: PartOptions & Pick<BuildOptions, 'alias'> = compact,
 ): Promise<Metafile> {
   rmSync(folder, { recursive: true, force: true })
-  const { metafile } = await bundle({ entryPoints, outdir: folder, splitting: true, ...options })
+  const { metafile } = await bundle({ entryPoints, outdir: folder, splitting: true, alias, ...options })
   const files = Object.keys(metafile.outputs).map((path) => resolve(root, path))
   const numbered = partNumbers(files)
   const modules = new Map(files.map((file) => [file, readFileSync(file, 'utf8')]))
