@@ -9,11 +9,15 @@ import { parseCommandLine, summary, usageOf } from './cli/command-line.ts'
 import { PluginError } from './model/errors.ts'
 
 async function run(args: string[]): Promise<number> {
-  const line = parseCommandLine(args)
   const show = (text: string) => {
     print(text)
     return 0
   }
+  if (args[0] === '__complete') {
+    const { completion } = await import('./cli/completion.ts')
+    return show(await completion(args.slice(args[1] === 'rollcall' ? 2 : 1), process.env))
+  }
+  const line = parseCommandLine(args)
   if (line.config) process.env.DOCKER_CONFIG = line.config
   if (line.help || !line.command) return show(usageOf(line.command))
   // Docker asks every plugin for its metadata, so the commands load on demand.

@@ -3,7 +3,8 @@ import { PluginError } from '../model/errors.ts'
 
 export const summary = 'Run Compose projects across the hosts of a Rollcall cluster'
 
-const commands = {
+/** The usage line, the summary and further paragraphs. `completion.ts` reads the options and operands from the usage line. */
+export const commands = {
   connect: [
     '[--no-context] [[USER@]HOST] [NAME=URL...]',
     'Connect to a cluster through any of its hosts',
@@ -14,6 +15,19 @@ or none if the member has no Docker.`,
   ],
   disconnect: ['', 'Remove the saved settings and the context'],
   compose: ['ARGS...', 'Run Docker Compose on all hosts'],
+  status: [
+    '[--format json] [PROJECT]',
+    'Show the sites, the effect of losing a host, and the age of backups',
+    'Exits with status 3 if a problem needs attention, and with status 1 if the status cannot be read.',
+  ],
+  ui: [
+    '[--no-open] [--port PORT]',
+    'Open the web UI through the ssh connection',
+    `Options:
+  --no-open      Print the URL, but do not start a browser
+  --port PORT    Listen on this port of 127.0.0.1. Default: any free port`,
+    'The pages have the permissions of your saved token. The URL works until you press Ctrl-C.',
+  ],
   plan: [
     '[--format json] [COMPOSE OPTIONS] [SERVICE...]',
     'Show where each service would run, and what "up" would change',
@@ -80,6 +94,13 @@ until you readmit it.`,
   serve: ['', 'Serve the context "rollcall" in the foreground'],
   version: ['', 'Show the version'],
 }
+
+export const backupUsages: ReadonlyMap<string, string> = new Map([
+  ['now', 'PROJECT [SERVICE...]'],
+  ['ls', 'PROJECT [SERVICE...]'],
+  ['password', ''],
+  ['target', '[--remove] [--identity FILE] [URL]'],
+])
 
 export type Command = keyof typeof commands
 

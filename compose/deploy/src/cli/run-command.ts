@@ -22,6 +22,8 @@ import { plan } from './commands/plan.ts'
 import { readmit } from './commands/readmit.ts'
 import { restore } from './commands/restore.ts'
 import { rollback } from './commands/rollback.ts'
+import { status } from './commands/status.ts'
+import { ui } from './commands/ui.ts'
 
 export async function runCommand(command: Exclude<Command, 'version'>, args: string[]): Promise<number> {
   const { env } = process
@@ -33,13 +35,16 @@ export async function runCommand(command: Exclude<Command, 'version'>, args: str
   if (command === 'disconnect') return disconnect(env)
   if (command === 'serve') return serve(env)
   const prepared = command === 'compose' ? await prepareCompose(args) : undefined
-  const cluster =
-    command === 'compose' && !needsCluster(args)
-      ? { hosts: new Hosts([]), registry: registryThrough([], {}), log: printError, close: () => {} }
-      : await openCluster(env, logins, ['hosts', 'abandon', 'readmit'].includes(command))
+  if (command === 'compose' && !needsCluster(args)) {
+    const empty = { hosts: new Hosts([]), registry: registryThrough([], {}), log: printError, close: () => {} }
+    return compose(empty, args, prepared)
+  }
+  const cluster = await openCluster(env, logins, ['hosts', 'abandon', 'readmit'].includes(command))
   try {
     if (command === 'compose') return await compose(cluster, args, prepared)
     return await {
+      status,
+      ui,
       plan,
       history,
       rollback,

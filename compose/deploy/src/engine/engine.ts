@@ -13,7 +13,7 @@ import { HostUnreachable, PluginError } from '../model/errors.ts'
 import { ContainerOperations, VolumeOperations } from './docker-operations.ts'
 import { timeoutAdvice } from './host-timeout.ts'
 
-interface EngineRequest {
+export interface EngineRequest {
   method: string
   /** Path and query. Without an API version, the engine uses its own. */
   path: string

@@ -1,9 +1,10 @@
 /** Runs the user's `docker` command. */
-import { spawn } from 'node:child_process'
+import { execFile, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { constants } from 'node:os'
 import { relative } from 'node:path'
 import { text } from 'node:stream/consumers'
+import { promisify } from 'node:util'
 import { PluginError } from '../model/errors.ts'
 import type { ComposeProject } from '../model/placement/compose-project.ts'
 import { parentPathsOf } from '../model/placement/project-data.ts'
@@ -46,6 +47,12 @@ export async function runDocker(socket: string, args: readonly string[], input?:
   } finally {
     for (const signal of signals) process.off(signal, onSignal)
   }
+}
+
+/** Compose's own shell completion for these words, without an engine. */
+export async function composeCompletion(words: readonly string[]): Promise<string> {
+  const options = { env: environmentFor('/nonexistent') }
+  return (await promisify(execFile)(docker(), ['__complete', 'compose', ...words], options)).stdout.trimEnd()
 }
 
 /**

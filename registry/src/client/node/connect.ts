@@ -8,6 +8,8 @@ import type { ConnectOptions, Environment } from './connect-options.ts'
 import { InvalidConnection } from './invalid-connection.ts'
 import { transport } from './transport.ts'
 
+export { tokenSource }
+
 const addressGiven = ({ address }: ConnectOptions, environment: Environment): string =>
   typedText(address || environment.CONSUL_HTTP_ADDR || environment.CONSUL_RPC_ADDR || '127.0.0.1:8500')
 

@@ -128,7 +128,7 @@ export function dialCommand(path: string): string {
   return `sh -c 'case ${endpoint} in */rollcall/docker.sock) unset DOCKER_HOST; export DOCKER_CONTEXT=default; esac; exec docker system dial-stdio'`
 }
 
-async function dial(options: NetConnectOpts): Promise<Socket> {
+export async function dial(options: NetConnectOpts): Promise<Socket> {
   const socket = net.connect({ ...options, allowHalfOpen: true })
   await once(socket, 'connect')
   return socket

@@ -1,5 +1,6 @@
 /** Connects to the cluster that the user's settings or variables name. The list of hosts always comes from the registry. */
 import { printError } from 'registrator/print'
+import { tokenSource } from 'registry/connect'
 import { findAgent } from '../../engine/agent-container.ts'
 import type { Cluster } from '../../engine/cluster.ts'
 import { Engine } from '../../engine/engine.ts'
@@ -10,12 +11,21 @@ import { confirmedHost, guessUrl, localUrl, tunnelUrl } from './discovery.ts'
 import { enroll } from './enrollment.ts'
 import { Logins } from './logins.ts'
 import { type Member, readMembers } from './members.ts'
-import { type AgentHost, registryAt, registryThrough } from './registry-client.ts'
-import { type KnownHost, parseHosts, readSettings, type Settings, writeSettings } from './settings.ts'
+import {
+  type AgentAccess,
+  type AgentHost,
+  registryAt,
+  registryThrough,
+  sendThrough,
+  sendTo,
+} from './registry-client.ts'
+import { type KnownHost, parseEngines, readSettings, type Settings, writeSettings } from './settings.ts'
 
 export interface OpenedCluster extends Cluster {
   /** Whether hosts have joined, left or been abandoned since the cluster was opened. */
   isOutdated(): Promise<boolean>
+  /** The agent behind `registry`, for requests outside its API. */
+  agent(): AgentAccess
 }
 
 /** Abandoned hosts count as having left, unless `keepsAbandoned` is set. */
@@ -26,10 +36,7 @@ export async function openCluster(
 ): Promise<OpenedCluster> {
   try {
     const { ROLLCALL_ENGINES: engines } = environment
-    if (engines) {
-      const hosts = parseHosts(engines.split(',').filter((pair) => pair.trim()))
-      return await assemble(environment, logins, hosts, undefined, keepsAbandoned)
-    }
+    if (engines) return await assemble(environment, logins, parseEngines(engines), undefined, keepsAbandoned)
     const settings = readSettings(environment) ?? (await enrollLocally(environment, logins))
     return await assemble(environment, logins, settings.hosts, settings, keepsAbandoned)
   } catch (error) {
@@ -58,10 +65,10 @@ async function assemble(
 ): Promise<OpenedCluster> {
   const agents: AgentHost[] = known.flatMap(({ name, url }) => (url === 'none' ? [] : { name, access: logins.to(url) }))
   await logins.prompt()
-  const registry =
-    !settings && environment.CONSUL_HTTP_ADDR
-      ? registryAt(environment)
-      : registryThrough(agents, { ...environment, CONSUL_HTTP_TOKEN: environment.CONSUL_HTTP_TOKEN || settings?.token })
+  const hasAddress = !settings && environment.CONSUL_HTTP_ADDR
+  const credentials = { ...environment, CONSUL_HTTP_TOKEN: environment.CONSUL_HTTP_TOKEN || settings?.token }
+  const send = sendThrough(agents)
+  const registry = hasAddress ? registryAt(environment) : registryThrough(agents, credentials, send)
   const currentMembers = async (): Promise<Member[]> => {
     const all = await readMembers(registry)
     const abandoned = await markedHosts(registry, 'abandoned', 'stale')
@@ -125,6 +132,7 @@ async function assemble(
   return {
     hosts,
     registry,
+    agent: () => ({ send: hasAddress ? sendTo(environment) : send, token: tokenSource({}, credentials)() }),
     log: printError,
     isOutdated: async () => JSON.stringify(await currentMembers()) !== JSON.stringify(members),
     close: () => {

@@ -1,16 +1,26 @@
 /** A client of the registry that reaches an agent through any of the hosts. */
+import type { IncomingMessage } from 'node:http'
 import { Readable } from 'node:stream'
 import { text } from 'node:stream/consumers'
 import type { Client, Fetch } from 'registry/client'
-import { asProgram, connect } from 'registry/connect'
-import { Engine } from '../../engine/engine.ts'
+import { agentAddress, asProgram, connect } from 'registry/connect'
+import { Engine, type EngineRequest } from '../../engine/engine.ts'
 import { hostTimeout } from '../../engine/host-timeout.ts'
 import { messageOf, PluginError } from '../../model/errors.ts'
-import type { HostAccess } from './host-access.ts'
+import { dial as dialSocket, type HostAccess } from './host-access.ts'
 
 export interface AgentHost {
   name: string
   access: HostAccess
+}
+
+/** Sends an HTTP request to an agent. @throws HostUnreachable */
+export type SendRequest = (request: EngineRequest) => Promise<IncomingMessage>
+
+export interface AgentAccess {
+  send: SendRequest
+  /** '' if the user has no token. */
+  token: string
 }
 
 /** How long an agent may be late before another agent is preferred. Short enough to renew a project's lock in time. */
@@ -22,7 +32,7 @@ const leaderSearchTime = 12_000
  * Prefers the first agent that has a leader, and changes the agent when it fails or is late. Never repeats a request that may have arrived.
  * @param hosts may grow later
  */
-export function registryThrough(hosts: readonly AgentHost[], environment: NodeJS.ProcessEnv): Client {
+export function sendThrough(hosts: readonly AgentHost[]): SendRequest {
   let chosen: Promise<AgentHost> | undefined
   let isChoosing = false
   const choose = (): Promise<AgentHost> => {
@@ -41,28 +51,47 @@ export function registryThrough(hosts: readonly AgentHost[], environment: NodeJS
     }
   }
   const agent = new Engine('the registry', () => (chosen ? dial().catch(dial) : dial()))
-  const fetch: Fetch = async (url, { method, headers, body, signal }) => {
-    const { pathname, search, searchParams } = new URL(url)
-    const bytes = Buffer.from((body as string | undefined) ?? '')
+  return async (request) => {
+    const used = chosen
+    // A request that still waits for a former agent says nothing about the present agent.
+    const chooseAgain = (): void => {
+      if (used === undefined || used === chosen) chosen = undefined
+    }
     const lateness = setTimeout(() => {
-      if (!isChoosing && !searchParams.has('index')) chosen = undefined
+      if (!isChoosing && !/[?&]index=/.test(request.path)) chooseAgain()
     }, preferenceTime)
-    const response = await agent
-      .open({
-        method,
-        path: pathname + search,
-        // The agent may close an idle connection just when it is used again.
-        headers: { ...headers, connection: 'close', 'content-length': bytes.length },
-        body: Readable.from([bytes]),
-        ...(signal && { signal }),
-      })
-      .catch((error) => {
-        chosen = undefined
-        throw error.cause
-      })
-      .finally(() => clearTimeout(lateness))
+    try {
+      const response = await agent.open(onOwnConnection(request))
+      if ((response.statusCode ?? 0) >= 500) chosen = undefined
+      return response
+    } catch (error) {
+      chooseAgain()
+      throw error
+    } finally {
+      clearTimeout(lateness)
+    }
+  }
+}
+
+/** @param send shares the choice of the agent with other requests */
+export function registryThrough(
+  hosts: readonly AgentHost[],
+  environment: NodeJS.ProcessEnv,
+  send = sendThrough(hosts),
+): Client {
+  const fetch: Fetch = async (url, { method, headers, body, signal }) => {
+    const { pathname, search } = new URL(url)
+    const bytes = Buffer.from((body as string | undefined) ?? '')
+    const response = await send({
+      method,
+      path: pathname + search,
+      headers: { ...headers, 'content-length': bytes.length },
+      body: Readable.from([bytes]),
+      ...(signal && { signal }),
+    }).catch((error) => {
+      throw error.cause
+    })
     const status = response.statusCode ?? 0
-    if (status >= 500) chosen = undefined
     const get = (name: string) => response.headers[name.toLowerCase()]?.toString() ?? null
     return { status, headers: { get }, text: () => text(response) }
   }
@@ -80,6 +109,26 @@ export function registryAt(environment: NodeJS.ProcessEnv): Client {
     throw new PluginError(400, messageOf(error))
   }
 }
+
+/** Sends to the agent that CONSUL_HTTP_ADDR names, without TLS. */
+export function sendTo(environment: NodeJS.ProcessEnv): SendRequest {
+  const { base, socketPath } = agentAddress({}, environment)
+  const { protocol, host, hostname, port } = new URL(base)
+  if (protocol === 'https:')
+    throw new PluginError(
+      400,
+      `CONSUL_HTTP_ADDR uses HTTPS. Open https://${host}/ in a browser, or unset the variable to use ssh`,
+    )
+  const target = socketPath ? { path: socketPath } : { host: hostname.replace(/[[\]]/g, ''), port: Number(port || 80) }
+  const agent = new Engine('the registry', () => dialSocket(target))
+  return (request) => agent.open(onOwnConnection(request))
+}
+
+/** The agent may close an idle connection just when it is used again. */
+const onOwnConnection = (request: EngineRequest): EngineRequest => ({
+  ...request,
+  headers: { ...request.headers, connection: 'close' },
+})
 
 /** A list of hosts that the token's permissions have shortened counts as a refusal. */
 const asPlugin = (fetch: Fetch): Fetch =>

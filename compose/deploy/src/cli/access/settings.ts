@@ -85,6 +85,9 @@ export function engineUrl(text: string): string {
   throw new PluginError(400, `expected ${forms}, received "${text}"`)
 }
 
+/** Parses the value of ROLLCALL_ENGINES. */
+export const parseEngines = (text: string): KnownHost[] => parseHosts(text.split(',').filter((pair) => pair.trim()))
+
 export function parseHosts(pairs: readonly string[]): KnownHost[] {
   const hosts = pairs.map((pair) => {
     const [, name, url] = /^([^=]+)=(.+)$/.exec(pair.trim()) ?? []

@@ -1,0 +1,92 @@
+/** `docker rollcall status`: the answers of the web UI's overview, and the problems. Asks one agent, and needs no quorum. */
+import { print } from 'registrator/print'
+import type { Client } from 'registry/client'
+import { oneLine, withEscapedControls } from 'registry/one-line'
+import { projectOverview } from 'registry/overview'
+import { overviewLines } from 'registry/overview-text'
+import { problemText } from 'registry/problem-text'
+import type { Cluster } from '../../engine/cluster.ts'
+import { messageOf, PluginError } from '../../model/errors.ts'
+import { tokenAdvice } from '../access/deploy-token.ts'
+import { parseOperands, UsageError } from '../command-line.ts'
+import { table } from './tables.ts'
+
+type ClusterStatus = Awaited<ReturnType<Client['operator']['status']>>
+type Project = NonNullable<ClusterStatus['Projects']>[number]
+
+/** Exits with status 3 if there is a problem, because 2 means a usage error. */
+export async function status({ registry }: Cluster, args: readonly string[]): Promise<number> {
+  const { operands, values } = parseOperands('status', args, [], ['format'])
+  const [name] = operands
+  const { format = 'table' } = values
+  if (operands.length > 1) throw new UsageError(`status takes at most one project, received ${operands.length}`)
+  if (!['table', 'json'].includes(format))
+    throw new UsageError(`--format is ${JSON.stringify(format)}; expected table or json`)
+  const cluster = await registry.operator.status().catch(unreadable)
+  if (cluster.ResultsFilteredByACLs && cluster.Services.length === 0 && !cluster.Projects?.length)
+    throw new PluginError(403, `the token may not read any service. ${tokenAdvice}`)
+  const project = name === undefined ? undefined : await projectNamed(registry, name)
+  const report = reportOf(cluster, project)
+  if (format === 'json') print(withEscapedControls(JSON.stringify(report, null, 2)))
+  else {
+    const paragraphs = [
+      [report.Headline],
+      report.Projects.length > 0 && report.Overview === undefined
+        ? ['To see the sites, the effect of a lost host and the backups, run scripts/upgrade.sh on the hosts.']
+        : overviewLines(cluster, { project: name }),
+      (project ? serviceTable(project) : projectTable(report.Projects)).split('\n'),
+      ...report.Problems.map(problemText),
+    ]
+    print(paragraphs.flatMap((lines) => lines.map(oneLine).join('\n') || []).join('\n\n'))
+  }
+  return report.Problems.length > 0 ? 3 : 0
+}
+
+function unreadable(error: unknown): never {
+  throw new PluginError(503, `cannot read the status: ${messageOf(error)}`)
+}
+
+async function projectNamed(registry: Client, name: string): Promise<Project> {
+  const { value: projects } = await registry.operator.projects({ stale: true }).catch(unreadable)
+  const project = projects.find(({ Name }) => Name === name)
+  if (project !== undefined) return project
+  const known = projects.length === 0 ? noProjects : `The projects are ${projects.map(({ Name }) => Name).join(', ')}.`
+  throw new PluginError(404, oneLine(`there is no project ${JSON.stringify(name)}. ${known}`))
+}
+
+/** The output of `--format json`. */
+interface StatusReport extends Pick<ClusterStatus, 'Time' | 'Headline' | 'Problems'> {
+  Overview: ClusterStatus['Overview']
+  Projects: Project[]
+}
+
+function reportOf(cluster: ClusterStatus, project: Project | undefined): StatusReport {
+  const { Time, Headline, Overview, Projects = [], Problems, Leader } = cluster
+  if (project === undefined) return { Time, Headline, Overview, Projects, Problems }
+  return {
+    Time,
+    Headline: `${project.Name}: ${project.Summary}`,
+    Overview: Overview && projectOverview(Overview, project.Name),
+    Projects: [project],
+    // Without a leader, the project's own state may be outdated.
+    Problems: Leader === null ? Problems : (project.Problems ?? []),
+  }
+}
+
+const noProjects = 'The cluster reports no projects. To deploy a project, run "docker rollcall compose up -d".'
+
+function projectTable(projects: readonly Project[]): string {
+  if (projects.length === 0) return noProjects
+  const rows = projects.map(({ Name, Hosts, Summary }) => [Name, Hosts.map((host) => host.Name).join(', '), Summary])
+  return table([['PROJECT', 'HOSTS', 'STATE'], ...rows])
+}
+
+function serviceTable({ Services }: Project): string {
+  const rows = Services.map(({ Name, Job, Ready, Containers, Failover }) => [
+    Name,
+    [...new Set(Containers.map(({ Host }) => Host))].join(', '),
+    Job ? 'job' : `${Ready} of ${Containers.length}`,
+    Failover?.Standby ? `${Failover.Standby}${Failover.Armed ? '' : ' (not ready)'}` : '-',
+  ])
+  return table([['SERVICE', 'HOSTS', 'READY', 'STANDBY'], ...rows])
+}
