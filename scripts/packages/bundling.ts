@@ -98,15 +98,6 @@ function isLibrary({ inputs }: Metafile['outputs'][string]): boolean {
   return bytes.own < bytes.others / 100
 }
 
-/**
- * esbuild names variables after the most frequent letters of each part. This unused text gives all parts the same names, so that the
- * parts compress better together.
- */
-function letterWeights(sourceLength: number): string {
-  const letters = [...'etrnosiacludpfhm']
-  return letters.map((letter, at) => letter.repeat(((letters.length - at) * sourceLength) / 40)).join('')
-}
-
 /** Shortens local names. Stack traces show the names of functions, classes and methods, so those stay, except in libraries. */
 const shortLocals: Plugin = {
   name: 'short locals',
@@ -116,10 +107,7 @@ const shortLocals: Plugin = {
         const file = resolve(root, path)
         const options = { minify: true, legalComments: 'inline', target, lineLimit } as const
         const source = readFileSync(file, 'utf8')
-        const { code } = await transform(
-          `${source}\n;void "${letterWeights(source.length)}";${isLibrary(output) ? '' : topLevelPin}`,
-          options,
-        )
+        const { code } = await transform(`${source}\n;${isLibrary(output) ? '' : topLevelPin}`, options)
         const text = code.replace(/eval\(\s*rollcallPin\s*\)/, '0')
         writeFileSync(file, text)
         output.bytes = Buffer.byteLength(text)

@@ -4,7 +4,7 @@
  *
  * The loader decompresses the file only up to the part that it needs, so the parts of short-lived commands come first.
  */
-import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { brotliCompressSync } from 'node:zlib'
 import type { Metafile } from 'esbuild'
@@ -13,9 +13,8 @@ import { shortenConstants } from './short-constants.ts'
 
 /** Replaces the parts in the folder with `parts.br`. */
 export function compressParts(folder: string, metafile: Metafile, lineLimit: number): void {
-  const all = readdirSync(folder).sort((one, other) => one.localeCompare(other, 'en', { numeric: true }))
   const lengths: Record<string, number> = {}
-  const scripts = [...new Set([...commandParts(metafile), ...all])].map((name) => {
+  const scripts = [...new Set([...commandParts(metafile), ...partsBySource(metafile)])].map((name) => {
     const script = Buffer.from(shortenConstants(readFileSync(join(folder, name), 'utf8'), lineLimit))
     rmSync(join(folder, name))
     lengths[name] = script.length
@@ -23,6 +22,14 @@ export function compressParts(folder: string, metafile: Metafile, lineLimit: num
   })
   const text = Buffer.concat([Buffer.from(`${JSON.stringify(lengths)}\n`), ...scripts])
   writeFileSync(join(folder, 'parts.br'), brotliCompressSync(text))
+}
+
+/** Parts from the same directory are neighbours, because they have the most text in common. */
+function partsBySource({ outputs }: Metafile): string[] {
+  const sourceOf = (path: string): string => Object.keys(outputs[path]!.inputs).at(-1) ?? ''
+  return Object.keys(outputs)
+    .sort((one, other) => sourceOf(one).localeCompare(sourceOf(other), 'en'))
+    .map((path) => basename(path))
 }
 
 /** The parts of the command line, of its commands from the smallest to the largest, and of the Docker CLI plugin. */
