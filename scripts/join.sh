@@ -554,6 +554,7 @@ say_membership() {
 registry_with_agent_token() { echo "$(command_for registry) $1$(! is_secure || echo ' -token-file=/data/security/tokens/agent')"; }
 
 say_next_steps() {
+  local page_host
   page_host=$(was HTTP_BIND)
   if [[ -z $page_host || $page_host == 0.0.0.0 ]]; then page_host=$public_ip; fi
   # The first host hands out files when it is new or was upgraded. Should that fail, it is a member nevertheless.
@@ -565,7 +566,7 @@ say_next_steps() {
   say "commands to try on this host$([[ -n $found ]] || echo ', after the cluster has started'):"
   echo "  dig @$dns_bind consul.service.consul"
   echo "  $(registry_with_agent_token members)"
-  echo "  http://$(url_host "$page_host"):8500/ui/            (web UI: services, problems and recent events)"
+  is_secure || echo "  http://$(url_host "$page_host"):8500/ui/            (web UI: services, problems and recent events)"
   echo "  $(command_for registrator) explain $registry            (shows why a container is or is not registered)"
   if [[ ,$profiles, == *,client,* ]]; then echo "  docker logs -f $(container_name distributed_client)"; fi
   ! is_in_tunnel || say_tunnel_access

@@ -58,5 +58,5 @@ say_token_use() {
   fi
   say 'to use the token in this shell, run this command and paste the token:'
   echo "  printf 'Token: ' && read -rs CONSUL_HTTP_TOKEN && echo && export CONSUL_HTTP_TOKEN && ${command/#docker exec/docker exec -e CONSUL_HTTP_TOKEN} status"
-  say "to use the token in the web UI, paste it at http://$(url_host "$page_host"):8500/ui/sign-in"
+  say 'to open the web UI over ssh, run "docker rollcall connect USER@HOST" and then "docker rollcall ui" on your own machine'
 }

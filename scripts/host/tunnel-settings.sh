@@ -111,6 +111,5 @@ confirm_move() {
 }
 
 say_tunnel_access() {
-  say "$public_ip is reachable only from the cluster's hosts. To open the web UI on another machine, add that machine with \"registry network add-device NAME\", or forward the port and open http://localhost:8500/ui/:"
-  echo "  ssh -L 8500:$public_ip:8500 ${endpoint:-$name}"
+  say "$public_ip is reachable only from the cluster's hosts. To open the web UI on another machine, run \"docker rollcall ui\" there, or add that machine with \"registry network add-device NAME\""
 }

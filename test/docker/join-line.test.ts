@@ -142,7 +142,8 @@ describe('the line that join.sh prints', () => {
     // Status 2 reports a problem of the cluster, and status 1 a missing token.
     const status = hosts.try('host1', `{ ${advised(/^ .* CONSUL_HTTP_TOKEN .*/m)}; } <<<${management}`)
     assert.ok(status.code === 0 || status.code === 2, status.output)
-    assert.match(hosts.type('host1', `curl -fsS --noproxy '*' ${advised(/http:\S+sign-in/)}`), /type="password"/)
+    assertMentions(output, 'docker rollcall ui')
+    assert.doesNotMatch(output, /http:\S+\/ui\//)
   })
 
   describe('and the same over ssh', () => {

@@ -55,7 +55,7 @@ describe('scripts/join.sh --tunnel', () => {
         ['10.210.7.1', '10.210.7.1', 'yes', endpoint, '1340', undefined],
       )
       assert.equal(`COMPOSE_FILE=${values.COMPOSE_FILE}`, tunnelFiles)
-      assertMentions(output, 'ufw allow 51820/udp', 'add-device', `8500:10.210.7.1:8500 ${endpoint.split(':')[0]}`)
+      assertMentions(output, 'ufw allow 51820/udp', 'add-device', 'docker rollcall ui')
     })
   }
 

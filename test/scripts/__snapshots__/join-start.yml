@@ -23,7 +23,7 @@ scripts/join.sh starts the containers a member of a secured cluster is told last
   - - "join: the management token was printed when the cluster was secured"
     - "join: to use the token in this shell, run this command and paste the token:"
     - "  printf 'Token: ' && read -rs CONSUL_HTTP_TOKEN && echo && export CONSUL_HTTP_TOKEN && registry status"
-    - "join: to use the token in the web UI, paste it at http://10.0.78.5:8500/ui/sign-in"
+    - 'join: to open the web UI over ssh, run "docker rollcall connect USER@HOST" and then "docker rollcall ui" on your own machine'
 scripts/join.sh starts the containers a member without a vote is told why, and how to check:
   - - "join: warning: REASON"
     - 'join: the leader grants the vote automatically. Before you stop any server, check that the Voter column of this command shows "true":'

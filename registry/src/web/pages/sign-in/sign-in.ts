@@ -50,7 +50,7 @@ ${isLost && html`<form method="post" action="sign-in" id="sign-out"><button name
   }
 }
 
-const exposed: Html = html`<ul class="problems"><li class="warn">${mark('warn')}<div><strong>The secret can be read in transit</strong><p>This page was loaded from another host over plain HTTP. Unless you trust the network, use HTTPS or open the page on the agent's host.</p></div></li></ul>`
+const exposed: Html = html`<ul class="problems"><li class="warn">${mark('warn')}<div><strong>The secret can be read in transit</strong><p>This page was loaded from another host over plain HTTP. Do not enter the management token here. Run <code>docker rollcall ui</code> to open the web UI over SSH, or use HTTPS.</p></div></li></ul>`
 
 async function submit(request: FormRequest): Promise<FormResult> {
   const { form: sent, api, services, clientAddress, signInAttempts } = request

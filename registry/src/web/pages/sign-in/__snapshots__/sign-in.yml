@@ -21,7 +21,7 @@ the web page under access control answers all wrong secrets alike, and slows dow
     No token has this secret. The token may have expired or been deleted.
     !
     The secret can be read in transit
-    This page was loaded from another host over plain HTTP. Unless you trust the network, use HTTPS or open the page on the agent's host.
+    This page was loaded from another host over plain HTTP. Do not enter the management token here. Run docker rollcall ui to open the web UI over SSH, or use HTTPS.
     Token secret Sign in
     To create a token, run registry acl token create, which prints the secret. Your browser stores a key derived from the secret until you close the browser or sign out.
   - |-
@@ -32,7 +32,7 @@ the web page under access control answers all wrong secrets alike, and slows dow
     Too many failed sign-in attempts from your IP address. Try again in 10 seconds.
     !
     The secret can be read in transit
-    This page was loaded from another host over plain HTTP. Unless you trust the network, use HTTPS or open the page on the agent's host.
+    This page was loaded from another host over plain HTTP. Do not enter the management token here. Run docker rollcall ui to open the web UI over SSH, or use HTTPS.
     Token secret Sign in
     To create a token, run registry acl token create, which prints the secret. Your browser stores a key derived from the secret until you close the browser or sign out.
 the web page under access control leads back to the sign-in when the token was deleted:
@@ -40,7 +40,7 @@ the web page under access control leads back to the sign-in when the token was d
 the web page under access control warns of a secret that would cross the network in clear:
   - - "!"
     - The secret can be read in transit
-    - This page was loaded from another host over plain HTTP. Unless you trust the network, use HTTPS or open the page on the agent's host.
+    - This page was loaded from another host over plain HTTP. Do not enter the management token here. Run docker rollcall ui to open the web UI over SSH, or use HTTPS.
 the web page under access control names the token, what it lacks and the rule that said no when a change is refused:
   - - Keys / apps
     - Edit color
