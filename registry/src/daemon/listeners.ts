@@ -73,7 +73,7 @@ export async function openListeners(
   ports.https = config.explicitPorts.https
     ? await openHttps(config)
     : await openHttpsOfCluster(config, openHttps, options)
-  if (config.ports.rpc >= 0) ports.rpc = await openCommandLinePort(dispatcher, shared, config, options)
+  if (config.ports.rpc >= 0) ports.rpc = await openCommandLinePort(dispatcher, served, config, options)
   // Runs before the listeners close, so that clients that follow the log see its end.
   closers.push(async () => logger.end())
   return ports
@@ -185,7 +185,7 @@ async function openHttp(
   return port
 }
 
-/** The HTTP API once more, at the port that the command line of Consul before 0.8 uses. */
+/** The HTTP API and the web UI once more, at the port that the command line of Consul before 0.8 uses. The plugin reaches this port over ssh. */
 async function openCommandLinePort(
   dispatcher: Dispatcher,
   shared: SharedServeOptions,
