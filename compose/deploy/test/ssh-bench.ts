@@ -121,6 +121,19 @@ export class SshBench {
     writeFileSync(this.file('config'), [`IdentityFile ${this.file('token')}`, ...this.lines('config')].join('\n'))
   }
 
+  /** Lets `ssh://ADDRESS` log in to the bench, where 127.0.0.1 then stands for that address. */
+  redirectLoopback(): void {
+    appendFileSync(this.file('config'), `Host 127.*\nProxyCommand ${this.file('sshd')}\n`)
+    const commands = [
+      '#!/bin/bash',
+      `[[ $* =~ rollcall-login-[[:alnum:]]+ ]] && login=${this.#directory}/$BASH_REMATCH`,
+      `[[ $* != *' -MN '* ]] || echo "\${!#}" >"$login"`,
+      '[[ -z $login ]] || read -r address <"$login"',
+      `exec ${sshProgram} -F ${this.file('config')} "\${@//127.0.0.1/$address}"`,
+    ]
+    writeFileSync(this.file('ssh'), commands.join('\n'))
+  }
+
   /** Opens a loopback port, by default for sshd. */
   async listen(accept = (socket: net.Socket) => this.#startSshd(socket)): Promise<net.Server> {
     const server = net.createServer({ pauseOnConnect: true }, accept)

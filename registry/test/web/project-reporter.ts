@@ -6,9 +6,10 @@ import { reportCommand } from './sample-projects.ts'
 export class ProjectReporter {
   readonly #timers = new Map<Host, NodeJS.Timeout>()
 
-  async report(host: Host, containers: readonly ReportedContainer[]): Promise<void> {
+  async report(host: Host, containers: readonly ReportedContainer[], token = ''): Promise<void> {
     const { projects } = reportCommand(host.name, containers)
-    const send = () => host.http('PUT', '/v1/rollcall/container-report', JSON.stringify({ projects, containers }))
+    const path = `/v1/rollcall/container-report${token && `?token=${token}`}`
+    const send = () => host.http('PUT', path, JSON.stringify({ projects, containers }))
     clearInterval(this.#timers.get(host))
     // Tests stop and restart agents, so a repetition may fail.
     this.#timers.set(

@@ -1,14 +1,17 @@
 /** A deployment, a move, a backup, an upgrade, a restore and rolling updates with `docker rollcall`, as in a pipeline: with variables instead of `connect`. The files deploy*.test.ts have the rest. */
 import assert from 'node:assert/strict'
 import { byEffort } from '../../effort.ts'
+import { assertMentions } from '../../mentions.ts'
 import { DeployCluster } from '../deploy/cluster.ts'
 import { Ledger } from '../deploy/ledger.ts'
 import { ProxiedSite } from '../deploy/proxied-site.ts'
 import { sequenceTests } from '../deploy/sequences.ts'
 import { uninterruptedTests } from '../deploy/uninterrupted.ts'
 import { untilOwnership } from '../failover/worker.ts'
+import { until } from '../hosts.ts'
 import { changeImages, runningImages, wantedImages } from '../nat/new-images.ts'
 import { hosts, network, runScript } from './cluster.ts'
+import { uiPage, withDeployToken } from './laptop-commands.ts'
 
 export function pluginTests(): void {
   const cluster = new DeployCluster(network)
@@ -44,6 +47,16 @@ export function pluginTests(): void {
     const output = await cluster.type('docker rollcall backup now pipeline')
     backedUpAt = /Backed up db to host2 at (\S+Z)/.exec(output)?.[1] ?? assert.fail(output)
     await untilOwnership(cluster, 'pipeline/db', { standby: 'host2', isArmed: true })
+  })
+
+  it('shows the project to the deploy token in status, ui and completion', async () => {
+    await until('the standby and the backup in the status', async () => {
+      const { output } = await cluster.start(`${withDeployToken} docker rollcall status pipeline`).result
+      assertMentions(output, /^db +host1 +1 of 1 +host2$/m, /^Backups .* ago$/m)
+      return true
+    })
+    assertMentions(await uiPage(cluster, 'projects/pipeline'), 'pipeline-db-1', 'docker rollcall, saved on host1')
+    assert.equal(await cluster.type(`${withDeployToken} docker __complete rollcall move pipeline d`), 'db\n:4')
   })
 
   it("keeps the project's containers while a host is upgraded", async () => {

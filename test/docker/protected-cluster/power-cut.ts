@@ -1,9 +1,11 @@
 /** host2 loses its power, and comes back without a command. */
 import assert from 'node:assert/strict'
+import { assertMentions } from '../../mentions.ts'
 import { DeployCluster } from '../deploy/cluster.ts'
 import { OutageProject } from '../deploy/outage-project.ts'
 import { addresses, type HostName, until } from '../hosts.ts'
 import { hosts, network, networkStatus, projects, redis, registry, untilDemoRuns, untilFailed } from './cluster.ts'
+import { uiPage, withDeployToken } from './laptop-commands.ts'
 
 export function powerCutTests(): void {
   const blogDatabase = async () => (await projects.reached('blog', ['db'])).join()
@@ -38,6 +40,13 @@ export function powerCutTests(): void {
     await until('the connections are reset', () =>
       ['far', 'near'].every((each) => deployed.logged('closed').includes(each)),
     )
+  })
+
+  it('docker rollcall status and ui work without the failed host', async () => {
+    const { code, output } = await cluster.start(`${withDeployToken} docker rollcall status outage`).result
+    assert.equal(code, 3, output)
+    assertMentions(output, /^db +host2 +0 of 1 /m)
+    assertMentions(await uiPage(cluster, 'projects/outage'), 'outage-db-1')
   })
 
   it('the host comes back with its vote, its tokens, its network and its projects', async () => {

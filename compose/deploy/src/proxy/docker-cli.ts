@@ -51,7 +51,7 @@ export async function runDocker(socket: string, args: readonly string[], input?:
 
 /** Compose's own shell completion for these words, without an engine. */
 export async function composeCompletion(words: readonly string[]): Promise<string> {
-  const options = { env: environmentFor('/nonexistent') }
+  const options = { env: environmentFor('/dev/null') }
   return (await promisify(execFile)(docker(), ['__complete', 'compose', ...words], options)).stdout.trimEnd()
 }
 

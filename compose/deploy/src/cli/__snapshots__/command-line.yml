@@ -8,6 +8,8 @@ the plugin's command line shows its help:
       connect     Connect to a cluster through any of its hosts
       disconnect  Remove the saved settings and the context
       compose     Run Docker Compose on all hosts
+      status      Show the sites, the effect of losing a host, and the age of backups
+      ui          Open the web UI through the ssh connection
       plan        Show where each service would run, and what "up" would change
       history     List the revisions of a project
       rollback    Restore the images, settings and read-only files of a revision

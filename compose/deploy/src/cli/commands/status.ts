@@ -12,7 +12,7 @@ import { parseOperands, UsageError } from '../command-line.ts'
 import { table } from './tables.ts'
 
 type ClusterStatus = Awaited<ReturnType<Client['operator']['status']>>
-type Project = NonNullable<ClusterStatus['Projects']>[number]
+type Project = Awaited<ReturnType<Client['operator']['projects']>>['value'][number]
 
 /** Exits with status 3 if there is a problem, because 2 means a usage error. */
 export async function status({ registry }: Cluster, args: readonly string[]): Promise<number> {
@@ -22,11 +22,14 @@ export async function status({ registry }: Cluster, args: readonly string[]): Pr
   if (operands.length > 1) throw new UsageError(`status takes at most one project, received ${operands.length}`)
   if (!['table', 'json'].includes(format))
     throw new UsageError(`--format is ${JSON.stringify(format)}; expected table or json`)
-  const cluster = await registry.operator.status().catch(unreadable)
-  if (cluster.ResultsFilteredByACLs && cluster.Services.length === 0 && !cluster.Projects?.length)
+  const [cluster, { value: projects }] = await Promise.all([
+    registry.operator.status(),
+    registry.operator.projects({ stale: true }),
+  ]).catch(unreadable)
+  if (cluster.ResultsFilteredByACLs && cluster.Services.length === 0 && projects.length === 0)
     throw new PluginError(403, `the token may not read any service. ${tokenAdvice}`)
-  const project = name === undefined ? undefined : await projectNamed(registry, name)
-  const report = reportOf(cluster, project)
+  const project = name === undefined ? undefined : projectNamed(projects, name)
+  const report = reportOf(cluster, projects, project)
   if (format === 'json') print(withEscapedControls(JSON.stringify(report, null, 2)))
   else {
     const paragraphs = [
@@ -46,8 +49,7 @@ function unreadable(error: unknown): never {
   throw new PluginError(503, `cannot read the status: ${messageOf(error)}`)
 }
 
-async function projectNamed(registry: Client, name: string): Promise<Project> {
-  const { value: projects } = await registry.operator.projects({ stale: true }).catch(unreadable)
+function projectNamed(projects: readonly Project[], name: string): Project {
   const project = projects.find(({ Name }) => Name === name)
   if (project !== undefined) return project
   const known = projects.length === 0 ? noProjects : `The projects are ${projects.map(({ Name }) => Name).join(', ')}.`
@@ -60,8 +62,8 @@ interface StatusReport extends Pick<ClusterStatus, 'Time' | 'Headline' | 'Proble
   Projects: Project[]
 }
 
-function reportOf(cluster: ClusterStatus, project: Project | undefined): StatusReport {
-  const { Time, Headline, Overview, Projects = [], Problems, Leader } = cluster
+function reportOf(cluster: ClusterStatus, Projects: Project[], project: Project | undefined): StatusReport {
+  const { Time, Headline, Overview, Problems, Leader } = cluster
   if (project === undefined) return { Time, Headline, Overview, Projects, Problems }
   return {
     Time,

@@ -1,0 +1,26 @@
+import assert from 'node:assert/strict'
+import { completion } from './completion.ts'
+
+describe("the plugin's shell completion", () => {
+  const engines = { ROLLCALL_ENGINES: 'host1=unix:///nonexistent,host2=unix:///nonexistent,hostless=none' }
+  for (const [line, expected] of [
+    ['re', 'restore readmit :4'],
+    ['backup ', 'now ls password target :4'],
+    ['backup target --identity ', ':0'],
+    ['ui --no-open -', '--port --help :4'],
+    ['status --format ', 'json table :4'],
+    ['restore --host=h', 'host1 host2 :4'],
+    ['restore blog db --to ', ':16'],
+    ['move -y blog db ', 'host1 host2 :4'],
+    ['drain host1 ', ':4'],
+    ['constructor ', ':4'],
+  ] as const)
+    it(`completes "${line}"`, async () => {
+      const output = await completion(line.split(' '), engines)
+      assert.equal(output.replace(/(\t.*)?\n/g, ' '), expected)
+    })
+
+  it('offers no projects before connect', async () => {
+    assert.equal(await completion(['status', ''], { DOCKER_CONFIG: '/nonexistent' }), ':4')
+  })
+})
