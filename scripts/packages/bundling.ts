@@ -30,7 +30,7 @@ const lean: Plugin = {
   name: 'lean',
   setup({ onResolve, onLoad }) {
     // dockerode needs these only to build images and for ssh://.
-    const unused = /^(ssh2|protobufjs|@grpc\/(grpc-js|proto-loader)|tar-fs)$/
+    const unused = /^(ssh2|protobufjs|@grpc\/(grpc-js|proto-loader)|tar-fs|@balena\/dockerignore)$/
     onResolve({ filter: unused }, ({ path }) => ({ path, namespace: 'unused' }))
     // Parts of packages: Redis Cluster and Sentinel, DNS servers, and those of Docker that the registrator never asks for.
     const unusedParts = [
