@@ -5,7 +5,7 @@ import { code, sourceFiles } from './source.ts'
 const adapters = [
   /^registry\/src\/io\/node(-\w+)*\.ts$/,
   // Keys are random by nature, and Node parses certificates. No files, no clock.
-  /^registry\/src\/certificates\/certificate-(authority|facts)\.ts$/,
+  /^registry\/src\/certificates\/(certificate-(authority|facts)|name-constraints|x509)\.ts$/,
   /^registry\/src\/http\/server\//,
   /^registry\/src\/dns\/(server|recursors\/(recursor-client|resolv-files))\.ts$/,
   /^registry\/src\/(cli|daemon|config|client\/node)\//,

@@ -56,6 +56,8 @@ export function pluginTests(): void {
       return true
     })
     assertMentions(await uiPage(cluster, 'projects/pipeline'), 'pipeline-db-1', 'docker rollcall, saved on host1')
+    // Docker 20.10 does not complete plugins.
+    if (hosts.engineRelease() < 28) return
     assert.equal(await cluster.type(`${withDeployToken} docker __complete rollcall move pipeline d`), 'db\n:4')
   })
 

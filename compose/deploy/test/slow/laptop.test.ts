@@ -96,7 +96,8 @@ describe('the plugin on a laptop', () => {
   })
 
   it("status gives the deploy token the administrator's answers", async () => {
-    for (const [at, containers] of Object.values(blog()).entries()) await reporter.report(cluster.host(at + 1), containers, management)
+    for (const [at, containers] of Object.values(blog()).entries())
+      await reporter.report(cluster.host(at + 1), containers, management)
     await until('all reports', async () => (await administrator.operator.projects()).value[0]?.Hosts.length === 3)
     const { Overview } = JSON.parse(await run('status --format json'))
     assert.equal(Overview.Uncertainty, '')

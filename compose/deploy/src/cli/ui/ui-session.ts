@@ -23,7 +23,10 @@ export class UiSession {
     const greeting = await send({ method: 'GET', path: '/', headers: { accept: 'text/html' }, signal })
     const root = greeting.resume().headers.location ?? ''
     if (!/^\/[\w/.-]+\/$/.test(root))
-      throw new PluginError(404, 'the agent serves no web UI to the plugin. If the hosts have release 0.7.0 or older, run scripts/upgrade.sh on them. Otherwise set ui_config.enabled=true in the configuration of the agents')
+      throw new PluginError(
+        404,
+        'the agent serves no web UI to the plugin. If the hosts have release 0.7.0 or older, run scripts/upgrade.sh on them. Otherwise set ui_config.enabled=true in the configuration of the agents',
+      )
     const session = new UiSession(send, root)
     if (token === '') return session
     const body = Readable.from([new URLSearchParams({ secret: token }).toString()])
