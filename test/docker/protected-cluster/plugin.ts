@@ -52,7 +52,7 @@ export function pluginTests(): void {
   it('shows the project to the deploy token in status, ui and completion', async () => {
     await until('the standby and the backup in the status', async () => {
       const { output } = await cluster.start(`${withDeployToken} docker rollcall status pipeline`).result
-      assertMentions(output, /^db +host1 +1 of 1 +host2$/m, /^Backups .* ago$/m)
+      assertMentions(output, /^db +host1 +1 of 1 +host2$/m, /db: .* ago,/)
       return true
     })
     assertMentions(await uiPage(cluster, 'projects/pipeline'), 'pipeline-db-1', 'docker rollcall, saved on host1')
