@@ -7,6 +7,7 @@ import { matchSnapshot } from '../../../test/snapshot.ts'
 import { abandon } from '../src/cli/commands/abandon.ts'
 import { drain } from '../src/cli/commands/drain.ts'
 import { failover } from '../src/cli/commands/failover.ts'
+import { move } from '../src/cli/commands/move.ts'
 import { changeOwnership } from '../src/store/ownership-records.ts'
 import { database } from './backup-bench.ts'
 import { FailoverBench } from './failover-bench.ts'
@@ -202,6 +203,20 @@ describe('failover', () => {
       await bench.pass(3)
       assert.equal(await roles(), 'host1 host3 armed')
     })
+
+  it('is what move and drain advise for an exclusive service', async () => {
+    await up({ worker: worker(1, { 'rollcall.failover': 'exclusive' }) })
+    assert.equal(await bench.runCommand(move, ['--yes', 'shop', 'worker', 'host2']), 1)
+    assertMentions(bench.log, 'Run: docker rollcall failover shop worker')
+    assert.equal(await bench.runCommand(move, ['--yes', 'shop', 'worker', 'host3']), 1)
+    assertMentions(bench.log, 'rollcall.host to host1,host3', 'up -d && docker rollcall failover shop worker')
+    await up({ worker: worker(1, { 'rollcall.failover': 'exclusive', 'rollcall.host': 'host1,host3' }) })
+    assert.equal(await bench.runCommand(drain, ['host1']), 3, bench.report())
+    assertMentions(bench.log, 'docker rollcall failover shop worker')
+    assert.equal(await failOver('worker'), 0, bench.report())
+    await bench.pass(3)
+    assert.deepEqual(bench.running('worker'), ['host3 v1'])
+  })
 
   it('waits three minutes for a host with data, starts from the backup, and reverses the backups', async () => {
     await upWithBackup()

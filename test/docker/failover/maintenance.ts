@@ -60,8 +60,9 @@ export function maintenanceTests(cluster: DeployCluster): void {
     assert.deepEqual(containers(), before)
   })
 
-  it('a move of the exclusive service to its standby has no overlap, and swaps the roles', async () => {
-    await cluster.type('docker rollcall move --yes single worker host3')
+  it('a move of the exclusive service is refused, and the advised command has no overlap', async () => {
+    const refusal = await cluster.refused('docker rollcall move --yes single worker host3')
+    await cluster.type(`${/Run: (.*)/.exec(refusal)?.[1] ?? assert.fail(refusal)} --yes`)
     await exclusive.untilActive('host3')
     await exclusive.untilOwnership({ owner: 'host3', standby: 'host2', isArmed: true })
     exclusive.assertNoOverlap()

@@ -76,6 +76,16 @@ export async function move(cluster: Cluster, args: string[], resources = resourc
   }
 }
 
+/** A service with failover must keep two permitted hosts. */
+function adviceWithoutOverlap({ name, record }: Deployment['state'], service: string, target: string): string {
+  const { owner, standby } = record.failovers?.[service] ?? {}
+  const failover = `docker rollcall failover ${name} ${service}`
+  if (standby === target) return `Run: ${failover}`
+  return owner
+    ? `Set its label rollcall.host to ${owner},${target}, and run: docker rollcall compose up -d && ${failover}`
+    : `Set its label rollcall.host to ${target}, and run: docker rollcall compose up -d --force-recreate ${service}`
+}
+
 async function moveService(context: MoveContext, order: Order): Promise<void> {
   const { resources, deployment, diskOf } = context
   const { service } = order
@@ -142,10 +152,7 @@ async function moveService(context: MoveContext, order: Order): Promise<void> {
     const [obstacle] = originals.flatMap(
       ({ summary }) => (summary.State === 'running' && obstacleToOverlap(summary.Labels, service)) || [],
     )
-    if (obstacle)
-      conflicts.push(
-        `${obstacle}. Set its label rollcall.host to ${target.name}, and run: docker rollcall compose up -d --force-recreate ${service}`,
-      )
+    if (obstacle) conflicts.push(`${obstacle}. ${adviceWithoutOverlap(state, service, target.name)}`)
     const lines = originals.map(
       ({ name, host }) => `Start ${name} on ${target.name}, and then remove it from ${host.name}.`,
     )

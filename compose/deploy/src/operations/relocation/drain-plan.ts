@@ -1,5 +1,6 @@
 /** Decides which of a project's containers leave a drained host, and why the others stay. Pure. */
 
+import { isExclusive } from '../../model/failover/failover-policy.ts'
 import { anchorOf } from '../../model/placement/drained-hosts.ts'
 import { groupsOf } from '../../model/placement/groups.ts'
 import { type PlacementInput, placeProject } from '../../model/placement/placement.ts'
@@ -76,7 +77,7 @@ export function obstacleInState(
 function obstacleToCopy(original: Original, originals: readonly Original[]): Omit<Leftover, 'subject'> | undefined {
   const {
     host,
-    identity: { service },
+    identity: { project, service },
     summary,
   } = original
   const obstacle = obstacleInState(original, originals, `docker rollcall drain ${host.name}`)
@@ -84,6 +85,8 @@ function obstacleToCopy(original: Original, originals: readonly Original[]): Omi
   if (obstacle || summary.State !== 'running' || reason === undefined) return obstacle
   return {
     reason,
-    advice: `docker rollcall compose rm --stop ${service} && docker rollcall compose up -d ${service}`,
+    advice: isExclusive(summary.Labels)
+      ? `docker rollcall failover ${project} ${service} && docker rollcall drain ${host.name}`
+      : `docker rollcall compose rm --stop ${service} && docker rollcall compose up -d ${service}`,
   }
 }
