@@ -30,7 +30,7 @@ import { nearNames } from './near-names.ts'
 import { plainText } from './plain-text.ts'
 import { isReady } from './projects/container-conditions.ts'
 import { type ExpectedTakeover, takeoversWithout } from './projects/expected-takeovers.ts'
-import { projectServices, runsOn } from './projects/project-state.ts'
+import { type ProjectService, projectServices, runsOn } from './projects/project-state.ts'
 import { coveringBackups } from './projects/service-backups.ts'
 import { splitData } from './projects/service-faults.ts'
 import { entryWithout, hostNames, sitesOf } from './sites.ts'
@@ -105,7 +105,7 @@ function errors(asked: readonly string[], { hosts }: ClusterState, hasHiddenHost
     })
 }
 
-export function servicesWithout(
+function servicesWithout(
   { hosts, projects }: ClusterState,
   gone: readonly HostState[],
   takeovers: readonly ExpectedTakeover[],
@@ -116,17 +116,16 @@ export function servicesWithout(
   for (const host of hosts) {
     if (host.isSilent || gone.includes(host)) continue
     for (const instance of host.instances) {
-      if (!instance.isLeftOut && !awaitsAnswer(instance)) elsewhere.get(instance.service.name)?.add(host.node.name)
+      if (canServe(instance)) elsewhere.get(instance.service.name)?.add(host.node.name)
     }
   }
   const remaining = hosts.filter((host) => !host.isSilent && !gone.includes(host)).map(({ node }) => node.name)
   const goneNames = gone.map(({ node }) => node.name)
   for (const service of projectServices(projects).filter((each) => runsOn(each, goneNames))) {
-    // A container with other data is no substitute.
-    const ready = splitData(service).length > 0 ? [] : service.containers.filter(isReady).map(({ host }) => host)
+    const ready = readyHosts(service)
     const catalogName = catalogSpelling(service.qualifiedName)
     const registered = elsewhere.get(catalogName)
-    const others = remaining.filter((host) => ready.includes(host) && registered?.has(host) !== false)
+    const others = remaining.filter((host) => ready.has(host) && registered?.has(host) !== false)
     elsewhere.set(registered === undefined ? service.qualifiedName : catalogName, new Set(others))
   }
   for (const { names, standby } of takeovers) for (const name of names) elsewhere.get(name)?.add(standby)
@@ -134,6 +133,12 @@ export function servicesWithout(
     .map(([Name, others]) => ({ Name, Elsewhere: [...others] }))
     .sort((one, other) => byName(one.Name, other.Name))
 }
+
+/** The hosts with a container that can stand in for another. A container with other data is no substitute. */
+export const readyHosts = (service: ProjectService): Set<string> =>
+  new Set(splitData(service).length > 0 ? [] : service.containers.filter(isReady).map(({ host }) => host))
+
+export const canServe = (instance: InstanceState): boolean => !instance.isLeftOut && !awaitsAnswer(instance)
 
 /** Such an instance is in DNS, but nothing shows that the instance can serve. */
 const awaitsAnswer = ({ checks }: InstanceState): boolean =>

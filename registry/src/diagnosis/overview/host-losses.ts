@@ -10,28 +10,28 @@ import type { ClusterApi, ClusterState, HostState } from '../cluster-state.ts'
 import { successorOf, takeoversWithout } from '../projects/expected-takeovers.ts'
 import { type ProjectService, projectServices, runsOn } from '../projects/project-state.ts'
 import { entryHosts, entryWithout, hostNames, instanceOn, noticeOn, projectsOf, type Site } from '../sites.ts'
-import { serversWithout, servicesWithout } from '../what-if.ts'
+import { canServe, readyHosts, serversWithout } from '../what-if.ts'
 import { serviceLoss, stops, uncertain } from './service-loss.ts'
 
 export function hostLosses(api: ClusterApi, state: ClusterState, sites: readonly Site[], now: Millis): HostLossShape[] {
   const services = projectServices(state.projects)
-  const narrowed = withInstancesOf(state, new Set(services.map(({ qualifiedName }) => catalogSpelling(qualifiedName))))
+  const substitutes = substituteHosts(state, services)
+  const placements = services.flatMap((service) => hostsOf(service, state).map((host) => ({ host, service })))
+  const byHost = Map.groupBy(placements, ({ host }) => host)
   const routed = entryHosts(state).length === 0 ? [] : sites.filter(({ backends }) => backends.length > 0)
   const proxied = projectsOf(routed)
 
-  function serviceEffects(host: HostState, at: number, hasQuorum: boolean): LossEffect[] {
+  function serviceEffects(host: HostState, hasQuorum: boolean): LossEffect[] {
     const { name } = host.node
-    const own = services.filter((each) => runsOn(each, [name]) || nextOwner(each, state) === name)
-    if (own.length === 0) return []
-    const remaining = servicesWithout(narrowed, narrowed.hosts.slice(at, at + 1), [])
-    const elsewhere = new Map(remaining.map(({ Name, Elsewhere }) => [Name, Elsewhere]))
+    const own = byHost.get(name)
+    if (own === undefined) return []
     const takeovers = hasQuorum ? takeoversWithout(state, [host]) : []
-    return own.map((service) => {
+    return own.map(({ service }) => {
       const { qualifiedName, project } = service
       const takeover = takeovers.find((each) => each.service === service)
       const loss = serviceLoss(service, {
         host: name,
-        elsewhere: elsewhere.get(qualifiedName) ?? elsewhere.get(catalogSpelling(qualifiedName)) ?? [],
+        hasReplica: substitutes.get(service)?.some((each) => each !== name) === true,
         standby: takeover && state.hosts.find(({ node }) => node.name === takeover.standby),
         isProxied: proxied.includes(project),
         now,
@@ -40,9 +40,9 @@ export function hostLosses(api: ClusterApi, state: ClusterState, sites: readonly
     })
   }
 
-  return state.hosts.flatMap((host, at) => {
+  return state.hosts.flatMap((host) => {
     const quorum = quorumEffects(api, state, host)
-    const own = serviceEffects(host, at, quorum.length === 0)
+    const own = serviceEffects(host, quorum.length === 0)
     const Effects = [
       ...quorum,
       ...relayEffects(state, host),
@@ -63,13 +63,23 @@ function nextOwner(service: ProjectService, state: ClusterState): string | undef
   return lost && successorOf(service, lost, state)
 }
 
-/** Keeps the work for each host independent of the size of the catalog. */
-function withInstancesOf(state: ClusterState, names: ReadonlySet<string>): ClusterState {
-  const hosts = state.hosts.map((host) => ({
-    ...host,
-    instances: host.instances.filter(({ service }) => names.has(service.name)),
-  }))
-  return { ...state, hosts }
+function hostsOf(service: ProjectService, state: ClusterState): string[] {
+  const wanted = service.containers.filter((each) => runsOn({ ...service, containers: [each] }, [each.host]))
+  return [...new Set([...wanted.map(({ host }) => host), nextOwner(service, state)])].flatMap((host) => host ?? [])
+}
+
+/** The hosts with a ready container of each service. A registered service must also pass its checks there. */
+function substituteHosts({ hosts }: ClusterState, services: readonly ProjectService[]): Map<ProjectService, string[]> {
+  const names = new Set(services.map(({ qualifiedName }) => catalogSpelling(qualifiedName)))
+  const instances = hosts.flatMap((host) => host.instances.filter(({ service }) => names.has(service.name)))
+  const byName = Map.groupBy(instances, ({ service }) => service.name)
+  return new Map(
+    services.map((service) => {
+      const registered = byName.get(catalogSpelling(service.qualifiedName))
+      const serving = registered && new Set(registered.filter(canServe).map((each) => each.service.node))
+      return [service, [...readyHosts(service)].filter((host) => serving?.has(host) !== false)]
+    }),
+  )
 }
 
 function quorumEffects(api: ClusterApi, state: ClusterState, { node, role }: HostState): LossEffect[] {
@@ -128,7 +138,7 @@ const aboutSite = (site: Site): Pick<LossEffect, 'Kind' | 'Subject' | 'Projects'
 function siteEffects(site: Site, host: HostState, known: readonly LossEffect[]): LossEffect[] {
   const { backends, services } = site
   if (!backends.some((each) => each.host === host)) return []
-  if (backends.some((each) => each.host !== host && !each.host.isSilent && !each.instance.isLeftOut)) return []
+  if (backends.some((each) => each.host !== host && !each.host.isSilent && canServe(each.instance))) return []
   const isExplained = ({ Subject, Outcome }: LossEffect): boolean =>
     services.some((each) => each.qualifiedName === Subject && (Outcome === 'stops' || each.ownership !== undefined))
   if (known.some(isExplained)) return []

@@ -1,7 +1,6 @@
 /** What happens to one service of a project without one of its hosts. */
 import { overdueAt, recoveryService } from '../../api/backup-reports.ts'
 import type { LossEffect } from '../../api/overview.ts'
-import { shortened } from '../../lib/counts.ts'
 import type { Millis, NodeName } from '../../model.ts'
 import type { HostState } from '../cluster-state.ts'
 import { isEntryPoint, isServing } from '../projects/container-conditions.ts'
@@ -12,8 +11,8 @@ import { isPassingOn } from '../sites.ts'
 
 interface LossFacts {
   host: NodeName
-  /** The other hosts with a ready container. */
-  elsewhere: readonly NodeName[]
+  /** Another host has a ready container. */
+  hasReplica: boolean
   /** Set if the standby is armed, and a quorum remains. */
   standby: HostState | undefined
   /** Visitors reach the project through Rollcall's Traefik. */
@@ -26,12 +25,8 @@ type Loss = Pick<LossEffect, 'Outcome' | 'Text' | 'Advice'>
 export const stops = (reason: string): Loss => ({ Outcome: 'stops', Text: `will be down (${reason})` })
 export const uncertain = (reason: string): Loss => ({ Outcome: 'uncertain', Text: `may be down (${reason})` })
 
-export function serviceLoss(service: ProjectService, { host, elsewhere, standby, isProxied, now }: LossFacts): Loss {
-  const loss = standby
-    ? takeover(service, standby, now)
-    : elsewhere.length > 0
-      ? replicas(service, elsewhere)
-      : outage(service, host)
+export function serviceLoss(service: ProjectService, { host, hasReplica, standby, isProxied, now }: LossFacts): Loss {
+  const loss = standby ? takeover(service, standby, now) : hasReplica ? replicas(service) : outage(service, host)
   if (isProxied || loss.Outcome === 'stops' || loss.Outcome === 'uncertain') return loss
   return service.containers.some(isEntryPoint)
     ? { Outcome: 'uncertain', Text: 'will be reachable only at the addresses of other hosts' }
@@ -54,11 +49,11 @@ function takeover({ containers, backups }: ProjectService, standby: HostState, n
   return { Outcome: 'fails-over', Text: `will restart on ${name} after 3 minutes, from the last backup` }
 }
 
-function replicas({ containers }: ProjectService, elsewhere: readonly NodeName[]): Loss {
+function replicas({ containers }: ProjectService): Loss {
   if (containers.some(({ isBasic }) => isBasic))
     return uncertain('health and data are unknown until all hosts are upgraded')
   if (writtenData(containers).length > 0) return uncertain('the other replicas have separate data')
-  return { Outcome: 'continues', Text: `will keep running on ${shortened(elsewhere)}` }
+  return { Outcome: 'continues', Text: 'will keep running on another host' }
 }
 
 function outage(service: ProjectService, host: NodeName): Loss {
