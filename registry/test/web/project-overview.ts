@@ -10,7 +10,8 @@ import type { Site } from './site.ts'
 import { connected, Visitor } from './visitor.ts'
 
 export function projectOverview(site: () => Site): void {
-  for (const [name, { change, answers }] of Object.entries(overviewStates))
+  const states = Object.entries(overviewStates).filter(([name]) => byEffort(name === 'failover', true))
+  for (const [name, { change, answers }] of states)
     it(`has its three answers in the state "${name}"`, async () => {
       const sites = await SampleSites.create()
       const server = await servePages(sites)

@@ -8,9 +8,6 @@ type Status = ProjectStatus | ''
 
 const tones: Readonly<Partial<Record<Status, Tone>>> = { passing: 'good', warning: 'warn', critical: 'bad' }
 
-/** Undefined for a state that is unknown, or neither good nor bad. */
-export const statusTone = (status: Status): Tone | undefined => tones[status]
-
 /** The class that colours a mark, a row or a box. */
 export const statusClass = (status: Status): string => tones[status] ?? (status === '' ? 'idle' : 'unknown')
 
