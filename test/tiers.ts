@@ -61,7 +61,7 @@ export const testRows: readonly TestRow[] = [
     'agents',
   ],
   [
-    'registry/test/sim/agent-{notices,protection,removal,retries,scenarios,service-fields,sessions,transfer}',
+    'registry/test/sim/agent-{notices,protection,removal,resources,retries,scenarios,service-fields,sessions,transfer}',
     'default',
     'agents',
   ],
@@ -181,7 +181,7 @@ export const pathRows: readonly PathRow[] = [
   ['registrator/src/network/reports/*', 'network'],
   ['registrator/src/network/{containers,names}/*', 'network', 'deploy'],
   ['registrator/src/{network/**,address-claims.ts}', 'network', 'deploy', 'nat'],
-  ['registrator/src/starter/**', 'install'],
+  ['registrator/src/starter/**', 'install', 'network'],
   ['registrator/src/**', 'registrator'],
   ['distributed_*/src/**', 'examples'],
   ['compose/{examples/**,alerts.yml}', 'examples'],

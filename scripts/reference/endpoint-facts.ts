@@ -2,9 +2,11 @@
  * Facts about the requests of the HTTP API, found by sending them to an agent without a cluster: what a token needs, as
  * `/v1/rollcall/acl/why` answers, and whether a request waits for a change.
  */
+
 import { Telemetry } from '../../registry/src/agent/metrics/telemetry.ts'
 import { SingleNode } from '../../registry/test/api/single-node.ts'
 import { addToken } from '../../registry/test/api/token-with-rules.ts'
+import { resourceSample } from '../../registry/test/resource-samples.ts'
 
 interface EndpointFacts {
   /** `key:read`, `service:write`. Empty: none. */
@@ -34,6 +36,7 @@ const bodies: Record<string, unknown> = {
   'PUT /v1/connect/intentions/:intention': { SourceName: 'a', DestinationName: 'web', Action: 'allow' },
   'PUT /v1/rollcall/notices/:program': [],
   'PUT /v1/rollcall/container-report': { projects: [], containers: [] },
+  'PUT /v1/rollcall/resource-sample': resourceSample(),
   'PUT /v1/rollcall/network/host/:node': { PublicKey: `${'A'.repeat(43)}=`, Port: 51820 },
   'PUT /v1/rollcall/network/device/:name': { PublicKey: `${'E'.repeat(43)}=`, Host: 'golden' },
 }

@@ -1,9 +1,9 @@
 /**
  * Retries to start containers whose port Docker could not bind, for example because the host got its address after Docker had
  * started, or because another program used port 53 for a while. Docker does not retry then, whatever the restart policy. Handles
- * only containers with a restart policy and the label rollcall.starter. Without dockerode: this process runs on every host, and stays small.
+ * only containers with a restart policy and the label rollcall.starter.
  */
-import { request } from 'node:http'
+import { askEngine, Refusal } from './engine-request.ts'
 import type { ListedContainer } from './public-ports.ts'
 
 interface Inspected {
@@ -11,9 +11,6 @@ interface Inspected {
   State: { Error: string }
   HostConfig: { RestartPolicy: { Name: string } }
 }
-
-/** The engine has answered, with an error. */
-class Refusal extends Error {}
 
 export class FailedContainers {
   readonly #socketPath: string
@@ -64,29 +61,7 @@ export class FailedContainers {
   }
 
   #ask<Answer>(method: string, path: string): Promise<Answer> {
-    return new Promise((resolve, reject) => {
-      const asked = request({ socketPath: this.#socketPath, method, path, timeout: 60_000 }, (response) => {
-        const parts: Buffer[] = []
-        response.on('data', (part: Buffer) => parts.push(part))
-        response.on('error', reject)
-        response.on('end', () => {
-          const text = Buffer.concat(parts).toString()
-          if ((response.statusCode ?? 0) < 400) resolve(JSON.parse(text || 'null'))
-          else reject(new Refusal(messageOf(text)))
-        })
-      })
-      asked.on('timeout', () => asked.destroy(new Error('no response within a minute')))
-      asked.on('error', reject)
-      asked.end()
-    })
-  }
-}
-
-function messageOf(text: string): string {
-  try {
-    return JSON.parse(text).message
-  } catch {
-    return text.trim()
+    return askEngine(this.#socketPath, method, path)
   }
 }
 

@@ -1,11 +1,12 @@
 /**
  * The starter does on a host what the registry cannot do from its container: it starts the registry when Docker has given it up, tells it which
  * name servers the host has now, and passes its queries on to them. It also tells it when the host stops passing on its packets, and which
- * ports listen on a public address.
+ * ports listen on a public address, and samples the resource use of the host and its containers.
  *
  *   starter.mjs SOCKET...     uses the first path that is a socket, as the engine's
  *
- *   HOST_ROOT      environment: the folder with the host's /etc and /run. Without it name servers are left alone
+ *   HOST_ROOT      environment: where the host's root directory is mounted. Without it, name servers and resources are left alone
+ *   MEASURE_SIZES  environment: `no` leaves out the sizes of volumes and containers
  *   DNS_BIND       environment: the address at which the registry answers
  *   AGENT_URL      environment: the HTTP API of a registry in a container network, with CONSUL_HTTP_TOKEN or its file. Without it, forwarding is not watched
  *   HOST_AGENT_URL environment: replaces AGENT_URL for a registry in the host's network
@@ -26,7 +27,9 @@ import { FailedContainers } from './failed-containers.ts'
 import { HostNameservers } from './host-nameservers.ts'
 import { connectionWay, PacketForwarding } from './packet-forwarding.ts'
 import { publicApi, publicDatabases } from './public-ports.ts'
-import { reportToAgent } from './report-to-agent.ts'
+import { reportToAgent, sendToAgent } from './report-to-agent.ts'
+import { sampleReporter } from './resources/sample-reporter.ts'
+import { Sampler } from './resources/sampler.ts'
 
 /** The copy of resolv.conf, in the volume that the registry has, too. */
 const resolvFile = '/host-dns/resolv.conf'
@@ -65,6 +68,29 @@ function watchHost(containers: FailedContainers | undefined): void {
     report: (notices) => reportToAgent(AGENT_URL || HOST_AGENT_URL, process.env, notices),
     wall: Date.now,
   })
+  keepPolling(poller)
+}
+
+function watchResources(root: string, socketPath: string, agent: string): void {
+  const setting = process.env.MEASURE_SIZES || 'yes'
+  const measuresSizes = setting === 'yes'
+  if (!measuresSizes && setting !== 'no')
+    say(`not measuring sizes: set MEASURE_SIZES in compose/.env to yes or no instead of ${JSON.stringify(setting)}`)
+  const find = sampleReporter({
+    sampler: new Sampler({ root, socketPath, measuresSizes, clock: () => performance.now(), wall: Date.now }),
+    send: (sample) => sendToAgent(`${agent}/v1/rollcall/resource-sample`, process.env, sample),
+    say,
+  })
+  keepPolling(
+    new ProblemPoller({
+      find,
+      report: (notices) => reportToAgent(agent, process.env, notices, 'resources'),
+      wall: Date.now,
+    }),
+  )
+}
+
+function keepPolling(poller: ProblemPoller): void {
   const look = async (): Promise<void> => void setTimeout(look, await poller.poll())
   setTimeout(look, every)
 }
@@ -88,7 +114,9 @@ async function main(): Promise<void> {
   if (HOST_ROOT !== undefined) await relayNameservers(HOST_ROOT)
   const socketPath = process.argv.slice(2).find((path) => statSync(path, { throwIfNoEntry: false })?.isSocket())
   const containers = socketPath === undefined ? undefined : new FailedContainers(socketPath, say)
-  if (AGENT_URL || HOST_AGENT_URL) watchHost(containers)
+  const agent = AGENT_URL || HOST_AGENT_URL
+  if (agent) watchHost(containers)
+  if (agent && HOST_ROOT && socketPath) watchResources(HOST_ROOT, socketPath, agent)
   if (containers !== undefined) return startFailedContainers(containers)
   say(
     `none of ${process.argv.slice(2).join(', ')} is a socket, so containers that Docker fails to start will not be restarted`,

@@ -42,6 +42,7 @@ import type { ReplacementPair, ReplacementRow } from '../store/replacement.ts'
 import type { CatalogView, StoreView, Topic } from '../store/view.ts'
 import type { AgentTokenKind } from './acl/agent-tokens.ts'
 import type { LoginsApi } from './acl/logins.ts'
+import type { ResourcesApi } from './resources/resources.ts'
 import type { IdentityGrant } from './security/identity-grant.ts'
 import type { TokenlessClient } from './security/tokenless-clients.ts'
 
@@ -204,6 +205,7 @@ export interface AgentApi extends SelfApi, StateApi, MembersApi {
   readonly names: NamesApi
   readonly notices: NoticesApi
   readonly containerReport: ContainerReportApi
+  readonly resources: ResourcesApi
   /** Gossip encryption keys of all members. */
   readonly keys: KeysApi
   /** The servers and their health. */

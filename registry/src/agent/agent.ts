@@ -89,6 +89,7 @@ import { statistics } from './metrics/statistics.ts'
 import { NoticeBoard } from './notice-board.ts'
 import { OwnNotices } from './own-notices.ts'
 import { Queries } from './queries/queries.ts'
+import { Resources } from './resources/resources.ts'
 import { Forward } from './rpc/forward.ts'
 import { frameReceiver, serverExpectation } from './rpc/frame-receiver.ts'
 import { Observer } from './rpc/observer.ts'
@@ -136,6 +137,7 @@ export class Agent implements AgentApi {
   readonly names: ContainerNames
   readonly notices: NoticeBoard
   readonly containerReport: ContainerReportSync
+  readonly resources: Resources
   readonly #ownNotices: OwnNotices
   readonly keys: KeyRotation
   readonly operator: Operator
@@ -296,6 +298,7 @@ export class Agent implements AgentApi {
     })
     this.operator = operator
     const members = () => pools.members('lan')
+    this.resources = new Resources({ clock: io.clock, rpc, node: name, datacenter, members })
     this.levels = new FormatVersions({ forward, replication, rpc, operator, members, level, expectServer, leaderLoop })
     const parts = { io, expectServer, rpc, forward, replication, store, pools, keyrings, acl }
     this.#protection = openClusterSecurity(options, parts)

@@ -40,6 +40,7 @@ import { networkPeerEndpoints } from './endpoints/rollcall/network-peers.ts'
 import { noticeEndpoints } from './endpoints/rollcall/notices.ts'
 import { notificationEndpoints } from './endpoints/rollcall/notifications.ts'
 import { projectEndpoints } from './endpoints/rollcall/projects.ts'
+import { resourceEndpoints } from './endpoints/rollcall/resources.ts'
 import { securityEndpoints } from './endpoints/rollcall/security.ts'
 import { suspectedHostEndpoints } from './endpoints/rollcall/suspected-hosts.ts'
 import { sessionEndpoints } from './endpoints/sessions.ts'
@@ -111,6 +112,7 @@ export const endpointSections: readonly EndpointSection[] = [
       nameResolutionEndpoints,
       suspectedHostEndpoints,
       projectEndpoints,
+      resourceEndpoints,
       networkPeerEndpoints,
       clusterEventEndpoints,
       aclWhyEndpoints,

@@ -11,3 +11,9 @@ export function sizeText(bytes: number): string {
   const number = bytes / unit
   return `${number < 10 ? Math.floor(number * 10) / 10 : Math.floor(number)} ${name}`
 }
+
+/** A size in binary units, as Docker reads and shows memory limits: `512 MiB`, `3.8 GiB`. */
+export function memoryText(bytes: number): string {
+  const [number, unit] = bytes < 2 ** 30 ? [bytes / 2 ** 20, 'MiB'] : [bytes / 2 ** 30, 'GiB']
+  return `${Number(number.toFixed(number < 10 ? 1 : 0))} ${unit}`
+}

@@ -3,12 +3,14 @@
  * rules that get the whole answer, each tried as a token of its own, and the answers without a token, with a narrow token and with a
  * management token. Each request is made here with no token, with every rule that does not suffice, and with the least that does.
  */
+
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { byEffort } from '../../../test/effort.ts'
 import { managementPolicyId } from '../../src/acl/model.ts'
 import { Telemetry } from '../../src/agent/metrics/telemetry.ts'
 import { formerText, shortenedText } from '../conformance/later/later-answers.ts'
+import { resourceSample } from '../resource-samples.ts'
 import { wireGuardKey } from '../store/network-samples.ts'
 import { SingleNode, settle } from './single-node.ts'
 import { addToken } from './token-with-rules.ts'
@@ -222,6 +224,11 @@ const others: Row[] = [
     needs: ['agent:write', 'service:write'],
   },
   { ...guarded('GET /v1/rollcall/container-report', '', '200'), needs: ['agent:write', 'service:write'] },
+  {
+    ...guarded('PUT /v1/rollcall/resource-sample', '', '200', resourceSample()),
+    needs: ['agent:write', 'service:write'],
+  },
+  everyone('GET /v1/rollcall/resources/nowhere', '404'),
   everyone('GET /v1/rollcall/projects', '200'),
   everyone('GET /v1/rollcall/network/peers', '200'),
   everyone('GET /v1/rollcall/suspected-hosts', '200'),

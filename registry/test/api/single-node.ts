@@ -32,6 +32,7 @@ import { emptyPoolState } from '../../src/agent/members/pool-state.ts'
 import { SuspectedHosts } from '../../src/agent/members/suspected-hosts.ts'
 import { NoticeBoard } from '../../src/agent/notice-board.ts'
 import { Queries } from '../../src/agent/queries/queries.ts'
+import { Resources } from '../../src/agent/resources/resources.ts'
 import { unprotected } from '../../src/agent/security/unprotected.ts'
 import { Snapshots } from '../../src/agent/storage/snapshots.ts'
 import { NoLeader, NoPath, NotFound, Refused } from '../../src/errors.ts'
@@ -373,6 +374,10 @@ export class SingleNode {
         ...{ io: { clock: self.options.clock, log: () => {} }, view: self.store, node: 'golden' },
         ...{ replication: { leader: 'golden' }, acl: { ownKey: () => '' } },
         write: async (command) => self.apply(command),
+      }),
+      resources: new Resources({
+        ...{ clock: self.options.clock, node: 'golden', datacenter: 'dc1', members: () => [] },
+        rpc: { register: () => {}, request: () => Promise.reject(new Error('a single node has no peers')) },
       }),
       names: new ContainerNames({
         ...{ io: { clock: self.options.clock, log: () => {} }, view: self.store, node: 'golden' },

@@ -195,10 +195,10 @@ async function readableUnresponsiveMembers(agent: AgentApi, rows: RowAccess): Pr
 
 /** The programs of a host report with a token that may write all services. */
 function restrictedReports(
-  { notices, containerReport, identity: { name } }: AgentApi,
+  { notices, containerReport, resources, identity: { name } }: AgentApi,
   access: TokenAccess,
   expect: (resource: Resource, needed: Access, name: string) => void,
-): Pick<AgentApi, 'notices' | 'containerReport'> {
+): Pick<AgentApi, 'notices' | 'containerReport' | 'resources'> {
   const asReporter = <Result>(act: () => Result): Result => {
     if (!access.authorizer.allowsAllBelow('service', 'write', '')) expect('agent', 'write', name)
     return act()
@@ -220,6 +220,13 @@ function restrictedReports(
     containerReport: {
       get: () => asReporter(() => containerReport.get()),
       set: (report) => asReporter(() => containerReport.set(report)),
+    },
+    resources: {
+      report: (sample) => asReporter(() => resources.report(sample)),
+      async of(node) {
+        const rows = new RowAccess(access)
+        return rows.may('node', node) ? rows.resources(await resources.of(node)) : 'unknown'
+      },
     },
   }
 }

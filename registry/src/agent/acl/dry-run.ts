@@ -36,6 +36,7 @@ const readable: Partial<Record<string, string[]>> = {
   'acl.': ['access', 'signInKey', 'signedInAccess', 'forwardedAccess', 'digest', 'newSecret', 'agentAccess', 'catchUp'],
   'notices.': ['own', 'reportedBy'],
   'containerReport.': ['get'],
+  'resources.': ['of'],
 } satisfies MembersByPath
 
 export function dryRunApi(agent: AgentApi): AgentApi {

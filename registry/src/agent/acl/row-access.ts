@@ -4,9 +4,11 @@ import type { Access, Authorizer, Resource } from '../../acl/access.ts'
 import { type ContainerReport, qualifiedName } from '../../api/container-reports.ts'
 import { type DeploymentShape, hostsOfChange } from '../../api/deployments.ts'
 import { missingKeysKind, type Notice } from '../../api/notices.ts'
+import { guardingService } from '../../api/resources.ts'
 import type { Check, ClusterEvent, Node, Service } from '../../model.ts'
 import type { Indexed, Location } from '../../store/view.ts'
 import type { TokenAccess } from '../agent-api.ts'
+import type { ResourceAnswer } from '../resources/resources.ts'
 
 export interface NodeContents {
   node: Node
@@ -62,6 +64,14 @@ export class RowAccess {
       .filter(({ project, service }) => may(project, service))
       .map((each) => ({ ...each, dependencies: each.dependencies.filter(({ service }) => may(each.project, service)) }))
     return { projects: [...new Set(readable.map(({ project }) => project))], containers: readable }
+  }
+
+  /** The readable containers of a host, and only their volumes. */
+  resources(host: ResourceAnswer): ResourceAnswer {
+    if (typeof host === 'string' || this.readsAll('service')) return host
+    const Containers = host.Containers.filter((each) => this.may('service', guardingService(each)))
+    const volumes = new Set(Containers.flatMap(({ Volumes }) => Volumes))
+    return { ...host, Containers, Volumes: host.Volumes.filter(({ Name }) => volumes.has(Name)) }
   }
 
   /** The changes of readable services on readable hosts. A reason can name any service or host, and so requires the whole catalog. */

@@ -1,20 +1,24 @@
 /** The disks on which agents keep their data: a server with a full one cannot take part in what the cluster writes, and a slow one delays it. */
+import type { Notice } from '../../api/notices.ts'
+import { freeSpaceMin, resourceNotices } from '../../api/resources.ts'
 import { sizeText } from '../../lib/size-text.ts'
 import type { ClusterState } from '../cluster-state.ts'
 import { hostAddress } from '../links.ts'
-import type { DiskSpace, OwnFacts } from '../own-facts.ts'
+import type { OwnFacts } from '../own-facts.ts'
 import type { Problem } from './problem.ts'
 
-const giga = 1e9
-/** On a small disk, the free share counts rather than the bytes. */
-const isNearlyFull = ({ free, size }: DiskSpace) => free < Math.min(size / 10, 5 * giga)
-const isFull = ({ free, size }: DiskSpace) => free < Math.min(size / 50, giga / 4)
-
-export function diskProblems(agent: string, { disk }: Pick<OwnFacts, 'disk'>): Problem[] {
+/** @param notices of the agent's host, whose starter may report the same disk. The agent's container knows that disk only by its size */
+export function diskProblems(
+  agent: string,
+  { disk }: Pick<OwnFacts, 'disk'>,
+  notices: readonly Notice[] = [],
+): Problem[] {
   const space = disk?.()
-  if (space === undefined || !isNearlyFull(space)) return []
+  if (space === undefined || space.free >= freeSpaceMin('nearly-full', space.size)) return []
+  if (notices.some(({ kind, facts }) => kind === resourceNotices.disk && facts.size === space.size.toPrecision(3)))
+    return []
   const left = `The disk that holds the agent's data directory has ${sizeText(space.free)} of ${sizeText(space.size)} free`
-  const isBad = isFull(space)
+  const isBad = space.free < freeSpaceMin('full', space.size)
   return [
     {
       id: 'disk',

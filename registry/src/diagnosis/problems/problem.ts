@@ -19,6 +19,8 @@ export interface Problem {
   service?: ServiceName
   /** The multi-host project that has the problem, if it is one. */
   project?: string
+  /** The projects that a host's shortage affects. */
+  affectedProjects?: readonly string[]
   /** The website that no visitor can use, if the problem is that outage. */
   downSite?: string
   /** When the problem began by the wall clock, if that is known. */

@@ -20,20 +20,21 @@ import { lostUplink, relayedNeighbours } from './path-problems.ts'
 import { downSites, type Problem } from './problem.ts'
 import { projectProblems } from './project-problems.ts'
 import { registrationProblems } from './registration-problems.ts'
+import { resourceProblems } from './resource-problems.ts'
 import { ruleProblems } from './rule-problems.ts'
 import { serviceBackupProblems, unfinishedRestores } from './service-backup-problems.ts'
 import { siteProblems } from './site-problems.ts'
 
 /** The problems of the cluster, and those of this agent alone. */
 export function allProblems(agent: string, state: ClusterState, times: ChangeTimes, facts: OwnFacts): Problem[] {
-  const problems = [...ownProblems(agent, facts), ...clusterProblems(state, times, facts.clock.wall())]
+  const problems = [...ownProblems(agent, state, facts), ...clusterProblems(state, times, facts.clock.wall())]
   return problems.sort((one, other) => Number(downSites([other]).length > 0) - Number(downSites([one]).length > 0))
 }
 
 /** The problems that only this agent knows. */
-export function ownProblems(agent: string, facts: OwnFacts): Problem[] {
+export function ownProblems(agent: string, state: ClusterState, facts: OwnFacts): Problem[] {
   return [
-    ...diskProblems(agent, facts),
+    ...diskProblems(agent, facts, state.hosts.find(({ isOwn }) => isOwn)?.notices),
     ...certificateProblems(agent, facts),
     ...backupProblems(agent, facts),
     ...messageProblems(agent, facts),
@@ -72,7 +73,7 @@ export function clusterProblems(state: ClusterState, times: ChangeTimes, now: nu
     ...openCluster(state),
     ...ruleProblems(state),
   ]
-  problems.push(...missingNameProblems(state, problems))
+  problems.push(...missingNameProblems(state, problems), ...resourceProblems(state, problems))
   // A host that is cut off cannot tell what visitors see.
   if (uplink.length === 0 && state.isolation === undefined) problems.unshift(...siteProblems(state, problems))
   return [...problems.filter(({ tone }) => tone === 'bad'), ...problems.filter(({ tone }) => tone === 'warn')]

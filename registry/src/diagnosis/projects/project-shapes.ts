@@ -52,7 +52,8 @@ export function problemsOf({ name, services }: ProjectState, all: readonly Probl
   const unknown = services.flatMap(({ containers }) => containers.filter(({ condition }) => condition === 'unknown'))
   return all
     .flatMap((each) => each.parts?.() ?? each)
-    .filter(({ project, service, host }) => {
+    .filter(({ project, affectedProjects, service, host }) => {
+      if (affectedProjects !== undefined) return affectedProjects.includes(name)
       if (project !== undefined) return project === name
       return service === undefined ? unknown.some((each) => each.host === host) : registered.has(service)
     })

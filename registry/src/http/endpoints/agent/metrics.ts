@@ -12,6 +12,7 @@ import { empty, type HttpResponse, json } from '../../response.ts'
 import { readProjectShapes } from '../rollcall/projects.ts'
 import { projectFamilies } from './project-metrics.ts'
 import { consulFamilies, ownFamilies, prometheusPage } from './prometheus-page.ts'
+import { resourceFamilies } from './resource-metrics.ts'
 
 export const metricsEndpoints: Endpoints = {
   'GET /v1/agent/metrics': {
@@ -40,9 +41,11 @@ export const prometheusEndpoints: Endpoints = {
 async function ownMetrics(call: EndpointCall): Promise<HttpResponse> {
   const { telemetry } = call.services
   if (telemetry === undefined) return empty(404)
+  const { name } = call.api.identity
   return prometheusPage([
     ...ownFamilies(telemetry.unprefixedSeries()),
     ...projectFamilies(await readProjectShapes(call)),
+    ...resourceFamilies(name, await call.api.resources.of(name)),
   ])
 }
 

@@ -9,10 +9,12 @@ import {
   type InstanceState,
 } from '../../../diagnosis/cluster-state.ts'
 import { healthLabel, voterNoun } from '../../../diagnosis/labels.ts'
-import { address, hostLink, serviceLink } from '../../../diagnosis/links.ts'
+import { address, hostAddress, hostLink, serviceLink } from '../../../diagnosis/links.ts'
 import { nearNames } from '../../../diagnosis/near-names.ts'
 import { time } from '../../../diagnosis/phrase.ts'
 import { consequences } from '../../../diagnosis/problems/host-problems.ts'
+import type { Problem } from '../../../diagnosis/problems/problem.ts'
+import { resourceProblems } from '../../../diagnosis/problems/resource-problems.ts'
 import { count, shortened } from '../../../lib/counts.ts'
 import { shellWord } from '../../../lib/shell-word.ts'
 import type { ClusterEvent } from '../../../model.ts'
@@ -25,6 +27,10 @@ import { agentUrl, curl } from '../../parts/commands.ts'
 import { copyButton } from '../../parts/copy.ts'
 import { eventList } from '../../parts/event-list.ts'
 import { healthMark } from '../../parts/marks.ts'
+import { problemList } from '../../parts/problem-list.ts'
+import { hostUsageCards } from '../../parts/resources/host-usage.ts'
+import { readResources } from '../../parts/resources/read-resources.ts'
+import { containerUsageTable, volumeTable } from '../../parts/resources/usage-tables.ts'
 import { tokenLinks } from '../../parts/token-names.ts'
 import { type ContainerRow, containerRows } from '../projects/container-rows.ts'
 import { instanceTitle } from '../service/container-commands.ts'
@@ -39,7 +45,7 @@ const crumb = (name: string) => html`<p class="crumb"><a href="hosts">Hosts</a> 
 const rowsMax = 200
 const eventsMax = 12
 
-function host({ view, api, name, access }: PageContext): Page {
+async function host({ view, api, name, access }: PageContext): Promise<Page> {
   expectPermission(access, { resource: 'node', access: 'read', name })
   const state = clusterState(api)
   const host = state.hosts.find(({ node }) => caseFolded(node.name) === caseFolded(name))
@@ -51,13 +57,19 @@ function host({ view, api, name, access }: PageContext): Page {
     .flatMap((each) => containerRows(each))
     .filter(({ shape }) => shape.Host === node.name)
   const path = `/v1/health/node/${encodeURIComponent(node.name)}?pretty`
+  const shortages = resourceProblems({ hosts: [host] }, []).flatMap((each) => each.parts?.() ?? each)
+  const resources = await readResources(api, host.isSilent && !host.isOwn ? [] : [node.name])
+  const usage = resources.byHost.get(node.name)
   return {
     title: node.name,
-    content: html`${crumb(node.name)}<h1>${headline(host, containers, times)}</h1>
+    content: html`${crumb(node.name)}<h1>${headline(host, containers, shortages, times)}</h1>
 <p class="sub">${host.isSilent ? consequences([host], state) : summary(host, containers, state)}</p>
 <ul class="names" aria-label="Address and DNS name, click to copy">${names(host, api.identity.domain).map((each) => html`<li>${copyButton(each)}</li>`)}</ul>
 ${advice(host, state, api)}
+${problemList(shortages, hostAddress(node.name))}
+${usage && html`<h2>Resources</h2>${hostUsageCards(usage)}${containerUsageTable(resources)}`}
 ${projectContainers(containers)}
+${volumeTable(resources)}
 <h2>Instances</h2>${instanceTable(host)}
 <div class="two"><section><h2>Checks</h2>${checkList(checks, {
       placeOf: ({ serviceName }) => (serviceName === '' ? 'host check' : serviceName),
@@ -68,7 +80,7 @@ ${projectContainers(containers)}
     })}
 <h2>Recent events</h2>${eventList(eventsOf(view.clusterEvents().value, node.name), { limit: eventsMax, about: 'host', tokenLink: tokenLinks({ access, view }) })}
 <p><a href="${address('events', { host: node.name })}">All events for ${node.name}</a></p></section>
-<section><h2>Details</h2>${facts(host, times)}${distances(view, host)}${sessions(view, host)}
+<section><h2>Details</h2>${facts(host, times)}${distances(view, host)}${sessions(view, host)}${resources.gaps}
 <p>${copyButton(`${curl(api)} ${shellWord(`${agentUrl(api)}${path}`)}`)}</p>${!api.acl.enabled && html`<p><a href="${path}">View as JSON</a></p>`}</section></div>`,
     topics: [
       { kind: 'node', node: node.name },
@@ -78,10 +90,16 @@ ${projectContainers(containers)}
       { kind: 'clusterEvents' },
     ],
     polled: true,
+    isIncomplete: resources.isIncomplete,
   }
 }
 
-function headline(host: HostState, containers: readonly ContainerRow[], times: ChangeTimes): Content {
+function headline(
+  host: HostState,
+  containers: readonly ContainerRow[],
+  shortages: readonly Problem[],
+  times: ChangeTimes,
+): Content {
   const { node, isSilent, health, instances } = host
   if (isSilent && host.isOwn) return `Other agents cannot reach ${node.name}`
   if (isSilent) {
@@ -99,6 +117,7 @@ function headline(host: HostState, containers: readonly ContainerRow[], times: C
     return `${node.name} is reachable, but ${shortened(failing)} ${failing.length === 1 ? 'needs' : 'need'} attention`
   if (containers.some(({ shape }) => shape.Status === 'unknown'))
     return `The state of the project containers on ${node.name} is unknown`
+  if (shortages.length > 0) return `${node.name} is reachable, but needs attention`
   const out = instances.filter(({ isLeftOut }) => isLeftOut).length
   if (out === 0) return `${node.name} is healthy`
   if (instances.length === 1) return `${node.name} is reachable, but its only instance is excluded from DNS`

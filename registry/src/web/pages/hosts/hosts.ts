@@ -14,6 +14,8 @@ import type { Page, PageContext, PageDefinition } from '../../page.ts'
 import { type ColumnHead, columnHeads } from '../../parts/column-heads.ts'
 import { roundTripText } from '../../parts/durations.ts'
 import { mark } from '../../parts/marks.ts'
+import { readResources } from '../../parts/resources/read-resources.ts'
+import { hostUsageTable } from '../../parts/resources/usage-tables.ts'
 import { networkWays } from './host-reachability.ts'
 
 export const hostsPage: PageDefinition = { path: 'hosts', section: 'Hosts', render: hosts }
@@ -74,7 +76,7 @@ interface Selection {
   sort: ColumnName
 }
 
-function hosts({ view, api, query }: PageContext): Page {
+async function hosts({ view, api, query }: PageContext): Promise<Page> {
   const state = clusterState(api)
   const times = new ChangeTimes(view)
   const roundTripTo = roundTripsFrom(view, api.identity.name)
@@ -82,10 +84,16 @@ function hosts({ view, api, query }: PageContext): Page {
     const out = host.instances.filter(({ isLeftOut }) => isLeftOut).length
     return { host, state: stateOf(host), out, roundTrip: roundTripTo?.(host.node.name) }
   })
+  const sampled = state.hosts.filter(({ role, isOwn }) => isOwn || role === 'leader' || role === 'server')
+  const resources = await readResources(
+    api,
+    sampled.map(({ node }) => node.name),
+  )
   return {
     title: 'Hosts',
     content: html`<h1>${headline(rows)}</h1><p class="sub">${summary(state)}</p>
 ${list(rows, selectionOf(query), times, api.identity.name)}
+${hostUsageTable(resources)}
 ${networkWays(state)}`,
     topics: [
       { kind: 'nodes' },
@@ -96,6 +104,7 @@ ${networkWays(state)}`,
       { kind: 'networkPeers' },
     ],
     polled: true,
+    isIncomplete: resources.isIncomplete,
   }
 }
 

@@ -1,4 +1,4 @@
-/** One multi-host Compose project: its problems, sites, containers, dependencies and events. */
+/** One multi-host Compose project: its problems, sites, containers, resources, dependencies and events. */
 
 import { ChangeTimes, clusterState } from '../../../diagnosis/cluster-state.ts'
 import { projectAddress } from '../../../diagnosis/links.ts'
@@ -11,10 +11,13 @@ import { type Html, html } from '../../html.ts'
 import type { Page, PageContext, PageDefinition } from '../../page.ts'
 import { eventList } from '../../parts/event-list.ts'
 import { problemList } from '../../parts/problem-list.ts'
+import { readResources } from '../../parts/resources/read-resources.ts'
+import { containerUsageTable, volumeTable } from '../../parts/resources/usage-tables.ts'
 import { backupList } from './backup-list.ts'
 import { dependencyDiagram } from './dependency-diagram.ts'
 import { projectHistory } from './deployment-list.ts'
 import { failoverList } from './failover-list.ts'
+import { projectCommands } from './project-commands.ts'
 import { siteLink } from './project-table.ts'
 import { type ProjectView, projectTopics, projectViews } from './project-view.ts'
 import { servicesByHost } from './services-by-host.ts'
@@ -26,7 +29,7 @@ const eventsMax = 10
 
 const crumb = (name: string) => html`<p class="crumb"><a href="projects">Projects</a> / ${name}</p>`
 
-function project({ api, view, name, query, services }: PageContext): Page {
+async function project({ api, view, name, query, services }: PageContext): Promise<Page> {
   const state = clusterState(api)
   const [found] = projectViews(
     { projects: state.projects.filter((each) => each.name === name.toLowerCase()) },
@@ -42,6 +45,8 @@ function project({ api, view, name, query, services }: PageContext): Page {
   const diagram = dependencyDiagram(Services)
   const others = problems.slice(problemsMax)
   const events = eventsOf(found, view.clusterEvents().value)
+  const resources = await readResources(api, [...new Set(containers.map((each) => each.shape.Host))].sort())
+  const usage = containerUsageTable(resources, Name)
   return {
     title: Name,
     content: html`${crumb(Name)}<h1>${Name}: ${Summary}</h1>
@@ -51,13 +56,15 @@ ${problemList(problems.slice(0, problemsMax), projectAddress(Name))}
 ${others.length > 0 && html`<details class="more"><summary>${count(others.length, 'more problem')}</summary>${problemList(others, projectAddress(Name))}</details>`}
 <div class="project"><section><h2>Services by host</h2>${servicesByHost(found, query.get('q') ?? '')}</section>
 ${diagram && html`<section><h2>Dependencies</h2>${diagram}</section>`}</div>
+${usage && html`<h2>Resources</h2>${usage}${resources.gaps}${volumeTable(resources, Name)}`}
 ${failoverList(shape)}${backupList(shape)}
 ${Notes.length > 0 && html`<h2>Notes</h2><ul class="why text">${Notes.map((note) => html`<li>${note}</li>`)}</ul>`}
-${history}
+${history && projectCommands(shape)}${history}
 <h2>Recent events</h2>${events.length === 0 ? html`<p class="soft">No recent events.</p>` : eventList(events, { limit: eventsMax })}
 <p><a href="events?what=containers">All events of containers</a></p>`,
     topics: [...projectTopics, { kind: 'clusterEvents' }],
     polled: true,
+    isIncomplete: resources.isIncomplete,
   }
 }
 

@@ -1,0 +1,31 @@
+shortages of resources name the disk with its services, or the container with its limit:
+  - - - disk-space/hosts/host3:/mnt/my data
+      - bad
+      - The disk /mnt/my data on host3 is full
+      - Less than 250 MB of 80 GB is free. The disk holds the data of blog-db. Writes to a full disk fail. Delete files, enlarge the disk, or move a service to another host.
+      - df -h '/mnt/my data'; docker system df
+  - - - disk-space/hosts/host3:/mnt/my data
+      - warn
+      - The disk /mnt/my data on host3 is nearly full
+      - Less than 5 GB of 80 GB is free. The disk holds the data of blog-db. Writes to a full disk fail. Delete files, enlarge the disk, or move a service to another host.
+      - df -h '/mnt/my data'; docker system df
+  - - - disk-space/hosts/host3:/mnt/my data
+      - warn
+      - The disk /mnt/my data on host3 is running out of inodes
+      - The file system can hold only a few more files. The disk holds the data of blog-db. Writes to a full disk fail. Delete files, enlarge the disk, or move a service to another host.
+      - df -i '/mnt/my data'; docker system df
+  - - - disk-space/hosts/host3:/mnt/my data
+      - warn
+      - The disk /mnt/my data on host3 is filling up
+      - At the rate of the last hour, the disk will be full within 6 hours. The disk holds the data of blog-db. Writes to a full disk fail. Delete files, enlarge the disk, or move a service to another host.
+      - df -h '/mnt/my data'; docker system df
+  - - - memory/hosts/host3:blog-db-1
+      - warn
+      - blog-db-1 on host3 ran out of memory
+      - The kernel killed a process of the container (at 2023-11-14 22:13:20 UTC). If the container needs more than its limit of 512 MiB, raise mem_limit. This problem clears after an hour, or when the container is recreated or removed.
+      - docker logs --tail 20 blog-db-1
+    - - memory/hosts/host3:plain
+      - warn
+      - plain on host3 ran out of memory
+      - The kernel killed a process of the container (at 1970-01-01 00:00:00 UTC). Add memory to the host, or move a service to another host. This problem clears after an hour, or when the container is recreated or removed.
+      - docker logs --tail 20 plain

@@ -1,0 +1,51 @@
+import assert from 'node:assert/strict'
+import { assertMentions } from '../../../../test/mentions.ts'
+import { matchSnapshot } from '../../../../test/snapshot.ts'
+import { PageReader } from '../../../test/web/page-reader.ts'
+import { blog, killed } from '../../../test/web/sample-projects.ts'
+import type { Notice } from '../../api/notices.ts'
+import { resourceNotices } from '../../api/resources.ts'
+import { ChangeTimes, clusterState } from '../cluster-state.ts'
+import { plainText } from '../plain-text.ts'
+import { diskProblems } from './disk-problems.ts'
+import { clusterProblems } from './problems.ts'
+
+function notice(kind: keyof typeof resourceNotices, subject: string, service: string, facts: Notice['facts']): Notice {
+  return { kind: resourceNotices[kind], subject, service, reason: '', since: 0, facts }
+}
+const disk = (shortage: string) => notice('disk', '/mnt/my data', '', { shortage, size: '8.00e+10' })
+const data = notice('data', 'blog-db /mnt/my data', 'blog-db', { disk: '/mnt/my data', project: 'blog' })
+const kill = notice('memory', 'blog-db-1', 'blog-db', { project: 'blog', at: '1700000000000', limit: `${2 ** 29}` })
+
+function diagnosed(notices: Notice[], containers = blog()) {
+  const reader = new PageReader()
+  reader.report(containers)
+  reader.node.apply({ type: 'notices.set', node: 'host3', source: 'program/resources', notices })
+  const problems = clusterProblems(clusterState(reader.api), new ChangeTimes(reader.api.view), 0)
+    .filter(({ id }) => /^(disk-space|memory)/.test(id))
+    .map(({ id, tone, title, detail, next }) => [id, tone, plainText(title), plainText(detail), next.command])
+  return { reader, problems }
+}
+
+describe('shortages of resources', () => {
+  it('name the disk with its services, or the container with its limit', () => {
+    for (const each of ['full', 'nearly-full', 'inodes', 'filling'])
+      matchSnapshot(diagnosed([disk(each), data]).problems)
+    matchSnapshot(diagnosed([kill, { ...kill, subject: 'plain', facts: {} }]).problems)
+    assert.deepEqual(diagnosed([disk('of a newer release')]).problems, [])
+  })
+
+  it('are on the pages of the host and of the affected projects', async () => {
+    const { reader } = diagnosed([disk('full'), data, kill])
+    for (const page of ['hosts/host3', 'projects/blog'])
+      assertMentions(await reader.read(page), '/mnt/my data', '512 MiB')
+    assert.doesNotMatch(await diagnosed([disk('full')]).reader.read('projects/blog'), /my data/)
+  })
+
+  it("repeat neither the problem of a service that is down nor that of the agent's disk", () => {
+    assert.deepEqual(diagnosed([kill], blog({ db: { ...killed, end: 'out-of-memory' } })).problems, [])
+    const ownProblems = (size: number) =>
+      diskProblems('host3', { disk: () => ({ size, free: 0 }) }, [disk('full')]).length
+    assert.deepEqual([ownProblems(80.01e9), ownProblems(20e9)], [0, 1])
+  })
+})

@@ -1,0 +1,71 @@
+resources on the pages a host has its readings, disks, containers, commands and volumes:
+  - - Hosts / host3
+    - host3 is healthy
+    - This host runs a client agent. It has 2 project containers and no instances.
+    - 10.0.0.9
+    - host3.node.consul
+    - Resources
+    - CPU
+    - 25% of 4 cores
+    - "CPU in the last hour: at most 25%"
+    - 1 hour ago now
+    - Memory
+    - 50% of 4 GiB
+    - "Memory in the last hour: at most 2 GiB"
+    - 1 hour ago now
+    - Disk /
+    - 38% of 80 GB
+    - "Disk in the last hour: at most 30 GB"
+    - 1 hour ago now
+    - The disk /mnt/data has 120 GB of 500 GB free.
+    - Container CPU Memory Disk
+    - blog-db-1
+    - "On host3: docker logs --tail 100 -f blog-db-1 docker exec -it blog-db-1 sh docker restart blog-db-1"
+    - "25% CPU in the last hour: at most 25%"
+    - "128 MiB of 512 MiB Memory in the last hour: at most 128 MiB"
+    - "1.3 GB Disk in the last hour: at most 1.3 GB"
+    - blog-web-1
+    - "On host3: docker logs --tail 100 -f blog-web-1 docker exec -it blog-web-1 sh docker restart blog-web-1"
+    - "25% CPU in the last hour: at most 25%"
+    - "128 MiB Memory in the last hour: at most 128 MiB"
+    - "5 MB Disk in the last hour: at most 5 MB"
+    - Charts show the last hour. For a container, 100% CPU is one core, and disk use includes logs and volumes. Click a name for commands.
+    - Project containers
+    - State Service Image and ports Volumes and mounts
+    - ✓ healthy started at 2026-01-31 03:00:00 UTC blog-db blog-db-1 postgres:15 5432/tcp
+    - blog_pgdata at /var/lib/postgresql/data
+    - ✓ healthy started at 2026-01-31 03:00:00 UTC blog-web blog-web-1 ghcr.io/acme/blog:1.4 8000/tcp
+    - Volumes
+    - Name Written by Size
+    - blog_pgdata blog-db-1 1.2 GB
+    - leftover no container –
+    - Instances
+    - No instances. No container with a published port is running on this host, and no service was registered manually.
+    - Checks
+    - 1 check passing
+    - ✓
+    - Serf Health Status passing · host check
+    - Recent events
+    - 1970-01-01 00:00:00 UTC✓Joined the cluster
+    - All events for host3
+    - Details
+    - Role
+    - client agent
+    - Rollcall
+    - 0.1.0
+    - Registrator
+    - has not registered any instances on this host
+    - curl 'http://127.0.0.1:8500/v1/health/node/host3?pretty'
+    - View as JSON
+resources on the pages a token sees only readable hosts and containers, and their volumes, also in the metrics:
+  - - rollcall_host_cpu_cores golden 4
+    - rollcall_host_cpu_used_cores golden 1
+    - rollcall_host_memory_bytes golden 4294967296
+    - rollcall_host_memory_used_bytes golden 2147483648
+    - rollcall_host_disk_bytes golden,/ 80000000000
+    - rollcall_host_disk_free_bytes golden,/ 50000000000
+    - rollcall_host_disk_bytes golden,/mnt/data 500000000000
+    - rollcall_host_disk_free_bytes golden,/mnt/data 120000000000
+    - rollcall_container_cpu_used_cores golden,blog,web,blog-web-1 0.25
+    - rollcall_container_memory_used_bytes golden,blog,web,blog-web-1 134217728
+    - rollcall_container_disk_used_bytes golden,blog,web,blog-web-1 5000000
