@@ -39,7 +39,7 @@
 #   scripts/soak.sh move-speed [MEGABYTES]  PostgreSQL moves while a client writes: its downtime against `tar | ssh` (default 1,000; as root)
 #   scripts/soak.sh backup-speed [MEGABYTES]  PostgreSQL on XFS and ext4: the pause of a backup, and a restore against plain restic (as root)
 #   scripts/soak.sh failover-speed [ROUNDS]  the time from a power cut until a service runs on its standby, against Docker Swarm (as root)
-#   scripts/soak.sh five-commands [PROGRAM]  from three hosts with Docker and ssh to a site with HTTPS, with Traefik 3, or that program (as root)
+#   scripts/soak.sh five-commands [PROGRAM]  the quickstart on three hosts, and two power cuts, with Traefik 3, or that program (as root)
 #   scripts/soak.sh registrator        the registrator's figures: to DNS, many containers, cycles (as root)
 #   scripts/soak.sh explore            every state of three Raft cores within bounds
 #   scripts/soak.sh seeded             every seeded bug is caught, and after how many seeds

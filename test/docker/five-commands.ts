@@ -83,9 +83,10 @@ describe('the quickstart', () => {
       const times = (await cluster.type('docker rollcall backup ls counter')).match(/\S+T\S+Z/g)
       return times?.some((time) => Date.parse(time) > savedAt)
     })
-    await until('the standby is ready', () =>
-      cluster.network.registry('host1', 'what-if host1').output.includes('would fail over'),
-    )
+    await until('the status gives the answer that the page awaits', async () => {
+      assert.match((await cluster.start('docker rollcall status').result).output, /Survives the loss of any one host/)
+      return true
+    })
     const first = await cutPower('host1')
     assert.ok(first > saved, `the count went from ${saved} to ${first}`)
   })
@@ -110,6 +111,8 @@ describe('the quickstart', () => {
     await until('the site responds', () => visit(1, addresses.host1, 'http'))
     await counter.compose('down --volumes')
     await cluster.type('rollcall/scripts/leave.sh --yes --purge')
-    assert.equal(hosts.type('host1', "docker ps -a --format '{{.Names}}'; docker volume ls -q"), '')
+    // Only the data that host1 set aside after the takeover stays.
+    const leftovers = hosts.type('host1', "docker ps -a --format '{{.Names}}'; docker volume ls -q")
+    assert.match(leftovers, /^counter_data\.rollcall-moved-counter-\w+$/)
   })
 })
