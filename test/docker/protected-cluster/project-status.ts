@@ -20,6 +20,11 @@ export function projectStatusTests(): void {
     assertMentions(output, 'blog-db')
   })
 
+  it("status says that the project would not survive the loss of the database's host", () => {
+    const output = network.registry('host1', 'status').output.replace(/\s+/g, ' ')
+    assertMentions(output, 'Host loss Would not survive', /Without host2, [^.]*blog-db[^.]* will be down/)
+  })
+
   it('status, events and wait report a killed database', async () => {
     assert.equal(databaseProblem(), undefined)
     hosts.type('host2', 'docker kill blog-db-1')
