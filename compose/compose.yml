@@ -135,12 +135,15 @@ services:
 
   # If a port cannot be bound when the host boots (the address comes later, or another program uses port 53), Docker does not start
   # the container again. This service then starts the registry. It also tells the registry which name servers the host has now, and
-  # asks them for it, and reports when the host stops passing on the packets of containers. It has access to Docker's socket, and listens at no port.
+  # asks them for it, and reports when the host stops passing on the packets of containers. It samples the resource use
+  # (docs/reference/resources.md). It has access to Docker's socket, and listens at no port.
   starter:
     <<: [*common, *registrator-image]
     network_mode: host
     environment:
       HOST_ROOT: /host
+      DOCKER_GID: "${DOCKER_GID:-999}"
+      MEASURE_SIZES: "${MEASURE_SIZES:-}"
       DNS_BIND: "${DNS_BIND:-172.17.0.1}"
       AGENT_URL: http://127.0.0.1:8400
       # For the warnings about ports on a public address.
@@ -149,7 +152,9 @@ services:
       CONSUL_HTTP_TOKEN: "${AGENT_TOKEN:-}"
       CONSUL_HTTP_TOKEN_FILE: "${AGENT_TOKEN_FILE:-}"
     healthcheck: { disable: true }
-    group_add: ["${DOCKER_GID:-999}"]
+    # Measuring volumes needs a capability. setpriv switches to the image's usual user and Docker's group, and keeps only that capability.
+    user: "0:0"
+    cap_add: [DAC_READ_SEARCH, SETGID, SETUID]
     entrypoint: ["/bin/sh", "-c"]
     command:
       - |
@@ -157,16 +162,16 @@ services:
         set -- node --max-semi-space-size=1 --optimize-for-size $$starter /docker.sock /proxied.sock
         # Older images have no init.
         [ ! -e /usr/local/bin/init ] || set -- /usr/local/bin/init 'INT TERM' "$$@"
-        [ ! -e $$starter ] || exec "$$@"
+        [ ! -e $$starter ] || exec setpriv --reuid=10001 --regid=10001 --groups="$$DOCKER_GID" \
+          --inh-caps=-all,+dac_read_search --ambient-caps=-all,+dac_read_search "$$@"
         echo 'starter: this image is older than compose.yml and does not contain the starter; rebuild it with scripts/images.sh'
         trap exit TERM
         sleep 2147483647 & wait
     volumes:
       - "${DOCKER_SOCKET:-/var/run/docker.sock}:/docker.sock"
       - "${PROXIED_SOCKET:-/dev/null}:/proxied.sock"
-      # /etc/resolv.conf, and the files that it may link to.
-      - "/etc:/host/etc:ro"
-      - "/run:/host/run:ro"
+      # For /etc/resolv.conf, cgroups, disks and volumes.
+      - "/:/host:ro"
       - "host-dns:/host-dns"
       - "${AGENT_CREDENTIALS:-/dev/null}:/credentials:ro"
 

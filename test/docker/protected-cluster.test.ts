@@ -2,9 +2,10 @@
  * One cluster of three engines, joined with `scripts/join.sh --secure --network --projects`. The tests depend on their order.
  * host1 has systemd-resolved, host2 has two name servers and containerd's image store, and host3 has userns-remap.
  */
+
 import assert from 'node:assert/strict'
 import { skipAfterFailure } from './hosts.ts'
-import { leaks, startHosts, stopHosts } from './protected-cluster/cluster.ts'
+import { leaks, network, startHosts, stopHosts } from './protected-cluster/cluster.ts'
 import { datagramTests } from './protected-cluster/datagrams.ts'
 import { differentialTests } from './protected-cluster/differential.ts'
 import { firewallTests } from './protected-cluster/firewalls.ts'
@@ -18,6 +19,7 @@ import { projectTests } from './protected-cluster/projects.ts'
 import { reverseProxyTests } from './protected-cluster/reverse-proxy.ts'
 import { secretTests } from './protected-cluster/secrets.ts'
 import { severalNetworkTests } from './protected-cluster/several-networks.ts'
+import { resourceTests } from './resources.ts'
 
 describe('a protected cluster', () => {
   skipAfterFailure()
@@ -32,6 +34,7 @@ describe('a protected cluster', () => {
   describe('containers in several networks', severalNetworkTests)
   describe('Compose projects that span hosts', projectTests)
   describe('the status of a project', projectStatusTests)
+  describe('resources', () => resourceTests(network))
   describe('nginx', reverseProxyTests)
   describe('UDP', datagramTests)
   describe('firewalls', firewallTests)
