@@ -1,7 +1,7 @@
 /** Lets a command that has stopped a service start the service again after Ctrl-C. A second Ctrl-C ends the command at once. */
 import { Refusal } from '../model/errors.ts'
 
-export interface Interruption {
+interface Interruption {
   signal: AbortSignal
   /** Removes the signal handlers. */
   end(): void
