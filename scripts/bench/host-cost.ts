@@ -16,12 +16,14 @@ const images = ['registry', 'registrator', 'network']
 const network = new PrivateHosts('host-cost')
 const { hosts } = network
 
-interface ProcessUsage {
+/** `Anonymous` is the private memory. The other two also depend on how the kernel has cached Node's executable. */
+const memoryKinds = ['Rss', 'Pss', 'Anonymous'] as const
+type MemoryKind = (typeof memoryKinds)[number]
+
+interface ProcessUsage extends Record<MemoryKind, number> {
   /** The container, or else the program. */
   name: string
   seconds: number
-  Rss: number
-  Pss: number
 }
 
 function processes(host: HostName): ProcessUsage[] {
@@ -37,11 +39,17 @@ function processes(host: HostName): ProcessUsage[] {
     const [user = 0, system = 0] = rest.split(' ').slice(11).map(Number)
     const mebibytes = (key: string): number => Number(new RegExp(`^${key}: +(\\d+)`, 'm').exec(text)?.[1] ?? 0) / 1024
     const name = containers.find((each) => text.includes(each.slice(0, 64)))?.slice(65) ?? program
-    return { name, seconds: (user + system) / 100, Rss: mebibytes('Rss'), Pss: mebibytes('Pss') }
+    return {
+      name,
+      seconds: (user + system) / 100,
+      Rss: mebibytes('Rss'),
+      Pss: mebibytes('Pss'),
+      Anonymous: mebibytes('Anonymous'),
+    }
   })
 }
 
-const total = (all: readonly ProcessUsage[], prefix: string, key: 'seconds' | 'Rss' | 'Pss'): number =>
+const total = (all: readonly ProcessUsage[], prefix: string, key: 'seconds' | MemoryKind): number =>
   all.reduce((sum, each) => sum + (each.name.startsWith(prefix) ? each[key] : 0), 0)
 
 async function startCluster(): Promise<void> {
@@ -52,30 +60,30 @@ async function startCluster(): Promise<void> {
     copyReleasedComposeFiles(hosts, release, network.script(host, '..'))
   }
   // The hosts share the files of images through hard links, which would divide Node's pages among three hosts.
-  const unshare = `-type f -size +1M -links +1 -exec sh -c 'cp -p "$0" "$0.new" && mv "$0.new" "$0"' {} ';'`
+  // The copies leave the page cache, so that both hosts read them as after a boot.
+  const unshare = `-type f -size +1M -links +1 -exec sh -c 'cp -p "$0" "$0.new" && mv "$0.new" "$0" && sync "$0" && dd if="$0" iflag=nocache count=0' {} ';'`
   for (const host of ['host2', 'host3'] as const) hosts.type(host, `find ${hosts.disk(host)}/data/overlay2 ${unshare}`)
   await network.join()
 }
 
-/** @returns the larger growth of RSS and PSS, as a factor */
+/** @returns the largest growth of any kind of memory, as a factor */
 async function compareMemory(): Promise<number> {
   await pause(90_000)
   const rounds: Record<'host2' | 'host3', ProcessUsage[]>[] = []
   for (; rounds.length < 5; await pause(7_000)) rounds.push({ host2: processes('host2'), host3: processes('host3') })
   console.log(`The leader is ${hosts.leader('host1')}. If that is not host1, repeat the run on an idle machine.`)
-  const size = (host: 'host2' | 'host3', name: string, key: 'Rss' | 'Pss'): number =>
+  const size = (host: 'host2' | 'host3', name: string, key: MemoryKind): number =>
     Math.round(median(rounds.map((round) => total(round[host], name, key))))
-  const row = (name: string) => ({
-    [`RSS ${release}`]: size('host2', name, 'Rss'),
-    'RSS now': size('host3', name, 'Rss'),
-    [`PSS ${release}`]: size('host2', name, 'Pss'),
-    'PSS now': size('host3', name, 'Pss'),
-  })
-  const names = hosts.type('host3', "docker ps --format '{{.Names}}'").split('\n').sort()
+  const row = (name: string) =>
+    Object.fromEntries(
+      memoryKinds.flatMap((key) => [
+        [`${key} ${release}`, size('host2', name, key)],
+        [`${key} now`, size('host3', name, key)],
+      ]),
+    )
+  const names = hosts.type('host3', "docker ps --filter name=rollcall --format '{{.Names}}'").split('\n').sort()
   console.table({ ...Object.fromEntries(names.map((name) => [name, row(name)])), 'all, in MiB': row('rollcall') })
-  return Math.max(
-    ...(['Rss', 'Pss'] as const).map((key) => size('host3', 'rollcall', key) / size('host2', 'rollcall', key)),
-  )
+  return Math.max(...memoryKinds.map((key) => size('host3', 'rollcall', key) / size('host2', 'rollcall', key)))
 }
 
 /** @returns the percentage of a core that a paused starter saves, which includes the starter's other duties */
