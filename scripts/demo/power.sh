@@ -1,3 +1,4 @@
+# shellcheck shell=bash disable=SC2034,SC2154 # The files of the demo share their variables.
 # Sourced by scripts/demo.sh: --power-cut and --power-on, for the demo that an earlier run left running. visitor.ts judges the result.
 
 visitor=(node "$root/scripts/demo/visitor.ts")
@@ -8,6 +9,7 @@ switch_power() {
   if [[ $mode != loopback && -d $disks ]] && on host3 true 2>/dev/null; then running+=(docker); fi
   ((${#running[@]} > 0)) || fail "--power-$power requires a running demo; run scripts/demo.sh first, as the same user"
   ((${#running[@]} == 1)) || fail 'two demos are running; add --docker or --loopback'
+  # shellcheck source=/dev/null
   source "$root/scripts/node.sh" || fail 'no suitable version of Node is available; see the error above'
   "${running[0]}_power"
   [[ $power == on ]] || say "To power host1 on again, run scripts/demo.sh${mode:+ --$mode} --power-on"
@@ -43,7 +45,8 @@ loopback_power() {
     "${visit[@]}"
     return
   fi
-  agent=$(loopback_pid host1_agent) && application=$(loopback_pid host1_distributed) || already_off
+  agent=$(loopback_pid host1_agent) || already_off
+  application=$(loopback_pid host1_distributed) || already_off
   note "Without Docker, the power cut is simulated by killing host1's agent and application with SIGKILL."
   explain_visitor
   # The application's workers are in its process group.
