@@ -201,6 +201,8 @@ export function* clusterStateSteps(
   }
   hosts.sort((one, other) => byName(one.node.name, other.node.name))
   const { isolation, refusals } = api.poolState()
+  const isSingleHost =
+    leader !== '' && !hidesHosts(catalog) && lan.filter(({ status }) => status !== 'left').length === 1
   return {
     hosts,
     services,
@@ -214,7 +216,7 @@ export function* clusterStateSteps(
     network: networkState(api, hosts),
     servers: serverCounts(api, catalog, lan),
     hasLeader: leader !== '',
-    isolation: refusals.length > 0 ? undefined : isolation,
+    isolation: refusals.length > 0 || isSingleHost ? undefined : isolation,
     ownAddress: api.identity.address,
     naming: api.view.naming,
     isStillOpen: isStillOpen(api),

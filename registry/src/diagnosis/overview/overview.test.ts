@@ -124,6 +124,20 @@ describe('the answers of the overview', () => {
     matchSnapshot(overviewLines(status))
   })
 
+  it('are known on a single host, and unknown on a host that has lost the other hosts', async () => {
+    const sites = await SampleSites.create({ servers: ['host1'], proxies: ['host1'] })
+    const pool = { ...sites.api.poolState(), isolation: { tried: [], isHeard: false } }
+    const own = sites.api.members('lan').filter(({ name }) => name === 'host1')
+    Object.assign(sites.api, { poolState: () => pool })
+    const ofIsolatedHost = sites.status().Overview!.Uncertainty
+    Object.assign(sites.api, { members: () => own })
+    sites.notice('host1', entryNotices.site)
+    const { Overview, Problems } = sites.status()
+    assert.deepEqual([Overview!.Uncertainty, sitesAnswer(Overview!).Status], ['', 'critical'])
+    assertMentions(JSON.stringify(Problems[0]), 'blog.example.com')
+    assertMentions(ofIsolatedHost, 'no other host')
+  })
+
   for (const [name, [expected, change, setup]] of Object.entries(cases))
     it(`account for ${name}`, async () => {
       const usual = overviewLines((await SampleSites.create()).status())

@@ -19,11 +19,7 @@ export function overviewOf(
   if (state.projects.length === 0) return undefined
   // Events and standbys are filtered for every token with limited rules, even if those rules cover all current rows.
   const isRestricted = hidesRows(api.view) || api.view.clusterEvents().leftOut === true
-  const Uncertainty = isRestricted
-    ? 'These answers need a token that can read all hosts and services'
-    : !state.hasLeader || state.servers.spare < 0 || state.isolation !== undefined
-      ? 'Without a leader, this host gets no current reports, and no service can fail over'
-      : ''
+  const Uncertainty = uncertaintyOf(state, isRestricted)
   const sites = declaredSites(state)
   return {
     Uncertainty,
@@ -32,4 +28,11 @@ export function overviewOf(
     OtherServices: otherServiceCount(state),
     Backups: backupAges(state, isRestricted, now),
   }
+}
+
+function uncertaintyOf({ hasLeader, servers, isolation }: ClusterState, isRestricted: boolean): string {
+  if (isRestricted) return 'These answers need a token that can read all hosts and services'
+  if (!hasLeader || servers.spare < 0)
+    return 'Without a leader, this host gets no current reports, and no service can fail over'
+  return isolation === undefined ? '' : 'This host reaches no other host, so it gets no current reports'
 }
