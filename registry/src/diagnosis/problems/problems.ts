@@ -33,8 +33,11 @@ export function allProblems(agent: string, state: ClusterState, times: ChangeTim
 
 /** The problems that only this agent knows. */
 export function ownProblems(agent: string, state: ClusterState, facts: OwnFacts): Problem[] {
+  const own = state.hosts.find(({ isOwn }) => isOwn)
+  // An agent of an older release would send no notification for the starter's notice.
+  const isOneRelease = state.hosts.every(({ role, build }) => role === 'external' || build === own?.build)
   return [
-    ...diskProblems(agent, facts, state.hosts.find(({ isOwn }) => isOwn)?.notices),
+    ...diskProblems(agent, facts, isOneRelease ? own?.notices : []),
     ...certificateProblems(agent, facts),
     ...backupProblems(agent, facts),
     ...messageProblems(agent, facts),

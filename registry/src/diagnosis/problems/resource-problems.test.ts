@@ -7,8 +7,7 @@ import type { Notice } from '../../api/notices.ts'
 import { resourceNotices } from '../../api/resources.ts'
 import { ChangeTimes, clusterState } from '../cluster-state.ts'
 import { plainText } from '../plain-text.ts'
-import { diskProblems } from './disk-problems.ts'
-import { clusterProblems } from './problems.ts'
+import { clusterProblems, ownProblems } from './problems.ts'
 
 function notice(kind: keyof typeof resourceNotices, subject: string, service: string, facts: Notice['facts']): Notice {
   return { kind: resourceNotices[kind], subject, service, reason: '', since: 0, facts }
@@ -44,8 +43,16 @@ describe('shortages of resources', () => {
 
   it("repeat neither the problem of a service that is down nor that of the agent's disk", () => {
     assert.deepEqual(diagnosed([kill], blog({ db: { ...killed, end: 'out-of-memory' } })).problems, [])
-    const ownProblems = (size: number) =>
-      diskProblems('host3', { disk: () => ({ size, free: 0 }) }, [disk('full')]).length
-    assert.deepEqual([ownProblems(80.01e9), ownProblems(20e9)], [0, 1])
+    const { reader } = diagnosed([disk('full')])
+    const state = clusterState(reader.api)
+    const ownCount = (size: number, otherBuild: string) => {
+      const hosts = state.hosts.map((host) => {
+        const isOwn = host.node.name === 'host3'
+        return { ...host, isOwn, build: isOwn ? '0.7.0' : otherBuild }
+      })
+      const facts = { clock: reader.node.options.clock, disk: () => ({ size, free: 0 }) }
+      return ownProblems('host3', { ...state, hosts }, facts).length
+    }
+    assert.deepEqual([ownCount(80.01e9, '0.7.0'), ownCount(20e9, '0.7.0'), ownCount(80.01e9, '0.6.0')], [0, 1, 1])
   })
 })
