@@ -81,6 +81,21 @@ describe('the entry point', () => {
     for (const setting of ['/200', '/302', '/401', 'false', 'No']) assert.deepEqual(await reasons(setting), [], setting)
   })
 
+  it("tells Traefik's response for a missing route from a site's own 404 page", async () => {
+    const { host, port } = await proxy(({ url }, response) => {
+      response.statusCode = 404
+      return response.end(url === '/' ? '404 page not found\n' : 'No such blog post.\n')
+    })
+    const kinds = async (url: string) =>
+      (await checkSite({ url, service: 'blog', setting: '' }, { host, http: port, https: undefined }, 0)).map(
+        ({ kind }) => kind,
+      )
+    assert.deepEqual(
+      [await kinds('http://blog.example'), await kinds('http://blog.example/post')],
+      [['site-route'], []],
+    )
+  })
+
   it('chooses one host for the hook, and does not give the role back', () => {
     const roles = (...hosts: string[]) => {
       const instances = hosts.map((text, at) => {

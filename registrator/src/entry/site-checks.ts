@@ -1,5 +1,6 @@
 /** Requests each site through this host's Traefik, as a visitor would, and examines the site's certificate. */
 import type { X509Certificate } from 'node:crypto'
+import { text } from 'node:stream/consumers'
 import type { TLSSocket } from 'node:tls'
 import type { Client } from 'registry/client'
 import { entryNotices, siteCheckKey, siteName, sitesInTags } from 'registry/entry-point'
@@ -22,6 +23,7 @@ interface ProxyPorts {
   https: number | undefined
 }
 
+const missingRoutePage = '404 page not found\n'
 const responseTimeout: Millis = 5_000
 /** A new site needs some time for its first certificate. */
 const certificateGracePeriod: Millis = 120_000
@@ -53,11 +55,17 @@ export async function checkSite({ url, service, setting }: Site, proxy: ProxyPor
     const target = { host: proxy.host, port: httpsPort ?? proxy.http, isHttps: httpsPort !== undefined }
     const response = await requestProxy({ ...target, site, path, timeout: responseTimeout })
     const certificate = target.isHttps ? (response.socket as TLSSocket).getPeerX509Certificate() : undefined
-    const { statusCode = 0 } = response.destroy()
+    const { statusCode = 0, headers } = response
+    const mayLackRoute =
+      statusCode === 404 &&
+      Number(headers['content-length']) === missingRoutePage.length &&
+      (await text(response)) === missingRoutePage
+    response.destroy()
     const reason = certificate && certificateFault(certificate, site, now)
     const hasFailed = statusCode >= 500 || (statusCode === 404 && setting.startsWith('/'))
     return [
       ...(hasFailed ? [failure(`responds with status ${statusCode}`)] : []),
+      ...(mayLackRoute && !hasFailed ? [{ ...about, kind: entryNotices.route }] : []),
       ...(reason ? [{ ...about, kind: entryNotices.certificate, reason, gracePeriod: certificateGracePeriod }] : []),
     ]
   } catch (error) {

@@ -33,6 +33,8 @@ export const isOwnService = (name: string): boolean =>
 export const entryNotices = {
   site: 'site-failure',
   certificate: 'site-certificate',
+  /** The site responds as Traefik does without a route. Programs in Go send the same page, so this is no failure. */
+  route: 'site-route',
   proxy: 'proxy-failure',
   hook: 'entry-hook',
 } as const

@@ -8,6 +8,7 @@ import {
   type Answer,
   backupsAnswer,
   lossAnswer,
+  otherProjectCaveats,
   projectOverview,
   sitesAnswer,
   survivalAdvice,
@@ -62,7 +63,9 @@ export function overviewLines(
     ),
     ...section('Host loss', survivalAnswer(overview), reasons, [
       ...survivalAdvice(overview),
-      ...survivalCaveats(overview).map((each) => `${each}.`),
+      ...survivalCaveats(overview)
+        .concat(project === undefined ? [] : otherProjectCaveats(Overview, project))
+        .map((each) => `${each}.`),
     ]),
     ...section(
       'Backups',

@@ -129,6 +129,15 @@ export function survivalAnswer({ HostLosses, Uncertainty }: OverviewShape): Answ
   return { Status, Text: `${Status === 'warning' ? 'Would' : 'Might'} not survive the loss of ${hosts}` }
 }
 
+/** Dependencies between projects are not known. */
+export function otherProjectCaveats({ HostLosses }: OverviewShape, project: string): string[] {
+  const effects = HostLosses.flatMap(({ Effects }) => Effects)
+  const stopsOthers = effects.some(
+    ({ Outcome, Projects }) => Outcome === 'stops' && Projects.some((each) => each !== project),
+  )
+  return stopsOthers ? ['Dependencies on other projects are not counted'] : []
+}
+
 /** What limits the answer about host losses. */
 export function survivalCaveats({ Uncertainty, OtherServices }: OverviewShape): string[] {
   if (Uncertainty !== '') return [Uncertainty]

@@ -9,7 +9,17 @@ import type { Millis } from '../../model.ts'
 import type { ClusterApi, ClusterState, HostState } from '../cluster-state.ts'
 import { successorOf, takeoversWithout } from '../projects/expected-takeovers.ts'
 import { type ProjectService, projectServices, runsOn } from '../projects/project-state.ts'
-import { entryHosts, entryWithout, hostNames, instanceOn, noticeOn, projectsOf, type Site } from '../sites.ts'
+import {
+  entryHosts,
+  entryWithout,
+  floatingAddressOf,
+  holdsAddress,
+  hostNames,
+  instanceOn,
+  noticeOn,
+  projectsOf,
+  type Site,
+} from '../sites.ts'
 import { canServe, readyHosts, serversWithout } from '../what-if.ts'
 import { serviceLoss, stops, uncertain } from './service-loss.ts'
 
@@ -19,7 +29,7 @@ export function hostLosses(api: ClusterApi, state: ClusterState, sites: readonly
   const placements = services.flatMap((service) => hostsOf(service, state).map((host) => ({ host, service })))
   const byHost = Map.groupBy(placements, ({ host }) => host)
   const routed = entryHosts(state).length === 0 ? [] : sites.filter(({ backends }) => backends.length > 0)
-  const proxied = projectsOf(routed)
+  const proxied = new Set(routed.flatMap((site) => site.services))
 
   function serviceEffects(host: HostState, hasQuorum: boolean): LossEffect[] {
     const { name } = host.node
@@ -33,7 +43,7 @@ export function hostLosses(api: ClusterApi, state: ClusterState, sites: readonly
         host: name,
         hasReplica: substitutes.get(service)?.some((each) => each !== name) === true,
         standby: takeover && state.hosts.find(({ node }) => node.name === takeover.standby),
-        isProxied: proxied.includes(project),
+        isProxied: proxied.has(service),
         now,
       })
       return { Kind: 'service', Subject: qualifiedName, Projects: [project], ...loss }
@@ -115,6 +125,10 @@ function proxyEffects(state: ClusterState, host: HostState, sites: readonly Site
       'Unless you have a load balancer, give each host with Traefik a working --floating-ip or --entry-hook.'
     return [{ ...about, Outcome: 'uncertain', Text: 'will be reachable only at the addresses of other hosts', Advice }]
   }
+  const floating = floatingAddressOf(host)
+  const holders = state.hosts.filter((each) => holdsAddress(each) && floatingAddressOf(each) === floating)
+  if (floating !== undefined && holders.length !== 1)
+    return [{ ...about, ...uncertain(`${holders.length} hosts hold ${floating}`) }]
   const hasHttps = (each: HostState): boolean => !!instanceOn(each, entryService)?.service.meta?.[entryMeta.hasHttps]
   // Any of the remaining hosts may get the address.
   const plain = entry.remaining.filter((other) => hasHttps(host) && !hasHttps(other))

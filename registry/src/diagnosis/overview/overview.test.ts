@@ -12,7 +12,7 @@ import { pathReportAsMeta } from '../../api/network-paths.ts'
 import { backupsAnswer, type OverviewShape, projectOverview, sitesAnswer, survivalAnswer } from '../../api/overview.ts'
 import { overviewLines } from '../../api/overview-text.ts'
 import { privateNetworkService } from '../../model.ts'
-import { clusterStatusSteps } from '../cluster-status.ts'
+import { clusterStatusSteps, projectShapeSteps } from '../cluster-status.ts'
 
 const statuses = (overview: OverviewShape | undefined): string =>
   [sitesAnswer, survivalAnswer, backupsAnswer].map((answer) => answer(overview!).Status || 'none').join(' ')
@@ -57,6 +57,15 @@ const cases: Record<string, [string, (sites: SampleSites) => unknown, SiteSetup?
     (sites) => sites.run('host1', 'wiki', 'app', wiki, { site_check: 'false' }),
   ],
   'a dependency on one host': ['passing warning passing', (sites) => sites.run('host1', 'blog', 'cache')],
+  'a missing route': ['unknown passing passing', (sites) => sites.notice('host2', entryNotices.route)],
+  'a published port beside a site': [
+    'passing unknown passing',
+    (sites) => sites.run('host2', 'blog', 'worker', { ports: ['1883->1883/tcp'] }),
+  ],
+  'a floating address without a holder': [
+    'critical unknown passing',
+    (sites) => sites.offer('host1', floatingService, { address: '10.0.0.50' }),
+  ],
   'a stopped service': ['passing passing passing', (sites) => sites.run('host1', 'blog', 'tool', stopped)],
   'a killed replica': ['passing warning passing', (sites) => sites.run('host1', 'wiki', 'app', killed)],
   'a replica that fails its check': [
@@ -122,6 +131,21 @@ describe('the answers of the overview', () => {
     const status = (await SampleSites.create()).status()
     assert.equal(statuses(status.Overview), 'passing passing passing')
     matchSnapshot(overviewLines(status))
+  })
+
+  it("count the problems of certificates and of the entry point for the sites' projects", async () => {
+    const sites = await SampleSites.create()
+    const counts = () => [...projectShapeSteps(sites.api, now)].at(-1)!.map(({ Problems }) => Problems!.length)
+    sites.notice('host2', entryNotices.certificate)
+    assert.deepEqual(counts(), [1, 0])
+    sites.offer('host2', floatingService, { address: '10.0.0.50', held: 'yes' })
+    assert.deepEqual(counts(), [2, 1])
+  })
+
+  it('for one project mention that another project would stop', async () => {
+    const sites = await SampleSites.create()
+    sites.run('host1', 'shared', 'db')
+    assertMentions(overviewLines(sites.status(), { project: 'wiki' }), 'other projects')
   })
 
   it('are known on a single host, and unknown on a host that has lost the other hosts', async () => {

@@ -15,7 +15,7 @@ interface LossFacts {
   hasReplica: boolean
   /** Set if the standby is armed, and a quorum remains. */
   standby: HostState | undefined
-  /** Visitors reach the project through Rollcall's Traefik. */
+  /** Visitors reach the service through Rollcall's Traefik. */
   isProxied: boolean
   now: Millis
 }

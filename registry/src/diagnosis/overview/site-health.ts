@@ -60,6 +60,8 @@ export function siteHealth(
       (proxies.length === 0 && "no host runs Rollcall's Traefik") ||
       (checking.length === 0 && `${entryService} does not report`) ||
       (backends.length === 0 && 'no registered service has the route') ||
+      (proxies.some((host) => noticeOn(host, entryNotices.route, name)) &&
+        'status 404 may mean a missing route; set SERVICE_SITE_CHECK=/PATH') ||
       (backends.some(
         ({ instance }) => typedTruth(instance.service.meta?.[siteCheckKey]?.trim() ?? '').value === false,
       ) &&

@@ -17,6 +17,7 @@ import {
   hostNames,
   instanceOn,
   noticeOn,
+  projectsOf,
   type Site,
   sitesOf,
 } from '../sites.ts'
@@ -33,12 +34,11 @@ export function siteProblems(state: ClusterState, others: readonly Problem[]): P
   const entryFault = entryFaultOf(state, proxies)
   const outages = sites.flatMap((site) => outageOf(site, state, proxies, entryFault, others) ?? [])
   const certificates = sites.flatMap((site) => certificateProblem(site, proxies) ?? [])
+  const entryProblems = [...sharedAddresses(state), ...missingHttps(proxies), ...proxies.flatMap(hookProblem)]
   return [
     ...collapseAbove(outages, (each) => each, many('sites', 'are down or failing')),
     ...collapseAbove(certificates, (each) => each, many('site-certificates', 'lack a valid certificate')),
-    ...sharedAddresses(state),
-    ...missingHttps(proxies),
-    ...proxies.flatMap(hookProblem),
+    ...entryProblems.map((problem) => ({ ...problem, affectedProjects: projectsOf(sites) })),
   ]
 }
 
@@ -87,7 +87,7 @@ function outageOf(
     id: `site/${name}`,
     topic: 'services',
     tone: 'bad',
-    ...(services[0] && { project: services[0].project }),
+    ...(services[0] && { project: services[0].project, affectedProjects: projectsOf([site]) }),
   } as const
   const down = { ...about, title: `${name} is down`, downSite: name }
   if (entryFault !== undefined) return { ...down, ...entryFault }
@@ -146,13 +146,15 @@ function causeOf({ backends, services }: Site, state: ClusterState, others: read
   }
 }
 
-function certificateProblem({ name }: Site, proxies: readonly HostState[]): Problem | undefined {
+function certificateProblem(site: Site, proxies: readonly HostState[]): Problem | undefined {
+  const { name } = site
   const hosts = proxies.filter((host) => noticeOn(host, entryNotices.certificate, name))
   const [first] = hosts
   if (first === undefined) return undefined
   const { reason, since } = noticeOn(first, entryNotices.certificate, name) as Notice
   return {
     ...{ id: `site-certificate/${name}`, topic: 'services', tone: 'bad', since },
+    affectedProjects: projectsOf([site]),
     title: `${name} ${reason} on ${hostNames(hosts)}`,
     detail: phrase`Traefik cannot obtain or renew the certificate, which browsers require. Check that the domain leads to a proxy, and that port 80 of every proxy is reachable from the other hosts. ${code(`docker logs ${proxyContainer}`)} has the reason. Traefik orders the certificate again when it restarts.`,
     next: stepOn(first, `docker restart ${proxyContainer}`),

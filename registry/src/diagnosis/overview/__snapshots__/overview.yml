@@ -96,6 +96,21 @@ the answers of the overview account for a dependency on one host:
     - "           Without host1, blog-cache will be down (no replica or standby)."
     - "           Give a service without data a second replica, or the label"
     - "             rollcall.failover."
+the answers of the overview account for a missing route:
+  - - Sites      1 of 2 sites is unchecked
+    - "           https://blog.example.com: not checked, because status 404 may"
+    - "             mean a missing route; set SERVICE_SITE_CHECK=/PATH"
+the answers of the overview account for a published port beside a site:
+  - - Host loss  Might not survive the loss of host2
+    - "           Without host2, blog-worker will be reachable only at the"
+    - "             addresses of other hosts."
+the answers of the overview account for a floating address without a holder:
+  - - Sites      Both sites are down
+    - "           https://blog.example.com: down"
+    - "           https://wiki.example.com: down"
+    - Host loss  Might not survive the loss of any one host
+    - "           Without host1, host2 or host3, Traefik may be down (0 hosts hold"
+    - "             10.0.0.50)."
 the answers of the overview account for a stopped service:
   - []
 the answers of the overview account for a killed replica:
