@@ -331,15 +331,16 @@ describe('failover', () => {
     assert.deepEqual([bench.running('db'), bench.contents('host3')], [['host3 v1'], ['later', 'later']])
   })
 
-  it('by hand starts the service again if the user interrupts the last backup', async () => {
-    await upWithBackup()
-    const ofMocha = process.listeners('SIGINT')
-    const ofCommand = () => process.listeners('SIGINT').filter((each) => !ofMocha.includes(each))
-    bench.restic.intercept = (call) => call.startsWith('upload') && ofCommand()[0]?.('SIGINT')
-    assert.equal(await failOver('db'), 1)
-    assertMentions(bench.log, 'interrupted', 'db stays on host2')
-    assert.deepEqual([bench.running('db'), ofCommand()], [['host2 v1'], []])
-  })
+  for (const signal of ['SIGINT', 'SIGHUP'] as const)
+    it(`by hand starts the service again after ${signal} during the last backup`, async () => {
+      await upWithBackup()
+      const ofMocha = process.listeners(signal)
+      const ofCommand = () => process.listeners(signal).filter((each) => !ofMocha.includes(each))
+      bench.restic.intercept = (call) => call.startsWith('upload') && ofCommand()[0]?.(signal)
+      assert.equal(await failOver('db'), 1)
+      assertMentions(bench.log, 'interrupted', 'db stays on host2')
+      assert.deepEqual([bench.running('db'), ofCommand()], [['host2 v1'], []])
+    })
 
   it('by hand returns the service with its own data if the standby cannot read the backup', async () => {
     await upWithBackup()

@@ -1,4 +1,4 @@
-/** Lets a command that has stopped a service start the service again after Ctrl-C. A second Ctrl-C ends the command at once. */
+/** Lets a command that has stopped a service start the service again after Ctrl-C or a closed terminal. A second Ctrl-C ends the command at once. */
 import { Refusal } from '../model/errors.ts'
 
 interface Interruption {
@@ -18,11 +18,14 @@ export function deferInterruption(
   const onSignal = (signal: string): void => {
     // Docker may pass Ctrl-C on as SIGTERM, so only a repeated signal means impatience.
     if (signals.has(signal) || canExit()) process.exit(130)
-    signals.add(signal)
+    if (signal !== 'SIGHUP') signals.add(signal)
     if (cancellation.signal.aborted) return
     log('\nInterrupted. Waiting until the service runs on one of the hosts.')
     cancellation.abort(new Refusal(`the ${command} was interrupted`))
   }
-  process.on('SIGINT', onSignal).on('SIGTERM', onSignal)
-  return { signal: cancellation.signal, end: () => void process.off('SIGINT', onSignal).off('SIGTERM', onSignal) }
+  process.on('SIGINT', onSignal).on('SIGTERM', onSignal).on('SIGHUP', onSignal)
+  return {
+    signal: cancellation.signal,
+    end: () => void process.off('SIGINT', onSignal).off('SIGTERM', onSignal).off('SIGHUP', onSignal),
+  }
 }

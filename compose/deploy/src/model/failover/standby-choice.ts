@@ -66,7 +66,10 @@ export function chooseStandbys(question: StandbyQuestion): StandbyChoice {
   if (!capable.includes(owner)) return refusal(`${obstacleOn(owner)}. Run scripts/join.sh --network there`, false)
   const hosts = others.filter((host) => obstacleOn(host) === undefined)
   if (hosts.length > 0) return { hosts, isInherent: false, hasData }
-  return refusal(`no second host suits it: ${[...new Set(others.map(obstacleOn))].join('; ')}. Add a host`, false)
+  return refusal(
+    `no second host suits it: ${[...new Set(others.map(obstacleOn))].join('; ')}. Add, undrain or allow another host`,
+    false,
+  )
 }
 
 function obstacleInService({ input, service: name, policy }: StandbyQuestion, group: Group): string | undefined {
