@@ -1,10 +1,13 @@
-# Runs three PostgreSQL servers with automatic failover, in the project's private network. Replace the host names, and run:
+# Runs three PostgreSQL servers with automatic failover, in the project's private network. Replace the host names, create the token
+# as ../README.md describes, and run:
 #
-#   POSTGRES_PASSWORD=… docker rollcall compose -f cluster.yml up -d
+#   POSTGRES_PASSWORD=… PATRONI_TOKEN=… docker rollcall compose -f cluster.yml up -d
 #
 # The project's other services find the primary with this URL:
 #
 #   postgresql://postgres@pg1,pg2,pg3/postgres?target_session_attrs=read-write&connect_timeout=2
+#
+# `docker rollcall status` cannot see the replication, and lists each server as a single point of failure. Do not add failover labels.
 x-server: &server
   build: .
   restart: unless-stopped
@@ -13,8 +16,7 @@ x-server: &server
 x-environment: &environment
   PATRONI_SUPERUSER_PASSWORD: "${POSTGRES_PASSWORD:?set POSTGRES_PASSWORD}"
   PATRONI_REPLICATION_PASSWORD: "${POSTGRES_PASSWORD}"
-  # Required in a secured cluster.
-  PATRONI_CONSUL_TOKEN: "${PATRONI_TOKEN:-}"
+  PATRONI_CONSUL_TOKEN: "${PATRONI_TOKEN:?set PATRONI_TOKEN to the token from ../README.md}"
   # The servers' names resolve only within the project.
   PATRONI_CONSUL_REGISTER_SERVICE: "false"
 
