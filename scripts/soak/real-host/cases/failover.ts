@@ -2,13 +2,11 @@
 import assert from 'node:assert/strict'
 import type { Ownership } from 'registry/ownership'
 import { type HostName, until } from '../../../../test/docker/hosts.ts'
-import { docker, machine, run, withToken, writeFile } from '../cluster.ts'
-import { untilWorking } from '../workload.ts'
+import { docker, hosts, machine, run, sshFolder, withToken, writeFile } from '../cluster.ts'
 
 type Service = 'plain' | 'exclusive'
 
 const directory = '/var/local/jobs'
-const compose = (words: string): string => run('host3', `cd ${directory} && docker rollcall compose ${words}`)
 const hasFence = (): boolean => run('host3', 'nft list tables').includes('rollcall_fence')
 const ownershipOf = (service: Service): Ownership =>
   JSON.parse(run('host1', withToken(`registry kv get rollcall/deploy/failover/jobs/${service}`)))
@@ -57,8 +55,15 @@ export function failoverTests(): void {
       [hasFence(), docker('host3', 'ps -aq --filter name=rollcall-recovery --filter name=rollcall-standby')],
       [false, ''],
     )
-    await untilWorking()
+    await until('registry status reports no problem', () => run('host1', withToken('registry status')))
   })
+}
+
+/** Runs on host1, where the plugin is not slowed by emulation. */
+function compose(words: string): void {
+  const sockets = (['host1', 'host2'] as const).map((host) => `${host}=unix://${hosts.disk(host)}/run/docker.sock`)
+  const variables = `PATH=${sshFolder}/bin:$PATH ROLLCALL_ENGINES=${sockets},host3=ssh://root@host3 CONSUL_HTTP_ADDR=127.0.0.1:8500 ROLLCALL_TIMEOUT_SECONDS=300`
+  run('host1', `cd ${directory} && ${variables} ${withToken(`docker rollcall compose ${words}`)}`)
 }
 
 function deploy(labelsOf: (mode: string) => Record<string, string>): void {
@@ -77,7 +82,7 @@ function deploy(labelsOf: (mode: string) => Record<string, string>): void {
     command: ['node', '-e', `dgram.createSocket('udp4', (text) => process.stdout.write(text)).bind(9)`],
   }
   const services = { plain: reporter('plain', 'true'), exclusive: reporter('exclusive', 'exclusive'), logger }
-  writeFile('host3', `${directory}/compose.yml`, JSON.stringify({ services }))
+  writeFile('host1', `${directory}/compose.yml`, JSON.stringify({ services }))
   compose('up -d')
 }
 

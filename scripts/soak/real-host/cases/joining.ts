@@ -33,4 +33,13 @@ export function joiningTests(): void {
     hosts.untilVotingAndSaved()
     await until('the tunnel is up', () => run('host3', 'ip -brief link show up type wireguard').startsWith('rollcall '))
   })
+
+  it("samples the machine's containers in cgroup v2", async () => {
+    const request = `curl -fsS -H 'X-Consul-Token: ${saved('token')}' http://127.0.0.1:8400/metrics | grep ^rollcall_container`
+    for (const metric of ['cpu_used_cores', 'memory_used_bytes'])
+      await until(
+        `the agent's container has a positive ${metric}`,
+        () => Number(new RegExp(`${metric}.*rollcall-registry-1.* (\\S+)`).exec(run('host3', request))?.[1]) > 0,
+      )
+  })
 }
