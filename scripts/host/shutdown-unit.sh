@@ -11,6 +11,7 @@ install_shutdown_unit() {
   registrator=$(container_name registrator 2>/dev/null) || true
   [[ $registrator =~ ^[A-Za-z0-9_.-]+$ ]] || return 0
   # Unlike a signal from `docker kill`, this signal does not keep the container from starting at the next boot.
+  # If the first command reaches TimeoutStopSec, systemd skips the second.
   text="# Written by scripts/join.sh, and removed by scripts/leave.sh.
 [Unit]
 Description=Drain the services of this Rollcall host before a shutdown
@@ -21,7 +22,7 @@ Type=oneshot
 RemainAfterExit=yes
 ExecStop=-/usr/bin/env timeout 9 docker exec rollcall-recovery node /usr/local/lib/rollcall/recovery.mjs shutdown
 ExecStop=-/usr/bin/env docker exec $registrator sh -c 'kill -USR2 -1; sleep 2'
-TimeoutStopSec=10
+TimeoutStopSec=20
 
 [Install]
 WantedBy=multi-user.target"
