@@ -13,7 +13,7 @@ import { removePlaceholder } from './placeholder.ts'
 
 const watchWait: Millis = 30_000
 const stopTimeout: Millis = 3000
-/** The unit of scripts/host/shutdown-unit.sh waits ten seconds. */
+/** The unit of scripts/host/shutdown-unit.sh waits nine seconds. */
 const handoverTimeout: Millis = 8000
 
 export class Failovers {
