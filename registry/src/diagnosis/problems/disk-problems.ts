@@ -1,22 +1,14 @@
 /** The disks on which agents keep their data: a server with a full one cannot take part in what the cluster writes, and a slow one delays it. */
-import type { Notice } from '../../api/notices.ts'
-import { freeSpaceMin, resourceNotices } from '../../api/resources.ts'
+import { freeSpaceMin } from '../../api/resources.ts'
 import { sizeText } from '../../lib/size-text.ts'
 import type { ClusterState } from '../cluster-state.ts'
 import { hostAddress } from '../links.ts'
 import type { OwnFacts } from '../own-facts.ts'
 import type { Problem } from './problem.ts'
 
-/** @param notices of the agent's host, whose starter may report the same disk. The agent's container knows that disk only by its size */
-export function diskProblems(
-  agent: string,
-  { disk }: Pick<OwnFacts, 'disk'>,
-  notices: readonly Notice[] = [],
-): Problem[] {
+export function diskProblems(agent: string, { disk }: Pick<OwnFacts, 'disk'>): Problem[] {
   const space = disk?.()
   if (space === undefined || space.free >= freeSpaceMin('nearly-full', space.size)) return []
-  if (notices.some(({ kind, facts }) => kind === resourceNotices.disk && facts.size === space.size.toPrecision(3)))
-    return []
   const left = `The disk that holds the agent's data directory has ${sizeText(space.free)} of ${sizeText(space.size)} free`
   const isBad = space.free < freeSpaceMin('full', space.size)
   return [

@@ -27,17 +27,14 @@ import { siteProblems } from './site-problems.ts'
 
 /** The problems of the cluster, and those of this agent alone. */
 export function allProblems(agent: string, state: ClusterState, times: ChangeTimes, facts: OwnFacts): Problem[] {
-  const problems = [...ownProblems(agent, state, facts), ...clusterProblems(state, times, facts.clock.wall())]
+  const problems = [...ownProblems(agent, facts), ...clusterProblems(state, times, facts.clock.wall())]
   return problems.sort((one, other) => Number(downSites([other]).length > 0) - Number(downSites([one]).length > 0))
 }
 
 /** The problems that only this agent knows. */
-export function ownProblems(agent: string, state: ClusterState, facts: OwnFacts): Problem[] {
-  const own = state.hosts.find(({ isOwn }) => isOwn)
-  // An agent of an older release would send no notification for the starter's notice.
-  const isOneRelease = state.hosts.every(({ role, build }) => role === 'external' || build === own?.build)
+export function ownProblems(agent: string, facts: OwnFacts): Problem[] {
   return [
-    ...diskProblems(agent, facts, isOneRelease ? own?.notices : []),
+    ...diskProblems(agent, facts),
     ...certificateProblems(agent, facts),
     ...backupProblems(agent, facts),
     ...messageProblems(agent, facts),

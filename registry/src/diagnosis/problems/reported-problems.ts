@@ -57,7 +57,7 @@ export function reportedProblems(api: ClusterApi, state: ClusterState, facts: Ow
     isCovered: (id) => (/^(name|datagrams|namesakes|datacenter)-/.test(id) ? !isFirst : isCovered(id)),
     // A message about undelivered messages would only arrive when the problem is over.
     own: [
-      ...ownProblems(name, state, { ...facts, undelivered: () => undefined }).flatMap(reported),
+      ...ownProblems(name, { ...facts, undelivered: () => undefined }).flatMap(reported),
       ...pool.filter(isOwn),
       ...unshared,
       ...leaderless,

@@ -7,7 +7,7 @@ import type { Notice } from '../../api/notices.ts'
 import { resourceNotices } from '../../api/resources.ts'
 import { ChangeTimes, clusterState } from '../cluster-state.ts'
 import { plainText } from '../plain-text.ts'
-import { clusterProblems, ownProblems } from './problems.ts'
+import { allProblems, clusterProblems } from './problems.ts'
 
 function notice(kind: keyof typeof resourceNotices, subject: string, service: string, facts: Notice['facts']): Notice {
   return { kind: resourceNotices[kind], subject, service, reason: '', since: 0, facts }
@@ -41,18 +41,19 @@ describe('shortages of resources', () => {
     assert.doesNotMatch(await diagnosed([disk('full')]).reader.read('projects/blog'), /my data/)
   })
 
-  it("repeat neither the problem of a service that is down nor that of the agent's disk", () => {
+  it('do not repeat the problem of a service that is down', () => {
     assert.deepEqual(diagnosed([kill], blog({ db: { ...killed, end: 'out-of-memory' } })).problems, [])
-    const { reader } = diagnosed([disk('full')])
-    const state = clusterState(reader.api)
-    const ownCount = (size: number, otherBuild: string) => {
-      const hosts = state.hosts.map((host) => {
-        const isOwn = host.node.name === 'host3'
-        return { ...host, isOwn, build: isOwn ? '0.7.0' : otherBuild }
-      })
-      const facts = { clock: reader.node.options.clock, disk: () => ({ size, free: 0 }) }
-      return ownProblems('host3', { ...state, hosts }, facts).length
-    }
-    assert.deepEqual([ownCount(80.01e9, '0.7.0'), ownCount(20e9, '0.7.0'), ownCount(80.01e9, '0.6.0')], [0, 1, 1])
+  })
+
+  it("keep the problem of the agent's disk, whose ID scripts match", () => {
+    const { api, node } = diagnosed([disk('full')]).reader
+    const state = clusterState(api)
+    const hosts = state.hosts.map((host) => ({ ...host, isOwn: host.node.name === 'host3', build: '0.7.0' }))
+    const facts = { clock: node.options.clock, disk: () => ({ size: 80e9, free: 0 }) }
+    const problems = allProblems('host3', { ...state, hosts }, new ChangeTimes(api.view), facts)
+    assert.deepEqual(
+      problems.map(({ id }) => id.split('/')[0]),
+      ['disk', 'disk-space'],
+    )
   })
 })
