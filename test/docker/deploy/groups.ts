@@ -26,6 +26,7 @@ async function restore(cluster: DeployCluster): Promise<void> {
     else hosts.hosts('heal', host)
     const ofProjects = `--format '{{.ID}} {{.Label "com.docker.compose.project"}}' | awk '$2 && $2 != "rollcall" { print $1 }'`
     hosts.type(host, `docker ps -a ${ofProjects} | xargs -r docker rm -f`)
+    hosts.type(host, 'docker ps -aq --filter name=^rollcall-standby | xargs -r docker rm -f')
     hosts.type(host, `docker network ls ${ofProjects} | xargs -r docker network rm`)
   }
   await cluster.untilRecovered()
