@@ -48,6 +48,16 @@ describe("the plugin's access to a cluster", () => {
     assert.deepEqual(double.logins, ['ssh://admin@192.0.2.2', 'ssh://admin@192.0.2.1'])
   })
 
+  it('lists the other hosts by name, whichever responded first', async () => {
+    double.join('host3', '192.0.2.3')
+    host1.isDown = true
+    await connect()
+    await open()
+    host1.isDown = false
+    await open()
+    assert.deepEqual(await open(), ['host2', 'host1', 'host3'])
+  })
+
   it('lists members that only gossip or only the catalog knows, but neither external nodes nor members that left', async () => {
     await connect()
     double.join('gone', '192.0.2.3')

@@ -78,7 +78,9 @@ async function assemble(
 
   const entryOf = ({ name, address }: Member) =>
     known.find((host) => host.name === name && (host.memberAddress ?? address) === address)
-  const rank = ({ name }: Member) => known.findIndex((host) => host.name === name) + 1 || known.length + 1
+  // Placement prefers earlier hosts. The settings list the discovered hosts in the order in which they happened to respond.
+  const chosen = known.filter(({ memberAddress }, index) => index === 0 || !memberAddress)
+  const rank = ({ name }: Member) => chosen.findIndex((host) => host.name === name) + 1 || chosen.length + 1
   const ordered = members.toSorted((a, b) => rank(a) - rank(b))
 
   /** Saves run one at a time, because each reads the settings first. */
