@@ -14,6 +14,7 @@ export function backupTests(): void {
   it('a backup has both volumes as they were at one moment', () => {
     const service = (host: string, script: string) => ({
       ...{ image: 'rollcall/redis', user: 'root', init: true, command: ['sh', '-c', script] },
+      healthcheck: { disable: true },
       volumes: ['/first', '/second'],
       labels: { 'rollcall.host': host, 'rollcall.backup': '1d', 'rollcall.backup.max-pause': '20s' },
     })
@@ -33,8 +34,9 @@ export function backupTests(): void {
     it(`the service is frozen, and thawed after this fault: ${fault}`, () => {
       writeFile('host3', `${directory}/faults.sh`, readFileSync(`${root}/test/docker/backups/freeze-faults.sh`, 'utf8'))
       // The next start thaws after the first fault, and the guard after the second.
+      // The script polls without a pause. In the login's cgroup, the script would get half of the processor.
       const output = inProject(
-        `nice bash faults.sh notes-db-1 ${fault} & ! docker rollcall backup now notes db && wait $!`,
+        `systemd-run --quiet --scope bash faults.sh notes-db-1 ${fault} & ! docker rollcall backup now notes db && wait $!`,
       )
       assertMentions(output, /system\.slice\/docker-\w+\.scope\/cgroup\.freeze/)
       inProject('docker rollcall backup now notes db')
