@@ -44,9 +44,10 @@ export function backupTests(): void {
 
   it('a restore brings back a deleted file, and down removes the recovery process', async () => {
     inDatabase('echo saved >/first/note')
-    inProject('docker rollcall backup now notes db')
+    const time = / at (\S+Z):/.exec(inProject('docker rollcall backup now notes db'))?.[1]
     inDatabase('rm /first/note')
-    const removals = inProject('docker rollcall restore --yes notes db').match(/docker volume rm \S+/g) ?? []
+    const removals =
+      inProject(`docker rollcall restore --yes notes db --at ${time}`).match(/docker volume rm \S+/g) ?? []
     assert.deepEqual([inDatabase('cat /first/note'), removals.length], ['saved', 2])
     for (const command of removals) docker('host3', command.replace('docker ', ''))
     inProject('docker rollcall compose down --volumes')
