@@ -40,6 +40,9 @@ export class EngineDouble {
   /** The requests that fail as they do on a read-only disk, matched against `METHOD /path`. */
   failing: RegExp | undefined
   intercept: Interceptor = () => undefined
+  /** Lists a stopped container as running until the next request for that container, like Docker while it saves the new state. */
+  hasSlowDisk = false
+  #unsaved: ContainerDouble | undefined
   /** Called after each request other than GET, and when a container changes its state without a request. */
   onChange = (): void => {}
   /** Where Docker keeps the files of a volume. */
@@ -162,7 +165,12 @@ export class EngineDouble {
         return [200, this.networks]
       case 'GET /containers/json':
         this.listQueries.push(`?${query}`)
-        return [200, filtered(this.containers, query).filter(({ isRunning }) => isRunning || isSet(query, 'all'))]
+        return [
+          200,
+          filtered(this.containers, query)
+            .filter(({ isRunning }) => isRunning || isSet(query, 'all'))
+            .map((each) => (each === this.#unsaved ? { ...each, State: 'running' } : each)),
+        ]
       case 'POST /containers/create':
         return this.#nameConflict(query) ?? [201, { Id: this.create(query.get('name') ?? '', body).Id, Warnings: [] }]
       case 'GET /volumes':
@@ -172,6 +180,7 @@ export class EngineDouble {
     }
     const [method, kind, reference = '', action = ''] = route.split(/ ?\//)
     const container = kind === 'containers' && this.find(reference)
+    if (container === this.#unsaved) this.#unsaved = undefined
     if (container) return this.#respondFor(container, `${method} /${action}`, query, body)
     if (kind === 'volumes' && this.volumes.has(reference))
       return method === 'DELETE' ? this.#removeVolume(reference) : [200, this.volumes.get(reference)]
@@ -195,6 +204,7 @@ export class EngineDouble {
       case 'POST /stop':
         if (!container.isRunning) return [304]
         container.exit(0)
+        if (this.hasSlowDisk) this.#unsaved = container
         return [204]
       case 'POST /update':
         Object.assign(container.hostConfig, body)

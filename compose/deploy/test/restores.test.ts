@@ -66,6 +66,13 @@ describe('a restore', () => {
     )
   })
 
+  it('waits until Docker lists the container as stopped', async () => {
+    await prepare()
+    bench.engineOf('host2').hasSlowDisk = true
+    await type('restore --yes shop db')
+    assert.deepEqual(bench.contents('host2'), saved)
+  })
+
   it('chooses a backup with --at', async () => {
     await prepare()
     await type('backup now shop')

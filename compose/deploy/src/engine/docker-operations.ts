@@ -41,8 +41,11 @@ export class ContainerOperations {
     return this.#engine.call('POST', `${containerPath(reference)}/start`)
   }
 
-  stop(reference: string, query = ''): Promise<void> {
-    return this.#engine.call('POST', `${containerPath(reference)}/stop${query}`)
+  /** Docker responds before it has saved the new state, and lists the container as running until then. An inspection waits for the save. */
+  async stop(reference: string, query = ''): Promise<void> {
+    await this.#engine.call('POST', `${containerPath(reference)}/stop${query}`)
+    // The container has stopped even if the inspection fails.
+    await this.inspect(reference).catch(() => {})
   }
 
   restart(reference: string, query = ''): Promise<void> {
