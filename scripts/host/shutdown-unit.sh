@@ -12,6 +12,7 @@ install_shutdown_unit() {
   [[ $registrator =~ ^[A-Za-z0-9_.-]+$ ]] || return 0
   # Unlike a signal from `docker kill`, this signal does not keep the container from starting at the next boot.
   # If the first command reaches TimeoutStopSec, systemd skips the second.
+  # Root may have selected the context rollcall, whose proxy does not start during a shutdown.
   text="# Written by scripts/join.sh, and removed by scripts/leave.sh.
 [Unit]
 Description=Drain the services of this Rollcall host before a shutdown
@@ -20,6 +21,7 @@ After=docker.service
 [Service]
 Type=oneshot
 RemainAfterExit=yes
+Environment=DOCKER_CONTEXT=default
 ExecStop=-/usr/bin/env timeout 9 docker exec rollcall-recovery node /usr/local/lib/rollcall/recovery.mjs shutdown
 ExecStop=-/usr/bin/env docker exec $registrator sh -c 'kill -USR2 -1; sleep 2'
 TimeoutStopSec=20
