@@ -5,6 +5,7 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { type CommandResult, type Hosts, until } from '../../../test/docker/hosts.ts'
+import { WrongState } from '../../../test/docker/waiting.ts'
 
 const kernelOptions = [
   // The kernel has NVMe built in, so it needs no initial RAM disk.
@@ -100,9 +101,12 @@ export class VirtualMachine {
   }
 
   async #untilBooted(): Promise<void> {
-    await until(`the machine has booted (see ${this.#path('console.log')})`, () =>
-      /^(running|degraded)/.test(this.run('systemctl is-system-running --wait').stdout),
-    )
+    const log = this.#path('console.log')
+    await until(`the machine has booted (see ${log})`, () => {
+      const [panic] = /Kernel panic.*/.exec(readFileSync(log, 'utf8')) ?? []
+      if (panic) throw new WrongState(panic)
+      return /^(running|degraded)/.test(this.run('systemctl is-system-running --wait').stdout)
+    })
   }
 
   #logOut(): void {

@@ -40,7 +40,11 @@ export function failoverTests(): void {
   })
 
   it('a clean reboot hands the plain service over, and the exclusive service never runs twice', async () => {
-    plugin('failover --yes jobs exclusive')
+    for (const service of ['plain', 'exclusive'] as const) {
+      const owner = ownershipOf(service).owner as HostName
+      await untilProtected(service, owner)
+      if (owner !== 'host3') plugin(`failover --yes jobs ${service}`)
+    }
     for (const service of ['plain', 'exclusive'] as const) await untilProtected(service, 'host3')
     // Under emulation, starting Node takes longer than the unit allows.
     const longerTimeouts = 's/timeout 9 /timeout 120 /; s/^TimeoutStopSec=.*/TimeoutStopSec=150/'
