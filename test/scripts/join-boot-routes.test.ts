@@ -41,6 +41,12 @@ describe('scripts/join.sh blocks the ranges of the private network at boot', () 
     assert.equal(existsSync(unit()), false)
   })
 
+  it("and drains the host at shutdown through the host's own engine, whichever context root has selected", () => {
+    run()
+    const text = readFileSync(host.path('etc/systemd/system/rollcall-shutdown.service'), 'utf8')
+    assertMentions(text, /^Environment=DOCKER_CONTEXT=default$/m, /^ExecStop=.* docker exec /m)
+  })
+
   it('and only warns if systemd refuses', () => {
     host.program('bin/systemctl', '#!/bin/sh\nexit 1')
     matchSnapshot(linesWith(run(), name))
