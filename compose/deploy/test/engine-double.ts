@@ -206,6 +206,11 @@ export class EngineDouble {
         container.exit(0)
         if (this.hasSlowDisk) this.#unsaved = container
         return [204]
+      case 'POST /kill':
+        if (!container.isRunning) return failure(409, 'the container is not running')
+        container.exit(137)
+        if (this.hasSlowDisk) this.#unsaved = container
+        return [204]
       case 'POST /update':
         Object.assign(container.hostConfig, body)
         return [200, {}]

@@ -201,13 +201,15 @@ describe('revisions', () => {
       assert.deepEqual(bench.states(), ['db-1 v1 exited', 'web-1 v1 ready', 'web-2 v1 ready'])
     })
 
-    it('leave a service stopped that a user has stopped', async () => {
-      await up({ db: database(1) })
-      await up({ db: database(2) })
-      await bench.command((client) => client.call('POST', '/containers/shop-db-1/stop'))
-      await rollBack()
-      assert.deepEqual(bench.states(), ['db-1 v1 created'])
-    })
+    for (const action of ['stop', 'kill'])
+      it(`leave a service stopped after a user's ${action}, even on a slow disk`, async () => {
+        await up({ db: database(1) })
+        await up({ db: database(2) })
+        for (const engine of bench.engines) engine.hasSlowDisk = true
+        await bench.command((client) => client.call('POST', `/containers/shop-db-1/${action}`))
+        await rollBack()
+        assert.deepEqual(bench.states(), ['db-1 v1 created'])
+      })
 
     it('undo a deployment of one service that shares its files with another service', async () => {
       await up({ web: withSite(web(1)), worker: withSite(web(1)) }, { 'site/a': '1' })

@@ -41,9 +41,13 @@ export class ContainerOperations {
     return this.#engine.call('POST', `${containerPath(reference)}/start`)
   }
 
-  /** Docker responds before it has saved the new state, and lists the container as running until then. An inspection waits for the save. */
   async stop(reference: string, query = ''): Promise<void> {
     await this.#engine.call('POST', `${containerPath(reference)}/stop${query}`)
+    await this.untilSaved(reference)
+  }
+
+  /** Docker confirms a stop before it has saved the new state, and lists the container as running until then. An inspection waits for the save. */
+  async untilSaved(reference: string): Promise<void> {
     // The container has stopped even if the inspection fails.
     await this.inspect(reference).catch(() => {})
   }

@@ -38,8 +38,9 @@ export const containerRoutes: Route[] = [
       })
     },
   ],
+  [/^POST \/containers\/([^/]+)\/(stop|kill)$/, stop],
   [
-    /^POST \/containers\/([^/]+)\/(stop|kill|pause|unpause|update)$/,
+    /^POST \/containers\/([^/]+)\/(pause|unpause|update)$/,
     (context, call, reference = '', action = '') => changeUnlessIntercepted(context, call, reference, action),
   ],
   [
@@ -92,6 +93,16 @@ function start(context: ProxyContext, call: Call, reference = ''): Promise<void>
   })
 }
 
+function stop(context: ProxyContext, call: Call, reference = '', action = ''): Promise<void> {
+  return changeUnlessIntercepted(context, call, reference, action, async ({ host, labels }, deployment) => {
+    const identity = composeIdentity(labels)
+    if (identity?.isOneOff === false) deployment?.stoppedServices.add(identity.service)
+    const reply = await call.open(host)
+    await host.engine.containers.untilSaved(reference)
+    await call.relay(reply)
+  })
+}
+
 /** Like `change`, for the requests that a rolling update postpones. Compose names containers by their full ID. */
 export function changeUnlessIntercepted(
   context: ProxyContext,
@@ -103,8 +114,6 @@ export function changeUnlessIntercepted(
   return change(context, call, id, async (owner, deployment) => {
     await deployment?.failover.beforeChange(owner.host, owner.labels, { starts: action === 'start' })
     if (await context.rollout?.view?.intercepts({ host: owner.host, id }, action, call.query)) return call.send(204)
-    const identity = composeIdentity(owner.labels)
-    if (identity?.isOneOff === false && /^(stop|kill)$/.test(action)) deployment?.stoppedServices.add(identity.service)
     return work(owner, deployment)
   })
 }
