@@ -87,6 +87,20 @@ describe('failover', () => {
     assert.deepEqual([await keys(), [...bench.processes.keys()], placeholders], [[], [], []])
   })
 
+  it('does not bring back the placeholder during `down`, even if the standby learns late of the command', async () => {
+    await up({ worker: worker() })
+    const placeholders = () => bench.engineOf('host2').containers.filter(({ name }) => name.includes('standby'))
+    const { failovers } = (bench.processes.get('host2') ?? assert.fail()).process
+    assert.equal(placeholders().length, 1)
+    await bench.command(async (client) => {
+      await client.call('POST', '/containers/shop-worker-1/stop')
+      bench.time += 5000
+      failovers.tick()
+      await failovers.settled()
+      assert.equal(placeholders().length, 0)
+    })
+  })
+
   it('refuses what it cannot keep, before any change', async () => {
     const exclusive = worker(1, { 'rollcall.failover': 'Exclusive' })
     const projects: Services[] = [

@@ -61,12 +61,13 @@ export function failoverTests(): void {
     assertNoOverlap()
   })
 
-  it('down removes the fence and the standbys', async () => {
+  it('down removes the fence, the standbys and the network', async () => {
     plugin('compose down')
     assert.deepEqual(
       [hasFence(), docker('host3', 'ps -aq --filter name=rollcall-recovery --filter name=rollcall-standby')],
       [false, ''],
     )
+    assert.equal(docker('host3', 'network ls -q --filter name=jobs_default'), '')
     await until('registry status reports no problem', () => run('host1', withToken('registry status')))
   })
 }

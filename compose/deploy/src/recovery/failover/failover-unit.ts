@@ -16,7 +16,7 @@ import type { RecoveryContext } from '../context.ts'
 import { retireContainers } from '../old-data.ts'
 import { BackgroundSteps } from './background-steps.ts'
 import { type HeartbeatLink, signed, verified } from './heartbeats.ts'
-import { keepPlaceholder, removePlaceholder } from './placeholder.ts'
+import { isPlaceholderRunning, removePlaceholder, startPlaceholder } from './placeholder.ts'
 import { awaitsPermit, createSuccessor, grantPermit } from './service-container.ts'
 import { StandbyData } from './standby-data.ts'
 
@@ -320,7 +320,12 @@ export class FailoverUnit {
 
   async #prepare(): Promise<void> {
     const { container } = this.plan
-    if (container) await keepPlaceholder(this.#context, this.plan, container.request)
+    if (container && !(await isPlaceholderRunning(this.#context, this.plan))) {
+      // The plugin suspends the failover before it removes the placeholder, but the watch may not have reported that yet.
+      await this.#read()
+      if (this.machine.current?.isSuspended) return
+      await startPlaceholder(this.#context, this.plan, container.request)
+    }
     await this.#data?.refresh()
     this.#hasPlaceholder = true
     this.#steps.failures.delete('start')

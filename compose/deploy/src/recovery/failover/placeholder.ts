@@ -12,15 +12,18 @@ import type { RecoveryContext } from '../context.ts'
 const planLabel = 'rollcall.settings'
 const programDirectory = `${projectsDirectory}/.placeholder`
 
-export async function keepPlaceholder(
+export async function isPlaceholderRunning({ engine }: RecoveryContext, plan: FailoverPlan): Promise<boolean> {
+  const present = await engine.containers.find(placeholderNameOf(plan))
+  return present?.Config.Labels?.[planLabel] === plan.id && present.State.Running
+}
+
+export async function startPlaceholder(
   context: RecoveryContext,
   plan: FailoverPlan,
   request: ContainerRequest,
 ): Promise<void> {
   const { engine } = context
   const name = placeholderNameOf(plan)
-  const present = await engine.containers.find(name)
-  if (present?.Config.Labels?.[planLabel] === plan.id && present.State.Running) return
   await removePlaceholder(context, plan)
   copyProgram(context)
   const endpoints = Object.entries(request.NetworkingConfig?.EndpointsConfig ?? {})
