@@ -274,8 +274,11 @@ export class FailoverUnit {
       async () => {
         this.#state.hasFence = true
         this.#fence.latest = Math.max(this.#fence.latest, until)
-        const start = clock()
-        await (addresses.length > 0 ? fences.set(this.#name, addresses, until - start) : fences.remove(this.#name))
+        // In this order, a pause between the two readings can only close the fence earlier.
+        const [from, start] = [this.#context.now(), clock()]
+        await (addresses.length > 0
+          ? fences.set(this.#name, addresses, until - start, from)
+          : fences.remove(this.#name))
         if (addresses.length === 0) delete this.#state.hasFence
         // The kernel counts from the moment of the call, which a busy host may have delayed.
         const delay = clock() - start

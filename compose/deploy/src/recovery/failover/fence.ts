@@ -10,8 +10,12 @@ import { runProgram } from '../programs.ts'
 export const hostNetworkPath = '/run/host-network'
 
 export interface Fences {
-  /** Also restores a table that a reload of the firewall has removed. @param duration 0 closes the fence, and Infinity opens it for good */
-  set(unit: string, addresses: readonly string[], duration: Millis): Promise<void>
+  /**
+   * Also restores a table that a reload of the firewall has removed.
+   * @param duration 0 closes the fence, and Infinity opens it for good
+   * @param from when the duration begins, by the wall clock
+   */
+  set(unit: string, addresses: readonly string[], duration: Millis, from: Millis): Promise<void>
   remove(unit: string): Promise<void>
 }
 
@@ -22,25 +26,34 @@ async function nft(commands: readonly string[]): Promise<void> {
   await runProgram(['nsenter', `--net=${hostNetworkPath}`, 'nft', commands.join('; ')])
 }
 
+/**
+ * The timeout of an entry begins only when nft runs, so an nft that was held up would reopen the fence after a takeover. A deadline by the
+ * wall clock prevents that. The timeout still applies if the wall clock is set back.
+ */
+export function fenceCommands(unit: string, addresses: readonly string[], duration: Millis, from: Millis): string[] {
+  const table = tableOf(unit)
+  const deadline = Math.ceil((from + duration) / 1000)
+  const expires = duration > 0 && duration < Infinity
+  const chain = (hook: string, field: string): string[] => [
+    `add chain ${table} ${hook} { type filter hook ${hook} priority -300; }`,
+    `flush chain ${table} ${hook}`,
+    `add rule ${table} ${hook} ip ${field} { ${addresses} } ip ${field} != @open drop`,
+    ...(expires ? [`add rule ${table} ${hook} ip ${field} { ${addresses} } meta time >= ${deadline} drop`] : []),
+  ]
+  const timeout = duration === Infinity ? '' : ` timeout ${Math.floor(duration)}ms`
+  return [
+    `add table ${table}`,
+    `add set ${table} open { type ipv4_addr; flags timeout; }`,
+    `flush set ${table} open`,
+    // A timeout of 0 would mean that the entry never expires.
+    ...(duration < 10 ? [] : [`add element ${table} open { ${addresses.map((each) => each + timeout)} }`]),
+    ...chain('prerouting', 'saddr'),
+    ...chain('output', 'daddr'),
+    ...chain('forward', 'daddr'),
+  ]
+}
+
 export const kernelFences: Fences = {
-  set(unit, addresses, duration) {
-    const table = tableOf(unit)
-    const chain = (hook: string, field: string): string[] => [
-      `add chain ${table} ${hook} { type filter hook ${hook} priority -300; }`,
-      `flush chain ${table} ${hook}`,
-      `add rule ${table} ${hook} ip ${field} { ${addresses} } ip ${field} != @open drop`,
-    ]
-    const timeout = duration === Infinity ? '' : ` timeout ${Math.floor(duration)}ms`
-    return nft([
-      `add table ${table}`,
-      `add set ${table} open { type ipv4_addr; flags timeout; }`,
-      `flush set ${table} open`,
-      // A timeout of 0 would mean that the entry never expires.
-      ...(duration < 10 ? [] : [`add element ${table} open { ${addresses.map((each) => each + timeout)} }`]),
-      ...chain('prerouting', 'saddr'),
-      ...chain('output', 'daddr'),
-      ...chain('forward', 'daddr'),
-    ])
-  },
+  set: (...args) => nft(fenceCommands(...args)),
   remove: (unit) => nft([`add table ${tableOf(unit)}`, `delete table ${tableOf(unit)}`]),
 }
