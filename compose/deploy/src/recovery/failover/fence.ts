@@ -12,7 +12,7 @@ export const hostNetworkPath = '/run/host-network'
 export interface Fences {
   /**
    * Also restores a table that a reload of the firewall has removed.
-   * @param duration 0 closes the fence, and Infinity opens it for good
+   * @param duration 0 closes the fence, and Infinity keeps the fence open indefinitely
    * @param from when the duration begins, by the wall clock
    */
   set(unit: string, addresses: readonly string[], duration: Millis, from: Millis): Promise<void>
