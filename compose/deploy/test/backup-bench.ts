@@ -202,7 +202,7 @@ export class BackupBench extends RollingBench {
   }
 
   failoverPartsOf(_host: string): Pick<RecoveryContext, 'clock' | 'fences' | 'openHeartbeatLink'> {
-    const fences = { set: () => assert.fail(), remove: () => assert.fail() }
+    const fences = { check: () => assert.fail(), set: () => assert.fail(), remove: () => assert.fail() }
     return { clock: () => this.time, fences, openHeartbeatLink: () => assert.fail() }
   }
 

@@ -8,6 +8,7 @@ import { BackupBench, type HostName } from './backup-bench.ts'
 const tick = 250
 
 export class FailoverBench extends BackupBench {
+  readonly oldKernels = new Set<string>()
   readonly #receivers = new Map<string, (datagram: Buffer) => void>()
 
   constructor() {
@@ -41,8 +42,13 @@ export class FailoverBench extends BackupBench {
 
   override failoverPartsOf(host: string): Pick<RecoveryContext, 'clock' | 'fences' | 'openHeartbeatLink'> {
     const address = `10.210.${host.at(-1)}.253`
+    const { clock, fences } = super.failoverPartsOf(host)
+    const check = async () => {
+      if (this.oldKernels.has(host)) throw new Error('Operation not supported')
+    }
     return {
-      ...super.failoverPartsOf(host),
+      clock,
+      fences: { ...fences, check },
       openHeartbeatLink: (receive) => {
         this.#receivers.set(address, receive)
         return {

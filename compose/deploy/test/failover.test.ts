@@ -101,6 +101,20 @@ describe('failover', () => {
     })
   })
 
+  for (const host of ['host1', 'host2'])
+    it(`does not arm the standby of an exclusive service while the kernel of ${host} cannot fence`, async () => {
+      bench.oldKernels.add(host)
+      await up({ worker: worker(1, { 'rollcall.failover': 'exclusive' }) })
+      const before = await bench.ownership('worker')
+      assert.equal(await roles(), 'host1 host2 unarmed')
+      assert.match(before.reason, new RegExp(`^${host} .*Linux 5.4.*Operation not supported`))
+      await bench.pass(12)
+      assert.deepEqual([await bench.ownership('worker'), bench.running('worker')], [before, ['host1 v1']])
+      bench.oldKernels.clear()
+      await bench.pass(8)
+      assert.equal(await roles(), 'host1 host2 armed')
+    })
+
   it('refuses what it cannot keep, before any change', async () => {
     const exclusive = worker(1, { 'rollcall.failover': 'Exclusive' })
     const projects: Services[] = [

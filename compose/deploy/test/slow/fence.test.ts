@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { needNamespaces, systemPath } from '../../../../test/scripts/namespaces.ts'
-import { fenceCommands } from '../../src/recovery/failover/fence.ts'
+import { checkCommands, fenceCommands } from '../../src/recovery/failover/fence.ts'
 
 const address = '10.9.0.2'
 const hour = 3_600_000
@@ -39,6 +39,12 @@ describe('the fence', () => {
 
   it('stays closed if nft was held up until after the end of the promise', () => {
     assert.equal(passes(hour, Date.now() - hour - 1000), false)
+  })
+
+  it('checks the kernel without leaving a table', () => {
+    const command = ['sh', '-c', 'nft "$1" && nft list tables', 'sh', checkCommands.join('; ')]
+    const options = { encoding: 'utf8', env: { PATH: systemPath } } as const
+    assert.equal(execFileSync('unshare', [...namespaces, ...command], options), '')
   })
 
   it('passes the packets of other containers', () => {

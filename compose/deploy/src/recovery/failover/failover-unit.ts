@@ -68,6 +68,7 @@ export class FailoverUnit {
   /** What the kernel has: the latest expiry that a running or failed call may have set, and the expiry of the last successful call. */
   #fence: { latest: Millis; applied: Millis | undefined } = { latest: Infinity, applied: undefined }
   #hasPlaceholder: boolean | undefined
+  #canFence = false
   #hasPeerFailed = false
   #heartbeatAt = -Infinity
 
@@ -153,6 +154,8 @@ export class FailoverUnit {
     this.#followFence(decision, now)
     this.#sendHeartbeat(now)
     if (machine.isStopping) return
+    if (plan.isExclusive && !this.#canFence)
+      this.#steps.attempt('check the kernel', intervals.retry, () => this.#checkKernel())
     this.#steps.attempt('inspect the container', intervals.inspect, () => this.#inspect())
     if (wantsRead) this.#steps.attempt('read the owner', intervals.read, () => this.#read())
     if (write && (isSaved || !write.ownership.isStarting))
@@ -222,7 +225,10 @@ export class FailoverUnit {
     return {
       container: this.#container,
       fencedAt: this.#fence.latest,
-      obstacle: failed('set the fence', 'use nftables on its bridges') || (machine.isOwner ? '' : asStandby()),
+      obstacle:
+        failed('check the kernel', 'fence the service, which requires Linux 5.4 and nftables on bridges') ||
+        failed('set the fence', 'use nftables on its bridges') ||
+        (machine.isOwner ? '' : asStandby()),
       failure: failed('start', 'start the service'),
       hasPeerFailed: this.#hasPeerFailed,
     }
@@ -286,6 +292,12 @@ export class FailoverUnit {
           delay < timing.margin / 2 ? { latest: until, applied: until } : { latest: until + delay, applied: undefined }
       },
     )
+  }
+
+  /** The fence of a standby or of an unarmed owner never expires, so setting that fence does not reveal an old kernel. */
+  async #checkKernel(): Promise<void> {
+    await this.#context.fences.check()
+    this.#canFence = true
   }
 
   async #permit(): Promise<void> {

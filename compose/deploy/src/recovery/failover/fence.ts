@@ -10,6 +10,8 @@ import { runProgram } from '../programs.ts'
 export const hostNetworkPath = '/run/host-network'
 
 export interface Fences {
+  /** Rejects if the kernel cannot enforce a fence that expires. Changes nothing. */
+  check(): Promise<void>
   /**
    * Also restores a table that a reload of the firewall has removed.
    * @param duration 0 closes the fence, and Infinity keeps the fence open indefinitely
@@ -53,7 +55,13 @@ export function fenceCommands(unit: string, addresses: readonly string[], durati
   ]
 }
 
+export const checkCommands: readonly string[] = [
+  ...fenceCommands('check', ['192.0.2.1'], 1000, 0),
+  `delete table ${tableOf('check')}`,
+]
+
 export const kernelFences: Fences = {
+  check: () => nft(checkCommands),
   set: (...args) => nft(fenceCommands(...args)),
   remove: (unit) => nft([`add table ${tableOf(unit)}`, `delete table ${tableOf(unit)}`]),
 }
