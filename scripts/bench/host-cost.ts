@@ -94,6 +94,8 @@ async function measureSampling(): Promise<number> {
     const idle = resourcesOf(network, 'host3', 'host3').Containers.filter(({ Name }) => Name.startsWith('idle-'))
     return idle.filter(({ CPU, Memory, Disk }) => ![CPU, Memory, Disk].includes(null)).length === 100
   })
+  // New sizes are measured once more after a minute. The figure is the lasting cost.
+  await pause(90_000)
   const percentages = async (): Promise<Record<string, number>> => {
     const [before, start] = [processes('host3'), performance.now()]
     await pause(120_000)

@@ -177,6 +177,20 @@ describe('the survey of sizes', () => {
     assert.ok(runs.large > 1 && runs.small > 20 * runs.large, JSON.stringify(runs))
     assert.ok(runs.small * 10 + (runs.large - 1) * 10_000 < now * 0.002)
   })
+
+  it('measures a new volume again after a minute, because the volume may still have been empty', async () => {
+    let now = 0
+    let runs = 0
+    const measure = async () => {
+      now += 900
+      return runs++ === 0 ? 0 : 3e6
+    }
+    const survey = new SizeSurvey(() => now)
+    for (; now < 1.5 * minute; now += 15_000) await survey.update(new Map([['new', measure]]))
+    assert.equal(survey.sizeOf('new'), 3e6)
+    for (; now < 5 * minute; now += 15_000) await survey.update(new Map([['new', measure]]))
+    assert.equal(runs, 2)
+  })
 })
 
 describe('the reporter of samples', () => {

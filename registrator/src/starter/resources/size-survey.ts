@@ -8,10 +8,12 @@ const intervalMin: Millis = 60_000
 const intervalMax: Millis = 86_400_000
 /** The share of the time that all repeated measurements may take together. */
 const timeShare = 0.002
+/** A first measurement that takes less time may have seen a new volume before its container filled that volume. */
+const provisionalBelow: Millis = 1000
 
 export class SizeSurvey {
   readonly #clock: () => Millis
-  readonly #results = new Map<string, { size: Reading; at: Millis; duration: Millis }>()
+  readonly #results = new Map<string, { size: Reading; at: Millis; duration: Millis; isProvisional: boolean }>()
   #isRunning = false
 
   constructor(clock: () => Millis) {
@@ -32,10 +34,11 @@ export class SizeSurvey {
     for (const [key, measure] of measurements) {
       const last = this.#results.get(key)
       const at = this.#clock()
-      if (last && at - last.at < Math.min(intervalMax, Math.max(intervalMin, Math.sqrt(last.duration) * scale)))
-        continue
+      const interval = last && !last.isProvisional ? Math.sqrt(last.duration) * scale : 0
+      if (last && at - last.at < Math.min(intervalMax, Math.max(intervalMin, interval))) continue
       const size = await measure().catch(() => null)
-      this.#results.set(key, { size, at, duration: this.#clock() - at })
+      const duration = this.#clock() - at
+      this.#results.set(key, { size, at, duration, isProvisional: !last && duration < provisionalBelow })
     }
     this.#isRunning = false
   }
