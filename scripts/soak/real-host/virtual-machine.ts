@@ -3,6 +3,7 @@
  * namespace, so `scripts/hosts.sh down` ends QEMU and deletes the disk.
  */
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import { type CommandResult, type Hosts, until } from '../../../test/docker/hosts.ts'
 import { WrongState } from '../../../test/docker/waiting.ts'
@@ -16,8 +17,8 @@ const kernelOptions = [
   'rcutree.jiffies_till_first_fqs=25 rcutree.jiffies_till_next_fqs=25',
 ].join(' ')
 
-/** With less than a whole core, the machine misses the timeouts of the product and of the tests. */
-const niceness = -10
+/** The machine needs most of the processor time to meet the product's timeouts. The simulated hosts need the rest. */
+const niceness = -5
 
 export class VirtualMachine {
   readonly #hosts: Hosts
@@ -55,8 +56,8 @@ export class VirtualMachine {
     const options = {
       accel: 'tcg,tb-size=2048',
       cpu: 'Westmere,+rdrand',
-      // On a busy machine, several processors would spend their time waiting for each other.
-      smp: '1',
+      // Under emulation, the background processes alone can take half of a processor.
+      smp: `${Math.min(2, availableParallelism())}`,
       m: '2048',
       display: 'none',
       serial: `file:${this.#path('console.log')}`,
