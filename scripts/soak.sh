@@ -148,7 +148,7 @@ soak() {
       scripts/hosts.sh install
       debian_need yes qemu-system-x86_64:qemu-system-x86 mke2fs:e2fsprogs python3:python3
       scripts/soak/real-host/system.sh >/dev/null
-      ROLLCALL_TEST_EMULATED=1 mocha --bail --fail-zero --grep "${count:-.}" scripts/soak/real-host.ts
+      mocha --bail --fail-zero --grep "${count:-.}" scripts/soak/real-host.ts
       ;;
     names)
       scripts/hosts.sh install

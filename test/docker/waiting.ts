@@ -1,8 +1,8 @@
 /** Waits for states of Docker hosts. Unlike `../until.ts`, a probe starts processes, so the pauses and the timeout are longer. */
 import assert from 'node:assert/strict'
 
-/** Timeout in seconds, long enough for a busy machine. An emulated host can need several minutes only to start its agent. */
-export const patience = process.env.ROLLCALL_TEST_EMULATED ? 900 : 300
+/** Timeout in seconds, long enough for a busy machine. */
+export const patience = 300
 
 /** A state that no waiting corrects. */
 export class WrongState extends Error {}

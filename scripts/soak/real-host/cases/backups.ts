@@ -34,7 +34,7 @@ export function backupTests(): void {
     it(`the service is frozen, and thawed after this fault: ${fault}`, () => {
       writeFile('host3', `${directory}/faults.sh`, readFileSync(`${root}/test/docker/backups/freeze-faults.sh`, 'utf8'))
       // The next start thaws after the first fault, and the guard after the second.
-      // The script polls without a pause. In the login's cgroup, the script would get half of the processor.
+      // The script polls without a pause. In the login's cgroup, the script would get half of the processor time.
       const output = inProject(
         `systemd-run --quiet --scope bash faults.sh notes-db-1 ${fault} & ! docker rollcall backup now notes db && wait $!`,
       )
