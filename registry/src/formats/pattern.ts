@@ -63,12 +63,11 @@ function engine(): typeof import('re2js') {
 
 /** @throws BadPattern */
 export function compilePattern(text: string): Pattern {
-  const { source, classCost, expression } = compile(text)
   const { RE2Set } = engine()
   const set = new RE2Set(RE2Set.UNANCHORED, 0, stateBytesMax)
-  set.add(source)
+  const { classCost } = parse(text, (source) => set.add(source))
   set.compile()
-  const size = expression.programSize()
+  const size = set.prog.numInst()
   return {
     cost: size + classCost,
     matches(subject, effort = { left: effortMax }) {
@@ -80,7 +79,7 @@ export function compilePattern(text: string): Pattern {
 
 /** @throws BadPattern */
 export function compileCaptures(text: string): Captures {
-  const { expression } = compile(text)
+  const { result: expression } = parse(text, (source) => engine().RE2JS.compile(source))
   const size = expression.programSize()
   return {
     find(subject, effort = { left: effortMax }) {
@@ -101,13 +100,16 @@ function spend(effort: Effort, size: number, { length }: string): void {
   effort.left -= cost
 }
 
-/** @throws BadPattern */
-function compile(text: string) {
+/**
+ * Checks the limits, and passes the expression to one of the engine's parsers.
+ * @throws BadPattern
+ */
+function parse<T>(text: string, parser: (source: string) => T): { classCost: number; result: T } {
   const classCost = costOfClasses(text)
   if (classCost > sizeMax) throw bad('expression too large', text.slice(0, 100))
   const source = checked(text)
   try {
-    return { source, classCost, expression: engine().RE2JS.compile(source) }
+    return { classCost, result: parser(source) }
   } catch (error) {
     const { message } = error as Error
     // Go's messages always quote a part of the expression, even an empty one.

@@ -1,5 +1,6 @@
 /** The limits of docs/reference/limits.md, without processes. `processes/limits.test.ts` measures the delays that remain. */
 import assert from 'node:assert/strict'
+import { createRequire } from 'node:module'
 import { mock } from 'node:test'
 import { matchSnapshot } from '../../../test/snapshot.ts'
 import { until } from '../../../test/until.ts'
@@ -98,6 +99,17 @@ describe('intentions', () => {
     assert.match(await ask('PUT', `${exact}new`, { Action: 'deny' }), /^413/)
     await ok('DELETE', '/v1/config/service-intentions/db')
     assert.equal(await ask('GET', '/v1/connect/intentions'), '200 []')
+  })
+})
+
+describe('a regular expression in a filter', () => {
+  afterEach(() => mock.restoreAll())
+
+  it('is compiled once for each request', async () => {
+    const { RE2JS, RE2Set } = createRequire(import.meta.url)('re2js')
+    const parsers = [mock.method(RE2JS, 'compile'), mock.method(RE2Set.prototype, 'add')]
+    await agent().ok('GET', `/v1/catalog/nodes?filter=${encodeURIComponent('Node matches "^web"')}`)
+    assert.equal(parsers.flatMap((parser) => parser.mock.calls).length, 1)
   })
 })
 
