@@ -53,6 +53,7 @@ export interface ClusterApi extends SelfApi, Pick<MembersApi, 'members' | 'leade
       | 'networkPeers'
       | 'notices'
       | 'ownerships'
+      | 'parseHistory'
       | 'replacedContainers'
       | 'security'
     >
@@ -200,6 +201,7 @@ export function* clusterStateSteps(
     yield
   }
   hosts.sort((one, other) => byName(one.node.name, other.node.name))
+  yield* api.view.parseHistory()
   const { isolation, refusals } = api.poolState()
   const isSingleHost =
     leader !== '' && !hidesHosts(catalog) && lan.filter(({ status }) => status !== 'left').length === 1

@@ -24,15 +24,28 @@ export type ParsedDeployments = Map<string, { index: Index; deployment: Deployme
 
 const decoder = new TextDecoder()
 
+function parseEntry(key: string, value: Uint8Array): DeploymentShape | undefined {
+  const [project = ''] = key.slice(historyPrefix.length).split('/', 1)
+  return parseDeployment(project, decoder.decode(value))
+}
+
+/** Fills the cache of `readDeployments`, one entry in each step. The store can change between steps. */
+export function* parseHistory(view: KeyReads, parsed: ParsedDeployments): Generator<undefined> {
+  for (const { key } of view.kvWithPrefix(historyPrefix).value) {
+    const pair = view.kv(key).value
+    if (pair === undefined || parsed.get(key)?.index === pair.modifyIndex) continue
+    parsed.set(key, { index: pair.modifyIndex, deployment: parseEntry(key, pair.value) })
+    yield
+  }
+}
+
 /** Newest first. @param parsed a cache that the caller keeps */
 export function readDeployments(view: KeyReads & EventReads, parsed: ParsedDeployments): DeploymentRow[] {
   const before = new Map(parsed)
   parsed.clear()
   const rows = view.kvWithPrefix(historyPrefix).value.flatMap((pair): DeploymentRow[] => {
-    const [project = ''] = pair.key.slice(historyPrefix.length).split('/', 1)
     const known = before.get(pair.key)
-    const deployment =
-      known?.index === pair.modifyIndex ? known.deployment : parseDeployment(project, decoder.decode(pair.value))
+    const deployment = known?.index === pair.modifyIndex ? known.deployment : parseEntry(pair.key, pair.value)
     parsed.set(pair.key, { index: pair.modifyIndex, deployment })
     if (deployment === undefined) return []
     const { Project, Result, StartedAt, EndedAt } = deployment

@@ -43,7 +43,7 @@ import {
   updatedReport,
 } from './container-reports.ts'
 import { Coordinates } from './coordinates.ts'
-import { type DeploymentRow, type ParsedDeployments, readDeployments } from './deployments.ts'
+import { type DeploymentRow, type ParsedDeployments, parseHistory, readDeployments } from './deployments.ts'
 import type { Intention, IntentionQuery } from './intentions.ts'
 import { Kv, pairsWithHolders } from './kv/kv.ts'
 import type { LockDelay } from './kv/locks.ts'
@@ -422,6 +422,10 @@ export class Store implements StoreView {
 
   deployments(): DeploymentRow[] {
     return readDeployments(this, this.#parsedDeployments)
+  }
+
+  parseHistory(): Iterable<undefined> {
+    return parseHistory(this, this.#parsedDeployments)
   }
 
   get hasDefaultChecks(): boolean {

@@ -253,6 +253,8 @@ export interface StoreView extends KeyReads, CatalogReads, SessionReads, Coordin
   networkPeers(): Indexed<NetworkPeers>
   /** The history of all projects, newest first. Watch `deploymentTopics`. */
   deployments(): DeploymentRow[]
+  /** Prepares `deployments` with a step for each new entry, so that the caller can pause for other requests. */
+  parseHistory(): Iterable<undefined>
   /** The first twelve digits of the IDs of the containers that a restore has replaced. */
   replacedContainers(): ReadonlySet<string>
   /** The hosts of the services with failover, by `PROJECT/SERVICE`. Watch `deploymentTopics`. */

@@ -127,6 +127,20 @@ describe('the history of a project', () => {
       assert.equal(parse.mock.callCount(), 1)
     }
   })
+
+  it('can be parsed one entry at a time', async () => {
+    const { node, ok } = agent()
+    for (const minute of [1, 2, 3]) {
+      const [key, value] = historyEntry('steps', minute, {})
+      await ok('PUT', `/v1/kv/${key}`, value)
+    }
+    const parse = mock.method(JSON, 'parse')
+    const counts = Array.from(node.store.parseHistory(), () => parse.mock.callCount())
+    assert.deepEqual(counts, [1, 2, 3])
+    assert.deepEqual([...node.store.parseHistory()], [])
+    assert.equal(node.store.deployments().filter(({ deployment }) => deployment.Project === 'steps').length, 3)
+    assert.equal(parse.mock.callCount(), 3)
+  })
 })
 
 describe('the checks of a service', () => {

@@ -142,6 +142,10 @@ export class RestrictedView implements StoreView {
     })
   }
 
+  parseHistory(): Iterable<undefined> {
+    return this.#view.parseHistory()
+  }
+
   get hasDefaultChecks(): boolean {
     return this.#view.hasDefaultChecks
   }
