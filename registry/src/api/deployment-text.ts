@@ -39,7 +39,9 @@ export const imageText = ({ Image, ImageID }: ImagePlacementShape): string =>
   Image && ImageID ? `${Image} (${ImageID})` : Image || ImageID || 'an unknown image'
 
 /** `host1 ×2, host2` */
-export const hostsText = ({ Hosts }: ImagePlacementShape): string =>
-  [...Map.groupBy(Hosts, (host) => host)]
-    .map(([host, { length }]) => (length > 1 ? `${host} ×${length}` : host))
-    .join(', ')
+export function hostsText({ Hosts }: ImagePlacementShape): string {
+  const counts = new Map<string, number>()
+  for (const host of Hosts) counts.set(host, (counts.get(host) ?? 0) + 1)
+  if (counts.size === Hosts.length) return Hosts.join(', ')
+  return [...counts].map(([host, count]) => (count > 1 ? `${host} ×${count}` : host)).join(', ')
+}

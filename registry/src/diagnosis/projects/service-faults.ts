@@ -9,6 +9,7 @@ import {
   isRecovering,
   isServing,
 } from './container-conditions.ts'
+import { dependencyFinder } from './dependency-graph.ts'
 import type { ProjectService } from './project-state.ts'
 
 export interface ServiceFault {
@@ -27,11 +28,11 @@ export interface ServiceFault {
 
 /** Sets `fault` and `cause` of the services of one project. */
 export function withFaults(services: ProjectService[], hasRunningMove = false): ProjectService[] {
-  const all = services.flatMap(({ containers }) => containers)
+  const active = services.flatMap(({ containers }) => containers).filter(isActive)
   for (const service of services) {
     const { containers } = service
     const hasCopies = new Set(containers.map(({ name }) => name)).size < containers.length
-    const others = all.filter((each) => !containers.includes(each) && isActive(each))
+    const others = active.filter((each) => !containers.includes(each))
     service.fault =
       hasRunningMove && hasCopies ? { kind: 'moving', tone: 'warn', containers } : faultOf(service, others)
   }
@@ -104,16 +105,13 @@ const mayFollow = ({ fault }: ProjectService): boolean =>
 function possibleCauses(services: readonly ProjectService[]): Map<ProjectService, ProjectService[]> {
   if (!services.some(mayFollow)) return new Map()
   const positions = new Map(services.map(({ name }, at) => [name, at]))
-  const direct = services.map(({ dependencies }) =>
-    dependencies.flatMap((name) => positions.get(name) ?? []).sort((one, other) => one - other),
-  )
-  const reached = services.map((service, at) => (mayFollow(service) ? allDependencies(at, direct) : undefined))
+  const direct = services.map(({ dependencies }) => dependencies.flatMap((name) => positions.get(name) ?? []))
+  const allDependencies = dependencyFinder(direct)
+  const reached = services.map((service, at) => (mayFollow(service) ? allDependencies(at) : undefined))
   const areOut = services.map(isOut)
   return new Map(
     services.map((service, at) => {
-      const causes = reached[at]?.nearestFirst.filter(
-        (each) => each !== at && areOut[each] && !reached[each]?.isReached[at],
-      )
+      const causes = reached[at]?.nearestFirst.filter((each) => each !== at && areOut[each] && !reached[each]?.has(at))
       return [service, causes?.map((each) => services[each] as ProjectService) ?? []]
     }),
   )
@@ -127,22 +125,6 @@ function isOut({ fault, containers, isJob }: ProjectService): boolean {
     fault?.kind === 'moving' ||
     (!isJob && !containers.some(isServing) && containers.some(isAway))
   )
-}
-
-/** Works on the positions of the services, because a project can have 1,000 services with 64 dependencies each. */
-function allDependencies(
-  start: number,
-  direct: readonly number[][],
-): { nearestFirst: number[]; isReached: Uint8Array } {
-  const isReached = new Uint8Array(direct.length)
-  const queue = [start]
-  for (const each of queue) {
-    for (const next of direct[each] ?? []) {
-      if (isReached[next] === 0) queue.push(next)
-      isReached[next] = 1
-    }
-  }
-  return { nearestFirst: queue.slice(1), isReached }
 }
 
 /** The containers with data, if the service has such containers on several hosts and no label says that this is intended. */
