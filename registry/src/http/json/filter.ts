@@ -2,8 +2,16 @@
 import type { FilterSchema, RowFilter } from '../../formats/filter-comparison.ts'
 import { parseFilter } from '../../formats/filter-expression.ts'
 
-/** A read validates its filter before it blocks, and applies the filter afterwards. Large regular expressions are slow to compile. */
-const parsed = new WeakMap<URLSearchParams, { shape: FilterSchema; filter: RowFilter }>()
+const prepared = new WeakMap<URLSearchParams, { shape: FilterSchema; filter: RowFilter | undefined }>()
+
+/**
+ * Validates the filter, and keeps the result for the next `filterOf`, because large regular expressions are slow to compile.
+ * Do not call this before a wait: a compiled filter can take megabytes.
+ * @throws as `filterOf`
+ */
+export function prepareFilter(query: URLSearchParams, shape: FilterSchema): void {
+  if (query.has('filter')) prepared.set(query, { shape, filter: filterOf(query, shape) })
+}
 
 /**
  * Undefined when the request has no filter.
@@ -12,9 +20,7 @@ const parsed = new WeakMap<URLSearchParams, { shape: FilterSchema; filter: RowFi
 export function filterOf(query: URLSearchParams, shape: FilterSchema): RowFilter | undefined {
   const expression = query.get('filter')
   if (!expression) return undefined
-  const known = parsed.get(query)
-  if (known?.shape === shape) return known.filter
-  const filter = parseFilter(expression, shape)
-  parsed.set(query, { shape, filter })
-  return filter
+  const known = prepared.get(query)
+  prepared.delete(query)
+  return known?.shape === shape ? known.filter : parseFilter(expression, shape)
 }
