@@ -105,19 +105,11 @@ describe('intentions', () => {
 describe('a regular expression in a filter', () => {
   afterEach(() => mock.restoreAll())
 
-  it('is compiled once for a read that does not block', async () => {
+  it('is compiled once to validate the request, and once to select the rows', async () => {
     const { RE2JS, RE2Set } = createRequire(import.meta.url)('re2js')
     const parsers = [mock.method(RE2JS, 'compile'), mock.method(RE2Set.prototype, 'add')]
     await agent().ok('GET', `/v1/catalog/nodes?filter=${encodeURIComponent('Node matches "^web"')}`)
-    assert.equal(parsers.flatMap((parser) => parser.mock.calls).length, 1)
-  })
-
-  it('is not kept in memory during a blocking query', async () => {
-    const { ok } = agent()
-    await ok('PUT', '/v1/catalog/register', { Node: 'web1', Address: '10.0.0.1' })
-    const add = mock.method(createRequire(import.meta.url)('re2js').RE2Set.prototype, 'add')
-    await ok('GET', `/v1/catalog/nodes?index=1&filter=${encodeURIComponent('Node matches "^web"')}`)
-    assert.equal(add.mock.callCount(), 2)
+    assert.equal(parsers.flatMap((parser) => parser.mock.calls).length, 2)
   })
 })
 

@@ -1,6 +1,6 @@
 /** Finds indirect dependencies. Sets of services are bits, because a project can have 1,000 services with 64 dependencies each. */
 
-export interface Dependencies {
+interface Dependencies {
   /** In breadth-first order. Includes the service itself if the service is part of a cycle. */
   nearestFirst: number[]
   has(position: number): boolean
