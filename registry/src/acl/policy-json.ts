@@ -42,7 +42,7 @@ class Reader {
   /** Reads an object, from `{` to after `}`. */
   #object(): HclObject {
     this.#advance()
-    const found = new Map<string, HclValue>()
+    const found: HclObject = {}
     while (this.#hasKey()) {
       const name = this.#string()
       if (!this.#is(':')) {
@@ -60,7 +60,7 @@ class Reader {
     }
     if (this.#is('}')) this.#advance()
     else this.#report('"," or "}"')
-    return Object.fromEntries(found)
+    return found
   }
 
   #hasKey(): boolean {

@@ -157,7 +157,8 @@ class PolicyReader {
 
   #addNamed(kind: Kind, name: string, body: HclObject): void {
     const { resource, word } = kind
-    const fields = new Map(Object.entries(body).map(([field, value]) => [field.toLowerCase(), value]))
+    const fields = new Map<string, HclValue>()
+    for (const field of Object.keys(body)) fields.set(field.toLowerCase(), body[field] as HclValue)
     const field = (of: string) => {
       const value = fields.get(of) ?? ''
       return typeof value === 'string' ? value : textOf(value, `${word} ${JSON.stringify(name)}: ${of}`)
@@ -220,7 +221,8 @@ function denies(value: HclValue): boolean {
 const namedKinds: readonly string[] = resources.filter((each) => each !== 'intention' && !isNameless(each))
 
 function kindOf(word: string, language: PolicyLanguage): Kind | undefined {
-  const resource = resources.find((each) => each === word.replace(/_prefix$/, ''))
+  const name = word.replace(/_prefix$/, '')
+  const resource = resources.find((each) => each === name)
   const hasPrefix = word !== resource
   if (resource === undefined || resource === 'intention') return undefined
   if (hasPrefix && (isNameless(resource) || language === 'legacy')) return undefined

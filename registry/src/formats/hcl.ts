@@ -50,21 +50,21 @@ class Reader {
 
   /** Reads to the end, including `}`. */
   members(end: '}' | 'the end'): HclObject {
-    const found = new Map<string, HclValue>()
+    const found: HclObject = {}
     for (;;) {
       this.#skip()
       if (this.#at === this.#text.length) {
-        if (end === 'the end') return Object.fromEntries(found)
+        if (end === 'the end') return found
         throw this.#error(unclosedBlock)
       }
-      if (end === '}' && this.#take('}')) return Object.fromEntries(found)
+      if (end === '}' && this.#take('}')) return found
       this.#member(found)
       this.#skip()
       this.#take(',')
     }
   }
 
-  #member(found: Map<string, HclValue>): void {
+  #member(found: HclObject): void {
     const keys = [this.#key()]
     for (;;) {
       this.#skip()
@@ -88,7 +88,7 @@ class Reader {
   }
 
   #key(): string {
-    const found = this.#text[this.#at] === '"' ? this.#string() : this.#match(identifier)?.[0]
+    const found = this.#text[this.#at] === '"' ? this.#string() : this.#token(identifier)
     if (found !== undefined) return found
     // Callers take a text that begins with a bracket for JSON; this one has a comment before it.
     const isJson = this.#at > 0 && this.#text.slice(0, this.#at + 1).replace(new RegExp(blank), '') === '{'
@@ -111,10 +111,10 @@ class Reader {
     if (this.#text[this.#at] === '"') return this.#string()
     const document = this.#match(hereDocument)?.groups as { indented: string; marker: string } | undefined
     if (document !== undefined) return this.#document(document.marker, document.indented === '-')
-    const digits = this.#match(number)?.[0]
+    const digits = this.#token(number)
     if (digits !== undefined) return numberOf(digits)
     const start = this.#at
-    const bare = this.#match(identifier)?.[0]
+    const bare = this.#token(identifier)
     if (bare === 'true' || bare === 'false') return bare === 'true'
     this.#at = start
     const remedy = quoteError(this.#text[start] ?? '') ?? 'put strings in double quotes'
@@ -196,10 +196,11 @@ class Reader {
   }
 
   #skip(): void {
+    let next = this.#text.charCodeAt(this.#at)
+    while (next === 0x20 || next === 0x0a || next === 0x09) next = this.#text.charCodeAt(++this.#at)
     // Neither a blank nor a comment begins with an ASCII character after `/`, or with a quotation mark.
-    const next = this.#text.charCodeAt(this.#at)
     if ((next > 0x2f && next < 0x7f) || next === 0x22) return
-    this.#match(blank)
+    this.#token(blank)
     if (this.#text.startsWith('/*', this.#at)) throw this.#error('unterminated comment: expected "*/"')
   }
 
@@ -207,6 +208,15 @@ class Reader {
     if (this.#text[this.#at] !== char) return false
     this.#at++
     return true
+  }
+
+  /** Returns only the matched text. Faster than `#match`, which allocates an array. */
+  #token(pattern: RegExp): string | undefined {
+    const start = this.#at
+    pattern.lastIndex = start
+    if (!pattern.test(this.#text)) return undefined
+    this.#at = pattern.lastIndex
+    return this.#text.slice(start, this.#at)
   }
 
   #match(pattern: RegExp): RegExpExecArray | undefined {
@@ -220,7 +230,7 @@ class Reader {
   #received(): string {
     if (this.#at === this.#text.length) return 'the end of the file'
     const start = this.#at
-    const found = this.#match(word)?.[0] ?? this.#text[start]
+    const found = this.#token(word) ?? this.#text[start]
     this.#at = start
     return JSON.stringify(found)
   }
@@ -232,15 +242,17 @@ class Reader {
 }
 
 /** Collects the objects of a key in a list; of other values the last one wins. */
-export function putHclMember(found: Map<string, HclValue>, key: string, value: HclValue): void {
-  if (typeof value !== 'object' || Array.isArray(value)) {
-    found.set(key, value)
+export function putHclMember(found: HclObject, key: string, value: HclValue): void {
+  const isBlock = typeof value === 'object' && !Array.isArray(value)
+  const before = isBlock && Object.hasOwn(found, key) ? found[key] : undefined
+  // In place: a copy for each of ten thousand blocks would block the agent for seconds.
+  if (Array.isArray(before)) {
+    before.push(value)
     return
   }
-  const before = found.get(key)
-  // In place: a copy for each of ten thousand blocks would block the agent for seconds.
-  if (Array.isArray(before)) before.push(value)
-  else found.set(key, [value])
+  // Without an own property of this name, the assignment would replace the prototype.
+  if (key === '__proto__') Object.defineProperty(found, key, { writable: true, enumerable: true, configurable: true })
+  found[key] = isBlock ? [value] : value
 }
 
 function numberOf(digits: string): number {
