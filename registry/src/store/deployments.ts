@@ -31,7 +31,8 @@ function parseEntry(key: string, value: Uint8Array): DeploymentShape | undefined
 
 /** Fills the cache of `readDeployments`, one entry in each step. The store can change between steps. */
 export function* parseHistory(view: KeyReads, parsed: ParsedDeployments): Generator<undefined> {
-  for (const { key } of view.kvWithPrefix(historyPrefix).value) {
+  for (const { key, modifyIndex } of view.kvWithPrefix(historyPrefix).value) {
+    if (parsed.get(key)?.index === modifyIndex) continue
     const pair = view.kv(key).value
     if (pair === undefined || parsed.get(key)?.index === pair.modifyIndex) continue
     parsed.set(key, { index: pair.modifyIndex, deployment: parseEntry(key, pair.value) })
