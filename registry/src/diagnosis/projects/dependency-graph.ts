@@ -1,8 +1,8 @@
 /** Finds indirect dependencies. Sets of services are bits, because a project can have 1,000 services with 64 dependencies each. */
 
 interface Dependencies {
-  /** In breadth-first order. Includes the service itself if the service is part of a cycle. */
-  nearestFirst: number[]
+  /** In breadth-first order. Includes the service itself if the service is part of a cycle. Each read searches the graph. */
+  readonly nearestFirst: number[]
   has(position: number): boolean
 }
 
@@ -14,22 +14,41 @@ export function dependencyFinder(direct: readonly (readonly number[])[]): (start
     for (const at of positions) row[at >> 5] = (row[at >> 5] as number) | bitOf(at)
     return row
   })
-  return (start) => search(start, rows, new Int32Array(words))
+  // A known result replaces the service's row, so that later searches need not follow its dependencies.
+  const known = new Map<number, Int32Array>()
+  return (start) => {
+    const { reached, queue } = search(start, rows, known)
+    // The farthest services come first, because the nearer services can then use their results.
+    for (const each of queue.reverse()) known.set(each, search(each, rows, known).reached)
+    return {
+      has: (at) => ((reached[at >> 5] as number) & bitOf(at)) !== 0,
+      get nearestFirst(): number[] {
+        return search(start, rows).queue.slice(1)
+      },
+    }
+  }
 }
 
 const bitOf = (position: number): number => 1 << (position & 31)
 
-function search(start: number, rows: readonly Int32Array[], reached: Int32Array): Dependencies {
+function search(
+  start: number,
+  rows: readonly Int32Array[],
+  known?: ReadonlyMap<number, Int32Array>,
+): { reached: Int32Array; queue: number[] } {
+  const reached = new Int32Array((rows[start] as Int32Array).length)
   const queue = [start]
   for (const each of queue) {
-    const row = rows[each] as Int32Array
+    const result = known?.get(each)
+    const row = result ?? (rows[each] as Int32Array)
     for (let word = 0; word < row.length; word++) {
       let added = (row[word] as number) & ~(reached[word] as number)
       if (added === 0) continue
       reached[word] = (reached[word] as number) | added
+      if (result !== undefined) continue
       // Takes the lowest bit first.
       for (; added !== 0; added &= added - 1) queue.push(word * 32 + 31 - Math.clz32(added & -added))
     }
   }
-  return { nearestFirst: queue.slice(1), has: (at) => ((reached[at >> 5] as number) & bitOf(at)) !== 0 }
+  return { reached, queue }
 }

@@ -36,8 +36,7 @@ export function withFaults(services: ProjectService[], hasRunningMove = false): 
     service.fault =
       hasRunningMove && hasCopies ? { kind: 'moving', tone: 'warn', containers } : faultOf(service, others)
   }
-  const causes = possibleCauses(services)
-  for (const [service, found] of causes) service.cause = found.find((each) => !causes.get(each)?.length)
+  if (services.some(mayFollow)) setCauses(services)
   return services
 }
 
@@ -101,20 +100,23 @@ const mayFollow = ({ fault }: ProjectService): boolean =>
     (each) => ['unhealthy', 'looping', 'crashed', 'stalled'].includes(each.condition) || isRecovering(each),
   ) === true
 
-/** For each service that may follow others, the dependencies that are down, and are not down because of this service. */
-function possibleCauses(services: readonly ProjectService[]): Map<ProjectService, ProjectService[]> {
-  if (!services.some(mayFollow)) return new Map()
+/** The cause of a fault is the nearest dependency that is down, neither because of this service nor because of another. */
+function setCauses(services: readonly ProjectService[]): void {
   const positions = new Map(services.map(({ name }, at) => [name, at]))
-  const direct = services.map(({ dependencies }) => dependencies.flatMap((name) => positions.get(name) ?? []))
+  const direct = services.map(({ dependencies }) =>
+    dependencies.map((name) => positions.get(name)).filter((at) => at !== undefined),
+  )
   const allDependencies = dependencyFinder(direct)
   const reached = services.map((service, at) => (mayFollow(service) ? allDependencies(at) : undefined))
   const areOut = services.map(isOut)
-  return new Map(
-    services.map((service, at) => {
-      const causes = reached[at]?.nearestFirst.filter((each) => each !== at && areOut[each] && !reached[each]?.has(at))
-      return [service, causes?.map((each) => services[each] as ProjectService) ?? []]
-    }),
-  )
+  const explains = (dependency: number, at: number): boolean =>
+    dependency !== at && areOut[dependency] === true && !reached[dependency]?.has(at)
+  const follows = reached.map((found, at) => found && services.some((_, each) => found.has(each) && explains(each, at)))
+  for (const [at, service] of services.entries()) {
+    if (!follows[at]) continue
+    const cause = reached[at]?.nearestFirst.find((each) => !follows[each] && explains(each, at))
+    if (cause !== undefined) service.cause = services[cause]
+  }
 }
 
 function isOut({ fault, containers, isJob }: ProjectService): boolean {
