@@ -9,7 +9,7 @@ import { parseDuration } from '../formats/duration.ts'
 import type { Index, Millis, Node } from '../model.ts'
 import type { Indexed, StoreView, Topic } from '../store/view.ts'
 import type { EndpointCall } from './endpoint.ts'
-import { filterOf } from './json/filter.ts'
+import { validateFilter } from './json/filter.ts'
 import type { FilterSchema } from './json/filter-selector.ts'
 import { ClientDisconnected } from './request.ts'
 
@@ -147,7 +147,7 @@ export async function readStore<T>(
   try {
     expectLocalDatacenter(call)
     const fresh = await freshView(api, read)
-    if (storeRead.filterSchema !== undefined) filterOf(call.query, storeRead.filterSchema)
+    if (storeRead.filterSchema !== undefined) validateFilter(call, storeRead.filterSchema)
     if (read.index === 0) {
       const found = storeRead.read(fresh.view)
       return { ...found, headers: { ...indexHeaders(found.index, fresh, read), ...leftOutHeader(found) } }

@@ -105,11 +105,14 @@ describe('intentions', () => {
 describe('a regular expression in a filter', () => {
   afterEach(() => mock.restoreAll())
 
-  it('is compiled once to validate the request, and once to select the rows', async () => {
+  it('is compiled once for each request', async () => {
     const { RE2JS, RE2Set } = createRequire(import.meta.url)('re2js')
     const parsers = [mock.method(RE2JS, 'compile'), mock.method(RE2Set.prototype, 'add')]
-    await agent().ok('GET', `/v1/catalog/nodes?filter=${encodeURIComponent('Node matches "^web"')}`)
-    assert.equal(parsers.flatMap((parser) => parser.mock.calls).length, 2)
+    const { ok } = agent()
+    for (const count of [1, 2]) {
+      await ok('GET', `/v1/catalog/nodes?filter=${encodeURIComponent('Node matches "^web"')}`)
+      assert.equal(parsers.flatMap((parser) => parser.mock.calls).length, count)
+    }
   })
 })
 

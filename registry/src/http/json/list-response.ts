@@ -52,7 +52,7 @@ export async function listResponse<Row, Json>(
 export async function selectRows<Row>(call: EndpointCall, list: ListSource<Row>): Promise<Iterable<Row>> {
   const { rows, matches, order, toJson, filterSchema } = list
   try {
-    const keep = filterSchema && filterOf(call.query, filterSchema)
+    const keep = filterSchema && filterOf(call, filterSchema)
     if (matches === undefined && order === undefined && keep === undefined) return rows
     const is = (row: Row) => (matches === undefined || matches(row)) && (keep === undefined || keep(toJson(row)))
     const all: Row[] = []

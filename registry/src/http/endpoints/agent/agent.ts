@@ -178,7 +178,7 @@ async function members(call: EndpointCall): Promise<HttpResponse<MemberShape[]>>
   }
   // As in Consul 1.8, `?wan` without a value selects the LAN.
   const pool = query.get('wan') ? 'wan' : 'lan'
-  const keep = filterOf(query, memberSchema)
+  const keep = filterOf(call, memberSchema)
   const all = api.members(pool).map(consulMember)
   // This agent is a member itself: without any, the token may read none.
   const headers = pool === 'lan' && all.length === 0 ? leftOutHeader({ leftOut: true }) : {}
@@ -186,7 +186,7 @@ async function members(call: EndpointCall): Promise<HttpResponse<MemberShape[]>>
 }
 
 async function services(call: EndpointCall): Promise<HttpResponse<Record<string, AgentServiceShape>>> {
-  const keep = filterOf(call.query, serviceSchema)
+  const keep = filterOf(call, serviceSchema)
   const all = sortedServices(call.api).map((each) => agentService(each, call.api.identity.datacenter))
   const kept = await filteredRows(call, all, keep)
   return json(call, Object.fromEntries(kept.map((each) => [each.ID, each])), hiddenRowsHeader(call, 'services', all))
@@ -196,7 +196,7 @@ async function checks(call: EndpointCall): Promise<HttpResponse<Record<string, C
   const { api } = call
   let keep: ReturnType<typeof filterOf>
   try {
-    keep = filterOf(call.query, checkSchema)
+    keep = filterOf(call, checkSchema)
   } catch (error) {
     // On this path alone, Consul leaves out the prefix of the message.
     throw new Refused((error as Error).message.replace(/^Failed to create boolean expression evaluator: /, ''))

@@ -65,7 +65,7 @@ interface NodeDetails {
 async function services(call: EndpointCall): Promise<HttpResponse> {
   const { value: catalog, headers } = await readCatalog(call, checkServiceNodeSchema)
   const known = call.once(summaryCache)
-  const keep = filterOf(call.query, checkServiceNodeSchema)
+  const keep = filterOf(call, checkServiceNodeSchema)
   function* summarySteps(): Generator<Summary[]> {
     for (const instances of catalog.everyInstance()) {
       const kept: Instance[] = []
