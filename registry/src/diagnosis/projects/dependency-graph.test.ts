@@ -15,7 +15,14 @@ describe('indirect dependencies', () => {
           const expected = new Set(sorted[start])
           for (const each of expected) for (const next of sorted[each] ?? []) expected.add(next)
           const found = find(start)
-          assert.deepEqual(found.nearestFirst, [...expected])
+          const visited: number[] = []
+          found.nearest((each) => {
+            visited.push(each)
+            return false
+          })
+          assert.deepEqual(visited, [...expected])
+          const isEven = (each: number) => each % 2 === 0
+          assert.equal(found.nearest(isEven), visited.find(isEven))
           assert.deepEqual(new Set([...direct.keys()].filter(found.has)), expected)
         }
       }),

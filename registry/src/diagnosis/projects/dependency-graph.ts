@@ -1,8 +1,8 @@
 /** Finds indirect dependencies. Sets of services are bits, because a project can have 1,000 services with 64 dependencies each. */
 
 interface Dependencies {
-  /** In breadth-first order. Includes the service itself if the service is part of a cycle. Each read searches the graph. */
-  readonly nearestFirst: number[]
+  /** The first match in breadth-first order. A service in a cycle is among its own dependencies. */
+  nearest(matches: (position: number) => boolean): number | undefined
   has(position: number): boolean
 }
 
@@ -17,14 +17,12 @@ export function dependencyFinder(direct: readonly (readonly number[])[]): (start
   // A known result replaces the service's row, so that later searches need not follow its dependencies.
   const known = new Map<number, Int32Array>()
   return (start) => {
-    const { reached, queue } = search(start, rows, known)
+    const { reached, queue } = search(start, rows, { known })
     // The farthest services come first, because the nearer services can then use their results.
-    for (const each of queue.reverse()) known.set(each, search(each, rows, known).reached)
+    for (const each of queue.reverse()) known.set(each, search(each, rows, { known }).reached)
     return {
       has: (at) => ((reached[at >> 5] as number) & bitOf(at)) !== 0,
-      get nearestFirst(): number[] {
-        return search(start, rows).queue.slice(1)
-      },
+      nearest: (matches) => search(start, rows, { matches }).match,
     }
   }
 }
@@ -34,8 +32,8 @@ const bitOf = (position: number): number => 1 << (position & 31)
 function search(
   start: number,
   rows: readonly Int32Array[],
-  known?: ReadonlyMap<number, Int32Array>,
-): { reached: Int32Array; queue: number[] } {
+  { known, matches }: { known?: ReadonlyMap<number, Int32Array>; matches?: (position: number) => boolean },
+): { reached: Int32Array; queue: number[]; match?: number } {
   const reached = new Int32Array((rows[start] as Int32Array).length)
   const queue = [start]
   for (const each of queue) {
@@ -47,7 +45,11 @@ function search(
       reached[word] = (reached[word] as number) | added
       if (result !== undefined) continue
       // Takes the lowest bit first.
-      for (; added !== 0; added &= added - 1) queue.push(word * 32 + 31 - Math.clz32(added & -added))
+      for (; added !== 0; added &= added - 1) {
+        const next = word * 32 + 31 - Math.clz32(added & -added)
+        if (matches?.(next)) return { reached, queue, match: next }
+        queue.push(next)
+      }
     }
   }
   return { reached, queue }

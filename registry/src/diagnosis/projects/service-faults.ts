@@ -111,10 +111,16 @@ function setCauses(services: readonly ProjectService[]): void {
   const areOut = services.map(isOut)
   const explains = (dependency: number, at: number): boolean =>
     dependency !== at && areOut[dependency] === true && !reached[dependency]?.has(at)
-  const follows = reached.map((found, at) => found && services.some((_, each) => found.has(each) && explains(each, at)))
+  const follows: boolean[] = []
+  for (const [at, found] of reached.entries()) {
+    // Services in one cycle have the same dependencies, so the result for an earlier service of the cycle applies.
+    const decides = (each: number): boolean => explains(each, at) || (each < at && reached[each]?.has(at) === true)
+    const first = found === undefined ? -1 : services.findIndex((_, each) => found.has(each) && decides(each))
+    follows.push(first !== -1 && (explains(first, at) || follows[first] === true))
+  }
   for (const [at, service] of services.entries()) {
     if (!follows[at]) continue
-    const cause = reached[at]?.nearestFirst.find((each) => !follows[each] && explains(each, at))
+    const cause = reached[at]?.nearest((each) => !follows[each] && explains(each, at))
     if (cause !== undefined) service.cause = services[cause]
   }
 }
