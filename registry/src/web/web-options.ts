@@ -30,6 +30,8 @@ export interface WebServices extends OwnFacts {
   /** Address of a dashboard for a service, with `{{Service.Name}}` and `{{Datacenter}}` in it. */
   dashboard?: string | undefined
   dns: WebDns
+  /** Waits for a turn of the event loop. */
+  turn?: () => Promise<void>
 }
 
 export interface WebOptions extends WebServices {

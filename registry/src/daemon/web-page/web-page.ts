@@ -72,6 +72,7 @@ async function ownPage(
     hostNames: [...ownNames(config), ...web.hostNames],
     dashboard: web.dashboard,
     dns: pageDns(config, agent, io, closers),
+    turn: io.turn,
     assets: webAssets(log),
     gzip: gzipped,
     isStopping: () => agent.isStopping,

@@ -36,6 +36,9 @@ async function project({ api, view, name, query, services }: PageContext): Promi
     clusterProblems(state, new ChangeTimes(view), services.clock.wall()),
   )
   const names = state.projects.map((each) => each.name)
+  // Lets DNS queries through: for a large project, the state and the rest of the page each take hundreds of milliseconds.
+  // The first turn can end before the event loop reads its sockets again.
+  if (found !== undefined) await services.turn?.().then(services.turn)
   const history = projectHistory(
     view.deployments().filter(({ deployment }) => deployment.Project === name.toLowerCase()),
   )
