@@ -170,6 +170,26 @@ describe('blocking queries', () => {
     })
   }
 
+  it('each apply their own filter', async () => {
+    const node = new SingleNode()
+    const register = (Node: string) =>
+      node.request('PUT', '/v1/catalog/register', JSON.stringify({ Node, Address: '10.0.0.1' }))
+    // Each registration ends one query. The first query to end is neither the oldest nor the newest.
+    const order = ['b', 'a', 'c']
+    const polls = ['a', 'b', 'c'].map((name) => ({
+      name,
+      ...poll(node, `/v1/catalog/nodes?filter=Node==${name}&stale&index=${node.index + order.indexOf(name)}`),
+    }))
+    for (const name of order) {
+      const { state, answer } = polls.find((each) => each.name === name)!
+      await settle()
+      assert.equal(state.done, false)
+      await register(name)
+      const names = JSON.parse((await answer).text).map(({ Node }: { Node: string }) => Node)
+      assert.deepEqual(names, [name])
+    }
+  })
+
   it('do not all end at the same moment', async () => {
     const node = new SingleNode()
     await put(node, 'a', '1')

@@ -105,7 +105,7 @@ describe('intentions', () => {
 describe('a regular expression in a filter', () => {
   afterEach(() => mock.restoreAll())
 
-  it('is compiled once for each request', async () => {
+  it('is compiled once for a request that overlaps no other', async () => {
     const { RE2JS, RE2Set } = createRequire(import.meta.url)('re2js')
     const parsers = [mock.method(RE2JS, 'compile'), mock.method(RE2Set.prototype, 'add')]
     const { ok } = agent()

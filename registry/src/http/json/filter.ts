@@ -4,7 +4,7 @@ import { parseFilter } from '../../formats/filter-expression.ts'
 import type { EndpointCall } from '../endpoint.ts'
 
 /** Holds only the newest filter: a compiled filter can take megabytes, and thousands of blocking queries can wait. */
-function validatedFilter(): { newest?: { query: URLSearchParams; shape: FilterSchema; filter: RowFilter } } {
+function filterCache(): { newest?: { query: URLSearchParams; shape: FilterSchema; filter: RowFilter } } {
   return {}
 }
 
@@ -14,7 +14,7 @@ function validatedFilter(): { newest?: { query: URLSearchParams; shape: FilterSc
  */
 export function validateFilter(call: EndpointCall, shape: FilterSchema): void {
   const filter = filterOf(call, shape)
-  if (filter !== undefined) call.once(validatedFilter).newest = { query: call.query, shape, filter }
+  if (filter !== undefined) call.once(filterCache).newest = { query: call.query, shape, filter }
 }
 
 /**
@@ -24,7 +24,7 @@ export function validateFilter(call: EndpointCall, shape: FilterSchema): void {
 export function filterOf({ query, once }: EndpointCall, shape: FilterSchema): RowFilter | undefined {
   const expression = query.get('filter')
   if (!expression) return undefined
-  const validated = once(validatedFilter)
+  const validated = once(filterCache)
   const { newest } = validated
   if (newest?.query !== query || newest.shape !== shape) return parseFilter(expression, shape)
   // A filter counts its steps against a limit, so each list needs its own filter.
