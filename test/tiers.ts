@@ -88,7 +88,7 @@ export const testRows: readonly TestRow[] = [
   ['registry/test/processes/{tls,protected-cluster,command-line,backups,stop}', 'ci', 'agents', 20],
   ['registry/test/sim/{agents,durability}', 'ci', 'consensus', 60],
   ['registry/test/sim/agent-{network-peers,suspected-hosts}', 'ci', 'agents'],
-  ['compose/deploy/test/slow/{compose-model,compose-orders,fence,restic}', 'ci', 'deploy', 20],
+  ['compose/deploy/test/slow/{compose-model,compose-orders,fence,network-mounts,restic}', 'ci', 'deploy', 20],
   ['registrator/test/{names,traefik}', 'ci', 'registrator'],
   ['test/packages/{npm-package,release}', 'ci', 'packages', 30],
   ['test/scripts/test-runner', 'ci', 'packages'],

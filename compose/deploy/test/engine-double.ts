@@ -169,7 +169,12 @@ export class EngineDouble {
           200,
           filtered(this.containers, query)
             .filter(({ isRunning }) => isRunning || isSet(query, 'all'))
-            .map((each) => (each === this.#unsaved ? { ...each, State: 'running' } : each)),
+            .map((each) => ({
+              ...each,
+              ...(each === this.#unsaved && { State: 'running' }),
+              // Docker lists no path for a volume that the image declares.
+              Mounts: each.Mounts.map((one) => (/^[0-9a-f]{64}$/.test(one.Name ?? '') ? { ...one, Source: '' } : one)),
+            })),
         ]
       case 'POST /containers/create':
         return this.#nameConflict(query) ?? [201, { Id: this.create(query.get('name') ?? '', body).Id, Warnings: [] }]

@@ -66,6 +66,22 @@ describe('a restore', () => {
     )
   })
 
+  it('stops a container whose only volume its image declares', async () => {
+    await prepare({ db: { ...database(), volumes: [{ type: 'volume', target: '/rows' }] } })
+    await type('restore --yes shop db')
+    assert.deepEqual([bench.contents('host2'), bench.containerOn('host2')!.starts], [['saved'], 2])
+  })
+
+  it('refuses while a container uses the directory through a volume with the option `bind`', async () => {
+    await prepare()
+    const engine = bench.engineOf('host2')
+    const device = `${bench.containerOn('host2')!.Mounts[0]!.Source}/tables`
+    engine.createVolume({ Name: 'view', DriverOpts: { type: 'none', o: 'bind', device } })
+    engine.start(engine.create('report', { Image: 'report', Labels: {}, HostConfig: { Binds: ['view:/view'] } }))
+    assertMentions(await type('restore --yes shop db', 1), 'the container report on host2')
+    assert.deepEqual(bench.contents('host2'), later)
+  })
+
   it('waits until Docker lists the container as stopped', async () => {
     await prepare()
     bench.engineOf('host2').hasSlowDisk = true

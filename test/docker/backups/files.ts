@@ -142,4 +142,24 @@ export function fileTests(cluster: DeployCluster): void {
     assert.equal(inApp(wiki.layout().app as HostName, 'cat /shared/d/b /anonymous/a'), '/shared/a\n/anonymous/a')
     await wiki.compose('down --volumes')
   })
+
+  it('freeze and stop a container whose only volume its image declares', async () => {
+    const store = new Project(cluster, 'store')
+    const inDb = (words: string) => hosts.type('host1', `docker exec store-db-1 sh -ec '${words}'`)
+    const labels = { 'rollcall.backup': '1d', 'rollcall.host': 'host1' }
+    store.write('Dockerfile', 'FROM node:24-bookworm-slim\nVOLUME /rows\n')
+    store.write('compose.yml', { services: { db: { build: '.', init: true, command: 'sleep 1d', labels } } })
+    await store.compose('up -d')
+    inDb('echo orders >/rows/file')
+    await cluster.type('docker rollcall backup now store')
+    const log = hosts.type('host1', 'docker logs rollcall-recovery')
+    inDb('echo damaged >/rows/file')
+    const output = await cluster.type('docker rollcall restore --yes store db 2>&1')
+    const removal = /docker volume rm \S+/.exec(output)?.[0] ?? assert.fail(output)
+    assert.equal(inDb('cat /rows/file'), 'orders')
+    hosts.type('host1', removal)
+    assert.equal(inDb('cat /rows/file'), 'orders')
+    assert.match(log, /backed up store\.db .* with a pause of [1-9]/)
+    await store.compose('down --volumes')
+  })
 }

@@ -48,6 +48,8 @@ export interface ContainerRequest {
 export interface MountPoint {
   Type: string
   Name?: string
+  Driver?: string
+  /** Empty in the list of containers for a volume that the image declares. */
   Source: string
   Destination: string
   RW: boolean

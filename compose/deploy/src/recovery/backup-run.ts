@@ -2,6 +2,7 @@
 
 import { lstatSync } from 'node:fs'
 import type { Millis } from 'registry/model'
+import { MountTable } from '../helper/files/mount-table.ts'
 import { mountListOf } from '../model/backups/mount-list.ts'
 import type { BackupJob } from '../model/backups/recovery-plan.ts'
 import { repositoryNameOf } from '../model/backups/recovery-plan.ts'
@@ -14,7 +15,6 @@ import type { RecoveryContext } from './context.ts'
 import { containersOfService, type DataItem, dataItemsOf, rootOwnerOf, usersOf } from './data-items.ts'
 import { diskUsage } from './programs.ts'
 import type { Repository } from './restic.ts'
-import { foreignEntries } from './staged-copy.ts'
 import { Staging } from './staging.ts'
 
 export interface BackupOutcome {
@@ -31,6 +31,8 @@ export interface BackupOutcome {
 interface Observation {
   items: DataItem[]
   skipped: string[]
+  /** The network mounts inside the items, as paths in this container. The backup leaves them out. */
+  networkMounts: string[]
   /** The running containers that can change the items. */
   writers: ContainerDetails[]
   /** Changes when a container starts or stops, or when an item is replaced. */
@@ -62,14 +64,12 @@ export async function backUp(
   const usable = await attempt(repositories, (repository) => restic.prepare(repository))
   if (usable.length === 0) return outcome
   try {
-    const { items, skipped, pause, facts } = await queues.run('freezer', () => stage(context, job, staging))
+    const staged = await queues.run('freezer', () => stage(context, job, staging))
+    const { items, skipped, networkMounts, pause, facts } = staged
     Object.assign(outcome, { at: facts.at, bytes: sizeOf(facts), pause, skipped })
     const paths = items.map(Staging.pathOf)
     const isLive = job.pauseMax === 0
-    const literal = (path: string): string => path.replace(/[*?[\]\\]/g, '\\$&')
-    const excluded = isLive
-      ? paths.flatMap((path) => foreignEntries.map((name) => `${literal(`${staging.directory}/${path}`)}/${name}`))
-      : []
+    const excluded = isLive ? items.flatMap((item) => staging.excludedPatterns(item, networkMounts)) : []
     if (facts.hasManifests) paths.push(manifestsDirectory)
     const upload = { cwd: staging.directory, paths, excluded, at: facts.at, host, tags: tagsOf(facts), isLive }
     await attempt(usable, (repository) => restic.upload(repository, upload))
@@ -89,13 +89,14 @@ async function stage(
   for (let attempt = 1; ; attempt++) {
     await staging.remove()
     const observation = await observe(context, job)
-    const { items, writers, signature } = observation
+    const { items, writers, networkMounts, signature } = observation
     const sizes: Record<string, number> = {}
-    for (const { name, place } of items) sizes[name] = await diskUsage(context.root + place.path)
+    for (const { name, place } of items) sizes[name] = await diskUsage(context.root + place.path, networkMounts)
     const copy = async (): Promise<{ at: Millis; pause: Millis }> => {
       if (pauseMax > 0)
         return staging.copy(
           items,
+          networkMounts,
           sizes,
           writers.filter(({ State }) => State.Status !== 'paused'),
           pauseMax,
@@ -137,13 +138,21 @@ async function observe(context: RecoveryContext, { project, service }: BackupJob
     )
   const missing = items.find(({ place }) => place.type === 'missing')
   if (missing) throw new Error(`${missing.title} does not exist on ${host}`)
-  const users = await Promise.all(
-    usersOf(context, all, items, { writersOnly: true }).map(({ Id }) => engine.containers.find(Id)),
-  )
-  const present = users.flatMap((each) => each ?? [])
+  const users = await usersOf(context, all, items, { writersOnly: true })
+  const present = (await Promise.all(users.map(({ Id }) => engine.containers.find(Id)))).flatMap((each) => each ?? [])
   const signature = JSON.stringify([
     present.map(({ Id, State }) => [Id, State.Status, State.StartedAt]).sort(),
     items.map(({ place }) => [place.path, `${lstatSync(root + place.path, { bigint: true }).ino}`]),
   ])
-  return { items, skipped, writers: present.filter(({ State }) => /^(running|paused)$/.test(State.Status)), signature }
+  const writers = present.filter(({ State }) => /^(running|paused)$/.test(State.Status))
+  const table = new MountTable(root)
+  const points = items.flatMap(({ place }) => table.networkPointsBelow(place.path))
+  skipped.push(...points.map((point) => `the path ${point} is on a network mount`))
+  return {
+    items,
+    skipped: [...new Set(skipped)],
+    networkMounts: points.map((point) => root + point),
+    writers,
+    signature,
+  }
 }

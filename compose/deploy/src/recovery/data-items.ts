@@ -1,11 +1,12 @@
-/** Finds the data of containers on this host, and the containers that use it. */
+/** Finds the data of containers on this host, and the containers that use it. Touches no network mount. */
 import { posix } from 'node:path'
 import { splitPhase } from 'registry/replacements'
+import { MountTable } from '../helper/files/mount-table.ts'
 import { type Place, placeOf } from '../helper/moves/survey.ts'
 import { isWithin } from '../helper/protocol.ts'
 import type { MountList } from '../model/backups/mount-list.ts'
 import { directoryNameOf } from '../model/backups/snapshots.ts'
-import { deviceOf, isSystemPath, networkFileSystem } from '../model/data-places.ts'
+import { deviceOf, isSystemPath } from '../model/data-places.ts'
 import type { ContainerSummary, InspectedVolume, MountPoint } from '../model/docker-shapes.ts'
 import { composeIdentity } from '../model/labels.ts'
 import { isAnonymousVolume } from '../model/observed-record.ts'
@@ -31,6 +32,7 @@ export async function dataItemsOf(
 ): Promise<{ items: DataItem[]; skipped: string[] }> {
   const found: DataItem[] = []
   const skipped = new Set<string>()
+  const table = new MountTable(root)
   for (const { number, mounts } of containers.toSorted((one, other) => one.number - other.number))
     for (const { Type, Name = '', Source, Destination, RW } of mounts.toSorted(byDestination)) {
       if (!RW || (Type !== 'volume' && Type !== 'bind')) continue
@@ -48,11 +50,15 @@ export async function dataItemsOf(
         if (volume.Options?.type !== 'tmpfs') skipped.add(`${title} is not on this host's disk`)
         continue
       }
-      const place = placeOf(root, path ?? volume?.Mountpoint ?? '')
+      const resolved = table.resolve(path ?? volume?.Mountpoint ?? '')
+      if (table.isOnNetwork(resolved)) {
+        skipped.add(`${title} is on a network mount`)
+        continue
+      }
+      const place = placeOf(root, resolved)
       if (place.type === 'other' || (path !== undefined && [path, place.path].some(isSystemPath))) {
         if (place.type === 'directory') skipped.add(`${title} is a system path`)
-      } else if (networkFileSystem.test(place.fileSystem)) skipped.add(`${title} is on a network mount`)
-      else {
+      } else {
         const isTaken = found.some(({ name }) => name === directoryNameOf(Destination))
         const name = directoryNameOf(Destination, isTaken ? number : 1)
         found.push({
@@ -72,24 +78,34 @@ export async function dataItemsOf(
 const byDestination = (one: MountPoint, other: MountPoint): number => (one.Destination < other.Destination ? -1 : 1)
 
 /** Includes stopped containers. A container that mounts a system path, such as `/`, does not count. */
-export function usersOf(
-  { root }: RecoveryContext,
+export async function usersOf(
+  { root, engine }: RecoveryContext,
   all: readonly ContainerSummary[],
   items: readonly DataItem[],
   { writersOnly = false } = {},
-): ContainerSummary[] {
+): Promise<ContainerSummary[]> {
+  const table = new MountTable(root)
   const paths = items.flatMap(({ place, source }) => [place.path, source])
   const overlaps = (path: string): boolean =>
     paths.some(
       (each) =>
         isWithin(path, each) || (isWithin(each, path) && !isSystemPath(path) && !/\/docker(\/volumes)?$/.test(path)),
     )
-  const isUse = ({ Type, Source, RW }: MountPoint): boolean =>
-    (RW || !writersOnly) &&
-    posix.isAbsolute(Source) &&
-    Source !== '/' &&
-    (overlaps(Source) || (Type === 'bind' && !isSystemPath(Source) && overlaps(placeOf(root, Source).path)))
-  return all.filter(({ Labels, Mounts }) => !Labels['rollcall.helper'] && Mounts?.some(isUse))
+  const leadsToItem = (path: string): boolean =>
+    posix.isAbsolute(path) && path !== '/' && (overlaps(path) || (!isSystemPath(path) && overlaps(table.resolve(path))))
+  const isUse = async ({ Type, Name = '', Driver = 'local', Source }: MountPoint): Promise<boolean> => {
+    if (leadsToItem(Source)) return true
+    // To inspect a volume, Docker may wait for its driver or its server.
+    if (Type !== 'volume' || Driver !== 'local' || (Source !== '' && table.isOnNetwork(Source))) return false
+    const volume = await engine.volumes.find(Name)
+    return volume !== undefined && [volume.Mountpoint ?? '', deviceOf(volume) ?? ''].some(leadsToItem)
+  }
+  const users: ContainerSummary[] = []
+  for (const container of all.filter(({ Labels }) => !Labels['rollcall.helper'])) {
+    const mounts = (container.Mounts ?? []).filter(({ RW }) => RW || !writersOnly)
+    if ((await Promise.all(mounts.map(isUse))).includes(true)) users.push(container)
+  }
+  return users
 }
 
 /** Without one-off containers, and without a successor that has not started. */

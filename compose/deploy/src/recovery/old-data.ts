@@ -71,9 +71,10 @@ export async function retireContainers(
   files.setSwapping(project, true)
   const { items } = await dataItemsOf(context, old.map(mountListOf))
   const others = all.filter((each) => !old.includes(each))
-  const unshared = items.filter(
-    (item) => !sharedWithHost.test(item.place.path) && usersOf(context, others, [item]).length === 0,
-  )
+  const unshared: DataItem[] = []
+  for (const item of items)
+    if (!sharedWithHost.test(item.place.path) && (await usersOf(context, others, [item])).length === 0)
+      unshared.push(item)
   const removals: string[] = []
   for (const item of unshared) {
     const step = await prepareSettingAside(context, item, changeId(project, context.now()))

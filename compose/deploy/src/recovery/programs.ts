@@ -1,9 +1,10 @@
 /** Runs the system's programs. */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { statfsSync } from 'node:fs'
+import { readdirSync, statfsSync } from 'node:fs'
 import { Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
+import { isWithin, toBuffer, toBytes } from '../helper/protocol.ts'
 
 interface ProgramOptions {
   cwd?: string
@@ -66,10 +67,19 @@ export function usableSpace(path: string): number {
   return Math.max(0, bavail * bsize - Math.min(reserveMax, (blocks * bsize) / 20))
 }
 
-/** The space on disk of a file or directory that may be changing. */
-export async function diskUsage(path: string): Promise<number> {
-  const output = await runProgram(['du', '--summarize', '--block-size=1', '--', path]).catch((error) =>
+/** The space on disk of a file or directory that may be changing. @param excluded paths that are neither counted nor touched */
+export async function diskUsage(path: string, excluded: readonly string[]): Promise<number> {
+  const input = partsWithout(toBytes(path), excluded.map(toBytes)).map((part) => toBuffer(`${part}\0`))
+  const du = ['du', '--summarize', '--total', '--block-size=1', '--files0-from=-']
+  const output = await runProgram(du, { input }).catch((error) =>
     error instanceof ProgramFailure && error.output.length > 0 ? error.output : Promise.reject(error),
   )
-  return Number.parseInt(`${output}`, 10)
+  return Number(/(\d+)\ttotal\n$/.exec(`${output}`)?.[1])
+}
+
+/** du touches even the directories that it is told to exclude. Paths are strings of bytes. */
+function partsWithout(path: string, excluded: readonly string[]): string[] {
+  if (excluded.includes(path)) return []
+  if (!excluded.some((each) => isWithin(each, path))) return [path]
+  return readdirSync(toBuffer(path), 'latin1').flatMap((name) => partsWithout(`${path}/${name}`, excluded))
 }

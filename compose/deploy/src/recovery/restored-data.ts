@@ -76,9 +76,8 @@ export class RestoredData {
     const items = downloads.map(({ item }) => item)
     const steps: { setAside(): void; removal: string }[] = []
     try {
-      const user = usersOf(this.#context, await engine.containers.list({}), items).find(({ State }) =>
-        /^(running|paused|restarting)$/.test(State),
-      )
+      const users = await usersOf(this.#context, await engine.containers.list({}), items)
+      const user = users.find(({ State }) => /^(running|paused|restarting)$/.test(State))
       if (user) return { refusal: `the container ${user.Names[0]?.slice(1)} is using the data. Stop the container` }
       if (downloads.length === 0 || !downloads.every(({ moved }) => fs.existsSync(root + stagedPathOf(moved))))
         return { refusal: 'the downloaded backup has vanished' }

@@ -37,13 +37,18 @@ export class StagedCopy {
   readonly #parent: string
   readonly #name: string
   readonly #staging: string
+  readonly #excluded: ReadonlySet<string>
   /** The inode of each directory, by path. */
   #directories = new Map<string, bigint>()
   #links: string[][] = []
   #mark: { wall: Millis; monotonic: Millis } | undefined
 
-  /** @param staging a directory that only this object changes. The copy gets the name of the original */
-  constructor(original: string, staging: string) {
+  /**
+   * @param staging a directory that only this object changes. The copy gets the name of the original
+   * @param excluded paths inside the original that are neither copied nor touched
+   */
+  constructor(original: string, staging: string, excluded: readonly string[] = []) {
+    this.#excluded = new Set(excluded.map(toBytes))
     this.#parent = posix.dirname(original)
     this.#name = toBytes(posix.basename(original))
     this.#staging = staging
@@ -118,7 +123,9 @@ export class StagedCopy {
     }
     pass.directories.set(path, original.ino)
     const entries = this.#unlessVanished(pass, () => fs.readdirSync(toBuffer(this.#originalOf(path)), 'latin1')) ?? []
-    const names = new Set(entries.filter((name) => path !== this.#name || !isForeign(name)))
+    const isExcluded = (name: string): boolean =>
+      (path === this.#name && isForeign(name)) || this.#excluded.has(this.#originalOf(`${path}/${name}`))
+    const names = new Set(entries.filter((name) => !isExcluded(name)))
     for (const name of fs.readdirSync(copy, 'latin1').filter((each) => !names.has(each)))
       await fs.promises.rm(toBuffer(this.#copyOf(`${path}/${name}`)), { recursive: true })
     for (const name of names) {

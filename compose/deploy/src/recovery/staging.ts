@@ -8,13 +8,14 @@ import { formatDuration } from 'registry/duration'
 import type { Millis } from 'registry/model'
 import { removeAcls } from '../helper/moves/archive.ts'
 import { placeOf } from '../helper/moves/survey.ts'
+import { isWithin } from '../helper/protocol.ts'
 import { sizeText } from '../model/data-places.ts'
 import type { ContainerDetails } from '../model/docker-shapes.ts'
 import type { RecoveryContext } from './context.ts'
 import type { DataItem } from './data-items.ts'
 import { PauseTooLong, whileFrozen } from './freezer.ts'
 import { runProgram } from './programs.ts'
-import { StagedCopy } from './staged-copy.ts'
+import { foreignEntries, StagedCopy } from './staged-copy.ts'
 
 const copyPrefix = '.rollcall-backup-'
 /** On other file systems, a write through mmap may leave the ctime unchanged. */
@@ -51,13 +52,26 @@ export class Staging {
     for (const item of items) this.#link(item, this.#context.root + posix.dirname(item.place.path))
   }
 
+  /** What restic must leave out of a linked original. restic compares these patterns before it touches a file. */
+  excludedPatterns(item: DataItem, networkMounts: readonly string[]): string[] {
+    const [original, linked] = [this.#context.root + item.place.path, `${this.directory}/${Staging.pathOf(item)}`]
+    const literal = (path: string): string => path.replace(/[*?[\]\\]/g, '\\$&')
+    const inner = networkMounts.filter((point) => isWithin(point, original))
+    return [
+      ...foreignEntries.map((name) => `${literal(linked)}/${name}`),
+      ...inner.map((point) => literal(linked + point.slice(original.length))),
+    ]
+  }
+
   /**
    * Copies all items as they were at one moment.
+   * @param excluded paths in this container
    * @param writers the running containers that can change the items
    * @returns that moment, and the length of the pause
    */
   async copy(
     items: readonly DataItem[],
+    excluded: readonly string[],
     sizes: Record<string, number>,
     writers: readonly ContainerDetails[],
     limit: Millis,
@@ -65,7 +79,7 @@ export class Staging {
     const { root, now } = this.#context
     const copies = items.map((item) => ({ item, directory: this.#createCopyDirectory(item) }))
     this.#requireSpace(copies, sizes)
-    const all = copies.map(({ item, directory }) => new StagedCopy(root + item.place.path, directory))
+    const all = copies.map(({ item, directory }) => new StagedCopy(root + item.place.path, directory, excluded))
     const early = all.filter((_, at) => {
       const { fileSystem, mountsBelow } = (items[at] as DataItem).place
       return writers.length > 0 && precopyFileSystems.includes(fileSystem) && mountsBelow.length === 0

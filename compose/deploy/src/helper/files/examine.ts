@@ -15,13 +15,24 @@ export function examinePath(root: string, path: string): HostPath {
   return { exists: true, hasData, identity: identityOf(stats) }
 }
 
-/** The kernel would resolve an absolute link from the container's root. `rest` has the parts of the path that do not exist. */
-export function resolveBelow(root: string, path: string): { existing: string; rest: string[] } {
+/**
+ * The kernel would resolve an absolute link from the container's root. `rest` has the parts of the path that do not exist.
+ * @param isUntouched names the paths that count as directories without a look at them
+ */
+export function resolveBelow(
+  root: string,
+  path: string,
+  isUntouched: (path: string) => boolean = () => false,
+): { existing: string; rest: string[] } {
   const parts = path.split('/')
   let resolved = '/'
   let links = 0
   for (let part = parts.shift(); part !== undefined; part = parts.shift()) {
     const next = posix.join(resolved, part)
+    if (isUntouched(next)) {
+      resolved = next
+      continue
+    }
     const stats = statsOf(`${root}${next}`)
     if (stats === undefined || links > linksMax) return { existing: resolved, rest: [part, ...parts.filter(Boolean)] }
     if (stats.isSymbolicLink()) {

@@ -4,7 +4,8 @@ import fs, { type BigIntStats } from 'node:fs'
 import { posix } from 'node:path'
 import { hasEntries, resolveBelow } from '../files/examine.ts'
 import { isSource } from '../files/file-groups.ts'
-import { isWithin, toBuffer, toBytes } from '../protocol.ts'
+import { MountTable } from '../files/mount-table.ts'
+import { toBuffer, toBytes } from '../protocol.ts'
 
 export interface Place {
   /** Without symbolic links. */
@@ -34,29 +35,23 @@ export interface Content {
   digest: string
 }
 
+/** Touches the path, and so waits for the server of a network mount. */
 export function placeOf(root: string, requested: string): Place {
   const { existing, rest } = resolveBelow(root, requested)
   const path = posix.join(existing, ...rest)
   const stats = fs.lstatSync(root + existing)
   const type = rest.length > 0 ? 'missing' : stats.isDirectory() ? 'directory' : stats.isFile() ? 'file' : 'other'
   const { bavail, bsize, files, ffree } = fs.statfsSync(root + existing)
-  const mounts = fs
-    .readFileSync('/proc/self/mountinfo', 'utf8')
-    .split('\n')
-    .map((line) => ({
-      point: (line.split(' ')[4] ?? '\0').replace(/\\(\d{3})/g, (_, code) => String.fromCharCode(Number(`0o${code}`))),
-      fileSystem: / - (\S+)/.exec(line)?.[1] ?? '',
-    }))
-    .sort((a, b) => a.point.length - b.point.length)
-  const mount = mounts.findLast(({ point }) => point === '/' || isWithin(root + path, point))
+  const mounts = new MountTable(root)
+  const { point, fileSystem } = mounts.mountOf(path)
   return {
     path,
     type,
     isEmpty: type === 'missing' || (type === 'directory' && !hasEntries(root + path)),
     existing,
-    mountPoint: mount?.point.slice(root.length) || '/',
-    fileSystem: mount?.fileSystem ?? '',
-    mountsBelow: mounts.flatMap(({ point }) => (point.startsWith(`${root}${path}/`) ? point.slice(root.length) : [])),
+    mountPoint: point,
+    fileSystem,
+    mountsBelow: mounts.pointsBelow(path),
     device: stats.dev,
     freeBytes: bavail * bsize,
     freeInodes: files === 0 ? null : ffree,

@@ -214,6 +214,8 @@ async function usersToStop(
   // A container loses its network when the owner of that network restarts.
   const isAffected = ({ summary, details }: Original): boolean =>
     ids.includes(summary.Id) ||
+    // A host of release 0.7.0 overlooks a volume that the image declares.
+    items.some(({ volume }) => volume !== undefined && summary.Mounts?.some(({ Name }) => Name === volume)) ||
     ids.some((id) => details.HostConfig.NetworkMode === `container:${id}`) ||
     summary.Id in (state.record.restore?.stopped ?? {})
   return originalsInStartOrder(originals.filter((each) => isAffected(each) && !created.includes(each.identity.service)))
