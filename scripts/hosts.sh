@@ -18,6 +18,7 @@
 #
 #   ROLLCALL_HOSTS       name of this set of hosts (default: rollcall); two sets live side by side
 #   ROLLCALL_HOSTS_DIR   where the disks of the hosts are kept (default: /var/tmp/rollcall-hosts)
+#   ROLLCALL_HOSTS_DISKS   own with `up`: each host gets a file system of its own, which `fsfreeze` can stall (default: shared)
 #   ROLLCALL_HOSTS_FAMILY  6 with `up`: hosts with IPv6 addresses alone, fd77::22, fd77::16 and fd77::17 (default: 4)
 #   ROLLCALL_HOSTS_LAYOUT  internet with `up`: a VPS and four hosts behind NAT, as scripts/tools/routers.sh lists them (default: lan).
 #                        `up` then starts host1 and host2, and `start` starts the others
@@ -295,6 +296,17 @@ END
   ln -sf "$newest"/* "$folder/programs"
 }
 
+make_disk() { # HOST
+  ! mountpoint -q "$folder/$1" || return 0
+  truncate -s 20G "$folder/$1.img"
+  mkfs.ext4 -q -F "$folder/$1.img"
+  mkdir -p "$folder/$1"
+  # A test may have configured the host already.
+  mv "$folder/$1" "$folder/$1.settings"
+  mount --mkdir -o loop "$folder/$1.img" "$folder/$1"
+  cp -a "$folder/$1.settings/." "$folder/$1"
+}
+
 up() {
   local install=yes host pids=() pid
   case ${1:-} in
@@ -319,6 +331,7 @@ up() {
       heal "$host"
       continue
     fi
+    [[ ${ROLLCALL_HOSTS_DISKS:-} != own ]] || make_disk "$host"
     (power_off "$host" && boot "$host") &
     pids+=($!)
   done
@@ -335,7 +348,12 @@ remove_namespace() { # NAMESPACE
 
 down() {
   local host
-  for host in "${hosts[@]}"; do power_off "$host"; done
+  for host in "${hosts[@]}"; do
+    # A process that waits for a stalled disk cannot be killed. Without a mount point, fsfreeze would act on this machine's disk.
+    ! mountpoint -q "$folder/$host" || fsfreeze --unfreeze "$folder/$host" 2>/dev/null || true
+    power_off "$host"
+    ! mountpoint -q "$folder/$host" || umount --lazy "$folder/$host"
+  done
   [[ $layout != internet ]] || remove_routers
   remove_namespace "$switch"
   rm -rf --one-file-system "$folder"

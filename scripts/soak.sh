@@ -36,6 +36,7 @@
 #   scripts/soak.sh deploy-speed [ROUNDS [--unchanged]]  `up` of ten services with the plugin over ssh, and on one engine with Docker's ssh:// (default 5; as root)
 #   scripts/soak.sh updates [PROGRAM]  ten updates, broken versions and a drain under load, behind nginx and Traefik 3, or that program (as root)
 #   scripts/soak.sh host-loss [SECONDS [REGEX]]  HTTPS visitors while each host loses power, loses its cable and reboots; failover of a worker and PostgreSQL; then SECONDS of loaded cores (default 600; as root)
+#   scripts/soak.sh healthy-services [SECONDS]  no takeover and no closed fence with a hanging mount, stalled disks, and SECONDS of loaded cores (default 600; as root)
 #   scripts/soak.sh move-speed [MEGABYTES]  PostgreSQL moves while a client writes: its downtime against `tar | ssh` (default 1,000; as root)
 #   scripts/soak.sh backup-speed [MEGABYTES]  PostgreSQL on XFS and ext4: the pause of a backup, and a restore against plain restic (as root)
 #   scripts/soak.sh failover-speed [ROUNDS]  the time from a power cut until a service runs on its standby, against Docker Swarm (as root)
@@ -179,6 +180,11 @@ soak() {
       scripts/hosts.sh install
       BUSY_SECONDS=${count:-600} mocha --reporter spec --fail-zero --grep "${3:-.}" test/docker/host-loss-soak.ts
       ;;
+    healthy-services)
+      scripts/hosts.sh install
+      debian_need yes mkfs.ext4:e2fsprogs nft:nftables
+      BUSY_SECONDS=${count:-600} ROLLCALL_HOSTS_DISKS=own mocha --reporter spec test/docker/healthy-services-soak.ts
+      ;;
     move-speed)
       scripts/hosts.sh install
       node scripts/bench/move.ts --megabytes "${count:-1000}"
@@ -207,7 +213,7 @@ soak() {
       ;;
     all) for each in raft sim agents gossip processes faults properties; do soak "$each"; done ;;
     *)
-      echo "scripts/soak.sh: expected raft, sim, agents, gossip, swarm, fuzz-gossip, fuzz-rpc, fuzz-http, fuzz-dns, dns-saturation, busy-cores, dns-changes, idle, clients, peer, waits, go-library, processes, slow-disk, upgrades, faults, cuts, chaos, network, nat, nat-speed, kernel-relay, real-host, names, projects, differential, sequences, deploy-speed, updates, host-loss, move-speed, backup-speed, failover-speed, five-commands, registrator, explore, seeded, properties or all, received \"$name\"" >&2
+      echo "scripts/soak.sh: expected raft, sim, agents, gossip, swarm, fuzz-gossip, fuzz-rpc, fuzz-http, fuzz-dns, dns-saturation, busy-cores, dns-changes, idle, clients, peer, waits, go-library, processes, slow-disk, upgrades, faults, cuts, chaos, network, nat, nat-speed, kernel-relay, real-host, names, projects, differential, sequences, deploy-speed, updates, host-loss, healthy-services, move-speed, backup-speed, failover-speed, five-commands, registrator, explore, seeded, properties or all, received \"$name\"" >&2
       exit 2
       ;;
   esac

@@ -4,6 +4,7 @@ import { groupsOn, shortTimeout } from './deploy/groups.ts'
 import { dataTests } from './failover/data.ts'
 import { exclusiveTests } from './failover/exclusive.ts'
 import { maintenanceTests } from './failover/maintenance.ts'
+import { neighbourTests } from './failover/neighbours.ts'
 import { patroniTests } from './failover/patroni.ts'
 import { statelessTests } from './failover/stateless.ts'
 
@@ -16,6 +17,7 @@ describe('failover', () => {
   group('of a service without data', statelessTests, shortTimeout)
   group('of an exclusive service', exclusiveTests, shortTimeout)
   group('of a database', dataTests, shortTimeout)
+  group('beside other projects', neighbourTests)
   group('with Patroni', patroniTests)
   group('with routine work', maintenanceTests)
 })
