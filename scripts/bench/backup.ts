@@ -112,8 +112,8 @@ async function measureRestore(database: Database, directory: string): Promise<[p
 }
 
 function peakMegabytes(): number {
-  const pid = `$(docker top rollcall-recovery -o pid,comm | awk '$2 ~ /^(node|MainThread)/ { print $1 }')`
-  return (Number(hosts.type('host2', `awk '/VmHWM/ { print $2 }' /proc/${pid}/status`)) * 1024) / 1e6
+  const files = `$(docker top rollcall-recovery -o pid,comm | awk '$2 ~ /^(node|MainThread)/ { print "/proc/" $1 "/status" }')`
+  return (Number(hosts.type('host2', `awk '/VmHWM/ { sum += $2 } END { print sum }' ${files}`)) * 1024) / 1e6
 }
 
 try {

@@ -162,6 +162,21 @@ describe('layers of the Docker plugin', () => {
     )
   })
 
+  it('keep blocking file calls and the work with data out of the process that sends the heartbeats', () => {
+    const harmless = /^(programs|local-agent|repeat|failover\/.*)\.ts$/
+    const checked = files.filter(({ path }) => /\/recovery\/(failover\/[\w-]+|recovery-process)\.ts$/.test(path))
+    const faults = checked.flatMap(({ path, text }) =>
+      [...text.matchAll(/^import (?!type )[^']*'([^']+)'/gm)].flatMap(([, specifier = '']) => {
+        const [, sibling] = join(dirname(path), specifier).split('/recovery/')
+        const isForbidden = specifier.startsWith('.')
+          ? specifier.includes('/helper/') || (sibling !== undefined && !harmless.test(sibling))
+          : specifier === 'node:fs'
+        return isForbidden ? `${path} imports ${specifier}` : []
+      }),
+    )
+    assert.deepEqual([checked.length > 5, faults], [true, []])
+  })
+
   it('keep the code that runs on hosts apart from the registry and from other engines', () => {
     for (const folder of ['files', 'moves'])
       assertNoImport(`${prefix}helper/${folder}/`, (_from, to) => !/\/src\/(model|helper)\//.test(to))

@@ -15,10 +15,14 @@ import { Channel } from '../src/helper/channel.ts'
 import { HelperClient } from '../src/helper/helper-client.ts'
 import type { Helper } from '../src/helper/helper-container.ts'
 import { HostUnreachable, PluginError } from '../src/model/errors.ts'
-import type { RecoveryContext } from '../src/recovery/context.ts'
+import type { FailoverContext, RecoveryContext } from '../src/recovery/context.ts'
+import { serveControl } from '../src/recovery/control.ts'
+import { FailoverFiles } from '../src/recovery/failover/failover-files.ts'
 import { RecoveryFiles } from '../src/recovery/recovery-files.ts'
 import { RecoveryProcess } from '../src/recovery/recovery-process.ts'
 import { type RecoveryOperations, serveRecovery } from '../src/recovery/serve-recovery.ts'
+import { RecoveryWorker } from '../src/recovery/worker.ts'
+import type { CallWorker } from '../src/recovery/worker-process.ts'
 import type { Resources } from '../src/resources/resources.ts'
 import { composeDouble } from './compose-double.ts'
 import type { ContainerDouble } from './container-double.ts'
@@ -60,7 +64,7 @@ export class BackupBench extends RollingBench {
   readonly restic = new ResticDouble(this.rootOf('targets'))
   /** By host. */
   readonly space: Record<string, number> = {}
-  readonly processes = new Map<string, { process: RecoveryProcess; stop(): void }>()
+  readonly processes = new Map<string, { process: RecoveryProcess; worker: RecoveryWorker; stop(): void }>()
   /** `HOST OPERATION` for each call of a helper. */
   readonly helperCalls: string[] = []
   #interceptHelper: Interceptor = () => undefined
@@ -147,20 +151,30 @@ export class BackupBench extends RollingBench {
   /** Lets the time pass, and runs what is then due on the running hosts. */
   async advance(duration: number): Promise<void> {
     this.time += duration
-    for (const [host, { process }] of this.processes) {
+    for (const [host, { worker }] of this.processes) {
       if (this.engineOf(host).isDown) continue
-      await process.scheduler.serve()
-      await process.followCluster(0).catch(() => {})
-      await process.startDue()
-      await process.report().catch(() => {})
+      await worker.receive()
+      await worker.followCluster(0).catch(() => {})
+      await worker.startDue()
+      await worker.report().catch(() => {})
     }
   }
 
   /** Also stands for a restart after a kill. */
   async startProcess(host: string): Promise<void> {
     this.killProcess(host)
-    const process = new RecoveryProcess(this.contextOf(host), async () => this.agentOf(host))
-    this.processes.set(host, { process, stop: await process.start() })
+    const [context, connect] = [this.contextOf(host), async () => this.agentOf(host)]
+    const worker = new RecoveryWorker(context, connect)
+    const call: CallWorker = async (name, ...args) =>
+      Reflect.apply(worker[name], worker, JSON.parse(JSON.stringify(args)))
+    const process = new RecoveryProcess({ ...context, ...this.failoverPartsOf(host) }, call, connect)
+    await process.start()
+    const server = await serveControl(context.files, process.requests)
+    const stop = () => {
+      server.close()
+      process.failovers.close()
+    }
+    this.processes.set(host, { process, worker, stop })
     const engine = this.engineOf(host)
     engine.start(engine.create(recoveryService, { Image: 'rollcall/network', Labels: {}, HostConfig: {} }))
   }
@@ -185,23 +199,24 @@ export class BackupBench extends RollingBench {
 
   contextOf(host: string): RecoveryContext {
     const root = this.rootOf(host)
+    const files = new RecoveryFiles(root)
     return {
       ...{
         host,
         root,
         address: `10.210.${host.at(-1)}.253`,
         engine: this.engineOf(host).engine(false),
-        files: new RecoveryFiles(root),
+        files,
+        failoverFiles: new FailoverFiles(root, files.directory),
       },
       ...{ restic: this.restic, startRestServer: this.restic.startRestServer, startThawGuard },
       usableSpace: () => this.space[host] ?? 1e12,
       now: () => this.time,
-      ...this.failoverPartsOf(host),
       log: () => {},
     }
   }
 
-  failoverPartsOf(_host: string): Pick<RecoveryContext, 'clock' | 'fences' | 'openHeartbeatLink'> {
+  failoverPartsOf(_host: string): Pick<FailoverContext, 'clock' | 'fences' | 'openHeartbeatLink'> {
     const fences = { check: () => assert.fail(), set: () => assert.fail(), remove: () => assert.fail() }
     return { clock: () => this.time, fences, openHeartbeatLink: () => assert.fail() }
   }
@@ -212,16 +227,19 @@ export class BackupBench extends RollingBench {
     this.#interceptHelper = interceptor
   }
 
+  /** @param beforeStop can delay the stop of the recovery process, as Docker does */
+  helperOn(host: string, beforeStop = async () => {}): HelperClient<RecoveryOperations> {
+    const control = {
+      start: async () => (this.processes.has(host) ? undefined : this.startProcess(host)),
+      stop: () => beforeStop().then(() => this.killProcess(host)),
+      agent: async () => this.agentOf(host),
+    }
+    return new HelperClient(() => helperOf((channel) => serveRecovery(channel, this.contextOf(host), control)))
+  }
+
   override withFiles<T extends Resources>(resources: T): T {
     super.withFiles(resources).openRecovery = ({ name }) => {
-      const control = {
-        start: async () => (this.processes.has(name) ? undefined : this.startProcess(name)),
-        stop: async () => this.killProcess(name),
-        agent: async () => this.agentOf(name),
-      }
-      const client = new HelperClient<RecoveryOperations>(() =>
-        helperOf((channel) => serveRecovery(channel, this.contextOf(name), control)),
-      )
+      const client = this.helperOn(name)
       const call = client.call.bind(client) as (...args: unknown[]) => Promise<never>
       client.call = async (operation, ...args) => {
         this.helperCalls.push(`${name} ${operation}`)

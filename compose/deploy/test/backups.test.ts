@@ -4,6 +4,7 @@ import assert from 'node:assert/strict'
 import fs from 'node:fs'
 import { assertMentions } from '../../../test/mentions.ts'
 import { matchSnapshot } from '../../../test/snapshot.ts'
+import { until } from '../../../test/until.ts'
 import { abandon } from '../src/cli/commands/abandon.ts'
 import { backupTables, plannedBackups } from '../src/cli/commands/backup-table.ts'
 import { drain } from '../src/cli/commands/drain.ts'
@@ -51,6 +52,31 @@ describe('backups', () => {
     await up({ db: database({}) })
     assertMentions(bench.log, 'db gets no more backups')
     assert.deepEqual([[...bench.processes.keys()], await reportedBackups(bench.cluster())], [[], []])
+  })
+
+  it("keep running for a project that arrives while another project's last plan is being removed", async () => {
+    await up()
+    const plan = bench.contextOf('host2').files.plan('shop')!
+    const lock = `:${fs.statSync(stateFile('host2', 'lock')).ino} `
+    const isWaiting = () =>
+      fs
+        .readFileSync('/proc/locks', 'utf8')
+        .match(/->.*/g)
+        ?.some((line) => line.includes(lock))
+    const blog = bench.helperOn('host2')
+    let arrival: Promise<unknown> | undefined
+    const shop = bench.helperOn('host2', async () => {
+      let hasArrived = false
+      const jobs = plan.jobs.map((job) => ({ ...job, project: 'blog' }))
+      arrival = blog.call('applyPlan', 'blog', { jobs, received: [] }, []).finally(() => {
+        hasArrived = true
+      })
+      await until('the other helper has ended or waits', () => hasArrived || isWaiting())
+    })
+    await shop.call('applyPlan', 'shop', { jobs: [], received: [] }, [])
+    await arrival
+    await Promise.all([shop.close(), blog.close()])
+    assert.ok(bench.processes.has('host2'))
   })
 
   it('keep the password and the credentials out of the registry, the log and the reach of other users', async () => {

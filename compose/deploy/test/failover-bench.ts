@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import type { Client } from 'registry/client'
 import { type Ownership, ownershipKey } from 'registry/ownership'
-import type { RecoveryContext } from '../src/recovery/context.ts'
+import type { FailoverContext } from '../src/recovery/context.ts'
 import { BackupBench, type HostName } from './backup-bench.ts'
 
 const tick = 250
@@ -36,11 +36,13 @@ export class FailoverBench extends BackupBench {
         if (elapsed % 1000 === 0) await process.failovers.read().catch(() => {})
         process.failovers.tick()
       }
-      for (const { process } of [...this.processes.values()]) await process.failovers.settled()
+      // A step of one host can make the other host save its role.
+      for (const { process } of [...this.processes.values(), ...this.processes.values()])
+        await process.failovers.settled()
     }
   }
 
-  override failoverPartsOf(host: string): Pick<RecoveryContext, 'clock' | 'fences' | 'openHeartbeatLink'> {
+  override failoverPartsOf(host: string): Pick<FailoverContext, 'clock' | 'fences' | 'openHeartbeatLink'> {
     const address = `10.210.${host.at(-1)}.253`
     const { clock, fences } = super.failoverPartsOf(host)
     const check = async () => {

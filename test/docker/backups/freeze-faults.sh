@@ -4,10 +4,10 @@
 #
 #   freeze-faults.sh CONTAINER FAULT
 #
-#   process     kills the recovery process
+#   process     kills the worker of the recovery process
 #   container   kills the container rollcall-recovery, which Docker then does not restart
-#   hang        stops the recovery process with SIGSTOP, so that only the guard can thaw
-#   both        kills the recovery process and the guard, so that only the next start can thaw
+#   hang        stops the worker with SIGSTOP, so that only the guard can thaw
+#   both        kills the worker and the guard, so that only the next start can thaw
 set -euo pipefail
 export DOCKER_HOST=unix:///run/docker.sock
 pid_of() { docker inspect --format '{{.State.Pid}}' "$1"; }
@@ -17,7 +17,7 @@ path=$(sed -n 's/^[0-9]*:freezer://p' "$cgroups")
 file=/sys/fs/cgroup/freezer$path/freezer.state
 [[ -n $path ]] || file=/sys/fs/cgroup$(sed -n 's/^0:://p' "$cgroups")/cgroup.freeze
 is_thawed() { read -r state <"$file" && [[ $state == THAWED || $state == 0 ]]; }
-recovery=$(docker top rollcall-recovery -o pid,comm | awk '$2 ~ /^(node|MainThread)/ { print $1 }')
+recovery=$(docker top rollcall-recovery -o pid,args | awk '/recovery.mjs work/ { print $1 }')
 
 echo "watching $file"
 while is_thawed; do ((SECONDS < 900)) || exit 1; done

@@ -3,20 +3,37 @@
 import type { Millis } from 'registry/model'
 import type { Engine } from '../engine/engine.ts'
 import type { Helper } from '../helper/helper-container.ts'
+import type { FailoverFiles } from './failover/failover-files.ts'
 import type { Fences } from './failover/fence.ts'
 import type { OpenHeartbeatLink } from './failover/heartbeats.ts'
 import type { RecoveryFiles } from './recovery-files.ts'
 import type { StartRestServer } from './rest-server.ts'
 import type { Restic } from './restic.ts'
 
-export interface RecoveryContext {
+export interface HostContext {
   /** The name of this host in the cluster. */
   host: string
+  engine: Engine
+  failoverFiles: FailoverFiles
+  /** The wall clock. */
+  now(): Millis
+  log(level: 'info' | 'warn' | 'error', message: string): void
+}
+
+/** For the process that sends the heartbeats. Nothing here blocks its thread on a disk. */
+export interface FailoverContext extends HostContext {
+  fences: Fences
+  openHeartbeatLink: OpenHeartbeatLink
+  /** A monotonic clock. */
+  clock(): Millis
+}
+
+/** For the worker and the plugin's helper, which work with the host's data. */
+export interface RecoveryContext extends HostContext {
   /** The address of this container in the private network. */
   address: string
   /** Where the host's root directory is mounted. */
   root: string
-  engine: Engine
   files: RecoveryFiles
   restic: Restic
   startRestServer: StartRestServer
@@ -24,11 +41,4 @@ export interface RecoveryContext {
   startThawGuard(args: readonly string[]): Promise<Helper>
   /** The bytes that may still be written to the file system of a path in this container. */
   usableSpace(path: string): number
-  fences: Fences
-  openHeartbeatLink: OpenHeartbeatLink
-  /** A monotonic clock. */
-  clock(): Millis
-  /** The wall clock. */
-  now(): Millis
-  log(level: 'info' | 'warn' | 'error', message: string): void
 }

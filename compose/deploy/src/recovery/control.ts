@@ -8,8 +8,9 @@ import { Channel, ChannelClosed } from '../helper/channel.ts'
 import { messageOf } from '../model/errors.ts'
 import type { BackupOutcome } from './backup-run.ts'
 import type { RecoveryContext } from './context.ts'
+import type { RecoveryFiles } from './recovery-files.ts'
 
-interface ControlRequests {
+export interface ControlRequests {
   reload(): Promise<void>
   handOver(): Promise<void>
   backUp(name: string): Promise<BackupOutcome>
@@ -17,7 +18,7 @@ interface ControlRequests {
 
 const startTimeout = 60_000
 
-export async function serveControl({ files }: RecoveryContext, requests: ControlRequests): Promise<Server> {
+export async function serveControl(files: RecoveryFiles, requests: ControlRequests): Promise<Server> {
   const server = createServer(async (socket) => {
     const channel = new Channel(
       socket.on('error', () => {}),

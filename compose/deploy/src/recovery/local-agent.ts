@@ -26,3 +26,19 @@ export async function connectToAgent(engine: Engine): Promise<Client> {
   }
   throw failure
 }
+
+export type WithAgent = <T>(work: (client: Client) => Promise<T>) => Promise<T>
+
+/** Connects again after a failure, because the agent may then have another address or token. */
+export function sharingClient(connectClient: () => Promise<Client>): WithAgent {
+  let client: Promise<Client> | undefined
+  return async (work) => {
+    client ??= connectClient()
+    try {
+      return await work(await client)
+    } catch (error) {
+      client = undefined
+      throw error
+    }
+  }
+}

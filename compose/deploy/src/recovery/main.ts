@@ -2,10 +2,11 @@
  * The programs that back up, restore and fail over services (docs/reference/backups.md and failover.md). Only the image rollcall/network includes them.
  * Each needs the host's root directory at /host. SOCKET is the path of Docker's socket on the host.
  *
- *   recovery.mjs run SOCKET      the recovery process
- *   recovery.mjs serve SOCKET    the plugin's helper, on standard input and output
- *   recovery.mjs update SOCKET   gives the container of the recovery process the current image, if the host has plans
- *   recovery.mjs shutdown        passes services to their standbys, because the host is shutting down
+ *   recovery.mjs run SOCKET          the recovery process
+ *   recovery.mjs work SOCKET HOST    its worker
+ *   recovery.mjs serve SOCKET        the plugin's helper, on standard input and output
+ *   recovery.mjs update SOCKET       gives the container of the recovery process the current image, if the host has plans
+ *   recovery.mjs shutdown            passes services to their standbys, because the host is shutting down
  */
 
 import { once } from 'node:events'
@@ -15,86 +16,103 @@ import { print, printError } from 'registrator/print'
 import { oneLine } from 'registry/one-line'
 import { findAgent } from '../engine/agent-container.ts'
 import { Engine } from '../engine/engine.ts'
-import { resolveBelow } from '../helper/files/examine.ts'
 import { createHelper, type Helper, startHelper } from '../helper/helper-container.ts'
 import { standardChannel } from '../helper/standard-channel.ts'
 import { recoveryImage } from '../model/backups/recovery-plan.ts'
 import { messageOf } from '../model/errors.ts'
-import type { RecoveryContext } from './context.ts'
-import { askProcess } from './control.ts'
+import type { HostContext, RecoveryContext } from './context.ts'
+import { askProcess, serveControl } from './control.ts'
+import { FailoverFiles } from './failover/failover-files.ts'
 import { kernelFences } from './failover/fence.ts'
 import { openHeartbeatLink } from './failover/heartbeats.ts'
+import { withHostLock } from './host-lock.ts'
 import { connectToAgent } from './local-agent.ts'
 import { usableSpace } from './programs.ts'
 import { removeRecoveryContainer, startRecoveryContainer } from './recovery-container.ts'
-import { RecoveryFiles } from './recovery-files.ts'
+import { pathBelow, RecoveryFiles } from './recovery-files.ts'
 import { RecoveryProcess } from './recovery-process.ts'
 import { startRestServer } from './rest-server.ts'
 import { ResticProgram } from './restic.ts'
 import { serveRecovery } from './serve-recovery.ts'
+import { RecoveryWorker } from './worker.ts'
+import { serveWorker, startWorker } from './worker-process.ts'
 
 const root = '/host'
 const tickInterval = 250
 
 async function main(): Promise<void> {
-  const [command = '', socket] = process.argv.slice(2)
-  if (command === 'shutdown') return askProcess({ files: new RecoveryFiles(root), host: 'this host' }, 'handOver')
-  if (!['run', 'serve', 'update'].includes(command) || socket === undefined)
+  const [command = '', socket, knownHost] = process.argv.slice(2)
+  const files = new RecoveryFiles(root)
+  if (command === 'shutdown') return askProcess({ files, host: 'this host' }, 'handOver')
+  if (!['run', 'work', 'serve', 'update'].includes(command) || socket === undefined)
     throw new Error(
-      `expected run, serve or update, and the path of Docker's socket; received "${process.argv.slice(2).join(' ')}"`,
+      `expected run, work, serve or update, and the path of Docker's socket; received "${process.argv.slice(2).join(' ')}"`,
     )
   // The container's root directory is read-only.
   process.env.TMPDIR = '/dev/shm'
   // restic sends this signal to the process that a stale lock names.
   process.on('SIGHUP', () => {})
   // The handlers of `exit` end a freeze.
-  let recovery: RecoveryProcess | undefined
-  for (const signal of ['SIGTERM', 'SIGINT'])
-    process.on(signal, () => Promise.resolve(recovery?.failovers.prepareStop()).finally(() => process.exit(0)))
+  let prepareStop = async (): Promise<unknown> => undefined
+  for (const signal of ['SIGTERM', 'SIGINT']) process.on(signal, () => prepareStop().finally(() => process.exit(0)))
+  const common = await hostContextOf(files, socket, knownHost, command === 'run' || command === 'work')
+  const { engine, host } = common
+  const agent = (): ReturnType<typeof connectToAgent> => connectToAgent(engine)
+  const start = (): Promise<void> => startRecoveryContainer(engine, socket)
+  if (command === 'update') return files.projects().length > 0 ? withHostLock(files, start) : undefined
+  if (command === 'work') return serveWorker(new RecoveryWorker(dataContextOf(common, files, true), agent))
+  if (command === 'serve') {
+    const control = { start, agent, stop: () => removeRecoveryContainer(engine) }
+    return serveRecovery(standardChannel(), dataContextOf(common, files, false), control)
+  }
+  const worker = startWorker(['work', socket, host])
+  const context = { ...common, fences: kernelFences, openHeartbeatLink, clock: () => performance.now() }
+  const recovery = new RecoveryProcess(context, worker.call, agent)
+  const { failovers } = recovery
+  let isStopping = false
+  prepareStop = () => {
+    isStopping = true
+    return Promise.all([failovers.prepareStop(), worker.stop()])
+  }
+  await serveControl(files, recovery.requests)
+  setInterval(() => failovers.tick(), tickInterval)
+  const ending = await Promise.race([recovery.run(), worker.ended])
+  // Docker restarts the container, and the standbys wait for that.
+  await failovers.prepareStop()
+  if (!isStopping) throw new Error(`the worker of the recovery process has ended with ${ending}`)
+}
+
+/** @param hasLog false for the helper, whose standard output belongs to the plugin */
+async function hostContextOf(
+  files: RecoveryFiles,
+  socket: string,
+  knownHost: string | undefined,
+  hasLog: boolean,
+): Promise<HostContext> {
+  const path = pathBelow(root, socket)
   const engine = new Engine('Docker', async () => {
-    const connection = connect({ path: root + resolveBelow(root, socket).existing, allowHalfOpen: true })
+    const connection = connect({ path, allowHalfOpen: true })
     await once(connection, 'connect')
     return connection
   })
-  const control = {
-    start: () => startRecoveryContainer(engine, socket, needsFences(context.files)),
-    stop: () => removeRecoveryContainer(engine),
-    agent: () => connectToAgent(engine),
-  }
-  const context = await contextOf(engine, command === 'run')
-  if (command === 'serve') return serveRecovery(standardChannel(), context, control)
-  if (command === 'update') return context.files.projects().length > 0 ? control.start() : undefined
-  recovery = new RecoveryProcess(context, control.agent)
-  // The heartbeats cannot wait until the start has removed a large copy.
-  setInterval(() => recovery.failovers.tick(), tickInterval)
-  await recovery.start()
-  await recovery.run()
-}
-
-/** Only a host with an exclusive service gives the process access to the host's network. */
-function needsFences(files: RecoveryFiles): boolean {
-  const isNeeded = (read: () => boolean | undefined): boolean => {
-    try {
-      return read() === true
-    } catch {
-      return true
-    }
-  }
-  return (
-    files.units('failovers').some((name) => isNeeded(() => files.failoverPlan(name)?.isExclusive)) ||
-    files.units('roles').some((name) => isNeeded(() => files.unitState(name)?.hasFence))
-  )
-}
-
-async function contextOf(engine: Engine, isProcess: boolean): Promise<RecoveryContext> {
-  const files = new RecoveryFiles(root)
   // Compose removes the agent's container for a moment during an upgrade. Docker then restarts this process.
-  const { name: host = '' } = (await findAgent(engine)) ?? {}
+  const host = knownHost ?? (await findAgent(engine))?.name ?? ''
   if (host === '') throw new Error("this host has no container of Rollcall's agent. Run scripts/join.sh")
+  return {
+    host,
+    engine,
+    failoverFiles: new FailoverFiles(root, files.directory),
+    now: Date.now,
+    log: (level, message) =>
+      hasLog && print(`${new Date().toISOString()} [${level.toUpperCase()}] ${oneLine(message)}`),
+  }
+}
+
+function dataContextOf(common: HostContext, files: RecoveryFiles, isWorker: boolean): RecoveryContext {
   const addresses = Object.values(networkInterfaces()).flatMap((each) => each ?? [])
   const address = addresses.find(({ internal, family }) => !internal && family === 'IPv4')?.address ?? '127.0.0.1'
   const startThawGuard = async (args: readonly string[]): Promise<Helper> => {
-    const own = { name: host, address, engine }
+    const own = { name: common.host, address, engine: common.engine }
     const id = await createHelper(own, {
       ...{ name: 'rollcall-thaw', image: recoveryImage, replacesPredecessor: true },
       program: ['bash', '/usr/local/lib/rollcall/thaw', ...args],
@@ -102,14 +120,8 @@ async function contextOf(engine: Engine, isProcess: boolean): Promise<RecoveryCo
     })
     return startHelper(own, id)
   }
-  return {
-    ...{ host, address, root, engine, files, startRestServer, startThawGuard, usableSpace, now: Date.now },
-    ...{ fences: kernelFences, openHeartbeatLink, clock: () => performance.now() },
-    restic: new ResticProgram(isProcess ? { cache: `${files.directory}/cache`, isBackground: true } : {}),
-    // The standard output of the helper belongs to the plugin.
-    log: (level, message) =>
-      isProcess && print(`${new Date().toISOString()} [${level.toUpperCase()}] ${oneLine(message)}`),
-  }
+  const restic = new ResticProgram(isWorker ? { cache: `${files.directory}/cache`, isBackground: true } : {})
+  return { ...common, address, root, files, restic, startRestServer, startThawGuard, usableSpace }
 }
 
 main().then(

@@ -8,8 +8,13 @@ import { fileCapabilities, recoveryImage, recoveryProgram } from '../model/backu
 import { hostNetworkPath } from './failover/fence.ts'
 
 const settingsLabel = 'rollcall.settings'
-/** Leaves a running container with the same image and settings alone. @param socket the path of Docker's socket on the host */
-export async function startRecoveryContainer(engine: Engine, socket: string, needsFences: boolean): Promise<void> {
+
+/**
+ * Leaves a running container with the same image and settings alone. The settings depend on no plan, so that no deployment interrupts the
+ * heartbeats and backups of other projects. Call with the host's lock.
+ * @param socket the path of Docker's socket on the host
+ */
+export async function startRecoveryContainer(engine: Engine, socket: string): Promise<void> {
   const [address, image, present] = await Promise.all([
     recoveryAddress(engine),
     engine.call<{ Id: string }>('GET', `/images/${recoveryImage}/json`),
@@ -23,7 +28,7 @@ export async function startRecoveryContainer(engine: Engine, socket: string, nee
     Env: ['MALLOC_ARENA_MAX=1'],
     HostConfig: {
       // Through the host's root directory, the process also finds Docker's socket after Docker has recreated it.
-      Binds: ['/:/host', ...(needsFences ? [`/proc/1/ns/net:${hostNetworkPath}`] : [])],
+      Binds: ['/:/host', `/proc/1/ns/net:${hostNetworkPath}`],
       NetworkMode: network,
       RestartPolicy: { Name: 'unless-stopped' },
       ReadonlyRootfs: true,
@@ -31,7 +36,7 @@ export async function startRecoveryContainer(engine: Engine, socket: string, nee
       UsernsMode: 'host',
       CgroupnsMode: 'host',
       CapDrop: ['ALL'],
-      CapAdd: ['CHOWN', 'DAC_OVERRIDE', 'FOWNER', 'FSETID', ...fileCapabilities, ...(needsFences ? ['NET_ADMIN'] : [])],
+      CapAdd: ['CHOWN', 'DAC_OVERRIDE', 'FOWNER', 'FSETID', ...fileCapabilities, 'NET_ADMIN'],
       SecurityOpt: ['no-new-privileges', 'label=disable'],
       LogConfig: { Type: 'json-file', Config: { 'max-size': '10m', 'max-file': '3' } },
     },
@@ -42,10 +47,7 @@ export async function startRecoveryContainer(engine: Engine, socket: string, nee
     await removeRecoveryContainer(engine)
     // An image that Compose has built passes the labels of its project on to its containers.
     const Labels = { [settingsLabel]: key, 'com.docker.compose.project': '', 'com.docker.compose.service': '' }
-    await engine.call('POST', `/containers/create?name=${recoveryService}`, { ...request, Labels }).catch((error) => {
-      // The deployment of another project may have been faster.
-      if (error.status !== 409) throw error
-    })
+    await engine.call('POST', `/containers/create?name=${recoveryService}`, { ...request, Labels })
   }
   await engine.containers.start(recoveryService)
 }

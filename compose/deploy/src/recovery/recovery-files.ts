@@ -7,13 +7,15 @@ import * as z from 'zod/mini'
 import { resolveBelow } from '../helper/files/examine.ts'
 import { flushPaths } from '../helper/moves/renames.ts'
 import type { BackupJob, BackupSettings, RecoveryPlan } from '../model/backups/recovery-plan.ts'
-import { recoveryDirectory, repositoriesDirectory, repositoryNameOf } from '../model/backups/recovery-plan.ts'
+import {
+  jsonFileIn,
+  recoveryDirectory,
+  repositoriesDirectory,
+  repositoryNameOf,
+} from '../model/backups/recovery-plan.ts'
 import type { NetworkRequest } from '../model/docker-shapes.ts'
-import type { FailoverPlan } from '../model/failover/failover-plan.ts'
-import { isProjectName } from '../model/host-paths.ts'
 import { union } from '../model/observed-record.ts'
 import { storedFormat, storedJson } from '../model/stored-json.ts'
-import type { UnitState } from './failover/failover-unit.ts'
 
 const text = z.string()
 /** These names become paths. */
@@ -23,9 +25,6 @@ const planSchema = z.object({
   jobs: z.array(z.object({ ...dataSet, interval: z.number().check(z.positive()), pauseMax: z.number() })),
   received: z.array(z.object({ ...dataSet, credential: z.optional(text) })),
 })
-const failoverSchema = z.object({ id: text, project: name, service: name, epoch: z.number(), isExclusive: z.boolean() })
-const roleSchema = z.object({ plan: text, epoch: z.number(), isActive: z.boolean(), swaps: z.number() })
-const redeployAdvice = 'Run "docker rollcall compose restart" for the service.'
 const networksSchema = z.object({ networks: z.array(z.object({ Name: text })) })
 const settingsSchema = z.object({
   version: z.number(),
@@ -34,17 +33,18 @@ const settingsSchema = z.object({
 })
 
 export class RecoveryFiles {
-  /** Paths in this container. */
+  /** A path in this container. */
   readonly directory: string
-  readonly repositories: string
+  readonly #root: string
 
   constructor(root: string) {
-    const below = (path: string): string => {
-      const { existing, rest } = resolveBelow(root, path)
-      return [root + existing.replace(/\/$/, ''), ...rest].join('/')
-    }
-    this.directory = below(recoveryDirectory)
-    this.repositories = below(repositoriesDirectory)
+    this.#root = root
+    this.directory = pathBelow(root, recoveryDirectory)
+  }
+
+  /** A path in this container. Only a host that receives backups needs the disk of this directory. */
+  get repositories(): string {
+    return pathBelow(this.#root, repositoriesDirectory)
   }
 
   get socket(): string {
@@ -62,33 +62,9 @@ export class RecoveryFiles {
   /** The projects with a plan of backups or of a failover. */
   projects(): string[] {
     return union(
-      this.units('plans'),
-      this.units('failovers').map((name) => name.replace(/\..*/, '')),
+      this.#names('plans'),
+      this.#names('failovers').map((name) => name.replace(/\..*/, '')),
     )
-  }
-
-  /** The names of the JSON files in a directory, without their suffix. */
-  units(folder: 'plans' | 'failovers' | 'roles'): string[] {
-    const names = fs.existsSync(`${this.directory}/${folder}`) ? fs.readdirSync(`${this.directory}/${folder}`) : []
-    return names.flatMap((each) => /^(.*)\.json$/.exec(each)?.[1] ?? [])
-  }
-
-  /** @throws Refusal if the file is damaged or has a newer format */
-  failoverPlan(unit: string): FailoverPlan | undefined {
-    return this.#read(fileIn('failovers', unit), failoverSchema, redeployAdvice)
-  }
-
-  saveFailoverPlan(unit: string, plan: FailoverPlan | undefined): void {
-    this.#writeOrRemove(fileIn('failovers', unit), plan)
-  }
-
-  /** @throws Refusal if the file is damaged or has a newer format */
-  unitState(unit: string): UnitState | undefined {
-    return this.#read(fileIn('roles', unit), roleSchema, `Delete the file. ${redeployAdvice}`)
-  }
-
-  saveUnitState(unit: string, state: UnitState | undefined): void {
-    this.#writeOrRemove(fileIn('roles', unit), state)
   }
 
   /** @throws Refusal if the file is damaged or has a newer format */
@@ -126,7 +102,7 @@ export class RecoveryFiles {
   /** The password with which this host uploads to the receiver, and its hash for an htpasswd file. Both change with the epoch. */
   uploadSecret(job: Pick<BackupJob, 'project' | 'service' | 'dataHost' | 'epoch'>): { secret: string; hash: string } {
     const file = `${this.folder()}/upload-key`
-    if (!fs.existsSync(file)) this.writeText('upload-key', randomBytes(32).toString('hex'))
+    if (!fs.existsSync(file)) this.writeText('upload-key', randomBytes(32).toString('hex'), linkUnlessTaken)
     const secret = createHmac('sha256', fs.readFileSync(file))
       .update(`${repositoryNameOf(job)} ${job.epoch}`)
       .digest('hex')
@@ -147,20 +123,26 @@ export class RecoveryFiles {
     this.writeText(path, JSON.stringify({ ...value, format: storedFormat }))
   }
 
-  /** @returns the path in this container */
-  writeText(path: string, content: string): string {
+  /** @param publish gives the complete file its name @returns the path in this container */
+  writeText(path: string, content: string, publish: (from: string, to: string) => void = fs.renameSync): string {
     const file = `${this.directory}/${path}`
     // Several processes write here.
     const temporary = `${file}.${randomBytes(4).toString('hex')}`
     this.folder(dirname(path))
     try {
       fs.writeFileSync(temporary, content, { mode: 0o600, flush: true })
-      fs.renameSync(temporary, file)
+      publish(temporary, file)
     } finally {
       fs.rmSync(temporary, { force: true })
     }
     flushPaths(dirname(file), this.directory, dirname(this.directory))
     return file
+  }
+
+  /** The names of the JSON files in a directory, without their suffix. */
+  #names(folder: string): string[] {
+    const names = fs.existsSync(`${this.directory}/${folder}`) ? fs.readdirSync(`${this.directory}/${folder}`) : []
+    return names.flatMap((each) => /^(.*)\.json$/.exec(each)?.[1] ?? [])
   }
 
   #writeOrRemove(path: string, value: object | undefined): void {
@@ -175,13 +157,23 @@ export class RecoveryFiles {
   }
 }
 
+/** This container's path for a path of the host, which need not exist. */
+export function pathBelow(root: string, path: string): string {
+  const { existing, rest } = resolveBelow(root, path)
+  return [root + existing.replace(/\/$/, ''), ...rest].join('/')
+}
+
 /** The secrets are random and long, so a fast hash is enough. */
 export const htpasswdHash = (secret: string): string => `{SHA}${createHash('sha1').update(secret).digest('base64')}`
 
-const planFile = (project: string): string => fileIn('plans', project)
-const networksFile = (project: string): string => fileIn('networks', project)
+const planFile = (project: string): string => jsonFileIn('plans', project)
+const networksFile = (project: string): string => jsonFileIn('networks', project)
 
-function fileIn(folder: string, name: string): string {
-  if (isProjectName(name)) return `${folder}/${name}.json`
-  throw new Error(`invalid name ${JSON.stringify(name)}`)
+/** The helper of another project may have been faster, and may have given out hashes that depend on its file. */
+function linkUnlessTaken(from: string, to: string): void {
+  try {
+    fs.linkSync(from, to)
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error
+  }
 }

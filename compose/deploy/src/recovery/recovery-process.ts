@@ -1,148 +1,73 @@
-/** The process in the container rollcall-recovery. It runs the schedules and the failover, reports to the agent, and removes replaced containers. */
+/**
+ * The main process in the container rollcall-recovery. It runs the failover, and answers the plugin's helper. Once the heartbeats have begun,
+ * its thread never waits for a disk: all work with data and backups is done by the worker, in another process.
+ */
 
-import { setTimeout as pause } from 'node:timers/promises'
-import { abandonedCheckId } from 'registry/abandoned-hosts'
-import { backupMeta, recoveryService } from 'registry/backup-reports'
-import { type Client, nextIndex } from 'registry/client'
-import type { Millis } from 'registry/model'
-import { replacedPrefix } from 'registry/replaced-containers'
+import type { Client } from 'registry/client'
 import { messageOf } from '../model/errors.ts'
 import { SerialQueues } from '../model/serial-queues.ts'
-import type { RecoveryContext } from './context.ts'
-import { serveControl } from './control.ts'
+import type { FailoverContext } from './context.ts'
+import type { ControlRequests } from './control.ts'
 import { Failovers } from './failover/failovers.ts'
-import { thawLeftovers } from './freezer.ts'
-import { retireContainers } from './old-data.ts'
-import { Scheduler } from './scheduler.ts'
-import { Staging } from './staging.ts'
-
-/** After a boot, scheduled backups wait this long for the cluster to tell whether the data is still current. */
-const clusterTimeout: Millis = 120_000
-const reportInterval: Millis = 20_000
-const watchWait: Millis = 30_000
-const checkId = `service:${recoveryService}`
+import { sharingClient } from './local-agent.ts'
+import { repeat } from './repeat.ts'
+import type { CallWorker } from './worker-process.ts'
 
 export class RecoveryProcess {
-  readonly scheduler: Scheduler
   readonly failovers: Failovers
-  readonly #context: RecoveryContext
-  readonly #connect: () => Promise<Client>
+  readonly #context: FailoverContext
+  readonly #callWorker: CallWorker
   readonly #queues = new SerialQueues()
-  readonly #startedAt: Millis
-  #client: Promise<Client> | undefined
-  #standing: 'unknown' | 'member' | 'abandoned' = 'unknown'
-  #reported = { text: '', at: 0 }
+  readonly #logError = (error: unknown): void => this.#context.log('error', messageOf(error))
 
-  constructor(context: RecoveryContext, connect: () => Promise<Client>) {
+  constructor(context: FailoverContext, callWorker: CallWorker, connect: () => Promise<Client>) {
     this.#context = context
-    this.#connect = connect
-    this.#startedAt = context.now()
+    this.#callWorker = callWorker
     this.failovers = new Failovers(context, {
-      withAgent: (work) => this.#withAgent(work),
-      onRoleChange: () => void this.scheduler.reload().catch((error) => context.log('error', messageOf(error))),
+      callWorker,
+      withAgent: sharingClient(connect),
+      // While the plans are being read, the changes are incomplete.
+      onRoleChange: () => void this.#inTurn(() => this.#reloadBackups().catch(this.#logError)),
     })
-    this.scheduler = new Scheduler(context, (project, plan) => this.failovers.backupsIn(project, plan))
   }
 
-  /** Undoes what a killed process has left, and answers the plugin's helper. @returns a function that stops answering */
-  async start(): Promise<() => void> {
-    const context = this.#context
-    const { scheduler } = this
-    const reload = (): Promise<void> =>
-      this.#queues.run('plans', () => this.failovers.reload().then(() => scheduler.reload()))
-    await this.failovers.reload()
-    await thawLeftovers(context)
-    await Staging.removeAll(context)
-    await reload().catch((error) => context.log('error', messageOf(error)))
+  /** Requests that concern the plans wait until `start` has ended. */
+  get requests(): ControlRequests {
     // A failed report does not fail the request.
-    const reported = <T>(result: Promise<T>): Promise<T> => result.finally(() => this.report().catch(() => {}))
-    const server = await serveControl(context, {
-      reload: () => reported(reload()),
+    const reported = <T>(result: Promise<T>): Promise<T> =>
+      result.finally(() => this.#callWorker('report').catch(() => {}))
+    return {
+      reload: () => reported(this.#inTurn(() => this.failovers.reload().then(() => this.#reloadBackups()))),
       handOver: () => this.failovers.handOver(),
-      backUp: (name) => reported(scheduler.backUpNow(name)),
-    })
-    return () => {
-      server.close()
-      this.failovers.close()
+      backUp: (name) => reported(this.#inTurn(async () => {}).then(() => this.#callWorker('backUp', name))),
     }
   }
 
+  /** Reads the plans, and undoes what a killed process has left. */
+  start(): Promise<void> {
+    return this.#inTurn(async () => {
+      await this.failovers.reload()
+      await this.#callWorker('cleanUp')
+      await this.#reloadBackups().catch(this.#logError)
+    })
+  }
+
   /** Never returns. */
-  async run(): Promise<unknown> {
-    let [index, ownershipIndex] = [0, 0]
+  run(): Promise<unknown> {
+    let index = 0
     return Promise.all([
-      this.scheduler.removeStaleLocks(),
-      this.#repeat('receive backups', 1000, () => this.scheduler.serve()),
-      this.#repeat('start the backups', 5000, async () => void this.startDue()),
-      this.#repeat('report to the agent', 2000, () => this.report()),
-      this.#repeat('follow the owners', 50, async () => {
-        ownershipIndex = await this.failovers.follow(ownershipIndex)
-      }),
-      this.#repeat('look for replaced containers', 500, async () => {
-        index = await this.followCluster(index)
+      this.start().then(() => this.#callWorker('run')),
+      repeat(this.#context, 'follow the owners', 50, async () => {
+        index = await this.failovers.follow(index)
       }),
     ])
   }
 
-  async startDue(): Promise<void> {
-    const isWaiting = this.#standing === 'unknown' && Math.abs(this.#context.now() - this.#startedAt) < clusterTimeout
-    if (!isWaiting && this.#standing !== 'abandoned') await this.scheduler.startDue()
+  #inTurn(work: () => Promise<void>): Promise<void> {
+    return this.#queues.run('plans', work)
   }
 
-  /** The agent may have lost the registration, so each report begins by looking. */
-  report(): Promise<void> {
-    return this.#queues.run('report', async () => {
-      const Meta = backupMeta(this.scheduler.reports())
-      const [text, at] = [JSON.stringify(Meta), performance.now()]
-      if (text === this.#reported.text && at - this.#reported.at < reportInterval) return
-      await this.#withAgent(async ({ agent }) => {
-        const registered = (await agent.services()).value[recoveryService]
-        if (registered === undefined || text !== this.#reported.text)
-          await agent.registerService({
-            Name: recoveryService,
-            Meta,
-            Check: { Name: 'Recovery process', TTL: '3m', Status: 'passing' },
-          })
-        await agent.updateCheck(checkId, 'passing', 'The process is running')
-      })
-      this.#reported = { text, at }
-    })
-  }
-
-  /** Consistent reads, because a returning host has an outdated copy of the keys. @returns the index for the next call */
-  async followCluster(before: number): Promise<number> {
-    const { host } = this.#context
-    const [checks, { value: pairs, index }] = await this.#withAgent(async ({ kv, health }) => {
-      const keys = await kv.list(replacedPrefix, { consistent: true, index: before, wait: watchWait })
-      return [(await health.node(host, { consistent: true })).value, keys] as const
-    })
-    const ids = pairs.map(({ Key }) => Key.slice(replacedPrefix.length))
-    if (ids.length > 0) {
-      // Any token that may deploy can write these keys, so only the projects with a plan on this host count.
-      for (const project of this.#context.files.projects()) await retireContainers(this.#context, project, ids)
-      await this.scheduler.reload()
-    }
-    this.#standing = checks.some(({ CheckID }) => CheckID === abandonedCheckId) ? 'abandoned' : 'member'
-    return nextIndex(before, index)
-  }
-
-  /** After a failure, the agent may have another address or token. */
-  async #withAgent<T>(work: (client: Client) => Promise<T>): Promise<T> {
-    this.#client ??= this.#connect()
-    try {
-      return await work(await this.#client)
-    } catch (error) {
-      this.#client = undefined
-      throw error
-    }
-  }
-
-  /** @param action completes "cannot …" */
-  async #repeat(action: string, interval: Millis, work: () => Promise<unknown>): Promise<never> {
-    for (let last = ''; ; await pause(last === '' ? interval : Math.max(interval, 2000))) {
-      const failure = await work().then(() => '', messageOf)
-      if (failure !== '' && failure !== last) this.#context.log('warn', `cannot ${action}, retrying: ${failure}`)
-      last = failure
-    }
+  #reloadBackups(): Promise<void> {
+    return this.#callWorker('reload', this.failovers.backupChanges())
   }
 }

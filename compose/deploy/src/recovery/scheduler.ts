@@ -3,14 +3,13 @@
 import { existsSync, readdirSync } from 'node:fs'
 import type { BackupReport } from 'registry/backup-reports'
 import type { Millis } from 'registry/model'
-import type { BackupJob, DataSet, ReceivedBackup } from '../model/backups/recovery-plan.ts'
+import type { BackupChange, BackupJob, DataSet, ReceivedBackup } from '../model/backups/recovery-plan.ts'
 import { repositoryNameOf } from '../model/backups/recovery-plan.ts'
 import { protectedEpochs, snapshotOf } from '../model/backups/snapshots.ts'
 import { messageOf } from '../model/errors.ts'
 import { SerialQueues } from '../model/serial-queues.ts'
 import { type BackupOutcome, backUp } from './backup-run.ts'
 import type { RecoveryContext } from './context.ts'
-import type { Failovers } from './failover/failovers.ts'
 import { Receiver } from './receiver.ts'
 import { localRepository, repositoriesOf } from './repositories.ts'
 import type { Repository } from './restic.ts'
@@ -39,7 +38,6 @@ const parallelBackupsMax = 2
 
 export class Scheduler {
   readonly #context: RecoveryContext
-  readonly #corrected: Failovers['backupsIn']
   readonly #history: TaskHistory
   readonly #receiver: Receiver
   readonly #queues = new SerialQueues()
@@ -48,21 +46,24 @@ export class Scheduler {
   #verification: Promise<unknown> | undefined
   #tasks: Task[] = []
   #received: ReceivedBackup[] = []
+  #changes: readonly BackupChange[] = []
 
-  /** @param corrected applies the takeovers to the plan of a project */
-  constructor(context: RecoveryContext, corrected: Failovers['backupsIn']) {
-    this.#corrected = corrected
+  constructor(context: RecoveryContext) {
     this.#context = context
     this.#history = new TaskHistory(context)
     this.#receiver = new Receiver(context)
   }
 
-  /** Reads the plans again. A damaged plan stops only the tasks of its own project. */
-  async reload(): Promise<void> {
+  /** Reads the plans again. A damaged plan stops only the tasks of its own project. @param changes what the takeovers have changed since */
+  async reload(changes = this.#changes): Promise<void> {
     const { files, log } = this.#context
+    this.#changes = changes
     const plans = files.projects().flatMap((project) => {
       try {
-        return this.#corrected(project, files.plan(project) ?? { jobs: [], received: [] })
+        const { jobs = [], received = [] } = files.plan(project) ?? {}
+        const own = changes.filter((each) => each.project === project)
+        const isKept = ({ service }: DataSet): boolean => !own.some((each) => each.service === service)
+        return [{ jobs: jobs.filter(isKept), received: received.filter(isKept) }, ...own]
       } catch (error) {
         log('error', messageOf(error))
         return []

@@ -26,7 +26,7 @@ import { NewerFormat } from '../model/stored-json.ts'
 import type { RecoveryContext } from './context.ts'
 import { askProcess } from './control.ts'
 import { type DataItem, dataItemsOf, usersOf } from './data-items.ts'
-import { grantPermit } from './failover/service-container.ts'
+import { withHostLock } from './host-lock.ts'
 import { retireContainers } from './old-data.ts'
 import { htpasswdHash } from './recovery-files.ts'
 import { furtherRepository, repositoryAt, requireSettings } from './repositories.ts'
@@ -74,7 +74,11 @@ function readable<T>(read: () => T): T | undefined {
 }
 
 function planOperations(context: RecoveryContext, process: ProcessControl) {
-  const { files, restic } = context
+  const { files, failoverFiles, restic } = context
+  const locked =
+    <A extends unknown[]>(operation: (...args: A) => Promise<void>) =>
+    (...args: A): Promise<void> =>
+      withHostLock(files, () => operation(...args))
   const reconcileProcess = async (): Promise<void> => {
     if (files.projects().length > 0) return process.start().then(() => askProcess(context, 'reload'))
     await process.stop()
@@ -84,12 +88,12 @@ function planOperations(context: RecoveryContext, process: ProcessControl) {
   }
   return {
     readSettings: () => readable(() => files.settings()) ?? null,
-    async writeSettings(settings: BackupSettings): Promise<void> {
+    writeSettings: locked(async (settings: BackupSettings) => {
       const present = readable(() => files.settings())
       if (present?.password === settings.password && present.version >= settings.version) return
       files.saveSettings(settings)
       if (files.projects().length > 0) await reconcileProcess()
-    },
+    }),
     /** Opens or creates a small repository, which proves the credentials and the password. @returns the server's keys, for SFTP */
     async testTarget(target: FurtherTarget): Promise<string> {
       const knownHosts = files.writeText('ssh/new-host', '')
@@ -98,7 +102,7 @@ function planOperations(context: RecoveryContext, process: ProcessControl) {
     },
     credentials: (sets: readonly ReceivedBackup[]) => sets.map((set) => files.uploadSecret(set).hash),
     /** @param networks those of the received services, which may exist only on the sender */
-    async applyPlan(project: string, plan: RecoveryPlan, networks: readonly NetworkRequest[]): Promise<void> {
+    applyPlan: locked(async (project: string, plan: RecoveryPlan, networks: readonly NetworkRequest[]) => {
       const former = readable(() => files.plan(project))?.received ?? []
       for (const set of plan.received)
         set.credential ??= former.find(
@@ -108,16 +112,16 @@ function planOperations(context: RecoveryContext, process: ProcessControl) {
       files.savePlan(project, plan)
       files.setSwapping(project, false)
       await reconcileProcess()
-    },
+    }),
     /** @param plan null ends this host's part in the failover of the service */
-    async applyFailover(unit: Pick<FailoverPlan, 'project' | 'service'>, plan: FailoverPlan | null): Promise<void> {
-      files.saveFailoverPlan(unitNameOf(unit), plan ?? undefined)
+    applyFailover: locked(async (unit: Pick<FailoverPlan, 'project' | 'service'>, plan: FailoverPlan | null) => {
+      await failoverFiles.savePlan(unitNameOf(unit), plan ?? undefined)
       // The process removes its fence and its placeholder.
-      if (files.projects().length === 0 && files.units('roles').length > 0)
+      if (files.projects().length === 0 && (await failoverFiles.units()).length > 0)
         await process.start().then(() => askProcess(context, 'reload'))
       await reconcileProcess()
-    },
-    grantPermit: (unit: Pick<FailoverPlan, 'project' | 'service'>) => grantPermit(context, unit),
+    }),
+    grantPermit: (unit: Pick<FailoverPlan, 'project' | 'service'>) => failoverFiles.grantPermit(unit),
     backUp: (set: DataSet) => askProcess(context, 'backUp', repositoryNameOf(set)),
   }
 }

@@ -3,7 +3,7 @@
  * Field names are stored; never rename them. Pure.
  */
 import type { Millis } from 'registry/model'
-import { projectsDirectory } from '../host-paths.ts'
+import { isProjectName, projectsDirectory } from '../host-paths.ts'
 
 export const recoveryDirectory = `${projectsDirectory}/.recovery`
 export const repositoriesDirectory = '/var/lib/rollcall-backups'
@@ -19,6 +19,12 @@ export const recoveryProgram = [
 ]
 /** For device files, file capabilities, and extended attributes in the namespace `trusted`. */
 export const fileCapabilities = ['MKNOD', 'SETFCAP', 'SYS_ADMIN']
+
+/** The path of a project's or a service's file in `recoveryDirectory`. */
+export function jsonFileIn(folder: string, name: string): string {
+  if (isProjectName(name)) return `${folder}/${name}.json`
+  throw new Error(`invalid name ${JSON.stringify(name)}`)
+}
 
 /** The same on all hosts. */
 export interface BackupSettings {
@@ -83,3 +89,6 @@ export type BackupSource =
   | { kind: 'local' }
   | { kind: 'target'; url: string }
   | { kind: 'host'; name: string; url: string; user: string; secret: string; password: string }
+
+/** After a takeover, these replace the service's entries in the plan of its project. Not stored. */
+export type BackupChange = Pick<DataSet, 'project' | 'service'> & Pick<RecoveryPlan, 'jobs' | 'received'>

@@ -5,6 +5,7 @@
 import type { Millis } from 'registry/model'
 import type { BackupJob } from '../backups/recovery-plan.ts'
 import type { ContainerRequest, MountPoint, MountRequest, Volume } from '../docker-shapes.ts'
+import { projectsDirectory } from '../host-paths.ts'
 import type { InjectedFile } from '../revision.ts'
 
 export interface FailoverPlan {
@@ -36,6 +37,8 @@ export interface FailoverData {
 export const unitNameOf = ({ project, service }: Pick<FailoverPlan, 'project' | 'service'>): string =>
   `${project}.${service}`
 
+/** Has the program that each placeholder runs. */
+export const placeholderDirectory = `${projectsDirectory}/.placeholder`
 export const placeholderPrefix = 'rollcall-standby-'
 export const placeholderNameOf = (unit: Pick<FailoverPlan, 'project' | 'service'>): string =>
   placeholderPrefix + unitNameOf(unit)

@@ -1,8 +1,9 @@
-/** The labels that turn failover on. Pure. */
+/** The labels that turn failover on, and what they allow. Pure. */
 import type { Millis } from 'registry/model'
 import { nearestWord } from 'registry/nearest-word'
 import { typedTruth } from 'registry/typed-values'
-import { durationIn } from '../backups/backup-policy.ts'
+import { durationIn, intervalText } from '../backups/backup-policy.ts'
+import type { Snapshot } from '../backups/snapshots.ts'
 import type { Labels } from '../docker-shapes.ts'
 
 export const failoverLabel = 'rollcall.failover'
@@ -48,4 +49,20 @@ export function failoverLabelFaults(key: string, labels: Labels): string[] {
     if (durationIn(value, lossRange) === undefined) return fault('a duration from 1m to 366d, such as 15m')
     return isExclusive(labels) ? [] : `${key}.${label} has no effect without the label ${failoverLabel}: exclusive.`
   })
+}
+
+/**
+ * Why a standby must not start from its newest backup; '' if the standby may.
+ * @param owner the epoch of the owner's backups, and when the owner has stopped writing at the latest, by the wall clock
+ */
+export function backupObstacle(
+  host: string,
+  lossMax: Millis,
+  newest: Pick<Snapshot, 'epoch' | 'at'> | undefined,
+  owner: { epoch: number; writesEnd: Millis },
+): string {
+  if (newest?.epoch !== owner.epoch) return `${host} has not received a backup yet`
+  return owner.writesEnd - newest.at > lossMax
+    ? `The newest backup on ${host} is older than the ${intervalText(lossMax)} that ${lossLabel} allows`
+    : ''
 }

@@ -1,17 +1,17 @@
 /** Runs the slow steps of a `FailoverUnit` side by side. A step is known by its purpose, which completes "cannot …". */
 import type { Millis } from 'registry/model'
 import { messageOf } from '../../model/errors.ts'
-import type { RecoveryContext } from '../context.ts'
+import type { FailoverContext } from '../context.ts'
 
 export class BackgroundSteps {
   /** The error of each step whose last attempt has failed. */
   readonly failures = new Map<string, string>()
-  readonly #context: RecoveryContext
+  readonly #context: FailoverContext
   readonly #unit: string
   readonly #running = new Map<string, Promise<void>>()
   readonly #startedAt = new Map<string, Millis>()
 
-  constructor(context: RecoveryContext, unit: string) {
+  constructor(context: FailoverContext, unit: string) {
     this.#context = context
     this.#unit = unit
   }

@@ -3,43 +3,26 @@ import { randomBytes } from 'node:crypto'
 import { type Client, textOf } from 'registry/client'
 import type { Index, Millis } from 'registry/model'
 import { lossText, type Ownership, ownershipKey, ownershipText, parseOwnership, takeoversMax } from 'registry/ownership'
-import type { BackupJob, ReceivedBackup } from '../../model/backups/recovery-plan.ts'
+import type { BackupChange } from '../../model/backups/recovery-plan.ts'
+import type { Snapshot } from '../../model/backups/snapshots.ts'
 import { type FailoverPlan, fixedAddressesOf, unitNameOf } from '../../model/failover/failover-plan.ts'
-import {
-  type Decision,
-  type Facts,
-  OwnershipMachine,
-  type SavedRole,
-  timing,
-} from '../../model/failover/ownership-machine.ts'
-import type { RecoveryContext } from '../context.ts'
-import { retireContainers } from '../old-data.ts'
+import { backupObstacle } from '../../model/failover/failover-policy.ts'
+import { type Decision, type Facts, OwnershipMachine, timing } from '../../model/failover/ownership-machine.ts'
+import type { FailoverContext } from '../context.ts'
+import type { WithAgent } from '../local-agent.ts'
+import type { CallWorker } from '../worker-process.ts'
 import { BackgroundSteps } from './background-steps.ts'
 import { type HeartbeatLink, signed, verified } from './heartbeats.ts'
 import { isPlaceholderRunning, removePlaceholder, startPlaceholder } from './placeholder.ts'
-import { awaitsPermit, createSuccessor, grantPermit } from './service-container.ts'
-import { StandbyData } from './standby-data.ts'
-
-/** Field names are stored; never rename them. */
-export interface UnitState extends SavedRole {
-  plan: string
-  containerId?: string | undefined
-  /** How often the owner has changed under this plan. */
-  swaps: number
-  /** The time of the backup from which this host's container has started. */
-  backupAt: Millis
-  /** When the other host's last promised time has ended, by the wall clock. Missing while a promise holds. */
-  writesEnd?: Millis | undefined
-  /** The epochs in which a takeover has restored the data, and has created the container. */
-  restoredIn?: number | undefined
-  createdIn?: number | undefined
-  /** Set while the kernel may have a table for the service. */
-  hasFence?: true | undefined
-}
+import { RoleFile, type UnitState } from './role-file.ts'
+import { awaitsPermit, createSuccessor } from './service-container.ts'
 
 export interface UnitServices {
   link: HeartbeatLink
-  withAgent<T>(work: (client: Client) => Promise<T>): Promise<T>
+  withAgent: WithAgent
+  callWorker: CallWorker
+  /** Calls `tick`, unless another plan has replaced this unit. */
+  wake(): void
   /** Called when this host's part in the service's backups has changed. */
   onRoleChange(): void
 }
@@ -47,21 +30,21 @@ export interface UnitServices {
 const requestTimeout: Millis = 3000
 const aliveStatus = 1
 /** How often each step runs at most. */
-const intervals = { inspect: 1000, read: 400, write: 400, fence: 5000, standby: 5000, retry: 5000 }
+const intervals = { inspect: 1000, read: 400, write: 400, save: 1000, fence: 5000, standby: 5000, retry: 5000 }
 /** At a shutdown, Docker stops the service and this process at about the same time. */
 const stopDelay: Millis = 1500
 
 export class FailoverUnit {
   readonly plan: FailoverPlan
   readonly machine: OwnershipMachine
-  readonly #context: RecoveryContext
+  readonly #context: FailoverContext
   readonly #services: UnitServices
   readonly #name: string
   readonly #sender = randomBytes(8).toString('hex')
   readonly #state: UnitState
-  readonly #data: StandbyData | undefined
+  readonly #file: RoleFile
   readonly #steps: BackgroundSteps
-  #savedText = ''
+  #newestBackup: Snapshot | undefined
   #backupRole = ''
   #seenRunningAt: Millis
   #container: Facts['container']
@@ -72,35 +55,25 @@ export class FailoverUnit {
   #hasPeerFailed = false
   #heartbeatAt = -Infinity
 
-  constructor(context: RecoveryContext, services: UnitServices, plan: FailoverPlan) {
-    const { id, epoch, containerId, isExclusive, peer, data } = plan
+  /** @param stored the content of the file with this host's role */
+  constructor(context: FailoverContext, services: UnitServices, plan: FailoverPlan, stored: UnitState | undefined) {
+    const { id, isExclusive, peer, data } = plan
     this.plan = plan
     this.#context = context
     this.#services = services
     this.#name = unitNameOf(plan)
     this.#steps = new BackgroundSteps(context, this.#name)
-    const stored = context.files.unitState(this.#name)
-    // A new standby may still have the container of a former plan.
-    const initial = {
-      plan: id,
-      epoch,
-      containerId: containerId ?? stored?.containerId,
-      isActive: containerId !== undefined,
-      swaps: 0,
-      backupAt: 0,
-    }
-    this.#state =
-      stored?.plan === id ? stored : { ...initial, longPromise: 0, hasLongPromise: false, hasFence: stored?.hasFence }
+    this.#file = new RoleFile(context.failoverFiles, plan, stored)
+    this.#state = this.#file.state
     const pairing = { plan: id, host: context.host, peer: peer?.name ?? '', isExclusive, hasData: data !== undefined }
     this.#seenRunningAt = context.clock()
     this.machine = new OwnershipMachine(pairing, this.#state, context.clock())
-    this.#data = data && new StandbyData(context, data)
     this.#container = this.#state.containerId ? 'running' : 'missing'
   }
 
-  /** After a takeover, these replace the service's entries in the plan of the backups. */
-  get backups(): { jobs: BackupJob[]; received: ReceivedBackup[] } | undefined {
-    const { data, id } = this.plan
+  /** Undefined until the owner has changed. */
+  get backups(): BackupChange | undefined {
+    const { data, id, project, service } = this.plan
     const { swaps, isActive, containerId } = this.#state
     const { current, isOwner } = this.machine
     if (data === undefined || swaps === 0) return undefined
@@ -109,8 +82,10 @@ export class FailoverUnit {
     const epoch = job.epoch + swaps
     const backsUp = isActive && containerId !== undefined && !current?.isStarting
     return {
+      project,
+      service,
       jobs: backsUp ? [{ ...job, epoch, isNew: false, secretEpoch: job.epoch }] : [],
-      received: isOwner ? [] : [{ project: job.project, service: job.service, dataHost: '', epoch, credential }],
+      received: isOwner ? [] : [{ project, service, dataHost: '', epoch, credential }],
     }
   }
 
@@ -138,8 +113,16 @@ export class FailoverUnit {
     const { sender, heartbeat } = message
     const reply = this.machine.answer(heartbeat, now, this.#facts())
     if (reply.isPromise) delete this.#state.writesEnd
-    if (this.#save())
+    this.#noteRole()
+    const send = (): void =>
       this.#services.link.send(peer.address, signed(peer.secret, { sender, reply, epoch: heartbeat.epoch }))
+    if (this.#file.isRoleSaved) send()
+    // The next tick reports a failure.
+    else
+      this.#file
+        .save()
+        .then(send)
+        .catch(() => {})
     return true
   }
 
@@ -149,8 +132,12 @@ export class FailoverUnit {
     const now = this.#context.clock()
     const decision = machine.decide(now, this.#facts())
     const { write, wantsRead, action, keepsPlaceholder } = decision
-    // A full disk must not keep the fence from following the promises.
-    const isSaved = this.#save()
+    this.#noteRole()
+    const { isSaved } = this.#file
+    if (!isSaved || this.#steps.failures.has('save the role'))
+      this.#steps.attempt('save the role', this.#steps.failures.has('save the role') ? intervals.save : 0, () =>
+        this.#file.save().then(this.#services.wake),
+      )
     this.#followFence(decision, now)
     this.#sendHeartbeat(now)
     if (machine.isStopping) return
@@ -182,8 +169,9 @@ export class FailoverUnit {
   }
 
   /** Resolves when no step is running. */
-  settled(): Promise<void> {
-    return this.#steps.settled()
+  async settled(): Promise<void> {
+    await this.#file.settled()
+    await this.#steps.settled()
   }
 
   /** Changes the key, unless another write was faster. */
@@ -208,6 +196,7 @@ export class FailoverUnit {
   #facts(): Facts {
     const { host, now, clock } = this.#context
     const { machine } = this
+    const { data } = this.plan
     const failed = (purpose: string, text: string): string =>
       this.#steps.failures.has(purpose)
         ? `${host} cannot ${text}: ${this.#steps.failures.get(purpose)}`.slice(0, 400)
@@ -215,13 +204,15 @@ export class FailoverUnit {
     const remaining = machine.promisedUntil - clock()
     if (remaining <= 0 && !machine.saved.isActive) this.#state.writesEnd ??= now() + remaining
     const asStandby = (): string =>
+      failed('save the role', 'write to its disk') ||
       failed('prepare', 'prepare the service') ||
       (this.#hasPlaceholder ? '' : `${host} is still preparing`) ||
-      (this.#data?.obstacle(
-        (this.plan.data?.job.epoch ?? 0) + this.#state.swaps,
-        this.#state.writesEnd ?? now() + remaining,
-      ) ??
-        '')
+      (data === undefined
+        ? ''
+        : backupObstacle(host, data.lossMax, this.#newestBackup, {
+            epoch: data.job.epoch + this.#state.swaps,
+            writesEnd: this.#state.writesEnd ?? now() + remaining,
+          }))
     return {
       container: this.#container,
       fencedAt: this.#fence.latest,
@@ -234,21 +225,13 @@ export class FailoverUnit {
     }
   }
 
-  /** @returns whether the disk has the current state */
-  #save(): boolean {
+  /** Takes over what the machine has changed. */
+  #noteRole(): void {
     const { epoch, isActive, longPromise, hasLongPromise } = this.machine.saved
-    const text = JSON.stringify(Object.assign(this.#state, { epoch, isActive, longPromise, hasLongPromise }))
+    Object.assign(this.#state, { epoch, isActive, longPromise, hasLongPromise })
     const role = JSON.stringify(this.backups ?? null)
     if (role !== this.#backupRole) this.#services.onRoleChange()
     this.#backupRole = role
-    try {
-      if (text !== this.#savedText) this.#context.files.saveUnitState(this.#name, this.#state)
-      this.#savedText = text
-      return true
-    } catch (error) {
-      this.#steps.noteFailure('save the role', error)
-      return false
-    }
   }
 
   #sendHeartbeat(now: Millis): void {
@@ -264,7 +247,9 @@ export class FailoverUnit {
   #followFence({ openUntil }: Decision, now: Millis): void {
     const { plan, machine } = this
     const { fences, clock } = this.#context
-    const until = machine.isOwner || this.#container !== 'missing' ? openUntil : Infinity
+    // A new owner opens its fence only when its role is on the disk. Any other renewal needs no disk.
+    const allowed = this.#file.isSavedAsActive ? openUntil : 0
+    const until = machine.isOwner || this.#container !== 'missing' ? allowed : Infinity
     if (until === undefined) return
     if (plan.isExclusive && machine.isOwner && until > now && (until === Infinity || (this.#fence.applied ?? 0) > now))
       this.#steps.attempt('grant the permit', intervals.inspect, () => this.#permit())
@@ -303,7 +288,7 @@ export class FailoverUnit {
   async #permit(): Promise<void> {
     const { engine } = this.#context
     const { containerId } = this.#state
-    grantPermit(this.#context, this.plan)
+    await this.#context.failoverFiles.grantPermit(this.plan)
     const details = containerId && this.#container !== 'missing' ? await engine.containers.find(containerId) : undefined
     if (details && awaitsPermit(details, this.plan)) await engine.containers.start(details.Id)
   }
@@ -334,14 +319,16 @@ export class FailoverUnit {
   }
 
   async #prepare(): Promise<void> {
-    const { container } = this.plan
+    const { container, data } = this.plan
+    const { callWorker } = this.#services
     if (container && !(await isPlaceholderRunning(this.#context, this.plan))) {
+      await callWorker('copyPlaceholderProgram')
       // The plugin suspends the failover before it removes the placeholder, but the watch may not have reported that yet.
       await this.#read()
       if (this.machine.current?.isSuspended) return
       await startPlaceholder(this.#context, this.plan, container.request)
     }
-    await this.#data?.refresh()
+    if (data) this.#newestBackup = await callWorker('newestBackup', data.job)
     this.#hasPlaceholder = true
     this.#steps.failures.delete('start')
   }
@@ -352,7 +339,7 @@ export class FailoverUnit {
   }
 
   async #retire(): Promise<void> {
-    await retireContainers(this.#context, this.plan.project, [this.#state.containerId ?? ''])
+    await this.#services.callWorker('retire', this.plan.project, this.#state.containerId ?? '')
     this.#setContainer(undefined)
   }
 
@@ -367,18 +354,20 @@ export class FailoverUnit {
     if (this.#state.containerId && this.#state.createdIn !== epoch && !isReturn) await this.#retire()
     const { containerId } = this.#state
     let id = containerId && (await engine.containers.find(containerId))?.Id
-    if (plan.isExclusive) grantPermit(this.#context, plan)
+    if (plan.isExclusive) await this.#context.failoverFiles.grantPermit(plan)
     if (id === undefined) {
       this.#hasPlaceholder = false
-      if (this.#data && plan.container && this.#state.restoredIn !== epoch)
-        Object.assign(this.#state, { backupAt: await this.#data.restore(plan.container.request), restoredIn: epoch })
+      if (plan.data && plan.container && this.#state.restoredIn !== epoch) {
+        const backupAt = await this.#services.callWorker('restoreNewest', plan.data, plan.container.request)
+        Object.assign(this.#state, { backupAt, restoredIn: epoch })
+      }
       if (!isCurrent()) return
       id = await createSuccessor(this.#context, plan, epoch)
       this.#state.createdIn = epoch
       this.#setContainer(id)
     }
     try {
-      if (!this.#save()) throw new Error('its disk is full or read-only')
+      await this.#file.save()
       await engine.containers.start(id)
     } catch (error) {
       // Only a service that has never run here may return to the other host.

@@ -4,9 +4,9 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { nextIndex } from 'registry/client'
 import type { Index, Millis } from 'registry/model'
 import { ownershipKey, ownershipPrefix, withSwappedHosts } from 'registry/ownership'
-import type { RecoveryPlan } from '../../model/backups/recovery-plan.ts'
+import type { BackupChange } from '../../model/backups/recovery-plan.ts'
 import { messageOf } from '../../model/errors.ts'
-import type { RecoveryContext } from '../context.ts'
+import type { FailoverContext } from '../context.ts'
 import { FailoverUnit, type UnitServices } from './failover-unit.ts'
 import type { HeartbeatLink } from './heartbeats.ts'
 import { removePlaceholder } from './placeholder.ts'
@@ -17,13 +17,13 @@ const stopTimeout: Millis = 3000
 const handoverTimeout: Millis = 8000
 
 export class Failovers {
-  readonly #context: RecoveryContext
-  readonly #services: Omit<UnitServices, 'link'>
+  readonly #context: FailoverContext
+  readonly #services: Omit<UnitServices, 'link' | 'wake'>
   readonly #units = new Map<string, FailoverUnit>()
   #link: HeartbeatLink | undefined
   #watch: AbortController | undefined
 
-  constructor(context: RecoveryContext, services: Omit<UnitServices, 'link'>) {
+  constructor(context: FailoverContext, services: Omit<UnitServices, 'link' | 'wake'>) {
     this.#context = context
     this.#services = services
   }
@@ -31,25 +31,26 @@ export class Failovers {
   /** Reads the plans again, and removes what a former plan has left. Calls must not overlap. */
   async reload(): Promise<void> {
     const context = this.#context
-    const { files, fences, log } = context
-    const planned = files.units('failovers')
-    for (const name of new Set([...planned, ...files.units('roles'), ...this.#units.keys()])) {
+    const { failoverFiles: files, fences, log } = context
+    for (const name of new Set([...(await files.units()), ...this.#units.keys()])) {
       try {
-        const [plan, present] = [files.failoverPlan(name), this.#units.get(name)]
+        const [plan, present] = [await files.plan(name), this.#units.get(name)]
         if (plan !== undefined && plan.id === present?.plan.id) continue
         this.#units.delete(name)
         await present?.settled()
+        const stored = await files.role(name)
         if (plan !== undefined) {
           this.#link ??= context.openHeartbeatLink((datagram) =>
             [...this.#units.values()].some((unit) => unit.receive(datagram)),
           )
-          this.#units.set(name, new FailoverUnit(context, { ...this.#services, link: this.#link }, plan))
+          const services = { ...this.#services, link: this.#link, wake: () => this.#units.get(name)?.tick() }
+          this.#units.set(name, new FailoverUnit(context, services, plan, stored))
           continue
         }
         const [project = '', ...service] = name.split('.')
         await removePlaceholder(context, { project, service: service.join('.') })
-        if (files.unitState(name)?.hasFence) await fences.remove(name)
-        files.saveUnitState(name, undefined)
+        if (stored?.hasFence) await fences.remove(name)
+        await files.saveRole(name, undefined)
       } catch (error) {
         log('error', `cannot apply the failover plan ${name}: ${messageOf(error)}`)
       }
@@ -91,17 +92,8 @@ export class Failovers {
     return nextIndex(index, result.index)
   }
 
-  /** The plugin's plan of the backups, corrected for the takeovers since. */
-  backupsIn(
-    project: string,
-    { jobs, received }: Pick<RecoveryPlan, 'jobs' | 'received'>,
-  ): Pick<RecoveryPlan, 'jobs' | 'received'> {
-    const changed = [...this.#units.values()].filter(({ plan, backups }) => plan.project === project && backups)
-    const isKept = ({ service }: { service: string }): boolean => !changed.some(({ plan }) => plan.service === service)
-    return {
-      jobs: [...jobs.filter(isKept), ...changed.flatMap(({ backups }) => backups?.jobs ?? [])],
-      received: [...received.filter(isKept), ...changed.flatMap(({ backups }) => backups?.received ?? [])],
-    }
+  backupChanges(): BackupChange[] {
+    return [...this.#units.values()].flatMap(({ backups }) => backups ?? [])
   }
 
   /** Before a shutdown, passes the services that may run twice to their standbys. Resolves when those have started the services. */

@@ -1,0 +1,87 @@
+/** The plans, roles and permits of the failover on one host. Every call is asynchronous, so that a stalled disk holds up no heartbeat. */
+import { randomBytes } from 'node:crypto'
+import fs from 'node:fs/promises'
+import { dirname } from 'node:path'
+import * as z from 'zod/mini'
+import { jsonFileIn, recoveryDirectory } from '../../model/backups/recovery-plan.ts'
+import { type FailoverPlan, permitPathOf } from '../../model/failover/failover-plan.ts'
+import { union } from '../../model/observed-record.ts'
+import { storedFormat, storedJson } from '../../model/stored-json.ts'
+import type { UnitState } from './role-file.ts'
+
+const text = z.string()
+/** These names become paths. */
+const name = text.check(z.regex(/^[\w.-]*$/))
+const planSchema = z.object({ id: text, project: name, service: name, epoch: z.number(), isExclusive: z.boolean() })
+const roleSchema = z.object({ plan: text, epoch: z.number(), isActive: z.boolean(), swaps: z.number() })
+const redeployAdvice = 'Run "docker rollcall compose restart" for the service.'
+
+export class FailoverFiles {
+  readonly #root: string
+  readonly #directory: string
+
+  /** @param root where the host's root directory is mounted @param directory `RecoveryFiles.directory` */
+  constructor(root: string, directory: string) {
+    this.#root = root
+    this.#directory = directory
+  }
+
+  /** The services with a plan or a role. */
+  async units(): Promise<string[]> {
+    const list = async (folder: string): Promise<string[]> =>
+      ((await fs.readdir(`${this.#directory}/${folder}`).catch(unlessMissing)) ?? []).flatMap(
+        (each) => /^(.*)\.json$/.exec(each)?.[1] ?? [],
+      )
+    return union(await list('failovers'), await list('roles'))
+  }
+
+  /** @throws Refusal if the file is damaged or has a newer format */
+  plan(unit: string): Promise<FailoverPlan | undefined> {
+    return this.#read(jsonFileIn('failovers', unit), planSchema, redeployAdvice)
+  }
+
+  savePlan(unit: string, plan: FailoverPlan | undefined): Promise<void> {
+    return this.#writeOrRemove(jsonFileIn('failovers', unit), plan)
+  }
+
+  /** @throws Refusal if the file is damaged or has a newer format */
+  role(unit: string): Promise<UnitState | undefined> {
+    return this.#read(jsonFileIn('roles', unit), roleSchema, `Delete the file. ${redeployAdvice}`)
+  }
+
+  saveRole(unit: string, state: UnitState | undefined): Promise<void> {
+    return this.#writeOrRemove(jsonFileIn('roles', unit), state)
+  }
+
+  async grantPermit(unit: Pick<FailoverPlan, 'project' | 'service'>): Promise<void> {
+    await fs.mkdir(this.#root + permitPathOf(unit), { recursive: true, mode: 0o755 })
+  }
+
+  async #read<T>(path: string, schema: z.ZodMiniType, advice: string): Promise<T | undefined> {
+    const content = await fs.readFile(`${this.#directory}/${path}`, 'utf8').catch(unlessMissing)
+    if (content === undefined) return undefined
+    return storedJson<T>(content, schema, `the file ${recoveryDirectory}/${path}`, advice)
+  }
+
+  async #writeOrRemove(path: string, value: object | undefined): Promise<void> {
+    const file = `${this.#directory}/${path}`
+    if (value === undefined) return fs.rm(file, { force: true })
+    const content = JSON.stringify({ ...value, format: storedFormat })
+    const temporary = `${file}.${randomBytes(4).toString('hex')}`
+    await fs.mkdir(dirname(file), { recursive: true, mode: 0o700 })
+    try {
+      await fs.writeFile(temporary, content, { mode: 0o600, flush: true })
+      await fs.rename(temporary, file)
+    } finally {
+      await fs.rm(temporary, { force: true })
+    }
+    for (const directory of [dirname(file), this.#directory, dirname(this.#directory)]) {
+      const handle = await fs.open(directory)
+      await handle.sync().finally(() => handle.close())
+    }
+  }
+}
+
+function unlessMissing(error: NodeJS.ErrnoException): undefined {
+  if (error.code !== 'ENOENT') throw error
+}

@@ -1,0 +1,88 @@
+/** Keeps this host's state for one service on the disk, and knows how much of that state a restarted process would find. */
+import type { Millis } from 'registry/model'
+import { type FailoverPlan, unitNameOf } from '../../model/failover/failover-plan.ts'
+import type { SavedRole } from '../../model/failover/ownership-machine.ts'
+import { SerialQueues } from '../../model/serial-queues.ts'
+import type { FailoverFiles } from './failover-files.ts'
+
+/** Field names are stored; never rename them. */
+export interface UnitState extends SavedRole {
+  plan: string
+  containerId?: string | undefined
+  /** How often the owner has changed under this plan. */
+  swaps: number
+  /** The time of the backup from which this host's container has started. */
+  backupAt: Millis
+  /** When the other host's last promised time has ended, by the wall clock. Missing while a promise holds. */
+  writesEnd?: Millis | undefined
+  /** The epochs in which a takeover has restored the data, and has created the container. */
+  restoredIn?: number | undefined
+  createdIn?: number | undefined
+  /** Set while the kernel may have a table for the service. */
+  hasFence?: true | undefined
+}
+
+export class RoleFile {
+  /** The caller changes this object. */
+  readonly state: UnitState
+  readonly #files: FailoverFiles
+  readonly #unit: string
+  readonly #writes = new SerialQueues()
+  /** What a restarted process would begin with. Until the first write, that process derives the role from the plan. */
+  #durable: SavedRole
+  /** '' if the content of the file is not known. */
+  #savedText: string
+
+  /** @param stored the content of the file, which may belong to a former plan */
+  constructor(files: FailoverFiles, plan: FailoverPlan, stored: UnitState | undefined) {
+    const { id, epoch, containerId } = plan
+    const initial: UnitState = {
+      plan: id,
+      epoch,
+      // A new standby may still have the container of a former plan.
+      containerId: containerId ?? stored?.containerId,
+      isActive: containerId !== undefined,
+      swaps: 0,
+      backupAt: 0,
+      longPromise: 0,
+      hasLongPromise: false,
+      hasFence: stored?.hasFence,
+    }
+    this.state = stored?.plan === id ? stored : initial
+    this.#files = files
+    this.#unit = unitNameOf(plan)
+    this.#durable = { ...this.state }
+    this.#savedText = this.state === stored ? JSON.stringify(stored) : ''
+  }
+
+  get isSaved(): boolean {
+    return JSON.stringify(this.state) === this.#savedText
+  }
+
+  /** Whether a restarted process would keep each promise that this role makes. The end of a long promise need not be saved for that. */
+  get isRoleSaved(): boolean {
+    return (['epoch', 'isActive', 'longPromise'] as const).every((field) => this.state[field] === this.#durable[field])
+  }
+
+  /** Whether a restarted process would count itself as the owner. */
+  get isSavedAsActive(): boolean {
+    return this.#durable.isActive
+  }
+
+  /** Resolves when the disk has the present state or a later state. */
+  save(): Promise<void> {
+    return this.#writes.run('', async () => {
+      if (this.isSaved) return
+      const state = { ...this.state }
+      this.#savedText = ''
+      await this.#files.saveRole(this.#unit, state)
+      this.#durable = state
+      this.#savedText = JSON.stringify(state)
+    })
+  }
+
+  /** Resolves when no write is pending. */
+  settled(): Promise<void> {
+    return this.#writes.run('', async () => {})
+  }
+}

@@ -1,0 +1,61 @@
+/** The backups from which a standby would start its services. */
+import fs from 'node:fs'
+import { ageText } from 'registry/backup-reports'
+import type { Millis } from 'registry/model'
+import { type BackupJob, repositoryNameOf } from '../model/backups/recovery-plan.ts'
+import { newestFirst, type Snapshot, snapshotOf } from '../model/backups/snapshots.ts'
+import type { ContainerRequest } from '../model/docker-shapes.ts'
+import type { FailoverData } from '../model/failover/failover-plan.ts'
+import { requestedMounts } from '../model/requested-project.ts'
+import type { RecoveryContext } from './context.ts'
+import { dataItemsOf } from './data-items.ts'
+import { localRepository } from './repositories.ts'
+import { RestoredData } from './restored-data.ts'
+
+export class StandbyBackups {
+  readonly #context: RecoveryContext
+  /** By the name of the repository. */
+  readonly #known = new Map<string, { listing: string; newest: Snapshot | undefined }>()
+
+  constructor(context: RecoveryContext) {
+    this.#context = context
+  }
+
+  /** Runs restic only if the repository has other snapshots than before. */
+  async newest(job: BackupJob): Promise<Snapshot | undefined> {
+    const { files, restic } = this.#context
+    const name = repositoryNameOf(job)
+    const directory = `${files.repositories}/${name}/snapshots`
+    const listing = fs.existsSync(directory) ? fs.readdirSync(directory).join() : ''
+    if (listing !== this.#known.get(name)?.listing) {
+      const all = listing === '' ? [] : await restic.list(localRepository(this.#context, job))
+      this.#known.set(name, { listing, newest: all.flatMap((each) => snapshotOf(each) ?? []).sort(newestFirst)[0] })
+    }
+    return this.#known.get(name)?.newest
+  }
+
+  /** Replaces whatever this host has in the container's mounts, and keeps that under another name. @returns the time of the backup */
+  async restore({ job, volumes }: FailoverData, { HostConfig, ...request }: ContainerRequest): Promise<Millis> {
+    const context = this.#context
+    const snapshot = await this.newest(job)
+    if (snapshot === undefined) throw new Error('there is no backup')
+    for (const volume of volumes) await context.engine.volumes.create(volume)
+    const mounts = requestedMounts({ HostConfig, ...request }).map(({ type, source, target, read_only }) => ({
+      ...{ Type: type, Destination: target.replace(/(?<=.)\/+$/, ''), RW: !read_only },
+      ...(type === 'volume' ? { Name: source, Source: '' } : { Source: source }),
+    }))
+    const { items, skipped } = await dataItemsOf(context, [{ number: 1, mounts }])
+    const lacked = skipped[0] ?? items.find(({ name }) => !(name in snapshot.sizes))?.title
+    if (lacked !== undefined)
+      throw new Error(`the backup, which is ${ageText(context.now() - snapshot.at)} old, lacks some data: ${lacked}`)
+    const restored = new RestoredData(context)
+    try {
+      await restored.download(job.project, localRepository(context, job), snapshot, items)
+      const result = await restored.swap(job.project)
+      if ('refusal' in result) throw new Error(result.refusal)
+    } finally {
+      await restored.discard()
+    }
+    return snapshot.at
+  }
+}

@@ -1,0 +1,142 @@
+/**
+ * The part of the recovery process that works with disks, and may wait for them. It runs the schedules, reports to the agent, removes replaced
+ * containers, and handles the data in a takeover. The main process calls its public methods, whose arguments and results travel as JSON.
+ */
+
+import { abandonedCheckId } from 'registry/abandoned-hosts'
+import { backupMeta, recoveryService } from 'registry/backup-reports'
+import { type Client, nextIndex } from 'registry/client'
+import type { Millis } from 'registry/model'
+import { replacedPrefix } from 'registry/replaced-containers'
+import type { BackupChange, BackupJob } from '../model/backups/recovery-plan.ts'
+import type { Snapshot } from '../model/backups/snapshots.ts'
+import type { ContainerRequest } from '../model/docker-shapes.ts'
+import type { FailoverData } from '../model/failover/failover-plan.ts'
+import { SerialQueues } from '../model/serial-queues.ts'
+import type { BackupOutcome } from './backup-run.ts'
+import type { RecoveryContext } from './context.ts'
+import { thawLeftovers } from './freezer.ts'
+import { sharingClient, type WithAgent } from './local-agent.ts'
+import { retireContainers } from './old-data.ts'
+import { copyPlaceholderProgram } from './placeholder-program.ts'
+import { repeat } from './repeat.ts'
+import { Scheduler } from './scheduler.ts'
+import { Staging } from './staging.ts'
+import { StandbyBackups } from './standby-backups.ts'
+
+/** After a boot, scheduled backups wait this long for the cluster to tell whether the data is still current. */
+const clusterTimeout: Millis = 120_000
+const reportInterval: Millis = 20_000
+const watchWait: Millis = 30_000
+const checkId = `service:${recoveryService}`
+
+export class RecoveryWorker {
+  readonly #context: RecoveryContext
+  readonly #scheduler: Scheduler
+  readonly #standby: StandbyBackups
+  readonly #withAgent: WithAgent
+  readonly #queues = new SerialQueues()
+  readonly #startedAt: Millis
+  #standing: 'unknown' | 'member' | 'abandoned' = 'unknown'
+  #reported = { text: '', at: 0 }
+
+  constructor(context: RecoveryContext, connect: () => Promise<Client>) {
+    this.#context = context
+    this.#scheduler = new Scheduler(context)
+    this.#standby = new StandbyBackups(context)
+    this.#withAgent = sharingClient(connect)
+    this.#startedAt = context.now()
+  }
+
+  /** Undoes what a killed process has left. */
+  async cleanUp(): Promise<void> {
+    await thawLeftovers(this.#context)
+    await Staging.removeAll(this.#context)
+  }
+
+  /** Never returns. Call after `cleanUp` and `reload`. */
+  run(): Promise<unknown> {
+    const context = this.#context
+    let index = 0
+    return Promise.all([
+      this.#scheduler.removeStaleLocks(),
+      repeat(context, 'receive backups', 1000, () => this.receive()),
+      repeat(context, 'start the backups', 5000, async () => void this.startDue()),
+      repeat(context, 'report to the agent', 2000, () => this.report()),
+      repeat(context, 'look for replaced containers', 500, async () => {
+        index = await this.followCluster(index)
+      }),
+    ])
+  }
+
+  reload(changes: readonly BackupChange[]): Promise<void> {
+    return this.#scheduler.reload(changes)
+  }
+
+  receive(): Promise<void> {
+    return this.#scheduler.serve()
+  }
+
+  backUp(name: string): Promise<BackupOutcome> {
+    return this.#scheduler.backUpNow(name)
+  }
+
+  newestBackup(job: BackupJob): Promise<Snapshot | undefined> {
+    return this.#standby.newest(job)
+  }
+
+  /** @returns the time of the backup */
+  restoreNewest(data: FailoverData, request: ContainerRequest): Promise<Millis> {
+    return this.#standby.restore(data, request)
+  }
+
+  async retire(project: string, containerId: string): Promise<void> {
+    await retireContainers(this.#context, project, [containerId])
+  }
+
+  copyPlaceholderProgram(): void {
+    copyPlaceholderProgram(this.#context.root)
+  }
+
+  async startDue(): Promise<void> {
+    const isWaiting = this.#standing === 'unknown' && Math.abs(this.#context.now() - this.#startedAt) < clusterTimeout
+    if (!isWaiting && this.#standing !== 'abandoned') await this.#scheduler.startDue()
+  }
+
+  /** The agent may have lost the registration, so each report begins by looking. */
+  report(): Promise<void> {
+    return this.#queues.run('report', async () => {
+      const Meta = backupMeta(this.#scheduler.reports())
+      const [text, at] = [JSON.stringify(Meta), performance.now()]
+      if (text === this.#reported.text && at - this.#reported.at < reportInterval) return
+      await this.#withAgent(async ({ agent }) => {
+        const registered = (await agent.services()).value[recoveryService]
+        if (registered === undefined || text !== this.#reported.text)
+          await agent.registerService({
+            Name: recoveryService,
+            Meta,
+            Check: { Name: 'Recovery process', TTL: '3m', Status: 'passing' },
+          })
+        await agent.updateCheck(checkId, 'passing', 'The process is running')
+      })
+      this.#reported = { text, at }
+    })
+  }
+
+  /** Consistent reads, because a returning host has an outdated copy of the keys. @returns the index for the next call */
+  async followCluster(before: number): Promise<number> {
+    const { host } = this.#context
+    const [checks, { value: pairs, index }] = await this.#withAgent(async ({ kv, health }) => {
+      const keys = await kv.list(replacedPrefix, { consistent: true, index: before, wait: watchWait })
+      return [(await health.node(host, { consistent: true })).value, keys] as const
+    })
+    const ids = pairs.map(({ Key }) => Key.slice(replacedPrefix.length))
+    if (ids.length > 0) {
+      // Any token that may deploy can write these keys, so only the projects with a plan on this host count.
+      for (const project of this.#context.files.projects()) await retireContainers(this.#context, project, ids)
+      await this.#scheduler.reload()
+    }
+    this.#standing = checks.some(({ CheckID }) => CheckID === abandonedCheckId) ? 'abandoned' : 'member'
+    return nextIndex(before, index)
+  }
+}
