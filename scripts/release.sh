@@ -7,8 +7,8 @@
 #   DIRECTORY    Output directory (default: dist/release).
 #   --images     Build only the last two packages below. Requires only Docker, and does not require a test run. To
 #                choose the base image, see scripts/images.sh --help.
-#   --untested   Build packages for your own use. Without this option, scripts/test.sh --all must have passed on
-#                exactly these files.
+#   --untested   Build packages for your own use. Without this option, every test file must have passed with its
+#                present inputs; scripts/test.sh --all runs the files that have not.
 #
 # Packages:
 #   rollcall-VERSION.tgz                    npm package
@@ -41,8 +41,8 @@ for argument in "$@"; do
       ;;
   esac
 done
-if [[ -z $images_only$untested ]] && ! (cd "$root" && source scripts/test/release-stamp.sh && has_release_stamp); then
-  fail 'a release requires that all tests have passed on these files; run scripts/test.sh --all as root, or add --untested to build packages for your own use'
+if [[ -z $images_only$untested ]] && ! "$root/scripts/node.sh" node "$root/scripts/test/check-release.ts" >&2; then
+  fail 'a release requires that all tests have passed with their present inputs; run scripts/test.sh --all as root, or add --untested to build packages for your own use'
 fi
 folder=${folder:-$root/dist/release}
 mkdir -p "$folder" || fail "cannot create the directory \"$folder\""

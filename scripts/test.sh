@@ -4,8 +4,8 @@
 #   scripts/test.sh                   the default tier: about five minutes, as any user, without system packages
 #   scripts/test.sh --ci              adds types, lint, real processes, the browser, the demo and a cluster of Docker hosts; needs root
 #                   --part N          adds one of nine parts of the other tests
-#   scripts/test.sh --all             everything that has not yet passed on these files; needs root. scripts/release.sh requires it
-#   scripts/test.sh --changed         the default tier, types, lint, and the suites that the changed paths select
+#   scripts/test.sh --all             every file that has not yet passed with its present inputs; needs root. scripts/release.sh requires it
+#   scripts/test.sh --changed         the default tier, types, lint, and the tests that use the changed files, unless they have passed
 #                   --since COMMIT    what to compare with. Default: the upstream branch, or else the first commit checked out here
 #   scripts/test.sh --suite NAME      one suite; repeat the option for several
 #   scripts/test.sh --smoke           the default tier, types and lint
@@ -13,8 +13,9 @@
 #   scripts/test.sh FILE... [--title TEXT]    only these files, and only the tests with that text in their title
 #
 #   --update-snapshots    rewrites the snapshots of messages: of FILE..., or else all
+#   --cold                with --all or --changed, also runs the files that have passed with the same inputs
 #   --full                uses all seeds, sizes and cases, as --all does
-#   --list                prints the tier, the effort and the path of each selected file, and runs nothing
+#   --list                prints the tier, the effort and the path of each file that would run, and runs nothing
 #   --no-install          installs nothing: tests that lack a program are skipped
 #   --engine NAME         runs all Docker hosts on that engine: system, newest (28.5) or newest-containerd (with containerd's image store)
 #
@@ -32,6 +33,9 @@ default_tier_test_seconds=100 other_test_seconds=1200
 install=yes list='' selection='' selected_by=''
 names=() title=() plan_options=()
 passed=0 failed=0 skipped=0
+plan='' plan_notes='' checks_source=''
+# deployment_requirements fills in the defaults, but results are recorded under the user's choice.
+chosen_programs=("ROLLCALL_TEST_COMPOSE=${ROLLCALL_TEST_COMPOSE:-}" "ROLLCALL_TEST_BUILDX=${ROLLCALL_TEST_BUILDX:-}")
 
 refuse() {
   echo "scripts/test.sh: $*" >&2
@@ -60,7 +64,7 @@ parse_options() {
         export ROLLCALL_ENGINE=$2 && shift
         ;;
       --update-snapshots) export ROLLCALL_UPDATE_SNAPSHOTS=1 ;;
-      --full) plan_options+=(--full) ;;
+      --full | --cold) plan_options+=("$1") ;;
       --list) list=yes ;;
       --no-install) install=no ;;
       -h | --help) sed -n '2,/^set -uo/{/^set -uo/d;s/^# \{0,1\}//;p}' scripts/test.sh && exit ;;
@@ -76,6 +80,8 @@ parse_options() {
   [[ ${#title[@]} == 0 || $selection == files ]] || refuse '--title requires a test file'
   [[ ${plan_options[*]} != *--part=* || $selection == ci ]] || refuse '--part requires --ci'
   [[ ${plan_options[*]} != *--since=* || $selection == changed ]] || refuse '--since requires --changed'
+  [[ ${plan_options[*]} != *--cold* || $selection =~ ^(all|changed)$ ]] ||
+    refuse '--cold requires --all or --changed; other selections always run all of their files'
   if [[ -n ${ROLLCALL_UPDATE_SNAPSHOTS:-} ]]; then
     [[ ! $selection =~ ^(ci|all)$ ]] || refuse "--update-snapshots accepts any message, so $selected_by would prove nothing; run it alone"
     selection=${selection:-snapshots}
@@ -95,6 +101,7 @@ step() { # NAME COMMAND...
   if "${@:2}"; then echo '1 0 0' >>"$counts"; else
     echo "FAILED: $1" | tee -a "$journal" >&2
     echo '0 1 0' >>"$counts"
+    return 1
   fi
 }
 
@@ -118,7 +125,7 @@ run_other_tiers() {
     [[ $sharing == alone ]] && slots=$slot_count || slots=1
     [[ -z $path ]] || enqueue "$slots" run_file "$effort" "$path"
   done <<<"$plan"
-  [[ ! $selection =~ ^(ci|all|changed|smoke|quick)$ ]] || enqueue 1 check_source
+  [[ -z $checks_source ]] || enqueue 1 check_source
   wait_for_slots "$slot_count"
 }
 
@@ -135,28 +142,30 @@ run_file() { # EFFORT PATH
 }
 
 check_source() {
-  step 'types' sh -c 'tsc && tsc -p registry/src/web/browser'
-  step 'lint and format' biome check --error-on-warnings .
-  check_shell_files
-}
-
-# Checks new shell files. The older files have the attribute `-shellcheck` in .gitattributes.
-check_shell_files() {
-  local files
+  local name=types-and-lint lists files
+  lists=$(mktemp) && touch "$lists.skipped" || return 1
+  step 'types' sh -c 'tsc && tsc -p registry/src/web/browser' || echo $name >>"$lists"
+  step 'lint and format' biome check --error-on-warnings . || echo $name >>"$lists"
+  # The older shell files have the attribute `-shellcheck` in .gitattributes.
   mapfile -t files < <(git ls-files --cached --others --exclude-standard '*.sh' ':(exclude,attr:-shellcheck)')
-  if [[ -n ${CI:-} ]] || command -v shellcheck >/dev/null; then step 'ShellCheck' shellcheck --external-sources "${files[@]}"; else
+  if [[ -n ${CI:-} ]] || command -v shellcheck >/dev/null; then
+    step 'ShellCheck' shellcheck --external-sources "${files[@]}" || echo $name >>"$lists"
+  else
     echo 'NOTE: skipped ShellCheck; on Debian: apt-get install -y shellcheck' >>"$journal"
     echo '0 0 1' >>"$counts"
+    echo $name >>"$lists.skipped"
   fi
+  record_results "$lists" "$lists.skipped" $name
+  rm -f "$lists" "$lists.skipped"
 }
 
-# Runs one file after the other, and prints the results as they come.
+# Runs one file after the other, and prints the results as they come. In a shared process, a failed hook could hide another file's tests.
 run_named_files() {
-  local effort files test_seconds=$default_tier_test_seconds
+  local effort path files test_seconds=$default_tier_test_seconds
   [[ -z $(planned '^(ci|all|default full) ') ]] || test_seconds=$other_test_seconds
   for effort in quick full; do
     mapfile -t files < <(planned "^\w+ $effort ")
-    ((${#files[@]} == 0)) || run_mocha $effort "$test_seconds" 0 "${title[@]}" "${files[@]}"
+    for path in "${files[@]}"; do run_mocha $effort "$test_seconds" 0 "${title[@]}" "$path"; done
   done
   if ((${#title[@]} > 0)) && [[ -s $counts ]] && ! grep -qv '^0 0 0$' "$counts"; then
     echo "FAILED: no test there has \"${title[1]}\" in its title. Some tests exist only with --full" >>"$journal"
@@ -164,14 +173,30 @@ run_named_files() {
   fi
 }
 
+make_plan() {
+  plan=$(node scripts/test/print-plan.ts "${plan_options[@]}" -- "${selection:-default}" "${names[@]}") || exit
+  if [[ -n $list ]]; then sed -E 's/^(\w+ \w+) (shared|alone) /\1 /' <<<"$plan" && exit; fi
+  plan_notes=$(grep ^NOTE <<<"$plan")
+  checks_source=$(grep ^CHECK <<<"$plan")
+  plan=$(grep -Ev '^(NOTE|CHECK)' <<<"$plan")
+}
+
 prepare_programs() {
-  local files
+  local files engine=${ROLLCALL_ENGINE:-}
   # The default tier uses the programs that are there, unless it runs as part of a larger selection.
   if [[ -n $(planned '^(ci|all) ') || $selection =~ ^(suites|all)$ ]]; then mapfile -t files < <(planned .); else return 0; fi
-  program_requirements "$install" "${files[@]}" || failed=$((failed + 1))
+  if ! program_requirements "$install" "${files[@]}"; then
+    failed=$((failed + 1)) accepts_skips=''
+  elif [[ -n ${CI:-} && $EUID == 0 ]]; then
+    accepts_skips=yes
+  fi
   if [[ ${files[*]} == *test/docker/* ]] && ! docker_requirements "$install" "$journal"; then
     if [[ -n ${CI:-} ]]; then failed=$((failed + 1)); else skipped=$((skipped + 1)); fi
     plan=$(grep -v ' test/docker/' <<<"$plan")
+  elif [[ ${ROLLCALL_ENGINE:-} != "$engine" ]]; then
+    # The tests fall back to the system's engine, whose results have other keys.
+    make_plan
+    prepare_programs
   elif [[ ${files[*]} =~ $deployment_tests ]]; then
     deployment_requirements "$journal"
   fi
@@ -180,12 +205,11 @@ prepare_programs() {
 clean_up() {
   local set
   end_all_jobs
-  record_attempts "run $SECONDS"
   # Docker hosts of interrupted tests would keep running.
   for set in "$ROLLCALL_HOSTS_DIR"/*/; do
     [[ ! -d $set ]] || ROLLCALL_HOSTS=$(basename "$set") scripts/hosts.sh down
   done
-  rm -f "$counts" "$journal"
+  rm -f "$counts" "$journal" "$keys"
 }
 
 finish() {
@@ -193,8 +217,8 @@ finish() {
   while read -r p f s; do
     passed=$((passed + p)) failed=$((failed + f)) skipped=$((skipped + s))
   done <"$counts"
-  grep ^NOTE "$journal"
-  [[ $selection != all ]] || close_attempts "$failed" "${whole_plan:-}"
+  grep -h ^NOTE - "$journal" <<<"$plan_notes"
+  [[ $selection != all || -z $keys ]] || env "${chosen_programs[@]}" node scripts/test/check-release.ts
   [[ $selection != ci ]] || budget=" of its $ci_cpu_budget"
   echo "NOTE: the whole run took $SECONDS s, and $(cpu_seconds)$budget CPU seconds"
   # Repeated here, because files that run in parallel may end long after a failure.
@@ -216,13 +240,9 @@ main() {
   # Compiled TypeScript is cached, so that no worker compiles it again.
   export NODE_COMPILE_CACHE=$PWD/.cache/compiled
 
-  plan=$(node scripts/test/print-plan.ts "${plan_options[@]}" -- "${selection:-default}" "${names[@]}") || exit
-  if [[ -n $list ]]; then sed -E 's/^(\w+ \w+) (shared|alone) /\1 /' <<<"$plan" && exit; fi
-  grep ^NOTE <<<"$plan" >>"$journal"
-  whole_plan=$(grep -v ^NOTE <<<"$plan")
-  [[ $selection != all ]] || open_attempts
-  plan=$(without_passed_files <<<"$whole_plan")
-
+  # A run that accepts any message proves nothing.
+  if [[ -z $list${ROLLCALL_UPDATE_SNAPSHOTS:-} ]]; then keys=$(mktemp) && plan_options+=("--keys=$keys"); fi
+  make_plan
   prepare_programs
   if [[ $selection == files ]]; then
     run_named_files

@@ -1,6 +1,6 @@
 /**
- * Assigns every test file to a tier and a suite, and every other file to the suites that a change to it selects.
- * `scripts/test/plan.ts` turns the tables into a run, and `test/architecture/tiers.test.ts` fails for a file that is in neither.
+ * Assigns every test file to a tier and a suite, and source files to the suites that `--changed` runs for them.
+ * `scripts/test/plan.ts` turns the tables into a run, and `test/architecture/tiers.test.ts` fails for a test file without a row.
  *
  * In patterns, `*` matches within one part of a path, `**` across parts, and `{a,b}` either text. The first matching row counts.
  */
@@ -77,7 +77,7 @@ export const testRows: readonly TestRow[] = [
     'install',
   ],
   ['test/scripts/{demo-loopback,probes}', 'default', 'install', 25],
-  ['test/scripts/{plan,release-stamp,waiting}', 'default', 'packages'],
+  ['test/scripts/{inputs,plan,waiting}', 'default', 'packages'],
 
   // Every CI run.
   ['test/docker/protected-cluster', 'ci', 'network', 550],
@@ -143,7 +143,7 @@ export const testRows: readonly TestRow[] = [
   ['test/examples/*', 'all', 'examples', 15],
   ['test/packages/{debian-package,executable,man-pages,manual,parts}', 'all', 'packages', 30],
   ['test/released/{cluster,data-directory,protection,read-replicas,rolling-upgrade}', 'all', 'released', 50],
-  ['test/scripts/resumed-run', 'all', 'packages', 30],
+  ['test/scripts/resumed-run', 'all', 'packages', 90],
   ['test/scripts/{debian,env-file,growth,node,offline}', 'all', 'install'],
 ]
 
@@ -154,11 +154,13 @@ export const aloneFiles: readonly string[] = [
   'test/released/{protection,rolling-upgrade}',
 ]
 
-export type PathRow = readonly [pattern: string, ...suites: Suite[]]
+export type SourceRow = readonly [pattern: string, ...suites: Suite[]]
 
-/** For files other than tests and the modules that only tests import. A row without a suite needs only the default tier. */
-export const pathRows: readonly PathRow[] = [
-  ['**/__snapshots__/*'],
+/**
+ * The images contain every source file, so each of them is an input of all Docker tests. `--changed` runs only the suites that are
+ * likely to notice the change. `--all` and the release do not use this table.
+ */
+export const sourceRows: readonly SourceRow[] = [
   ['registry/src/{raft,replica,gossip,store}/**', 'consensus', 'released'],
   ['registry/src/{format-versions,model}.ts', 'consensus', 'agents', 'released'],
   ['registry/src/{agent,io,certificates,health,notifications}/**', 'agents', 'released'],
@@ -176,7 +178,6 @@ export const pathRows: readonly PathRow[] = [
   ['registry/src/{cli,client,config,daemon}/**', 'agents', 'consul'],
   ['registry/{src/{formats,lib}/**,src/*,bin/*}', 'agents', 'consul'],
   ['{compose/deploy/src,registrator/src/{entry,plugin}}/**', 'deploy'],
-  ['{compose/traefik-routes.yml,scripts/host/{entry-point,traefik}.sh}', 'install', 'deploy'],
   ['registrator/src/network/{paths/*,tunnel/*,firewall/{device,tunnel}-rules.ts}', 'nat'],
   ['registrator/src/network/{outages/*,spanning/*,firewall/{outage,spanning}-rules.ts}', 'deploy'],
   ['registrator/src/network/reports/*', 'network'],
@@ -185,43 +186,4 @@ export const pathRows: readonly PathRow[] = [
   ['registrator/src/starter/**', 'install', 'network'],
   ['registrator/src/**', 'registrator'],
   ['distributed_*/src/**', 'examples'],
-  ['compose/{examples/**,alerts.yml}', 'examples'],
-  ['{compose/{network,on-host-network}.yml,scripts/host/private-network.sh}', 'network'],
-  ['scripts/host/protection.sh', 'install', 'network'],
-  ['{compose/tunnel.yml,scripts/host/{tunnel*.sh,upgrade-tunnel.sh,admission.ts}}', 'install', 'nat'],
-  ['{compose/Dockerfile,compose/image/*,.dockerignore,scripts/source-hash.sh}', 'install', 'packages'],
-  ['compose/deploy/test/ssh-user.ts'],
-  ['compose/deploy/package.json', 'packages'],
-  ['compose/**', 'install'],
-  ['scripts/{join,leave,upgrade,images,base-image,demo,hosts}.sh', 'install'],
-  ['scripts/{host,demo}/*', 'install'],
-  ['scripts/host-dns.sh', 'install', 'agents'],
-  ['scripts/peer-compose.sh', 'install', 'deploy'],
-  ['scripts/{node.sh,tools/debian.sh,tools/peer-docker.sh}', 'install'],
-  ['scripts/tools/sim.ts', 'consensus'],
-  ['scripts/tools/peer-{buildx,s3,traefik}.sh', 'deploy'],
-  ['scripts/tools/peer-restic.sh', 'deploy', 'install'],
-  ['scripts/peer-consul.sh', 'consul'],
-  ['scripts/{packages/**,bundle.ts,release.sh,test.sh,test/*}', 'packages'],
-  ['test/packages/start-report.cjs', 'packages'],
-  ['{package-lock.json,package.json,*/package.json,.npmrc}', 'packages'],
-  ['scripts/{bench/*,reference/*,soak/**,tools/*,soak.sh,README.md}'],
-  ['{README.md,docs/*.md}', 'manual'],
-  ['{docs/*/**,*.md,test/README.md,LICENSE,.ci/*,.github/**,.git*,.mocharc.json,biome.json,tsconfig.json}'],
-  // Data and programs that tests read or start without importing them.
-  ['test/released/**', 'released'],
-  ['test/docker/*', 'install', 'network'],
-  ['test/docker/{day-two,differential}/*', 'network', 'deploy'],
-  ['{test/docker/nat/*,scripts/tools/routers.sh}', 'nat'],
-  ['test/docker/{deploy/{site/*,load.ts},host-loss/{visitor,single-services}.ts,{backups,failover}/*}', 'deploy'],
-  ['test/*.ts'],
-  ['test/scripts/*/*', 'install'],
-  ['registry/test/data/**', 'consul'],
-  ['registrator/test/path-{host.ts,lab.sh}', 'nat'],
-  ['registrator/test/data/**', 'registrator'],
-  ['registry/test/{api,commands,conformance,certificates}/**', 'consul'],
-  ['registry/test/scenarios/**'],
-  ['registry/test/{explore,seeded}/*', 'consensus'],
-  ['registry/test/processes/*', 'agents'],
-  ['registry/test/web/*', 'web'],
 ]

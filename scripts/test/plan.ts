@@ -1,7 +1,8 @@
 /** Chooses the test files of a run, and the effort of each, from the tables in `test/tiers.ts`. */
-import { snapshotPath } from '../../test/snapshot.ts'
-import { aloneFiles, pathRows, type Suite, type Tier, testRows } from '../../test/tiers.ts'
-import { type Imports, isTestCode } from './repository.ts'
+import { aloneFiles, type Suite, sourceRows, type Tier, testRows } from '../../test/tiers.ts'
+import type { Inputs } from './inputs.ts'
+import { matches } from './patterns.ts'
+import { isTestCode } from './references.ts'
 
 export interface TestFile {
   path: string
@@ -24,20 +25,23 @@ export const partCount = 9
 
 const usualSeconds = 3
 
-export function testFiles(imports: Imports): TestFile[] {
-  return [...imports.keys()]
-    .filter((path) => path.endsWith('.test.ts'))
-    .map((path) => {
-      const row = testRows.find(([pattern]) => matches(`${pattern}.test.ts`, path))
-      const [, tier = 'all', suite, seconds = usualSeconds] = row ?? []
-      const runsAlone = aloneFiles.some((pattern) => matches(`${pattern}.test.ts`, path))
-      return { path, tier, suite, seconds, runsAlone, modules: importedModules(path, imports) }
-    })
+export function testFiles(inputs: Inputs): TestFile[] {
+  return inputs.testPaths.map((path) => {
+    const row = testRows.find(([pattern]) => matches(`${pattern}.test.ts`, path))
+    const [, tier = 'all', suite, seconds = usualSeconds] = row ?? []
+    const runsAlone = aloneFiles.some((pattern) => matches(`${pattern}.test.ts`, path))
+    return { path, tier, suite, seconds, runsAlone, modules: inputs.modules(path) }
+  })
 }
 
 /** Whether full effort changes what the file does. */
 export function hasEffort(file: TestFile): boolean {
   return file.modules.has('test/effort.ts')
+}
+
+/** Whether a run at full effort differs from the quick run of another selection. The tier `all` has no quick run. */
+export function hasFullRun(file: TestFile): boolean {
+  return hasEffort(file) || file.tier === 'all'
 }
 
 /**
@@ -52,70 +56,44 @@ export function plan(
   return files
     .filter((file) => tiers.includes(file.tier) || inFull.includes(file))
     .toSorted((one, other) => Number(other.runsAlone) - Number(one.runsAlone) || longestFirst(one, other))
-    .map((file) => ({ file, isFullEffort: inFull.includes(file) && (hasEffort(file) || file.tier === 'all') }))
+    .map((file) => ({ file, isFullEffort: inFull.includes(file) && hasFullRun(file) }))
 }
 
 /** Cuts all that the CI tier leaves out into parts of about equal duration: whole files, and the full effort of the others. */
 export function remainingParts(files: readonly TestFile[]): TestFile[][] {
   const parts: TestFile[][] = Array.from({ length: partCount }, () => [])
-  for (const file of files.filter((each) => each.tier === 'all' || hasEffort(each)).sort(longestFirst)) {
+  for (const file of files.filter(hasFullRun).sort(longestFirst)) {
     parts.reduce((shortest, part) => (secondsOf(part) < secondsOf(shortest) ? part : shortest)).push(file)
   }
   return parts
 }
 
 export interface ChangeSelection {
-  /** The selected suites, each with the first path that selects it. */
+  /** The suites of the changed sources, each with the first path that selects it. */
   suites: Map<Suite, string>
   files: TestFile[]
-  /** Paths that neither table knows. They select every test. */
-  unassigned: string[]
 }
 
-/** A changed test selects itself, shared test code selects the tests that import it, and any other file selects its suites. */
-export function selectByChanges(files: readonly TestFile[], paths: readonly string[]): ChangeSelection {
+/** A changed file selects the tests that have it as an input. For a source file, `sourceRows` limits them to some suites. */
+export function selectByChanges(inputs: Inputs, files: readonly TestFile[], paths: readonly string[]): ChangeSelection {
   const suites = new Map<Suite, string>()
-  const selected = new Set<TestFile>()
-  const unassigned: string[] = []
+  const limits = new Map<string, readonly (Suite | undefined)[] | undefined>()
   for (const path of paths) {
-    const users = files.filter((file) => file.modules.has(path) || snapshotPath(file.path) === path)
-    for (const file of users) selected.add(file)
-    if (users.length > 0 || path.endsWith('.test.ts')) continue
-    const row = pathRows.find(([pattern]) => matches(pattern, path))
-    if (row === undefined) unassigned.push(path)
+    const isSource = !isTestCode(path) && !path.includes('/__snapshots__/') && !inputs.unknownPaths.includes(path)
+    const row = sourceRows.find(([pattern]) => isSource && matches(pattern, path))
     const [, ...rowSuites] = row ?? ['']
     for (const suite of rowSuites) if (!suites.has(suite)) suites.set(suite, path)
+    limits.set(path, row && rowSuites)
   }
   const isSelected = (file: TestFile): boolean =>
-    unassigned.length > 0 || selected.has(file) || (file.suite !== undefined && suites.has(file.suite))
-  return { suites, unassigned, files: files.filter(isSelected) }
+    inputs.of(file.path).some(({ path }) => limits.has(path) && (limits.get(path)?.includes(file.suite) ?? true))
+  return { suites, files: files.filter(isSelected) }
 }
 
 export function secondsOf(files: readonly TestFile[]): number {
   return files.reduce((sum, { seconds }) => sum + seconds, 0)
 }
 
-const expressions = new Map<string, RegExp>()
-
-export function matches(pattern: string, path: string): boolean {
-  const symbols: Record<string, string> = { '**': '.*', '*': '[^/]*', '{': '(?:', ',': '|', '}': ')', '.': '\\.' }
-  let expression = expressions.get(pattern)
-  if (expression === undefined) {
-    expression = new RegExp(`^${pattern.replaceAll(/\*\*?|[{,}.]/g, (symbol) => symbols[symbol] as string)}$`)
-    expressions.set(pattern, expression)
-  }
-  return expression.test(path)
-}
-
 function longestFirst(one: TestFile, other: TestFile): number {
   return other.seconds - one.seconds
-}
-
-/** Includes the file itself. */
-function importedModules(path: string, imports: Imports): Set<string> {
-  const modules = new Set([path])
-  for (const module of modules) {
-    for (const imported of imports.get(module) ?? []) if (isTestCode(imported)) modules.add(imported)
-  }
-  return modules
 }

@@ -1,22 +1,40 @@
-/** What the test plan needs to know about the working tree: its files, their imports, and what has changed. */
+/** What the test plan needs to know about the working tree: its files, and which of them have changed. */
 import { execFileSync } from 'node:child_process'
-import { readdirSync, readFileSync } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { createHash } from 'node:crypto'
+import { lstatSync, readdirSync, readFileSync, readlinkSync, statSync } from 'node:fs'
+import { join } from 'node:path'
 
-/** The files that each TypeScript file imports. All paths start at the root of the repository. */
-export type Imports = ReadonlyMap<string, readonly string[]>
-
-const root = join(import.meta.dirname, '../..')
-const testedFolders = ['registry', 'registrator', 'compose/deploy', 'distributed_app', 'distributed_client', 'test']
-
-/** Reads the imports of tests and their shared modules. Needs no git, so that tests also run in an unpacked archive. */
-export function testImports(): Imports {
-  const paths = testedFolders.flatMap(filesBelow).filter((path) => path.endsWith('.ts') && isTestCode(path))
-  return new Map(paths.sort().map((path) => [path, importsOf(path)]))
+export interface TreeFile {
+  text: string
+  /** Covers the path, the content and the mode. */
+  digest: string
+  modifiedTime: number
 }
 
-export function isTestCode(path: string): boolean {
-  return path.endsWith('.test.ts') || /^(?!scripts\/)(\w+\/|compose\/deploy\/)?test\//.test(path)
+/** The files by their paths from the root of the repository, in alphabetical order. */
+export type Tree = ReadonlyMap<string, TreeFile>
+
+export const root: string = join(import.meta.dirname, '../..')
+
+export function readTree(): Tree {
+  const tree = new Map<string, TreeFile>()
+  for (const path of treePaths()) {
+    const location = join(root, path)
+    const link = lstatSync(location, { throwIfNoEntry: false })
+    if (link === undefined) continue
+    const target = link.isSymbolicLink() ? statSync(location, { throwIfNoEntry: false }) : link
+    const content = target?.isFile() ? readFileSync(location) : Buffer.of()
+    const header = `${path}\0${target?.mode} ${link.isSymbolicLink() ? readlinkSync(location) : ''}\0`
+    const digest = createHash('sha256').update(header).update(content).digest().toString('latin1')
+    tree.set(path, { text: content.toString('latin1'), digest, modifiedTime: link.mtimeMs })
+  }
+  return tree
+}
+
+/** Changes whenever a file is added, removed or touched. Reads no content. */
+export function treeStamp(): string {
+  const states = treePaths().map((path) => [path, lstatSync(join(root, path), { throwIfNoEntry: false })?.ctimeMs])
+  return createHash('sha256').update(JSON.stringify(states)).digest('hex')
 }
 
 /** The paths that differ from a commit: committed, uncommitted or untracked. A moved file counts under both names. */
@@ -36,15 +54,17 @@ export function defaultBase(): string {
   return upstream.find(Boolean) || git('reflog', '--format=%h', 'HEAD')?.split('\n').at(-1) || 'HEAD'
 }
 
-function filesBelow(folder: string): string[] {
-  return readdirSync(join(root, folder), { withFileTypes: true })
-    .filter(({ name }) => name !== 'node_modules')
-    .flatMap((entry) => (entry.isDirectory() ? filesBelow(`${folder}/${entry.name}`) : `${folder}/${entry.name}`))
+/** The files that git tracks or would add. Also works without git, so that tests run in an unpacked archive. */
+function treePaths(): string[] {
+  const listed = git('ls-files', '-z', '--cached', '--others', '--exclude-standard')?.split('\0').filter(Boolean)
+  // In an ignored directory of another repository, git lists nothing.
+  return (listed?.length ? listed : filesBelow('')).sort()
 }
 
-function importsOf(path: string): string[] {
-  const specifiers = readFileSync(join(root, path), 'utf8').matchAll(/\b(?:from |import |import\()'(\.[^']+)'/g)
-  return [...specifiers].map(([, specifier]) => join(dirname(path), specifier as string))
+function filesBelow(folder: string): string[] {
+  return readdirSync(join(root, folder), { withFileTypes: true })
+    .filter(({ name }) => !/^(node_modules|coverage|dist|\.(git|node|peers|cache|env)|.*\.log)$/.test(name))
+    .flatMap((entry) => (entry.isDirectory() ? filesBelow(join(folder, entry.name)) : join(folder, entry.name)))
 }
 
 function gitPaths(command: string, ...options: string[]): string[] {

@@ -1,13 +1,17 @@
 import assert from 'node:assert/strict'
-import { matches, testFiles } from '../../scripts/test/plan.ts'
-import { isTestCode, testImports } from '../../scripts/test/repository.ts'
+import { Inputs } from '../../scripts/test/inputs.ts'
+import { alternatives, matches } from '../../scripts/test/patterns.ts'
+import { testFiles } from '../../scripts/test/plan.ts'
+import { readTree } from '../../scripts/test/repository.ts'
+import { commonInputs, falseReferences, inputRows } from '../inputs.ts'
 import { snapshotPath } from '../snapshot.ts'
-import { aloneFiles, pathRows, testRows } from '../tiers.ts'
-import { allFiles } from './source.ts'
+import { aloneFiles, sourceRows, testRows } from '../tiers.ts'
 
-describe('the tables in test/tiers.ts', () => {
-  const files = testFiles(testImports())
-  const paths = allFiles().filter((path) => !/^(dist|coverage)\/|\.log$/.test(path))
+describe('the tables in test/tiers.ts and test/inputs.ts', () => {
+  const tree = readTree()
+  const inputs = new Inputs(tree)
+  const files = testFiles(inputs)
+  const paths = [...tree.keys()]
 
   it('assign every test file to a tier and a suite', () => {
     const assigned = new Set(files.filter(({ suite }) => suite !== undefined).map(({ path }) => path))
@@ -19,12 +23,21 @@ describe('the tables in test/tiers.ts', () => {
     )
   })
 
-  it('say for every other file in a folder which suites it selects', () => {
-    const imported = new Set(files.flatMap(({ modules }) => [...modules]))
-    // Loose files in the root are often a developer's own.
-    const others = paths.filter((path) => path.includes('/') && !(isTestCode(path) && imported.has(path)))
+  it('know a user of every other file', () => {
     assert.deepEqual(
-      others.filter((path) => !pathRows.some(([pattern]) => matches(pattern, path))),
+      inputs.unknownPaths.map(
+        (path) => `no test refers to ${path}; add it to inputRows or unreadFiles in test/inputs.ts`,
+      ),
+      [],
+    )
+  })
+
+  it('name no export that is gone', () => {
+    const exports = inputRows.map(([user]) => user.split('#')).filter(([, name]) => name !== undefined)
+    assert.deepEqual(
+      exports.filter(
+        ([path = '', name]) => !new RegExp(`^export \\w+ ${name}\\b`, 'm').test(tree.get(path)?.text ?? ''),
+      ),
       [],
     )
   })
@@ -37,8 +50,14 @@ describe('the tables in test/tiers.ts', () => {
     )
   })
 
-  it('name no source path that is gone', () => {
-    const patterns = pathRows.flatMap(([pattern]) => alternatives(pattern)).filter((each) => !each.startsWith('.'))
+  it('name no other path that is gone', () => {
+    const named = [
+      ...sourceRows.map(([pattern]) => pattern),
+      ...commonInputs,
+      ...inputRows.flat(),
+      ...falseReferences.flat(),
+    ]
+    const patterns = named.flatMap((pattern) => alternatives(pattern.replace(/#.*/, '')))
     assert.deepEqual(
       patterns.filter((pattern) => !paths.some((path) => matches(pattern, path))),
       [],
@@ -53,10 +72,3 @@ describe('the tables in test/tiers.ts', () => {
     )
   })
 })
-
-/** Expands braces as a shell does. */
-function alternatives(pattern: string): string[] {
-  const [, before, choices, after] = /^(.*?)\{([^{}]*)\}(.*)$/.exec(pattern) ?? []
-  if (choices === undefined) return [pattern]
-  return choices.split(',').flatMap((choice) => alternatives(`${before}${choice}${after}`))
-}

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { Inputs } from '../../scripts/test/inputs.ts'
 import {
   hasEffort,
   partCount,
@@ -8,7 +9,8 @@ import {
   selectByChanges,
   testFiles,
 } from '../../scripts/test/plan.ts'
-import { testImports } from '../../scripts/test/repository.ts'
+import { readTree } from '../../scripts/test/repository.ts'
+import { sampleInputs } from './sample-inputs.ts'
 
 const unit = 'registry/src/lib/count.test.ts'
 const seeded = 'registry/src/raft/random.test.ts'
@@ -16,20 +18,27 @@ const browser = 'registry/test/web/web.test.ts'
 const peer = 'registry/test/peer/calls.test.ts'
 const examples = 'test/examples/proxies.test.ts'
 
-const files = testFiles(
-  new Map([
-    [unit, []],
-    [seeded, ['registry/test/seeds.ts', 'registry/src/raft/raft.ts']],
-    ['registry/test/seeds.ts', ['test/effort.ts']],
-    [browser, ['registry/test/web/site.ts']],
-    [peer, ['registry/test/peer/consul.ts']],
-    ['registry/test/peer/consul.ts', ['registry/test/web/site.ts']],
-    [examples, []],
-  ]),
-)
+const inputs = sampleInputs({
+  [unit]: '',
+  [seeded]: "import '../../test/seeds.ts'; import './raft.ts'",
+  'registry/test/seeds.ts': "import '../../test/effort.ts'",
+  'test/effort.ts': '',
+  'registry/src/raft/raft.ts': '',
+  [browser]: "import './site.ts'",
+  'registry/test/web/site.ts': "import '../../src/raft/raft.ts'; import '../../src/http/endpoints/kv.ts'",
+  'registry/src/http/endpoints/kv.ts': '',
+  [peer]: "import './consul.ts'",
+  'registry/test/peer/consul.ts': "import '../web/site.ts'",
+  [examples]: "read('compose/examples/caddy/Caddyfile')",
+  'compose/examples/caddy/Caddyfile': '',
+  'test/examples/__snapshots__/proxies.yml': '',
+  'docs/development/recipes.md': '',
+  'new-program/main.ts': '',
+})
+const files = testFiles(inputs)
 const efforts = (planned: ReturnType<typeof plan>) =>
   Object.fromEntries(planned.map(({ file, isFullEffort }) => [file.path, isFullEffort ? 'full' : 'quick']))
-const selectedBy = (...paths: string[]) => selectByChanges(files, paths).files.map(({ path }) => path)
+const selectedBy = (...paths: string[]) => selectByChanges(inputs, files, paths).files.map(({ path }) => path)
 
 describe('the plan of a test run', () => {
   it('has the files of its tiers at quick effort, the longest first', () => {
@@ -39,7 +48,7 @@ describe('the plan of a test run', () => {
 
   it('begins with the files that run alone', () => {
     const alone = 'registry/test/processes/protection.test.ts'
-    const both = testFiles(new Map([browser, alone].map((path) => [path, []])))
+    const both = testFiles(sampleInputs({ [browser]: '', [alone]: '' }))
     assert.deepEqual(
       plan(both, [], both).map(({ file }) => [file.path, file.runsAlone]),
       [
@@ -59,7 +68,7 @@ describe('the plan of a test run', () => {
   })
 
   it('cuts all that CI leaves out of this repository into parts of similar length', () => {
-    const all = testFiles(testImports())
+    const all = testFiles(new Inputs(readTree()))
     const parts = remainingParts(all)
     assert.equal(parts.length, partCount)
     const paths = (some: typeof all) => some.map(({ path }) => path).sort()
@@ -79,7 +88,7 @@ describe('the tests that a change selects', () => {
   })
 
   it('include the network for its definitions in the agent, and only hosts behind NAT for the choice of paths', () => {
-    const suitesOf = (path: string) => [...selectByChanges(files, [path]).suites.keys()]
+    const suitesOf = (path: string) => [...selectByChanges(inputs, files, [path]).suites.keys()]
     assert.deepEqual(suitesOf('registry/src/api/spanning-networks.ts'), ['network', 'deploy'])
     assert.deepEqual(suitesOf('registrator/src/network/paths/lan.ts'), ['nat'])
   })
@@ -97,8 +106,7 @@ describe('the tests that a change selects', () => {
     assert.deepEqual(selectedBy('test/docker/gone.test.ts', 'docs/development/recipes.md'), [])
   })
 
-  it('are all for a path that the table does not know', () => {
-    const { files: selected, unassigned } = selectByChanges(files, ['new-program/main.ts'])
-    assert.deepEqual([selected, unassigned], [files, ['new-program/main.ts']])
+  it('are all for a path that no rule knows', () => {
+    assert.deepEqual(selectByChanges(inputs, files, ['new-program/main.ts']).files, files)
   })
 })

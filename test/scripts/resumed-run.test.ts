@@ -1,14 +1,24 @@
-/** `scripts/test.sh --all` in a small clone with three test files, whose outcomes depend on files that git ignores. */
+/**
+ * The recorded results of `scripts/test.sh`, in a small clone with three test files, whose outcomes depend on files that git ignores.
+ * The clone has no package scripts, so that `scripts/release.sh` stops right after its check of the tests.
+ */
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { root } from '../architecture/source.ts'
+import { assertMentions } from '../mentions.ts'
 
 const paths = { steady: 'registry/src/steady.test.ts', flaky: 'registry/src/flaky.test.ts', long: 'test/long.test.ts' }
+const uses: Record<string, string> = {
+  steady: "import '../../test/effort.ts'; const cases = 'cases/data'",
+  long: "const files = ['app/start.sh', 'app/Dockerfile', 'docs/page.md'], seed = process.env.SEED",
+}
+const commit =
+  'git add -A && git -c user.name=test -c user.email=test@example.com -c commit.gpgsign=false commit -qm all'
 
-describe('a resumed run of all tests', () => {
+describe('the recorded results of tests', () => {
   let clone: string
 
   function write(path: string, text: string): void {
@@ -22,16 +32,29 @@ describe('a resumed run of all tests', () => {
   }
 
   /** @param actions code that the test of that name runs */
-  function runAll(actions: Record<string, string> = {}) {
+  function run(command: string, actions: Record<string, string> = {}) {
     write('.cache/ran', '')
     for (const name of Object.keys(paths)) write(`.cache/${name}`, actions[name] ?? '')
-    const { status, stdout } = shell('RUNNER=$$ exec scripts/test.sh --all')
+    const { status, stdout } = shell(`export RUNNER=$$; exec env ${command}`)
     return {
       hasPassed: status === 0,
       ran: readFileSync(join(clone, '.cache/ran'), 'utf8').match(/\w+/g)?.sort() ?? [],
       repeated: stdout.match(/\w+(?=\.test\.ts needed 2 attempts)/g) ?? [],
-      allowsRelease: shell('source scripts/test/release-stamp.sh && has_release_stamp').status === 0,
+      allowsRelease: beginsRelease(),
     }
+  }
+  const runAll = (actions?: Record<string, string>) => run('scripts/test.sh --all', actions)
+
+  function beginsRelease(option = ''): boolean {
+    shell(`rm -rf dist; scripts/release.sh ${option}`)
+    return existsSync(join(clone, 'dist/release'))
+  }
+
+  /** The names of the tests that a selection would run. */
+  function listed(selection = '--all', variables = ''): string[] {
+    const { status, stdout, stderr } = shell(`${variables} scripts/test.sh --list ${selection}`)
+    assert.equal(status, 0, stderr)
+    return stdout.match(/\w+(?=\.test\.ts$)|^CHECK/gm)?.sort() ?? []
   }
 
   before(function () {
@@ -40,47 +63,130 @@ describe('a resumed run of all tests', () => {
 
   beforeEach(() => {
     clone = mkdtempSync(join(tmpdir(), 'rollcall resumed '))
-    const support = ['tiers', 'setup', 'snapshot', 'file-hooks', 'watchdog'].map((name) => `test/${name}.ts`)
-    for (const path of ['scripts/test.sh', 'scripts/test', 'scripts/host/needs-linux.sh', ...support])
+    const support = ['tiers', 'inputs', 'effort', 'setup', 'snapshot', 'file-hooks', 'watchdog'].map(
+      (name) => `test/${name}.ts`,
+    )
+    const scripts = ['test.sh', 'test', 'node.sh', 'release.sh', 'host/needs-linux.sh', 'host/progress.sh']
+    for (const path of [...scripts.map((name) => `scripts/${name}`), ...support])
       cpSync(join(root, path), join(clone, path), { recursive: true })
     symlinkSync(join(root, 'node_modules'), join(clone, 'node_modules'))
     write(
       'scripts/test/requirements.sh',
-      'deployment_tests=none; node_requirements() { :; }; program_requirements() { :; }',
+      'deployment_tests=none; node_requirements() { :; }; program_requirements() { [[ ! -e .cache/lacks-program ]]; }',
     )
     for (const program of ['tsc', 'biome', 'shellcheck']) write(`bin/${program}`, '#!/bin/sh')
-    for (const folder of ['registrator', 'compose/deploy', 'distributed_app', 'distributed_client'])
-      mkdirSync(join(clone, folder), { recursive: true })
     for (const [name, path] of Object.entries(paths))
       write(
         path,
         `import fs from 'node:fs'
-        it('runs', () => { fs.appendFileSync('.cache/ran', '${name} '); return eval(fs.readFileSync('.cache/${name}', 'utf8')) })`,
+        ${uses[name] ?? ''}
+        it('runs', function () { fs.appendFileSync('.cache/ran', '${name} '); return eval(fs.readFileSync('.cache/${name}', 'utf8')) })`,
       )
     write('package.json', '{"type": "module"}')
-    write('.gitignore', '.cache/\n')
-    shell('git init -q')
+    write('.gitignore', '.cache/\ndist/\nbin/\nnode_modules\n')
+    write('app/start.sh', 'source app/part.sh')
+    for (const path of ['app/part.sh', 'app/Dockerfile', 'cases/data/one', 'docs/page.md', 'CHANGELOG.md'])
+      write(path, '')
+    shell(`git init -q && ${commit}`)
   })
   afterEach(() => rmSync(clone, { recursive: true }))
 
   const everything = { hasPassed: true, ran: ['flaky', 'long', 'steady'], repeated: [], allowsRelease: true }
   const failure = { ...everything, hasPassed: false, allowsRelease: false }
 
-  it('repeats only the files that failed or crashed, names them, and starts again after an edit', () => {
+  it('repeat only the files that failed or crashed, and name them', () => {
     assert.deepEqual(runAll({ flaky: 'throw new Error()', long: 'process.exit(0)' }), failure)
     assert.deepEqual(runAll(), { ...everything, ran: ['flaky', 'long'], repeated: ['flaky', 'long'] })
-    write('edit', '')
+    assert.deepEqual(runAll(), { ...everything, ran: [], repeated: ['flaky', 'long'] })
+  })
+
+  it('continue with the file that was interrupted', () => {
+    // With one slot, the other files have ended before the last file begins.
+    const interrupt = { long: 'process.kill(process.env.RUNNER); new Promise(() => {})' }
+    assert.deepEqual(run('ROLLCALL_TEST_SLOTS=1 scripts/test.sh --all', interrupt), failure)
+    assert.deepEqual(runAll(), { ...everything, ran: ['long'] })
+  })
+
+  it('repeat the files that use an edited script, Dockerfile, fixture or page', () => {
     assert.deepEqual(runAll(), everything)
+    for (const [edit, ...repeated] of [
+      ['echo >>CHANGELOG.md'],
+      ['echo >>app/part.sh', 'long'],
+      ['chmod -x app/start.sh', 'long'],
+      ['echo >>app/Dockerfile', 'long'],
+      ['echo >>docs/page.md', 'long'],
+      ['echo >>cases/data/one', 'steady'],
+      ['touch cases/data/two', 'steady'],
+      ['rm cases/data/one', 'steady'],
+      ['echo >>test/setup.ts', 'flaky', 'long', 'steady'],
+      ['touch "unknown file"', 'flaky', 'long', 'steady'],
+    ] as const) {
+      shell(`cp -a app cases docs test CHANGELOG.md .cache && ${edit}`)
+      assert.deepEqual([listed(), listed('--changed')], Array(2).fill(['CHECK', ...repeated]), edit)
+      assert.equal(beginsRelease(), false, edit)
+      shell('git clean -fq && cp -a .cache/{app,cases,docs,test,CHANGELOG.md} .')
+    }
+    assert.deepEqual([listed(), listed('--all', 'SEED=1'), beginsRelease()], [[], ['long'], true])
   })
 
-  it('continues with the file that was interrupted', () => {
-    assert.deepEqual(runAll({ long: 'process.kill(process.env.RUNNER); new Promise(() => {})' }), failure)
-    assert.deepEqual(runAll(), { ...everything, ran: ['long'] })
+  it('are ignored by --cold and --ci, and a failure then cancels the pass', () => {
+    runAll()
+    assert.deepEqual(listed('--ci'), ['CHECK', 'flaky', 'steady'])
+    assert.deepEqual(run('scripts/test.sh --all --cold', { long: 'throw new Error()' }), failure)
+    assert.deepEqual(listed(), ['long'])
   })
 
-  it('does not count a file that ran while the tree changed', () => {
-    assert.deepEqual(runAll({ long: 'fs.writeFileSync("edit", "")' }), { ...everything, allowsRelease: false })
-    rmSync(join(clone, 'edit'))
-    assert.deepEqual(runAll(), { ...everything, ran: ['long'] })
+  it('leave out a file whose input changed during the run, even if the input was restored', () => {
+    const edit = 'fs.writeFileSync("app/part.sh", "edit"); fs.writeFileSync("app/part.sh", "")'
+    assert.deepEqual(run(`scripts/test.sh ${paths.long} ${paths.flaky}`, { flaky: edit }).ran, ['flaky', 'long'])
+    assert.deepEqual(listed(), ['CHECK', 'long', 'steady'])
+  })
+
+  it('add up from named files, suites and --smoke, but only at full effort', () => {
+    run('scripts/test.sh --smoke')
+    assert.deepEqual([listed(), listed('--changed')], [['long', 'steady'], []])
+    assert.equal(run('scripts/test.sh --suite agents').allowsRelease, false)
+    assert.equal(run(`scripts/test.sh ${paths.long}`).allowsRelease, true)
+  })
+
+  it('leave out a run with --title or --update-snapshots', () => {
+    for (const option of ['--title runs', '--update-snapshots']) {
+      assert.deepEqual(run(`scripts/test.sh ${paths.long} ${option}`), {
+        ...everything,
+        ran: ['long'],
+        allowsRelease: false,
+      })
+    }
+    assert.ok(listed().includes('long'))
+  })
+
+  it('count a file with a skipped test only if no program can be missing', () => {
+    const skips = { flaky: 'this.skip()', long: 'this.skip()' }
+    run(`scripts/test.sh ${paths.long}`, skips)
+    write('.cache/lacks-program', '')
+    runAll(skips)
+    assert.deepEqual(listed(), ['flaky', 'long'])
+    rmSync(join(clone, '.cache/lacks-program'))
+    assert.deepEqual(runAll(skips), { ...everything, ran: ['flaky', 'long'] })
+  })
+
+  it('allow no release while lint fails', () => {
+    write('bin/biome', '#!/bin/sh\nexit 1')
+    assert.deepEqual(runAll(), failure)
+    assert.deepEqual(listed(), ['CHECK'])
+  })
+
+  it('allow a release after a commit', () => {
+    write('CHANGELOG.md', 'release')
+    runAll()
+    assert.equal(shell(commit).status, 0)
+    assert.equal(beginsRelease(), true)
+  })
+
+  it('are named by a release that lacks them, and not needed with --untested or --images', () => {
+    const { status, stderr } = shell('scripts/release.sh')
+    assert.equal(status, 1)
+    assertMentions(stderr, paths.long, 'types-and-lint', 'scripts/test.sh --all', '--untested')
+    assert.deepEqual(['', '--untested', '--images'].map(beginsRelease), [false, true, true])
   })
 })

@@ -38,6 +38,7 @@ describe('scripts/test.sh', () => {
       [['--part', '1'], '--ci'],
       [['--changed', '--since', 'no-such-commit'], 'no-such-commit'],
       [['--all', '--update-snapshots'], '--update-snapshots'],
+      [['--ci', '--cold'], '--cold'],
       [['missing.test.ts'], 'missing.test.ts'],
     ] as const
     for (const [words, value] of errors) {
