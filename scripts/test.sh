@@ -144,18 +144,18 @@ run_file() { # EFFORT PATH
 check_source() {
   local name=types-and-lint lists files
   lists=$(mktemp) && touch "$lists.skipped" || return 1
-  step 'types' sh -c 'tsc && tsc -p registry/src/web/browser' || echo $name >>"$lists"
-  step 'lint and format' biome check --error-on-warnings . || echo $name >>"$lists"
+  step 'types' sh -c 'tsc && tsc -p registry/src/web/browser' || echo "$name" >>"$lists"
+  step 'lint and format' biome check --error-on-warnings . || echo "$name" >>"$lists"
   # The older shell files have the attribute `-shellcheck` in .gitattributes.
   mapfile -t files < <(git ls-files --cached --others --exclude-standard '*.sh' ':(exclude,attr:-shellcheck)')
   if [[ -n ${CI:-} ]] || command -v shellcheck >/dev/null; then
-    step 'ShellCheck' shellcheck --external-sources "${files[@]}" || echo $name >>"$lists"
+    step 'ShellCheck' shellcheck --external-sources "${files[@]}" || echo "$name" >>"$lists"
   else
     echo 'NOTE: skipped ShellCheck; on Debian: apt-get install -y shellcheck' >>"$journal"
     echo '0 0 1' >>"$counts"
-    echo $name >>"$lists.skipped"
+    echo "$name" >>"$lists.skipped"
   fi
-  record_results "$lists" "$lists.skipped" $name
+  record_results "$lists" "$lists.skipped" "$name"
   rm -f "$lists" "$lists.skipped"
 }
 
