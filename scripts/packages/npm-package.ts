@@ -11,11 +11,8 @@ import { createHash } from 'node:crypto'
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { basename, dirname, join, resolve } from 'node:path'
-import { gunzipSync } from 'node:zlib'
-import zopfli from '@gfx/zopfli'
 import { bundle, programs, root } from './bundling.ts'
-import { compressParts } from './compressed-parts.ts'
-import { bundleParts, compact } from './parts.ts'
+import { bundleParts } from './parts.ts'
 import { thirdPartyLicenses } from './third-party-licenses.ts'
 
 const library = 'registry/src/client/node/client-library.ts'
@@ -33,10 +30,7 @@ async function pack(folder: string): Promise<void> {
     const environment = Object.entries(process.env).filter(([name]) => !name.startsWith('npm_'))
     const words = ['pack', stage, '--pack-destination', folder, '--ignore-scripts', '--loglevel=warn']
     const name = execFileSync('npm', words, { env: Object.fromEntries(environment), encoding: 'utf8' }).trim()
-    const archive = join(folder, name)
-    // The same tar file in 4 % fewer bytes than npm needs for it.
-    writeFileSync(archive, await zopfli.gzipAsync(gunzipSync(readFileSync(archive)), { numiterations: 1 }))
-    console.log(archive)
+    console.log(join(folder, name))
   } finally {
     rmSync(stage, { recursive: true })
   }
@@ -46,11 +40,7 @@ async function build(folder: string): Promise<void> {
   rmSync(folder, { recursive: true, force: true })
   mkdirSync(folder, { recursive: true })
   const commands = Object.keys(programs)
-  // Each forced line break costs about two compressed bytes.
-  const lineLimit = 16_000
-  const alias = { 'docker-rollcall/helper': './scripts/packages/absent-helper.ts' }
-  const metafile = await bundleParts(programs, join(folder, 'parts'), { ...compact, lineLimit, alias })
-  compressParts(join(folder, 'parts'), metafile, lineLimit)
+  const metafile = await bundleParts(programs, join(folder, 'parts'))
   const parts = nameByContent(join(folder, 'parts'))
   for (const name of commands) await writePackagedProgram(join(folder, 'programs', `${name}.js`), name, parts)
   // Readable, since people debug their programs with it. It contains no other package.
@@ -113,9 +103,7 @@ function writeTypes(folder: string): void {
       for (const [, other = ''] of text.matchAll(/ from '(\.[^']+)\.js'/g))
         needed.add(`${join(dirname(path), other)}.d.ts`)
       mkdirSync(join(folder, 'types', dirname(path)), { recursive: true })
-      // The other files describe the agent's internals, of which the library needs only a few types.
-      const isDocumented = /^client\/|shapes?\.d\.ts$/.test(path)
-      writeFileSync(join(folder, 'types', path), isDocumented ? text : text.replace(/^ *\/\*\*.*?\*\/\n/gms, ''))
+      writeFileSync(join(folder, 'types', path), text)
     }
     writeFileSync(join(folder, 'client.d.ts'), `export * from './types/${entry.replace('.d.ts', '.js')}'\n`)
   } finally {

@@ -1,5 +1,5 @@
 /**
- * Keeps the parts that a user's commands have loaded, decompressed and compiled, in `~/.cache/rollcall/`. The npm package cannot contain
+ * Keeps the parts that a user's commands have loaded and compiled, in `~/.cache/rollcall/`. The npm package cannot contain
  * a code cache, because a code cache fits one version of Node.
  *
  * Each program has one file, which another build or another Node replaces: a line of JSON, and then the parts and their code caches.

@@ -10,7 +10,7 @@ import { type BuildOptions, type Metafile, transform } from 'esbuild'
 import { bundle, root } from './bundling.ts'
 
 /** Minified, but with lines, since Node prints the line that threw. */
-export const compact = { minifySyntax: true, minifyWhitespace: true, lineLimit: 1000 } as const
+const compact = { minifySyntax: true, minifyWhitespace: true, lineLimit: 1000 } as const
 
 type PartOptions = Pick<BuildOptions, 'minifySyntax' | 'minifyWhitespace' | 'lineLimit'>
 
@@ -21,10 +21,10 @@ type PartOptions = Pick<BuildOptions, 'minifySyntax' | 'minifyWhitespace' | 'lin
 export async function bundleParts(
   entryPoints: Record<string, string>,
   folder: string,
-  { alias = {}, ...options }: PartOptions & Pick<BuildOptions, 'alias'> = compact,
+  options: PartOptions = compact,
 ): Promise<Metafile> {
   rmSync(folder, { recursive: true, force: true })
-  const { metafile } = await bundle({ entryPoints, outdir: folder, splitting: true, alias, ...options })
+  const { metafile } = await bundle({ entryPoints, outdir: folder, splitting: true, ...options })
   const files = Object.keys(metafile.outputs).map((path) => resolve(root, path))
   const numbered = partNumbers(files)
   const modules = new Map(files.map((file) => [file, readFileSync(file, 'utf8')]))

@@ -11,13 +11,11 @@ export function thirdPartyLicenses({ outputs }: Metafile): string {
       bytesInOutput === 0 ? [] : (/^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(path)?.[0] ?? []),
     ),
   )
-  const packages = [...folders].sort().map((folder) => {
+  const texts = [...folders].sort().map((folder) => {
     const { name, version, license } = JSON.parse(readFileSync(join(root, folder, 'package.json'), 'utf8'))
     const files = readdirSync(join(root, folder)).filter((file) => /^(licen[cs]e|copying|notice)/i.test(file))
     const terms = files.sort().map((file) => readFileSync(join(root, folder, file), 'utf8').trim())
-    return { license: `${license}`, text: `${name} ${version} (${license})\n\n${terms.join('\n\n')}`.trim() }
+    return `${name} ${version} (${license})\n\n${terms.join('\n\n')}`.trim()
   })
-  // Texts of the same licence are neighbours, because gzip finds repetitions only within 32 KB.
-  const texts = packages.sort((one, other) => one.license.localeCompare(other.license, 'en')).map(({ text }) => text)
   return `${texts.join(`\n\n${'-'.repeat(80)}\n\n`)}\n`
 }

@@ -73,7 +73,6 @@ describe('the npm package', () => {
   before(async () => {
     await daemon.start()
     archive = run(root, process.execPath, 'scripts/packages/npm-package.ts', folder).trim()
-    assert.ok(statSync(archive).size < 1_000_000, `${statSync(archive).size} bytes`)
     installation = run(installed, 'npm', 'install', '--offline', '--no-audit', archive)
   })
   after(async () => {
@@ -119,13 +118,12 @@ describe('the npm package', () => {
         encoding: 'utf8',
       })
       assert.deepEqual({ status, stdout }, { status: 0, stdout: 'blue\n' }, stderr)
-      return JSON.parse(stderr) as { loaded: number; compiled: number; decompressed: number; modules: string[] }
+      return JSON.parse(stderr) as { loaded: number; compiled: number; modules: string[] }
     }
 
     it('loads a small share of the program, and no large module of Node', () => {
-      const { loaded, decompressed, modules } = kvGet()
+      const { loaded, modules } = kvGet()
       assert.ok(loaded > 0 && loaded < 140_000, `${loaded} bytes loaded`)
-      assert.ok(decompressed >= loaded && decompressed < 1_300_000, `${decompressed} bytes decompressed`)
       assert.ok(modules.includes('NativeModule http'))
       const large = / (tls|https|crypto|child_process|perf_hooks|.*undici|.*esm\/(module_job|initialize_import_meta))$/
       const bare = run(home, process.execPath, '-p', 'JSON.stringify(process.moduleLoadList)')
@@ -135,11 +133,10 @@ describe('the npm package', () => {
       )
     })
 
-    it('decompresses and compiles nothing the second time, and leaves the cache unchanged', () => {
+    it('compiles nothing the second time, and leaves the cache unchanged', () => {
       kvGet()
       const { ino, mode } = statSync(cache)
-      const { compiled, decompressed } = kvGet()
-      assert.deepEqual({ compiled, decompressed }, { compiled: 0, decompressed: 0 })
+      assert.equal(kvGet().compiled, 0)
       assert.equal(statSync(cache).ino, ino)
       assert.equal(mode & 0o777, 0o600)
     })

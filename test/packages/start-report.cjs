@@ -1,8 +1,7 @@
 /** For `node --require`: at the exit, prints to standard error what a program of the npm package has loaded. */
 const vm = require('node:vm')
-const zlib = require('node:zlib')
 
-const report = { loaded: 0, compiled: 0, decompressed: 0 }
+const report = { loaded: 0, compiled: 0 }
 
 vm.Script = class extends vm.Script {
   constructor(text, options) {
@@ -10,13 +9,6 @@ vm.Script = class extends vm.Script {
     report.loaded += text.length
     if (this.cachedDataRejected !== false) report.compiled += text.length
   }
-}
-
-const { brotliDecompressSync } = zlib
-zlib.brotliDecompressSync = (...args) => {
-  const bytes = brotliDecompressSync(...args)
-  report.decompressed += bytes.length
-  return bytes
 }
 
 process.on('exit', () => console.error(JSON.stringify({ ...report, modules: process.moduleLoadList })))
