@@ -1,13 +1,15 @@
 /** Named ports in DNS, and in what explains it. */
+
 import assert from 'node:assert/strict'
 import { assertMentions, mentions } from '../../../test/mentions.ts'
 import { matchSnapshot } from '../../../test/snapshot.ts'
 import { dnsQuestion } from '../../test/api/dns-question.ts'
 import { responderOf } from '../../test/api/dns-responder.ts'
 import { answered } from '../../test/commands/answered.ts'
+import { completed } from '../../test/completed.ts'
 import { PageReader } from '../../test/web/page-reader.ts'
 import { services } from '../cli/commands/services.ts'
-import { serviceStatus } from '../diagnosis/service-status.ts'
+import { serviceStatusSteps } from '../diagnosis/service-status.ts'
 import { rcodeText } from '../dns/explain/presentation.ts'
 import { decode } from '../formats/dns/codec.ts'
 import { types } from '../formats/dns/message.ts'
@@ -89,7 +91,7 @@ describe('a named port', () => {
       page,
       /Metrics\.port\.web\.service\.consul.* 10\.0\.0\.1:8080 http 8080, Metrics 9090 .* \/run\/web\.sock /,
     )
-    const status = { '/v1/rollcall/instances': serviceStatus(reader.api, 'web', 0) }
+    const status = { '/v1/rollcall/instances': completed(serviceStatusSteps(reader.api, 'web', 0)) }
     const { out } = await answered(services, status, { args: ['web'] })
     assert.match(out.join('\n'), /10\.0\.0\.1:8080 \(http 8080, Metrics 9090\) +w1 .*\nhost1 +\/run\/web\.sock +w2/)
   })

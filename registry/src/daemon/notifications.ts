@@ -184,13 +184,7 @@ export class Notifications {
   async #clusterState({ withOutput }: NotifyConfig): Promise<ClusterState> {
     const { agent, io } = this.#options
     const { clusterStateSteps } = await import('../diagnosis/cluster-state.ts')
-    const slice = new TimeSlice(io, sliceLength)
-    const steps = clusterStateSteps(agent, agent.wholeCatalog(), !withOutput)
-    for (;;) {
-      const { done, value } = steps.next()
-      if (done === true) return value
-      if (slice.isOver) await slice.yield()
-    }
+    return new TimeSlice(io, sliceLength).run(clusterStateSteps(agent, !withOutput))
   }
 
   get #moment() {

@@ -16,6 +16,7 @@ import { shownText, withoutSecrets } from '../api/secrets.ts'
 import type { Isolation } from '../gossip/isolation.ts'
 import { isHealthy } from '../health/worst-status.ts'
 import { addressText } from '../io/address.ts'
+import type { Steps } from '../lib/steps.ts'
 import {
   type Check,
   type ClusterEvent,
@@ -39,7 +40,7 @@ import type { CatalogReads, EventReads, StoreView } from '../store/view.ts'
 import { type Health, healthOf, instanceHealth, silent, unchecked } from './health.ts'
 import { type NetworkHost, networkHosts } from './network-hosts.ts'
 import { isStillOpen } from './problems/access-problems.ts'
-import { type ProjectState, projectStates } from './projects/project-state.ts'
+import { type ProjectState, projectStateSteps } from './projects/project-state.ts'
 
 /** The parts of an agent by which the cluster is judged. None of them asks another agent. */
 export interface ClusterApi extends SelfApi, Pick<MembersApi, 'members' | 'leader' | 'peers' | 'poolState'> {
@@ -144,26 +145,19 @@ export interface ClusterState {
   ruleFaults: readonly RuleFault[]
 }
 
-/** @param hidesOutput leaves out what checks say */
-export function clusterState(api: ClusterApi, hidesOutput = false): ClusterState {
-  const steps = clusterStateSteps(api, api.view, hidesOutput)
-  for (;;) {
-    const { done, value } = steps.next()
-    if (done === true) return value
-  }
-}
-
 /**
- * `clusterState` in steps of one host each, so that thousands of instances hold up no other request.
- * @param catalog that does not change meanwhile
- * @param lan the members, if the caller knows their status better than gossip
+ * Builds the state in steps of one host or one service of a project. Reads the catalog and the reports of containers at the same moment.
+ * @param hidesOutput leaves out what checks say
+ * @param knownMembers the members, if the caller knows their status better than gossip
  */
 export function* clusterStateSteps(
   api: ClusterApi,
-  catalog: Pick<CatalogReads, 'nodes' | 'node'>,
   hidesOutput = false,
-  lan: readonly Member[] = api.members('lan'),
-): Generator<undefined, ClusterState> {
+  knownMembers?: readonly Member[],
+): Steps<ClusterState> {
+  yield* api.view.parseHistory()
+  const catalog = api.view.catalogSnapshot()
+  const lan = knownMembers ?? api.members('lan')
   const leader = api.leader()
   const onlyPassing = api.configuration().DNSOnlyPassing === true
   const reader = {
@@ -181,6 +175,14 @@ export function* clusterStateSteps(
   const joining = [...members.values()].filter((member) => isLive(member) && !known.has(caseFolded(member.name)))
   const notices = noticesByHost(api)
   const tunnels = new Map(api.view.networkPeers().value.Hosts.map((row) => [caseFolded(row.Name), row]))
+  const reports = api.view.containerReports().value
+  const projectFacts = {
+    hasLeader: leader !== '',
+    hidesHosts: hidesHosts(catalog),
+    replaced: api.view.replacedContainers(),
+    ownerships: api.view.ownerships(),
+    history: api.view.deployments().map(({ deployment }) => deployment),
+  }
   const hosts: HostState[] = []
   const services = new Map<ServiceName, ServiceCounts>()
   for (const node of [...nodes, ...joining.map(joiningNode)]) {
@@ -201,20 +203,14 @@ export function* clusterStateSteps(
     yield
   }
   hosts.sort((one, other) => byName(one.node.name, other.node.name))
-  yield* api.view.parseHistory()
+  const projects = yield* projectStateSteps(hosts, reports, projectFacts)
   const { isolation, refusals } = api.poolState()
   const isSingleHost =
     leader !== '' && !hidesHosts(catalog) && lan.filter(({ status }) => status !== 'left').length === 1
   return {
     hosts,
     services,
-    projects: projectStates(hosts, api.view.containerReports().value, {
-      hasLeader: leader !== '',
-      hidesHosts: hidesHosts(catalog),
-      replaced: api.view.replacedContainers(),
-      ownerships: api.view.ownerships(),
-      history: api.view.deployments().map(({ deployment }) => deployment),
-    }),
+    projects,
     network: networkState(api, hosts),
     servers: serverCounts(api, catalog, lan),
     hasLeader: leader !== '',

@@ -7,6 +7,7 @@ import type { ProjectShape } from '../api/project-shapes.ts'
 import type { ClusterProblemShape, ClusterStatusShape, ServiceStatusShape, StatusWord } from '../api/shapes.ts'
 import { rfc3339Time } from '../formats/go-time.ts'
 import { worstStatus } from '../health/worst-status.ts'
+import { mapSteps, type Steps } from '../lib/steps.ts'
 import type { Millis } from '../model.ts'
 import { publicId } from '../store/event-log.ts'
 import type { ClusterApi } from './cluster-state.ts'
@@ -39,16 +40,17 @@ const eventsMax = 8
 
 /** Builds the status in steps that leave time for other requests; all but the last step give undefined. */
 export function* clusterStatusSteps(api: ClusterApi, facts: OwnFacts): Generator<ClusterStatusShape | undefined> {
-  const state = yield* clusterStateSteps(api, api.view.catalogSnapshot())
-  yield describe(api, state, yield* serviceShapes(state), facts)
+  const state = yield* clusterStateSteps(api)
+  const status = yield* describe(api, state, yield* serviceShapes(state), facts)
+  yield status
 }
 
 /** As `clusterStatusSteps`, for the projects alone. */
 export function* projectShapeSteps(api: ClusterApi, now: Millis): Generator<ProjectShape[] | undefined> {
-  const state = yield* clusterStateSteps(api, api.view.catalogSnapshot())
+  const state = yield* clusterStateSteps(api)
   const problems = state.projects.length === 0 ? [] : clusterProblems(state, new ChangeTimes(api.view), now)
   const history = api.view.deployments().map(({ deployment }) => deployment)
-  yield state.projects.map((project) => {
+  const shapes = yield* mapSteps(state.projects, (project) => {
     const own = problemsOf(project, problems)
     return {
       ...projectShape(project, own),
@@ -56,14 +58,15 @@ export function* projectShapeSteps(api: ClusterApi, now: Millis): Generator<Proj
       Deployments: history.filter(({ Project }) => Project === project.name),
     }
   })
+  yield shapes
 }
 
-function describe(
+function* describe(
   api: ClusterApi,
   state: ClusterState,
   shapes: ServiceStatusShape[],
   facts: OwnFacts,
-): ClusterStatusShape {
+): Steps<ClusterStatusShape> {
   const { view } = api
   const { name, datacenter } = api.identity
   const now = facts.clock.wall()
@@ -71,6 +74,8 @@ function describe(
   const problems = withPoolProblems(api, allProblems(name, state, times, facts))
   const warnings = exposureWarnings(api, state).map((warning) => problemShape(warning, state, now))
   const isPartial = hidesRows(view)
+  yield
+  const projects = yield* mapSteps(state.projects, (each) => projectShape(each, problemsOf(each, problems)))
   const Overview = overviewOf(api, state, problems, now)
   const text = wordsOf(api, state, problems, isPartial)
   return {
@@ -83,9 +88,7 @@ function describe(
     ...(warnings.length > 0 && { Warnings: warnings }),
     Hosts: state.hosts.map((host) => hostShape(host, times)),
     Services: shapes,
-    Projects: state.projects
-      .map((each) => projectShape(each, problemsOf(each, problems)))
-      .map(({ Services, Notes, ...overview }) => overview),
+    Projects: projects.map(({ Services, Notes, ...overview }) => overview),
     ...(Overview && { Overview }),
     Events: recentEvents(view, eventsMax).map((event) => ({
       ID: publicId(event),
@@ -157,7 +160,7 @@ function hostShape(host: HostState, times: ChangeTimes) {
   }
 }
 
-function* serviceShapes({ hosts, services }: ClusterState): Generator<undefined, ServiceStatusShape[]> {
+function* serviceShapes({ hosts, services }: ClusterState): Steps<ServiceStatusShape[]> {
   const shapes = new Map<string, ServiceStatusShape>()
   for (const host of hosts) {
     for (const instance of host.instances) {

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict'
 import { matchSnapshot } from '../../../test/snapshot.ts'
+import { completed } from '../../test/completed.ts'
 import { PageReader } from '../../test/web/page-reader.ts'
 import { startingOutput } from '../api/container-meta.ts'
-import { serviceStatus } from './service-status.ts'
+import { serviceStatusSteps } from './service-status.ts'
 
 describe('the instances of a service', () => {
   it('say in words why they do not answer, and come first then', () => {
@@ -13,7 +14,7 @@ describe('the instances of a service', () => {
     reader.register({ name: 'host3', serfHealth: 'critical', services: [{ name: 'web' }] })
     const failure = { id: 'up', name: 'answers', status: 'critical', output: 'refused' }
     reader.register({ name: 'host4', services: [{ name: 'web', checks: [failure] }] })
-    const { Headline, DNSNames, Instances } = serviceStatus(reader.api, 'WEB', 0)
+    const { Headline, DNSNames, Instances } = completed(serviceStatusSteps(reader.api, 'WEB', 0))
     matchSnapshot(Headline)
     assert.equal(DNSNames[0], 'web.service.consul')
     assert.deepEqual(
@@ -33,7 +34,7 @@ describe('the instances of a service', () => {
     for (const name of ['host1', 'host2']) reader.register({ name, services: [{ name: 'web' }] })
     reader.setServers({ host1: 'alive', host2: 'failed', host3: 'failed' })
     Object.assign(reader.api, { leader: () => '' })
-    const { Instances, Leader } = serviceStatus(reader.api, 'web', 0)
+    const { Instances, Leader } = completed(serviceStatusSteps(reader.api, 'web', 0))
     assert.equal(Leader, null)
     assert.deepEqual(
       Instances.map(({ Node, Health }) => [Node, Health]),
@@ -48,15 +49,15 @@ describe('the instances of a service', () => {
     const reader = new PageReader()
     const db = (output: string) => [{ name: 'db', checks: [{ id: 'Docker', status: 'critical', output }] }]
     reader.register({ name: 'host1', services: db(startingOutput) })
-    matchSnapshot(serviceStatus(reader.api, 'db', 0).Headline)
+    matchSnapshot(completed(serviceStatusSteps(reader.api, 'db', 0)).Headline)
     reader.register({ name: 'host2', services: db('refused') })
-    matchSnapshot(serviceStatus(reader.api, 'db', 0).Headline)
+    matchSnapshot(completed(serviceStatusSteps(reader.api, 'db', 0)).Headline)
   })
 
   it('are none of an unknown service, and others may have been meant', () => {
     const reader = new PageReader()
     reader.register({ name: 'host1', services: [{ name: 'postgres' }, { name: 'web' }] })
-    const { Headline, Instances, NearNames } = serviceStatus(reader.api, 'postgers', 0)
+    const { Headline, Instances, NearNames } = completed(serviceStatusSteps(reader.api, 'postgers', 0))
     assert.deepEqual([Instances, NearNames], [[], ['postgres']])
     matchSnapshot(Headline)
   })

@@ -10,12 +10,13 @@ import { shownTag } from '../api/secrets.ts'
 import type { ServiceInstancesShape } from '../api/shapes.ts'
 import { rfc3339Time } from '../formats/go-time.ts'
 import { isHealthy, worstStatus } from '../health/worst-status.ts'
+import { mapSteps, type Steps } from '../lib/steps.ts'
 import type { Instance } from '../model.ts'
 import { hasProjects } from '../store/container-reports.ts'
 import { caseFolded } from '../store/table.ts'
 import type { EventReads } from '../store/view.ts'
 import type { ClusterApi, ServiceCounts } from './cluster-state.ts'
-import { ChangeTimes, clusterState } from './cluster-state.ts'
+import { ChangeTimes, clusterStateSteps } from './cluster-state.ts'
 import { dnsNames } from './dns-names.ts'
 import { eventSentence } from './event-sentence.ts'
 import { serviceHeadline } from './headline.ts'
@@ -29,7 +30,7 @@ import { plainText } from './plain-text.ts'
 import { projectShape } from './projects/project-shapes.ts'
 
 /** @param asked the service's name, in any case @param now wall clock */
-export function serviceStatus(api: ClusterApi, asked: string, now: number): ServiceInstancesShape {
+export function* serviceStatusSteps(api: ClusterApi, asked: string, now: number): Steps<ServiceInstancesShape> {
   const { view } = api
   const { value: known, leftOut = false } = view.instances(asked)
   const { domain, onlyPassing } = dnsFacts(api.configuration())
@@ -38,7 +39,9 @@ export function serviceStatus(api: ClusterApi, asked: string, now: number): Serv
   const name = instances[0]?.service.name ?? asked
   const times = new ChangeTimes(view)
   const projects =
-    instances.length === 0 && hasProjects(view) ? clusterState(api).projects.map((each) => projectShape(each)) : []
+    instances.length === 0 && hasProjects(view)
+      ? yield* mapSteps((yield* clusterStateSteps(api)).projects, (each) => projectShape(each))
+      : []
   const ofProjects = projects.flatMap(({ Name, Services }) => Services.map((Service) => ({ Project: Name, Service })))
   const inProject =
     ofProjects.find(({ Service }) => Service.QualifiedName === asked) ??

@@ -57,7 +57,7 @@ export function* whatIfSteps(
   const members = api
     .members('lan')
     .map((each): Member => (unresponsive.includes(each.name) ? { ...each, status: 'failed' } : each))
-  const state = yield* clusterStateSteps(api, view.catalogSnapshot(), false, members)
+  const state = yield* clusterStateSteps(api, false, members)
   const wanted = new Set(asked.map(caseFolded))
   const gone = state.hosts.filter(({ node }) => wanted.has(caseFolded(node.name)))
   const Hosts = gone.map(({ node }) => node.name)

@@ -1,7 +1,9 @@
 /** Reads the history of projects from the keys that `docker rollcall` writes. The history is not replicated state of its own. */
+
 import { type DeploymentShape, historyPrefix, lockPrefix, parseDeployment } from '../api/deployments.ts'
 import { ownershipPrefix } from '../api/ownership.ts'
 import { parseRfc3339 } from '../formats/go-time.ts'
+import type { Steps } from '../lib/steps.ts'
 import type { ClusterEvent, Index } from '../model.ts'
 import { takeoverRows } from './ownerships.ts'
 import type { EventReads, KeyReads, Topic } from './view.ts'
@@ -30,7 +32,7 @@ function parseEntry(key: string, value: Uint8Array): DeploymentShape | undefined
 }
 
 /** Fills the cache of `readDeployments`, one entry in each step. The store can change between steps. */
-export function* parseHistory(view: KeyReads, parsed: ParsedDeployments): Generator<undefined> {
+export function* parseHistory(view: KeyReads, parsed: ParsedDeployments): Steps {
   for (const { key, modifyIndex } of view.kvWithPrefix(historyPrefix).value) {
     if (parsed.get(key)?.index === modifyIndex) continue
     const pair = view.kv(key).value

@@ -8,6 +8,7 @@ import type { Ownership } from '../api/ownership.ts'
 import { replacedPrefix } from '../api/replaced-containers.ts'
 import { assert, TooNew } from '../errors.ts'
 import { type FormatVersion, firstFormat, newestFormat } from '../format-versions.ts'
+import type { Steps } from '../lib/steps.ts'
 import type {
   Check,
   ConfigEntry,
@@ -424,7 +425,7 @@ export class Store implements StoreView {
     return readDeployments(this, this.#parsedDeployments)
   }
 
-  parseHistory(): Iterable<undefined> {
+  parseHistory(): Steps {
     return parseHistory(this, this.#parsedDeployments)
   }
 

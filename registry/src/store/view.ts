@@ -7,6 +7,7 @@ import type { AclPolicy, AclRole, AclToken, AclView, AuthMethod, BindingRule } f
 import type { NamingScheme } from '../api/container-meta.ts'
 import type { Ownership } from '../api/ownership.ts'
 import type { FormatVersion } from '../format-versions.ts'
+import type { Steps } from '../lib/steps.ts'
 import type {
   Check,
   ClusterEvent,
@@ -254,7 +255,7 @@ export interface StoreView extends KeyReads, CatalogReads, SessionReads, Coordin
   /** The history of all projects, newest first. Watch `deploymentTopics`. */
   deployments(): DeploymentRow[]
   /** Prepares `deployments` with a step for each new entry, so that the caller can pause for other requests. */
-  parseHistory(): Iterable<undefined>
+  parseHistory(): Steps
   /** The first twelve digits of the IDs of the containers that a restore has replaced. */
   replacedContainers(): ReadonlySet<string>
   /** The hosts of the services with failover, by `PROJECT/SERVICE`. Watch `deploymentTopics`. */

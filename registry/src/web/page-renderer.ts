@@ -1,7 +1,9 @@
 /** Finds the page of an address and renders it with its frame, for the first request and for live updates alike. */
+
 import { SecretAttempts } from '../acl/secret-attempts.ts'
 import type { AgentApi } from '../agent/agent-api.ts'
 import { AclNotFound, NoLeader, PermissionDenied, Stopped } from '../errors.ts'
+import { requestSliceLength, TimeSlice } from '../io/time-slice.ts'
 import { urlDecoded } from '../lib/values.ts'
 import { body, type FrameState, frameState } from './frame.ts'
 import { type Html, html } from './html.ts'
@@ -101,8 +103,15 @@ export class PageRenderer {
     const { api } = access
     const { mayWrite, timeZone, isConfidential } = client
     const services = this.#services
+    const slices = this.#timeSlice()
+    const inSlices: PageContext['inSlices'] = (steps) => slices.run(steps)
     const asked = { mayWrite, timeZone, isConfidential, address, name, query }
-    return { definition, context: { ...asked, access, api, view: api.view, services } }
+    return { definition, context: { ...asked, access, api, view: api.view, services, inSlices } }
+  }
+
+  #timeSlice(): TimeSlice {
+    const { clock, sliceTurn = async () => {} } = this.#services
+    return new TimeSlice({ clock, turn: sliceTurn }, requestSliceLength)
   }
 
   /** The frame's current state for that browser. */

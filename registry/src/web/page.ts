@@ -3,8 +3,10 @@
  * browser without JavaScript, and every live update, so it must give the same text for the same state: times are written with
  * `diagnosis/phrase.ts`, which the browser turns into "4 minutes ago".
  */
+
 import type { SecretAttempts } from '../acl/secret-attempts.ts'
 import type { AgentApi } from '../agent/agent-api.ts'
+import type { Steps } from '../lib/steps.ts'
 import type { StoreView, Topic } from '../store/view.ts'
 import type { Html } from './html.ts'
 import type { PageAccess } from './page-access.ts'
@@ -47,6 +49,8 @@ export interface PageContext extends PageRequest {
   /** This agent's copy of the state: pages never wait for a leader. */
   view: StoreView
   services: WebServices
+  /** Runs long work, and lets other requests through meanwhile. `view` can change before the result arrives. */
+  inSlices<Result>(steps: Steps<Result>): Promise<Result>
 }
 
 export interface Page {

@@ -30,8 +30,8 @@ export interface WebServices extends OwnFacts {
   /** Address of a dashboard for a service, with `{{Service.Name}}` and `{{Datacenter}}` in it. */
   dashboard?: string | undefined
   dns: WebDns
-  /** Waits for a turn of the event loop. */
-  turn?: () => Promise<void>
+  /** Waits for a turn of the event loop between two time slices of a page. */
+  sliceTurn?: () => Promise<void>
 }
 
 export interface WebOptions extends WebServices {

@@ -1,4 +1,5 @@
 /** Names that programs ask DNS for in vain: from the packet to `registry status`, `registry dns` and the page DNS. */
+
 import assert from 'node:assert/strict'
 import { byEffort } from '../../../test/effort.ts'
 import { assertMentions } from '../../../test/mentions.ts'
@@ -8,7 +9,7 @@ import type { Notice } from '../../src/api/notices.ts'
 import type { ClusterStatusShape } from '../../src/api/shapes.ts'
 import { dns } from '../../src/cli/commands/dns.ts'
 import { services } from '../../src/cli/commands/services.ts'
-import { clusterState } from '../../src/diagnosis/cluster-state.ts'
+import { clusterStateSteps } from '../../src/diagnosis/cluster-state.ts'
 import { missingNameProblems } from '../../src/diagnosis/problems/missing-name-problems.ts'
 import type { Problem } from '../../src/diagnosis/problems/problem.ts'
 import { agentSources } from '../../src/dns/agent-sources.ts'
@@ -21,6 +22,7 @@ import { ownQueryId, queryMessage, types } from '../../src/formats/dns/message.t
 import type { Millis } from '../../src/model.ts'
 import { SingleNode } from '../api/single-node.ts'
 import { addToken } from '../api/token-with-rules.ts'
+import { completed } from '../completed.ts'
 import { service } from '../store/samples.ts'
 import { PageReader } from '../web/page-reader.ts'
 import { answered } from './answered.ts'
@@ -174,7 +176,7 @@ describe('a name that is asked for in vain', () => {
     assert.deepEqual(await problemIds(), ['dead/services/web'])
     matchSnapshot(lineWith(await listed(), '"up"', 'host1', 'critical', 'refused'))
     keepAsking(4 * minute, 'db.service.consul')
-    const state = clusterState(node.api)
+    const state = completed(clusterStateSteps(node.api))
     assert.equal(missingNameProblems(state, []).length, 1)
     assert.deepEqual(missingNameProblems(state, [{ service: 'DB' } as Problem]), [])
   })

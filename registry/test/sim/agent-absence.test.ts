@@ -1,10 +1,12 @@
 /** Hosts whose rows in the catalog nobody keeps true: they stay off after a power cut, or run and reach no server. */
+
 import assert from 'node:assert/strict'
 import { matchSnapshot } from '../../../test/snapshot.ts'
-import { ChangeTimes, clusterState } from '../../src/diagnosis/cluster-state.ts'
+import { ChangeTimes, clusterStateSteps } from '../../src/diagnosis/cluster-state.ts'
 import { hostAddress } from '../../src/diagnosis/links.ts'
 import { plainText } from '../../src/diagnosis/plain-text.ts'
 import { clusterProblems } from '../../src/diagnosis/problems/problems.ts'
+import { completed } from '../completed.ts'
 import { openScene } from './agent-scene.ts'
 import { instancesIn } from './agent-services.ts'
 
@@ -27,7 +29,8 @@ async function cluster(clients = ['c1']) {
       .join(' ')
   await world.runFor(6000)
   assert.equal(inDns(), names.toSorted().join(' '))
-  const problems = (at = 's1') => clusterProblems(clusterState(agent(at)), new ChangeTimes(agent(at).view), 0)
+  const problems = (at = 's1') =>
+    clusterProblems(completed(clusterStateSteps(agent(at))), new ChangeTimes(agent(at).view), 0)
   const powerCut = async (back: readonly string[]) => {
     for (const name of names) agents.down(name, false)
     for (const name of back) agents.start(name)

@@ -3,12 +3,13 @@
 import assert from 'node:assert/strict'
 import { anonymousAccessor } from '../../src/acl/model.ts'
 import type { LocalService } from '../../src/agent/agent-api.ts'
-import { clusterState } from '../../src/diagnosis/cluster-state.ts'
+import { clusterStateSteps } from '../../src/diagnosis/cluster-state.ts'
 import { PermissionDenied } from '../../src/errors.ts'
 import { type FormatVersion, newestFormat } from '../../src/format-versions.ts'
 import { Random } from '../../src/io/random.ts'
 import type { Millis } from '../../src/model.ts'
 import { aclFormat } from '../../src/store/acl/acl-commands.ts'
+import { completed } from '../completed.ts'
 import { service } from '../store/samples.ts'
 import { Ledger } from './agent-ledger.ts'
 import { Agents } from './agents.ts'
@@ -148,7 +149,8 @@ describe('a service whose token does not work any more', () => {
     await client().acl.setAgentToken('agent', '')
     await report('critical')
     const fault = () =>
-      clusterState(agents.leader()!.life.agent).hosts.find(({ node }) => node.name === 'c1')?.syncProblem
+      completed(clusterStateSteps(agents.leader()!.life.agent)).hosts.find(({ node }) => node.name === 'c1')
+        ?.syncProblem
     await until('its fault', () => fault()?.kind === 'token', 35_000)
   })
 

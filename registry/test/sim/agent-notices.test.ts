@@ -1,11 +1,13 @@
 /** Notices on their way from one host to all, and the upgrade to the level that has them. */
+
 import assert from 'node:assert/strict'
 import { matchSnapshot } from '../../../test/snapshot.ts'
 import { noticeLease } from '../../src/api/notices.ts'
 import type { DefaultChecksShape, NameClaimsShape } from '../../src/api/shapes.ts'
-import { clusterState } from '../../src/diagnosis/cluster-state.ts'
+import { clusterStateSteps } from '../../src/diagnosis/cluster-state.ts'
 import { noticesFormat } from '../../src/store/notices.ts'
 import { Store } from '../../src/store/store.ts'
+import { completed } from '../completed.ts'
 import { cluster, servers } from './server-trio.ts'
 
 async function noticeCluster(formatMax?: number) {
@@ -18,7 +20,7 @@ async function noticeCluster(formatMax?: number) {
       subjects.map((Subject) => ({ Kind: 'test', Subject, Since: '2026-01-01T00:00:00Z' })),
     )
   const seenAt = (host: string) =>
-    clusterState(trio.agent(host))
+    completed(clusterStateSteps(trio.agent(host)))
       .hosts.flatMap(({ node, notices }) => notices.map(({ subject }) => `${node.name}:${subject}`))
       .join()
   const untilSeen = (text: string) => trio.until(`notices "${text}"`, () => seenAt('s1') === text)

@@ -8,6 +8,7 @@ import { lookedUp, refusalMessage } from '../../acl/refusal-message.ts'
 import type { Ownership } from '../../api/ownership.ts'
 import { PermissionDenied } from '../../errors.ts'
 import type { FormatVersion } from '../../format-versions.ts'
+import type { Steps } from '../../lib/steps.ts'
 import type {
   Check,
   ConfigEntry,
@@ -142,7 +143,7 @@ export class RestrictedView implements StoreView {
     })
   }
 
-  parseHistory(): Iterable<undefined> {
+  parseHistory(): Steps {
     return this.#view.parseHistory()
   }
 

@@ -1,4 +1,5 @@
 /** Puts the web page together for the HTTP listener. */
+
 import { existsSync } from 'node:fs'
 import { hostname } from 'node:os'
 import type { Agent } from '../../agent/agent.ts'
@@ -7,6 +8,7 @@ import type { AgentConfig, WebConfig } from '../../config/agent-config.ts'
 import { writeAccessFilter } from '../../config/write-access.ts'
 import type { OwnFacts, PresentedCertificate } from '../../diagnosis/own-facts.ts'
 import type { Mount } from '../../http/mount.ts'
+import { singleTurns } from '../../http/turns.ts'
 import type { Log } from '../../io/io.ts'
 import type { NodeIo } from '../../io/node.ts'
 import { gzipped } from '../../io/node-gzip.ts'
@@ -72,7 +74,7 @@ async function ownPage(
     hostNames: [...ownNames(config), ...web.hostNames],
     dashboard: web.dashboard,
     dns: pageDns(config, agent, io, closers),
-    turn: io.turn,
+    sliceTurn: singleTurns(io.turn),
     assets: webAssets(log),
     gzip: gzipped,
     isStopping: () => agent.isStopping,

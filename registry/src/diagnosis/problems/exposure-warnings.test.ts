@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict'
 import { assertMentions } from '../../../../test/mentions.ts'
 import { matchSnapshot } from '../../../../test/snapshot.ts'
+import { completed } from '../../../test/completed.ts'
 import { PageReader } from '../../../test/web/page-reader.ts'
 import type { AccessControl } from '../../agent/acl/access-control.ts'
 import { publicApiKind, publicDatabaseKind } from '../../api/notices.ts'
 import { securityStages } from '../../store/cluster-security.ts'
-import { ChangeTimes, clusterState } from '../cluster-state.ts'
+import { ChangeTimes, clusterStateSteps } from '../cluster-state.ts'
 import { plainText } from '../plain-text.ts'
 import { exposureWarnings } from './exposure-warnings.ts'
 import { clusterProblems } from './problems.ts'
@@ -19,12 +20,14 @@ describe('ports on a public address', () => {
   const report = (kind: string, subject: string, facts: Record<string, string>) =>
     reader.api.notices.report('starter', [{ kind, subject, facts, service: '', reason: '', since: 0 }])
   const warnings = () =>
-    exposureWarnings(reader.api, clusterState(reader.api)).map(({ title, detail }) => plainText([title, '. ', detail]))
+    exposureWarnings(reader.api, completed(clusterStateSteps(reader.api))).map(({ title, detail }) =>
+      plainText([title, '. ', detail]),
+    )
 
   it('are a warning and no problem, until the cluster requires tokens', () => {
     assert.deepEqual(warnings(), [])
     report(publicApiKind, '203.0.113.10', { network: 'bridge' })
-    assert.deepEqual(clusterProblems(clusterState(reader.api), new ChangeTimes(reader.api.view), 0), [])
+    assert.deepEqual(clusterProblems(completed(clusterStateSteps(reader.api)), new ChangeTimes(reader.api.view), 0), [])
     matchSnapshot(warnings())
     const acl = reader.api.acl as AccessControl
     const stage = securityStages.tokens

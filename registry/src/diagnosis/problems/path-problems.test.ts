@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict'
 import { assertMentions } from '../../../../test/mentions.ts'
 import { matchSnapshot } from '../../../../test/snapshot.ts'
+import { completed } from '../../../test/completed.ts'
 import { direct, down, lan, TunnelReader, workingPaths } from '../../../test/web/tunnel-cluster.ts'
-import { clusterState } from '../cluster-state.ts'
+import { clusterStateSteps } from '../cluster-state.ts'
 import { reportedProblems } from './reported-problems.ts'
 
 describe('problems of paths', () => {
@@ -11,7 +12,7 @@ describe('problems of paths', () => {
     reader = new TunnelReader()
   })
   const problemIds = async () => (await reader.open('')).problemIds
-  const notified = () => reportedProblems(reader.api, clusterState(reader.api), reader.node.options)
+  const notified = () => reportedProblems(reader.api, completed(clusterStateSteps(reader.api)), reader.node.options)
 
   it('do not include a relay between two homes', async () => {
     assert.deepEqual(await problemIds(), [])

@@ -1,13 +1,14 @@
 import assert from 'node:assert/strict'
 import { assertMentions } from '../../../../test/mentions.ts'
 import { matchSnapshot } from '../../../../test/snapshot.ts'
+import { completed } from '../../../test/completed.ts'
 import { type Changes, exited, mounted, needs, reported } from '../../../test/reported-containers.ts'
 import { PageReader } from '../../../test/web/page-reader.ts'
 import { containerMarks, dockerCheckId, drainingOutput } from '../../api/container-meta.ts'
 import { projectMeta } from '../../api/projects.ts'
-import { clusterState } from '../cluster-state.ts'
+import { clusterStateSteps } from '../cluster-state.ts'
 import { clusterStatusSteps, projectShapeSteps } from '../cluster-status.ts'
-import { projectStates } from '../projects/project-state.ts'
+import { projectStateSteps } from '../projects/project-state.ts'
 import { whatIfSteps } from '../what-if.ts'
 import { reportedProblems } from './reported-problems.ts'
 
@@ -40,7 +41,7 @@ function shop(changes: Record<string, Changes | null> = {}) {
     project: () => [...projectShapeSteps(reader.api, 0)].at(-1)![0]!,
     whatIf: (...gone: string[]) =>
       [...whatIfSteps(reader.api, gone, 0)].at(-1)!.Services.map(({ Name, Elsewhere }) => `${Name}:${Elsewhere}`),
-    notified: () => reportedProblems(reader.api, clusterState(reader.api), reader.node.options),
+    notified: () => reportedProblems(reader.api, completed(clusterStateSteps(reader.api)), reader.node.options),
   }
 }
 
@@ -275,8 +276,9 @@ describe('a multi-host project', () => {
       name: 'golden',
       services: [{ name: 'rollcall-network', meta: projectMeta(['my_shop'], []).meta }],
     })
-    const { hosts } = clusterState(reader.api)
-    const notes = (hidesHosts: boolean) => projectStates(hosts, [], { hasLeader: true, hidesHosts })[0]?.notes
+    const { hosts } = completed(clusterStateSteps(reader.api))
+    const notes = (hidesHosts: boolean) =>
+      completed(projectStateSteps(hosts, [], { hasLeader: true, hidesHosts }))[0]?.notes
     assertMentions(notes(false), 'Only golden')
     assert.deepEqual(notes(true), [])
   })

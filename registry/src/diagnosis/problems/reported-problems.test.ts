@@ -1,15 +1,16 @@
 import assert from 'node:assert/strict'
 import { assertMentions } from '../../../../test/mentions.ts'
 import { matchSnapshot } from '../../../../test/snapshot.ts'
+import { completed } from '../../../test/completed.ts'
 import { PageReader } from '../../../test/web/page-reader.ts'
 import { startingOutput } from '../../api/container-meta.ts'
-import { clusterState } from '../cluster-state.ts'
+import { clusterStateSteps } from '../cluster-state.ts'
 import { reportedProblems } from './reported-problems.ts'
 
 const failing = { id: 'up', status: 'critical' as const, output: 'row 7 of customers' }
 
 function read(reader: PageReader, withOutput = false) {
-  return reportedProblems(reader.api, clusterState(reader.api, !withOutput), reader.node.options)
+  return reportedProblems(reader.api, completed(clusterStateSteps(reader.api, !withOutput)), reader.node.options)
 }
 
 describe('problems for messages', () => {

@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict'
 import { assertMentions } from '../../../../test/mentions.ts'
 import { matchSnapshot } from '../../../../test/snapshot.ts'
+import { completed } from '../../../test/completed.ts'
 import { PageReader } from '../../../test/web/page-reader.ts'
 import { blog, killed } from '../../../test/web/sample-projects.ts'
 import type { Notice } from '../../api/notices.ts'
 import { resourceNotices } from '../../api/resources.ts'
-import { ChangeTimes, clusterState } from '../cluster-state.ts'
+import { ChangeTimes, clusterStateSteps } from '../cluster-state.ts'
 import { plainText } from '../plain-text.ts'
 import { allProblems, clusterProblems } from './problems.ts'
 
@@ -20,7 +21,7 @@ function diagnosed(notices: Notice[], containers = blog()) {
   const reader = new PageReader()
   reader.report(containers)
   reader.node.apply({ type: 'notices.set', node: 'host3', source: 'program/resources', notices })
-  const problems = clusterProblems(clusterState(reader.api), new ChangeTimes(reader.api.view), 0)
+  const problems = clusterProblems(completed(clusterStateSteps(reader.api)), new ChangeTimes(reader.api.view), 0)
     .filter(({ id }) => /^(disk-space|memory)/.test(id))
     .map(({ id, tone, title, detail, next }) => [id, tone, plainText(title), plainText(detail), next.command])
   return { reader, problems }
@@ -47,7 +48,7 @@ describe('shortages of resources', () => {
 
   it("keep the problem of the agent's disk, whose ID scripts match", () => {
     const { api, node } = diagnosed([disk('full')]).reader
-    const state = clusterState(api)
+    const state = completed(clusterStateSteps(api))
     const hosts = state.hosts.map((host) => ({ ...host, isOwn: host.node.name === 'host3', build: '0.7.0' }))
     const facts = { clock: node.options.clock, disk: () => ({ size: 80e9, free: 0 }) }
     const problems = allProblems('host3', { ...state, hosts }, new ChangeTimes(api.view), facts)

@@ -1,13 +1,14 @@
 import assert from 'node:assert/strict'
 import { assertMentions } from '../../../../test/mentions.ts'
 import { matchSnapshot } from '../../../../test/snapshot.ts'
+import { completed } from '../../../test/completed.ts'
 import { mounted, reported } from '../../../test/reported-containers.ts'
 import { PageReader } from '../../../test/web/page-reader.ts'
 import { type BackupReport, backupMeta, readBackupReports, recoveryService } from '../../api/backup-reports.ts'
 import { replacedKey } from '../../api/replaced-containers.ts'
 import { projectFamilies } from '../../http/endpoints/agent/project-metrics.ts'
 import { prometheusPage } from '../../http/endpoints/agent/prometheus-page.ts'
-import { clusterState } from '../cluster-state.ts'
+import { clusterStateSteps } from '../cluster-state.ts'
 import { clusterStatusSteps, projectShapeSteps } from '../cluster-status.ts'
 import { whatIfSteps } from '../what-if.ts'
 import { reportedProblems } from './reported-problems.ts'
@@ -65,7 +66,9 @@ describe('the backups of services', () => {
     tell('host2', { failure: 'the disk of host3 is full' }, { target: 's3:example.com/<b>' })
     const failed = problems()
     assertMentions(
-      reportedProblems(reader.api, clusterState(reader.api), reader.node.options).cluster.map(({ title }) => title),
+      reportedProblems(reader.api, completed(clusterStateSteps(reader.api)), reader.node.options).cluster.map(
+        ({ title }) => title,
+      ),
       'The backup of my_shop-db to host3 has failed',
     )
     assertMentions(

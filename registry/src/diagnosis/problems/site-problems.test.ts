@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict'
 import { assertMentions } from '../../../../test/mentions.ts'
 import { matchSnapshot } from '../../../../test/snapshot.ts'
+import { completed } from '../../../test/completed.ts'
 import { type Changes, exited, mounted, needs, reported } from '../../../test/reported-containers.ts'
 import { PageReader } from '../../../test/web/page-reader.ts'
 import { abandonedCheckId } from '../../api/abandoned-hosts.ts'
 import { entryNotices, entryService, floatingService, sitesInTags } from '../../api/entry-point.ts'
-import { clusterState } from '../cluster-state.ts'
+import { clusterStateSteps } from '../cluster-state.ts'
 import { clusterStatusSteps } from '../cluster-status.ts'
 import { whatIfSteps } from '../what-if.ts'
 import { reportedProblems } from './reported-problems.ts'
@@ -66,7 +67,7 @@ describe('a site', () => {
     assert.equal(status().Headline, `${site} is down`)
     matchSnapshot([first(), status().Problems[1]?.Detail])
     assert.equal(
-      reportedProblems(reader.api, clusterState(reader.api), reader.node.options).cluster[0]?.title,
+      reportedProblems(reader.api, completed(clusterStateSteps(reader.api)), reader.node.options).cluster[0]?.title,
       `${site} is down`,
     )
   })

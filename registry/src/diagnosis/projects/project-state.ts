@@ -11,6 +11,7 @@ import type { Ownership } from '../../api/ownership.ts'
 import type { ProjectHostShape } from '../../api/project-shapes.ts'
 import { oneOffServiceOf, serviceOf, setupNotes } from '../../api/project-text.ts'
 import { type HostProjects, type ProjectContainer, readProjects } from '../../api/projects.ts'
+import { mapSteps, type Steps } from '../../lib/steps.ts'
 import { type NodeName, privateNetworkService, type ServiceName } from '../../model.ts'
 import { type HostReport, isReportCurrent, reportOf } from '../../store/container-reports.ts'
 import type { HostState } from '../cluster-state.ts'
@@ -69,18 +70,18 @@ interface ProjectFacts {
 }
 
 /** The projects, sorted by name. @param hosts sorted by name */
-export function projectStates(
+export function* projectStateSteps(
   hosts: readonly HostState[],
   reports: readonly HostReport[],
   { hasLeader, hidesHosts, history = [], replaced, ownerships }: ProjectFacts,
-): ProjectState[] {
+): Steps<ProjectState[]> {
   const announced = hosts.flatMap(({ node, instances }) => {
     const network = instances.find(({ service }) => service.name === privateNetworkService)
     return network === undefined ? [] : readProjects(node.name, network.service.meta)
   })
   // No client reaches the containers of an abandoned host.
   const included = hosts.filter(({ checks }) => !checks.some(({ id }) => id === abandonedCheckId))
-  const all = included.map((host) => {
+  const all = yield* mapSteps(included, (host) => {
     const listed = announced.find((each) => each.host === host.node.name)
     return hostContainers(host, reportOf(reports, host.node.name), listed, hasLeader)
   })
@@ -94,7 +95,8 @@ export function projectStates(
     const { owner = container.host, isStarting, isSuspended } = ownershipOf(container) ?? {}
     return owner !== container.host && !isStarting && !container.isOneOff && !isSuspended
   }
-  return [...new Set(all.flatMap(({ projects }) => projects))].sort(collator.compare).map((name) => {
+  const states: ProjectState[] = []
+  for (const name of [...new Set(all.flatMap(({ projects }) => projects))].sort(collator.compare)) {
     const members = all.filter(({ projects }) => projects.includes(name))
     const containers = members.flatMap((host) =>
       host.containers.filter((each) => each.project === name && !replaced?.has(each.id) && !hasSuccessor(each)),
@@ -103,17 +105,19 @@ export function projectStates(
       .filter(({ projects }) => projects.includes(name))
       .map(({ host, containers }) => ({ host, containers: containers.filter(({ project }) => project === name) }))
     const commands = history.filter(({ Project }) => Project === name)
-    return {
+    states.push({
       name,
       hosts: members.map(({ name, report }) => ({ name, report })),
-      services: withFaults(
-        servicesOf(containers, backups, ownershipOf),
+      services: yield* withFaults(
+        yield* servicesOf(containers, backups, ownershipOf),
         commands.some(({ Action, Result }) => Action === 'move' && Result === 'running'),
       ),
       lastCommand: commands[0],
       notes: setupNotes(listing, hidesHosts),
-    }
-  })
+    })
+    yield
+  }
+  return states
 }
 
 function hostContainers(
@@ -164,20 +168,20 @@ function basicContainer(container: ProjectContainer): ReportedContainer {
 /** Names from DNS are in lower case. */
 export const isSameService = (one: string, other: string): boolean => one.toLowerCase() === other.toLowerCase()
 
-function servicesOf(
+function* servicesOf(
   all: readonly ContainerState[],
   backups: readonly HostBackup[],
   ownershipOf: (container: ContainerState) => Ownership | undefined,
-): ProjectService[] {
+): Steps<ProjectService[]> {
   const groups = [...Map.groupBy(all, ({ service }) => service.toLowerCase()).values()]
   const names = new Map(
     groups.map(([first]) => (first as ContainerState).service).map((name) => [name.toLowerCase(), name]),
   )
-  const needs = all.flatMap((client) =>
+  const needs = yield* mapSteps(all, (client) =>
     client.isOneOff ? [] : client.dependencies.map(({ service, kind }) => ({ service, kind, client })),
   )
-  const needsOf = Map.groupBy(needs, ({ service }) => service.toLowerCase())
-  const services = groups.map((group): ProjectService => {
+  const needsOf = Map.groupBy(needs.flat(), ({ service }) => service.toLowerCase())
+  const services = yield* mapSteps(groups, (group): ProjectService => {
     const { project, service: name } = group[0] as ContainerState
     const containers = group.filter(({ isOneOff }) => !isOneOff)
     const uses = needsOf.get(name.toLowerCase())?.filter(({ client }) => !isSameService(client.service, name)) ?? []

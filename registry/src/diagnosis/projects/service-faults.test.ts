@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
+import { completed } from '../../../test/completed.ts'
 import type { ProjectService } from './project-state.ts'
 import { withFaults } from './service-faults.ts'
 
@@ -27,7 +28,7 @@ describe('the cause of a fault', () => {
           containers: [{ condition, ports: [], urls: [], dependencies: [] }],
         }))
         assert.deepEqual(
-          withFaults(services as unknown as ProjectService[]).map(({ cause }) => cause?.name),
+          completed(withFaults(services as unknown as ProjectService[])).map(({ cause }) => cause?.name),
           candidates.map((all) => all.find((each) => candidates[each]!.length === 0)?.toString()),
         )
       }),

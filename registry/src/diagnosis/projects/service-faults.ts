@@ -1,4 +1,5 @@
 /** Decides which services of a project have a fault, and which faults only follow from the outage of a dependency. */
+import { mapSteps, type Steps } from '../../lib/steps.ts'
 import {
   type ContainerState,
   hasFailed,
@@ -27,7 +28,7 @@ export interface ServiceFault {
 }
 
 /** Sets `fault` and `cause` of the services of one project. */
-export function withFaults(services: ProjectService[], hasRunningMove = false): ProjectService[] {
+export function* withFaults(services: ProjectService[], hasRunningMove = false): Steps<ProjectService[]> {
   const active = services.flatMap(({ containers }) => containers).filter(isActive)
   for (const service of services) {
     const { containers } = service
@@ -35,8 +36,9 @@ export function withFaults(services: ProjectService[], hasRunningMove = false): 
     const others = active.filter((each) => !containers.includes(each))
     service.fault =
       hasRunningMove && hasCopies ? { kind: 'moving', tone: 'warn', containers } : faultOf(service, others)
+    yield
   }
-  if (services.some(mayFollow)) setCauses(services)
+  if (services.some(mayFollow)) yield* setCauses(services)
   return services
 }
 
@@ -101,13 +103,15 @@ const mayFollow = ({ fault }: ProjectService): boolean =>
   ) === true
 
 /** The cause of a fault is the nearest dependency that is down, neither because of this service nor because of another. */
-function setCauses(services: readonly ProjectService[]): void {
+function* setCauses(services: readonly ProjectService[]): Steps {
   const positions = new Map(services.map(({ name }, at) => [name, at]))
   const direct = services.map(({ dependencies }) =>
     dependencies.map((name) => positions.get(name)).filter((at) => at !== undefined),
   )
   const allDependencies = dependencyFinder(direct)
-  const reached = services.map((service, at) => (mayFollow(service) ? allDependencies(at) : undefined))
+  const reached = yield* mapSteps(services.entries(), ([at, service]) =>
+    mayFollow(service) ? allDependencies(at) : undefined,
+  )
   const areOut = services.map(isOut)
   const explains = (dependency: number, at: number): boolean =>
     dependency !== at && areOut[dependency] === true && !reached[dependency]?.has(at)
@@ -117,11 +121,13 @@ function setCauses(services: readonly ProjectService[]): void {
     const decides = (each: number): boolean => explains(each, at) || (each < at && reached[each]?.has(at) === true)
     const first = found === undefined ? -1 : services.findIndex((_, each) => found.has(each) && decides(each))
     follows.push(first !== -1 && (explains(first, at) || follows[first] === true))
+    yield
   }
   for (const [at, service] of services.entries()) {
     if (!follows[at]) continue
     const cause = reached[at]?.nearest((each) => !follows[each] && explains(each, at))
     if (cause !== undefined) service.cause = services[cause]
+    yield
   }
 }
 

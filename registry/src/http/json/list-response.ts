@@ -5,8 +5,8 @@
  */
 
 import { encode, Indenting } from '../../formats/encode-json.ts'
-import { TimeSlice } from '../../io/time-slice.ts'
-import type { Millis } from '../../model.ts'
+import { requestSliceLength, TimeSlice } from '../../io/time-slice.ts'
+import type { Steps } from '../../lib/steps.ts'
 import type { EndpointCall } from '../endpoint.ts'
 import type { HttpServices } from '../http-options.ts'
 import { ClientDisconnected, expectConnected } from '../request.ts'
@@ -95,11 +95,17 @@ export async function forEachSliced<Row>(
   }
 }
 
-/** The longest time for which a list delays other requests. */
-const sliceLength: Millis = 4
+/** @throws ClientDisconnected */
+export function inSlices<Result>({ services, request }: EndpointCall, steps: Steps<Result>): Promise<Result> {
+  const sliceTurn = async (): Promise<void> => {
+    await services.sliceTurn?.()
+    expectConnected(request.client)
+  }
+  return sliceOf({ clock: services.clock, sliceTurn }).run(steps)
+}
 
-function sliceOf({ clock, sliceTurn = async () => {} }: HttpServices): TimeSlice {
-  return new TimeSlice({ clock, turn: sliceTurn }, sliceLength)
+function sliceOf({ clock, sliceTurn = async () => {} }: Pick<HttpServices, 'clock' | 'sliceTurn'>): TimeSlice {
+  return new TimeSlice({ clock, turn: sliceTurn }, requestSliceLength)
 }
 
 /** Compact JSON in pieces that `Indenting` accepts. @param toJson encodes one member of the list or map */

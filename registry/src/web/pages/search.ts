@@ -5,14 +5,14 @@ import { count } from '../../lib/counts.ts'
 import { type Html, html } from '../html.ts'
 import type { Page, PageContext, PageDefinition, Redirect } from '../page.ts'
 import { mark } from '../parts/marks.ts'
-import { nearestName, onlyMatch, search } from '../search/search.ts'
+import { nearestNameSteps, onlyMatch, searchSteps } from '../search/search.ts'
 import type { SearchGroup, SearchResult } from '../search/search-group.ts'
 
 export const searchPage: PageDefinition = { path: 'search', section: undefined, render: searchResults }
 
-function searchResults({ query, api }: PageContext): Page | Redirect {
+async function searchResults({ query, api, inSlices }: PageContext): Promise<Page | Redirect> {
   const searchText = (query.get('q') ?? '').trim()
-  const groups = search(api, searchText)
+  const groups = await inSlices(searchSteps(api, searchText))
   const only = onlyMatch(groups)
   if (only !== undefined && query.has('go')) return { location: only.address }
   return {
@@ -21,7 +21,7 @@ function searchResults({ query, api }: PageContext): Page | Redirect {
       searchText === ''
         ? hints
         : groups.length === 0
-          ? nothing(searchText, nearestName(api, searchText))
+          ? nothing(searchText, await inSlices(nearestNameSteps(api, searchText)))
           : found(searchText, groups, only),
     topics: [{ kind: 'nodes' }, { kind: 'services' }, { kind: 'sessions' }, { kind: 'containerReports' }],
   }

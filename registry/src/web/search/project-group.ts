@@ -1,20 +1,22 @@
 /** Finds multi-host projects by name or site, and their services by name, container or image. */
+
 import type { AgentApi } from '../../agent/agent-api.ts'
-import { clusterState } from '../../diagnosis/cluster-state.ts'
+import { clusterStateSteps } from '../../diagnosis/cluster-state.ts'
 import { projectAddress } from '../../diagnosis/links.ts'
 import { projectShape } from '../../diagnosis/projects/project-shapes.ts'
 import type { ProjectState } from '../../diagnosis/projects/project-state.ts'
 import { count, shortened } from '../../lib/counts.ts'
+import type { Steps } from '../../lib/steps.ts'
 import { privateNetworkService } from '../../model.ts'
 import { containerAddress, containerRows } from '../pages/projects/container-rows.ts'
 import type { NameMatcher } from './name-matcher.ts'
 import { ResultCollector } from './search-group.ts'
 
 /** Does not compute the state of a cluster that cannot have projects. */
-export function searchedProjects(api: AgentApi): readonly ProjectState[] {
+export function* searchedProjects(api: AgentApi): Steps<readonly ProjectState[]> {
   const { view } = api
   const hasNone = view.containerReports().value.length + view.locations(privateNetworkService).value.length === 0
-  return hasNone ? [] : clusterState(api).projects
+  return hasNone ? [] : (yield* clusterStateSteps(api)).projects
 }
 
 /** @param isRegistered whether the catalog has a service of that name, which then remains the exact match */

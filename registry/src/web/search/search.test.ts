@@ -2,10 +2,11 @@
 
 import assert from 'node:assert/strict'
 import { matchSnapshot } from '../../../../test/snapshot.ts'
+import { completed } from '../../../test/completed.ts'
 import { session } from '../../../test/store/samples.ts'
 import { PageClient } from '../../../test/web/page-client.ts'
 import { PageReader } from '../../../test/web/page-reader.ts'
-import { onlyMatch, search } from './search.ts'
+import { onlyMatch, searchSteps } from './search.ts'
 
 function cluster(): PageReader {
   const reader = new PageReader()
@@ -43,7 +44,7 @@ async function found(reader: PageReader, words: string): Promise<string[]> {
 }
 
 /** Where Enter leads; undefined: to the list. */
-const entered = ({ api }: PageReader, words: string) => onlyMatch(search(api, words))?.address
+const entered = ({ api }: PageReader, words: string) => onlyMatch(completed(searchSteps(api, words)))?.address
 
 describe('the search', () => {
   it('finds services, tags, hosts, containers, addresses, settings, checks, keys, sessions and pages', async () => {

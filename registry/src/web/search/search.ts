@@ -13,6 +13,7 @@ import { address, hostAddress, keyAddress, serviceAddress, sessionAddress } from
 import { isHealthy } from '../../health/worst-status.ts'
 import { count } from '../../lib/counts.ts'
 import { nearestWord } from '../../lib/nearest-word.ts'
+import type { Steps } from '../../lib/steps.ts'
 import {
   type Check,
   consulServiceId,
@@ -30,10 +31,11 @@ import { projectGroup, searchedProjects } from './project-group.ts'
 import { ResultCollector, resultsMax, type SearchGroup, type SearchResult } from './search-group.ts'
 
 /** The groups with the best matches first; none without words. */
-export function search(api: AgentApi, words: string): SearchGroup[] {
+export function* searchSteps(api: AgentApi, words: string): Steps<SearchGroup[]> {
   const { view } = api
   const matcher = new NameMatcher(words)
   if (matcher.isEmpty) return []
+  const projects = yield* searchedProjects(api)
   const catalog = view.catalogSnapshot()
   const services = new Map<ServiceName, Set<string>>()
   const instances = new ResultCollector('Instances')
@@ -51,7 +53,7 @@ export function search(api: AgentApi, words: string): SearchGroup[] {
   }
   const groups = [
     serviceGroup(matcher, services, selected, api),
-    projectGroup(matcher, searchedProjects(api), (name) => services.has(name)),
+    projectGroup(matcher, projects, (name) => services.has(name)),
     hostGroup(matcher, view),
     instances,
     keyGroup(view, matcher),
@@ -80,11 +82,11 @@ export function onlyMatch(groups: readonly SearchGroup[]): SearchResult | undefi
 }
 
 /** The name that was probably meant. */
-export function nearestName(api: AgentApi, words: string): string | undefined {
+export function* nearestNameSteps(api: AgentApi, words: string): Steps<string | undefined> {
   const { view } = api
   const names = [
     ...view.services().value.keys(),
-    ...[...view.nodes().value, ...searchedProjects(api)].map(({ name }) => name),
+    ...[...view.nodes().value, ...(yield* searchedProjects(api))].map(({ name }) => name),
   ]
   return nearestWord(words.trim().toLowerCase(), names)
 }

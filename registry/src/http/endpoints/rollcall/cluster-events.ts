@@ -15,7 +15,7 @@ import { caseFolded } from '../../../store/table.ts'
 import type { Indexed, StoreView } from '../../../store/view.ts'
 import type { EndpointCall, Endpoints } from '../../endpoint.ts'
 import type { FilterSchema } from '../../json/filter-selector.ts'
-import { listResponse } from '../../json/list-response.ts'
+import { inSlices, listResponse } from '../../json/list-response.ts'
 import type { HttpResponse } from '../../response.ts'
 import { parseReadOptions, readStore } from '../../store-reads.ts'
 
@@ -32,6 +32,7 @@ async function list(call: EndpointCall): Promise<HttpResponse<ClusterEventShape[
   const read = parseReadOptions(call)
   const limit = limitOf(call.query)
   const matches = matcherOf(call.query, call.services.clock.wall())
+  await inSlices(call, call.api.view.parseHistory())
   const found = await readStore(call, {
     topics: [...eventLogTopics],
     filterSchema: eventSchema,

@@ -7,7 +7,7 @@ import type { ClusterStatusShape, ServiceInstancesShape } from '../../../api/sha
 import type { WhatIfShape } from '../../../api/what-if-shape.ts'
 import { BadRequest } from '../../../errors.ts'
 import type { EndpointCall, Endpoints } from '../../endpoint.ts'
-import { forEachSliced } from '../../json/list-response.ts'
+import { forEachSliced, inSlices } from '../../json/list-response.ts'
 import { type HttpResponse, json } from '../../response.ts'
 import { leftOutHeader } from '../../store-reads.ts'
 
@@ -46,8 +46,8 @@ async function status(call: EndpointCall): Promise<HttpResponse<ClusterStatusSha
 async function instances(call: EndpointCall): Promise<HttpResponse<ServiceInstancesShape>> {
   const service = call.query.get('service') ?? ''
   if (service === '') throw new BadRequest('Missing service name: expected ?service=NAME')
-  const { serviceStatus } = await import('../../../diagnosis/service-status.ts')
-  const found = serviceStatus(call.api, service, call.services.clock.wall())
+  const { serviceStatusSteps } = await import('../../../diagnosis/service-status.ts')
+  const found = await inSlices(call, serviceStatusSteps(call.api, service, call.services.clock.wall()))
   return json(call, found, filteredHeader(found))
 }
 

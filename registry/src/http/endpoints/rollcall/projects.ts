@@ -1,12 +1,14 @@
 /** `/v1/rollcall/projects`: multi-host Compose projects. `/v1/rollcall/container-report`: a host reports their containers to its agent. */
+
 import type { ProjectShape } from '../../../api/project-shapes.ts'
+import { encode } from '../../../formats/encode-json.ts'
 import { privateNetworkService } from '../../../model.ts'
 import { expectRecord } from '../../../store/command-validation.ts'
 import { hasProjects, parseReport } from '../../../store/container-reports.ts'
 import { bodyLimitMax, readBody } from '../../body.ts'
 import type { EndpointCall, Endpoints } from '../../endpoint.ts'
 import { parseJson } from '../../json/decode-json.ts'
-import { forEachSliced } from '../../json/list-response.ts'
+import { forEachSliced, jsonPieces, piecesResponse } from '../../json/list-response.ts'
 import { empty, type HttpResponse, json } from '../../response.ts'
 import { leftOutHeader } from '../../store-reads.ts'
 
@@ -37,7 +39,16 @@ export const projectEndpoints: Endpoints = {
 async function list(call: EndpointCall): Promise<HttpResponse<ProjectShape[]>> {
   const { view } = call.api
   const leftOut = view.containerReports().leftOut ?? view.locations(privateNetworkService).leftOut
-  return json(call, await readProjectShapes(call), leftOutHeader(leftOut ? { leftOut } : {}))
+  return piecesResponse(call, projectPieces(await readProjectShapes(call)), leftOutHeader(leftOut ? { leftOut } : {}))
+}
+
+/** Encodes each deployment separately, because the history of one project can have many megabytes. */
+function* projectPieces(projects: readonly ProjectShape[]): Generator<string> {
+  for (const [at, { Deployments = [], ...rest }] of projects.entries()) {
+    yield `${at === 0 ? '[' : ','}${encode(rest).slice(0, -1)},"Deployments":`
+    yield* jsonPieces('[', Deployments, encode, ']}')
+  }
+  yield projects.length === 0 ? '[]' : ']'
 }
 
 /** The projects that the request's token may read. */

@@ -1,7 +1,7 @@
 /** How the servers agree, how many of them may be lost, and what to do then. Shows what this agent knows while there is no leader. */
 
 import type { AgentApi, SelfApi } from '../../../agent/agent-api.ts'
-import { clusterState } from '../../../diagnosis/cluster-state.ts'
+import { clusterStateSteps } from '../../../diagnosis/cluster-state.ts'
 import { remainingToleranceText, serversText, toleranceText, voterNoun } from '../../../diagnosis/labels.ts'
 import { isStillOpen } from '../../../diagnosis/problems/access-problems.ts'
 import { allOf, capitalized, count, listed } from '../../../lib/counts.ts'
@@ -18,13 +18,14 @@ import { versions } from './versions.ts'
 
 export const clusterPage: PageDefinition = { path: 'cluster', section: 'Cluster', render: cluster }
 
-async function cluster({ api, view, access, services, isConfidential }: PageContext): Promise<Page> {
+async function cluster({ api, view, access, services, isConfidential, inSlices }: PageContext): Promise<Page> {
   const [state, levels, datacenters] = await Promise.all([
     serversState(api),
     answerOrUndefined(api, api.levels.status(true)),
     answerOrUndefined(api, api.datacenters.names()),
   ])
-  if (!state.hasLeader && state.voters === 0) return unfoundedCluster('Cluster', clusterState(api), api)
+  if (!state.hasLeader && state.voters === 0)
+    return unfoundedCluster('Cluster', await inSlices(clusterStateSteps(api)), api)
   const { clock, certificates } = services
   const mayOperate = access.token?.authorizer.allows('operator', 'read', '') ?? true
   const { name } = api.identity

@@ -1,6 +1,6 @@
 /** Any DNS question, asked as a container would ask it, with the answer and the reasons for it. */
 import { type DnsFacts, dnsFacts } from '../../../agent/dns-facts.ts'
-import { clusterState } from '../../../diagnosis/cluster-state.ts'
+import { clusterStateSteps } from '../../../diagnosis/cluster-state.ts'
 import { hasDnsName } from '../../../diagnosis/dns-names.ts'
 import { address } from '../../../diagnosis/links.ts'
 import { time } from '../../../diagnosis/phrase.ts'
@@ -21,7 +21,7 @@ export const dnsPage: PageDefinition = { path: 'dns', section: 'DNS', render: dn
 const recordTypes = ['A', 'AAAA', 'SRV', 'TXT', 'ANY', 'PTR']
 
 async function dns(context: PageContext): Promise<Page | Redirect> {
-  const { query, services, api, view } = context
+  const { query, services, api, view, inSlices } = context
   const inquiry: DnsInquiry = {
     name: (query.get('name') ?? '').trim(),
     type: query.get('type') === 'A' ? '' : (query.get('type') ?? ''),
@@ -46,7 +46,7 @@ async function dns(context: PageContext): Promise<Page | Redirect> {
 <p class="sub">${introduction(answer, facts)}</p>
 ${form(inquiry, example)}
 ${typeof answer === 'object' && answerSections(inquiry, answer, context, facts)}
-${answer === undefined && askedInVain(clusterState(api))}
+${answer === undefined && askedInVain(await inSlices(clusterStateSteps(api)))}
 ${unresolvedNames(typeof answer === 'object' ? nameToTry(answer, example, facts) : example, facts)}`,
     topics: [
       { kind: 'nodes' },

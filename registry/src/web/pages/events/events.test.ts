@@ -132,7 +132,8 @@ describe('the page Events', () => {
 
   it('says below the level of events what the cluster waits for', async () => {
     const reader = new PageReader()
-    const view = { level: 2, clusterEvents: () => ({ index: 1, value: [] }), deployments: () => [] }
+    const history = { deployments: () => [], parseHistory: () => [].values() }
+    const view = { level: 2, clusterEvents: () => ({ index: 1, value: [] }), ...history }
     Object.defineProperty(reader.api, 'view', { value: view })
     matchSnapshot((await reader.open('events')).heading)
   })

@@ -28,9 +28,18 @@ const rowsMax = 200
 /** At most this many rows are shown above the moment that was asked for. */
 const laterMax = 10
 
-function events({ view, api, access, query, timeZone, services: { clock } }: PageContext): Page {
+async function events({
+  view,
+  api,
+  access,
+  query,
+  timeZone,
+  services: { clock },
+  inSlices,
+}: PageContext): Promise<Page> {
   const zone = new TimeZone(timeZone)
   const selection = selectionOf(query, zone)
+  await inSlices(view.parseHistory())
   const log = [...eventLog(view)]
   const found = log.filter(matcherOf(selection, clock.wall()))
   const about = log.filter(matcherOf({ ...selection, what: '', since: '' }, 0))

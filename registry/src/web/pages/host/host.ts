@@ -4,7 +4,7 @@ import {
   byService,
   ChangeTimes,
   type ClusterState,
-  clusterState,
+  clusterStateSteps,
   type HostState,
   type InstanceState,
 } from '../../../diagnosis/cluster-state.ts'
@@ -45,9 +45,9 @@ const crumb = (name: string) => html`<p class="crumb"><a href="hosts">Hosts</a> 
 const rowsMax = 200
 const eventsMax = 12
 
-async function host({ view, api, name, access }: PageContext): Promise<Page> {
+async function host({ view, api, name, access, inSlices }: PageContext): Promise<Page> {
   expectPermission(access, { resource: 'node', access: 'read', name })
-  const state = clusterState(api)
+  const state = await inSlices(clusterStateSteps(api))
   const host = state.hosts.find(({ node }) => caseFolded(node.name) === caseFolded(name))
   if (host === undefined) return missingHost(name, state.hosts, view.clusterEvents().value)
   const times = new ChangeTimes(view)

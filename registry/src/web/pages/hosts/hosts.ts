@@ -1,7 +1,7 @@
 /** All hosts: whether they answer, what runs on them, and how far away they are. */
 
 import { roundTripsFrom } from '../../../agent/queries/sort-by-round-trip.ts'
-import { ChangeTimes, type ClusterState, clusterState, type HostState } from '../../../diagnosis/cluster-state.ts'
+import { ChangeTimes, type ClusterState, clusterStateSteps, type HostState } from '../../../diagnosis/cluster-state.ts'
 import type { Tone } from '../../../diagnosis/health.ts'
 import { healthLabel, roleLabel, serversText, toleranceText, voterNoun } from '../../../diagnosis/labels.ts'
 import { address, hostLink } from '../../../diagnosis/links.ts'
@@ -76,8 +76,8 @@ interface Selection {
   sort: ColumnName
 }
 
-async function hosts({ view, api, query }: PageContext): Promise<Page> {
-  const state = clusterState(api)
+async function hosts({ view, api, query, inSlices }: PageContext): Promise<Page> {
+  const state = await inSlices(clusterStateSteps(api))
   const times = new ChangeTimes(view)
   const roundTripTo = roundTripsFrom(view, api.identity.name)
   const rows = state.hosts.map((host): HostRow => {

@@ -1,6 +1,6 @@
 /** The first page: whether all is well, what to do if not, the projects, where everything runs, and what happened. */
 
-import { ChangeTimes, clusterState } from '../../../diagnosis/cluster-state.ts'
+import { ChangeTimes, clusterStateSteps } from '../../../diagnosis/cluster-state.ts'
 import { headline, summary } from '../../../diagnosis/headline.ts'
 import { overviewOf } from '../../../diagnosis/overview/overview.ts'
 import { exposureWarnings } from '../../../diagnosis/problems/exposure-warnings.ts'
@@ -16,7 +16,7 @@ import { tokenLinks } from '../../parts/token-names.ts'
 import { TimeZone } from '../../time-zone.ts'
 import { unfoundedCluster } from '../../unfounded-cluster.ts'
 import { eventDays } from '../events/event-days.ts'
-import { projectTopics, projectViews } from '../projects/project-view.ts'
+import { projectTopics, projectViewSteps } from '../projects/project-view.ts'
 import { answers } from './answers.ts'
 import { firstSteps } from './first-steps.ts'
 import { hostMap } from './host-map.ts'
@@ -26,8 +26,8 @@ export const overviewPage: PageDefinition = { path: '', section: 'Overview', ren
 
 const eventsMax = 8
 
-function overview({ view, api, access, services, timeZone }: PageContext): Page {
-  const state = clusterState(api)
+async function overview({ view, api, access, services, timeZone, inSlices }: PageContext): Promise<Page> {
+  const state = await inSlices(clusterStateSteps(api))
   if (!state.hasLeader && state.servers.voters === 0 && !isKeptOut(api)) return unfoundedCluster('Overview', state, api)
   const times = new ChangeTimes(view)
   const problems = withPoolProblems(api, allProblems(api.identity.name, state, times, services))
@@ -35,6 +35,7 @@ function overview({ view, api, access, services, timeZone }: PageContext): Page 
   const others = facts ? withOtherInstances(state).filter(({ instances }) => instances.length > 0) : []
   const isEmpty = state.services.size + state.projects.length === 0
   if (isEmpty && problems.length === 0 && access.extent !== 'everything') return nothingToSee('Overview')
+  const projects = facts ? await inSlices(projectViewSteps(state, problems)) : []
   const latest = recentEvents(view, eventsMax)
   return {
     title: 'Overview',
@@ -42,7 +43,7 @@ function overview({ view, api, access, services, timeZone }: PageContext): Page 
 ${facts && answers(facts)}
 ${problemList([...problems, ...exposureWarnings(api, state)])}
 ${isEmpty && access.extent === 'everything' && firstSteps(state, api)}
-${facts ? projectGrid(state, projectViews(state, problems), facts, times) : html`<h2>Instances by host</h2>${hostMap(state, times)}`}
+${facts ? projectGrid(state, projects, facts, times) : html`<h2>Instances by host</h2>${hostMap(state, times)}`}
 ${others.length > 0 && html`<h2>Other services by host</h2>${hostMap({ ...state, hosts: others }, times)}`}
 <h2>Recent events</h2><div class="log">${eventDays(latest, { zone: new TimeZone(timeZone), tokenLink: tokenLinks({ access, view }), heading: 'h3' })}</div>
 <p><a href="events">All events</a></p>`,

@@ -11,6 +11,7 @@ import type { DeploymentShape, ImagePlacementShape } from '../../../api/deployme
 import { projectAddress } from '../../../diagnosis/links.ts'
 import { link, time } from '../../../diagnosis/phrase.ts'
 import { capitalized, count } from '../../../lib/counts.ts'
+import { mapSteps, type Steps } from '../../../lib/steps.ts'
 import type { DeploymentRow } from '../../../store/deployments.ts'
 import { type Html, html } from '../../html.ts'
 import { eventMark } from '../../parts/event-list.ts'
@@ -18,22 +19,22 @@ import { eventMark } from '../../parts/event-list.ts'
 const shownMax = 5
 
 /** The whole history of one project. @param rows newest first */
-export function projectHistory(rows: readonly DeploymentRow[]): Html | false {
-  const earlier = rows.slice(shownMax)
+export function* projectHistorySteps(rows: readonly DeploymentRow[]): Steps<Html | false> {
+  const entries = yield* mapSteps(rows, (row) => entry(row, false))
+  const earlier = entries.slice(shownMax)
   return (
     rows.length > 0 &&
-    html`<h2>Deployments</h2>${list(rows.slice(0, shownMax), false)}
-${earlier.length > 0 && html`<details class="more"><summary>${count(earlier.length, 'earlier deployment')}</summary>${list(earlier, false)}</details>`}`
+    html`<h2>Deployments</h2>${list(entries.slice(0, shownMax))}
+${earlier.length > 0 && html`<details class="more"><summary>${count(earlier.length, 'earlier deployment')}</summary>${list(earlier)}</details>`}`
   )
 }
 
 /** The latest entries of all projects. */
 export const recentDeployments = (rows: readonly DeploymentRow[]): Html | false =>
   rows.length > 0 &&
-  html`<h2>Recent deployments</h2>${list(rows.slice(0, shownMax), true)}<p><a href="events?what=deployments">All deployments</a></p>`
+  html`<h2>Recent deployments</h2>${list(rows.slice(0, shownMax).map((row) => entry(row, true)))}<p><a href="events?what=deployments">All deployments</a></p>`
 
-const list = (rows: readonly DeploymentRow[], namesProject: boolean): Html =>
-  html`<ul class="events deployments">${rows.map((row) => entry(row, namesProject))}</ul>`
+const list = (entries: readonly Html[]): Html => html`<ul class="events deployments">${entries}</ul>`
 
 function entry({ at, deployment }: DeploymentRow, namesProject: boolean): Html {
   const { Project, Reason } = deployment

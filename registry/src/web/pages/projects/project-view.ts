@@ -1,8 +1,10 @@
 /** A project as pages show it: the shape that the API returns, with the project's problems and a flat list of its containers. */
+
 import type { ProjectShape } from '../../../api/project-shapes.ts'
 import type { ClusterState } from '../../../diagnosis/cluster-state.ts'
 import type { Problem } from '../../../diagnosis/problems/problem.ts'
 import { problemsOf, projectShape } from '../../../diagnosis/projects/project-shapes.ts'
+import { mapSteps, type Steps } from '../../../lib/steps.ts'
 import { deploymentTopics } from '../../../store/deployments.ts'
 import type { Topic } from '../../../store/view.ts'
 import { type ContainerRow, containerRows } from './container-rows.ts'
@@ -24,11 +26,11 @@ export const projectTopics: readonly Topic[] = [
 ]
 
 /** @param problems all problems of the cluster, the worst first */
-export function projectViews(
+export function projectViewSteps(
   { projects }: Pick<ClusterState, 'projects'>,
   problems: readonly Problem[],
-): ProjectView[] {
-  return projects.map((project) => {
+): Steps<ProjectView[]> {
+  return mapSteps(projects, (project) => {
     const own = problemsOf(project, problems)
     const shape = projectShape(project, own)
     return { shape, containers: containerRows(project, shape), problems: own }

@@ -1,6 +1,6 @@
 /** One multi-host Compose project: its problems, sites, containers, resources, dependencies and events. */
 
-import { ChangeTimes, clusterState } from '../../../diagnosis/cluster-state.ts'
+import { ChangeTimes, clusterStateSteps } from '../../../diagnosis/cluster-state.ts'
 import { projectAddress } from '../../../diagnosis/links.ts'
 import { nearNames } from '../../../diagnosis/near-names.ts'
 import { link } from '../../../diagnosis/phrase.ts'
@@ -15,11 +15,11 @@ import { readResources } from '../../parts/resources/read-resources.ts'
 import { containerUsageTable, volumeTable } from '../../parts/resources/usage-tables.ts'
 import { backupList } from './backup-list.ts'
 import { dependencyDiagram } from './dependency-diagram.ts'
-import { projectHistory } from './deployment-list.ts'
+import { projectHistorySteps } from './deployment-list.ts'
 import { failoverList } from './failover-list.ts'
 import { projectCommands } from './project-commands.ts'
 import { siteLink } from './project-table.ts'
-import { type ProjectView, projectTopics, projectViews } from './project-view.ts'
+import { type ProjectView, projectTopics, projectViewSteps } from './project-view.ts'
 import { servicesByHost } from './services-by-host.ts'
 
 export const projectPage: PageDefinition = { path: 'projects/:name', section: 'Projects', render: project }
@@ -29,19 +29,14 @@ const eventsMax = 10
 
 const crumb = (name: string) => html`<p class="crumb"><a href="projects">Projects</a> / ${name}</p>`
 
-async function project({ api, view, name, query, services }: PageContext): Promise<Page> {
-  const state = clusterState(api)
-  const [found] = projectViews(
-    { projects: state.projects.filter((each) => each.name === name.toLowerCase()) },
-    clusterProblems(state, new ChangeTimes(view), services.clock.wall()),
-  )
+async function project({ api, view, name, query, services, inSlices }: PageContext): Promise<Page> {
+  const state = await inSlices(clusterStateSteps(api))
+  const projects = state.projects.filter((each) => each.name === name.toLowerCase())
+  const allProblems = clusterProblems(state, new ChangeTimes(view), services.clock.wall())
+  const [found] = await inSlices(projectViewSteps({ projects }, allProblems))
   const names = state.projects.map((each) => each.name)
-  // Lets DNS queries through: for a large project, the state and the rest of the page each take hundreds of milliseconds.
-  // The first turn can end before the event loop reads its sockets again.
-  if (found !== undefined) await services.turn?.().then(services.turn)
-  const history = projectHistory(
-    view.deployments().filter(({ deployment }) => deployment.Project === name.toLowerCase()),
-  )
+  const deployments = view.deployments().filter(({ deployment }) => deployment.Project === name.toLowerCase())
+  const history = await inSlices(projectHistorySteps(deployments))
   if (found === undefined) return history ? formerProject(name.toLowerCase(), history) : missingProject(name, names)
   const { shape, containers, problems } = found
   const { Name, Summary, Services, Hosts, URLs, Notes } = shape

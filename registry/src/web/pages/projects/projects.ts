@@ -1,5 +1,5 @@
 /** All multi-host Compose projects. */
-import { ChangeTimes, clusterState } from '../../../diagnosis/cluster-state.ts'
+import { ChangeTimes, clusterStateSteps } from '../../../diagnosis/cluster-state.ts'
 import { clusterProblems } from '../../../diagnosis/problems/problems.ts'
 import { allOf, capitalized, count, shortened } from '../../../lib/counts.ts'
 import { html } from '../../html.ts'
@@ -7,17 +7,19 @@ import type { Page, PageContext, PageDefinition } from '../../page.ts'
 import { copyButton } from '../../parts/copy.ts'
 import { recentDeployments } from './deployment-list.ts'
 import { projectTable } from './project-table.ts'
-import { type ProjectView, projectTopics, projectViews } from './project-view.ts'
+import { type ProjectView, projectTopics, projectViewSteps } from './project-view.ts'
 
 export const projectsPage: PageDefinition = { path: 'projects', section: 'Projects', render: projects }
 
-function projects({ api, view, access, services }: PageContext): Page {
-  const state = clusterState(api)
+async function projects({ api, view, access, services, inSlices }: PageContext): Promise<Page> {
+  const state = await inSlices(clusterStateSteps(api))
   const page = { title: 'Projects', topics: projectTopics, polled: true }
   const history = recentDeployments(view.deployments())
   if (state.projects.length === 0)
     return { ...page, content: html`${access.extent === 'everything' ? firstProject : noneVisible}${history}` }
-  const all = projectViews(state, clusterProblems(state, new ChangeTimes(view), services.clock.wall()))
+  const all = await inSlices(
+    projectViewSteps(state, clusterProblems(state, new ChangeTimes(view), services.clock.wall())),
+  )
   const containers = all.flatMap((each) => each.containers)
   const hosts = new Set(all.flatMap(({ shape }) => shape.Hosts.map(({ Name }) => Name)))
   return {

@@ -3,7 +3,7 @@
 import { dnsFacts } from '../../../agent/dns-facts.ts'
 import { catalogSpelling } from '../../../api/container-reports.ts'
 import { withoutSecrets } from '../../../api/secrets.ts'
-import { ChangeTimes, clusterState } from '../../../diagnosis/cluster-state.ts'
+import { ChangeTimes, clusterStateSteps } from '../../../diagnosis/cluster-state.ts'
 import { dnsNames, hasDnsName } from '../../../diagnosis/dns-names.ts'
 import type { TokenLink } from '../../../diagnosis/event-sentence.ts'
 import { serviceHeadline } from '../../../diagnosis/headline.ts'
@@ -42,7 +42,7 @@ export const servicePage: PageDefinition = { path: 'services/:name', section: 'S
 const eventsMax = 10
 
 async function service(context: PageContext): Promise<Page> {
-  const { view, name, api, services, access } = context
+  const { view, name, api, services, access, inSlices } = context
   if (view.index === 0) return unknownServices
   expectPermission(access, { resource: 'service', access: 'read', name })
   const { value: stored, leftOut: hasHidden } = view.instances(name)
@@ -61,7 +61,7 @@ async function service(context: PageContext): Promise<Page> {
   const past = hasPast ? history(histories.of(name, instances), scale) : undefined
   const live = [{ kind: 'clusterEvents' }, { kind: 'notices' }] as const
   if (instances.length === 0) {
-    const ofProjects = hasProjects(view) ? projectServices(clusterState(api).projects) : []
+    const ofProjects = hasProjects(view) ? projectServices((await inSlices(clusterStateSteps(api))).projects) : []
     const project = ofProjects.find(
       ({ qualifiedName }) => catalogSpelling(qualifiedName) === catalogSpelling(name),
     )?.project
