@@ -1,5 +1,7 @@
 /** The replicated rows of access control. Field names are stored: never rename them. */
+
 import type { Index, Millis, NodeName, RaftIndexes, ServiceName } from '../model.ts'
+import type { Rule } from './rules.ts'
 
 /** Shorthand for the rules that an instance of a service needs. */
 interface ServiceIdentity {
@@ -128,6 +130,8 @@ export interface AclView {
   readonly wasUsed: boolean
   /** The index of the ACL bootstrap; 0: none yet. */
   readonly bootstrapped: Index
+  /** A cache of the rules of each policy. A changed policy is a new row. */
+  readonly parsedPolicies?: WeakMap<AclPolicy, Rule[]>
   tokenByHash(hash: string): AclToken | undefined
   token(accessor: string): AclToken | undefined
   /** All tokens, sorted by accessor. */

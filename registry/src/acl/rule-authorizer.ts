@@ -1,7 +1,7 @@
 /**
  * Decides by rules, in Consul's order: the rule for exactly this name, else the one with the longest prefix; among rules for the
  * same name `deny`, then `write`, `list` and `read`, wherever they stand. Without a rule the default policy counts. It is asked for
- * every key and row of an answer, so a decision is a look-up in maps, and nothing changes after the constructor.
+ * every key and row of an answer, so a decision is a look-up in maps.
  */
 import type { Access, Authorizer, Decision, RequiredPermission, Resource } from './access.ts'
 import { type Rule, ruleText } from './rules.ts'
@@ -21,20 +21,19 @@ class RuleIndex {
   readonly #exact = new Map<string, Rule>()
   readonly #prefixes = new Map<string, Rule>()
   /** The lengths of the prefixes, longest first. */
-  readonly #lengths: readonly number[]
+  #lengths: readonly number[] = []
   /** The prefix rules, longest first, if there are few: comparing them is much faster than map look-ups. */
-  readonly #few: readonly Rule[] | undefined
+  #few: readonly Rule[] | undefined = []
 
-  constructor(rules: readonly Rule[]) {
-    for (const rule of rules) {
-      const index = rule.isPrefix ? this.#prefixes : this.#exact
-      const known = index.get(rule.name)
-      if (known === undefined || beats(rule, known)) index.set(rule.name, rule)
-    }
-    const lengths = new Set([...this.#prefixes.keys()].map(({ length }) => length))
-    this.#lengths = [...lengths].sort((a, b) => b - a)
-    const longestFirst = [...this.#prefixes.values()].sort((a, b) => b.name.length - a.name.length)
-    this.#few = longestFirst.length <= fewMax ? longestFirst : undefined
+  add(rule: Rule): void {
+    const index = rule.isPrefix ? this.#prefixes : this.#exact
+    const known = index.get(rule.name)
+    if (known !== undefined && !beats(rule, known)) return
+    index.set(rule.name, rule)
+    if (!rule.isPrefix) return
+    const { length } = rule.name
+    if (!this.#lengths.includes(length)) this.#lengths = [...this.#lengths, length].sort((a, b) => b - a)
+    this.#few = index.size > fewMax ? undefined : [...index.values()].sort((a, b) => b.name.length - a.name.length)
   }
 
   find(name: string): Rule | undefined {
@@ -64,25 +63,35 @@ class RuleIndex {
 }
 
 export class RuleAuthorizer implements Authorizer {
-  readonly #indexes: ReadonlyMap<Resource, RuleIndex>
+  readonly #indexes = new Map<Resource, RuleIndex>()
   readonly #allowsByDefault: boolean
 
   /** @param allowsByDefault `default_policy`; it never covers `acl` */
   constructor(rules: readonly Rule[], allowsByDefault: boolean) {
     this.#allowsByDefault = allowsByDefault
-    const byResource = Map.groupBy(rules, ({ resource }) => resource)
-    // As in Consul, the rule for `operator` counts for `mesh`, unless there is one for that.
-    if (!byResource.has('mesh')) byResource.set('mesh', byResource.get('operator') ?? [])
-    this.#indexes = new Map([...byResource].map(([resource, its]) => [resource, new RuleIndex(its)]))
+    this.add(rules)
+  }
+
+  /** Add all rules before the first decision. */
+  add(rules: readonly Rule[]): void {
+    for (const rule of rules) {
+      if (!this.#indexes.has(rule.resource)) this.#indexes.set(rule.resource, new RuleIndex())
+      this.#indexes.get(rule.resource)?.add(rule)
+    }
+  }
+
+  /** As in Consul, the rule for `operator` counts for `mesh`, unless there is one for that. */
+  #indexOf(resource: Resource): RuleIndex | undefined {
+    return this.#indexes.get(resource) ?? (resource === 'mesh' ? this.#indexes.get('operator') : undefined)
   }
 
   allows(resource: Resource, access: Access, name: string): boolean {
-    const rule = this.#indexes.get(resource)?.find(name)
+    const rule = this.#indexOf(resource)?.find(name)
     return rule === undefined ? this.#byDefault(resource) : covers(rule, access)
   }
 
   allowsAllBelow(resource: Resource, access: Access, prefix: string): boolean {
-    const index = this.#indexes.get(resource)
+    const index = this.#indexOf(resource)
     // A rule for the name `prefix` alone says nothing about what is below it.
     const rule = index?.prefixOf(prefix)
     const isAllowed = rule === undefined ? this.#byDefault(resource) : covers(rule, access)
@@ -90,7 +99,7 @@ export class RuleAuthorizer implements Authorizer {
   }
 
   decision({ resource, access, name }: RequiredPermission, isBelow = false): Decision {
-    const index = this.#indexes.get(resource)
+    const index = this.#indexOf(resource)
     const rule = isBelow ? (index?.forbiddingBelow(name, access) ?? index?.prefixOf(name)) : index?.find(name)
     if (rule === undefined) return { allowed: this.#byDefault(resource), rule: undefined, source: undefined }
     return { allowed: covers(rule, access), rule: ruleText(rule), source: rule.source }

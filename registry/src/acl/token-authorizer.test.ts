@@ -36,10 +36,9 @@ describe('what a token may do', () => {
 
   it('a policy is parsed once for all its tokens', () => {
     const shared = policy('p', 'key "a" { policy = "read" }')
-    const view = { policy: () => shared } as Partial<AclView> as AclView
+    const view = { policy: () => shared, parsedPolicies: new WeakMap() } as Partial<AclView> as AclView
     const token = { ...(new Store().acl.tokens()[0] as AclToken), policies: ['p'] }
-    const parsed = new WeakMap()
-    const [first, second] = ['a', 'b'].map((accessor) => tokenRules({ ...token, accessor }, view, 'dc1', parsed)[0])
+    const [first, second] = ['a', 'b'].map((accessor) => tokenRules({ ...token, accessor }, view, 'dc1')[0])
     assert.equal(first?.name, 'a')
     assert.equal(first, second)
   })

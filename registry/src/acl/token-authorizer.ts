@@ -13,9 +13,6 @@ interface AuthorizerSettings {
   allowsByDefault: boolean
 }
 
-/** A cache of the rules of each policy. A changed policy is a new row. */
-export type ParsedPolicies = WeakMap<AclPolicy, Rule[]>
-
 export function tokenAuthorizer(token: AclToken, view: AclView, settings: AuthorizerSettings): Authorizer {
   return new RuleAuthorizer(tokenRules(token, view, settings.datacenter), settings.allowsByDefault)
 }
@@ -35,33 +32,38 @@ function storedRules(text: string, source: string, language?: 'legacy'): Rule[] 
 }
 
 /** All rules of a token, including the overruled ones. @throws Refused */
-export function tokenRules(
-  token: AclToken,
-  view: AclView,
-  datacenter: string,
-  parsed: ParsedPolicies = new WeakMap(),
-): Rule[] {
+export function tokenRules(token: AclToken, view: AclView, datacenter: string): Rule[] {
+  return ruleReaders(token, view, datacenter).flatMap((read) => read())
+}
+
+/** A token, a role or a policy. A change to any of them makes a new row. */
+type GrantingRow = Grants | AclPolicy
+
+/** The token and its roles, each after its policies. Many roles may have the same policy, which is listed only once. */
+export function grantingRows(token: AclToken, view: AclView): GrantingRow[] {
   const roles = token.roles.flatMap((id) => view.role(id) ?? [])
-  const seen = new Set<string>()
-  const granted = [token, ...roles].flatMap((grants) => grantedRules(grants, view, datacenter, seen, parsed))
+  const policiesOf = ({ policies }: Grants): AclPolicy[] => policies.flatMap((id) => view.policy(id) ?? [])
+  return [...new Set([token, ...roles].flatMap((grants) => [...policiesOf(grants), grants]))]
+}
+
+/** Returns the rules of one policy or identity. @throws Refused */
+export type RuleReader = () => readonly Rule[]
+
+/** Reads the rows now, but parses nothing until a reader is called. */
+export function ruleReaders(token: AclToken, view: AclView, datacenter: string): RuleReader[] {
+  const appliesHere = ({ datacenters }: Pick<AclPolicy, 'datacenters'>): boolean =>
+    datacenters.length === 0 || datacenters.includes(datacenter)
   const { legacy } = token
-  return legacy === undefined ? granted : [...granted, ...storedRules(legacy.rules, 'the token itself', 'legacy')]
+  const readers = grantingRows(token, view).flatMap((row): RuleReader[] => {
+    if (!('policies' in row)) return appliesHere(row) ? [() => rulesOfPolicy(row, view)] : []
+    const implied = impliedPolicies(row).filter(appliesHere)
+    return implied.map((policy) => () => storedRules(policy.rules, policy.source))
+  })
+  return legacy === undefined ? readers : [...readers, () => storedRules(legacy.rules, 'the token itself', 'legacy')]
 }
 
-/** @param seen the IDs of the policies so far: many roles may have the same policy, which is parsed only once */
-function grantedRules(grants: Grants, view: AclView, here: string, seen: Set<string>, parsed: ParsedPolicies): Rule[] {
-  const named = grants.policies.filter((id) => !seen.has(id) && seen.add(id)).flatMap((id) => view.policy(id) ?? [])
-  const appliesHere = ({ datacenters }: Pick<AclPolicy, 'datacenters'>) =>
-    datacenters.length === 0 || datacenters.includes(here)
-  const implied = impliedPolicies(grants).filter(appliesHere)
-  return [
-    ...named.filter(appliesHere).flatMap((policy) => rulesOfPolicy(policy, parsed)),
-    ...implied.flatMap(({ rules, source }) => storedRules(rules, source)),
-  ]
-}
-
-function rulesOfPolicy(policy: AclPolicy, parsed: ParsedPolicies): Rule[] {
-  const rules = parsed.get(policy) ?? storedRules(policy.rules, `policy ${policy.name}`)
-  parsed.set(policy, rules)
+function rulesOfPolicy(policy: AclPolicy, { parsedPolicies }: AclView): Rule[] {
+  const rules = parsedPolicies?.get(policy) ?? storedRules(policy.rules, `policy ${policy.name}`)
+  parsedPolicies?.set(policy, rules)
   return rules
 }

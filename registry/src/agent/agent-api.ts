@@ -12,6 +12,7 @@ import type { Notice } from '../api/notices.ts'
 import type { FormatVersion } from '../format-versions.ts'
 import type { Isolation } from '../gossip/isolation.ts'
 import type { CheckDefinition } from '../health/check-definition.ts'
+import type { Steps } from '../lib/steps.ts'
 import type {
   CheckId,
   CheckResult,
@@ -373,6 +374,8 @@ export interface TokenAccess {
   origin: TokenOrigin
   /** The token's current permissions. @throws AclNotFound once the token was deleted or has expired */
   readonly authorizer: Authorizer
+  /** The steps that build `authorizer`; undefined if it is built. Reading `authorizer` does the remaining steps at once. */
+  pendingSteps?(): Steps | undefined
 }
 
 /** A service registered at this agent. */

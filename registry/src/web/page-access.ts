@@ -8,6 +8,7 @@ import { tokenRules } from '../acl/token-authorizer.ts'
 import { authorizedApi } from '../agent/acl/authorized-api.ts'
 import type { AgentApi, SelfApi, StateApi, TokenAccess } from '../agent/agent-api.ts'
 import { AclNotFound, PermissionDenied } from '../errors.ts'
+import type { Steps } from '../lib/steps.ts'
 
 export interface PageAccess {
   /** All that pages may use of the agent. */
@@ -22,10 +23,9 @@ export interface PageAccess {
 
 /** @param signInKey the browser's key; '' if nobody has signed in there */
 export function pageAccess(agent: AgentApi, signInKey: string): PageAccess {
-  const { acl } = agent
-  if (!acl.enabled) return { api: agent, token: undefined, signIn: 'none', extent: 'everything' }
+  if (!agent.acl.enabled) return { api: agent, token: undefined, signIn: 'none', extent: 'everything' }
   try {
-    const token = signInKey === '' ? acl.access('') : acl.signedInAccess(signInKey)
+    const token = tokenOf(agent, signInKey)
     const signIn = token.origin === 'request' ? 'present' : 'none'
     return { api: authorizedApi(agent, token), token, signIn, extent: extentOf(agent, token) }
   } catch (error) {
@@ -34,6 +34,19 @@ export function pageAccess(agent: AgentApi, signInKey: string): PageAccess {
     return { api, token: nobody, signIn: signInKey === '' ? 'none' : 'lost', extent: 'nothing' }
   }
 }
+
+/** Builds the authorizer that `pageAccess` needs. */
+export function* authorizerSteps(agent: AgentApi, signInKey: string): Steps {
+  try {
+    if (agent.acl.enabled) yield* tokenOf(agent, signInKey).pendingSteps?.() ?? []
+  } catch (error) {
+    if (!(error instanceof AclNotFound)) throw error
+  }
+}
+
+/** @throws AclNotFound */
+const tokenOf = ({ acl }: AgentApi, signInKey: string): TokenAccess =>
+  signInKey === '' ? acl.access('') : acl.signedInAccess(signInKey)
 
 /** @throws PermissionDenied */
 export function expectPermission({ token }: PageAccess, need: RequiredPermission): void {

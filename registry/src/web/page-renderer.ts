@@ -8,7 +8,7 @@ import { urlDecoded } from '../lib/values.ts'
 import { body, type FrameState, frameState } from './frame.ts'
 import { type Html, html } from './html.ts'
 import type { FormResult, Page, PageContext, PageDefinition, PageFile, Redirect, RenderResult } from './page.ts'
-import { type PageAccess, pageAccess } from './page-access.ts'
+import { authorizerSteps, type PageAccess, pageAccess } from './page-access.ts'
 import { signInPage, signInPrompt } from './pages/sign-in/sign-in.ts'
 import { pages } from './pages.ts'
 import { deniedPage } from './parts/refusal.ts'
@@ -49,6 +49,7 @@ export class PageRenderer {
 
   /** @param address below the root, with its query. @throws Stopped */
   async render(address: string, client: PageClient): Promise<RenderedPage | PageFile | Redirect> {
+    await this.#timeSlice().run(authorizerSteps(this.#api, client.signInKey))
     let found = this.#find(address, client)
     // Behind a load balancer, the user may have signed in at another agent with a new token.
     if (found.context.access.signIn === 'lost' && (await this.#api.acl.catchUp())) found = this.#find(address, client)

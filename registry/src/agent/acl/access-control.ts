@@ -3,16 +3,19 @@
  * and roles in its store, so look-ups never wait, and work while no server is reachable unless `down_policy` says otherwise.
  * Callers catch up with the leader before they refuse a request (`catch-up.ts`).
  */
+
 import type { Authorizer } from '../../acl/access.ts'
+import { AuthorizerBuilder } from '../../acl/authorizer-builder.ts'
 import { type AclToken, type AclView, anonymousAccessor } from '../../acl/model.ts'
 import { RuleAuthorizer } from '../../acl/rule-authorizer.ts'
 import type { Rule } from '../../acl/rules.ts'
 import { newSecret, secretHash, signInKey, signInKeyHash } from '../../acl/secret-hash.ts'
-import { type ParsedPolicies, tokenRules } from '../../acl/token-authorizer.ts'
+import { grantingRows, ruleReaders } from '../../acl/token-authorizer.ts'
 import { AclNotFound, NoTokensYet } from '../../errors.ts'
 import type { Cipher, Clock } from '../../io/io.ts'
 import { BoundedCache } from '../../lib/bounded-cache.ts'
 import { codeText } from '../../lib/message-codes.ts'
+import type { Steps } from '../../lib/steps.ts'
 import type { Index, Millis, NodeName, PreparedQueryDefinition } from '../../model.ts'
 import { type SecurityStage, securityStages } from '../../store/cluster-security.ts'
 import type { AclApi, TokenAccess, TokenOrigin } from '../agent-api.ts'
@@ -73,8 +76,8 @@ class AccessMemory {
   readonly requests = new BoundedCache<string, TokenAccess>(accessesMax)
   /** Access by sign-in key. */
   readonly forwarded = new BoundedCache<string, TokenAccess>(accessesMax)
-  /** Authorizers by accessor. */
-  readonly authorizers = new BoundedCache<string, Authorizer>(accessesMax)
+  /** The builders that are known to match this state, by accessor. */
+  readonly builders = new BoundedCache<string, AuthorizerBuilder>(accessesMax)
 
   constructor(view: AclView, defaultPolicy: DefaultPolicy) {
     this.#view = view
@@ -94,8 +97,8 @@ export class AccessControl implements AclApi {
   #stage: SecurityStage | 0 = 0
   readonly tokens: AgentTokens
   #memory: AccessMemory | undefined
-  /** Outlasts `#memory`, which every login and every other change of access control discards. */
-  readonly #parsedPolicies: ParsedPolicies = new WeakMap()
+  /** By accessor. Outlasts `#memory`, which every login and every other change of access control discards. */
+  readonly #builders = new BoundedCache<string, AuthorizerBuilder>(accessesMax)
   readonly digest: (text: string) => string
   readonly #recovery: Authorizer
   /** Lets the host's own token make this agent leave: a user who can read it on the disk can end the agent anyway. */
@@ -282,6 +285,7 @@ export class AccessControl implements AclApi {
       get authorizer() {
         return authorizer()
       },
+      pendingSteps: () => this.#unfinishedBuilder(accessor) && this.#builderSteps(accessor),
     }
   }
 
@@ -327,19 +331,42 @@ export class AccessControl implements AclApi {
   #authorizerOf(accessor: string, origin: TokenOrigin): Authorizer {
     const down = this.#downAuthorizer()
     if (down !== undefined) return down
+    const builder = this.#builderOf(accessor)
+    if (builder === undefined) throw this.#notFound(origin)
+    return builder.finish()
+  }
+
+  /** Looks up the builder for each step, because the token's policies can change between steps. */
+  *#builderSteps(accessor: string): Steps {
+    for (let builder = this.#unfinishedBuilder(accessor); builder; builder = this.#unfinishedBuilder(accessor)) {
+      builder.step()
+      yield
+    }
+  }
+
+  #unfinishedBuilder(accessor: string): AuthorizerBuilder | undefined {
+    const builder = this.#builderOf(accessor)
+    return builder?.isFinished === false && this.#downAuthorizer() === undefined ? builder : undefined
+  }
+
+  /** The builder for the current state; undefined if the token is deleted or has expired. */
+  #builderOf(accessor: string): AuthorizerBuilder | undefined {
     const { view, clock } = this.#options
-    const now = view()
-    const token = now.token(accessor)
-    if (token === undefined || (token.expires !== 0 && token.expires <= clock.wall())) throw this.#notFound(origin)
-    const { authorizers } = this.#currentMemory
-    const known = authorizers.get(accessor)
+    const token = view().token(accessor)
+    if (token === undefined || (token.expires !== 0 && token.expires <= clock.wall())) return undefined
+    const { builders } = this.#currentMemory
+    const known = builders.get(accessor)
     if (known !== undefined) return known
     const { datacenter, defaultPolicy } = this.#settings
     const { hostToken } = this.tokens
-    const own = hostToken !== '' && token.hash === this.digest(hostToken) ? [this.#ownAgent] : []
-    const rules = tokenRules(token, now, datacenter, this.#parsedPolicies)
-    const authorizer = new RuleAuthorizer([...rules, ...own], defaultPolicy === 'allow')
-    authorizers.set(accessor, authorizer, 1)
-    return authorizer
+    const isOwn = hostToken !== '' && token.hash === this.digest(hostToken)
+    const inputs = [defaultPolicy, isOwn, ...grantingRows(token, view())]
+    let builder = this.#builders.get(accessor)
+    if (builder?.hasInputs(inputs) !== true) {
+      const readers = [...ruleReaders(token, view(), datacenter), () => (isOwn ? [this.#ownAgent] : [])]
+      builder = new AuthorizerBuilder(inputs, readers, defaultPolicy === 'allow')
+    }
+    for (const cache of [builders, this.#builders]) cache.set(accessor, builder, 1)
+    return builder
   }
 }

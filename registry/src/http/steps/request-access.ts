@@ -1,10 +1,12 @@
 /** Access control for requests: whether a token has what the row of an endpoint needs, and the agent as that token may use it. */
+
 import type { Authorizer } from '../../acl/access.ts'
 import { authorizedApi } from '../../agent/acl/authorized-api.ts'
 import { retryIfRefused } from '../../agent/acl/catch-up.ts'
 import type { AgentApi, TokenAccess } from '../../agent/agent-api.ts'
 import { AclNotFound, NoTokensYet, PermissionDenied } from '../../errors.ts'
 import type { Answer, ApiContext, EndpointCall, EndpointHandler } from '../endpoint.ts'
+import { inSlices } from '../json/list-response.ts'
 import { RequestLimit } from '../request-limit.ts'
 import { accessOf } from '../request-token.ts'
 
@@ -49,7 +51,7 @@ export class RequestAccess {
     }
     const { acl } = call.api
     if (acl.enabled && call.endpoint.permission !== 'open') {
-      const restricted = retryIfRefused(acl, () => this.#restricted(call))
+      const restricted = retryIfRefused(acl, () => this.#prepared(call))
       return restricted instanceof Promise ? restricted.then(proceed, refuse) : proceed(restricted)
     }
     try {
@@ -60,13 +62,20 @@ export class RequestAccess {
     return next(call)
   }
 
+  /** Like `#restricted`, but first builds a new token's authorizer in time slices. */
+  #prepared(call: EndpointCall): EndpointCall | Promise<EndpointCall> {
+    const steps = this.#lookUp(call, (access) => access.pendingSteps?.())
+    return steps === undefined ? this.#restricted(call) : inSlices(call, steps).then(() => this.#restricted(call))
+  }
+
   /** @throws AclNotFound, PermissionDenied, TooManyRequests */
   #restricted(call: EndpointCall): EndpointCall {
     const { api: agent, request } = call
     const { address } = request.client
     const { requestTimes } = call.services
     const since = requestTimes?.now() ?? 0
-    const { access, authorizer } = this.#currentAccess(call)
+    // Throws once the token has ended: nothing that is cached for it may be given then.
+    const { access, authorizer } = this.#lookUp(call, (access) => ({ access, authorizer: access.authorizer }))
     requestTimes?.recordAccess(since)
     this.#limit?.count(access.origin === 'request' ? access.accessor : (address ?? ''), request.method)
     if (access.origin === 'anonymous' && address !== undefined) {
@@ -82,11 +91,9 @@ export class RequestAccess {
   }
 
   /** @throws AclNotFound, TooManyRequests */
-  #currentAccess(call: EndpointCall): { access: TokenAccess; authorizer: Authorizer } {
+  #lookUp<Result>(call: EndpointCall, read: (access: TokenAccess) => Result): Result {
     try {
-      const access = accessOf(call)
-      // Throws once the token has ended: nothing that is cached for it may be given then.
-      return { access, authorizer: access.authorizer }
+      return read(accessOf(call))
     } catch (error) {
       // A client that tries secrets is limited like all others.
       if (error instanceof AclNotFound) this.#limit?.count(call.request.client.address ?? '', call.request.method)

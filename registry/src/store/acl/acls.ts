@@ -55,6 +55,7 @@ export function freshAclState(): AclState {
 type AclChange = Omit<Extract<StateChange, { type: 'acl' }>, 'type'>
 
 export class Acls implements AclView {
+  readonly parsedPolicies: NonNullable<AclView['parsedPolicies']> = new WeakMap()
   readonly #watchers: Watchers
   readonly #onChange: (change: StateChange) => void
   readonly #state: AclState
