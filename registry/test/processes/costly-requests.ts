@@ -62,6 +62,31 @@ const instances = (batches: number): CostlyRequest[] => [
   get('/ui/services/web'),
 ]
 const onKey = (count: number, Verb: string, Key: string): object[] => list(count, () => ({ KV: { Verb, Key } }))
+/** 1,000 failed services with 64 dependencies each. */
+const failedProject = (): CostlyRequest =>
+  put('/v1/rollcall/container-report', {
+    projects: ['p'],
+    containers: list(1000, (at) =>
+      reported(`s${at}`, {
+        project: 'p',
+        ...exited('crashed', 1),
+        ...needs('started', ...list(64, (by) => `s${(at + by + 1) % 1000}`)),
+      }),
+    ),
+  })
+/** A history of 25 MB. */
+const history = (): CostlyRequest[] =>
+  list(50, (minute) => {
+    const [key, value] = historyEntry('p', minute, {
+      Changes: list(200, (at) =>
+        changed(
+          `s${at}`,
+          list(10, () => placed('a', 'a', ...list(20, (host) => `h${host}`))),
+        ),
+      ),
+    })
+    return put(`/v1/kv/${key}`, value)
+  })
 
 export const costlyRequests: Readonly<Record<string, () => CostlyRequest[]>> = {
   intentions: () => [
@@ -199,31 +224,17 @@ export const costlyRequests: Readonly<Record<string, () => CostlyRequest[]>> = {
     ]),
   ],
   projects: () => [
-    put('/v1/rollcall/container-report', {
-      projects: ['p'],
-      containers: list(1000, (at) =>
-        reported(`s${at}`, {
-          project: 'p',
-          ...exited('crashed', 1),
-          ...needs('started', ...list(64, (by) => `s${(at + by + 1) % 1000}`)),
-        }),
-      ),
-    }),
-    ...list(50, (minute) => {
-      const [key, value] = historyEntry('p', minute, {
-        Changes: list(200, (at) =>
-          changed(
-            `s${at}`,
-            list(10, () => placed('a', 'a', ...list(20, (host) => `h${host}`))),
-          ),
-        ),
-      })
-      return put(`/v1/kv/${key}`, value)
-    }),
+    ...history(),
+    failedProject(),
+    // Waits while the agent copies the report to the store.
+    get('/v1/health/service/none?index=999999&stale&wait=2s'),
     ...['status', 'projects', 'what-if', 'events'].map((path) => get(`/v1/rollcall/${path}`)),
+    // A report expires after 20 seconds, which the requests can take on a busy machine.
+    failedProject(),
     ...['', 'projects', 'projects/p', 'events', 'search?q=s'].map((page) => get(`/ui/${page}`)),
     get('/metrics'),
   ],
+  'a page as the first reader of a large history': () => [...history(), get('/ui/events')],
   'long names': () => [
     put('/v1/agent/service/register', { Name: 'a', Address: `${':'.repeat(500_000)}x` }),
     register({ Service: long }, { Node: `${long}n` }),
