@@ -1,5 +1,6 @@
 /** An agent without access control: commands, Rollcall's own routes, the library, and the Consul routes that `conversation.ts` lacks. */
 import { connect as connectByFlags } from 'registry/connection'
+import { resourceSample } from '../../registry/test/resource-samples.ts'
 import { tunnelHost, wireGuardKey } from '../../registry/test/store/network-samples.ts'
 import { blog } from '../../registry/test/web/sample-projects.ts'
 import { connect, InvalidConnection, lock, watch } from './library.ts'
@@ -246,6 +247,12 @@ const tunnel: Step[] = [
   request('DELETE /v1/rollcall/network/host/host1'),
 ]
 
+const resources: Step[] = [
+  request('PUT /v1/rollcall/resource-sample', { body: resourceSample() }),
+  request('GET /v1/rollcall/resources/host1', shape),
+  request('GET /v1/rollcall/resources/absent'),
+]
+
 const end: Step[] = [
   command('snapshot restore -yes backup.snap'),
   command('reload'),
@@ -271,6 +278,7 @@ export const openScenario: Scenario = {
     ...mesh,
     ...projects,
     ...tunnel,
+    ...resources,
     ...end,
   ],
 }
