@@ -1,6 +1,6 @@
 /**
  * A project that the plugin of a released commit deploys to hosts of that commit. `db` has a volume, ./data and a secret, and is moved
- * from host2 to host3. `web` runs on each host, with a read-only directory. The recorder and the upgrade test share this project.
+ * from host2 to host3. `web` runs on each host, with a read-only directory. `recoverable-project.ts` adds backups and a standby.
  */
 import assert from 'node:assert/strict'
 import { copyHostFiles, type HostName, names } from '../hosts.ts'
@@ -13,7 +13,8 @@ type Build = 'released' | 'built'
 const images = ['registry', 'registrator', 'network']
 
 export class ReleasedProject extends Project {
-  readonly #rows: string[] = []
+  /** The rows that the database must have. */
+  rows: readonly string[] = []
 
   /** Starts the cluster, and deploys the project. */
   async deployWith(commit: string): Promise<void> {
@@ -28,8 +29,11 @@ export class ReleasedProject extends Project {
     await cluster.network.join()
     await this.usePlugin('released')
     await cluster.type('docker rollcall connect')
-
     this.#writeFiles()
+    await this.deploy()
+  }
+
+  protected async deploy(): Promise<void> {
     this.place({ db: 'host2' })
     await this.compose('up -d --wait')
     this.addRow()
@@ -68,14 +72,14 @@ export class ReleasedProject extends Project {
 
   /** Writes a row to the volume and to ./data. */
   addRow(): void {
-    const row = `row${this.#rows.length}`
-    this.#rows.push(row)
+    const row = `row${this.rows.length}`
+    this.rows = [...this.rows, row]
     this.run('db', `redis-cli rpush rows ${row} && echo ${row} >>/files/rows`)
   }
 
   /** Asserts that ./data has all rows, and that each `web` reads them from the database. */
   assertRows(): void {
-    const rows = this.#rows.join('\n')
+    const rows = this.rows.join('\n')
     assert.deepEqual(this.run('db', 'cat /files/rows'), [rows])
     assert.deepEqual(this.run('web', 'timeout 20 redis-cli -h db lrange rows 0 -1'), [rows, rows, rows])
   }

@@ -1,0 +1,56 @@
+/** The content of a directory as part of a JSON recording. Supports only files and directories. */
+import assert from 'node:assert/strict'
+import { isUtf8 } from 'node:buffer'
+import fs from 'node:fs'
+import { dirname, join } from 'node:path'
+
+/** A directory has neither `text` nor `base64` nor `omittedBytes`. */
+export interface RecordedFile {
+  path: string
+  mode: number
+  modifiedAt: number
+  /** `UID:GID`. Absent for root. */
+  owner?: string
+  text?: string
+  /** The content of a file that is not text. */
+  base64?: string
+  /** The size of a file whose content is not recorded. */
+  omittedBytes?: number
+}
+
+interface Exclusions {
+  /** The paths that are left out. */
+  skipped?: RegExp
+  /** The paths whose content is left out. */
+  withoutContent?: RegExp
+}
+
+/** Leaves out sockets. Empty if the directory does not exist. */
+export function recordFiles(directory: string, { skipped, withoutContent }: Exclusions = {}): RecordedFile[] {
+  const paths = fs.existsSync(directory) ? fs.readdirSync(directory, { recursive: true, encoding: 'utf8' }) : []
+  return paths.sort().flatMap((path): RecordedFile | [] => {
+    if (skipped?.test(path)) return []
+    const stats = fs.lstatSync(join(directory, path))
+    if (stats.isSocket()) return []
+    const owner = stats.uid + stats.gid > 0 && { owner: `${stats.uid}:${stats.gid}` }
+    const entry = { path, mode: stats.mode & 0o7777, modifiedAt: stats.mtimeMs, ...owner }
+    if (stats.isDirectory()) return entry
+    assert.ok(stats.isFile(), `expected a file or a directory at ${join(directory, path)}`)
+    if (withoutContent?.test(path)) return { ...entry, omittedBytes: stats.size }
+    const content = fs.readFileSync(join(directory, path))
+    return isUtf8(content) ? { ...entry, text: content.toString() } : { ...entry, base64: content.toString('base64') }
+  })
+}
+
+/** The files belong to the current user. A file without recorded content is empty. */
+export function restoreFiles(directory: string, files: readonly RecordedFile[]): void {
+  fs.mkdirSync(directory, { recursive: true })
+  for (const { path, text, base64, omittedBytes, mode, modifiedAt } of files) {
+    const target = join(directory, path)
+    const isFile = (text ?? base64 ?? omittedBytes) !== undefined
+    fs.mkdirSync(isFile ? dirname(target) : target, { recursive: true })
+    if (isFile) fs.writeFileSync(target, text ?? Buffer.from(base64 ?? '', 'base64'))
+    fs.chmodSync(target, mode)
+    fs.utimesSync(target, modifiedAt / 1000, modifiedAt / 1000)
+  }
+}
