@@ -1,14 +1,14 @@
 /** Today's plugin reads all that each release has stored about the project of `test/released/record-deployment.ts`. */
 
 import assert from 'node:assert/strict'
-import { chmodSync, utimesSync } from 'node:fs'
-import { join } from 'node:path'
 import { historyPrefix, parseDeployment } from 'registry/deployments'
 import { lost } from '../../../test/released/differences.ts'
-import type { RecordedDeployment, RecordedFile } from '../../../test/released/record-deployment.ts'
+import type { RecordedDeployment } from '../../../test/released/record-deployment.ts'
+import { restoreFiles } from '../../../test/released/recorded-files.ts'
 import { recorded, releases } from '../../../test/released/releases.ts'
 import { readSettings } from '../src/cli/access/settings.ts'
 import type { Host } from '../src/engine/hosts.ts'
+import { hidePermit } from '../src/model/failover/failover-plan.ts'
 import { pathOnHost } from '../src/model/host-paths.ts'
 import { composeIdentity, mountsInLabels, pathsLabel } from '../src/model/labels.ts'
 import { notesIn } from '../src/model/service-notes.ts'
@@ -20,14 +20,6 @@ import { entryOf, networksOf, partOf } from '../src/resources/networks/parts.ts'
 import { Records } from '../src/store/records.ts'
 import { AgentDouble } from './agent-double.ts'
 import { put, read, removeSites, Site } from './file-site.ts'
-
-function restore(directory: string, files: readonly RecordedFile[]): void {
-  for (const { path, text, mode, modifiedAt } of files) {
-    put(directory, text === undefined ? { [`${path}/`]: '' } : { [path]: text })
-    chmodSync(join(directory, path), mode)
-    utimesSync(join(directory, path), modifiedAt / 1000, modifiedAt / 1000)
-  }
-}
 
 for (const { commit } of releases) {
   const deployment = recorded(commit, 'deployment') as RecordedDeployment | undefined
@@ -70,8 +62,9 @@ for (const { commit } of releases) {
     })
 
     it('has containers whose labels lead to their mounts, and that can be copied', () => {
-      const containers = hosts.flatMap(([, host]) => host.containers)
+      const containers = structuredClone(hosts.flatMap(([, host]) => host.containers))
       assert.equal(containers.length, 4)
+      for (const { summary } of containers) hidePermit(summary)
       for (const {
         summary: { Labels, Mounts },
         inspection,
@@ -103,16 +96,20 @@ for (const { commit } of releases) {
     for (const [name, { files }] of hosts) {
       it(`has files on ${name} that up updates, and of which down keeps exactly the data`, async () => {
         const site = new Site({})
-        restore(site.local, checkout)
-        restore(
+        restoreFiles(site.local, checkout)
+        restoreFiles(
           site.base,
           files.map((file) => ({ ...file, path: file.path.replace(/^shop/, 'project') })),
         )
         const data = Object.fromEntries(Object.entries(read(site.host)).filter(([path]) => path.startsWith('data')))
         const hasDatabase = name === 'host3'
-        put(site.local, { 'site/index.html': 'page 2', 'password.txt': 'password 2' })
+        put(site.local, { 'site/index.html': 'new page', 'password.txt': 'new password' })
         assert.deepEqual(await site.up('site:ro', ...(hasDatabase ? ['data', 'password.txt:ro'] : [])), [])
-        site.assertHost({ ...data, 'site/index.html': 'page 2', ...(hasDatabase && { 'password.txt': 'password 2' }) })
+        site.assertHost({
+          ...data,
+          'site/index.html': 'new page',
+          ...(hasDatabase && { 'password.txt': 'new password' }),
+        })
         await site.down()
         site.assertHost(data)
       })
