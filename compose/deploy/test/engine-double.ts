@@ -310,6 +310,7 @@ function filtered<T extends ContainerDouble | Volume>(items: T[], query: URLSear
       }
       if (filter === 'name') return values.some((value) => ('Name' in item ? item.Name : item.name).match(value))
       if (filter === 'volume' && 'Mounts' in item) return item.Mounts.some(({ Name = '' }) => values.includes(Name))
+      if (filter === 'network' && 'Mounts' in item) return values.some((name) => name in item.NetworkSettings.Networks)
       throw new Error(`the engine double lacks the filter "${filter}". Add the filter to engine-double.ts`)
     }),
   )
