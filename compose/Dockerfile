@@ -133,6 +133,9 @@ RUN set -e; \
     [ -L /var/run ] || { rmdir /var/run && ln -s /run /var/run; }; \
     # Mount point of its volume. With userns-remap, this container's root does not own the files of its image.
     mkdir -m 777 /data
+COPY compose/image/install-nft compose/image/unpack-debian /usr/local/lib/rollcall/
+RUN has_recent_nft() { printf '%s\n' 'nftables v1.1.3' "$(nft --version)" | sort --check=quiet --version-sort; }; \
+    has_recent_nft || { sh /usr/local/lib/rollcall/install-nft /usr/local && has_recent_nft; }
 
 # rollcall/network: connects the containers of all hosts (docs/guides/private-network.md). Changes the network of its host, so it runs as root there.
 # The container rollcall-recovery, which makes backups, also runs this image (docs/reference/backups.md).

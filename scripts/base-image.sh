@@ -32,7 +32,7 @@ fail() {
 
 # Cache key of all inputs: another version of Node or another list of packages rebuilds the files.
 node_folder=$(ROLLCALL_NODE_IGNORE_SYSTEM=1 "$root/scripts/node.sh")
-key=$(printf '%s\n' "$("$node_folder/node" --version)" "$npm_version" "${packages[@]}" "${redis_packages[@]}" "$(declare -f debian_rootfs)" "$(sha256sum <"${BASH_SOURCE[0]}")" | sha256sum | cut -c1-12)
+key=$(printf '%s\n' "$("$node_folder/node" --version)" "$npm_version" "${packages[@]}" "${redis_packages[@]}" "$(declare -f debian_rootfs)" "$(cat "${BASH_SOURCE[0]}" "$root/compose/image/install-nft" | sha256sum)" | sha256sum | cut -c1-12)
 files=$cache/$key
 
 has_files() { [[ -f $files/base.tar && -f $files/redis.tar.gz ]]; }
@@ -41,7 +41,7 @@ make_files() {
   ((EUID == 0)) || fail "run it as root: the files of a root file system belong to root"
   mkdir -p "$cache"
   # Parallel runs share the state of apt in the cache, and would unpack each other's packages.
-  local lock restic_folder
+  local lock restic_folder nft_folder
   exec {lock}>"$cache/lock"
   flock "$lock"
   if has_files; then
@@ -54,6 +54,8 @@ make_files() {
   debian_rootfs "$stage/base" "$cache" "${packages[@]}" || fail "found no way to download Debian's packages"
   restic_folder=$("$root/scripts/tools/peer-restic.sh") || fail "found no way to download restic"
   cp "$restic_folder"/restic{,-rest-server} "$stage/base/usr/bin"
+  nft_folder=$("$root/scripts/tools/peer-nft.sh") || fail "found no way to download nft"
+  cp -a "$nft_folder/image/." "$stage/base/usr/local"
   ln -sf dash "$stage/base/usr/bin/sh"
   ln -sf mawk "$stage/base/usr/bin/awk"
   cp "$stage/base/usr/share/base-passwd/passwd.master" "$stage/base/etc/passwd"

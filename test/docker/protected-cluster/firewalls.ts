@@ -29,6 +29,14 @@ export function firewallTests(): void {
     await untilHealthy()
   })
 
+  it("the image's nft works beside a set of Debian 13's nft, such as that of fail2ban", () => {
+    const debian13 = `${hosts.must(['scripts/tools/peer-nft.sh']).trim()}/trixie/sbin/nft`
+    hosts.type('host2', `${debian13} 'add table inet bans; add set inet bans banned { type ipv4_addr; }'`)
+    const commands = 'add chain inet bans probe; add rule inet bans probe ip saddr @banned drop; delete table inet bans'
+    hosts.type('host2', `docker exec rollcall-network-1 nft '${commands}'`)
+    assert.doesNotMatch(hosts.type('host2', 'nft list tables'), /bans/)
+  })
+
   // The listener is probed twice a minute.
   for (const [firewall, { begin, end }] of byEffort([], Object.entries(blockers))) {
     it(`${firewall} that blocks the DNS listener is reported, with a command that opens the port`, async () => {
