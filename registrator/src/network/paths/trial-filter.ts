@@ -18,7 +18,8 @@ export function trialFilterPlan(endpoint: string, port: number, isDropped: boole
   const key = `${addressOf(endpoint)} . ${portOf(endpoint)}`
   return nft([
     `add table ${table}`,
-    `add set ${table} sources { type ipv4_addr . inet_service; flags timeout; }`,
+    // With `type` instead of `typeof`, a set can crash the older nft of the host.
+    `add set ${table} sources { typeof ip saddr . udp sport; flags timeout; }`,
     `add chain ${table} trials { type filter hook prerouting priority -300; }`,
     `flush chain ${table} trials`,
     `add rule ${table} trials udp dport ${port} ip saddr . udp sport @sources drop`,
