@@ -309,10 +309,11 @@ async function run(
   child.stdin.on('error', () => {})
   child.stdin.end(input)
   const ended = once(child, 'exit')
-  const [output, errors, [code]] = await Promise.race([
+  const [output, errors, [code, signal]] = await Promise.race([
     Promise.all([text(child.stdout), text(child.stderr), ended]),
     failed,
   ])
+  if (signal !== null) throw new Error(`${subject} was ended by ${signal}`)
   if (code !== 0) throw new Error(`${subject} failed: ${errors.trim() || `exit status ${code}`}`)
   return output
 }
