@@ -1,10 +1,12 @@
 /**
- * The fence of an exclusive service: a table of nftables that passes the container's frames only while a set holds its addresses. The kernel
- * lets those entries expire, so the fence also closes if this process hangs. The table is on the bridge, where it also sees local neighbours.
+ * The fence of an exclusive service: a table of nftables that passes the container's frames only while the set `lease` has an element. The
+ * kernel lets that element expire, so the fence also closes if this process hangs. The table is on the bridge, where it also sees local
+ * neighbours.
  */
+import { type ExecFileException, execFile } from 'node:child_process'
 import { hash } from 'node:crypto'
+import { promisify } from 'node:util'
 import type { Millis } from 'registry/model'
-import { runProgram } from '../programs.ts'
 
 /** Where the container of the recovery process has the host's network namespace. */
 export const hostNetworkPath = '/run/host-network'
@@ -16,52 +18,90 @@ export interface Fences {
    * Also restores a table that a reload of the firewall has removed.
    * @param duration 0 closes the fence, and Infinity keeps the fence open indefinitely
    * @param from when the duration begins, by the wall clock
+   * @param macs the container's MAC addresses, as far as they are known
    */
-  set(unit: string, addresses: readonly string[], duration: Millis, from: Millis): Promise<void>
+  set(
+    unit: string,
+    addresses: readonly string[],
+    duration: Millis,
+    from: Millis,
+    macs: readonly string[],
+  ): Promise<void>
   remove(unit: string): Promise<void>
 }
 
 const tableOf = (unit: string): string => `bridge rollcall_fence_${hash('sha256', unit).slice(0, 12)}`
 
-/** nft applies all commands in one transaction. */
-async function nft(commands: readonly string[]): Promise<void> {
-  await runProgram(['nsenter', `--net=${hostNetworkPath}`, 'nft', commands.join('; ')])
+/** nft applies all commands in one transaction. @param advice for an error that nft reports */
+async function nft(commands: readonly string[], advice = ''): Promise<void> {
+  const args = [`--net=${hostNetworkPath}`, 'nft', commands.join('; ')]
+  await promisify(execFile)('nsenter', args).catch((cause: ExecFileException) => {
+    const message = cause.signal
+      ? `nft was ended by ${cause.signal}. If this continues, check the host's free memory, and report the output of "nft --version" on the host`
+      : `${/^(?:Error: )?(.+)/m.exec(cause.stderr ?? '')?.[1] ?? cause.code}${advice}`
+    throw new Error(message, { cause })
+  })
 }
 
 /**
- * The timeout of an entry begins only when nft runs, so an nft that was held up would reopen the fence after a takeover. A deadline by the
+ * The timeout of an element begins only when nft runs, so an nft that was held up would reopen the fence after a takeover. A deadline by the
  * wall clock prevents that. The timeout still applies if the wall clock is set back.
+ *
+ * Only the bridge's port identifies all frames of a container. Each start gives the container a new port, and since Docker 28 also a new MAC
+ * address, which Docker announces by ARP. The kernel learns the port from these frames, so the fence also holds after a restart that this
+ * process has missed.
+ *
+ * Declare sets with `typeof`: the nft of a Debian 12 host crashes on a set that a newer nft has declared with `type`.
  */
-export function fenceCommands(unit: string, addresses: readonly string[], duration: Millis, from: Millis): string[] {
+export function fenceCommands(...[unit, addresses, duration, from, macs]: Parameters<Fences['set']>): string[] {
   const table = tableOf(unit)
-  const deadline = Math.ceil((from + duration) / 1000)
-  const expires = duration > 0 && duration < Infinity
-  const chain = (hook: string, field: string): string[] => [
-    `add chain ${table} ${hook} { type filter hook ${hook} priority -300; }`,
-    `flush chain ${table} ${hook}`,
-    `add rule ${table} ${hook} ip ${field} { ${addresses} } ip ${field} != @open drop`,
-    ...(expires ? [`add rule ${table} ${hook} ip ${field} { ${addresses} } meta time >= ${deadline} drop`] : []),
+  // A former address may have passed to another container, whose port the kernel has then learned.
+  const ports = `ports_${hash('sha256', `${addresses}`).slice(0, 8)}`
+  const chain = (name: string, rules: readonly string[], hook = ''): string[] => [
+    `add chain ${table} ${name} ${hook}`,
+    `flush chain ${table} ${name}`,
+    ...rules.map((rule) => `add rule ${table} ${name} ${rule}`),
   ]
+  // Release 0.7.0 has the same three hooks, so each release replaces all active rules of the other.
+  const hooked = (hook: string, rules: readonly string[]): string[] =>
+    chain(hook, rules, `{ type filter hook ${hook} priority -300; }`)
+  const senders = [`arp saddr ip { ${addresses} }`, ...macs.map((mac) => `ether saddr ${mac}`), `iif @${ports}`]
+  const receivers = [`ip daddr { ${addresses} }`, ...macs.map((mac) => `ether daddr ${mac}`), `oif @${ports}`]
+  const guard = (match: string): string => `${match} goto gate`
   const timeout = duration === Infinity ? '' : ` timeout ${Math.floor(duration)}ms`
+  const expires = duration > 0 && duration < Infinity
   return [
     `add table ${table}`,
-    `add set ${table} open { type ipv4_addr; flags timeout; }`,
-    `flush set ${table} open`,
-    // A timeout of 0 would mean that the entry never expires.
-    ...(duration < 10 ? [] : [`add element ${table} open { ${addresses.map((each) => each + timeout)} }`]),
-    ...chain('prerouting', 'saddr'),
-    ...chain('output', 'daddr'),
-    ...chain('forward', 'daddr'),
+    `add set ${table} ${ports} { typeof iif; flags dynamic, timeout; timeout 1d; }`,
+    `add set ${table} lease { typeof meta mark; flags timeout; }`,
+    `flush set ${table} lease`,
+    // A timeout of 0 would mean that the element never expires.
+    ...(duration < 10 ? [] : [`add element ${table} lease { 0${timeout} }`]),
+    ...chain('gate', [
+      // The key is 0 for every frame.
+      'meta mark & 0 != @lease drop',
+      ...(expires ? [`meta time >= ${Math.ceil((from + duration) / 1000)} drop`] : []),
+    ]),
+    ...hooked('prerouting', [
+      // The host's own network card may be the port of a bridge, too.
+      ...senders.map((match) => `${match} iifname "veth*" update @${ports} { iif }`),
+      ...[`iif @${ports}`, `ip saddr { ${addresses} }`].map(guard),
+    ]),
+    ...hooked('output', receivers.map(guard)),
+    ...hooked('forward', receivers.map(guard)),
+    // Release 0.7.0 may have left this set.
+    `add set ${table} open { typeof ip saddr; flags timeout; }`,
+    `delete set ${table} open`,
   ]
 }
 
 export const checkCommands: readonly string[] = [
-  ...fenceCommands('check', ['192.0.2.1'], 1000, 0),
+  ...fenceCommands('check', ['192.0.2.1'], 1000, 0, ['02:00:00:00:00:01']),
   `delete table ${tableOf('check')}`,
 ]
 
 export const kernelFences: Fences = {
-  check: () => nft(checkCommands),
+  check: () => nft(checkCommands, '. The fence requires Linux 5.4 and nftables on bridges'),
   set: (...args) => nft(fenceCommands(...args)),
   remove: (unit) => nft([`add table ${tableOf(unit)}`, `delete table ${tableOf(unit)}`]),
 }
