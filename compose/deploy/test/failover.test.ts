@@ -107,7 +107,7 @@ describe('failover', () => {
       await up({ worker: worker(1, { 'rollcall.failover': 'exclusive' }) })
       const before = await bench.ownership('worker')
       assert.equal(await roles(), 'host1 host2 unarmed')
-      assert.match(before.reason, new RegExp(`^${host} .*Linux 5.4.*Operation not supported`))
+      assert.match(before.reason, new RegExp(`^${host} cannot fence the service: Operation not supported$`))
       await bench.pass(12)
       assert.deepEqual([await bench.ownership('worker'), bench.running('worker')], [before, ['host1 v1']])
       bench.oldKernels.clear()

@@ -29,6 +29,9 @@ export function exclusiveTests(cluster: DeployCluster): void {
   it('is fenced by the kernel if the recovery process hangs, also after a reload of the firewall', async () => {
     hosts.type('host2', `nft delete $(nft list tables | grep fence)`)
     await until('the fence is back', () => hosts.type('host2', 'nft list tables').includes('fence'))
+    const format = '{{range .NetworkSettings.Networks}}{{.MacAddress}}{{end}}'
+    const mac = hosts.type('host2', `docker inspect --format '${format}' ${mail.idOn('host2')}`)
+    assertMentions(hosts.type('host2', 'nft list ruleset bridge'), `ether saddr ${mac} `)
     signal('host2', 'STOP')
     await mail.untilActive('host3')
     assert.equal(mail.layout().worker, 'host2 host3')

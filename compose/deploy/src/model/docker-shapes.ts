@@ -7,6 +7,7 @@ export interface EndpointSettings {
   Aliases?: string[] | null
   Links?: string[] | null
   IPAddress?: string
+  MacAddress?: string
   IPAMConfig?: { IPv4Address?: string } | null
 }
 

@@ -6,7 +6,7 @@ import { requestedMounts } from '../../model/requested-project.ts'
 import { notesIn } from '../../model/service-notes.ts'
 import type { Original } from './original.ts'
 
-type Endpoint = EndpointSettings & { MacAddress?: string; DriverOpts?: object | null; GwPriority?: number }
+type Endpoint = EndpointSettings & { DriverOpts?: object | null; GwPriority?: number }
 
 /** @param companions the copies of the containers whose namespaces or volumes the original shares, by the IDs of their originals */
 export function copyRequest({ details }: Original, companions = new Map<string, string>()): ContainerRequest {

@@ -50,6 +50,7 @@ export class FailoverUnit {
   #container: Facts['container']
   /** What the kernel has: the latest expiry that a running or failed call may have set, and the expiry of the last successful call. */
   #fence: { latest: Millis; applied: Millis | undefined } = { latest: Infinity, applied: undefined }
+  #macs: string[] = []
   #hasPlaceholder: boolean | undefined
   #canFence = false
   #hasPeerFailed = false
@@ -217,8 +218,8 @@ export class FailoverUnit {
       container: this.#container,
       fencedAt: this.#fence.latest,
       obstacle:
-        failed('check the kernel', 'fence the service, which requires Linux 5.4 and nftables on bridges') ||
-        failed('set the fence', 'use nftables on its bridges') ||
+        failed('check the kernel', 'fence the service') ||
+        failed('set the fence', 'set the fence') ||
         (machine.isOwner ? '' : asStandby()),
       failure: failed('start', 'start the service'),
       hasPeerFailed: this.#hasPeerFailed,
@@ -268,7 +269,7 @@ export class FailoverUnit {
         // In this order, a pause between the two readings can only close the fence earlier.
         const [from, start] = [this.#context.now(), clock()]
         await (addresses.length > 0
-          ? fences.set(this.#name, addresses, until - start, from)
+          ? fences.set(this.#name, addresses, until - start, from, this.#macs)
           : fences.remove(this.#name))
         if (addresses.length === 0) delete this.#state.hasFence
         // The kernel counts from the moment of the call, which a busy host may have delayed.
@@ -299,6 +300,7 @@ export class FailoverUnit {
     const { containerId } = this.#state
     const details = containerId === undefined ? undefined : await engine.containers.find(containerId)
     if (containerId !== this.#state.containerId) return
+    this.#macs = Object.values(details?.NetworkSettings?.Networks ?? {}).flatMap(({ MacAddress }) => MacAddress || [])
     if (details && (/^(running|restarting)$/.test(details.State.Status) || awaitsPermit(details, this.plan)))
       this.#seenRunningAt = clock()
     this.#container =
