@@ -76,11 +76,15 @@ export async function checkAddress({ catalog }: Pick<Client, 'catalog'>, address
     throw new Error(`${address} is in use by the machine ${mac}; choose an unused address outside your DHCP range`)
 }
 
+export const drainCommands = (address: string): string[] => [
+  `add table ${drainTable}`,
+  `add chain ${drainTable} drain { type filter hook prerouting priority -300; }`,
+  `add rule ${drainTable} drain ip daddr ${address} tcp flags & (syn | ack) == syn drop`,
+]
+
 /** Lets the open requests finish. New clients repeat their SYN until the next host has the address. */
 export async function drainAddress(address: string): Promise<void> {
-  const chain = `chain ${drainTable} drain { type filter hook prerouting priority -300; }`
-  const rule = `rule ${drainTable} drain ip daddr ${address} tcp flags & (syn | ack) == syn drop`
-  await run('nft', `add table ${drainTable}; add ${chain}; add ${rule}`)
+  await run('nft', drainCommands(address).join('; '))
   for (const deadline = performance.now() + drainTimeout; performance.now() < deadline; await pause(100))
     if (!/ (ESTABLISHED|SYN_RECV) /.test(await run('conntrack', '-L', '-p', 'tcp', '--orig-dst', address))) return
 }
