@@ -159,6 +159,25 @@ describe('networks in the plugin', () => {
     assert.equal(all.flatMap((host) => host.networks).length, 3)
   })
 
+  it("does not let the daemon's defaults give IPv6 to a network that spans hosts", async () => {
+    const { all, create, run } = bench()
+    await create('blog', [all[0]])
+    await run(all[1], 'blog')
+    for (const host of all.slice(0, 2)) assert.partialDeepStrictEqual(host.networks, [{ EnableIPv6: false }])
+  })
+
+  it('keeps the IPv6 that a driver option requests, or that a network already has', async () => {
+    const { all, create, run } = bench()
+    await create('shop', [all[2]], { Options: { 'com.docker.network.enable_ipv6': 'true' } })
+    await create('blog', [all[0]])
+    all[0].networks[0]!.EnableIPv6 = true
+    await run(all[1], 'blog')
+    assert.deepEqual(
+      all.map((host) => host.networks.map(({ EnableIPv6 }) => EnableIPv6)),
+      [[true], [true], [undefined]],
+    )
+  })
+
   it('does not span a bridge without an address', async () => {
     const { create, slices } = bench()
     await create('a', undefined, { Options: { 'com.docker.network.bridge.gateway_mode_ipv4': 'isolated' } })

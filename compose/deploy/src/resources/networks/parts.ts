@@ -37,6 +37,7 @@ const stateFields = ['Id', 'Created', 'Scope', 'Containers', 'Peers', 'Services'
 
 export const predefinedNames = ['bridge', 'host', 'none']
 const mtuOption = 'com.docker.network.driver.mtu'
+const ipv6Option = 'com.docker.network.enable_ipv6'
 
 /** Ordinary networks of the same name count as one network, whose ID follows from the name. */
 export const ordinaryId = (name: string): string => createHash('sha256').update(`network ${name}`).digest('hex')
@@ -80,6 +81,8 @@ export function partRequest(request: NetworkRequest, entry: SubnetEntry, host: s
   const slice = sliceOf(entry, host)
   return {
     ...request,
+    // Docker would otherwise follow each daemon's `default-network-opts`.
+    ...(request.Options?.[ipv6Option] === undefined && { EnableIPv6: request.EnableIPv6 ?? false }),
     IPAM: {
       ...request.IPAM,
       Driver: 'default',
