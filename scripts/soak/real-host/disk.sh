@@ -31,6 +31,8 @@ for host in 10.0.77.22 10.0.77.16; do
 done
 for each in docker0 br-+ rollcall+; do ufw allow in on "$each"; done
 sed -i 's/^ENABLED=no/ENABLED=yes/' etc/ufw/ufw.conf
+# A ban lasts through the later suites, and never hits the test's own connections.
+printf '%s\n' '[DEFAULT]' 'bantime = -1' 'ignoreip = 10.0.77.0/24' >etc/fail2ban/jail.local
 
 # Emulation is slow. Skip daily jobs, consoles, the work of a first boot, and the AppArmor profiles of desktop programs.
 rm -r etc/systemd/system/timers.target.wants

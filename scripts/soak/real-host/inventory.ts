@@ -2,7 +2,7 @@
 import { run } from './cluster.ts'
 
 const listCommands: Record<string, string> = {
-  file: `find / /tmp -xdev \\( -regex '/var/\\(log\\|cache\\|local\\|lib/\\(docker\\|containerd\\|systemd\\)\\)' -o -name 'systemd-private-*' \\
+  file: `find / /tmp -xdev \\( -regex '/var/\\(log\\|cache\\|local\\|lib/\\(docker\\|containerd\\|fail2ban\\|systemd\\)\\)' -o -name 'systemd-private-*' \\
     -o -regex '/usr/\\(share\\|lib\\)' \\) -prune -o \\( ! -type d -o -name '*rollcall*' \\) -print`,
   setting: 'find /etc/docker /etc/ufw /etc/systemd /etc/hosts -type f -exec md5sum {} +',
   unit: `systemctl list-units --all --plain --no-legend '*rollcall*'`,
@@ -13,7 +13,7 @@ const listCommands: Record<string, string> = {
   interface: 'ls /sys/class/net',
   route: `ip -4 route show table all | sed 's/ linkdown//' && ip rule`,
   rule: `iptables-save | sed '/^[#*]/d; /^:.* ACCEPT /d; /^COMMIT/d; s/ \\[.*//'`,
-  table: `nft list tables | sed -E '/^table ip6? (raw|nat|filter)$/d'`,
+  table: `nft list tables | sed -E '/^table (ip6? (raw|nat|filter)|inet f2b-table)$/d'`,
   container: `docker ps -a --format '{{.Names}}'`,
   volume: 'docker volume ls -q',
   network: `docker network ls --format '{{.Name}}'`,

@@ -1,12 +1,14 @@
 /** The virtual machine runs a service with each kind of failover, and host2 stands by. Both services report to a logger on host1. */
 import assert from 'node:assert/strict'
 import type { Ownership } from 'registry/ownership'
+import { timing } from '../../../../compose/deploy/src/model/failover/ownership-machine.ts'
 import { type HostName, until } from '../../../../test/docker/hosts.ts'
 import { docker, hosts, machine, run, sshFolder, withToken, writeFile } from '../cluster.ts'
 
 type Service = 'plain' | 'exclusive'
 
 const directory = '/var/local/jobs'
+const bannedAddress = '192.0.2.7'
 const hasFence = (): boolean => run('host3', 'nft list tables').includes('rollcall_fence')
 const ownershipOf = (service: Service): Ownership =>
   JSON.parse(run('host1', withToken(`registry kv get rollcall/deploy/failover/jobs/${service}`)))
@@ -21,13 +23,21 @@ export function failoverTests(): void {
     assert.ok(hasFence())
   })
 
+  it('a ban by fail2ban causes no takeover, and the fence is still renewed', async () => {
+    await until('fail2ban has started its jail', () => run('host3', 'fail2ban-client status sshd'))
+    run('host3', `fail2ban-client set sshd banip ${bannedAddress}`)
+    await until("fail2ban's set has the address", () =>
+      run('host3', 'nft list set inet f2b-table addr-set-sshd').includes(bannedAddress),
+    )
+    const deadline = fenceDeadline()
+    await until('the fence has outlasted a whole promise', () => fenceDeadline() > deadline + timing.promise.exclusive)
+    await assertNoTakeover()
+  })
+
   it('a reload of the firewall causes no takeover, and the fence returns', async () => {
     run('host3', 'ufw reload && nft delete $(nft list tables | grep rollcall_fence)')
     await until('the fence is back', hasFence)
-    for (const service of ['plain', 'exclusive'] as const) {
-      await untilProtected(service, 'host3')
-      assert.deepEqual(ownershipOf(service).takeovers, [])
-    }
+    await assertNoTakeover()
   })
 
   it('the kernel fences the exclusive service while the recovery process hangs', async () => {
@@ -102,6 +112,19 @@ function deploy(labelsOf: (mode: string) => Record<string, string>): void {
 /** The container that sent each report, oldest first. */
 const reporters = (service: Service): string[] =>
   docker('host1', 'logs jobs-logger-1').match(new RegExp(`(?<=^${service} )\\w+`, 'gm')) ?? []
+
+/** When the fence closes unless it is renewed. */
+function fenceDeadline(): number {
+  const rules = run('host3', 'TZ=UTC nft list $(nft list tables | grep rollcall_fence)')
+  return Date.parse(`${/meta time >= "(.+)"/.exec(rules)?.[1] ?? assert.fail(rules)}Z`)
+}
+
+async function assertNoTakeover(): Promise<void> {
+  for (const service of ['plain', 'exclusive'] as const) {
+    await untilProtected(service, 'host3')
+    assert.deepEqual(ownershipOf(service).takeovers, [])
+  }
+}
 
 function assertNoOverlap(): void {
   const turns = reporters('exclusive').filter((id, at, all) => id !== all[at - 1])
