@@ -43,8 +43,12 @@ export class NftHost {
     this.run(['sh', '-c', script, 'sh', name])
   }
 
+  pathOf(program: Nft): string {
+    return `${this.#programs}/${program}/sbin/nft`
+  }
+
   nft(program: Nft, ...commands: readonly string[]): string {
-    return this.run([`${this.#programs}/${program}/sbin/nft`, commands.join('; ')])
+    return this.run([this.pathOf(program), commands.join('; ')])
   }
 
   run(command: string[]): string {

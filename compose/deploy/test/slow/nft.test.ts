@@ -3,6 +3,7 @@ import assert from 'node:assert/strict'
 import { drainCommands } from '../../../../registrator/src/entry/floating/host-address.ts'
 import { diversionPlan } from '../../../../registrator/src/network/firewall/forward-rules.ts'
 import { fragmentationPlan } from '../../../../registrator/src/network/firewall/fragmentation.ts'
+import { readNftOutline } from '../../../../registrator/src/network/kernel-state.ts'
 import { trialFilterPlan } from '../../../../registrator/src/network/paths/trial-filter.ts'
 import { parseSubnet } from '../../../../registrator/src/subnet.ts'
 import { explainSkip } from '../../../../test/packages/debian-packages.ts'
@@ -46,6 +47,24 @@ describe('our nftables rules', () => {
     this.skip()
   })
   const host = new NftHost()
+
+  it("can be read with the image's nft if iptables has added them", () => {
+    for (const rule of [
+      '-N OURS',
+      '-A OURS -m recent --set -j RETURN',
+      '-A OURS -p tcp -j DNAT --to-destination 10.9.0.2',
+      '-A PREROUTING -i bridge0 -j OURS',
+    ])
+      host.run(['iptables-nft', '-t', 'nat', ...rule.split(' ')])
+    const listed = host.run([host.pathOf('image'), '--stateless', 'list table ip nat'])
+    assert.deepEqual(readNftOutline(listed).sort(), [
+      '-A OURS (unreadable)',
+      '-A OURS (unreadable)',
+      '-A PREROUTING -i bridge0 -j OURS',
+      '-N OURS',
+      '-N PREROUTING',
+    ])
+  })
 
   for (const release of ['bookworm', 'trixie'] as const) {
     it(`can be added and removed beside the rules of ${release}`, () => {
