@@ -153,6 +153,17 @@ describe('the fence', () => {
     assert.equal(host.nft('bookworm', 'list tables'), '')
   })
 
+  it('does not keep a saved ruleset from loading after the container is gone', () => {
+    set(hour)
+    sent()
+    const saved = (['bookworm', 'trixie'] as const).map((nft) => [nft, host.nft(nft, 'list ruleset')] as const)
+    host.run(['ip', 'link', 'delete', 'db'])
+    for (const [nft, rules] of saved) {
+      assert.match(rules, /veth-db/)
+      host.nft(nft, 'flush ruleset', rules)
+    }
+  })
+
   it('checks the kernel without leaving a table', () => {
     host.nft('image', ...checkCommands)
     assert.equal(host.nft('image', 'list tables'), '')

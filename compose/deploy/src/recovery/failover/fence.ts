@@ -65,14 +65,15 @@ export function fenceCommands(...[unit, addresses, duration, from, macs]: Parame
   // Release 0.7.0 has the same three hooks, so each release replaces all active rules of the other.
   const hooked = (hook: string, rules: readonly string[]): string[] =>
     chain(hook, rules, `{ type filter hook ${hook} priority -300; }`)
-  const senders = [`arp saddr ip { ${addresses} }`, ...macs.map((mac) => `ether saddr ${mac}`), `iif @${ports}`]
-  const receivers = [`ip daddr { ${addresses} }`, ...macs.map((mac) => `ether daddr ${mac}`), `oif @${ports}`]
+  const senders = [`arp saddr ip { ${addresses} }`, ...macs.map((mac) => `ether saddr ${mac}`), `iifname @${ports}`]
+  const receivers = [`ip daddr { ${addresses} }`, ...macs.map((mac) => `ether daddr ${mac}`), `oifname @${ports}`]
   const guard = (match: string): string => `${match} goto gate`
   const timeout = duration === Infinity ? '' : ` timeout ${Math.floor(duration)}ms`
   const expires = duration > 0 && duration < Infinity
   return [
     `add table ${table}`,
-    `add set ${table} ${ports} { typeof iif; flags dynamic, timeout; timeout 1d; }`,
+    // With the index of a port instead of its name, a saved ruleset would not load after a reboot.
+    `add set ${table} ${ports} { typeof iifname; flags dynamic, timeout; timeout 1d; }`,
     `add set ${table} lease { typeof meta mark; flags timeout; }`,
     `flush set ${table} lease`,
     // A timeout of 0 would mean that the element never expires.
@@ -84,8 +85,8 @@ export function fenceCommands(...[unit, addresses, duration, from, macs]: Parame
     ]),
     ...hooked('prerouting', [
       // The host's own network card may be the port of a bridge, too.
-      ...senders.map((match) => `${match} iifname "veth*" update @${ports} { iif }`),
-      ...[`iif @${ports}`, `ip saddr { ${addresses} }`].map(guard),
+      ...senders.map((match) => `${match} iifname "veth*" update @${ports} { iifname }`),
+      ...[`iifname @${ports}`, `ip saddr { ${addresses} }`].map(guard),
     ]),
     ...hooked('output', receivers.map(guard)),
     ...hooked('forward', receivers.map(guard)),
