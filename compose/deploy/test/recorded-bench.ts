@@ -9,7 +9,7 @@ import type { Millis } from 'registry/model'
 import type { RecordedDeployment, RecordedRecovery } from '../../../test/released/record-deployment.ts'
 import { restoreFiles } from '../../../test/released/recorded-files.ts'
 import { recorded, releases } from '../../../test/released/releases.ts'
-import type { RecoveryContext } from '../src/recovery/context.ts'
+import type { FailoverContext, RecoveryContext } from '../src/recovery/context.ts'
 import type { Restic } from '../src/recovery/restic.ts'
 import type { Resources } from '../src/resources/resources.ts'
 import { streamOf } from './connections.ts'
@@ -82,11 +82,18 @@ export class RecordedBench extends FailoverBench {
 
   override contextOf(host: string): RecoveryContext {
     const subnet = this.#recording.recovery.hosts[host]?.privateNetwork.IPAM?.Config?.[0]?.Subnet ?? assert.fail(host)
-    const address = subnet.replace('.0/24', '.253')
     return {
       ...super.contextOf(host),
-      address,
+      address: subnet.replace('.0/24', '.253'),
       restic: this.#restic,
+      log: (level, message) => void (level !== 'info' && this.problems.push(`${host}: ${message}`)),
+    }
+  }
+
+  override failoverPartsOf(host: string): Pick<FailoverContext, 'clock' | 'fences' | 'openHeartbeatLink'> {
+    const { address } = this.contextOf(host)
+    return {
+      ...super.failoverPartsOf(host),
       fences: {
         check: async () => {},
         set: async (unit, addresses, duration) => void this.fences.set(host, { unit, addresses, duration }),
@@ -99,7 +106,6 @@ export class RecordedBench extends FailoverBench {
           close: () => this.#receivers.delete(address),
         }
       },
-      log: (level, message) => void (level !== 'info' && this.problems.push(`${host}: ${message}`)),
     }
   }
 

@@ -50,7 +50,7 @@ for (const recording of recoveryRecordings) {
       assert.deepEqual(addresses, [...new Set(recorded.match(/\d+(\.\d+){3}/g))])
       assert.ok(duration > 0 && duration <= 12_000, `${duration}`)
       // Under another name, the release's table would stay, and would cut the service off.
-      assert.equal(fenceCommands(unit, addresses, duration, 0)[0], `add ${/^table \S+ \S+/.exec(recorded)}`)
+      assert.equal(fenceCommands(unit, addresses, duration, 0, [])[0], `add ${/^table \S+ \S+/.exec(recorded)}`)
     })
 
     it('disarm the standby when its host fails', async () => {
@@ -67,7 +67,7 @@ for (const recording of recoveryRecordings) {
         ['host2', recovery.bucket.url].map((target) => [target, Date.parse(newest.time), '']),
       )
       for (const host of ['host2', 'host3'])
-        assert.deepEqual(new Set(bench.processes.get(host)?.process.scheduler.reports()), new Set(reportsOf(host)))
+        assert.deepEqual(new Set(bench.processes.get(host)?.worker.reports()), new Set(reportsOf(host)))
     })
 
     it("have a password with which the receiver accepts the sender's uploads", async () => {

@@ -4,7 +4,7 @@
  */
 
 import { abandonedCheckId } from 'registry/abandoned-hosts'
-import { backupMeta, recoveryService } from 'registry/backup-reports'
+import { type BackupReport, backupMeta, recoveryService } from 'registry/backup-reports'
 import { type Client, nextIndex } from 'registry/client'
 import type { Millis } from 'registry/model'
 import { replacedPrefix } from 'registry/replaced-containers'
@@ -103,10 +103,14 @@ export class RecoveryWorker {
     if (!isWaiting && this.#standing !== 'abandoned') await this.#scheduler.startDue()
   }
 
+  reports(): BackupReport[] {
+    return this.#scheduler.reports()
+  }
+
   /** The agent may have lost the registration, so each report begins by looking. */
   report(): Promise<void> {
     return this.#queues.run('report', async () => {
-      const Meta = backupMeta(this.#scheduler.reports())
+      const Meta = backupMeta(this.reports())
       const [text, at] = [JSON.stringify(Meta), performance.now()]
       if (text === this.#reported.text && at - this.#reported.at < reportInterval) return
       await this.#withAgent(async ({ agent }) => {
