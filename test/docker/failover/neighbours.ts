@@ -3,7 +3,6 @@ import assert from 'node:assert/strict'
 import { assertMentions } from '../../mentions.ts'
 import type { DeployCluster } from '../deploy/cluster.ts'
 import { Project } from '../deploy/project.ts'
-import type { HostName } from '../hosts.ts'
 import { CountingProject } from './counting-project.ts'
 
 const pair = ['host2', 'host3'] as const
@@ -13,23 +12,20 @@ export async function withHangingMounts(cluster: DeployCluster, work: () => Prom
   const { hosts } = cluster
   const options = 'fd=3,rootmode=40000,user_id=0,group_id=0'
   // The root directories of the simulated hosts pass no mounts on to running containers.
-  const namespaces = `1 $(docker inspect --format '{{.State.Pid}}' rollcall-recovery)`
-  const hang = (host: HostName) =>
-    hosts.type(
-      host,
-      `set -e; mkdir -p /var/local/nas; docker create --name media -v /var/local/nas:/media rollcall/redis >/dev/null
-      for pid in ${namespaces}; do
-        exec 3<>/dev/fuse
-        nsenter --target $pid --mount mount -ict fuse -o ${options} nas $([ $pid = 1 ] || echo /host)/var/local/nas
-        setsid sleep 1d </dev/null >/dev/null 2>&1 &
-        echo $!
-      done`,
-    )
-  const servers = pair.map((host) => [host, hang(host).replaceAll('\n', ' ')] as const)
+  const places = ['/var/local/nas', `-N $(docker inspect -f '{{.State.Pid}}' rollcall-recovery) /host/var/local/nas`]
+  const mounts = places.map(
+    (place) =>
+      `exec 3<>/dev/fuse; mount -ict fuse -o ${options} nas ${place}; setsid sleep 1d &>/dev/null </dev/null & echo $!`,
+  )
+  const servers = pair.map((host) => {
+    hosts.type(host, 'mkdir -p /var/local/nas && docker create --name media -v /var/local/nas:/media rollcall/redis')
+    return [host, hosts.type(host, ['set -e', ...mounts].join('\n')).replaceAll('\n', ' ')] as const
+  })
   try {
     await work()
   } finally {
-    for (const [host, pids] of servers) hosts.type(host, `kill ${pids}; docker rm media; umount -cl /var/local/nas`)
+    for (const [host, pids] of servers)
+      hosts.type(host, [`kill ${pids}`, ...places.map((place) => `umount -cl ${place}`), 'docker rm media'].join('; '))
   }
 }
 
