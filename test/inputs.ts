@@ -42,6 +42,7 @@ export const inputRows: readonly InputRow[] = [
   ['registry/bin/registry', 'registry/src/cli/main.ts'],
   ['registry/test/processes/program.ts#registratorProgram', 'registrator/src/main.ts', 'compose/deploy/src/helper/**'],
   ['registry/src/daemon/web-page/build-assets.ts', 'registry/src/web/{browser,style}/**'],
+  ['scripts/packages/parts.ts', 'scripts/packages/part-loader.ts'],
   ['scripts/{bundle,packages/{npm-package,executable,debian-package}}.ts', sources],
   ['scripts/packages/{npm-package,executable,debian-package}.ts', 'scripts/packages/**', 'LICENSE'],
   ['test/packages/npm-package.test.ts', '.git{attributes,ignore}'],

@@ -32,6 +32,17 @@ describe('the tables in test/tiers.ts and test/inputs.ts', () => {
     )
   })
 
+  it('count the scripts from which the images are built as inputs of every Docker test', () => {
+    const scripts = tree.get('.dockerignore')?.text.match(/(?<=^!)scripts\/.*/gm) ?? assert.fail('no scripts')
+    const missing = inputs.testPaths
+      .filter((test) => test.startsWith('test/docker/'))
+      .flatMap((test) => {
+        const known = inputs.of(test).map(({ path }) => path)
+        return scripts.flatMap((script) => (known.includes(script) ? [] : `${test} lacks ${script}`))
+      })
+    assert.deepEqual(missing, [])
+  })
+
   it('name no export that is gone', () => {
     const exports = inputRows.map(([user]) => user.split('#')).filter(([, name]) => name !== undefined)
     assert.deepEqual(
