@@ -35,6 +35,11 @@ export class BackgroundSteps {
     return this.#running.has(purpose)
   }
 
+  /** How long the step has been running; 0 if it is not running. */
+  durationOf(purpose: string): Millis {
+    return this.isRunning(purpose) ? this.#context.clock() - (this.#startedAt.get(purpose) as Millis) : 0
+  }
+
   /** Logs only the first failure of a series. */
   noteFailure(purpose: string, error: unknown): void {
     const message = messageOf(error).replace(/\.$/, '')

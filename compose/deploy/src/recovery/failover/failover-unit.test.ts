@@ -66,13 +66,14 @@ class Pair {
       link: { send: (_address: string, datagram: Buffer) => void this.hosts[peer].unit.receive(datagram) },
       withAgent: (work: (client: object) => unknown) => work({ kv, agent: { members: async () => ({ value: [] }) } }),
       callWorker: (operation: string) =>
-        operation === 'newestBackup' ? onDisk({ epoch: 1, at: 0 }) : new Promise(() => {}),
+        operation === 'newestBackup' && !host.hasHangingWorker ? onDisk({ epoch: 1, at: 0 }) : new Promise(() => {}),
       onRoleChange: () => {},
       wake: () => {},
     }
     const host = {
       unit: new FailoverUnit(context as never, services as never, plan as never, undefined),
       openUntil: 0,
+      hasHangingWorker: false,
       stall: () => {
         disk = Promise.withResolvers()
       },
@@ -95,8 +96,27 @@ describe('a service with failover, when a disk stalls', () => {
     const { index } = pair
     a.stall()
     b.stall()
-    await pair.pass(300, () => assert.ok(a.openUntil > pair.now && a.openUntil < Infinity))
+    await pair.pass(90, () => assert.ok(a.openUntil > pair.now && a.openUntil < Infinity))
     assert.equal(pair.index, index)
+  })
+
+  it('disarms a standby whose worker hangs, before that standby could take over', async () => {
+    const { a, b } = pair.hosts
+    b.stall()
+    await pair.pass(170, () => assert.ok(a.openUntil > pair.now))
+    assert.deepEqual([pair.ownership.isArmed, /^b .*disk/.test(pair.ownership.reason)], [false, true])
+    b.resume()
+    await pair.pass(5)
+    assert.ok(pair.ownership.isArmed)
+  })
+
+  it('returns to its former owner if the worker of the new owner hangs', async () => {
+    const { a, b } = pair.hosts
+    b.hasHangingWorker = true
+    await pair.pass(10)
+    pair.store(withSwappedHosts(pair.ownership))
+    await pair.pass(170)
+    assert.deepEqual([pair.ownership.owner, a.openUntil > pair.now], ['a', true])
   })
 
   it('gets a long promise only when the standby has saved that promise', async () => {

@@ -33,6 +33,8 @@ const aliveStatus = 1
 const intervals = { inspect: 1000, read: 400, write: 400, save: 1000, fence: 5000, standby: 5000, retry: 5000 }
 /** At a shutdown, Docker stops the service and this process at about the same time. */
 const stopDelay: Millis = 1500
+/** A standby that is stuck for this long could not start the service. Shorter than `timing.waitWithData`. */
+const preparationTimeout: Millis = 120_000
 
 export class FailoverUnit {
   readonly plan: FailoverPlan
@@ -204,7 +206,10 @@ export class FailoverUnit {
         : ''
     const remaining = machine.promisedUntil - clock()
     if (remaining <= 0 && !machine.saved.isActive) this.#state.writesEnd ??= now() + remaining
+    const stall =
+      this.#steps.durationOf('prepare') > preparationTimeout ? `${host} is waiting for a disk or for Docker` : ''
     const asStandby = (): string =>
+      stall ||
       failed('save the role', 'write to its disk') ||
       failed('prepare', 'prepare the service') ||
       (this.#hasPlaceholder ? '' : `${host} is still preparing`) ||
@@ -221,7 +226,7 @@ export class FailoverUnit {
         failed('check the kernel', 'fence the service') ||
         failed('set the fence', 'set the fence') ||
         (machine.isOwner ? '' : asStandby()),
-      failure: failed('start', 'start the service'),
+      failure: stall || failed('start', 'start the service'),
       hasPeerFailed: this.#hasPeerFailed,
     }
   }
