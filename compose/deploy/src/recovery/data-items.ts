@@ -6,7 +6,7 @@ import { type Place, placeOf } from '../helper/moves/survey.ts'
 import { isWithin } from '../helper/protocol.ts'
 import type { MountList } from '../model/backups/mount-list.ts'
 import { directoryNameOf } from '../model/backups/snapshots.ts'
-import { deviceOf, isSystemPath } from '../model/data-places.ts'
+import { deviceOf, isSystemPath, networkFileSystem } from '../model/data-places.ts'
 import type { ContainerSummary, InspectedVolume, MountPoint } from '../model/docker-shapes.ts'
 import { composeIdentity } from '../model/labels.ts'
 import { isAnonymousVolume } from '../model/observed-record.ts'
@@ -34,24 +34,31 @@ export async function dataItemsOf(
   const skipped = new Set<string>()
   const table = new MountTable(root)
   for (const { number, mounts } of containers.toSorted((one, other) => one.number - other.number))
-    for (const { Type, Name = '', Source, Destination, RW } of mounts.toSorted(byDestination)) {
+    for (const mount of mounts.toSorted(byDestination)) {
+      const { Type, Name = '', Source, Destination, RW } = mount
       if (!RW || (Type !== 'volume' && Type !== 'bind')) continue
+      const title =
+        Type === 'bind'
+          ? `the path ${Source}`
+          : isAnonymousVolume(Name)
+            ? `the anonymous volume at ${Destination}`
+            : `the volume ${Name}`
+      if (Type === 'volume' && isRemoteVolume(table, mount)) {
+        skipped.add(`${title} is not on this host's disk`)
+        continue
+      }
       const volume =
         Type === 'volume'
           ? (plannedVolumes.find((each) => each.Name === Name) ?? (await engine.volumes.inspect(Name)))
           : undefined
-      const title = !volume
-        ? `the path ${Source}`
-        : isAnonymousVolume(Name)
-          ? `the anonymous volume at ${Destination}`
-          : `the volume ${Name}`
       const path = volume ? deviceOf(volume) : Source
       if (volume && path === undefined && (volume.Driver !== 'local' || volume.Options?.type)) {
         if (volume.Options?.type !== 'tmpfs') skipped.add(`${title} is not on this host's disk`)
         continue
       }
       const resolved = table.resolve(path ?? volume?.Mountpoint ?? '')
-      if (table.isOnNetwork(resolved)) {
+      // This also skips local kinds of FUSE, which the table would allow.
+      if (networkFileSystem.test(table.mountOf(resolved).fileSystem)) {
         skipped.add(`${title} is on a network mount`)
         continue
       }
@@ -75,6 +82,10 @@ export async function dataItemsOf(
   return { items: found.filter((item, at) => !isInside(item, at)), skipped: [...skipped] }
 }
 
+/** To inspect such a volume, Docker may wait for its driver or its server. */
+const isRemoteVolume = (table: MountTable, { Driver, Source }: MountPoint): boolean =>
+  (Driver || 'local') !== 'local' || (Source !== '' && table.isOnNetwork(Source))
+
 const byDestination = (one: MountPoint, other: MountPoint): number => (one.Destination < other.Destination ? -1 : 1)
 
 /** Includes stopped containers. A container that mounts a system path, such as `/`, does not count. */
@@ -93,11 +104,10 @@ export async function usersOf(
     )
   const leadsToItem = (path: string): boolean =>
     posix.isAbsolute(path) && path !== '/' && (overlaps(path) || (!isSystemPath(path) && overlaps(table.resolve(path))))
-  const isUse = async ({ Type, Name = '', Driver = 'local', Source }: MountPoint): Promise<boolean> => {
-    if (leadsToItem(Source)) return true
-    // To inspect a volume, Docker may wait for its driver or its server.
-    if (Type !== 'volume' || Driver !== 'local' || (Source !== '' && table.isOnNetwork(Source))) return false
-    const volume = await engine.volumes.find(Name)
+  const isUse = async (mount: MountPoint): Promise<boolean> => {
+    if (leadsToItem(mount.Source)) return true
+    if (mount.Type !== 'volume' || isRemoteVolume(table, mount)) return false
+    const volume = await engine.volumes.find(mount.Name ?? '')
     return volume !== undefined && [volume.Mountpoint ?? '', deviceOf(volume) ?? ''].some(leadsToItem)
   }
   const users: ContainerSummary[] = []

@@ -57,9 +57,14 @@ export const scenarios: Record<string, (bench: FailoverBench) => Promise<void>> 
   async 'of the service is left out of its backup'(bench) {
     assert.equal(await bench.deploy({ db: database() }), 0, bench.report())
     bench.containerOn('host2')!.Mounts.push({ Type: 'bind', Source: '/mnt/nas/dumps', Destination: '/dumps', RW: true })
-    hang(`${bench.rootOf('host2')}/mnt/nas`)
-    assert.equal(await bench.type('backup now shop'), 0, bench.report())
-    assertMentions(bench.log, '/mnt/nas/dumps', 'network mount')
+    const volume = { Type: 'volume', Name: 'nfs', Source: '/nfs/_data', Destination: '/nfs', RW: true }
+    bench.containerOn('host2')!.Mounts.push(volume)
+    for (const point of ['/mnt/nas', volume.Source]) hang(bench.rootOf('host2') + point)
+    // Docker may touch a volume that it is asked about.
+    bench.engineOf('host2').failing = /^GET \/volumes\/nfs/
+    const { failures, skipped } = await bench.processes.get('host2')!.worker.backUp('shop.db')
+    assert.deepEqual(failures, { host1: '' })
+    assertMentions(skipped, '/mnt/nas/dumps', 'network mount', 'the volume nfs')
   },
 
   'inside a volume is left out of a frozen copy': leavesOutInnerMount(60_000),

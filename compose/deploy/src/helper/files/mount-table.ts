@@ -15,16 +15,16 @@ interface Mount {
 }
 
 /** These kinds of FUSE keep their files on the host's own disks. */
-const localFuse = /^fuse(blk|\.mergerfs)$/
+const localFuse = /^fuse(blk|\.(bindfs|cryfs|encfs|fuse-overlayfs|gocryptfs|mergerfs|unionfs(-fuse)?))$/
 
 export class MountTable {
   readonly #root: string
   /** Each mount comes after the mounts that it covers. Paths are those of this container. */
   readonly #mounts: Mount[]
 
-  constructor(root: string) {
+  constructor(root: string, mountInfo: string = readFileSync('/proc/self/mountinfo', 'utf8')) {
     this.#root = root
-    this.#mounts = readFileSync('/proc/self/mountinfo', 'utf8')
+    this.#mounts = mountInfo
       .split('\n')
       .map((line) => ({
         point: (line.split(' ')[4] ?? '\0').replace(/\\(\d{3})/g, (_, code) =>
@@ -43,7 +43,8 @@ export class MountTable {
 
   /** @param path without symbolic links */
   isOnNetwork(path: string): boolean {
-    return networkFileSystem.test(this.mountOf(path).fileSystem)
+    const { fileSystem } = this.mountOf(path)
+    return networkFileSystem.test(fileSystem) && !localFuse.test(fileSystem)
   }
 
   /** Follows the symbolic links that are not on a network mount. */
@@ -58,8 +59,6 @@ export class MountTable {
   }
 
   networkPointsBelow(path: string): string[] {
-    const isRemote = (point: string): boolean =>
-      this.isOnNetwork(point) && !localFuse.test(this.mountOf(point).fileSystem)
-    return [...new Set(this.pointsBelow(path))].filter(isRemote)
+    return [...new Set(this.pointsBelow(path))].filter((point) => this.isOnNetwork(point))
   }
 }
