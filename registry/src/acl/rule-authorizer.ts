@@ -80,7 +80,7 @@ export class RuleAuthorizer implements Authorizer {
     }
   }
 
-  /** As in Consul, the rule for `operator` counts for `mesh`, unless there is one for that. */
+  /** As in Consul, the `operator` rule also applies to `mesh` if there is no `mesh` rule. */
   #indexOf(resource: Resource): RuleIndex | undefined {
     return this.#indexes.get(resource) ?? (resource === 'mesh' ? this.#indexes.get('operator') : undefined)
   }

@@ -57,7 +57,7 @@ export async function dataItemsOf(
         continue
       }
       const resolved = table.resolve(path ?? volume?.Mountpoint ?? '')
-      // This also skips local kinds of FUSE, which the table would allow.
+      // Unlike `isOnNetwork`, this check also matches local FUSE file systems.
       if (networkFileSystem.test(table.mountOf(resolved).fileSystem)) {
         skipped.add(`${title} is on a network mount`)
         continue

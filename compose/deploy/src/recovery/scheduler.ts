@@ -54,7 +54,10 @@ export class Scheduler {
     this.#receiver = new Receiver(context)
   }
 
-  /** Reads the plans again. A damaged plan stops only the tasks of its own project. @param changes what the takeovers have changed since */
+  /**
+   * Reads the plans again. A damaged plan stops only the tasks of the affected project.
+   * @param changes replace the planned entries of the services that have failed over
+   */
   async reload(changes = this.#changes): Promise<void> {
     const { files, log } = this.#context
     this.#changes = changes

@@ -1,4 +1,4 @@
-/** The scenarios of `network-mounts.test.ts`. Run this file in a mount namespace of its own, with the title of a scenario. */
+/** The scenarios of `network-mounts.test.ts`. Run this file in a new mount namespace, and pass the title of a scenario. */
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import fs from 'node:fs'

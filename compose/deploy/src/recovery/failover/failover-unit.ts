@@ -231,7 +231,7 @@ export class FailoverUnit {
     }
   }
 
-  /** Takes over what the machine has changed. */
+  /** Copies the machine's role into the state to save, and reports a change that affects the backups. */
   #noteRole(): void {
     const { epoch, isActive, longPromise, hasLongPromise } = this.machine.saved
     Object.assign(this.#state, { epoch, isActive, longPromise, hasLongPromise })

@@ -55,7 +55,7 @@ async function nft(commands: readonly string[], advice = ''): Promise<void> {
  */
 export function fenceCommands(...[unit, addresses, duration, from, macs]: Parameters<Fences['set']>): string[] {
   const table = tableOf(unit)
-  // A former address may have passed to another container, whose port the kernel has then learned.
+  // Start a new set when the addresses change. Another container may now use an old address, and the old set may contain its port.
   const ports = `ports_${hash('sha256', `${addresses}`).slice(0, 8)}`
   const chain = (name: string, rules: readonly string[], hook = ''): string[] => [
     `add chain ${table} ${name} ${hook}`,
@@ -84,7 +84,7 @@ export function fenceCommands(...[unit, addresses, duration, from, macs]: Parame
       ...(expires ? [`meta time >= ${Math.ceil((from + duration) / 1000)} drop`] : []),
     ]),
     ...hooked('prerouting', [
-      // The host's own network card may be the port of a bridge, too.
+      // Match only veth ports, because the host's physical interface can also be attached to a bridge.
       ...senders.map((match) => `${match} iifname "veth*" update @${ports} { iifname }`),
       ...[`iifname @${ports}`, `ip saddr { ${addresses} }`].map(guard),
     ]),

@@ -33,13 +33,13 @@ export class RoleFile {
   /** '' if the content of the file is not known. */
   #savedText: string
 
-  /** @param stored the content of the file, which may belong to a former plan */
+  /** @param stored the content of the file, which may belong to a previous plan */
   constructor(files: FailoverFiles, plan: FailoverPlan, stored: UnitState | undefined) {
     const { id, epoch, containerId } = plan
     const initial: UnitState = {
       plan: id,
       epoch,
-      // A new standby may still have the container of a former plan.
+      // A new standby may still have a container from a previous plan.
       containerId: containerId ?? stored?.containerId,
       isActive: containerId !== undefined,
       swaps: 0,
