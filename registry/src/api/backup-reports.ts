@@ -28,36 +28,91 @@ export interface BackupReport {
   since: Millis
   /** Why the last attempt failed; '' after a success. */
   failure: string
+  /** Absent if there are none. */
+  notices?: BackupNotice[]
 }
 
-const fieldTypes: Record<keyof BackupReport, string> = {
-  ...{ kind: 'string', project: 'string', service: 'string', dataHost: 'string', target: 'string', failure: 'string' },
-  ...{ epoch: 'number', interval: 'number', at: 'number', since: 'number' },
+/** What the user should know about backups that succeed. */
+export interface BackupNotice {
+  /**
+   * - `omitted`: the backup leaves out a writable mount.
+   * - `slow`: the pause or the duration approaches its limit, or services had to be frozen separately.
+   * - `vanished`: the repository has vanished with the earlier backups.
+   * - `clock`: a backup has a future date.
+   */
+  kind: 'omitted' | 'slow' | 'vanished' | 'clock'
+  /** A clause in lower case, which sentences with the remedy may follow. It has no final period. */
+  text: string
 }
-const fields = Object.keys(fieldTypes) as (keyof BackupReport)[]
+
+/** Follows the rows of the reports, and refers to them by position. Version 0.7.0 skips it as an invalid report. */
+type NoticeRow = [kind: BackupNotice['kind'], text: string, positions: number[]]
+type Field = Exclude<keyof BackupReport, 'notices'>
+
+/** In the order of a row. */
+const fieldTypes: Record<Field, string> = {
+  kind: 'string',
+  project: 'string',
+  service: 'string',
+  dataHost: 'string',
+  target: 'string',
+  failure: 'string',
+  epoch: 'number',
+  interval: 'number',
+  at: 'number',
+  since: 'number',
+}
+const fields = Object.keys(fieldTypes) as Field[]
+/** The most urgent kind is first. */
+const noticeKinds: readonly unknown[] = ['vanished', 'clock', 'slow', 'omitted'] satisfies BackupNotice['kind'][]
 const prefix = 'backups'
 const failureLengthMax = 400
+const noticeLengthMax = 600
 const latenessMin: Millis = 600_000
 
-/** If not all reports fit, successful verifications are left out first, and failures last. */
+/** If not everything fits, notices are left out first, then successful verifications, and failures last. */
 export function backupMeta(reports: readonly BackupReport[]): Meta {
   const rank = ({ failure, kind }: BackupReport): number => (failure ? 0 : kind === 'upload' ? 1 : 2)
-  const rows = reports
+  const sorted = reports
     .toSorted((one, other) => rank(one) - rank(other))
     .map((report) => ({ ...report, failure: report.failure.slice(0, failureLengthMax) }))
-    .map((report) => JSON.stringify(fields.map((field) => report[field])))
+  const rows = [...sorted.map((report) => fields.map((field) => report[field])), ...noticeRows(sorted)]
+    .map((row) => JSON.stringify(row))
     // Meta limits bytes.
     .map((row) => row.replace(/[^ -~]/g, (each) => `\\u${each.charCodeAt(0).toString(16).padStart(4, '0')}`))
   while (rows.join().length > metaCapacity()) rows.pop()
   return textAsMeta(prefix, rows.join())
 }
 
+/** Stores each text once, because the reports for all targets repeat it. */
+function noticeRows(reports: readonly BackupReport[]): NoticeRow[] {
+  const all = reports
+    .flatMap(({ notices = [] }, position) => notices.map((notice) => ({ ...notice, position })))
+    .toSorted((one, other) => noticeKinds.indexOf(one.kind) - noticeKinds.indexOf(other.kind))
+  return [...Map.groupBy(all, ({ kind, text }) => `${kind} ${text}`).values()].map((group) => [
+    group[0]!.kind,
+    group[0]!.text.slice(0, noticeLengthMax),
+    group.map(({ position }) => position),
+  ])
+}
+
+const isNoticeRow = (row: unknown): row is NoticeRow =>
+  Array.isArray(row) && noticeKinds.includes(row[0]) && typeof row[1] === 'string' && Array.isArray(row[2])
+
 /** Skips invalid rows, because any token that may register services can write the Meta. */
 export function readBackupReports(meta: Meta | null | undefined): BackupReport[] {
   try {
-    return (parseJsonText(`[${textInMeta(prefix, meta)}]`) as unknown[][])
-      .filter((row) => fields.every((field, at) => typeof row?.[at] === fieldTypes[field]))
-      .map((row) => Object.fromEntries(fields.map((field, at) => [field, row[at]])) as unknown as BackupReport)
+    const rows = parseJsonText(`[${textInMeta(prefix, meta)}]`) as unknown[][]
+    const allNotices = rows.filter(isNoticeRow)
+    return rows
+      .flatMap((row, position) => {
+        if (!fields.every((field, at) => typeof row?.[at] === fieldTypes[field])) return []
+        const report = Object.fromEntries(fields.map((field, at) => [field, row[at]])) as unknown as BackupReport
+        const notices = allNotices.flatMap(([kind, text, positions]) =>
+          positions.includes(position) ? { kind, text } : [],
+        )
+        return notices.length > 0 ? { ...report, notices } : report
+      })
       .filter(({ at, since, interval }) => [at, since, interval].every((time) => time >= 0 && time < 1e14))
   } catch {
     return []

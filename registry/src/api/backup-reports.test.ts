@@ -1,0 +1,41 @@
+import assert from 'node:assert/strict'
+import { type BackupNotice, type BackupReport, backupMeta, readBackupReports } from './backup-reports.ts'
+
+describe('notices in the reports of backups', () => {
+  const releasedRow = '["upload","shop","db","","host2","",1,60000,5,2]'
+  const upload = readBackupReports({ 'backups-1': releasedRow })[0]!
+  const slow: BackupNotice = { kind: 'slow', text: 'the pause is long' }
+  const vanished: BackupNotice = { kind: 'vanished', text: 'the repository on hôte has vanished' }
+
+  it('keeps the rows of version 0.7.0, and stores a repeated text once', () => {
+    const report = { ...upload, notices: [slow] }
+    assert.deepEqual(backupMeta([report, report]), {
+      'backups-1': `${releasedRow},${releasedRow},["slow","the pause is long",[0,1]]`,
+    })
+  })
+
+  it('returns each notice with its report', () => {
+    const failed = { ...upload, failure: 'no space', notices: [vanished, slow] }
+    const other = { ...upload, target: 'host3', notices: [slow] }
+    assert.deepEqual(readBackupReports(backupMeta([{ ...upload, notices: [] }, other, failed])), [
+      failed,
+      upload,
+      other,
+    ])
+  })
+
+  it('leaves out the least urgent notices instead of reports', () => {
+    const many = Array.from(
+      { length: 300 },
+      (_, at): BackupReport => ({ ...upload, notices: [{ kind: 'omitted', text: `${at}`.repeat(200) }] }),
+    )
+    const read = readBackupReports(backupMeta([...many, { ...upload, notices: [vanished] }]))
+    assert.equal(read.length, 301)
+    assert.deepEqual(read.at(-1)?.notices, [vanished])
+  })
+
+  it('skips invalid and unknown notices', () => {
+    const text = `${releasedRow},["slow",7,[0]],["slow","x",0],["later","x",[0]],["slow","x",[9]]`
+    assert.deepEqual(readBackupReports({ 'backups-1': text }), [upload])
+  })
+})
