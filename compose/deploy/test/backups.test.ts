@@ -8,6 +8,7 @@ import { until } from '../../../test/until.ts'
 import { abandon } from '../src/cli/commands/abandon.ts'
 import { backupTables, plannedBackups } from '../src/cli/commands/backup-table.ts'
 import { drain } from '../src/cli/commands/drain.ts'
+import { localRepository } from '../src/recovery/repositories.ts'
 import { reportedBackups } from '../src/resources/backups/backup-list.ts'
 import { BackupBench, database } from './backup-bench.ts'
 import { put } from './file-site.ts'
@@ -318,9 +319,14 @@ describe('backups', () => {
     await up()
     for (const line of ['backup now shop', 'restore --yes shop db', 'backup now shop']) await type(line)
     await bench.advance(10 * minute)
-    assert.equal(bench.restic.keptEpochs.length, 1)
-    await bench.advance(28 * 24 * hour)
-    assert.deepEqual(bench.restic.keptEpochs, [])
+    assert.equal(
+      (
+        await bench.restic.list(
+          localRepository(bench.contextOf('host1'), { project: 'shop', service: 'db', dataHost: '' }),
+        )
+      ).length,
+      2,
+    )
   })
 
   it('go to another host when the receiver is drained', async () => {

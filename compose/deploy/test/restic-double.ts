@@ -1,5 +1,6 @@
 /** Repositories as plain directories, and rest-server as a table of users. `slow/restic.test.ts` runs the real programs. */
 import { randomBytes } from 'node:crypto'
+import { once } from 'node:events'
 import fs from 'node:fs'
 import { join } from 'node:path'
 import type { ResticSnapshot } from '../src/model/backups/snapshots.ts'
@@ -13,8 +14,6 @@ export class ResticDouble implements Restic {
   readonly calls: string[] = []
   /** Runs before each operation, and may throw. */
   intercept = (_call: string): unknown => undefined
-  /** Those of the last prune. */
-  keptEpochs: readonly number[] = []
   /** By `ADDRESS:PORT`. */
   readonly servers = new Map<string, RestServerSettings>()
   readonly #directory: string
@@ -36,14 +35,29 @@ export class ResticDouble implements Restic {
     }
   }
 
-  async prepare(repository: Repository): Promise<void> {
+  async prepare(repository: Repository): Promise<string> {
     const path = await this.#open('prepare', repository)
     fs.mkdirSync(`${path}/snapshots`, { recursive: true })
     fs.writeFileSync(`${path}/password`, repository.password)
+    if (!fs.existsSync(`${path}/config`)) fs.writeFileSync(`${path}/config`, randomBytes(32).toString('hex'))
+    return fs.readFileSync(`${path}/config`, 'utf8')
   }
 
-  async upload(repository: Repository, { cwd, paths, at, tags }: Upload): Promise<void> {
-    const [path, id] = [await this.#open('upload', repository), randomBytes(8).toString('hex')]
+  /** Neither listed in `calls` nor intercepted. */
+  async isMissing(repository: Repository): Promise<boolean> {
+    try {
+      return repository.url.startsWith('rest:') && !fs.existsSync(`${this.#pathOf('isMissing', repository)}/config`)
+    } catch {
+      return false
+    }
+  }
+
+  async upload(repository: Repository, { cwd, paths, at, tags, signal }: Upload): Promise<void> {
+    signal?.throwIfAborted()
+    const aborted = signal ? [once(signal, 'abort')] : []
+    const path = await Promise.race([this.#open('upload', repository), ...aborted])
+    signal?.throwIfAborted()
+    const id = randomBytes(8).toString('hex')
     for (const each of paths) copy(join(cwd, each), `${path}/data/${id}/${each}`)
     fs.writeFileSync(`${path}/snapshots/${id}`, JSON.stringify({ id, time: new Date(at), tags }))
   }
@@ -52,6 +66,10 @@ export class ResticDouble implements Restic {
     const folder = `${await this.#open('list', repository)}/snapshots`
     const ids = fs.existsSync(folder) ? fs.readdirSync(folder) : []
     return ids.map((id) => JSON.parse(fs.readFileSync(`${folder}/${id}`, 'utf8')))
+  }
+
+  async read(repository: Repository, id: string, path: string): Promise<string> {
+    return fs.readFileSync(`${await this.#open('read', repository)}/data/${id}/${path}`, 'utf8')
   }
 
   async download(repository: Repository, id: string, directory: string, target: string): Promise<void> {
@@ -75,18 +93,23 @@ export class ResticDouble implements Restic {
     await this.#open('verify', repository)
   }
 
-  async prune(repository: Repository, keptEpochs: readonly number[]): Promise<void> {
-    await this.#open('prune', repository)
-    this.keptEpochs = keptEpochs
+  async prune(repository: Repository, forgottenIds: readonly string[]): Promise<void> {
+    const path = await this.#open('prune', repository)
+    for (const id of forgottenIds)
+      for (const folder of ['snapshots', 'data']) fs.rmSync(`${path}/${folder}/${id}`, { recursive: true, force: true })
   }
 
   async unlock(repository: Repository): Promise<void> {
     await this.#open('unlock', repository)
   }
 
-  async #open(operation: string, { title, url, password, environment = {} }: Repository): Promise<string> {
-    this.calls.push(`${operation} ${title}`)
-    await this.intercept(`${operation} ${title}`)
+  async #open(operation: string, repository: Repository): Promise<string> {
+    this.calls.push(`${operation} ${repository.title}`)
+    await this.intercept(`${operation} ${repository.title}`)
+    return this.#pathOf(operation, repository)
+  }
+
+  #pathOf(operation: string, { title, url, password, environment = {} }: Repository): string {
     let path = url.startsWith('/') ? url : join(this.#directory, encodeURIComponent(url))
     const [, address = '', name = ''] = /^rest:http:\/\/(.*?)\/(.*)\/$/.exec(url) ?? []
     if (address) {

@@ -54,7 +54,7 @@ export async function backUp(
   const staging = new Staging(context, repositoryNameOf(job))
   const attempt = async (
     targets: readonly Repository[],
-    work: (repository: Repository) => Promise<void>,
+    work: (repository: Repository) => Promise<unknown>,
   ): Promise<Repository[]> => {
     for (const repository of targets)
       outcome.failures[repository.title] = await work(repository).then(() => '', messageOf)

@@ -1,6 +1,7 @@
 /** Runs restic, and turns its failures into causes. restic would retry most failures for 15 minutes, so this file limits the retries. */
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process'
 import { once } from 'node:events'
+import http from 'node:http'
 import { setPriority } from 'node:os'
 import { createInterface } from 'node:readline'
 import { text } from 'node:stream/consumers'
@@ -25,25 +26,31 @@ export interface Upload {
   at: Millis
   host: string
   tags: string[]
-  /** Whether the service changes the files meanwhile. restic then skips the files that seem unchanged, and files may vanish. */
+  /** Whether the service changes the files meanwhile. Files may then vanish. */
   isLive: boolean
+  /** Ends the upload, which rejects with the signal's reason. */
+  signal?: AbortSignal | undefined
 }
 
 export interface Restic {
-  /** Creates the repository unless it exists. */
-  prepare(repository: Repository): Promise<void>
-  /** Creates no snapshot unless all files were read. */
+  /** Creates the repository unless it exists. @returns the ID of the repository */
+  prepare(repository: Repository): Promise<string>
+  /** Whether a receiving host says that the repository does not exist. Starts no process, and never fails. */
+  isMissing(repository: Repository): Promise<boolean>
+  /** Creates no snapshot unless all files were read. Skips a file whose inode, size, mtime and ctime are unchanged. */
   upload(repository: Repository, upload: Upload): Promise<void>
   /** Empty if the repository does not exist. */
   list(repository: Repository): Promise<ResticSnapshot[]>
+  /** The content of one file of a snapshot. */
+  read(repository: Repository, id: string, path: string): Promise<string>
   /** Writes the content of one directory of a snapshot. */
   download(repository: Repository, id: string, directory: string, target: string): Promise<void>
   /** The snapshot as a tar archive. */
   archive(repository: Repository, id: string): AsyncIterable<Buffer>
   /** @param part such as `3/30`. Default: reads all data */
   verify(repository: Repository, part?: string): Promise<void>
-  /** @param keptEpochs no snapshot of these is deleted */
-  prune(repository: Repository, keptEpochs: readonly number[]): Promise<void>
+  /** Deletes these snapshots, and all data that no snapshot needs, such as that of failed uploads. The repository may be missing. */
+  prune(repository: Repository, forgottenIds: readonly string[]): Promise<void>
   /** Removes the locks of processes that have ended. */
   unlock(repository: Repository): Promise<void>
 }
@@ -58,7 +65,6 @@ class ResticFailure extends Error {
 }
 
 const statuses = { incomplete: 3, missing: 10, locked: 11, wrongPassword: 12 }
-const retention = ['--group-by=', '--keep-within=1d', '--keep-daily=7', '--keep-weekly=4', '--keep-last=3']
 const patiences = { request: 5_000, transfer: 60_000 }
 const lineCountMax = 20
 const diskFull = /no space left|quota exceeded|\b507\b|insufficient storage/i
@@ -68,6 +74,7 @@ const vanished = /no such file or directory/
 
 interface RunOptions {
   cwd?: string
+  signal?: AbortSignal | undefined
   /** How long restic may keep retrying. */
   patience?: Millis
   /** Whether a line of the error output ends the run. */
@@ -84,16 +91,31 @@ export class ResticProgram implements Restic {
     this.#isBackground = isBackground
   }
 
-  async prepare(repository: Repository): Promise<void> {
+  async prepare(repository: Repository): Promise<string> {
     const options = { patience: patiences.request }
-    await this.#run(repository, ['cat', 'config', '--no-lock', '--no-cache'], options).catch((error) =>
+    const output = await this.#run(repository, ['cat', 'config', '--no-lock', '--no-cache'], options).catch((error) =>
       error.status === statuses.missing
-        ? this.#run(repository, ['init', '--no-cache'], options)
+        ? this.#run(repository, ['init', '--json', '--no-cache'], options)
         : Promise.reject(error),
     )
+    return JSON.parse(output).id
   }
 
-  async upload(repository: Repository, { cwd, paths, excluded, at, host, tags, isLive }: Upload): Promise<void> {
+  async isMissing({ url, environment = {} }: Repository): Promise<boolean> {
+    if (!url.startsWith('rest:http:')) return false
+    const auth = `${environment.RESTIC_REST_USERNAME}:${environment.RESTIC_REST_PASSWORD}`
+    const options = { method: 'HEAD', auth, agent: false, signal: AbortSignal.timeout(patiences.request) }
+    return new Promise<boolean>((resolve, reject) => {
+      const request = http.request(`${url.replace(/^rest:|\/$/g, '')}/config`, options)
+      request.on('response', (response) => resolve(response.resume().statusCode === 404))
+      request.on('error', reject).end()
+    }).catch(() => false)
+  }
+
+  async upload(
+    repository: Repository,
+    { cwd, paths, excluded, at, host, tags, isLive, signal }: Upload,
+  ): Promise<void> {
     const args = [
       ...[
         'backup',
@@ -103,14 +125,13 @@ export class ResticProgram implements Restic {
         `--time=${new Date(at).toISOString().slice(0, 19).replace('T', ' ')}`,
       ],
       ...(this.#cache ? [`--cache-dir=${this.#cache}`, '--cleanup-cache'] : ['--no-cache']),
-      ...(isLive ? [] : ['--force']),
       ...tags.map((tag) => `--tag=${tag}`),
       ...excluded.map((pattern) => `--exclude=${pattern}`),
     ]
     // restic would save a snapshot without the unreadable file.
     const isFatal = (line: string): boolean => /^error: /.test(line) && !(isLive && vanished.test(line))
     await this.#withLock(repository, (wait) =>
-      this.#run(repository, [...args, ...wait, '--', ...paths], { cwd, isFatal }),
+      this.#run(repository, [...args, ...wait, '--', ...paths], { cwd, isFatal, signal }),
     ).catch((error) => (isLive && error.status === statuses.incomplete ? undefined : Promise.reject(error)))
   }
 
@@ -121,6 +142,11 @@ export class ResticProgram implements Restic {
       (output) => JSON.parse(output),
       (error) => (error.status === statuses.missing ? [] : Promise.reject(error)),
     )
+  }
+
+  read(repository: Repository, id: string, path: string): Promise<string> {
+    const args = ['dump', '--quiet', '--no-lock', '--no-cache', id, `/${path}`]
+    return this.#run(repository, args, { patience: patiences.request })
   }
 
   async download(repository: Repository, id: string, directory: string, target: string): Promise<void> {
@@ -145,11 +171,15 @@ export class ResticProgram implements Restic {
     await this.#run(repository, ['check', '--quiet', '--no-lock', '--no-cache', extent])
   }
 
-  async prune(repository: Repository, keptEpochs: readonly number[]): Promise<void> {
-    const kept = keptEpochs.map((epoch) => `--keep-tag=epoch=${epoch}`)
-    await this.#withLock(repository, (wait) =>
-      this.#run(repository, ['forget', '--quiet', '--no-cache', '--prune', ...retention, ...kept, ...wait]),
-    )
+  async prune(repository: Repository, forgottenIds: readonly string[]): Promise<void> {
+    const run = (args: string[]): Promise<void> =>
+      this.#withLock(repository, (wait) => this.#run(repository, [...args, '--quiet', '--no-cache', ...wait]))
+    try {
+      if (forgottenIds.length > 0) await run(['forget', ...forgottenIds])
+      await run(['prune'])
+    } catch (error) {
+      if ((error as ResticFailure).status !== statuses.missing) throw error
+    }
   }
 
   async unlock(repository: Repository): Promise<void> {
@@ -176,8 +206,9 @@ export class ResticProgram implements Restic {
   #start(
     repository: Repository,
     args: readonly string[],
-    { cwd, patience = patiences.transfer, isFatal }: RunOptions,
+    { cwd, patience = patiences.transfer, isFatal, signal: abort }: RunOptions,
   ): { child: ChildProcessWithoutNullStreams; success: Promise<void> } {
+    abort?.throwIfAborted()
     const { url, password, environment, options = [] } = repository
     const { PATH, TMPDIR } = process.env
     const env = { PATH, TMPDIR, TZ: 'UTC', ...environment, RESTIC_REPOSITORY: url, RESTIC_PASSWORD: password }
@@ -192,6 +223,8 @@ export class ResticProgram implements Restic {
       child.kill('SIGINT')
       setTimeout(() => child.kill('SIGKILL'), 3000).unref()
     }
+    const onAbort = (): void => giveUp('aborted')
+    abort?.addEventListener('abort', onAbort)
     let firstRetryAt: Millis | undefined
     createInterface({ input: child.stderr }).on('line', (line) => {
       if (lines.length < lineCountMax && line.trim() !== '') lines.push(line.trim())
@@ -208,6 +241,8 @@ export class ResticProgram implements Restic {
     })
     const success = once(child, 'close').then(([status, signal]) => {
       clearTimeout(timer)
+      abort?.removeEventListener('abort', onAbort)
+      abort?.throwIfAborted()
       if (status === 0 && cause === undefined) return
       const output = cause ?? (lines.join(' ') || `restic ended with ${signal ?? `status ${status}`}`)
       throw new ResticFailure(explanationOf(repository, status, output), cause === undefined ? status : null)

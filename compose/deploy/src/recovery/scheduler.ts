@@ -5,7 +5,6 @@ import type { BackupReport } from 'registry/backup-reports'
 import type { Millis } from 'registry/model'
 import type { BackupChange, BackupJob, DataSet, ReceivedBackup } from '../model/backups/recovery-plan.ts'
 import { repositoryNameOf } from '../model/backups/recovery-plan.ts'
-import { protectedEpochs, snapshotOf } from '../model/backups/snapshots.ts'
 import { messageOf } from '../model/errors.ts'
 import { SerialQueues } from '../model/serial-queues.ts'
 import { type BackupOutcome, backUp } from './backup-run.ts'
@@ -228,13 +227,7 @@ export class Scheduler {
             `${messageOf(error)}. Old backups are kept. See "Repair a repository" in docs/guides/backups.md`,
           )
         })
-      await restic.prune(
-        repository,
-        protectedEpochs(
-          snapshots.flatMap((each) => snapshotOf(each) ?? []),
-          at,
-        ),
-      )
+      await restic.prune(repository, [])
       this.#history.record(key, at, '')
       log('info', `verified and pruned ${repositoryNameOf(task)} on ${target}`)
     }

@@ -14,15 +14,20 @@ import { RestoredData } from './restored-data.ts'
 
 export class StandbyBackups {
   readonly #context: RecoveryContext
+  readonly #verificationFailureOf: (job: BackupJob) => string
   /** By the name of the repository. */
   readonly #known = new Map<string, { listing: string; newest: Snapshot | undefined }>()
 
-  constructor(context: RecoveryContext) {
+  /** @param verificationFailureOf '' unless the last verification of this host's repository has failed */
+  constructor(context: RecoveryContext, verificationFailureOf: (job: BackupJob) => string) {
     this.#context = context
+    this.#verificationFailureOf = verificationFailureOf
   }
 
   /** Runs restic only if the repository has other snapshots than before. */
   async newest(job: BackupJob): Promise<Snapshot | undefined> {
+    const failure = this.#verificationFailureOf(job)
+    if (failure !== '') throw new Error(`the verification of the backups has failed: ${failure}`)
     const { files, restic } = this.#context
     const name = repositoryNameOf(job)
     const directory = `${files.repositories}/${name}/snapshots`

@@ -43,7 +43,7 @@ export class RecoveryWorker {
   constructor(context: RecoveryContext, connect: () => Promise<Client>) {
     this.#context = context
     this.#scheduler = new Scheduler(context)
-    this.#standby = new StandbyBackups(context)
+    this.#standby = new StandbyBackups(context, () => '')
     this.#withAgent = sharingClient(connect)
     this.#startedAt = context.now()
   }

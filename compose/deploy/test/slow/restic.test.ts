@@ -89,18 +89,17 @@ describe('restic', function () {
     assert.equal(snapshotFiles().length, 2)
   })
 
-  it('keeps all backups of the last day, and thins out older backups unless their epoch is protected', async () => {
+  it('deletes only the given snapshots', async () => {
     const noon = Date.UTC(2020, 0, 1, 12)
-    // restic also keeps the oldest backup, until there are enough others.
     for (const at of [noon - hour, noon, noon + hour])
       await upload({ at, host: 'host3', tags: ['rollcall=1', 'epoch=5'] })
     await upload()
     const times = async () => (await restic.list(local())).map(({ time }) => Date.parse(time))
     const before = await times()
     await restic.verify(local())
-    await restic.prune(local(), [5])
-    assert.deepEqual(await times(), before)
     await restic.prune(local(), [])
+    assert.deepEqual(await times(), before)
+    await restic.prune(local(), [(await restic.list(local()))[1]!.id])
     assert.deepEqual([before.length, await times()], [6, before.filter((at) => at !== noon)])
   })
 
