@@ -9,7 +9,6 @@ const hostPaths = [
   /^\/(boot|(usr\/(local\/)?)?(s?bin|lib(32|64|exec)?))(\/|$)|\/\.(ssh|docker)(\/|$)/,
 ]
 export const hostLogs = /^\/var\/log(\/(syslog|messages|(auth|kern)\.log|journal(\/.*)?))?$/
-export const networkFileSystem = /^(nfs|cifs|smb|fuse|9p|ceph|gluster|lustre|afs|gfs|ocfs|virtiofs|vboxsf|autofs)/
 
 /** The host's own programs may need these paths, so they keep their names when a service leaves the host. */
 export const sharedWithHost = /^\/(etc\/.+|home\/[^/]+)$/

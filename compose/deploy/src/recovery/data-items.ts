@@ -1,12 +1,15 @@
 /** Finds the data of containers on this host, and the containers that use it. Touches no network mount. */
+
 import { posix } from 'node:path'
 import { splitPhase } from 'registry/replacements'
+import { containerRootOf } from '../engine/container-root.ts'
 import { MountTable } from '../helper/files/mount-table.ts'
 import { type Place, placeOf } from '../helper/moves/survey.ts'
 import { isWithin } from '../helper/protocol.ts'
 import type { MountList } from '../model/backups/mount-list.ts'
 import { directoryNameOf } from '../model/backups/snapshots.ts'
-import { deviceOf, isSystemPath, networkFileSystem } from '../model/data-places.ts'
+import { type DataKind, dataKindOf } from '../model/data-kinds.ts'
+import { deviceOf, isSystemPath } from '../model/data-places.ts'
 import type { ContainerSummary, InspectedVolume, MountPoint } from '../model/docker-shapes.ts'
 import { composeIdentity } from '../model/labels.ts'
 import { isAnonymousVolume } from '../model/observed-record.ts'
@@ -52,20 +55,15 @@ export async function dataItemsOf(
           ? (plannedVolumes.find((each) => each.Name === Name) ?? (await engine.volumes.inspect(Name)))
           : undefined
       const path = volume ? deviceOf(volume) : Source
-      if (volume && path === undefined && (volume.Driver !== 'local' || volume.Options?.type)) {
-        if (volume.Options?.type !== 'tmpfs') skipped.add(`${title} is not on this host's disk`)
-        continue
-      }
-      const resolved = table.resolve(path ?? volume?.Mountpoint ?? '')
-      // Unlike `isOnNetwork`, this check also matches local FUSE file systems.
-      if (networkFileSystem.test(table.mountOf(resolved).fileSystem)) {
-        skipped.add(`${title} is on a network mount`)
-        continue
-      }
-      const place = placeOf(root, resolved)
-      if (place.type === 'other' || (path !== undefined && [path, place.path].some(isSystemPath))) {
-        if (place.type === 'directory') skipped.add(`${title} is a system path`)
-      } else {
+      const { kind, place } = survey(root, table, volume, path ?? volume?.Mountpoint ?? '')
+      if (kind === 'driver' || kind === 'network-volume') skipped.add(`${title} is not on this host's disk`)
+      else if (kind === 'device-volume')
+        skipped.add(
+          `${title} is on the device ${volume?.Options?.device}, which Docker mounts only for running containers`,
+        )
+      else if (kind === 'network-path') skipped.add(`${title} is on a network mount`)
+      else if (kind === 'system-path' && place?.type === 'directory') skipped.add(`${title} is a system path`)
+      else if (kind === 'local' && place) {
         const isTaken = found.some(({ name }) => name === directoryNameOf(Destination))
         const name = directoryNameOf(Destination, isTaken ? number : 1)
         found.push({
@@ -80,6 +78,20 @@ export async function dataItemsOf(
   const isInside = ({ place: { path } }: DataItem, at: number): boolean =>
     found.some(({ place }, other) => (place.path === path ? other < at : isWithin(path, place.path)))
   return { items: found.filter((item, at) => !isInside(item, at)), skipped: [...skipped] }
+}
+
+/** Touches the path only if it is on a disk of the host. */
+function survey(
+  root: string,
+  table: MountTable,
+  volume: InspectedVolume | undefined,
+  path: string,
+): { kind: DataKind; place?: Place } {
+  const resolved = table.resolve(path)
+  const kind = dataKindOf({ volume, fileSystem: table.mountOf(resolved).fileSystem })
+  if (kind !== 'local') return { kind }
+  const place = placeOf(root, resolved)
+  return { kind: dataKindOf({ volume, paths: [path, place.path], isSpecial: place.type === 'other' }), place }
 }
 
 /** To inspect such a volume, Docker may wait for its driver or its server. */
@@ -132,6 +144,6 @@ export const containersOfService = (
 
 /** The host's `UID.GID` that containers see as root. */
 export async function rootOwnerOf({ engine }: RecoveryContext): Promise<string> {
-  const { SecurityOptions, DockerRootDir } = await engine.info()
-  return (SecurityOptions?.includes('name=userns') && /\/(\d+\.\d+)$/.exec(DockerRootDir)?.[1]) || '0.0'
+  const { uid, gid } = await containerRootOf({ engine })
+  return `${uid}.${gid}`
 }

@@ -4,7 +4,7 @@
  */
 import { readFileSync } from 'node:fs'
 import { posix } from 'node:path'
-import { networkFileSystem } from '../../model/data-places.ts'
+import { isNetworkFileSystem } from '../../model/data-kinds.ts'
 import { isWithin } from '../protocol.ts'
 import { resolveBelow } from './examine.ts'
 
@@ -13,9 +13,6 @@ interface Mount {
   point: string
   fileSystem: string
 }
-
-/** These kinds of FUSE keep their files on the host's own disks. */
-const localFuse = /^fuse(blk|\.(bindfs|cryfs|encfs|fuse-overlayfs|gocryptfs|mergerfs|unionfs(-fuse)?))$/
 
 export class MountTable {
   readonly #root: string
@@ -43,8 +40,7 @@ export class MountTable {
 
   /** @param path without symbolic links */
   isOnNetwork(path: string): boolean {
-    const { fileSystem } = this.mountOf(path)
-    return networkFileSystem.test(fileSystem) && !localFuse.test(fileSystem)
+    return isNetworkFileSystem(this.mountOf(path).fileSystem)
   }
 
   /** Follows the symbolic links that are not on a network mount. */

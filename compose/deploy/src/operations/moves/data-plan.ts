@@ -3,15 +3,8 @@
 import { posix } from 'node:path'
 import { isNeverData } from 'registry/data-paths'
 import type { Content, Place } from '../../helper/moves/survey.ts'
-import {
-  deviceOf,
-  hostLogs,
-  isSystemPath,
-  networkFileSystem,
-  quoted,
-  sharedWithHost,
-  sizeText,
-} from '../../model/data-places.ts'
+import { dataKindOf, isLocalFuse, isNetworkFileSystem } from '../../model/data-kinds.ts'
+import { deviceOf, hostLogs, quoted, sharedWithHost, sizeText } from '../../model/data-places.ts'
 import type { InspectedVolume } from '../../model/docker-shapes.ts'
 import { oldCopyPath, stagingPath } from '../../model/moves/move-paths.ts'
 import type { MovedItem } from '../../model/moves/move-record.ts'
@@ -75,9 +68,15 @@ function exceptionOf(
   { source, target, dockerRoot }: DataPlanInput,
   { title, isData, source: path, from, to, volume, manifests }: SurveyedMount,
 ): { note: string; conflict: string | false } | undefined {
-  const exception = (kind: string, result: string, lack: string | false) => ({
-    note: `${title} ${kind}, and is not copied. ${result}`,
-    conflict: lack && `${title} ${kind}, and is never copied. ${lack}`,
+  const kind = dataKindOf({
+    volume: volume?.from,
+    paths: [path, from.path],
+    fileSystem: from.fileSystem,
+    isSpecial: from.type === 'other',
+  })
+  const exception = (reason: string, result: string, lack: string | false) => ({
+    note: `${title} ${reason}, and is not copied. ${result}`,
+    conflict: lack && `${title} ${reason}, and is never copied. ${lack}`,
   })
   if (volume !== undefined) {
     const { Driver, Options } = volume.from
@@ -86,31 +85,30 @@ function exceptionOf(
     )
     if (definitions[0] !== definitions[1])
       return { note: '', conflict: `${title} exists on ${target} with another driver or other options.` }
-    if (Driver !== 'local') {
+    if (kind === 'driver') {
       const lack = !volume.to && `Make the volume available on ${target}.`
       return exception(`has the driver ${Driver}`, `The driver provides it on ${target}.`, lack)
     }
-    if (Options?.type !== undefined && deviceOf(volume.from) === undefined) {
-      const isPortable = Options.type === 'tmpfs' || networkFileSystem.test(Options.type)
-      const lack = !isPortable && `Its device belongs to ${source}.`
-      return exception(`has the type ${Options.type}`, `${target} gets a volume with the same options.`, lack)
+    if (kind === 'memory-volume' || kind === 'network-volume' || kind === 'device-volume') {
+      const lack = kind === 'device-volume' && `Its device belongs to ${source}.`
+      return exception(`has the type ${Options?.type}`, `${target} gets a volume with the same options.`, lack)
     }
   }
-  if (networkFileSystem.test(from.fileSystem)) {
-    const lack = !(networkFileSystem.test(to.fileSystem) && to.type === from.type && to.isEmpty === from.isEmpty)
+  // One host may export its pool of disks to the other.
+  const fileSystems = [from.fileSystem, to.fileSystem]
+  const isShare =
+    fileSystems.some(isNetworkFileSystem) && fileSystems.every((each) => isNetworkFileSystem(each) || isLocalFuse(each))
+  if (kind === 'network-path' || isShare) {
+    const lack = !(isShare && to.type === from.type && to.isEmpty === from.isEmpty)
     const result = `${target} must have the same share at ${to.path}.`
     return exception(
-      `is on a network mount (${from.fileSystem})`,
+      `is on a network mount (${fileSystems.find(isNetworkFileSystem)})`,
       result,
       lack && `Mount the share at ${to.path} on ${target}.`,
     )
   }
   if (volume !== undefined && deviceOf(volume.from) === undefined) return undefined
-  const isSystem =
-    from.type === 'other' ||
-    [path, from.path].some(isSystemPath) ||
-    contains(dockerRoot, from.path) ||
-    contains(from.path, dockerRoot)
+  const isSystem = kind === 'system-path' || contains(dockerRoot, from.path) || contains(from.path, dockerRoot)
   if (isData && !isSystem) return undefined
   if (isData && (manifests || !(isNeverData(path) || hostLogs.test(path)))) {
     const advice =
@@ -137,7 +135,7 @@ function copyConflictOf({ source, target }: DataPlanInput, mount: SurveyedMount)
     if (nested !== undefined)
       return `${title} includes another mount at ${nested} on ${host}, which is never copied or changed. Unmount it first.`
   }
-  if (networkFileSystem.test(to.fileSystem))
+  if (isNetworkFileSystem(to.fileSystem))
     return `${title} would be written to a network mount (${to.fileSystem}) on ${target}.`
   if (to.isEmpty && (to.type === 'missing' || from.type === 'directory')) return undefined
   const refusal = `${title} exists on ${target} already, and a move never overwrites data.`

@@ -3,6 +3,7 @@
 import { stat } from 'node:fs/promises'
 import { posix } from 'node:path'
 import type { Cluster } from '../../engine/cluster.ts'
+import { containerRootOf } from '../../engine/container-root.ts'
 import type { Host } from '../../engine/hosts.ts'
 import type { Channel } from '../../helper/channel.ts'
 import {
@@ -15,7 +16,7 @@ import {
 import { HostDisk } from '../../helper/host-disk.ts'
 import type { LocalMount } from '../../helper/local-files.ts'
 import { ownerOnHost, withParents } from '../../helper/local-files.ts'
-import type { LocalEntry, Owner } from '../../helper/protocol.ts'
+import type { LocalEntry } from '../../helper/protocol.ts'
 import { type HostPath, identityOf, type Request, type TreeName, toBytes } from '../../helper/protocol.ts'
 import type { ProjectPlace } from '../../model/host-paths.ts'
 import { directoryOf, pathOnHost, projectsDirectory, splitParents } from '../../model/host-paths.ts'
@@ -270,10 +271,4 @@ async function examine(
   return Promise.all(facts)
 }
 
-/** With userns-remap, Docker names its directory after the user and the group to which it maps root. */
-export async function containerRootOf({ engine }: Host): Promise<Owner> {
-  const info = await engine.info()
-  const isRemapped = info.SecurityOptions?.includes('name=userns')
-  const [, uid = 0, gid = 0] = (isRemapped && /\/(\d+)\.(\d+)$/.exec(info.DockerRootDir)) || []
-  return { uid: Number(uid), gid: Number(gid) }
-}
+export { containerRootOf }
