@@ -46,6 +46,12 @@ export class ContainerOperations {
     await this.untilSaved(reference)
   }
 
+  /** Also disables restarts, so that the container stays stopped after a reboot. Record its restart policy first. */
+  async stopAndHold(reference: string): Promise<void> {
+    await this.setRestartPolicy(reference, { Name: 'no' })
+    await this.stop(reference)
+  }
+
   /** Docker confirms a stop before it has saved the new state, and lists the container as running until then. An inspection waits for the save. */
   async untilSaved(reference: string): Promise<void> {
     // The container has stopped even if the inspection fails.

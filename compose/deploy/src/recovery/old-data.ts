@@ -65,8 +65,7 @@ export async function retireContainers(
       composeIdentity(Labels)?.project === project && ids.some((id) => id.slice(0, 12) === Id.slice(0, 12)),
   )
   if (old.length === 0) return []
-  for (const { Id } of old) await engine.containers.setRestartPolicy(Id, { Name: 'no' })
-  await Promise.all(old.map(({ Id }) => engine.containers.stop(Id)))
+  await Promise.all(old.map(({ Id }) => engine.containers.stopAndHold(Id)))
   // Until the plan has changed, no backup may upload the emptied data.
   files.setSwapping(project, true)
   const { items } = await dataItemsOf(context, old.map(mountListOf))

@@ -146,8 +146,7 @@ export class Mover implements MoveActions {
     for (const { id, name } of containers.toReversed()) {
       resources.log(`Stopping ${name} on ${source.name}`)
       await this.#context.deployment.confirmLock()
-      await source.engine.containers.setRestartPolicy(id, { Name: 'no' })
-      await source.engine.containers.stop(id)
+      await source.engine.containers.stopAndHold(id)
     }
     const states = async () => {
       const all = containers.map(({ id }) => source.engine.containers.inspect(id))
