@@ -20,6 +20,8 @@ import { flushPaths } from '../moves/renames.ts'
 import { contentAt } from '../moves/survey.ts'
 import { isWithin, toBytes } from '../protocol.ts'
 
+type KeptFiles = NonNullable<KeptMount['files']>
+
 /** For more files, flushing the whole file system is faster. */
 const separateFlushesMax = 50
 
@@ -35,6 +37,13 @@ export const revisionOperations = (channel: Channel, root: string) => {
     receiveContents: (project: string, contents: Contents) => open(project).receive(channel, contents),
     pruneRevisions: (project: string, keptHashes: readonly string[]) => open(project).prune(keptHashes),
   }
+}
+
+/** Stores the file or directory at the host's path `source` among the contents of the project's revisions, whatever its size. */
+export async function keepDownloadedMount(root: string, project: string, source: string): Promise<KeptFiles> {
+  const { existing, rest } = resolveBelow(root, source)
+  if (rest.length > 0) throw new Error(`cannot store ${source}, which does not exist`)
+  return new RevisionDirectory(root, project).keepFiles(existing, 'mount')
 }
 
 class RevisionDirectory {
@@ -56,13 +65,18 @@ class RevisionDirectory {
     const manifest = new Manifest(
       this.#root + resolveBelow(this.#root, dirname(file)).existing + file.replace(/.*\//, '/'),
     )
+    return this.keepFiles(existing, top, manifest)
+  }
+
+  /** @param existing a path of the host without links @param top its path in the manifest */
+  async keepFiles(existing: string, top: string, manifest?: Manifest): Promise<KeptFiles> {
     const mount = { path: top, source: toBytes(this.#root + existing), isData: false, isProject: false }
-    const files: NonNullable<KeptMount['files']> = []
+    const files: KeptFiles = []
     const written: string[] = []
     for (const [path, entry] of await listFiles([mount], { uid: 0, gid: 0 }, new Map())) {
-      if (!isWithin(path, top) || manifest.dataMounts.some((data) => isWithin(path, data.path))) continue
+      if (!isWithin(path, top) || manifest?.dataMounts.some((data) => isWithin(path, data.path))) continue
       const { type, content, size, mode, uid, gid, modifiedAt } = entry
-      const isTracked = manifest.copies.get(path)?.isTracked
+      const isTracked = manifest?.copies.get(path)?.isTracked
       files.push([path.slice(top.length), { type, content, size, mode, uid, gid, modifiedAt, isTracked }])
       if (type === 'file' && !this.#has(content))
         written.push(await this.#store(content, contentOf(mount.source + path.slice(top.length), size)))
