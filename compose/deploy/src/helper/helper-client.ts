@@ -1,59 +1,54 @@
-/** Calls the operations of the program in one helper container, which starts with the first request. Requests must not overlap. */
+/** Calls the operations of the program in one helper container, which starts with the first request. Overlapping requests take turns. */
 
 import { PluginError } from '../model/errors.ts'
+import { exchange, type OperationTable, type Reply, type Result, resultOf } from './calls.ts'
 import type { Channel } from './channel.ts'
 import type { Helper } from './helper-container.ts'
-
-type Operation = (...args: never[]) => unknown
-type Result<O extends Operation> = Awaited<ReturnType<O>>
-/** After an `error`, the program continues. */
-type Reply<T> = { result: T; error?: string }
 
 /** The helper exits if it hears nothing for two minutes. */
 const heartbeatInterval = 20_000
 
-function resultOf<T>({ result, error }: Reply<T>): T {
-  if (error !== undefined) throw new PluginError(500, error)
-  return result
-}
-
-export class HelperClient<Operations extends Record<string, Operation>> {
+export class HelperClient<Operations extends OperationTable<Operations>> {
   readonly #start: () => Promise<Helper>
   #helper: Promise<Helper> | undefined
   #heartbeat: NodeJS.Timeout | undefined
+  /** `last` resolves when the latest request has ended. Closing the client replaces the queue. */
+  #queue = { last: Promise.resolve() }
 
   constructor(start: () => Promise<Helper>) {
     this.#start = start
   }
 
-  async call<N extends keyof Operations>(name: N, ...args: Parameters<Operations[N]>): Promise<Result<Operations[N]>> {
-    const reply = await this.converse(async (channel) => {
-      await channel.send([name, ...args])
-      return channel.receive<Reply<Result<Operations[N]>>>()
-    })
-    return resultOf(reply)
+  call<N extends keyof Operations>(name: N, ...args: Parameters<Operations[N]>): Promise<Result<Operations, N>> {
+    return this.feed(undefined, name, ...args)
   }
 
-  /** Calls an operation that receives frames. */
-  feed<N extends keyof Operations>(
-    frames: AsyncIterable<Buffer>,
+  /** Calls an operation that receives frames. The frames must not come from this client. */
+  async feed<N extends keyof Operations>(
+    frames: AsyncIterable<Buffer> | undefined,
     name: N,
     ...args: Parameters<Operations[N]>
-  ): Promise<Result<Operations[N]>> {
-    return this.converse<Result<Operations[N]>>(async (channel): Promise<Result<Operations[N]>> => {
-      await channel.send([name, ...args])
-      for await (const frame of frames) await channel.sendFrame(frame)
-      return (await channel.receive<{ result: Result<Operations[N]> }>()).result
-    })
+  ): Promise<Result<Operations, N>> {
+    const endTurn = await this.#takeTurn()
+    return resultOf(name, await this.converse((channel) => exchange(channel, [name, ...args], frames)).finally(endTurn))
   }
 
-  /** Calls an operation that sends frames. */
+  /** Calls an operation that sends frames. Other requests wait until the reader has finished. */
   async *stream<N extends keyof Operations>(name: N, ...args: Parameters<Operations[N]>): AsyncIterable<Buffer> {
-    await this.converse((channel) => channel.send([name, ...args]))
-    for (;;) {
-      const message = await this.converse((channel) => channel.receive<number | Reply<unknown>>())
-      if (typeof message !== 'number') return void resultOf(message)
-      yield await this.converse((channel) => channel.read(message))
+    const endTurn = await this.#takeTurn()
+    const helper = this.open()
+    let message: number | Reply = 0
+    try {
+      await this.converse((channel) => channel.send([name, ...args]), helper)
+      for (;;) {
+        message = await this.converse((channel) => channel.receive<number | Reply>(), helper)
+        if (typeof message !== 'number') return void resultOf(name, message)
+        yield await this.converse((channel) => channel.read(message as number), helper)
+      }
+    } finally {
+      // The next request would take the remaining frames for its reply.
+      if (typeof message === 'number' && this.#helper === helper) await this.#abort(new Error('the reader has stopped'))
+      endTurn()
     }
   }
 
@@ -62,15 +57,35 @@ export class HelperClient<Operations extends Record<string, Operation>> {
     this.open().catch(() => {})
   }
 
-  /** Never fails. A later request starts another helper. */
+  /** Never fails, but the waiting requests do. A later request starts another helper. */
   async close(): Promise<void> {
+    this.#queue = { last: Promise.resolve() }
     await this.#detach()
       ?.then((helper) => helper.close())
       .catch(() => {})
   }
 
   protected kill(reason: unknown): void {
-    this.#detach()
+    this.#queue = { last: Promise.resolve() }
+    void this.#abort(reason)
+  }
+
+  /** @returns the function that ends the turn */
+  async #takeTurn(): Promise<() => void> {
+    const queue = this.#queue
+    const predecessor = queue.last
+    let endTurn = (): void => {}
+    queue.last = new Promise((resolve) => {
+      endTurn = resolve
+    })
+    await predecessor
+    if (queue === this.#queue) return endTurn
+    endTurn()
+    throw new PluginError(500, 'the helper container was closed before the request began')
+  }
+
+  async #abort(reason: unknown): Promise<void> {
+    await this.#detach()
       ?.then((helper) => helper.converse(() => Promise.reject(reason)))
       .catch(() => {})
   }
@@ -91,8 +106,10 @@ export class HelperClient<Operations extends Record<string, Operation>> {
     return this.#helper
   }
 
-  protected async converse<T>(work: (channel: Channel) => Promise<T>): Promise<T> {
-    const helper = this.open()
+  protected async converse<T>(
+    work: (channel: Channel) => Promise<T>,
+    helper: Promise<Helper> = this.open(),
+  ): Promise<T> {
     try {
       return await (await helper).converse(work)
     } catch (error) {

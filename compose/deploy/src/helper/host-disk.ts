@@ -1,4 +1,4 @@
-/** The plugin's access to the files of one host. One helper container serves all requests, which must not overlap. */
+/** The plugin's access to the files of one host. One helper container serves all requests. No request may overlap `copyTo`. */
 
 import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'

@@ -1,8 +1,9 @@
-/** The host's side of moves, copies of images, and revisions. The plugin sends `[operation, ...arguments]` and receives `{ result }`. An error ends the process. */
+/** The host's side of moves, copies of images, and revisions. */
 
 import { checkedItem } from '../model/moves/move-paths.ts'
 import type { MovedItem } from '../model/moves/move-record.ts'
-import { type Channel, ChannelClosed } from './channel.ts'
+import { serveCalls } from './calls.ts'
+import type { Channel } from './channel.ts'
 import type { ImageItem } from './images/local-images.ts'
 import { LocalImages } from './images/local-images.ts'
 import { contentOf, type LocalMount, listFiles } from './local-files.ts'
@@ -24,18 +25,8 @@ const reportInterval = 4e6
 /** Answers requests until the channel closes. @param root where the host's root directory is mounted */
 export async function serveOperations(channel: Channel, root: string): Promise<void> {
   const peer = new PeerLink()
-  const operations = operationsOf(channel, root, peer)
-  try {
-    await channel.send('ready')
-    for (;;) {
-      const [name, ...args] = await channel.receive<[keyof Operations, ...unknown[]]>()
-      await channel.send({ result: await Reflect.apply(operations[name], undefined, args) })
-    }
-  } catch (error) {
-    if (!(error instanceof ChannelClosed)) throw error
-  } finally {
-    peer.close()
-  }
+  // Released plugins take any reply for a success, and a failed transfer leaves unread frames in the channel.
+  await serveCalls(channel, operationsOf(channel, root, peer), { endsAtError: true }).finally(() => peer.close())
 }
 
 function operationsOf(channel: Channel, root: string, peer: PeerLink) {

@@ -1,11 +1,12 @@
 /** The socket through which the plugin's helper reaches the recovery process of its host. Each connection carries one request. */
+
 import { once } from 'node:events'
 import { rmSync } from 'node:fs'
 import { connect, createServer, type Server } from 'node:net'
 import { setTimeout as pause } from 'node:timers/promises'
 import { recoveryService } from 'registry/backup-reports'
+import { type CallRequest, dispatch, exchange, type Result, resultOf } from '../helper/calls.ts'
 import { Channel, ChannelClosed } from '../helper/channel.ts'
-import { messageOf } from '../model/errors.ts'
 import type { BackupOutcome } from './backup-run.ts'
 import type { RecoveryContext } from './context.ts'
 import type { RecoveryFiles } from './recovery-files.ts'
@@ -24,11 +25,10 @@ export async function serveControl(files: RecoveryFiles, requests: ControlReques
       socket.on('error', () => {}),
       socket,
     )
-    const answer = async (): Promise<object> => {
-      const [name, argument] = await channel.receive<[keyof ControlRequests, string]>()
-      return { result: await requests[name](argument) }
-    }
-    await channel.send(await answer().catch((error) => ({ error: messageOf(error) }))).catch(() => {})
+    await channel
+      .receive<CallRequest>()
+      .then(async (request) => channel.send(await dispatch(requests, request)))
+      .catch(() => {})
     socket.end()
   })
   files.folder()
@@ -42,7 +42,7 @@ export async function askProcess<N extends keyof ControlRequests>(
   { files, host }: Pick<RecoveryContext, 'files' | 'host'>,
   name: N,
   ...args: Parameters<ControlRequests[N]>
-): Promise<Awaited<ReturnType<ControlRequests[N]>>> {
+): Promise<Result<ControlRequests, N>> {
   const advice = `Run "docker logs ${recoveryService}" on ${host}`
   for (const start = performance.now(); performance.now() - start < startTimeout; await pause(100)) {
     const socket = connect(files.socket)
@@ -52,10 +52,7 @@ export async function askProcess<N extends keyof ControlRequests>(
       socket,
     )
     try {
-      await channel.send([name, ...args])
-      const { result, error } = await channel.receive<{ result: never; error?: string }>()
-      if (error !== undefined) throw new Error(error)
-      return result
+      return resultOf(name, await exchange(channel, [name, ...args]))
     } catch (error) {
       throw error instanceof ChannelClosed
         ? new Error(`the container ${recoveryService} has stopped. ${advice}`)

@@ -7,7 +7,8 @@ import { randomBytes } from 'node:crypto'
 import fs from 'node:fs'
 import { recoveryService } from 'registry/backup-reports'
 import type { Client } from 'registry/client'
-import { type Channel, ChannelClosed } from '../helper/channel.ts'
+import { serveCalls } from '../helper/calls.ts'
+import type { Channel } from '../helper/channel.ts'
 import type { MountList } from '../model/backups/mount-list.ts'
 import type {
   BackupSettings,
@@ -20,7 +21,6 @@ import type {
 import { repositoryNameOf } from '../model/backups/recovery-plan.ts'
 import { type Snapshot, snapshotOf } from '../model/backups/snapshots.ts'
 import type { InspectedVolume, NetworkRequest } from '../model/docker-shapes.ts'
-import { messageOf } from '../model/errors.ts'
 import { type FailoverPlan, unitNameOf } from '../model/failover/failover-plan.ts'
 import { NewerFormat } from '../model/stored-json.ts'
 import type { RecoveryContext } from './context.ts'
@@ -50,14 +50,7 @@ export async function serveRecovery(
   const [restored, servers] = [new RestoredData(context), [] as RestServer[]]
   const operations = { ...planOperations(context, process), ...restoreOperations(channel, context, restored, servers) }
   try {
-    await channel.send('ready')
-    for (;;) {
-      const [name, ...args] = await channel.receive<[keyof RecoveryOperations, ...unknown[]]>()
-      const answer = async (): Promise<object> => ({ result: await Reflect.apply(operations[name], undefined, args) })
-      await channel.send(await answer().catch((error) => ({ error: messageOf(error) })))
-    }
-  } catch (error) {
-    if (!(error instanceof ChannelClosed)) throw error
+    await serveCalls(channel, operations)
   } finally {
     await Promise.all([restored.discard(), ...servers.map((server) => server.stop())])
   }

@@ -1,8 +1,10 @@
 /** `docker rollcall move PROJECT SERVICE HOST`: moves a service and its data. Repeating the command finishes or undoes an interrupted move. */
+
 import { print } from 'registrator/print'
 import type { Cluster } from '../../engine/cluster.ts'
 import type { Host } from '../../engine/hosts.ts'
 import { HostDisk } from '../../helper/host-disk.ts'
+import { HostSessions } from '../../helper/host-sessions.ts'
 import { messageOf, PluginError, Refusal } from '../../model/errors.ts'
 import { type MoveRecord, moveCommand, unfinishedMove } from '../../model/moves/move-record.ts'
 import { beginMove, type Outcome } from '../../model/moves/steps.ts'
@@ -37,9 +39,8 @@ export async function move(cluster: Cluster, args: string[], resources = resourc
   if (operands.length !== 3 || operands.includes(''))
     throw new UsageError('move requires a project, a service and a host')
   const deployment = await Deployment.begin(resources, project, { resumesMove: true })
-  const disks = new Map<Host, HostDisk>()
-  const diskOf = (host: Host): HostDisk =>
-    disks.get(host) ?? (disks.set(host, HostDisk.of(host, `rollcall-move-${project}`, 'host')).get(host) as HostDisk)
+  const disks = new HostSessions((host) => HostDisk.of(host, `rollcall-move-${project}`, 'host'))
+  const diskOf = (host: Host): HostDisk => disks.of(host)
   const interruption = deferInterruption('move', cluster.log, () => deployment.state.record.move === undefined)
   const context: MoveContext = { resources, deployment, diskOf, signal: interruption.signal }
   const approve: Order['approve'] = async (lines, conflicts, originals) => {
@@ -70,7 +71,7 @@ export async function move(cluster: Cluster, args: string[], resources = resourc
     deployment.history.fail(messageOf(error))
     throw error
   } finally {
-    await Promise.all([...disks.values()].map((disk) => disk.close()))
+    await disks.close()
     await deployment.end()
     interruption.end()
   }

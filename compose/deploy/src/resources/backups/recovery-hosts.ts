@@ -1,9 +1,11 @@
 /** The helpers through which one command works with the backups on the hosts. */
+
 import { randomBytes } from 'node:crypto'
 import type { Host, Hosts } from '../../engine/hosts.ts'
 import { recoveryNetwork } from '../../engine/recovery-address.ts'
 import { HelperClient } from '../../helper/helper-client.ts'
 import { createHelper, startHelper } from '../../helper/helper-container.ts'
+import { HostSessions } from '../../helper/host-sessions.ts'
 import {
   fileCapabilities,
   recoveryImage,
@@ -32,16 +34,14 @@ export const unableHost = (name: string): string =>
 
 export class RecoveryHosts {
   readonly #hosts: Hosts
-  readonly #open: OpenRecovery
-  readonly #name: string
-  readonly #clients = new Map<Host, RecoveryClient>()
+  readonly #sessions: HostSessions<RecoveryClient, [socket: string]>
   #sockets: Promise<Map<Host, string>> | undefined
 
   /** @param lockedProject ends the helpers of an interrupted command of that project */
   constructor({ hosts, openRecovery }: { hosts: Hosts; openRecovery: OpenRecovery }, lockedProject?: string) {
     this.#hosts = hosts
-    this.#open = openRecovery
-    this.#name = `rollcall-backups-${lockedProject ?? randomBytes(4).toString('hex')}`
+    const name = `rollcall-backups-${lockedProject ?? randomBytes(4).toString('hex')}`
+    this.#sessions = new HostSessions((host, socket) => openRecovery(host, name, socket))
   }
 
   /** The reachable hosts that can take part in backups. */
@@ -49,7 +49,7 @@ export class RecoveryHosts {
     return [...(await this.#findSockets()).keys()]
   }
 
-  /** Calls on one host must not overlap. An error names the host. @throws Refusal if the host cannot take part in backups */
+  /** Calls on one host take turns. An error names the host. @throws Refusal if the host cannot take part in backups */
   async call<N extends keyof RecoveryOperations>(
     host: Host,
     name: N,
@@ -66,14 +66,12 @@ export class RecoveryHosts {
   async clientOf(host: Host): Promise<RecoveryClient> {
     const socket = (await this.#findSockets()).get(host)
     if (socket === undefined) throw this.#hosts.failureOf(host) ?? new Refusal(unableHost(host.name))
-    const client = this.#clients.get(host) ?? this.#open(host, this.#name, socket)
-    this.#clients.set(host, client)
-    return client
+    return this.#sessions.of(host, socket)
   }
 
   /** Never fails. */
-  async close(): Promise<void> {
-    await Promise.all([...this.#clients.values()].map((client) => client.close()))
+  close(): Promise<void> {
+    return this.#sessions.close()
   }
 
   /** The network container shows the release, and where Docker's socket is. */

@@ -1,10 +1,11 @@
-/** The files of one project's revisions on the hosts. Keeps a helper container on each host that it uses. Calls must not overlap. */
+/** The files of one project's revisions on the hosts. Keeps a helper container on each host that it uses. */
 
 import { hash } from 'node:crypto'
 import * as z from 'zod/mini'
 import type { Cluster } from '../../engine/cluster.ts'
 import type { Host } from '../../engine/hosts.ts'
 import type { HostDisk } from '../../helper/host-disk.ts'
+import { HostSessions } from '../../helper/host-sessions.ts'
 import { PluginError, Refusal } from '../../model/errors.ts'
 import type { ProjectMount } from '../../model/placement/project-data.ts'
 import type { Contents, KeptMount, ServiceEntry, ServiceRevision } from '../../model/revision.ts'
@@ -28,23 +29,22 @@ export const hashOfText = (text: string): string => hash('sha256', text)
 export class RevisionFiles {
   readonly #cluster: Cluster
   readonly #project: string
-  readonly #open: (host: Host) => HostDisk
-  readonly #disks = new Map<Host, HostDisk>()
+  readonly #disks: HostSessions<HostDisk>
 
   constructor(cluster: Cluster, project: string, open: (host: Host) => HostDisk) {
     this.#cluster = cluster
     this.#project = project
-    this.#open = open
+    this.#disks = new HostSessions(open)
   }
 
   /** Starts the helpers together instead of one after the other. */
   prepare(hosts: readonly Host[]): void {
-    for (const host of hosts) this.#diskOf(host).prepare()
+    for (const host of hosts) this.#disks.of(host).prepare()
   }
 
   /** @throws Refusal if a host is too old for revisions */
   async requireHelpers(hosts: readonly Host[]): Promise<void> {
-    await Promise.all(hosts.map((host) => this.#diskOf(host).call('lackedContents', this.#project, [])))
+    await Promise.all(hosts.map((host) => this.#disks.of(host).call('lackedContents', this.#project, [])))
   }
 
   /** Stores the files that the host has at `source`. */
@@ -52,13 +52,13 @@ export class RevisionFiles {
     const manifest = manifestEntryOf({ project: this.#project, adoptedDirectory: undefined }, mount)
     return {
       ...mount,
-      files: (await this.#diskOf(host).call('keepMount', this.#project, source, manifest)) ?? undefined,
+      files: (await this.#disks.of(host).call('keepMount', this.#project, source, manifest)) ?? undefined,
     }
   }
 
   /** Gives the host a complete copy. */
   async write({ revision, text, host: from }: StoredRevision, to: Host): Promise<void> {
-    const target = this.#diskOf(to)
+    const target = this.#disks.of(to)
     const contents = from === to ? [] : await target.call('lackedContents', this.#project, contentsOf(revision))
     if (contents.length > 0)
       await target.feed(this.contents(from, contents), 'receiveContents', this.#project, contents)
@@ -66,7 +66,7 @@ export class RevisionFiles {
   }
 
   contents(host: Host, contents: Contents): AsyncIterable<Buffer> {
-    return this.#diskOf(host).stream('sendContents', this.#project, contents)
+    return this.#disks.of(host).stream('sendContents', this.#project, contents)
   }
 
   /**
@@ -103,17 +103,17 @@ export class RevisionFiles {
   }
 
   prune(host: Host, keptHashes: readonly string[]): Promise<void> {
-    return this.#diskOf(host).call('pruneRevisions', this.#project, keptHashes)
+    return this.#disks.of(host).call('pruneRevisions', this.#project, keptHashes)
   }
 
   /** Never fails. */
-  async close(): Promise<void> {
-    await Promise.all([...this.#disks.values()].map((disk) => disk.close()))
+  close(): Promise<void> {
+    return this.#disks.close()
   }
 
   /** @returns what is wrong with the copy, or the copy */
   async #readFrom(host: Host, service: string, hash: string, withContents: boolean): Promise<StoredRevision | string> {
-    const disk = this.#diskOf(host)
+    const disk = this.#disks.of(host)
     const text = await disk.call('readRevision', this.#project, hash)
     if (text === null) return 'is missing'
     if (hashOfText(text) !== hash) return 'is damaged or was altered'
@@ -126,11 +126,5 @@ export class RevisionFiles {
     )
     const lacked = withContents ? await disk.call('lackedContents', this.#project, contentsOf(revision)) : []
     return lacked.length > 0 ? 'has a mounted file that is missing, damaged or altered' : { revision, text, host }
-  }
-
-  #diskOf(host: Host): HostDisk {
-    const disk = this.#disks.get(host) ?? this.#open(host)
-    this.#disks.set(host, disk)
-    return disk
   }
 }
