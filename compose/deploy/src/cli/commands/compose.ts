@@ -10,6 +10,7 @@ import type { Cluster } from '../../engine/cluster.ts'
 import { messageOf, Refusal } from '../../model/errors.ts'
 import { composeIdentity, pathsLabel } from '../../model/labels.ts'
 import type { HostContainer } from '../../model/observed-record.ts'
+import { listOf } from '../../model/placement/wording.ts'
 import { backupObstacles } from '../../operations/backups/backup-obstacles.ts'
 import { obstaclesIn, plannedStandbys } from '../../operations/failover/standby-choices.ts'
 import type { Deployment } from '../../operations/projects/deployment.ts'
@@ -139,8 +140,10 @@ export async function changeProject(
   const { deployments } = context
   const { command } = parsed
   let scales: string[] = []
+  let current: Deployment | undefined
   const run: RunCompose = () => runCompose(scales)
   const outcome = await deployments.change(local.project.name, async (deployment) => {
+    current = deployment
     await requireChangeable(context, deployment, local, parsed)
     if (command === 'down' && parsed.operands.length === 0) deployment.revisions.noteRemoval()
     if (!creatingCommands.includes(command)) return run()
@@ -181,6 +184,10 @@ export async function changeProject(
   if (outcome !== 0 || command !== 'up') return outcome
   // A pipeline must notice that the project runs without its backups or standbys.
   await deployments.close()
+  if (current?.unprotectedServices.length)
+    context.log(
+      `Error: cannot set up the backups or the standby of ${listOf(current.unprotectedServices)}. When the cluster works again, run "docker rollcall compose up -d".`,
+    )
   return Number(deployments.lacksProtection)
 }
 

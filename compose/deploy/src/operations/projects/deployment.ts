@@ -29,6 +29,7 @@ import { DeployedFiles } from './deployed-files.ts'
 import { History } from './history.ts'
 import { type ProjectModel, ProjectPlanner } from './project-planner.ts'
 import { containersOf, observeProject, type ProjectState, refreshProject } from './project-state.ts'
+import { unprotectedServices } from './requested-protection.ts'
 
 export class Deployment {
   readonly state: ProjectState
@@ -41,6 +42,8 @@ export class Deployment {
   readonly failover: ProjectFailover
   /** The services of which a client has stopped a container. */
   readonly stoppedServices = new Set<string>()
+  /** After `end`: the services that may lack their backups or their standby, unless a warning has said so. */
+  unprotectedServices: string[] = []
   readonly #resources: Resources
   readonly #lock: ProjectLock | undefined
   readonly #queues = new SerialQueues()
@@ -207,6 +210,8 @@ export class Deployment {
   /** Records the result, removes the copies that no container needs any more, and releases the lock. Never fails. */
   async end(): Promise<void> {
     if (this.#lock === undefined) return
+    const containers = containersOf(this.state)
+    let isSetUp = false
     try {
       await this.observe()
       this.#recordStops()
@@ -214,6 +219,7 @@ export class Deployment {
       await this.failover.choose()
       await this.backups.conclude()
       await this.failover.conclude()
+      isSetUp = true
       const observed = (await this.#resources.hosts.reachable()).filter(
         ({ name }) => !this.state.unobservedHosts.includes(name),
       )
@@ -222,6 +228,7 @@ export class Deployment {
     } catch (error) {
       this.warn(`cannot update the record of project ${this.state.name}: ${messageOf(error)}`)
     }
+    if (!this.lacksProtection) this.unprotectedServices = unprotectedServices(this.state, containers, isSetUp)
     await this.release()
   }
 
@@ -233,7 +240,7 @@ export class Deployment {
 
   /** Whether a service lacks the backups or the standby that it asks for. Call after `end`. */
   get lacksProtection(): boolean {
-    return this.backups.failures.length + this.failover.failures.length > 0
+    return this.backups.failures.length + this.failover.failures.length + this.unprotectedServices.length > 0
   }
 
   /** Compose also stops the containers that it replaces, and their dependents. */

@@ -1,0 +1,28 @@
+/** Which services ask for backups or a standby, and which of them a deployment has not served. */
+import { backupPolicyOf } from '../../model/backups/backup-policy.ts'
+import { failoverPolicyOf } from '../../model/failover/failover-policy.ts'
+import { composeIdentity } from '../../model/labels.ts'
+import { type HostContainer, union } from '../../model/observed-record.ts'
+import type { ProjectState } from './project-state.ts'
+
+/**
+ * @param containers the containers that were known before the set-up, because a host can fail meanwhile
+ * @param isSetUp whether the set-up of backups and standbys has run to its end
+ */
+export function unprotectedServices(
+  { record, unobservedHosts }: ProjectState,
+  containers: readonly HostContainer[],
+  isSetUp: boolean,
+): string[] {
+  return union(
+    containers.flatMap(({ host, container: { Labels } }) => {
+      const { service = '' } = composeIdentity(Labels) ?? {}
+      const { defaultBackup, defaultFailover } = record.services[service] ?? {}
+      const { owner, standby } = record.failovers?.[service] ?? {}
+      // A project stays deployable while its only possible standby is down, which has a warning of its own.
+      const lacksStandby = owner && !standby && unobservedHosts.length === 0
+      const asks = backupPolicyOf(Labels, defaultBackup) ?? failoverPolicyOf(Labels, defaultFailover)
+      return asks && (!isSetUp || unobservedHosts.includes(host) || lacksStandby) ? service : []
+    }),
+  )
+}

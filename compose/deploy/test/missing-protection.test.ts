@@ -1,0 +1,57 @@
+/** The exit status of an `up` that starts its containers, but cannot set up their backups or standbys. */
+import assert from 'node:assert/strict'
+import { assertMentions } from '../../../test/mentions.ts'
+import { Deployment } from '../src/operations/projects/deployment.ts'
+import { database } from './backup-bench.ts'
+import { FailoverBench } from './failover-bench.ts'
+import { web } from './rolling-projects.ts'
+
+describe('an up with a fault after its last container has started', () => {
+  let bench: FailoverBench
+  const { end } = Deployment.prototype
+  const api = { ...web(1), restart: 'always', labels: { 'rollcall.failover': 'true' } }
+  beforeEach(() => {
+    bench = new FailoverBench()
+  })
+  afterEach(() => {
+    Deployment.prototype.end = end
+    bench.close()
+  })
+
+  function beforeEnd(fault: () => void): void {
+    Deployment.prototype.end = function () {
+      fault()
+      return end.call(this)
+    }
+  }
+  const loseQuorum = () => bench.intercept((request) => (request.startsWith('PUT /v1/') ? 'refused' : undefined))
+
+  it('fails if the quorum is lost before the backups are set up', async () => {
+    await bench.deploy({ db: database({}) })
+    bench.defaultBackup = '1h'
+    beforeEnd(loseQuorum)
+    assert.equal(await bench.deploy({ db: database({}) }), 1, bench.report())
+    assertMentions(bench.log, 'backups or the standby of db', 'docker rollcall compose up -d')
+  })
+
+  it('fails if the host is lost before the backups are set up', async () => {
+    beforeEnd(() => bench.cutPower('host2'))
+    assert.equal(await bench.deploy({ db: database() }), 1, bench.report())
+  })
+
+  it('fails if the standby gets no revision', async () => {
+    const withFiles = bench.withFiles.bind(bench)
+    bench.withFiles = (resources) => Object.assign(withFiles(resources), { openDisk: () => assert.fail('no space') })
+    assert.equal(await bench.deploy({ api }), 1, bench.report())
+    assertMentions(bench.log, 'cannot store a revision', 'backups or the standby of api')
+  })
+
+  it('succeeds if the project asks for no protection', async () => {
+    const db = database({ 'rollcall.backup': 'off' })
+    await bench.deploy({ db })
+    bench.defaultBackup = '1h'
+    beforeEnd(loseQuorum)
+    assert.equal(await bench.deploy({ db }), 0, bench.report())
+    assertMentions(bench.log, 'cannot update the record')
+  })
+})
