@@ -123,12 +123,12 @@ export class BackupBench extends RollingBench {
     return files.flatMap(([path, content]) => (/^[^/]+\/_data\/file$/.test(path) ? content : [])).sort()
   }
 
-  /** What a backup or a restore has left of its temporary files. */
+  /** What a backup or a restore has left of its temporary files. Kept copies do not count. */
   leftovers(host: HostName): string[] {
     return fs
       .readdirSync(this.rootOf(host), { recursive: true })
       .map(String)
-      .filter((path) => /\.rollcall-(backup|move)-|staging\/./.test(path))
+      .filter((path) => /\.rollcall-(backup|move)-|staging\/./.test(path) && !/(backup-|staging\/)kept/.test(path))
   }
 
   /** Runs `docker rollcall backup` or `restore`. An error becomes the last line of the log. @returns the exit status */

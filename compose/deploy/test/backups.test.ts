@@ -222,13 +222,10 @@ describe('backups', () => {
 
   it('discard a copy if the freeze ended early', async () => {
     await up()
-    const thawing = setInterval(
-      () =>
-        fs.readFileSync(freezer(), 'utf8') === 'FROZEN' &&
-        fs.existsSync(`${bench.rootOf('host2')}/volumes/shop_rows/.rollcall-backup-shop.db-rows/_data`) &&
-        fs.writeFileSync(freezer(), 'THAWED'),
-      1,
-    )
+    const volume = `${bench.rootOf('host2')}/volumes/shop_rows`
+    const isCopying = () =>
+      fs.readdirSync(volume).some((name) => fs.existsSync(`${volume}/${name}/.rollcall-directories.tar`))
+    const thawing = setInterval(() => isCopying() && fs.writeFileSync(freezer(), 'THAWED'), 1)
     assertMentions(
       await type('backup now shop', 1).finally(() => clearInterval(thawing)),
       'another program has ended the freeze',

@@ -13,9 +13,8 @@ import type { SerialQueues } from '../model/serial-queues.ts'
 import { manifestsDirectory, stageManifests } from './backed-up-manifests.ts'
 import type { RecoveryContext } from './context.ts'
 import { containersOfService, type DataItem, dataItemsOf, rootOwnerOf, usersOf } from './data-items.ts'
-import { diskUsage } from './programs.ts'
 import type { Repository } from './restic.ts'
-import { Staging } from './staging.ts'
+import type { StagedBackup, StagedSource, Stagings } from './staging.ts'
 
 export interface BackupOutcome {
   /** 0 if no copy was made. */
@@ -48,10 +47,11 @@ export async function backUp(
   job: BackupJob,
   repositories: readonly Repository[],
   queues: SerialQueues,
+  stagings: Stagings,
 ): Promise<BackupOutcome> {
-  const { restic, host, log } = context
+  const { restic, host } = context
   const outcome: BackupOutcome = { at: 0, bytes: 0, pause: 0, skipped: [], failures: {} }
-  const staging = new Staging(context, repositoryNameOf(job))
+  let staged: StagedBackup | undefined
   const attempt = async (
     targets: readonly Repository[],
     work: (repository: Repository) => Promise<unknown>,
@@ -64,64 +64,50 @@ export async function backUp(
   const usable = await attempt(repositories, (repository) => restic.prepare(repository))
   if (usable.length === 0) return outcome
   try {
-    const staged = await queues.run('freezer', () => stage(context, job, staging))
-    const { items, skipped, networkMounts, pause, facts } = staged
-    Object.assign(outcome, { at: facts.at, bytes: sizeOf(facts), pause, skipped })
-    const paths = items.map(Staging.pathOf)
-    const isLive = job.pauseMax === 0
-    const excluded = isLive ? items.flatMap((item) => staging.excludedPatterns(item, networkMounts)) : []
-    if (facts.hasManifests) paths.push(manifestsDirectory)
-    const upload = { cwd: staging.directory, paths, excluded, at: facts.at, host, tags: tagsOf(facts), isLive }
+    const { items, skipped, backup } = await queues.run('freezer', () => stage(context, job, stagings))
+    staged = backup
+    const view = backup.view(repositoryNameOf(job), sourcesOf(job, items), {})
+    const facts: SnapshotFacts = {
+      at: backup.at - (backup.at % 1000),
+      epoch: job.epoch,
+      isNew: job.isNew,
+      revision: job.revision,
+      rootOwner: await rootOwnerOf(context),
+      sizes: Object.fromEntries(items.map((item) => [item.name, backup.sizeOf(item)])),
+      hasManifests: stageManifests(context.root, job.project, items, view.cwd),
+    }
+    Object.assign(outcome, { at: facts.at, bytes: sizeOf(facts), pause: backup.pause, skipped })
+    if (facts.hasManifests) view.paths.push(manifestsDirectory)
+    const upload = { ...view, at: facts.at, host, tags: tagsOf(facts) }
     await attempt(usable, (repository) => restic.upload(repository, upload))
   } catch (error) {
     await attempt(usable, () => Promise.reject(error))
   }
-  await staging.remove().catch((error) => log('warn', `cannot remove a temporary copy: ${messageOf(error)}`))
+  await staged?.release()
   return outcome
 }
+
+const sourcesOf = ({ pauseMax }: BackupJob, items: readonly DataItem[]): StagedSource[] =>
+  items.map((item) => ({ item, mode: pauseMax > 0 ? 'frozen' : 'live' }))
 
 async function stage(
   context: RecoveryContext,
   job: BackupJob,
-  staging: Staging,
-): Promise<Observation & { pause: Millis; facts: SnapshotFacts }> {
-  const { epoch, isNew, revision, pauseMax } = job
+  stagings: Stagings,
+): Promise<Observation & { backup: StagedBackup }> {
   for (let attempt = 1; ; attempt++) {
-    await staging.remove()
     const observation = await observe(context, job)
-    const { items, writers, networkMounts, signature } = observation
-    const sizes: Record<string, number> = {}
-    for (const { name, place } of items) sizes[name] = await diskUsage(context.root + place.path, networkMounts)
-    const copy = async (): Promise<{ at: Millis; pause: Millis }> => {
-      if (pauseMax > 0)
-        return staging.copy(
-          items,
-          networkMounts,
-          sizes,
-          writers.filter(({ State }) => State.Status !== 'paused'),
-          pauseMax,
-        )
-      staging.link(items)
-      return { at: context.now(), pause: 0 }
+    const { items, networkMounts: excluded, signature } = observation
+    const writers = observation.writers.filter(({ State }) => State.Status !== 'paused')
+    const request = { project: job.project, sources: sourcesOf(job, items), excluded, writers, limit: job.pauseMax }
+    const [result] = await Promise.allSettled([stagings.stage(request)])
+    if ((await observe(context, job).catch(() => undefined))?.signature === signature) {
+      if (result.status === 'rejected') throw result.reason
+      return { ...observation, backup: result.value }
     }
-    const [result] = await Promise.allSettled([copy()])
-    if ((await observe(context, job)).signature !== signature) {
-      if (attempt < attemptsMax) continue
+    if (result.status === 'fulfilled') await result.value.release()
+    if (attempt === attemptsMax)
       throw new Error(`the containers of ${job.service} kept starting or stopping during the copy`)
-    }
-    if (result.status === 'rejected') throw result.reason
-    const { at, pause } = result.value
-    const hasManifests = stageManifests(context.root, job.project, items, staging.directory)
-    const facts = {
-      at: at - (at % 1000),
-      epoch,
-      isNew,
-      revision,
-      rootOwner: await rootOwnerOf(context),
-      sizes,
-      hasManifests,
-    }
-    return { ...observation, pause, facts }
   }
 }
 

@@ -61,6 +61,10 @@ export async function runProgram(
   return Buffer.concat(chunks)
 }
 
+export async function removePaths(paths: readonly string[]): Promise<void> {
+  if (paths.length > 0) await runProgram(['rm', '--recursive', '--force', '--one-file-system', '--', ...paths])
+}
+
 /** Leaves a twentieth of the file system, and at most 1 GB, to the services. */
 export function usableSpace(path: string): number {
   const { bavail, blocks, bsize } = statfsSync(path)

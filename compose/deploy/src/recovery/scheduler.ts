@@ -12,6 +12,7 @@ import type { RecoveryContext } from './context.ts'
 import { Receiver } from './receiver.ts'
 import { localRepository, repositoriesOf } from './repositories.ts'
 import type { Repository } from './restic.ts'
+import { Stagings } from './staging.ts'
 import { TaskHistory } from './task-history.ts'
 
 interface Task extends DataSet {
@@ -39,6 +40,7 @@ export class Scheduler {
   readonly #context: RecoveryContext
   readonly #history: TaskHistory
   readonly #receiver: Receiver
+  readonly #stagings: Stagings
   readonly #queues = new SerialQueues()
   /** By the name of the repository. */
   readonly #backups = new Map<string, Promise<unknown>>()
@@ -50,6 +52,7 @@ export class Scheduler {
   constructor(context: RecoveryContext) {
     this.#context = context
     this.#history = new TaskHistory(context)
+    this.#stagings = new Stagings(context)
     this.#receiver = new Receiver(context)
   }
 
@@ -187,6 +190,7 @@ export class Scheduler {
         job,
         tasks.map((task) => task.repository()),
         this.#queues,
+        this.#stagings,
       )
     const failed = (error: unknown): BackupOutcome => {
       const failures = Object.fromEntries(tasks.map(({ target }) => [target, messageOf(error)]))

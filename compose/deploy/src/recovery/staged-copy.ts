@@ -15,7 +15,7 @@ import { ProgramFailure, runProgram } from './programs.ts'
 
 /** At the top of a mount point: the file system's own directory, and what a move, a restore or a backup has put there. */
 export const foreignEntries = ['lost+found', '.rollcall-*']
-const isForeign = (name: string): boolean => name === 'lost+found' || name.startsWith('.rollcall-')
+export const isForeign = (name: string): boolean => name === 'lost+found' || name.startsWith('.rollcall-')
 
 /** Some file systems round their times. */
 const timeSlack: Millis = 2000

@@ -1,154 +1,240 @@
 /**
- * The directory from which restic uploads one backup. It has a link for each item, to the directory that holds the item's copy, or the item
- * itself. A copy stays on the file system of its original if possible, so that it can use reflinks.
+ * Copies the data of a backup as it was at one moment, and builds the directories from which restic uploads it. Such a directory has a
+ * link for each source, to the directory that holds the source's copy, or the source itself.
  */
 import fs from 'node:fs'
 import { posix } from 'node:path'
 import { formatDuration } from 'registry/duration'
 import type { Millis } from 'registry/model'
-import { removeAcls } from '../helper/moves/archive.ts'
 import { placeOf } from '../helper/moves/survey.ts'
 import { isWithin } from '../helper/protocol.ts'
 import { sizeText } from '../model/data-places.ts'
 import type { ContainerDetails } from '../model/docker-shapes.ts'
+import { messageOf } from '../model/errors.ts'
 import type { RecoveryContext } from './context.ts'
 import type { DataItem } from './data-items.ts'
 import { PauseTooLong, whileFrozen } from './freezer.ts'
-import { runProgram } from './programs.ts'
-import { foreignEntries, StagedCopy } from './staged-copy.ts'
+import { KeptCopies, type KeptCopy } from './kept-copies.ts'
+import { diskUsage, removePaths } from './programs.ts'
+import type { Upload } from './restic.ts'
+import { foreignEntries, isForeign, StagedCopy } from './staged-copy.ts'
 
-const copyPrefix = '.rollcall-backup-'
+export class NoRoomForCopy extends Error {}
+
+export interface StagedSource {
+  item: DataItem
+  /** `unfrozen` is copied outside the pause, unless it is large or the disk lacks room. With `live`, restic reads the original. */
+  mode: 'frozen' | 'unfrozen' | 'live'
+}
+
+interface StagingRequest {
+  project: string
+  /** Paths may repeat or nest. */
+  sources: readonly StagedSource[]
+  /** Paths in this container that are neither copied nor touched. */
+  excluded: readonly string[]
+  /** The running containers that can change the frozen sources. */
+  writers: readonly ContainerDetails[]
+  limit: Millis
+}
+
+type View = Pick<Upload, 'cwd' | 'paths' | 'excluded' | 'isLive'>
+
+export interface StagedBackup {
+  at: Millis
+  pause: Millis
+  sizeOf(item: DataItem): number
+  /**
+   * The directory for one repository's snapshot. A further call for that repository returns the same directory.
+   * @param files the text of additional files, by relative path
+   */
+  view(repository: string, sources: readonly StagedSource[], files: Record<string, string>): View
+  /** The copies do not change until this call. Never fails. */
+  release(): Promise<void>
+}
+
 /** On other file systems, a write through mmap may leave the ctime unchanged. */
 const precopyFileSystems = ['ext4', 'xfs', 'btrfs']
 /** After a longer pass, another pass copies what has changed meanwhile. */
 const shortPass: Millis = 10_000
 const passesMax = 3
+const unfrozenSizeMax = 100e6
 
-export class Staging {
-  readonly directory: string
+export class Stagings {
   readonly #context: RecoveryContext
-  readonly #name: string
+  readonly #copies: KeptCopies
 
-  /** @param name of the repository */
-  constructor(context: RecoveryContext, name: string) {
+  constructor(context: RecoveryContext) {
     this.#context = context
-    this.#name = name
-    this.directory = `${context.files.directory}/staging/${name}`
+    this.#copies = new KeptCopies(context)
   }
 
-  /** Removes what a killed process has left. */
-  static async removeAll(context: RecoveryContext): Promise<void> {
-    const parent = `${context.files.directory}/staging`
-    for (const name of fs.existsSync(parent) ? fs.readdirSync(parent) : []) await new Staging(context, name).remove()
+  /** Removes what an earlier process has left. */
+  cleanUp(): Promise<void> {
+    return this.#copies.removeAll()
   }
 
-  /** Relative to `directory`. */
-  static pathOf({ name, place }: DataItem): string {
-    return `${name}/${posix.basename(place.path)}`
+  /** Drops the idle copies that no backup of these projects needs, or whose disk no longer has plenty of room. */
+  trim(projects: readonly string[]): Promise<void> {
+    return this.#copies.trim(projects)
   }
 
-  /** Lets restic read the originals. */
-  link(items: readonly DataItem[]): void {
-    for (const item of items) this.#link(item, this.#context.root + posix.dirname(item.place.path))
+  dropIdle(): Promise<void> {
+    return this.#copies.dropIdle()
   }
 
-  /** What restic must leave out of a linked original. restic compares these patterns before it touches a file. */
-  excludedPatterns(item: DataItem, networkMounts: readonly string[]): string[] {
-    const [original, linked] = [this.#context.root + item.place.path, `${this.directory}/${Staging.pathOf(item)}`]
-    const literal = (path: string): string => path.replace(/[*?[\]\\]/g, '\\$&')
-    const inner = networkMounts.filter((point) => isWithin(point, original))
-    return [
-      ...foreignEntries.map((name) => `${literal(linked)}/${name}`),
-      ...inner.map((point) => literal(linked + point.slice(original.length))),
-    ]
+  /** Freezes the writers once. Calls must not overlap. @throws NoRoomForCopy */
+  async stage(request: StagingRequest): Promise<StagedBackup> {
+    const { project, sources, excluded } = request
+    const sizes = new Map<string, number>()
+    for (const path of new Set(sources.map(({ item }) => item.place.path)))
+      sizes.set(path, await diskUsage(this.#context.root + path, excluded))
+    const sizeOf = ({ place }: DataItem): number => sizes.get(place.path) ?? 0
+    const itemsOf = (mode: StagedSource['mode']): DataItem[] =>
+      sources.flatMap((source) => (source.mode === mode ? source.item : []))
+    const copies: KeptCopy[] = []
+    try {
+      for (const item of outermost(itemsOf('frozen'))) copies.push(this.#copies.take(project, item, sizeOf(item)))
+      await this.#makeRoom(copies)
+      const { at, pause } = await this.#copyFrozen(copies, request)
+      for (const item of outermost(itemsOf('unfrozen').filter((each) => sizeOf(each) <= unfrozenSizeMax)))
+        if (!copies.some((copy) => covers(copy.item, item)))
+          copies.push(...(await this.#copyUnfrozen(item, sizeOf(item), request)))
+      return { at, pause, sizeOf, ...this.#viewsOf(copies, excluded) }
+    } catch (error) {
+      for (const copy of copies) await this.#copies.drop(copy)
+      throw error instanceof PauseTooLong ? new Error(pauseAdvice(request.limit)) : error
+    }
   }
 
-  /**
-   * Copies all items as they were at one moment.
-   * @param excluded paths in this container
-   * @param writers the running containers that can change the items
-   * @returns that moment, and the length of the pause
-   */
-  async copy(
-    items: readonly DataItem[],
-    excluded: readonly string[],
-    sizes: Record<string, number>,
-    writers: readonly ContainerDetails[],
-    limit: Millis,
-  ): Promise<{ at: Millis; pause: Millis }> {
-    const { root, now } = this.#context
-    const copies = items.map((item) => ({ item, directory: this.#createCopyDirectory(item) }))
-    this.#requireSpace(copies, sizes)
-    const all = copies.map(({ item, directory }) => new StagedCopy(root + item.place.path, directory, excluded))
-    const early = all.filter((_, at) => {
-      const { fileSystem, mountsBelow } = (items[at] as DataItem).place
-      return writers.length > 0 && precopyFileSystems.includes(fileSystem) && mountsBelow.length === 0
-    })
+  async #copyFrozen(
+    copies: readonly KeptCopy[],
+    { writers, limit, excluded }: StagingRequest,
+  ): Promise<Pick<StagedBackup, 'at' | 'pause'>> {
+    const { now, root } = this.#context
+    for (const copy of copies) copy.content = new StagedCopy(root + copy.item.place.path, copy.directory, excluded)
+    const early = writers.length > 0 ? copies.filter(hasReliableTimes) : []
     for (let pass = 1, duration = Infinity; pass <= passesMax && duration > shortPass; pass++) {
       const start = performance.now()
-      for (const copy of early) await copy.precopy()
+      for (const { content } of early) await content.precopy()
       duration = performance.now() - start
     }
-    let at = now()
+    let [at, pause] = [now(), 0]
     const prepare = async (): Promise<void> => {
-      for (const copy of early) await copy.dropOutdated()
+      for (const { content } of early) await content.dropOutdated()
     }
     const work = async (signal?: AbortSignal): Promise<void> => {
       at = now()
-      for (const copy of all) await copy.finalPass(signal)
+      for (const { content } of copies) await content.finalPass(signal)
     }
-    const pause =
-      writers.length === 0
-        ? await work().then(() => 0)
-        : await whileFrozen(this.#context, writers, limit, { prepare, work }).catch((error) => {
-            throw error instanceof PauseTooLong ? new Error(pauseAdvice(limit)) : error
-          })
-    for (const copy of all) await copy.complete()
+    if (writers.length === 0 || copies.length === 0) await work()
+    else pause = await whileFrozen(this.#context, writers, limit, { prepare, work })
+    for (const { content } of copies) await content.complete()
     return { at, pause }
   }
 
-  async remove(): Promise<void> {
-    const links = fs.existsSync(this.directory) ? fs.readdirSync(this.directory, { withFileTypes: true }) : []
-    const copies = links
-      .filter((entry) => entry.isSymbolicLink())
-      .map(({ name }) => fs.readlinkSync(`${this.directory}/${name}`))
-      .filter((path) => posix.basename(path).startsWith(`${copyPrefix}${this.#name}-`))
-    // The links are the only record of the copies, and go last.
-    await runProgram(['rm', '--recursive', '--force', '--one-file-system', '--', ...copies, this.directory])
-  }
-
-  #link({ name }: DataItem, target: string): void {
-    fs.symlinkSync(target, `${this.#context.files.folder(`staging/${this.#name}`)}/${name}`)
-  }
-
-  #createCopyDirectory(item: DataItem): string {
-    const { root, files } = this.#context
-    const { path, mountPoint, device } = item.place
-    const own = files.folder(`staging/${this.#name}`)
-    // A container must not see the copy.
-    const isElsewhere = mountPoint === path || (!item.volume && (mountPoint === '/' || device === fs.statSync(own).dev))
-    const parent = isElsewhere ? own : root + (item.volume ? posix.dirname(path) : mountPoint)
-    const directory = `${parent}/${copyPrefix}${this.#name}-${item.name}`
-    this.#link(item, directory)
-    fs.rmSync(directory, { recursive: true, force: true })
-    fs.mkdirSync(directory, 0o700)
-    removeAcls(directory)
-    return directory
-  }
-
-  #requireSpace(copies: readonly { item: DataItem; directory: string }[], sizes: Record<string, number>): void {
-    const { root, host, usableSpace } = this.#context
-    for (const [device, group] of Map.groupBy(copies, ({ directory }) => fs.statSync(directory).dev)) {
-      const { directory } = group[0] as (typeof copies)[number]
-      const isCloned = ({ place }: DataItem): boolean => place.device === device && hasReflinks(directory)
-      const needed = group.reduce((sum, { item }) => sum + (isCloned(item) ? 1 : (sizes[item.name] ?? 0)), 0)
-      const usable = usableSpace(directory)
-      if (needed > usable)
-        throw new Error(
-          `the temporary copy needs ${sizeText(needed)} in ${placeOf(root, directory.slice(root.length)).mountPoint} on ${host}, which can spare only ${sizeText(usable)}. Free some space. If the service writes each file only once, set the label rollcall.backup.max-pause to 0, which needs no copy`,
-        )
+  /** @returns no copy if restic has to read the original */
+  async #copyUnfrozen(item: DataItem, size: number, request: StagingRequest): Promise<KeptCopy[]> {
+    let copy: KeptCopy | undefined
+    try {
+      copy = this.#copies.take(request.project, item, size)
+      await this.#makeRoom([copy])
+      await this.#copyFrozen([copy], { ...request, writers: [] })
+      return [copy]
+    } catch (error) {
+      if (copy) await this.#copies.drop(copy)
+      if (!(error instanceof NoRoomForCopy))
+        this.#context.log('warn', `cannot copy ${item.title}, so the backup reads it directly: ${messageOf(error)}`)
+      return []
     }
   }
+
+  async #makeRoom(copies: readonly KeptCopy[]): Promise<void> {
+    for (const [device, group] of Map.groupBy(copies, (copy) => copy.device)) {
+      const { directory } = group[0] as KeptCopy
+      const isCloned = ({ place }: DataItem): boolean => place.device === device && hasReflinks(directory)
+      const needed = group.reduce((sum, { item, size }) => sum + (isCloned(item) ? 1 : size), 0)
+      await this.#requireRoom(directory, needed)
+    }
+  }
+
+  /** Gives up the idle copies on the disk if necessary. @returns the usable space */
+  async #requireRoom(directory: string, needed: number): Promise<number> {
+    const { root, host, usableSpace } = this.#context
+    const { dev } = fs.statSync(directory)
+    if (needed > usableSpace(directory)) await this.#copies.dropIdle(({ device }) => device === dev)
+    const usable = usableSpace(directory)
+    if (needed <= usable) return usable
+    throw new NoRoomForCopy(
+      `the temporary copy needs ${sizeText(needed)} in ${placeOf(root, directory.slice(root.length)).mountPoint} on ${host}, which can spare only ${sizeText(usable)}. Free some space. If the service writes each file only once, set the label rollcall.backup.max-pause to 0, which needs no copy`,
+    )
+  }
+
+  #viewsOf(copies: readonly KeptCopy[], excluded: readonly string[]): Pick<StagedBackup, 'view' | 'release'> {
+    const views = new Map<string, View>()
+    const directories: string[] = []
+    let released: Promise<void> | undefined
+    const view: StagedBackup['view'] = (repository, sources, files) => {
+      const present = views.get(repository)
+      if (present) return present
+      const result: View = { cwd: this.#createViewDirectory(repository), paths: [], excluded: [], isLive: false }
+      directories.push(result.cwd)
+      for (const { item, mode } of sources) this.#link(result, item, mode === 'live' ? [] : copies, excluded)
+      for (const [path, text] of Object.entries(files)) {
+        fs.mkdirSync(posix.dirname(`${result.cwd}/${path}`), { recursive: true, mode: 0o700 })
+        fs.writeFileSync(`${result.cwd}/${path}`, text, { mode: 0o600 })
+      }
+      result.paths.push(...new Set(Object.keys(files).map((path) => path.replace(/\/.*/, ''))))
+      views.set(repository, result)
+      return result
+    }
+    const release = async (): Promise<void> => {
+      await removePaths(directories).catch((error) => this.#context.log('warn', messageOf(error)))
+      for (const copy of copies) await this.#copies.drop(copy)
+    }
+    return { view, release: () => (released ??= release()) }
+  }
+
+  /** restic finds the previous snapshot by its paths, so the name differs only while another backup uses the usual name. */
+  #createViewDirectory(repository: string): string {
+    const { files } = this.#context
+    let path = `staging/${repository}`
+    for (let number = 2; fs.existsSync(`${files.directory}/${path}`); number++) path = `staging/${repository}~${number}`
+    return files.folder(path)
+  }
+
+  #link(view: View, item: DataItem, copies: readonly KeptCopy[], excluded: readonly string[]): void {
+    const original = this.#context.root + item.place.path
+    const copy = copies.find((each) => covers(each.item, item))
+    const path = `${item.name}/${posix.basename(original)}`
+    fs.symlinkSync(posix.dirname(copy ? pathInCopy(copy, item) : original), `${view.cwd}/${item.name}`)
+    view.paths.push(path)
+    view.isLive ||= copy === undefined
+    if (copy?.item.place.path === item.place.path) return
+    // restic compares these patterns before it touches a file.
+    const literal = (rest: string): string => `${view.cwd}/${path}${rest}`.replace(/[*?[\]\\]/g, '\\$&')
+    view.excluded.push(
+      ...foreignEntries.map((name) => literal('/') + name),
+      ...excluded.filter((point) => isWithin(point, original)).map((point) => literal(point.slice(original.length))),
+    )
+  }
+}
+
+const hasReliableTimes = ({ item: { place } }: KeptCopy): boolean =>
+  precopyFileSystems.includes(place.fileSystem) && place.mountsBelow.length === 0
+
+/** Whether a copy of `outer` includes `inner`. */
+const covers = ({ place: outer }: DataItem, { place: inner }: DataItem): boolean =>
+  isWithin(inner.path, outer.path) && !isForeign(inner.path.slice(outer.path.length).split('/')[1] ?? '')
+
+const outermost = (items: readonly DataItem[]): DataItem[] =>
+  items.filter((item, at) => !items.some((other, index) => covers(other, item) && (index < at || !covers(item, other))))
+
+/** A container of the outer item can replace the way to an inner item with a link to the host's files. */
+function pathInCopy({ item, directory }: KeptCopy, { place, title }: DataItem): string {
+  const path = posix.join(fs.realpathSync(directory), posix.relative(posix.dirname(item.place.path), place.path))
+  if (fs.existsSync(path) && fs.realpathSync(path) === path) return path
+  throw new Error(`${title} was removed or replaced during the copy. Run "docker rollcall backup now" for the project`)
 }
 
 const pauseAdvice = (limit: Millis): string =>

@@ -21,7 +21,7 @@ import { retireContainers } from './old-data.ts'
 import { copyPlaceholderProgram } from './placeholder-program.ts'
 import { repeat } from './repeat.ts'
 import { Scheduler } from './scheduler.ts'
-import { Staging } from './staging.ts'
+import { Stagings } from './staging.ts'
 import { StandbyBackups } from './standby-backups.ts'
 
 /** After a boot, scheduled backups wait this long for the cluster to tell whether the data is still current. */
@@ -51,7 +51,7 @@ export class RecoveryWorker {
   /** Undoes what a killed process has left. */
   async cleanUp(): Promise<void> {
     await thawLeftovers(this.#context)
-    await Staging.removeAll(this.#context)
+    await new Stagings(this.#context).cleanUp()
   }
 
   /** Never returns. Call after `cleanUp` and `reload`. */

@@ -6,6 +6,7 @@ import { assertMentions } from '../../../../test/mentions.ts'
 import { SerialQueues } from '../../src/model/serial-queues.ts'
 import { backUp } from '../../src/recovery/backup-run.ts'
 import { ResticProgram } from '../../src/recovery/restic.ts'
+import { Stagings } from '../../src/recovery/staging.ts'
 import { database } from '../backup-bench.ts'
 import { FailoverBench } from '../failover-bench.ts'
 import { put, read } from '../file-site.ts'
@@ -28,7 +29,13 @@ const leavesOutInnerMount = (pauseMax: number) => async (bench: FailoverBench) =
   const context = { ...bench.contextOf('host2'), restic: new ResticProgram() }
   const repository = { title: 'disk', url: `${root}/repository`, password: 'password' }
   const job = { ...context.files.plan('shop')!.jobs[0]!, pauseMax }
-  const { failures, skipped, bytes } = await backUp(context, job, [repository], new SerialQueues())
+  const { failures, skipped, bytes } = await backUp(
+    context,
+    job,
+    [repository],
+    new SerialQueues(),
+    new Stagings(context),
+  )
   assert.deepEqual([failures, skipped.length, bytes >= 100_000], [{ disk: '' }, 1, true])
   assertMentions(skipped, 'files/my [nas]', 'network mount')
   const [snapshot] = await context.restic.list(repository)

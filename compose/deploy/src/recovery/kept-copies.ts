@@ -1,0 +1,161 @@
+/**
+ * Decides where the copies for backups lie, and how long they stay. A copy belongs to the path of its original, and lies on the same file
+ * system if possible, so that it can use reflinks. It serves one backup at a time, and does not outlast this process.
+ */
+import { randomBytes } from 'node:crypto'
+import fs from 'node:fs'
+import { posix } from 'node:path'
+import type { Millis } from 'registry/model'
+import { removeAcls } from '../helper/moves/archive.ts'
+import { repositoryNameOf } from '../model/backups/recovery-plan.ts'
+import { messageOf } from '../model/errors.ts'
+import type { RecoveryContext } from './context.ts'
+import type { DataItem } from './data-items.ts'
+import { removePaths } from './programs.ts'
+import { StagedCopy } from './staged-copy.ts'
+
+export interface KeptCopy {
+  item: DataItem
+  /** Holds the copy, under the name of the original. */
+  directory: string
+  device: number
+  content: StagedCopy
+  size: number
+  project: string
+  /** The project's planned jobs when the copy was taken. */
+  jobs: string[]
+  /** Of the original. */
+  inode: bigint | undefined
+  /** On the monotonic clock. */
+  takenAt: Millis
+}
+
+/** Longer than the interval of weekly backups. */
+const idleTimeMax: Millis = 8 * 86_400_000
+const plentyMax = 100e9
+
+export class KeptCopies {
+  readonly #context: RecoveryContext
+  /** By the path of the original. */
+  readonly #idle = new Map<string, KeptCopy>()
+  #removals: Promise<void> = Promise.resolve()
+
+  constructor(context: RecoveryContext) {
+    this.#context = context
+  }
+
+  /** Each link in `staging/NAME` to a directory `.rollcall-backup-NAME-*` records a copy. Every release keeps this layout. */
+  async removeAll(): Promise<void> {
+    this.#idle.clear()
+    const parent = `${this.#context.files.directory}/staging`
+    for (const name of fs.existsSync(parent) ? fs.readdirSync(parent) : []) {
+      const copies = fs
+        .readdirSync(`${parent}/${name}`, { withFileTypes: true })
+        .filter((entry) => entry.isSymbolicLink())
+        .map((link) => fs.readlinkSync(`${parent}/${name}/${link.name}`))
+        .filter((path) => posix.basename(path).startsWith(`.rollcall-backup-${name}-`))
+      await this.#remove(copies, `${parent}/${name}`)
+    }
+  }
+
+  /** The idle copy of the item, or else an empty copy. Pass it to `keep` or `drop` afterwards. */
+  take(project: string, item: DataItem, size: number): KeptCopy {
+    const idle = this.#idle.get(item.place.path)
+    this.#idle.delete(item.place.path)
+    const isUsable = idle !== undefined && this.#isInPlace(idle)
+    if (idle && !isUsable) void this.drop(idle)
+    const { directory, device, content } = isUsable ? idle : this.#create(item)
+    const [jobs, inode] = [this.#jobsOf(project), this.#inodeOf(item)]
+    return { item, directory, device, content, size, project, jobs, inode, takenAt: performance.now() }
+  }
+
+  /** Of two copies of a path, the newer stays. Never fails. */
+  keep(copy: KeptCopy): Promise<void> {
+    const other = this.#idle.get(copy.item.place.path)
+    if (other && other.takenAt > copy.takenAt) return this.drop(copy)
+    if (other) void this.drop(other)
+    this.#idle.set(copy.item.place.path, copy)
+    return this.dropIdle((each) => each === copy && !this.#isWorthKeeping(copy))
+  }
+
+  /** Never fails. */
+  drop({ directory }: KeptCopy): Promise<void> {
+    return this.#remove([directory], this.#recordOf(directory))
+  }
+
+  /** Also waits for the removals that have begun earlier. */
+  dropIdle(isDropped: (copy: KeptCopy) => boolean = () => true): Promise<void> {
+    for (const [path, copy] of this.#idle) if (isDropped(copy) && this.#idle.delete(path)) void this.drop(copy)
+    return this.#removals
+  }
+
+  /** A change of the mounts gives a job a new epoch, so the data of a job that is still planned is still backed up. */
+  trim(projects: readonly string[]): Promise<void> {
+    const planned = new Map(projects.map((project) => [project, this.#jobsOf(project)]))
+    const isBackedUp = ({ project, jobs }: KeptCopy): boolean =>
+      planned.has(project) && jobs.every((job) => planned.get(project)?.includes(job))
+    return this.dropIdle((copy) => !isBackedUp(copy) || !this.#isWorthKeeping(copy))
+  }
+
+  /** A disk has plenty of room if it can spare a fifth of its size, and the size of the copy. */
+  #isWorthKeeping(copy: KeptCopy): boolean {
+    try {
+      const { blocks, bsize } = fs.statfsSync(copy.directory)
+      const plenty = Math.max(copy.size, Math.min(plentyMax, (blocks * bsize) / 5))
+      const isRecent = performance.now() - copy.takenAt < idleTimeMax
+      return isRecent && this.#isInPlace(copy) && this.#context.usableSpace(copy.directory) >= plenty
+    } catch {
+      return false
+    }
+  }
+
+  #isInPlace({ item, inode, directory }: KeptCopy): boolean {
+    return this.#inodeOf(item) === inode && fs.lstatSync(directory, { throwIfNoEntry: false })?.isDirectory() === true
+  }
+
+  #inodeOf({ place }: DataItem): bigint | undefined {
+    return fs.lstatSync(this.#context.root + place.path, { bigint: true, throwIfNoEntry: false })?.ino
+  }
+
+  #jobsOf(project: string): string[] {
+    try {
+      const { jobs = [] } = this.#context.files.plan(project) ?? {}
+      return jobs.filter(({ pauseMax }) => pauseMax > 0).map((job) => `${repositoryNameOf(job)} ${job.epoch}`)
+    } catch {
+      // The scheduler reports a damaged plan.
+      return []
+    }
+  }
+
+  #create({ place, volume }: DataItem): Pick<KeptCopy, 'directory' | 'device' | 'content'> {
+    const { root, files } = this.#context
+    const { path, mountPoint, device } = place
+    const own = files.folder('staging/kept')
+    // A container must not see the copy.
+    const isElsewhere = mountPoint === path || (!volume && (mountPoint === '/' || device === fs.statSync(own).dev))
+    const parent = isElsewhere ? own : root + (volume ? posix.dirname(path) : mountPoint)
+    const directory = `${parent}/.rollcall-backup-kept-${randomBytes(6).toString('hex')}`
+    try {
+      fs.symlinkSync(directory, this.#recordOf(directory))
+      fs.mkdirSync(directory, 0o700)
+      removeAcls(directory)
+    } catch (error) {
+      void this.#remove([directory], this.#recordOf(directory))
+      throw error
+    }
+    return { directory, device: fs.statSync(directory).dev, content: new StagedCopy(root + path, directory) }
+  }
+
+  #recordOf(directory: string): string {
+    return `${this.#context.files.directory}/staging/kept/${directory.split('-').at(-1)}`
+  }
+
+  /** After a failure, the record stays for the next start. */
+  #remove(directories: readonly string[], record: string): Promise<void> {
+    this.#removals = this.#removals
+      .then(() => removePaths(directories))
+      .then(() => fs.promises.rm(record, { recursive: true, force: true }))
+      .catch((error) => this.#context.log('warn', `cannot remove the copy for a backup: ${messageOf(error)}`))
+    return this.#removals
+  }
+}
