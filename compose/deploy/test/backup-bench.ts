@@ -61,23 +61,28 @@ export const database = (labels: Record<string, string> = { 'rollcall.backup': '
 })
 
 export class BackupBench extends RollingBench {
-  readonly restic = new ResticDouble(this.rootOf('targets'))
+  readonly restic: ResticDouble
+  /** What the clusters of one test share: the time, and the directory of the further targets. */
+  readonly world: { time: number; targets: string }
+  /** How far the wall clock of each host is ahead. */
+  readonly clockErrors: Record<string, number> = {}
   /** By host. */
   readonly space: Record<string, number> = {}
   readonly processes = new Map<string, { process: RecoveryProcess; worker: RecoveryWorker; stop(): void }>()
   /** `HOST OPERATION` for each call of a helper. */
   readonly helperCalls: string[] = []
   #interceptHelper: Interceptor = () => undefined
-  time = Date.now()
 
-  constructor() {
+  constructor(world?: BackupBench['world']) {
     super(composeDouble('5.5'))
+    this.world = world ?? { time: Date.now(), targets: this.rootOf('targets') }
+    this.restic = new ResticDouble(this.world.targets)
     this.isRolling = false
     this.checksData = false
     for (const [at, engine] of this.engines.entries()) {
       engine.volumePath = (name) => `/volumes/${name}/_data`
       engine.networks.push({ Name: 'rollcall', Id: 'private', IPAM: { Config: [{ Subnet: `10.210.${at + 1}.0/24` }] } })
-      const Labels = { 'rollcall.recovery': '1', 'com.docker.compose.service': 'network' }
+      const Labels = { 'rollcall.recovery': '2', 'com.docker.compose.service': 'network' }
       engine.create('network', {
         Image: 'rollcall/network',
         Labels,
@@ -89,6 +94,14 @@ export class BackupBench extends RollingBench {
         onChange()
       }
     }
+  }
+
+  get time(): number {
+    return this.world.time
+  }
+
+  set time(time: number) {
+    this.world.time = time
   }
 
   engineOf(host: string): EngineDouble {
@@ -211,7 +224,7 @@ export class BackupBench extends RollingBench {
       },
       ...{ restic: this.restic, startRestServer: this.restic.startRestServer, startThawGuard },
       usableSpace: () => this.space[host] ?? 1e12,
-      now: () => this.time,
+      now: () => this.time + (this.clockErrors[host] ?? 0),
       log: () => {},
     }
   }

@@ -2,8 +2,11 @@
  * The requests about containers that `docker compose up -d` sends, for services that each depend on the previous service.
  * `slow/compose-orders.test.ts` checks that the real Compose sends the same requests.
  */
+import { text } from 'node:stream/consumers'
 import type { ContainerSummary } from '../src/model/docker-shapes.ts'
 import { PluginError } from '../src/model/errors.ts'
+import { streamOf } from './connections.ts'
+import { pack } from './file-archive.ts'
 import { composeRequest } from './proxy-bench.ts'
 import type { Compose, ComposeRun } from './rolling-bench.ts'
 
@@ -24,7 +27,7 @@ const numberOf = (container: ContainerSummary): number => Number(labelOf(contain
 /** By service, in the order of the replicas. */
 type Containers = Partial<Record<string, ContainerSummary[]>>
 
-class ComposeUp {
+export class ComposeUp {
   readonly #release: ComposeRelease
   readonly #run: ComposeRun
   readonly #recreatedServices = new Set<string>()
@@ -46,6 +49,13 @@ class ComposeUp {
       for (const { Id, State } of created[service] ?? [])
         if (State !== 'running') await this.#call('POST', `${Id}/start`)
     }
+  }
+
+  /** Like `run --rm --no-deps`. */
+  async runOnce(service: string): Promise<void> {
+    const id = await this.#create(service, 'run')
+    await this.#call('POST', `${id}/start`)
+    await this.#call('DELETE', `${id}?force=1&v=1`)
   }
 
   async #stopDependents(existing: Containers): Promise<void> {
@@ -83,9 +93,11 @@ class ComposeUp {
     await this.#call('POST', `${id}/rename?name=${this.#run.project.name}-${service}-${numberOf(previous)}`)
   }
 
-  async #create(service: string, number: number, previous?: ContainerSummary): Promise<string> {
+  async #create(service: string, number: number | 'run', previous?: ContainerSummary): Promise<string> {
     const { project } = this.#run
     const {
+      image = 'app',
+      secrets = [],
       environment,
       healthcheck,
       restart = 'no',
@@ -94,6 +106,13 @@ class ComposeUp {
       depends_on = {},
       labels,
     } = project.services[service]!
+    const mounts = [...volumes]
+    const injected: string[] = []
+    for (const { source: name } of secrets) {
+      const source = project.secrets?.[name]?.file
+      if (source) mounts.push({ type: 'bind', source, target: `/run/secrets/${name}`, read_only: true })
+      else injected.push(name)
+    }
     const request = composeRequest(service, {
       directory: this.#run.directory,
       labels: {
@@ -102,10 +121,13 @@ class ComposeUp {
           .map(([name, { condition }]) => `${name}:${condition}:false`)
           .join(),
         'com.docker.compose.project': project.name,
-        'com.docker.compose.container-number': `${number}`,
+        ...(number === 'run'
+          ? { 'com.docker.compose.oneoff': 'True' }
+          : { 'com.docker.compose.container-number': `${number}` }),
         'com.docker.compose.config-hash': this.#hashOf(service),
       },
       config: {
+        Image: image,
         Env: Object.entries(environment).map((pair) => pair.join('=')),
         Healthcheck: healthcheck && { Test: healthcheck.test },
       },
@@ -114,7 +136,8 @@ class ComposeUp {
         PortBindings: Object.fromEntries(
           ports.map(({ target, published }) => [`${target}/tcp`, [{ HostPort: published }]]),
         ),
-        Mounts: volumes.map(({ type, source, target, read_only = false }) => ({
+        Mounts: mounts.map(({ type, source, target, bind, read_only = false }) => ({
+          ...(bind?.create_host_path && { BindOptions: { CreateMountpoint: true } }),
           Type: type,
           ReadOnly: read_only,
           Source: source
@@ -131,6 +154,10 @@ class ComposeUp {
       request,
     )
     await this.#call('GET', `${Id}/json`)
+    for (const name of injected) {
+      const body = streamOf(pack(`/run/secrets/${name}`, `value of ${name}`))
+      await this.#run.client.stream({ method: 'PUT', path: `/containers/${Id}/archive?path=/`, body }).then(text)
+    }
     return Id
   }
 
@@ -158,10 +185,8 @@ class ComposeUp {
   }
 
   #hashOf(service: string): string {
-    return JSON.stringify({
-      ...this.#run.project.services[service]?.environment,
-      ...this.#run.project.services[service]?.labels,
-    })
+    const { environment, labels, image, volumes, secrets } = this.#run.project.services[service] ?? {}
+    return JSON.stringify({ ...environment, ...labels, image, volumes, secrets })
   }
 
   #call<T>(method: string, path: string, body?: object): Promise<T> {

@@ -3,6 +3,7 @@ import { once } from 'node:events'
 import type { IncomingMessage, Server } from 'node:http'
 import net from 'node:net'
 import { duplexPair, PassThrough, Readable } from 'node:stream'
+import { text } from 'node:stream/consumers'
 import type { Engine } from '../src/engine/engine.ts'
 
 export type EngineRequest = Parameters<Engine['open']>[0]
@@ -32,11 +33,11 @@ export function connectInMemory(server: Server): Awaited<ReturnType<Engine['conn
 }
 
 /** Sends a request to the server's listeners, with those parts of Node's request and response that the proxy uses. */
-export function requestInMemory(
+export async function requestInMemory(
   server: Server,
   { method, path, headers, body }: EngineRequest,
 ): Promise<IncomingMessage> {
-  const json = JSON.stringify(body) ?? ''
+  const json = body instanceof Readable ? await text(body) : (JSON.stringify(body) ?? '')
   const request = Object.assign(streamOf(json), {
     method,
     url: path,
@@ -45,6 +46,11 @@ export function requestInMemory(
   return new Promise((resolve) => {
     const response: PassThrough = Object.assign(new PassThrough(), {
       flushHeaders() {},
+      setHeader() {
+        Object.assign(response, { statusCode: 200, headers: {}, headersSent: true })
+        resolve(response as never)
+        return response
+      },
       writeHead(statusCode: number, headers: object) {
         resolve(Object.assign(response, { statusCode, headers, headersSent: true }) as never)
         return response

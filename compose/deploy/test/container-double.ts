@@ -31,6 +31,7 @@ export class ContainerDouble implements ContainerSummary {
   Ports: { PrivatePort: number; PublicPort: number; Type: string }[] = []
   NetworkSettings = { Networks: {} }
   readonly #request: Creation
+  readonly #files = new Map<string, string>()
   #health: 'starting' | 'healthy' | 'unhealthy' = 'healthy'
   #exitStatus = 0
   #starts = 0
@@ -45,6 +46,11 @@ export class ContainerDouble implements ContainerSummary {
 
   get name(): string {
     return this.Names[0]!.slice(1)
+  }
+
+  /** The files that were copied into the container, by path. */
+  get files(): Map<string, string> {
+    return this.#files
   }
 
   get hostConfig(): Creation['HostConfig'] {

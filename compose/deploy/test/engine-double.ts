@@ -1,9 +1,10 @@
 /**
- * An in-memory Docker engine with containers, volumes and files, and with Docker's states and conflicts. It has every image, creates no
+ * An in-memory Docker engine with containers, volumes and files, and with Docker's states and conflicts. It creates no
  * networks, and applies no restart policy. It shares no logic with the plugin, so that a mistake of the plugin cannot cancel itself out.
  */
 import { randomBytes } from 'node:crypto'
 import http, { type IncomingMessage } from 'node:http'
+import { basename } from 'node:path'
 import { type Duplex, PassThrough, Readable } from 'node:stream'
 import { text } from 'node:stream/consumers'
 import { Engine } from '../src/engine/engine.ts'
@@ -11,6 +12,8 @@ import type { Volume } from '../src/model/docker-shapes.ts'
 import { HostUnreachable } from '../src/model/errors.ts'
 import { connectInMemory, dial, type EngineRequest, portOf, streamOf } from './connections.ts'
 import { ContainerDouble, type Creation } from './container-double.ts'
+import { pack, unpack } from './file-archive.ts'
+import type { ImageStore } from './image-store.ts'
 import type { SimulatedClock } from './simulated-clock.ts'
 
 /** Only a request whose response is `lost` takes effect. */
@@ -18,13 +21,15 @@ export type RequestFault = 'refused' | 'unreachable' | 'lost'
 /** Receives `METHOD /path?query` before the request takes effect. */
 export type Interceptor = (request: string) => RequestFault | undefined
 
-type Reply = [status: number, body?: unknown]
+export type Reply = [status: number, body?: unknown]
 const failure = (status: number, message: string): Reply => [status, { message }]
 
 export class EngineDouble {
   readonly name: string
   containers: ContainerDouble[] = []
   readonly volumes = new Map<string, Volume>()
+  /** Without a store, every name stands for the same image. */
+  images: ImageStore | undefined
   /** The paths that exist and are not empty. A container writes to its writable mounts when it starts. */
   readonly paths = new Set<string>()
   /** All requests other than GET. */
@@ -45,6 +50,8 @@ export class EngineDouble {
   #unsaved: ContainerDouble | undefined
   /** Called after each request other than GET, and when a container changes its state without a request. */
   onChange = (): void => {}
+  /** Stands for the first action of a container's program. */
+  onStart = (_container: ContainerDouble): void => {}
   /** Where Docker keeps the files of a volume. */
   volumePath = (name: string): string => `/volumes/${name}`
   /** Whether a client waits for a response of the container. */
@@ -84,6 +91,7 @@ export class EngineDouble {
   createVolume(request: Volume) {
     const volume = {
       Driver: 'local',
+      CreatedAt: new Date(Date.now()).toISOString().replace(/\.\d+/, ''),
       ...request,
       Options: request.DriverOpts,
       Mountpoint: this.volumePath(request.Name),
@@ -111,6 +119,7 @@ export class EngineDouble {
       return { ...mount, Name, Source: this.volumePath(Name) }
     })
     const container = new ContainerDouble(name, request, mounts)
+    container.ImageID = this.images?.find(request.Image)?.Id ?? container.ImageID
     this.containers.push(container)
     return container
   }
@@ -121,10 +130,11 @@ export class EngineDouble {
     if (attachment) attachment.write(frameOf(1))
     else if (this.crashes) container.exit(1)
     for (const { Source, RW } of container.Mounts) if (RW) this.paths.add(Source)
+    this.onStart(container)
   }
 
   async #open({ method, path, body }: EngineRequest): Promise<IncomingMessage> {
-    const json = body instanceof Readable ? await text(body) : JSON.stringify(body)
+    const json = body instanceof Readable ? await text(body) : Buffer.isBuffer(body) ? `${body}` : JSON.stringify(body)
     const target = path.replace(/^\/v1\.\d+/, '')
     const [route = '', query] = `${method} ${target}`.split('?')
     const fault = this.isDown
@@ -136,7 +146,7 @@ export class EngineDouble {
     const [statusCode, value] =
       fault === 'refused'
         ? failure(500, 'read-only file system')
-        : this.#respond(route, new URLSearchParams(query), json && JSON.parse(json))
+        : this.#respond(route, new URLSearchParams(query), route.endsWith('/archive') ? json : json && JSON.parse(json))
     if (method !== 'GET' && fault !== 'refused') {
       this.changes.push(route)
       this.onChange()
@@ -150,12 +160,14 @@ export class EngineDouble {
   }
 
   #respond(route: string, query: URLSearchParams, body: Creation & Volume): Reply {
+    const reply = this.images?.respond(route, query, body)
+    if (reply) return reply
     switch (route) {
       case 'HEAD /_ping':
       case 'GET /_ping':
         return [200]
       case 'GET /version':
-        return [200, { ApiVersion: this.apiVersion, MinAPIVersion: '1.24' }]
+        return [200, { ApiVersion: this.apiVersion, MinAPIVersion: '1.24', ...(this.images && { Arch: 'amd64' }) }]
       case 'GET /info':
         return [200, { Architecture: 'x86_64', Labels: [], DockerRootDir: '' }]
       case 'GET /events':
@@ -201,6 +213,14 @@ export class EngineDouble {
     switch (route) {
       case 'GET /json':
         return [200, container.details()]
+      case 'PUT /archive':
+        container.files.set(...unpack(`${body}`, query.get('path') ?? ''))
+        return [200]
+      case 'GET /archive': {
+        const path = query.get('path') ?? ''
+        const content = container.files.get(path)
+        return content === undefined ? failure(404, 'no such file') : [200, streamOf(pack(basename(path), content))]
+      }
       case 'POST /start':
         return container.isRunning ? [304] : this.#startIfPossible(container)
       case 'POST /restart':

@@ -1,6 +1,6 @@
 /** Runs the programs of the helper containers in this process, on a directory that stands for the root directory of a host. */
 
-import { mkdirSync, rmSync, symlinkSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, symlinkSync } from 'node:fs'
 import { PassThrough } from 'node:stream'
 import { Channel } from '../src/helper/channel.ts'
 import { serve } from '../src/helper/files/serve.ts'
@@ -39,11 +39,9 @@ export async function converseInProcess<T>(
   { Binds = [] }: HelperContainer,
   conversation: Conversation<T>,
 ) {
-  const base = `${root}-mounts`
-  mkdirSync(base, { recursive: true })
+  const base = mkdtempSync(`${root}-mounts-`)
   for (const [source, target] of Binds.map((bind) => bind.split(':'))) {
     mkdirSync(root + source, { recursive: true })
-    rmSync(base + target, { force: true })
     symlinkSync(root + source, base + target)
   }
   const helper = await helperOf((channel) => serve(channel, base, () => {}))

@@ -83,25 +83,36 @@ export class RollingBench extends ProxyBench {
   /** Fails if a promise was broken. @returns the exit status */
   async deploy(services: Services, ...flags: string[]): Promise<number> {
     const project = { name: 'shop', services, volumes: { rows: { name: 'shop_rows' } } }
+    return this.runCompose(project, ['up', '-d', ...flags], this.#compose, this.selection)
+  }
+
+  /** Like `deploy`, for any command that changes a project. An error becomes the last line of the log. */
+  async runCompose(
+    project: ComposeRun['project'],
+    args: string[],
+    compose: Compose,
+    selection?: string[],
+  ): Promise<number> {
     const local = {
       project,
       directory: this.directory,
-      services: this.selection ?? Object.keys(services),
+      services: selection ?? Object.keys(project.services),
       isRolling: this.isRolling,
       defaultBackup: this.defaultBackup,
       defaultFailover: this.defaultFailover,
-      removesOrphans: false,
+      removesOrphans: args.includes('--remove-orphans'),
     }
-    const parsed = parseComposeArguments(['up', '-d', ...flags])
+    const parsed = parseComposeArguments(args)
     const { clock } = this
     const { log } = console
     this.log.length = this.timeline.length = 0
     console.log = () => {}
-    const status = await this.command((client, _context, proxy) =>
-      changeProject(proxy, parsed, local, () =>
-        this.#compose({ project, directory: this.directory, client, server: proxy.server, clock }),
-      ),
-    )
+    const status = await this.command((client, { deployments }, proxy) => {
+      if (parsed.command !== 'up') deployments.announcement = { ...local, hosts: {} }
+      return changeProject(proxy, parsed, local, () =>
+        compose({ project, directory: this.directory, client, server: proxy.server, clock }),
+      )
+    })
       .catch((error) => {
         // The plugin prints any other error with a stack trace.
         if (!(error instanceof PluginError)) throw error

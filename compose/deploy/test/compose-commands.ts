@@ -1,0 +1,63 @@
+/** The requests of `up`, `run`, `start`, `stop`, `restart` and `down`, with images, volumes and orphans, but without networks. */
+import assert from 'node:assert/strict'
+import { text } from 'node:stream/consumers'
+import type { ContainerSummary } from '../src/model/docker-shapes.ts'
+import { ComposeUp } from './compose-double.ts'
+import type { ComposeRun } from './rolling-bench.ts'
+
+const serviceOf = ({ Labels }: ContainerSummary): string => Labels['com.docker.compose.service'] ?? ''
+
+/** @param services those that the command applies to @throws PluginError */
+export async function performCommand(
+  run: ComposeRun,
+  [command, ...flags]: string[],
+  services: string[],
+): Promise<void> {
+  const { client, project } = run
+  const filters = JSON.stringify({ label: { [`com.docker.compose.project=${project.name}`]: true } })
+  const all = await client.call<ContainerSummary[]>(
+    'GET',
+    `/containers/json?all=1&filters=${encodeURIComponent(filters)}`,
+  )
+  const selected = all.filter((each) => services.includes(serviceOf(each)))
+  const orphans = all.filter((each) => flags.includes('--remove-orphans') && !(serviceOf(each) in project.services))
+  const removesVolumes = flags.includes('--volumes')
+  const remove = async (containers: ContainerSummary[]): Promise<void> => {
+    for (const { Id } of containers) {
+      await client.call('POST', `/containers/${Id}/stop`)
+      await client.call('DELETE', `/containers/${Id}?force=1&v=${Number(removesVolumes)}`)
+    }
+  }
+  switch (command) {
+    case 'up':
+      await provideImagesAndVolumes(run, services)
+      await remove(orphans)
+      return new ComposeUp('5.5', run).run()
+    case 'run':
+      await provideImagesAndVolumes(run, services)
+      return new ComposeUp('5.5', run).runOnce(services[0]!)
+    case 'start':
+    case 'stop':
+    case 'restart':
+      for (const { Id } of selected) await client.call('POST', `/containers/${Id}/${command}`)
+      return
+    case 'down':
+      await remove([...selected, ...orphans])
+      for (const { name } of removesVolumes ? Object.values(project.volumes ?? {}) : [])
+        if (await client.find(`/volumes/${name}`)) await client.call('DELETE', `/volumes/${name}?force=1`)
+      return
+    default:
+      assert.fail(`the Compose double lacks the command "${command}". Add the command to compose-commands.ts`)
+  }
+}
+
+async function provideImagesAndVolumes({ client, project }: ComposeRun, services: string[]): Promise<void> {
+  for (const image of new Set(services.map((name) => project.services[name]!.image!))) {
+    const path = `/images/create?fromImage=${image.replace(':', '&tag=')}`
+    if (!(await client.find(`/images/${image}/json`))) await client.stream({ method: 'POST', path }).then(text)
+  }
+  for (const [key, { name }] of Object.entries(project.volumes ?? {})) {
+    const Labels = { 'com.docker.compose.project': project.name, 'com.docker.compose.volume': key }
+    if (!(await client.find(`/volumes/${name}`))) await client.call('POST', '/volumes/create', { Name: name, Labels })
+  }
+}
