@@ -73,6 +73,8 @@ export interface ProjectBackupShape {
     /** Why the last backup or verification failed; '' if both succeeded. */
     Failure: string
   }[]
+  /** Omitted data, slow backups, future dates and vanished repositories, without the last full stop. Missing if there are none. */
+  Notices?: string[]
 }
 
 export interface ProjectContainerShape {

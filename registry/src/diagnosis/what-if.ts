@@ -28,10 +28,10 @@ import {
 import { voterNoun } from './labels.ts'
 import { nearNames } from './near-names.ts'
 import { plainText } from './plain-text.ts'
+import { backupCoverage } from './projects/backup-coverage.ts'
 import { isReady } from './projects/container-conditions.ts'
 import { type ExpectedTakeover, takeoversWithout } from './projects/expected-takeovers.ts'
 import { type ProjectService, projectServices, runsOn } from './projects/project-state.ts'
-import { coveringBackups } from './projects/service-backups.ts'
 import { splitData } from './projects/service-faults.ts'
 import { entryWithout, hostNames, sitesOf } from './sites.ts'
 
@@ -262,11 +262,15 @@ function backupText(
     services.flatMap((service) => {
       if (takeovers.some((each) => each.service === service)) return []
       const containers = service.containers.filter(({ host }) => goneNames.includes(host))
-      const reports = service.isJob || containers.length === 0 ? undefined : coveringBackups(service, services)
-      const usable = reports
-        ?.filter(({ host }) => goneNames.includes(host))
-        .map((report) => (away.includes(report.target) ? { ...report, at: 0 } : report))
-      return usable ? { name: service.qualifiedName, at: newestBackupTime(usable) } : []
+      const coverage = service.isJob || containers.length === 0 ? undefined : backupCoverage(service, services)
+      const times = coverage?.parts
+        // The part may have the data of a host that remains.
+        .filter((reports) => reports.length === 0 || reports.some(({ host }) => goneNames.includes(host)))
+        .map((reports) => reports.filter(({ host }) => goneNames.includes(host)))
+        .map((reports) =>
+          newestBackupTime(reports.map((each) => (away.includes(each.target) ? { ...each, at: 0 } : each))),
+        )
+      return times ? { name: service.qualifiedName, at: times.length > 0 ? Math.min(...times) : 0 } : []
     }),
   )
   const unsaved = lost.flatMap(({ name, at }) => (at === 0 ? name : []))

@@ -1,29 +1,47 @@
 /** The newest backup of each service with data, and whether that backup is current and within reach. */
 import { newestBackupTime, overdueAt } from '../../api/backup-reports.ts'
-import type { Answer, ServiceBackupShape } from '../../api/overview.ts'
+import { type Answer, type ServiceBackupShape, worstFirst } from '../../api/overview.ts'
 import { shownText } from '../../api/secrets.ts'
 import { rfc3339Time } from '../../formats/go-time.ts'
-import { shortened } from '../../lib/counts.ts'
+import { listed, shortened } from '../../lib/counts.ts'
 import type { Millis } from '../../model.ts'
 import type { ClusterState } from '../cluster-state.ts'
+import { plainText } from '../plain-text.ts'
+import { backupCoverage, hasUploads } from '../projects/backup-coverage.ts'
 import type { ProjectService } from '../projects/project-state.ts'
-import { coveringBackups, type HostBackup } from '../projects/service-backups.ts'
+import { type HostBackup, hasFutureDate, noticeTexts } from '../projects/service-backups.ts'
 
 /** @param isRestricted the reader may not see all reports */
 export function backupAges(state: ClusterState, isRestricted: boolean, now: Millis): ServiceBackupShape[] {
   return state.projects.flatMap(({ services }) =>
     services.flatMap((service) => {
-      const reports = coveringBackups(service, services)
+      const { parts = [], uncovered = [] } = backupCoverage(service, services) ?? {}
+      const [oldest] = parts
       // A basic report has no mounts.
-      if (service.isJob || (reports === undefined && !service.containers.some(({ isBasic }) => isBasic))) return []
-      const at = newestBackupTime(reports ?? [])
+      const mayHaveData = oldest !== undefined || service.containers.some(({ isBasic }) => isBasic)
+      if (!mayHaveData || (service.isJob && noticeTexts(service.backups).length === 0)) return []
+      const at = newestBackupTime(oldest ?? [])
+      const missing = services.some(hasUploads) ? ` of ${plainText(listed(uncovered))}` : ''
+      const answers = parts.map((reports) =>
+        reports.length > 0
+          ? healthOf(service, reports, state, now)
+          : warning(`no backup${missing}; add the label "rollcall.backup: 1h"`),
+      )
       const health: Answer =
-        isRestricted || reports === undefined || (!state.hasLeader && reports.length > 0)
+        isRestricted || oldest === undefined || (!state.hasLeader && oldest.length > 0)
           ? { Status: 'unknown', Text: 'current state unknown' }
-          : healthOf(service, reports, state, now)
+          : withNotices(worstFirst(answers)[0] as Answer, service.backups)
       return { Project: service.project, Service: service.qualifiedName, At: at > 0 ? rfc3339Time(at) : '', ...health }
     }),
   )
+}
+
+const warning = (Text: string): Answer => ({ Status: 'warning', Text })
+
+function withNotices({ Status, Text }: Answer, reports: readonly HostBackup[]): Answer {
+  const texts = noticeTexts(reports)
+  const isCritical = Status === 'critical' || noticeTexts(reports, 'vanished').length > 0
+  return { Status: isCritical ? 'critical' : texts.length > 0 ? 'warning' : Status, Text: [Text, ...texts].join('. ') }
 }
 
 const targetsOf = (reports: readonly HostBackup[]): string =>
@@ -31,13 +49,13 @@ const targetsOf = (reports: readonly HostBackup[]): string =>
 
 function healthOf(service: ProjectService, reports: readonly HostBackup[], state: ClusterState, now: Millis): Answer {
   const uploads = reports.filter(({ kind }) => kind === 'upload')
-  const warning = (Text: string): Answer => ({ Status: 'warning', Text })
-  if (uploads.length === 0) return warning('no backup; add the label "rollcall.backup: 1h"')
   const fault = reports.find(({ failure }) => failure !== '') ?? reports.find((each) => now > overdueAt(each))
   if (fault !== undefined) {
     const task = fault.kind === 'upload' ? 'backup to' : 'verification on'
     return { Status: 'critical', Text: `${task} ${targetsOf([fault])} ${fault.failure ? 'has failed' : 'is overdue'}` }
   }
+  const ahead = uploads.find((each) => hasFutureDate(each, now))
+  if (ahead !== undefined) return warning(`reported with a future date; check the clock of ${ahead.host}`)
   if (newestBackupTime(uploads) === 0) return warning('waiting for the first backup')
   const omitted = service.containers.find(({ host }) => !uploads.some(({ dataHost }) => ['', host].includes(dataHost)))
   if (omitted !== undefined) return warning(`no backup of the data on ${omitted.host}`)

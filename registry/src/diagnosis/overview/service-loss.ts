@@ -5,7 +5,7 @@ import type { Millis, NodeName } from '../../model.ts'
 import type { HostState } from '../cluster-state.ts'
 import { isEntryPoint, isServing } from '../projects/container-conditions.ts'
 import type { ProjectService } from '../projects/project-state.ts'
-import { writtenData } from '../projects/service-backups.ts'
+import { hasFutureDate, writtenData } from '../projects/service-backups.ts'
 import { splitData } from '../projects/service-faults.ts'
 import { isPassingOn } from '../sites.ts'
 
@@ -42,7 +42,8 @@ function takeover({ containers, backups }: ProjectService, standby: HostState, n
   if (writtenData(containers).length === 0) return { Outcome: 'fails-over', Text: `will restart on ${name}` }
   const reports = backups.filter(({ target }) => target === name)
   const isCurrent = reports.some(
-    (each) => each.kind === 'upload' && each.at > 0 && now <= overdueAt({ ...each, since: 0 }),
+    (each) =>
+      each.kind === 'upload' && each.at > 0 && !hasFutureDate(each, now) && now <= overdueAt({ ...each, since: 0 }),
   )
   if (!isCurrent || reports.some(({ failure }) => failure !== ''))
     return uncertain(`the standby ${name} may lack a usable backup`)

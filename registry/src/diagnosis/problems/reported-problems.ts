@@ -123,7 +123,7 @@ function coveredIn({ hosts, services, projects, servers, hasLeader }: ClusterSta
     if (id === 'spare') return servers.voters > 1 && servers.spare <= 0
     const [, kind = '', subject = ''] = /^([\w-]+)\/(.*)$/s.exec(id) ?? []
     if (kind === 'project') return undecided.some((each) => faultId(each) === id)
-    if (/^(upload|verification)-project$|^service-backups$/.test(kind || id))
+    if (/^(upload|verification|vanished)-project$|^service-backups$/.test(kind || id))
       return projectServices(projects).some(({ backups }) => backups.some(({ isSilent }) => isSilent))
     if (kind === 'dead') return dead.has(subject)
     // The notices of a silent host are not shown.

@@ -41,6 +41,7 @@ function shop() {
       status()
         .Problems.filter(({ Title }) => /backup|restore|separate data/.test(Title))
         .map(({ Title, Detail, Next }) => `${Title}. ${Detail} ${Next.Node}$ ${Next.Command}`),
+    row: (service: string) => status().Overview!.Backups.find(({ Service }) => Service === `my_shop-${service}`)!,
     whatIf: (...gone: string[]) =>
       [...whatIfSteps(reader.api, gone, now)]
         .at(-1)!
@@ -84,6 +85,69 @@ describe('the backups of services', () => {
     matchSnapshot([...failed, ...overdue, ...problems()])
   })
 
+  it('are a notified problem if a repository has vanished', () => {
+    const { reader, tell, problems, row } = shop()
+    tell('host2', { notices: [{ kind: 'vanished', text: 'the repository is gone' }] }, { target: 'host1' })
+    matchSnapshot(problems())
+    assert.equal(row('db').Status, 'critical')
+    const { cluster } = reportedProblems(reader.api, completed(clusterStateSteps(reader.api)), reader.node.options)
+    assert.equal(cluster.filter(({ id }) => id.startsWith('vanished-project/')).length, 1)
+    tell('host2', {})
+    assert.deepEqual(problems(), [])
+  })
+
+  for (const kind of ['slow', 'clock', 'omitted'] as const)
+    it(`show a notice of the kind ${kind} once, as a warning that is no problem`, async () => {
+      const { reader, tell, problems, row } = shop()
+      const notices = [{ kind, text: 'the <cause>. The remedy' }]
+      tell('host2', { notices }, { notices, target: 'host1' })
+      assert.deepEqual([problems(), row('db').Status, row('worker').Status], [[], 'warning', 'passing'])
+      matchSnapshot(row('db').Text)
+      assertMentions(await reader.read('projects/my_shop'), 'The remedy')
+      assert.doesNotMatch(String((await reader.render('projects/my_shop')).body), /<cause>/)
+    })
+
+  it('do not count as current with a future date, and are overdue if their process stops', async () => {
+    const { reader, tell, problems, row, now } = shop()
+    tell('host2', { at: now + minute })
+    assert.equal(row('db').Status, 'passing')
+    for (const time of ['since', 'at']) {
+      tell('host2', { [time]: now + 720 * hour })
+      assert.deepEqual([problems(), row('db').Status], [[], 'warning'])
+    }
+    matchSnapshot(row('db').Text)
+    const Check = { CheckID: 'ttl', Name: 'ttl', ServiceID: recoveryService, Status: 'critical' }
+    await reader.node.request(
+      'PUT',
+      '/v1/catalog/register',
+      JSON.stringify({ Node: 'host2', SkipNodeUpdate: true, Check }),
+    )
+    assertMentions(problems(), 'overdue', 'future date')
+  })
+
+  it('cover each volume and path separately, also through an outer directory', () => {
+    const { reader, db, tell, row, now, whatIf } = shop()
+    const mount = (...sources: string[]) => {
+      const worker = reported('worker', { mounts: sources.flatMap((each) => mounted(each).mounts!) })
+      reader.report({ host2: [db, reported('web', mounted('/srv/app')), worker] })
+    }
+    mount('my_shop_data', '/srv/app/uploads')
+    tell('host2', {}, { service: 'web', at: now - 30 * minute, target: 'host1' })
+    assert.deepEqual([row('worker').Status, row('worker').At], ['passing', row('web').At])
+    assert.match(whatIf('host2', 'host3')[0]!, /no backup of .*my_shop-worker/)
+    tell('host2', { failure: 'no space' }, { service: 'web', at: now - 30 * minute })
+    assert.equal(row('worker').Status, 'critical')
+    tell(
+      'host2',
+      {},
+      { service: 'web', notices: [{ kind: 'omitted', text: 'the path /srv/app is on a network mount' }] },
+    )
+    assertMentions(row('worker').Text, 'no backup of the path /srv/app/uploads')
+    tell('host2', {}, { service: 'web' })
+    mount('my_shop_data', '/srv/app2')
+    matchSnapshot(row('worker'))
+  })
+
   it('count in what-if only if their target would remain', () => {
     const { tell, whatIf } = shop()
     tell('host2', {})
@@ -112,7 +176,7 @@ describe('the backups of services', () => {
     await reader.node.request('PUT', '/v1/kv/rollcall/deploy/history/my_shop/1', JSON.stringify(entry))
     assert.deepEqual(problems(), [])
     reader.report({ host2: [{ ...db, state: 'exited', end: 'stopped' }] })
-    assertMentions(problems(), 'has left db stopped. the backup has vanished', 'docker rollcall restore my_shop db')
+    assertMentions(problems(), 'has left db stopped. the backup has vanished', /docker rollcall restore my_shop$/m)
   })
 
   it('keep their failures if not all reports fit into the Meta, and skip invalid rows', () => {

@@ -1,4 +1,4 @@
-/** Backups of project services that have failed, are overdue or cannot be verified, and unfinished restores. Data without a backup is no problem. */
+/** Backups of project services that have failed or vanished, are overdue or cannot be verified, and unfinished restores. Data without a backup is no problem. */
 import { overdueAt, recoveryService } from '../../api/backup-reports.ts'
 import { shownText } from '../../api/secrets.ts'
 import { count, listed } from '../../lib/counts.ts'
@@ -8,18 +8,24 @@ import type { ClusterState } from '../cluster-state.ts'
 import { address, projectAddress } from '../links.ts'
 import { phrase, time } from '../phrase.ts'
 import { type ProjectService, projectServices } from '../projects/project-state.ts'
-import { type HostBackup, writtenData } from '../projects/service-backups.ts'
+import { type HostBackup, hasFutureDate, noticeTexts, writtenData } from '../projects/service-backups.ts'
+import { isPassingOn } from '../sites.ts'
 import { collapseAbove, type Problem } from './problem.ts'
 import { faultId } from './project-problems.ts'
 
-export function serviceBackupProblems({ projects, hasLeader }: ClusterState, now: Millis): Problem[] {
+export function serviceBackupProblems({ hosts, projects, hasLeader }: ClusterState, now: Millis): Problem[] {
+  const isReporting = ({ host }: HostBackup): boolean =>
+    hosts.some((each) => each.node.name === host && isPassingOn(each, recoveryService))
+  // A future date would hide a stopped process until that date.
+  const isOverdue = (report: HostBackup): boolean =>
+    hasFutureDate(report, now) ? !isReporting(report) : now > overdueAt(report)
   // Without a leader, no report reaches the catalog. A silent host is a problem already.
   const isFaulty = (report: HostBackup): boolean =>
-    !report.isSilent && (report.failure !== '' || (hasLeader && now > overdueAt(report)))
+    !report.isSilent && (report.failure !== '' || (hasLeader && isOverdue(report)))
   const problems = projectServices(projects).flatMap((service) =>
-    [...Map.groupBy(service.backups.filter(isFaulty), ({ kind }) => kind).values()].map((reports) =>
-      problemOf(service, reports),
-    ),
+    [...Map.groupBy(service.backups.filter(isFaulty), ({ kind }) => kind).values()]
+      .map((reports) => problemOf(service, reports, now))
+      .concat(vanishedBackups(service)),
   )
   return collapseAbove(
     problems,
@@ -34,7 +40,7 @@ export function serviceBackupProblems({ projects, hasLeader }: ClusterState, now
 }
 
 /** @param reports all of one kind */
-function problemOf(service: ProjectService, reports: readonly HostBackup[]): Problem {
+function problemOf(service: ProjectService, reports: readonly HostBackup[], now: Millis): Problem {
   const { project, name, qualifiedName } = service
   const { kind, host, target, failure, at } = (reports.find((each) => each.failure) ?? reports[0]) as HostBackup
   const targets = listed([...new Set(reports.map((each) => each.target))])
@@ -57,15 +63,36 @@ function problemOf(service: ProjectService, reports: readonly HostBackup[]): Pro
     title: `The backup of ${qualifiedName} ${fault}`,
     detail: [
       cause,
-      at > 0
-        ? phrase`The last ${subject} on ${target} was ${time(at, 'ago')}.`
-        : `There is no ${subject} on ${target} yet.`,
+      hasFutureDate({ at, since: 0 }, now)
+        ? `The last ${subject} on ${target} has a future date.`
+        : at > 0
+          ? phrase`The last ${subject} on ${target} was ${time(at, 'ago')}.`
+          : `There is no ${subject} on ${target} yet.`,
     ],
     next: { address: projectAddress(project), label: 'View project', ...step },
   }
 }
 
-/** Such a restore leaves the service stopped, and no restart policy starts it. */
+function vanishedBackups(service: ProjectService): Problem[] {
+  const { project, qualifiedName, backups } = service
+  const reports = backups.filter((each) => !each.isSilent && noticeTexts([each], 'vanished').length > 0)
+  if (reports.length === 0) return []
+  const command = `docker rollcall backup now ${shellWord(project)}`
+  return [
+    {
+      id: `vanished-${faultId(service)}`,
+      topic: 'services',
+      tone: 'bad',
+      project,
+      service: qualifiedName,
+      title: `Earlier backups of ${qualifiedName} on ${listed([...new Set(reports.map(({ target }) => shownText(target)))])} have vanished`,
+      detail: `${noticeTexts(reports, 'vanished').join('. ')}. Check the disk or bucket. To accept the loss, make a backup.`,
+      next: { address: projectAddress(project), label: 'View project', command },
+    },
+  ]
+}
+
+/** Such a restore, which may be part of a rollback, leaves the service stopped, and no restart policy starts it. */
 export function unfinishedRestores({ projects }: ClusterState): Problem[] {
   return projects.flatMap(({ name, services, lastCommand }): Problem[] => {
     const { Action, Result = '', Reason } = lastCommand ?? {}
@@ -75,12 +102,12 @@ export function unfinishedRestores({ projects }: ClusterState): Problem[] {
     const isUnfinished =
       Action === 'restore' && /^(failed|interrupted)$/.test(Result) && !Reason?.includes('Nothing was changed')
     if (!isUnfinished || stopped.length === 0) return []
-    const command = `docker rollcall restore ${shellWord(name)} ${shellWord(stopped[0]?.name ?? '')}`
+    const command = `docker rollcall restore ${shellWord(name)}`
     return [
       {
         ...{ id: `restore/${projectAddress(name)}`, topic: 'services', tone: 'bad', project: name },
         title: `A restore of ${name} has left ${listed(stopped.map((each) => each.name))} stopped`,
-        detail: `${Reason?.replace(/\.?$/, '.').replace(/^\.$/, '') || 'The command was interrupted.'} Run the restore again.`,
+        detail: `${Reason?.replace(/\.?$/, '.').replace(/^\.$/, '') || 'The command was interrupted.'} Resume the restore.`,
         next: { address: projectAddress(name), label: 'View project', command },
       },
     ]

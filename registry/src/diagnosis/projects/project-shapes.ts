@@ -14,6 +14,7 @@ import { count, listed, shortened } from '../../lib/counts.ts'
 import { containerReportsFormat } from '../../store/container-reports.ts'
 import { plainText, plainTitle } from '../plain-text.ts'
 import type { Problem } from '../problems/problem.ts'
+import { backupCoverage } from './backup-coverage.ts'
 import {
   type ContainerState,
   conditionText,
@@ -24,7 +25,7 @@ import {
   isServing,
 } from './container-conditions.ts'
 import { type ProjectService, type ProjectState, runsOn } from './project-state.ts'
-import { coveringBackups, type HostBackup } from './service-backups.ts'
+import { type HostBackup, noticeTexts } from './service-backups.ts'
 import { splitData } from './service-faults.ts'
 
 /** @param problems the project's problems, the worst first. Failed lookups and health checks of the catalog do not show in its containers */
@@ -64,7 +65,7 @@ const worst = (parts: readonly { Status: ProjectStatus | '' }[]): ProjectStatus 
   severities.find((each) => parts.some(({ Status }) => Status === each)) ?? ''
 
 function serviceShape(service: ProjectService, all: readonly ProjectService[]): ProjectServiceShape {
-  const backups = service.isJob ? undefined : coveringBackups(service, all)
+  const backups = service.isJob ? undefined : backupCoverage(service, all)?.parts[0]
   const { name, qualifiedName, containers, oneOffs, dependencies, fault, ownership } = service
   const shapes = containers.map((each) => containerShape(each, service))
   const faultStatus = splitData(service).length > 0 || fault?.tone === 'bad' ? 'critical' : fault && 'warning'
@@ -79,7 +80,7 @@ function serviceShape(service: ProjectService, all: readonly ProjectService[]): 
     Ready: containers.filter(isReady).length,
     DependsOn: dependencies,
     Containers: [...shapes, ...oneOffs.map((each) => containerShape(each, service))],
-    ...(backups && { Backup: backupShape(backups) }),
+    ...(backups && { Backup: backupShape(backups, noticeTexts(service.backups)) }),
     ...(ownership && {
       Failover: {
         Exclusive: ownership.isExclusive,
@@ -91,7 +92,7 @@ function serviceShape(service: ProjectService, all: readonly ProjectService[]): 
   }
 }
 
-function backupShape(reports: readonly HostBackup[]): ProjectBackupShape {
+function backupShape(reports: readonly HostBackup[], Notices: string[]): ProjectBackupShape {
   const timeText = (at = 0): string => (at > 0 ? rfc3339Time(at) : '')
   const { upload = [], verification = [] } = Object.groupBy(reports, ({ kind }) => kind)
   const Targets = upload.map(({ target, dataHost, at, failure }) => {
@@ -101,7 +102,7 @@ function backupShape(reports: readonly HostBackup[]): ProjectBackupShape {
       Failure: plainText(failure || (check?.failure ?? '')),
     }
   })
-  return { At: timeText(newestBackupTime(reports)), Targets }
+  return { At: timeText(newestBackupTime(reports)), Targets, ...(Notices.length > 0 && { Notices }) }
 }
 
 function statusOf(container: ContainerState, { fault }: ProjectService): ProjectStatus | '' {

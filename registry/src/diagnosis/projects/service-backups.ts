@@ -1,8 +1,18 @@
 /** The backups of project services, from the reports of all hosts. */
-import { type BackupReport, currentReports, readBackupReports, recoveryService } from '../../api/backup-reports.ts'
+import {
+  type BackupNotice,
+  type BackupReport,
+  currentReports,
+  readBackupReports,
+  recoveryService,
+} from '../../api/backup-reports.ts'
+import type { Mount } from '../../api/container-reports.ts'
 import { isNeverData } from '../../api/data-paths.ts'
-import type { NodeName } from '../../model.ts'
+import { shownText } from '../../api/secrets.ts'
+import { capitalized } from '../../lib/counts.ts'
+import type { Millis, NodeName } from '../../model.ts'
 import type { HostState } from '../cluster-state.ts'
+import { plainText } from '../plain-text.ts'
 import type { ContainerState } from './container-conditions.ts'
 
 export interface HostBackup extends BackupReport {
@@ -10,6 +20,10 @@ export interface HostBackup extends BackupReport {
   host: NodeName
   isSilent: boolean
 }
+
+export type HostMount = Mount & { host: NodeName }
+
+const clockDifferenceMax: Millis = 600_000
 
 export function backupsOf(hosts: readonly HostState[]): HostBackup[] {
   return currentReports(
@@ -21,24 +35,22 @@ export function backupsOf(hosts: readonly HostState[]): HostBackup[] {
 }
 
 /** The volumes and paths to which the containers write, including anonymous volumes. */
-export const writtenData = (containers: readonly ContainerState[]): string[] =>
+export const writtenData = (containers: readonly ContainerState[]): HostMount[] =>
   containers.flatMap(({ host, mounts }) =>
-    mounts.flatMap(({ type, source, isWritable }) =>
-      isWritable && (type !== 'bind' || !isNeverData(source)) ? `${host} ${source}` : [],
+    mounts.flatMap((mount) =>
+      mount.isWritable && (mount.type !== 'bind' || !isNeverData(mount.source)) ? { ...mount, host } : [],
     ),
   )
 
-interface ServiceData {
-  containers: readonly ContainerState[]
-  backups: readonly HostBackup[]
-}
+/** The age of such a backup is unknown. */
+export const hasFutureDate = ({ at, since }: Pick<BackupReport, 'at' | 'since'>, now: Millis): boolean =>
+  Math.max(at, since) > now + clockDifferenceMax
 
-/** The service's own reports, or else those of a service whose backup includes all of its data. Undefined for a service without data. */
-export function coveringBackups(service: ServiceData, all: readonly ServiceData[]): readonly HostBackup[] | undefined {
-  const hasUploads = ({ backups }: ServiceData): boolean => backups.some(({ kind }) => kind === 'upload')
-  if (hasUploads(service)) return service.backups
-  const data = writtenData(service.containers)
-  if (data.length === 0) return undefined
-  const covers = (other: ServiceData): boolean => data.every((each) => writtenData(other.containers).includes(each))
-  return all.find((other) => hasUploads(other) && covers(other))?.backups ?? []
+/** Each notice once, in sentences without the last full stop. */
+export function noticeTexts(reports: readonly BackupReport[], wanted?: BackupNotice['kind']): string[] {
+  const texts = reports
+    .flatMap(({ notices = [] }) => notices)
+    .filter(({ kind }) => kind === (wanted ?? kind))
+    .map(({ kind, text }) => (kind === 'omitted' ? `Not backed up: ${text}` : text.replace(/^(the|an?) /, capitalized)))
+  return [...new Set(texts)].map((text) => plainText(shownText(text)))
 }
