@@ -28,6 +28,26 @@ export interface ServiceRecord {
   defaultBackup?: string | undefined
   /** Whether ROLLCALL_FAILOVER was set when the service was last deployed. */
   defaultFailover?: boolean | undefined
+  /** The data of the service's definition and containers at the last `up`, by `DataItem.key`. */
+  dataKeys?: string[] | undefined
+  /** The data that the service has left behind. It may have been removed since. */
+  formerData?: FormerData[] | undefined
+  /** What no backup covered at the last `up`, in a project with backups. */
+  uncoveredData?: UncoveredData[] | undefined
+}
+
+export interface FormerData {
+  host: string
+  /** The name of a volume, or an absolute path on the host. */
+  source: string
+  /** Where an anonymous volume was mounted. */
+  target?: string | undefined
+}
+
+export interface UncoveredData {
+  reason: 'no-label' | 'no-container' | 'remote'
+  /** Such as "the volume shop_data". */
+  titles: string[]
 }
 
 export type RecordedContainer = Pick<ContainerSummary, 'Id' | 'Names' | 'Image' | 'Created' | 'Labels'> & {

@@ -26,6 +26,11 @@ const service = z.object({
   isStopped: z.optional(z.literal(true)),
   defaultBackup: z.optional(text),
   defaultFailover: z.optional(z.boolean()),
+  dataKeys: z.optional(texts),
+  formerData: z.optional(
+    z.array(z.object({ host: text, source: z.union([dockerName, normalPath]), target: z.optional(text) })),
+  ),
+  uncoveredData: z.optional(z.array(z.object({ reason: text, titles: texts }))),
 })
 
 const assignment = z.object({

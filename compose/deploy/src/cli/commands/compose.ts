@@ -14,13 +14,14 @@ import { listOf } from '../../model/placement/wording.ts'
 import { backupObstacles } from '../../operations/backups/backup-obstacles.ts'
 import { obstaclesIn, plannedStandbys } from '../../operations/failover/standby-choices.ts'
 import type { Deployment } from '../../operations/projects/deployment.ts'
-import type { ProjectState } from '../../operations/projects/project-state.ts'
+import { containersOf, type ProjectState } from '../../operations/projects/project-state.ts'
 import type { ProxyContext } from '../../proxy/call.ts'
 import { unknownSummary } from '../../proxy/container-directory.ts'
 import { runDocker } from '../../proxy/docker-cli.ts'
 import { createProxy, type DockerProxy } from '../../proxy/proxy.ts'
 import { isPerHostVolume } from '../../proxy/resource-routes.ts'
 import { type ComposeArguments, isSet, parseComposeArguments, requestedScales } from './compose-arguments.ts'
+import { warnOfFormerData, warnOfUncoveredData } from './data-warnings.ts'
 import { type LocalProject, readInput, readLocalProject } from './local-project.ts'
 import { withoutPipes } from './piped-files.ts'
 import { planProject, previewProject } from './plan.ts'
@@ -141,9 +142,11 @@ export async function changeProject(
   const { command } = parsed
   let scales: string[] = []
   let current: Deployment | undefined
+  let before: HostContainer[] = []
   const run: RunCompose = () => runCompose(scales)
   const outcome = await deployments.change(local.project.name, async (deployment) => {
     current = deployment
+    before = containersOf(deployment.state)
     await requireChangeable(context, deployment, local, parsed)
     if (command === 'down' && parsed.operands.length === 0) deployment.revisions.noteRemoval()
     if (!creatingCommands.includes(command)) return run()
@@ -177,10 +180,21 @@ export async function changeProject(
         ),
       )
       print(`\n${runningTable(allContainers(deployment.state), context.hosts.all)}`)
+      warnOfUncoveredData(deployment, local)
     }
+    if (command !== 'up') return status
+    // A service may have failed because it has lost its data.
+    if (status !== 0) await deployment.observe().catch(() => {})
+    await warnOfFormerData(context, deployment, local, before)
     return status
   })
-  if (typeof outcome !== 'number') return runAttached(proxy, parsed, outcome, run)
+  const warnOfData = (): Promise<void> =>
+    deployments.change(local.project.name, async (deployment) => {
+      await deployment.observe()
+      warnOfUncoveredData(deployment, local)
+      await warnOfFormerData(context, deployment, local, before)
+    })
+  if (typeof outcome !== 'number') return runAttached(proxy, parsed, outcome, run, warnOfData)
   if (outcome !== 0 || command !== 'up') return outcome
   // A pipeline must notice that the project runs without its backups or standbys.
   await deployments.close()
@@ -236,6 +250,7 @@ function runAttached(
   parsed: ComposeArguments,
   preparation: Preparation,
   run: RunCompose,
+  warnOfData: () => Promise<void>,
 ): Promise<number> {
   const refresh = (): void =>
     void preparation.run({ withImages: false }).catch((error) => {
@@ -243,12 +258,18 @@ function runAttached(
       // Ctrl-C must still stop the containers.
       delete context.deployments.announcement?.prepare
     })
-  // Compose may change no container, and only follow the running containers.
-  const onRequest = ({ url = '' }: IncomingMessage): unknown => /\/(attach|logs|events)\?/.test(url) && refresh()
+  let warnings: Promise<void> | undefined
+  const onRequest = ({ url = '' }: IncomingMessage): void => {
+    // Compose may change no container, and only follow the running containers.
+    if (/\/(attach|logs|events)\?/.test(url)) refresh()
+    // Compose creates all containers before it attaches to the first.
+    if (parsed.command === 'up' && /\/(attach|logs)\?/.test(url))
+      warnings ??= warnOfData().catch((error) => context.log(`Warning: ${messageOf(error)}`))
+  }
   server.on('request', onRequest).on('upgrade', onRequest)
   if (parsed.command === 'watch' || isSet(parsed, 'watch')) preparation.watch()
   if (parsed.command === 'watch') refresh()
-  return run().finally(() => preparation.close())
+  return run().finally(() => Promise.all([preparation.close(), warnings]))
 }
 
 /** In a dry run, Compose sends no request that the proxy could refuse. */

@@ -1,4 +1,4 @@
-/** `docker rollcall status`: the answers of the web UI's overview, and the problems. Asks one agent, and needs no quorum. */
+/** `docker rollcall status`: the answers of the web UI's overview, the warnings about data, and the problems. Needs no quorum. */
 import { print } from 'registrator/print'
 import type { Client } from 'registry/client'
 import { oneLine, withEscapedControls } from 'registry/one-line'
@@ -7,15 +7,22 @@ import { overviewLines } from 'registry/overview-text'
 import { problemText } from 'registry/problem-text'
 import type { Cluster } from '../../engine/cluster.ts'
 import { messageOf, PluginError } from '../../model/errors.ts'
+import { resourcesOf } from '../../resources/resources.ts'
 import { tokenAdvice } from '../access/deploy-token.ts'
 import { parseOperands, UsageError } from '../command-line.ts'
+import { type DataWarning, dataWarnings } from './data-warnings.ts'
 import { table } from './tables.ts'
 
 type ClusterStatus = Awaited<ReturnType<Client['operator']['status']>>
 type Project = Awaited<ReturnType<Client['operator']['projects']>>['value'][number]
 
 /** Exits with status 3 if there is a problem, because 2 means a usage error. */
-export async function status({ registry }: Cluster, args: readonly string[]): Promise<number> {
+export async function status(
+  opened: Cluster,
+  args: readonly string[],
+  resources = resourcesOf(opened),
+): Promise<number> {
+  const { registry, log } = opened
   const { operands, values } = parseOperands('status', args, [], ['format'])
   const [name] = operands
   const { format = 'table' } = values
@@ -30,7 +37,12 @@ export async function status({ registry }: Cluster, args: readonly string[]): Pr
     throw new PluginError(403, `the token may not read any service. ${tokenAdvice}`)
   const project = name === undefined ? undefined : projectNamed(projects, name)
   const report = reportOf(cluster, projects, project)
-  if (format === 'json') print(withEscapedControls(JSON.stringify(report, null, 2)))
+  const DataWarnings = await dataWarnings(resources, projects, name).catch((error): DataWarning[] => {
+    log(`Warning: cannot look for data that was left behind or has no backup: ${oneLine(messageOf(error))}`)
+    return []
+  })
+  if (format === 'json')
+    print(withEscapedControls(JSON.stringify({ ...report, ...(DataWarnings.length > 0 && { DataWarnings }) }, null, 2)))
   else {
     const paragraphs = [
       [report.Headline],
@@ -38,6 +50,7 @@ export async function status({ registry }: Cluster, args: readonly string[]): Pr
         ? ['To see the sites, the effect of a lost host and the backups, run scripts/upgrade.sh on the hosts.']
         : overviewLines(cluster, { project: name }),
       (project ? serviceTable(project) : projectTable(report.Projects)).split('\n'),
+      DataWarnings.map(({ Project, Text }) => `Warning: in ${Project}, ${Text}`),
       ...report.Problems.map(problemText),
     ]
     print(paragraphs.flatMap((lines) => lines.map(oneLine).join('\n') || []).join('\n\n'))

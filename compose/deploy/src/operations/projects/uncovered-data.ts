@@ -1,0 +1,92 @@
+/** The writable data that no backup covers, in a project with backups. Only a host knows which paths are network mounts. Pure. */
+import { backupLabel, backupPolicyOf } from '../../model/backups/backup-policy.ts'
+import { dataKindOf } from '../../model/data-kinds.ts'
+import { deviceOf, isSystemPath } from '../../model/data-places.ts'
+import type { MountPoint } from '../../model/docker-shapes.ts'
+import { composeIdentity } from '../../model/labels.ts'
+import { isAnonymousVolume, union } from '../../model/observed-record.ts'
+import { replicaCountOf } from '../../model/placement/groups.ts'
+import { contains, dataMountsOf, type Mount } from '../../model/placement/project-data.ts'
+import { describeData, listOf } from '../../model/placement/wording.ts'
+import type { UncoveredData } from '../../model/project-record.ts'
+import type { ProjectModel } from './project-planner.ts'
+import { containersOf, type ProjectState } from './project-state.ts'
+
+/** By service. Leaves out the services that turn their backups off. */
+export function uncoveredData(state: ProjectState, model: ProjectModel): Map<string, UncoveredData[]> {
+  const { project, directory } = model
+  const senders = sendersOf(state, model)
+  const written = dataMountsOf(project, directory).filter((mount) => mount.isWritable && storageOf(model, mount))
+  const saved = written.filter((mount) => senders.includes(mount.service) && storageOf(model, mount) === 'local')
+  const isCovered = ({ key, source }: Mount): boolean =>
+    saved.some((outer) => outer.key === key || (outer.source && source && contains(outer.source, source)))
+  const savedVolumes = senders.flatMap((service) => anonymousVolumesOf(state, service)).map(({ Name }) => Name)
+  const found = new Map<string, UncoveredData[]>()
+  for (const [service, definition] of senders.length > 0 ? Object.entries(project.services) : []) {
+    const { labels = {}, profiles } = definition
+    const { volumes = [], paths = {} } = state.record.services[service] ?? {}
+    const isDeployed = hasContainer(state, service)
+    const mayWrite =
+      isDeployed ||
+      profiles?.length ||
+      replicaCountOf(definition) === 0 ||
+      volumes.length + Object.keys(paths).length > 0
+    if (!mayWrite || (backupLabel in labels && !backupPolicyOf(labels))) continue
+    const own = written.filter((mount) => mount.service === service && !isCovered(mount))
+    const titlesIn = (storage: Storage): string[] =>
+      own.filter((mount) => storageOf(model, mount) === storage).map(describeData)
+    const anonymous = anonymousVolumesOf(state, service)
+      .filter(({ Name }) => !savedVolumes.includes(Name))
+      .map(({ Destination }) => `the anonymous volume at ${Destination}`)
+    const entries: UncoveredData[] = [
+      { reason: isDeployed ? 'no-label' : 'no-container', titles: union(titlesIn('local'), anonymous) },
+      { reason: 'remote', titles: titlesIn('remote') },
+    ]
+    if (own.length + anonymous.length > 0)
+      found.set(
+        service,
+        entries.filter(({ titles }) => titles.length > 0),
+      )
+  }
+  return found
+}
+
+export function uncoveredDataText(service: string, { reason, titles }: UncoveredData): string {
+  const remedies: Record<UncoveredData['reason'], string> = {
+    'no-label': `Give ${service} the label ${backupLabel}=1h, or ${backupLabel}=off if it needs no backup.`,
+    'no-container': `${service} has no lasting container. Also mount the data, writable, in a service with backups, or give ${service} the label ${backupLabel}=off.`,
+    remote:
+      'Backups leave out network shares, devices and volumes of other drivers, so back the data up in another way.',
+  }
+  return `no backup covers ${listOf(titles)}, to which ${service} writes. ${remedies[reason] ?? ''}`
+}
+
+/** The services that have a container and backups. */
+export function sendersOf(state: ProjectState, { project }: ProjectModel): string[] {
+  return Object.entries(state.record.services).flatMap(([service, { defaultBackup }]) => {
+    const labels = containersOf(state, service)[0]?.container.Labels ?? project.services[service]?.labels
+    return hasContainer(state, service) && backupPolicyOf(labels, defaultBackup) ? service : []
+  })
+}
+
+type Storage = 'local' | 'remote'
+
+/** Undefined for a mount without data of its own. The directory behind a volume is a separate mount. */
+function storageOf({ project }: ProjectModel, { kind, name }: Mount): Storage | undefined {
+  if (kind !== 'volume') return kind === 'path' && isSystemPath(name) ? undefined : 'local'
+  const { driver = 'local', driver_opts = {} } =
+    Object.values(project.volumes ?? {}).find((each) => each.name === name) ?? {}
+  const volume = { Name: name, Driver: driver, Options: driver_opts, Mountpoint: '' }
+  const dataKind = dataKindOf({ volume })
+  if (dataKind === 'memory-volume' || deviceOf(volume)) return undefined
+  return dataKind === 'local' ? 'local' : 'remote'
+}
+
+/** Also on an unreachable host. */
+const hasContainer = ({ record }: ProjectState, service: string): boolean =>
+  record.containers.some(({ Labels }) => composeIdentity(Labels)?.service === service)
+
+const anonymousVolumesOf = (state: ProjectState, service: string): MountPoint[] =>
+  containersOf(state, service)
+    .flatMap(({ container }) => container.Mounts ?? [])
+    .filter(({ Name = '', RW }) => RW && isAnonymousVolume(Name))
