@@ -107,7 +107,7 @@ export const testRows: readonly TestRow[] = [
   ['test/docker/deploy{,-data}', 'all', 'deploy', 1000],
   ['test/docker/deploy-oldest', 'all', 'deploy', 200],
   ['compose/deploy/test/slow/laptop', 'all', 'deploy', 60],
-  ['compose/deploy/test/slow/ssh-waits', 'all', 'deploy', 70],
+  ['compose/deploy/test/slow/{restic-faults,ssh-waits}', 'all', 'deploy', 70],
   ['test/docker/deploy-transfers', 'all', 'deploy', 120],
   ['test/docker/deploy-images', 'all', 'deploy', 300],
   ['test/docker/deploy-update', 'all', 'deploy', 400],

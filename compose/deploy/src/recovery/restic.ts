@@ -1,22 +1,21 @@
-/** Runs restic, and turns its failures into causes. restic would retry most failures for 15 minutes, so this file limits the retries. */
-import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process'
-import { once } from 'node:events'
+/** What Rollcall does with a restic repository. Reading takes no lock, so read-only credentials suffice. */
+import fs from 'node:fs'
 import http from 'node:http'
-import { setPriority } from 'node:os'
-import { createInterface } from 'node:readline'
+import { hostname, setPriority } from 'node:os'
 import { text } from 'node:stream/consumers'
 import type { Millis } from 'registry/model'
-import { shownText } from 'registry/secrets'
 import type { ResticSnapshot } from '../model/backups/snapshots.ts'
+import {
+  isLocal,
+  onFailure,
+  type Patience,
+  type Repository,
+  type ResticRun,
+  type RunOptions,
+  startRestic,
+} from './restic-process.ts'
 
-export interface Repository {
-  /** The name of a host, or a URL. */
-  title: string
-  url: string
-  password: string
-  environment?: Record<string, string>
-  options?: string[]
-}
+export type { Repository }
 
 export interface Upload {
   cwd: string
@@ -32,6 +31,9 @@ export interface Upload {
   signal?: AbortSignal | undefined
 }
 
+/** restic adds the summary since version 0.17. */
+type ListedSnapshot = ResticSnapshot & { summary?: { backup_end: string } }
+
 export interface Restic {
   /** Creates the repository unless it exists. @returns the ID of the repository */
   prepare(repository: Repository): Promise<string>
@@ -40,7 +42,7 @@ export interface Restic {
   /** Creates no snapshot unless all files were read. Skips a file whose inode, size, mtime and ctime are unchanged. */
   upload(repository: Repository, upload: Upload): Promise<void>
   /** Empty if the repository does not exist. */
-  list(repository: Repository): Promise<ResticSnapshot[]>
+  list(repository: Repository): Promise<ListedSnapshot[]>
   /** The content of one file of a snapshot. */
   read(repository: Repository, id: string, path: string): Promise<string>
   /** Writes the content of one directory of a snapshot. */
@@ -55,108 +57,81 @@ export interface Restic {
   unlock(repository: Repository): Promise<void>
 }
 
-class ResticFailure extends Error {
-  readonly status: number | null
-
-  constructor(message: string, status: number | null) {
-    super(message)
-    this.status = status
-  }
+interface ResticSettings {
+  /** A directory. Without a cache, restic makes a request for each directory of each snapshot. */
+  cache: string | undefined
+  isBackground: boolean
+  /** For opening a repository, listing it, and reading one file. */
+  request: Patience
+  transfer: Patience
+  /** How long each attempt waits for a lock. */
+  lockWait: Millis
 }
 
-const statuses = { incomplete: 3, missing: 10, locked: 11, wrongPassword: 12 }
-const patiences = { request: 5_000, transfer: 60_000 }
-const lineCountMax = 20
-const diskFull = /no space left|quota exceeded|\b507\b|insufficient storage/i
-const rejected =
-  /\(40[13]\)|40[13] (unauthorized|forbidden)|access denied|access key|signature we calculated|permission denied \(/i
+const defaults: ResticSettings = {
+  cache: undefined,
+  isBackground: false,
+  request: { retries: 3000, silence: { duration: 12_000, bytes: 512, countsWrites: false } },
+  transfer: { retries: 60_000, silence: { duration: 180_000, bytes: 16_384, countsWrites: true } },
+  lockWait: 120_000,
+}
+const probeTimeout: Millis = 5000
+/** A running restic replaces its lock every five minutes, and gives up before the lock has this age. */
+const staleLockAge: Millis = 30 * 60_000
+/** The attempts that outlast the replacement of a lock, and `staleLockAge`. */
+const lockAttempts = { replacement: 3, max: 16 }
+const clockLeadMax: Millis = 5 * 60_000
+/** The length of a command line is limited. */
+const idsPerRun = 5000
+const reading = ['--quiet', '--no-lock', '--no-cache']
 const vanished = /no such file or directory/
 
-interface RunOptions {
-  cwd?: string
-  signal?: AbortSignal | undefined
-  /** How long restic may keep retrying. */
-  patience?: Millis
-  /** Whether a line of the error output ends the run. */
-  isFatal?(line: string): boolean
-}
-
 export class ResticProgram implements Restic {
-  readonly #cache: string | undefined
-  readonly #isBackground: boolean
+  readonly #settings: ResticSettings
 
-  /** @param cache speeds up repeated uploads */
-  constructor({ cache, isBackground = false }: { cache?: string; isBackground?: boolean } = {}) {
-    this.#cache = cache
-    this.#isBackground = isBackground
+  constructor(settings: Partial<ResticSettings> = {}) {
+    this.#settings = { ...defaults, ...settings }
   }
 
   async prepare(repository: Repository): Promise<string> {
-    const options = { patience: patiences.request }
-    const output = await this.#run(repository, ['cat', 'config', '--no-lock', '--no-cache'], options).catch((error) =>
-      error.status === statuses.missing
-        ? this.#run(repository, ['init', '--json', '--no-cache'], options)
-        : Promise.reject(error),
-    )
-    return JSON.parse(output).id
+    const create = (): Promise<string> => this.#request(repository, ['init', '--json'])
+    return JSON.parse(await this.#request(repository, ['cat', 'config']).catch(onFailure('missing', create))).id
   }
 
-  async isMissing({ url, environment = {} }: Repository): Promise<boolean> {
-    if (!url.startsWith('rest:http:')) return false
-    const auth = `${environment.RESTIC_REST_USERNAME}:${environment.RESTIC_REST_PASSWORD}`
-    const options = { method: 'HEAD', auth, agent: false, signal: AbortSignal.timeout(patiences.request) }
-    return new Promise<boolean>((resolve, reject) => {
-      const request = http.request(`${url.replace(/^rest:|\/$/g, '')}/config`, options)
-      request.on('response', (response) => resolve(response.resume().statusCode === 404))
-      request.on('error', reject).end()
-    }).catch(() => false)
+  async isMissing(repository: Repository): Promise<boolean> {
+    return (await probeReceiver(repository))?.statusCode === 404
   }
 
-  async upload(
-    repository: Repository,
-    { cwd, paths, excluded, at, host, tags, isLive, signal }: Upload,
-  ): Promise<void> {
+  async upload(repository: Repository, upload: Upload): Promise<void> {
+    const { cwd, paths, excluded, at, host, tags, isLive, signal } = upload
     const args = [
-      ...[
-        'backup',
-        '--quiet',
-        '--no-scan',
-        `--host=${host}`,
-        `--time=${new Date(at).toISOString().slice(0, 19).replace('T', ' ')}`,
-      ],
-      ...(this.#cache ? [`--cache-dir=${this.#cache}`, '--cleanup-cache'] : ['--no-cache']),
+      `--host=${host}`,
+      `--time=${new Date(at).toISOString().slice(0, 19).replace('T', ' ')}`,
       ...tags.map((tag) => `--tag=${tag}`),
       ...excluded.map((pattern) => `--exclude=${pattern}`),
     ]
     // restic would save a snapshot without the unreadable file.
     const isFatal = (line: string): boolean => /^error: /.test(line) && !(isLive && vanished.test(line))
-    await this.#withLock(repository, (wait) =>
-      this.#run(repository, [...args, ...wait, '--', ...paths], { cwd, isFatal, signal }),
-    ).catch((error) => (isLive && error.status === statuses.incomplete ? undefined : Promise.reject(error)))
+    const run = this.#change(repository, ['backup', '--no-scan', ...args, '--', ...paths], { cwd, isFatal, signal })
+    await (isLive ? run.catch(onFailure('incomplete', () => {})) : run)
   }
 
-  list(repository: Repository): Promise<ResticSnapshot[]> {
-    return this.#run(repository, ['snapshots', '--json', '--no-lock', '--no-cache'], {
-      patience: patiences.request,
-    }).then(
-      (output) => JSON.parse(output),
-      (error) => (error.status === statuses.missing ? [] : Promise.reject(error)),
-    )
+  async list(repository: Repository): Promise<ListedSnapshot[]> {
+    return JSON.parse(await this.#request(repository, ['snapshots', '--json']).catch(onFailure('missing', () => '[]')))
   }
 
   read(repository: Repository, id: string, path: string): Promise<string> {
-    const args = ['dump', '--quiet', '--no-lock', '--no-cache', id, `/${path}`]
-    return this.#run(repository, args, { patience: patiences.request })
+    return this.#request(repository, ['dump', id, `/${path}`])
   }
 
   async download(repository: Repository, id: string, directory: string, target: string): Promise<void> {
-    const args = ['restore', '--quiet', '--no-lock', '--no-cache', '--sparse', '--exclude-xattr=security.selinux']
+    const args = ['restore', ...reading, '--sparse', '--exclude-xattr=security.selinux']
     const isFatal = (line: string): boolean => /^ignoring error/.test(line)
     await this.#run(repository, [...args, `--target=${target}`, `${id}:/${directory}`], { isFatal })
   }
 
   async *archive(repository: Repository, id: string): AsyncIterable<Buffer> {
-    const { child, success } = this.#start(repository, ['dump', '--quiet', '--no-lock', '--no-cache', id, '/'], {})
+    const { child, success } = this.#start(repository, ['dump', ...reading, id, '/'], {})
     try {
       yield* child.stdout
       await success
@@ -165,101 +140,98 @@ export class ResticProgram implements Restic {
     }
   }
 
-  /** Only this process prunes the repository, so the check needs no lock, which would block uploads. */
+  /**
+   * Only this process prunes the repository, so the check needs no lock, which would block uploads.
+   * restic creates an empty cache for each check, so no cached file hides damage.
+   */
   async verify(repository: Repository, part?: string): Promise<void> {
     const extent = part ? `--read-data-subset=${part}` : '--read-data'
-    await this.#run(repository, ['check', '--quiet', '--no-lock', '--no-cache', extent])
+    await this.#run(repository, ['check', '--quiet', '--no-lock', ...this.#cacheOptions(repository), extent])
   }
 
+  /** `forget --prune` would prune only after it has deleted a snapshot. */
   async prune(repository: Repository, forgottenIds: readonly string[]): Promise<void> {
-    const run = (args: string[]): Promise<void> =>
-      this.#withLock(repository, (wait) => this.#run(repository, [...args, '--quiet', '--no-cache', ...wait]))
-    try {
-      if (forgottenIds.length > 0) await run(['forget', ...forgottenIds])
-      await run(['prune'])
-    } catch (error) {
-      if ((error as ResticFailure).status !== statuses.missing) throw error
+    const work = async (): Promise<void> => {
+      for (let at = 0; at < forgottenIds.length; at += idsPerRun)
+        await this.#change(repository, ['forget', ...forgottenIds.slice(at, at + idsPerRun)])
+      // restic copies the partly used packs before it deletes any of them.
+      const disk = isLocal(repository) && fs.existsSync(repository.url) && fs.statfsSync(repository.url)
+      const limit = disk ? [`--max-repack-size=${Math.floor((disk.bavail * disk.bsize) / 2)}`] : []
+      const onlyDelete = (): Promise<void> => this.#change(repository, ['prune', '--max-repack-size=0'])
+      await this.#change(repository, ['prune', ...limit]).catch(onFailure('full', onlyDelete))
     }
+    await work().catch(onFailure('missing', () => {}))
   }
 
+  /** `restic unlock` compares the time in a lock with this host's clock, so a host that is ahead would remove a lock that is in use. */
   async unlock(repository: Repository): Promise<void> {
-    await this.#run(repository, ['unlock', '--no-cache'])
+    if (isLocal(repository)) return removeLocks(repository, (id) => this.#isOwnStaleLock(repository, id))
+    const date = (await probeReceiver(repository))?.headers.date
+    if (date === undefined || Date.now() - Date.parse(date) < clockLeadMax) await this.#request(repository, ['unlock'])
   }
 
-  /** A lock counts as stale after 30 minutes. */
-  async #withLock(repository: Repository, run: (options: string[]) => Promise<unknown>): Promise<void> {
-    for (let attempt = 0; ; attempt++) {
-      try {
-        return void (await run(attempt === 0 ? [] : ['--retry-lock=2m']))
-      } catch (error) {
-        if ((error as ResticFailure).status !== statuses.locked || attempt === 16) throw error
-        await this.unlock(repository)
-      }
+  async #isOwnStaleLock(repository: Repository, id: string): Promise<boolean> {
+    // The lock may have been released meanwhile.
+    const lock = JSON.parse(await this.#request(repository, ['cat', 'lock', id]).catch(() => '{}'))
+    if (lock.hostname !== hostname()) return false
+    return (await fs.promises.readFile(`/proc/${lock.pid}/comm`, 'utf8').catch(() => '')) !== 'restic\n'
+  }
+
+  /** Runs a command that needs a lock. */
+  async #change(repository: Repository, args: string[], options: Partial<RunOptions> = {}, attempt = 0): Promise<void> {
+    const wait = `--retry-lock=${attempt === 0 ? 0 : this.#settings.lockWait}ms`
+    const run = this.#run(repository, ['--quiet', wait, ...this.#cacheOptions(repository), ...args], options)
+    const retry = async (): Promise<void> => {
+      await this.unlock(repository)
+      // The time of the file is by this host's clock. If that clock has just jumped, a lock in use has been replaced by now.
+      if (isLocal(repository) && attempt >= lockAttempts.replacement)
+        await removeLocks(repository, (_id, age) => Math.abs(age) > staleLockAge)
+      await this.#change(repository, args, options, attempt + 1)
     }
+    await (attempt < lockAttempts.max ? run.catch(onFailure('locked', retry)) : run)
   }
 
-  async #run(repository: Repository, args: readonly string[], options: RunOptions = {}): Promise<string> {
+  /** The cache of a local repository would only take space, on a disk that may be full. */
+  #cacheOptions(repository: Repository): string[] {
+    const { cache } = this.#settings
+    return cache && !isLocal(repository) ? [`--cache-dir=${cache}`, '--cleanup-cache'] : ['--no-cache']
+  }
+
+  #request(repository: Repository, args: readonly string[]): Promise<string> {
+    return this.#run(repository, [...reading, ...args], { patience: this.#settings.request })
+  }
+
+  async #run(repository: Repository, args: readonly string[], options: Partial<RunOptions> = {}): Promise<string> {
     const { child, success } = this.#start(repository, args, options)
     return (await Promise.all([text(child.stdout), success]))[0]
   }
 
-  #start(
-    repository: Repository,
-    args: readonly string[],
-    { cwd, patience = patiences.transfer, isFatal, signal: abort }: RunOptions,
-  ): { child: ChildProcessWithoutNullStreams; success: Promise<void> } {
-    abort?.throwIfAborted()
-    const { url, password, environment, options = [] } = repository
-    const { PATH, TMPDIR } = process.env
-    const env = { PATH, TMPDIR, TZ: 'UTC', ...environment, RESTIC_REPOSITORY: url, RESTIC_PASSWORD: password }
-    const child = spawn('restic', [...options, ...args], { cwd, env })
-    if (this.#isBackground && child.pid !== undefined) setPriority(child.pid, 10)
-    const lines: string[] = []
-    let cause: string | undefined
-    let timer: NodeJS.Timeout | undefined
-    const giveUp = (line: string): void => {
-      cause ??= line
-      // restic then removes its lock, and saves no snapshot.
-      child.kill('SIGINT')
-      setTimeout(() => child.kill('SIGKILL'), 3000).unref()
-    }
-    const onAbort = (): void => giveUp('aborted')
-    abort?.addEventListener('abort', onAbort)
-    let firstRetryAt: Millis | undefined
-    createInterface({ input: child.stderr }).on('line', (line) => {
-      if (lines.length < lineCountMax && line.trim() !== '') lines.push(line.trim())
-      const failure = /retrying after \S+: (.*)/.exec(line)?.[1]
-      if (isFatal?.(line) || diskFull.test(failure ?? '')) giveUp(failure ?? line)
-      else if (failure !== undefined) {
-        firstRetryAt ??= performance.now()
-        clearTimeout(timer)
-        timer = setTimeout(giveUp, firstRetryAt + patience - performance.now(), failure)
-      } else if (/operation successful after/.test(line)) {
-        clearTimeout(timer)
-        firstRetryAt = undefined
-      }
-    })
-    const success = once(child, 'close').then(([status, signal]) => {
-      clearTimeout(timer)
-      abort?.removeEventListener('abort', onAbort)
-      abort?.throwIfAborted()
-      if (status === 0 && cause === undefined) return
-      const output = cause ?? (lines.join(' ') || `restic ended with ${signal ?? `status ${status}`}`)
-      throw new ResticFailure(explanationOf(repository, status, output), cause === undefined ? status : null)
-    })
-    success.catch(() => {})
-    return { child, success }
+  #start(repository: Repository, args: readonly string[], options: Partial<RunOptions>): ResticRun {
+    const run = startRestic(repository, args, { patience: this.#settings.transfer, ...options })
+    if (this.#settings.isBackground && run.child.pid !== undefined) setPriority(run.child.pid, 10)
+    return run
   }
 }
 
-function explanationOf({ title }: Repository, status: number | null, output: string): string {
-  const detail = shownText(output)
-    .replace(/Fatal: /g, '')
-    .slice(0, 300)
-  if (status === statuses.wrongPassword) return `the backup password does not open the repository on ${title}`
-  if (/^ignoring error/.test(output) && diskFull.test(output))
-    return 'the disk for the restored data is full. Free some space'
-  if (diskFull.test(output)) return `the disk of ${title} is full. Free some space there`
-  if (rejected.test(output)) return `${title} rejects the credentials: ${detail}`
-  return `restic failed with the repository on ${title}: ${detail}`
+/** Asks rest-server for the repository's configuration file. Undefined for other kinds of repository, and without a response. */
+async function probeReceiver({ url, environment = {} }: Repository): Promise<http.IncomingMessage | undefined> {
+  if (!url.startsWith('rest:http:')) return undefined
+  const auth = `${environment.RESTIC_REST_USERNAME}:${environment.RESTIC_REST_PASSWORD}`
+  const options = { method: 'HEAD', auth, agent: false, signal: AbortSignal.timeout(probeTimeout) }
+  return new Promise<http.IncomingMessage>((resolve, reject) => {
+    const request = http.request(`${url.replace(/^rest:|\/$/g, '')}/config`, options, (reply) =>
+      resolve(reply.resume()),
+    )
+    request.on('error', reject).end()
+  }).catch(() => undefined)
+}
+
+async function removeLocks(
+  { url }: Repository,
+  isStale: (id: string, age: Millis) => boolean | Promise<boolean>,
+): Promise<void> {
+  for (const id of fs.existsSync(`${url}/locks`) ? fs.readdirSync(`${url}/locks`) : []) {
+    const file = fs.statSync(`${url}/locks/${id}`, { throwIfNoEntry: false })
+    if (file && (await isStale(id, Date.now() - file.mtimeMs))) fs.rmSync(`${url}/locks/${id}`, { force: true })
+  }
 }

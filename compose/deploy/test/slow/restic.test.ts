@@ -56,7 +56,11 @@ describe('restic', function () {
 
   it('creates a repository, and sees a write that keeps the size and the time of a file', async () => {
     assert.deepEqual(await restic.list(remote()), [])
-    await restic.prepare(remote())
+    await restic.prune(local(), [])
+    assert.deepEqual([await restic.isMissing(remote()), await restic.isMissing(remote('shop.db', 'x'))], [true, false])
+    const id = await restic.prepare(remote())
+    assert.match(id, /^[0-9a-f]{64}$/)
+    assert.deepEqual([await restic.prepare(remote()), await restic.isMissing(remote())], [id, false])
     const file = `${folder}/staging/data/_data/rows`
     for (const [content, age] of [['one', 2 * hour] as const, ['two', hour] as const]) {
       fs.writeFileSync(file, content)
@@ -64,6 +68,8 @@ describe('restic', function () {
       await upload({ at: Date.now() - age })
     }
     assert.deepEqual(await newest(), { rows: 'two' })
+    for (const { time, summary } of await restic.list(remote()))
+      assert.ok(Date.parse(summary!.backup_end) - Date.parse(time) >= hour)
   })
 
   it('lets a sender neither delete its backups nor reach another repository', async () => {
@@ -99,7 +105,7 @@ describe('restic', function () {
     await restic.verify(local())
     await restic.prune(local(), [])
     assert.deepEqual(await times(), before)
-    await restic.prune(local(), [(await restic.list(local()))[1]!.id])
+    await restic.prune(local(), [(await restic.list(local()))[1]!.id, 'f'.repeat(64)])
     assert.deepEqual([before.length, await times()], [6, before.filter((at) => at !== noon)])
   })
 

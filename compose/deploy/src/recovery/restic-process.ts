@@ -1,0 +1,136 @@
+/** One run of restic, and the cause of its failure. restic would retry most failures for 15 minutes, so this file limits the retries and the waiting. */
+import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { createInterface } from 'node:readline'
+import type { Millis } from 'registry/model'
+import { shownText } from 'registry/secrets'
+import { type SilenceLimit, watchSilence } from './silence.ts'
+
+export interface Repository {
+  /** The name of a host, or a URL. */
+  title: string
+  url: string
+  password: string
+  environment?: Record<string, string>
+  options?: string[]
+}
+
+export interface Patience {
+  /** A request that fails again this long after its first failure ends the run. */
+  retries: Millis
+  silence: SilenceLimit
+}
+
+export interface RunOptions {
+  patience: Patience
+  cwd?: string
+  signal?: AbortSignal | undefined
+  /** Whether a line of the error output ends the run. */
+  isFatal?(line: string): boolean
+}
+
+export interface ResticRun {
+  child: ChildProcessWithoutNullStreams
+  success: Promise<void>
+}
+
+type FailureKind = 'incomplete' | 'missing' | 'locked' | 'wrongPassword' | 'full' | 'other'
+
+const kindsByStatus: Record<number, FailureKind> = { 3: 'incomplete', 10: 'missing', 11: 'locked', 12: 'wrongPassword' }
+const lineCountMax = 20
+const diskFull = /no space left|quota exceeded|\(507\)|insufficient storage/i
+const rejected =
+  /\(40[13]\)|40[13] (unauthorized|forbidden)|access denied|access key|signature we calculated|permission denied \(/i
+
+export function startRestic(repository: Repository, args: readonly string[], options: RunOptions): ResticRun {
+  const { title, url, password, environment } = repository
+  const { cwd, patience, isFatal, signal } = options
+  signal?.throwIfAborted()
+  const { PATH, TMPDIR } = process.env
+  const env = { PATH, TMPDIR, TZ: 'UTC', ...environment, RESTIC_REPOSITORY: url, RESTIC_PASSWORD: password }
+  // restic repeats a single stuck request before the whole transfer counts as silent.
+  const child = spawn('restic', ['--stuck-request-timeout=2m', ...(repository.options ?? []), ...args], { cwd, env })
+  let cause: unknown
+  const giveUp = (reason: unknown): void => {
+    if (cause !== undefined) return
+    cause = reason
+    // restic then removes its lock, and saves no snapshot.
+    child.kill('SIGINT')
+    setTimeout(() => child.kill('SIGKILL'), 3000).unref()
+  }
+  const onAbort = (): void => giveUp(signal?.reason)
+  signal?.addEventListener('abort', onAbort)
+  const onSilence = (): void => {
+    // restic may be waiting for the reader of its output.
+    if (child.stdout.readableLength > 0) return
+    const seconds = patience.silence.duration / 1000
+    giveUp(new Error(`${title} has not responded for ${seconds} seconds. Check that server and the network`))
+  }
+  const endWatch = child.pid && !isLocal(repository) ? watchSilence(child.pid, patience.silence, onSilence) : undefined
+  const lines: string[] = []
+  /** By request, such as `Save(<data/1f3a>)`. */
+  const firstFailures = new Map<string, Millis>()
+  createInterface({ input: child.stderr }).on('line', (line) => {
+    const [, request = '', failure] = /^(.*) returned error, retrying after \S+: (.*)/.exec(line) ?? []
+    const recovered = /^(.*) operation successful after/.exec(line)?.[1]
+    if (failure !== undefined) {
+      const since = firstFailures.get(request) ?? performance.now()
+      firstFailures.set(request, since)
+      if (diskFull.test(failure) || performance.now() - since >= patience.retries) giveUp(failureOf(title, failure))
+    } else if (recovered !== undefined) firstFailures.delete(recovered)
+    else if (isFatal?.(line)) giveUp(failureOf(title, line))
+    else if (lines.length < lineCountMax && line.trim() !== '') lines.push(plainTextOf(line))
+  })
+  const success = once(child, 'close').then(([status, ending]) => {
+    endWatch?.()
+    signal?.removeEventListener('abort', onAbort)
+    if (cause !== undefined) throw cause
+    if (status !== 0)
+      throw failureOf(title, lines.join(' ') || `restic ended with ${ending ?? `status ${status}`}`, status)
+  })
+  success.catch(() => {})
+  return { child, success }
+}
+
+export const isLocal = ({ url }: Repository): boolean => url.startsWith('/')
+
+/** A handler for `catch`, which passes on all other failures. */
+export const onFailure =
+  <T>(kind: FailureKind, handle: () => T) =>
+  (error: unknown): T => {
+    if (error instanceof ResticFailure && error.kind === kind) return handle()
+    throw error
+  }
+
+class ResticFailure extends Error {
+  readonly kind: FailureKind
+
+  constructor(message: string, kind: FailureKind) {
+    super(message)
+    this.kind = kind
+  }
+}
+
+/** With `--json`, restic also prints its last error as JSON. */
+function plainTextOf(line: string): string {
+  try {
+    return JSON.parse(line).message.replace(/\s+/g, ' ')
+  } catch {
+    return line.trim()
+  }
+}
+
+function failureOf(title: string, output: string, status = 1): ResticFailure {
+  const kind = kindsByStatus[status] ?? (diskFull.test(output) ? 'full' : 'other')
+  return new ResticFailure(explanationOf(title, kind, output), kind)
+}
+
+function explanationOf(title: string, kind: FailureKind, output: string): string {
+  const detail = shownText(output).replaceAll('Fatal: ', '').slice(0, 300)
+  if (kind === 'wrongPassword') return `the backup password does not open the repository on ${title}`
+  if (kind === 'full' && /^ignoring error/.test(output))
+    return 'the disk for the restored data is full. Free some space'
+  if (kind === 'full') return `the disk of ${title} is full. Free some space there`
+  if (rejected.test(output)) return `${title} rejects the credentials: ${detail}`
+  return `restic failed with the repository on ${title}: ${detail}`
+}
