@@ -60,6 +60,8 @@ export class ResticDouble implements Restic {
     const id = randomBytes(8).toString('hex')
     for (const each of paths) copy(join(cwd, each), `${path}/data/${id}/${each}`)
     fs.writeFileSync(`${path}/snapshots/${id}`, JSON.stringify({ id, time: new Date(at), tags }))
+    // The time of the arrival, on the test's clock.
+    fs.utimesSync(`${path}/snapshots/${id}`, new Date(at), new Date(at))
   }
 
   async list(repository: Repository): Promise<ResticSnapshot[]> {

@@ -17,6 +17,8 @@ export interface FailoverPolicy {
   isExplicit: boolean
 }
 
+/** A time service may set the clock back by a little. */
+const clockStepMax: Millis = 5000
 const lossRange = [60_000, 366 * 86_400_000] as const
 
 export const isExclusive = (labels: Labels | null = {}): boolean =>
@@ -60,8 +62,11 @@ export function backupObstacle(
   lossMax: Millis,
   newest: Pick<Snapshot, 'epoch' | 'at'> | undefined,
   owner: { epoch: number; writesEnd: Millis },
+  now: Millis,
 ): string {
   if (newest?.epoch !== owner.epoch) return `${host} has not received a backup yet`
+  if (newest.at > now + clockStepMax)
+    return `The clock of ${host} was set back, so the age of its newest backup is unknown`
   return owner.writesEnd - newest.at > lossMax
     ? `The newest backup on ${host} is older than the ${intervalText(lossMax)} that ${lossLabel} allows`
     : ''

@@ -208,17 +208,16 @@ export class FailoverUnit {
     if (remaining <= 0 && !machine.saved.isActive) this.#state.writesEnd ??= now() + remaining
     const stall =
       this.#steps.durationOf('prepare') > preparationTimeout ? `${host} is waiting for a disk or for Docker` : ''
+    const owner = {
+      epoch: (data?.job.epoch ?? 0) + this.#state.swaps,
+      writesEnd: this.#state.writesEnd ?? now() + remaining,
+    }
     const asStandby = (): string =>
       stall ||
       failed('save the role', 'write to its disk') ||
       failed('prepare', 'prepare the service') ||
       (this.#hasPlaceholder ? '' : `${host} is still preparing`) ||
-      (data === undefined
-        ? ''
-        : backupObstacle(host, data.lossMax, this.#newestBackup, {
-            epoch: data.job.epoch + this.#state.swaps,
-            writesEnd: this.#state.writesEnd ?? now() + remaining,
-          }))
+      (data ? backupObstacle(host, data.lossMax, this.#newestBackup, owner, now()) : '')
     return {
       container: this.#container,
       fencedAt: this.#fence.latest,
@@ -335,6 +334,8 @@ export class FailoverUnit {
       if (this.machine.current?.isSuspended) return
       await startPlaceholder(this.#context, this.plan, container.request)
     }
+    // If the next call fails, the placeholder must still be dismissed later.
+    this.#hasPlaceholder ||= undefined
     if (data) this.#newestBackup = await callWorker('newestBackup', data.job)
     this.#hasPlaceholder = true
     this.#steps.failures.delete('start')
