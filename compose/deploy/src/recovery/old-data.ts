@@ -1,14 +1,17 @@
 /** Takes data out of use without deleting it, under the same names as a move. */
+
 import { posix } from 'node:path'
 import { setAside } from '../helper/moves/renames.ts'
 import { placeOf } from '../helper/moves/survey.ts'
 import { mountListOf } from '../model/backups/mount-list.ts'
 import { quoted, sharedWithHost } from '../model/data-places.ts'
+import type { ContainerSummary } from '../model/docker-shapes.ts'
 import { composeIdentity } from '../model/labels.ts'
 import { changeId, oldCopyPath } from '../model/moves/move-paths.ts'
 import type { MovedItem } from '../model/moves/move-record.ts'
 import type { RecoveryContext } from './context.ts'
 import { type DataItem, dataItemsOf, usersOf } from './data-items.ts'
+import { withHostLock } from './host-lock.ts'
 
 /** The parts of a move's item that the renames read. */
 export function movedItemOf({ title, place, volume }: DataItem, staging = ''): MovedItem {
@@ -49,7 +52,7 @@ export async function prepareSettingAside(
 }
 
 /**
- * Removes containers that a restore has replaced, ends their backups, and sets their data aside. Can be repeated after an interruption.
+ * Removes containers that a restore has replaced, ends their backups, and sets their data aside. Also finishes an interrupted call, even without `ids`.
  * @param ids at least twelve digits of each. Only the project's containers count
  * @returns the commands that remove the old data
  */
@@ -58,16 +61,34 @@ export async function retireContainers(
   project: string,
   ids: readonly string[],
 ): Promise<string[]> {
+  const { engine, files } = context
+  const isReplaced = ({ Id, Labels }: ContainerSummary): boolean =>
+    composeIdentity(Labels)?.project === project &&
+    [...ids, ...files.retiring(project)].some((id) => id.slice(0, 12) === Id.slice(0, 12))
+  const hasWork =
+    files.retiring(project).length > 0 || (ids.length > 0 && (await engine.containers.list({})).some(isReplaced))
+  // The plugin's helper and the worker may both have learned of the replacement.
+  return hasWork ? withHostLock(files, () => retire(context, project, isReplaced), `retirement-${project}.lock`) : []
+}
+
+async function retire(
+  context: RecoveryContext,
+  project: string,
+  isReplaced: (container: ContainerSummary) => boolean,
+): Promise<string[]> {
   const { engine, files, root, log } = context
   const all = await engine.containers.list({})
-  const old = all.filter(
-    ({ Id, Labels }) =>
-      composeIdentity(Labels)?.project === project && ids.some((id) => id.slice(0, 12) === Id.slice(0, 12)),
-  )
-  if (old.length === 0) return []
+  const old = all.filter(isReplaced)
+  if (old.length === 0) {
+    files.setRetiring(project, [])
+    return []
+  }
   await Promise.all(old.map(({ Id }) => engine.containers.stopAndHold(Id)))
-  // Until the plan has changed, no backup may upload the emptied data.
-  files.setSwapping(project, true)
+  // Until the containers are gone, no backup may upload the emptied data.
+  files.setRetiring(
+    project,
+    old.map(({ Id }) => Id),
+  )
   const { items } = await dataItemsOf(context, old.map(mountListOf))
   const others = all.filter((each) => !old.includes(each))
   const unshared: DataItem[] = []
@@ -80,10 +101,10 @@ export async function retireContainers(
     step?.setAside()
     if (step) removals.push(step.removal)
   }
-  for (const { Id } of old) await engine.containers.remove(Id, { force: true })
   const [plan, services] = [files.plan(project), old.map(({ Labels }) => composeIdentity(Labels)?.service)]
   if (plan) files.savePlan(project, { ...plan, jobs: plan.jobs.filter(({ service }) => !services.includes(service)) })
-  files.setSwapping(project, false)
+  for (const { Id } of old) await engine.containers.remove(Id, { force: true })
+  files.setRetiring(project, [])
   for (const { volume, place } of unshared)
     if (volume && placeOf(root, place.path).isEmpty) await engine.volumes.remove(volume).catch(() => {})
   const names = old.map(({ Names }) => Names[0]?.slice(1)).join(', ')

@@ -16,6 +16,7 @@ import {
 import type { NetworkRequest } from '../model/docker-shapes.ts'
 import { union } from '../model/observed-record.ts'
 import { storedFormat, storedJson } from '../model/stored-json.ts'
+import { planWrite } from './failover/atomic-write.ts'
 
 const text = z.string()
 /** These names become paths. */
@@ -119,24 +120,37 @@ export class RecoveryFiles {
     else fs.rmSync(`${this.directory}/swapping/${project}`, { force: true })
   }
 
+  /** The IDs of the containers whose data is being set aside. */
+  retiring(project: string): string[] {
+    try {
+      return fs.readFileSync(`${this.directory}/swapping/${project}`, 'utf8').match(/\S+/g) ?? []
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error
+      return []
+    }
+  }
+
+  /** `isSwapping` is true while there are such containers. The flag of an unfinished restore stays. */
+  setRetiring(project: string, ids: readonly string[]): void {
+    if (this.isSwapping(project) && this.retiring(project).length === 0) return
+    if (ids.length > 0) this.writeText(`swapping/${project}`, ids.join('\n'))
+    else this.setSwapping(project, false)
+  }
+
   write(path: string, value: object): void {
     this.writeText(path, JSON.stringify({ ...value, format: storedFormat }))
   }
 
   /** @param publish gives the complete file its name @returns the path in this container */
   writeText(path: string, content: string, publish: (from: string, to: string) => void = fs.renameSync): string {
-    const file = `${this.directory}/${path}`
-    // Several processes write here.
-    const temporary = `${file}.${randomBytes(4).toString('hex')}`
-    this.folder(dirname(path))
+    const disk = { mkdir: fs.mkdirSync, writeFile: fs.writeFileSync, rename: publish, flush: flushPaths }
+    const { temporary, steps } = planWrite(disk, this.directory, path, content)
     try {
-      fs.writeFileSync(temporary, content, { mode: 0o600, flush: true })
-      publish(temporary, file)
+      for (const step of steps) step()
     } finally {
       fs.rmSync(temporary, { force: true })
     }
-    flushPaths(dirname(file), this.directory, dirname(this.directory))
-    return file
+    return `${this.directory}/${path}`
   }
 
   /** The names of the JSON files in a directory, without their suffix. */

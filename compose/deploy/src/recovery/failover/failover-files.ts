@@ -1,12 +1,12 @@
 /** The plans, roles and permits of the failover on one host. Every call is asynchronous, so that a stalled disk holds up no heartbeat. */
-import { randomBytes } from 'node:crypto'
+
 import fs from 'node:fs/promises'
-import { dirname } from 'node:path'
 import * as z from 'zod/mini'
 import { jsonFileIn, recoveryDirectory } from '../../model/backups/recovery-plan.ts'
 import { type FailoverPlan, permitPathOf } from '../../model/failover/failover-plan.ts'
 import { union } from '../../model/observed-record.ts'
 import { storedFormat, storedJson } from '../../model/stored-json.ts'
+import { writeAtomically } from './atomic-write.ts'
 import type { UnitState } from './role-file.ts'
 
 const text = z.string()
@@ -64,21 +64,8 @@ export class FailoverFiles {
   }
 
   async #writeOrRemove(path: string, value: object | undefined): Promise<void> {
-    const file = `${this.#directory}/${path}`
-    if (value === undefined) return fs.rm(file, { force: true })
-    const content = JSON.stringify({ ...value, format: storedFormat })
-    const temporary = `${file}.${randomBytes(4).toString('hex')}`
-    await fs.mkdir(dirname(file), { recursive: true, mode: 0o700 })
-    try {
-      await fs.writeFile(temporary, content, { mode: 0o600, flush: true })
-      await fs.rename(temporary, file)
-    } finally {
-      await fs.rm(temporary, { force: true })
-    }
-    for (const directory of [dirname(file), this.#directory, dirname(this.#directory)]) {
-      const handle = await fs.open(directory)
-      await handle.sync().finally(() => handle.close())
-    }
+    if (value === undefined) return fs.rm(`${this.#directory}/${path}`, { force: true })
+    await writeAtomically(this.#directory, path, JSON.stringify({ ...value, format: storedFormat }))
   }
 }
 
