@@ -12,6 +12,7 @@ import { listOf } from '../model/placement/wording.ts'
 import { requestedMounts, requestedVolume } from '../model/requested-project.ts'
 import { notesLabelOf } from '../model/service-notes.ts'
 import type { Deployment } from '../operations/projects/deployment.ts'
+import type { MountedPath } from '../operations/projects/host-path-warnings.ts'
 import type { ProjectModel } from '../operations/projects/project-planner.ts'
 import type { ProxyContext } from './call.ts'
 
@@ -62,19 +63,20 @@ export async function provideMounts(
     host.name,
   )
   const adoptedDirectory = deployment.state.record.adoptedDirectories[host.name]
-  const hostPaths: string[] = []
+  const hostPaths: MountedPath[] = []
   for (const { type, source, target, read_only, redirect } of requestedMounts(request)) {
     if (type !== 'bind') continue
     const file = files.find(({ path }) => path === (posix.relative(directory, source) || '.'))
     const path = file ? pathOnHost({ project: project.name, adoptedDirectory }, file) : source
     if (file !== undefined) redirect(path)
     else if (isNeverData(source)) continue
-    else if (read_only) hostPaths.push(source)
+    else hostPaths.push({ name: source, isWritable: !read_only })
     const isDeclared = declared?.project.services[service]?.volumes?.some((each) => each.source === source)
     if (identity?.isOneOff && !read_only && !isDeclared)
       deployment.warn(`what ${service} writes to ${target} stays in ${path} on ${host.name}.`)
   }
-  await warnOfMissingPaths(context, deployment, host, service, hostPaths)
+  for (const warning of await deployment.files.pathWarnings.of(host, { project, directory }, service, hostPaths))
+    deployment.warn(warning)
   if (project.name === '') return
   Object.assign(request.Labels, notesLabelOf(project, service))
   request.Labels[mountsLabel] = JSON.stringify(files)
@@ -99,33 +101,6 @@ export async function refreshMounts(
     deployment.warn(
       `${service} uses the files from ${deployment.state.record.services[service]?.directory}. To deploy the files of this directory, run "up".`,
     )
-}
-
-/** Docker replaces a missing path with an empty directory. */
-async function warnOfMissingPaths(
-  { files, hosts }: ProxyContext,
-  deployment: Deployment,
-  host: Host,
-  service: string,
-  paths: string[],
-): Promise<void> {
-  if (paths.length === 0) return
-  // A host needs no helper image to mount its own paths.
-  const present = (each: Host): Promise<string[]> =>
-    files.examine(each, paths).then(
-      (facts) => paths.filter((_, at) => facts[at]?.hasData),
-      () => (each === host ? paths : []),
-    )
-  const here = await present(host)
-  const others = here.length === paths.length ? [] : (await hosts.reachable()).filter((each) => each !== host)
-  const elsewhere = await Promise.all(others.map(present))
-  for (const path of paths.filter((each) => !here.includes(each))) {
-    const names = listOf(others.flatMap(({ name }, at) => (elsewhere[at]?.includes(path) ? name : [])))
-    if (names)
-      deployment.warn(
-        `${service} mounts ${path}, which is on ${names}, but missing or empty on ${host.name}. Copy the path to ${host.name}, or set the label rollcall.host.`,
-      )
-  }
 }
 
 /** A path such as `../data` or `${DATA}` can differ between two users of the same file. */

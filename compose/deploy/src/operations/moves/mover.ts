@@ -1,4 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises'
+import { containerRootOf } from '../../engine/container-root.ts'
 import type { Host } from '../../engine/hosts.ts'
 import type { HostDisk } from '../../helper/host-disk.ts'
 import { quoted } from '../../model/data-places.ts'
@@ -17,7 +18,6 @@ import { type MoveActions, type Outcome, resumeMove, type Step } from '../../mod
 import { isAnonymousVolume, union } from '../../model/observed-record.ts'
 import { dropHost } from '../../model/recorded-data.ts'
 import { CopyProgress } from '../../resources/copy-progress.ts'
-import { containerRootOf } from '../../resources/files/project-files.ts'
 import type { Resources } from '../../resources/resources.ts'
 import { requestFor } from '../../resources/volumes/volumes.ts'
 import { markedHosts } from '../../store/host-records.ts'

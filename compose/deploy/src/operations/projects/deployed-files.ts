@@ -14,7 +14,9 @@ import { checkoutIdOf, hasLocalData, localStats } from '../../resources/files/ch
 import { describeReport } from '../../resources/files/report.ts'
 import type { Resources } from '../../resources/resources.ts'
 import type { StoredRevision } from '../../resources/revisions/revision-files.ts'
+import { type DeployedCopy, findDeployedCopy } from './deployed-copies.ts'
 import type { Deployment } from './deployment.ts'
+import { HostPathWarnings } from './host-path-warnings.ts'
 import type { ProjectModel } from './project-planner.ts'
 import { containersOf } from './project-state.ts'
 
@@ -26,6 +28,7 @@ const formerCheckoutsMax = 9
 const mountKey = ({ path, isData }: ProjectMount): string => `${isData} ${path}`
 
 export class DeployedFiles {
+  readonly pathWarnings: HostPathWarnings
   readonly #resources: Resources
   readonly #deployment: Deployment
   readonly #queues = new SerialQueues()
@@ -35,6 +38,7 @@ export class DeployedFiles {
   constructor(resources: Resources, deployment: Deployment) {
     this.#resources = resources
     this.#deployment = deployment
+    this.pathWarnings = new HostPathWarnings(resources)
     for (const host of resources.hosts.all)
       this.#known.set(host, new Map(this.mountsInUse(host).map((mount) => [mountKey(mount), mount])))
   }
@@ -145,18 +149,35 @@ export class DeployedFiles {
     })
   }
 
-  /** Restores these mounts on the host from a revision. */
+  /** Changes nothing. @throws Refusal if neither the revision nor a reachable host has the files of a mount */
+  async requireRestorable(host: Host, { revision }: Pick<StoredRevision, 'revision'>): Promise<void> {
+    await this.#copiesFor(host, revision.service, revision.mounts)
+  }
+
+  /** Restores these mounts on the host from a revision. A mount without files gets the deployed files. @throws Refusal as `requireRestorable` */
   restore(host: Host, { revision, host: source }: StoredRevision, mounts: readonly KeptMount[]): Promise<void> {
     return this.#queues.run(host, async () => {
       if (mounts.length === 0) return
       const { state, revisions } = this.#deployment
       const { service, project, containers } = revision
       const { directory } = identityOfSpecification(containers[0] as ContainerSpecification)
+      const copies = await this.#copiesFor(host, service, mounts)
       state.record.fileHosts = union(state.record.fileHosts, [host.name])
       await this.#deployment.save()
       await this.#deployment.confirmLock()
       const checkout = state.record.services[service]?.checkout ?? ''
       const mountsInUse = this.mountsInUse(host, (other) => other !== service)
+      for (const [from, own] of Map.groupBy(copies, (copy) => copy.host))
+        await this.#resources.files.copyMounts(
+          from,
+          host,
+          project,
+          own.map(({ mount, source }) => ({ ...mount, source })),
+          {
+            disk: revisions.files.diskOf(from),
+            mirror: { checkout, mountsInUse },
+          },
+        )
       await this.#resources.files.restore(host, { project, directory, mounts, mountsInUse, checkout }, (hash, size) =>
         revisions.files.contents(source, [[hash, size]]),
       )
@@ -170,10 +191,7 @@ export class DeployedFiles {
   async removeUnused(host: Host): Promise<void> {
     const { record, name } = this.#deployment.state
     if (record.move || record.restore || !record.fileHosts.includes(host.name)) return
-    const standby = Object.values(record.failovers ?? {}).flatMap(({ hosts, mounts }) =>
-      host.name in hosts ? mounts : [],
-    )
-    const mounts = [...this.mountsInUse(host), ...standby]
+    const mounts = [...this.mountsInUse(host), ...this.#standbyMounts(host)]
     const unused = [...(this.#known.get(host)?.values() ?? [])].filter(
       ({ path }) => !mounts.some((mount) => mount.path === path),
     )
@@ -197,5 +215,29 @@ export class DeployedFiles {
         ? mountsInLabels(each.container.Labels)
         : [],
     )
+  }
+
+  #standbyMounts({ name }: Host): ProjectMount[] {
+    return Object.values(this.#deployment.state.record.failovers ?? {}).flatMap(({ hosts, mounts }) =>
+      name in hosts ? mounts : [],
+    )
+  }
+
+  /** What the target needs besides the files of the revision. */
+  async #copiesFor(
+    target: Host,
+    service: string,
+    mounts: readonly KeptMount[],
+  ): Promise<(DeployedCopy & { mount: ProjectMount })[]> {
+    const mountsOn = (host: Host): ProjectMount[] => [
+      ...(this.#known.get(host)?.values() ?? []),
+      ...this.#standbyMounts(host),
+    ]
+    const copies = []
+    for (const mount of mounts.filter(({ files }) => files === undefined)) {
+      const copy = await findDeployedCopy(this.#resources, this.#deployment.state, { target, service, mount }, mountsOn)
+      if (copy) copies.push({ ...copy, mount })
+    }
+    return copies
   }
 }

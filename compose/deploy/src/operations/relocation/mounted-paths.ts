@@ -36,12 +36,11 @@ export function mountsOn(
 
 /** Docker would replace a missing path with an empty directory. */
 export async function requireHostPaths(
-  { files }: Resources,
+  resources: Resources,
   deployment: Deployment,
   host: Host,
   specifications: readonly ContainerSpecification[],
 ): Promise<void> {
-  const { state, adoptions } = deployment
   const mounts = specifications.flatMap((each) => mountsOn(deployment, host, each, true).mounts)
   const written = mounts.flatMap(({ RW, Source }) => (RW && Source ? Source : []))
   const paths = union(
@@ -49,12 +48,40 @@ export async function requireHostPaths(
       RW || written.some((each) => `${Source}/`.startsWith(`${each}/`)) ? [] : Source,
     ),
   )
-  const facts = await files.examine(host, paths)
-  const missing = paths.filter((_path, at) => !facts[at]?.exists)
-  if (missing.length > 0)
-    throw new Refusal(
-      `project ${state.name} mounts ${listOf(missing)} from its host, which ${host.name} lacks. Copy the files to ${host.name}, or choose another host with --host.`,
-    )
+  await requirePaths(resources, deployment, host, paths)
   const data = specifications.flatMap(({ projectMounts }) => projectMounts).filter(({ isData }) => isData)
-  if (data.length > 0) await adoptions.verify(host, undefined, data)
+  if (data.length > 0) await deployment.adoptions.verify(host, undefined, data)
+}
+
+/** @throws Refusal if `lackedPaths` finds a path */
+export async function requirePaths(...args: Parameters<typeof lackedPaths>): Promise<void> {
+  const [, { state }, host] = args
+  const lacked = await lackedPaths(...args)
+  if (lacked.length > 0)
+    throw new Refusal(
+      `project ${state.name} mounts ${listOf(lacked)} from its host, which ${host.name} lacks. Copy the files to ${host.name}, and run the command again.`,
+    )
+}
+
+/**
+ * The paths that are missing on the host, or that are empty although they have content on a reachable host where the project mounts them.
+ * @param origin the only host to compare with. A path that has no content there may be missing
+ */
+export async function lackedPaths(
+  { files, hosts }: Resources,
+  { state }: Deployment,
+  host: Host,
+  paths: readonly string[],
+  origin?: Host,
+): Promise<string[]> {
+  const facts = await files.examine(host, paths)
+  const lacked = origin ? [] : paths.filter((_path, at) => !facts[at]?.exists)
+  const empty = paths.filter((path, at) => !facts[at]?.hasData && !lacked.includes(path))
+  for (const other of origin ? [origin] : hosts.all.filter((each) => each !== host && !hosts.failureOf(each))) {
+    const mounts = state.containers.flatMap((each) => (each.host === other.name && each.container.Mounts) || [])
+    const used = empty.filter((path) => origin || mounts.some(({ Source }) => Source === posix.resolve(path)))
+    const present = await files.examine(other, used)
+    lacked.push(...used.filter((_path, at) => present[at]?.hasData))
+  }
+  return union(lacked)
 }

@@ -2,6 +2,7 @@
 
 import { posix } from 'node:path'
 import { Refusal } from '../../model/errors.ts'
+import { mountsLabel } from '../../model/labels.ts'
 import { isAnonymousVolume, union } from '../../model/observed-record.ts'
 import type { ComposeProject, ComposeService } from '../../model/placement/compose-project.ts'
 import { placeProject } from '../../model/placement/placement.ts'
@@ -22,6 +23,7 @@ import type { Deployment } from '../projects/deployment.ts'
 import type { ProjectModel } from '../projects/project-planner.ts'
 import { modelOfRequests } from '../relocation/container-model.ts'
 import { injectedContentOf } from '../relocation/injected-files.ts'
+import { lackedPaths } from '../relocation/mounted-paths.ts'
 import type { Original } from '../relocation/original.ts'
 import { inspectProject } from '../relocation/original.ts'
 import { specificationOf } from '../relocation/specification.ts'
@@ -240,12 +242,16 @@ async function placeMissing(
 
 /** Docker would replace a missing volume or path with an empty one. */
 async function checkMounts(
-  { files, networks }: Resources,
+  resources: Resources,
   deployment: Deployment,
   plan: RollbackPlan,
   { project, directory }: ProjectModel,
 ): Promise<void> {
   const located = await deployment.planner.locate(dataOf(project, directory), directory)
+  for (const { stored, containers } of plan.services)
+    for (const { action, specification, current } of containers)
+      if (stored && specification && action !== 'recreate' && current?.summary.Labels[mountsLabel])
+        await deployment.files.requireRestorable(current.host, stored)
   for (const rollback of plan.services)
     for (const step of rollback.containers.filter(({ action }) => action.endsWith('create'))) {
       const { request, projectMounts } = step.specification as ContainerSpecification
@@ -269,13 +275,16 @@ async function checkMounts(
         )
           lacks.push(`its anonymous volume at ${target}`)
       }
-      const facts = await files.examine(host, paths)
-      lacks.push(...paths.filter((_path, at) => !facts[at]?.exists))
+      lacks.push(...(await lackedPaths(resources, deployment, host, paths)))
       for (const network of Object.keys(request.NetworkingConfig?.EndpointsConfig ?? {}))
-        await networks
+        await resources.networks
           .inspect(network)
           .catch((error) => (error.status === 404 ? lacks.push(`the network ${network}`) : Promise.reject(error)))
-      if (lacks.length > 0)
+      const refusal = await deployment.files
+        .requireRestorable(host, rollback.stored as StoredRevision)
+        .catch((error) => (error instanceof Refusal ? error : Promise.reject(error)))
+      if (refusal) omit(plan, rollback, step, refusal.message)
+      else if (lacks.length > 0)
         omit(
           plan,
           rollback,

@@ -18,6 +18,7 @@ import type { LocalMount } from '../../helper/local-files.ts'
 import { ownerOnHost, withParents } from '../../helper/local-files.ts'
 import type { LocalEntry } from '../../helper/protocol.ts'
 import { type HostPath, identityOf, type Request, type TreeName, toBytes } from '../../helper/protocol.ts'
+import { Refusal } from '../../model/errors.ts'
 import type { ProjectPlace } from '../../model/host-paths.ts'
 import { directoryOf, pathOnHost, projectsDirectory, splitParents } from '../../model/host-paths.ts'
 import type { ManifestEntry } from '../../model/moves/move-record.ts'
@@ -46,6 +47,13 @@ export interface PathFacts {
   hasData: boolean
   /** Whether the path is the very same file or directory as on the user's machine, because the plugin runs on this host. */
   isLocal: boolean
+}
+
+interface MountCopyOptions {
+  /** A helper of the source host, which stays open. */
+  disk?: HostDisk
+  /** Also removes the files that the source lacks, as `restore` does. */
+  mirror?: { checkout: string; mountsInUse: readonly ProjectMount[] }
 }
 
 const longTransfer = { files: 1000, bytes: 20e6 }
@@ -193,8 +201,14 @@ export class ProjectFiles {
     to: Host,
     project: string,
     mounts: (ProjectMount & { source: string })[],
+    { disk: openDisk, mirror }: MountCopyOptions = {},
   ): Promise<void> {
-    const disk = HostDisk.of(from, `rollcall-read-${project}`)
+    const place = { project, adoptedDirectory: undefined }
+    const scope = mirror && {
+      checkout: { id: mirror.checkout, removesFiles: true },
+      otherMounts: mirror.mountsInUse.map((mount) => manifestEntryOf(place, mount).path),
+    }
+    const disk = openDisk ?? HostDisk.of(from, `rollcall-read-${project}`)
     const origin: Origin = {
       listFiles: async (listed, owner) => new Map(await disk.call('list', listed, owner)),
       contentOf: (source, size) => disk.stream('read', source, size),
@@ -204,16 +218,27 @@ export class ProjectFiles {
         'places',
         mounts.map(({ source }) => source),
       )
+      const missing = places.find(({ type }) => type === 'missing')
+      if (missing)
+        throw new Refusal(
+          `${missing.path} no longer exists on ${from.name}, so ${to.name} would get an empty directory. Run "docker rollcall compose up -d" in the project's directory, and then run this command again.`,
+        )
       const copies = mounts.map((mount, at) =>
-        localMountOf({ project, adoptedDirectory: undefined }, { ...mount, isData: false }, places[at]?.path as string),
+        localMountOf(place, { ...mount, isData: false }, places[at]?.path as string),
       )
       const root = await containerRootOf(to)
       const container = { name: `rollcall-files-${project}`, Binds: [`${directoryOf(project)}:/project`] }
       await this.converse(to, container, (channel, version) =>
-        upload(channel, 'project', copies, root, { version, origin, isPartial: true, track: this.#tracker(to) }),
+        upload(channel, 'project', copies, root, {
+          ...scope,
+          version,
+          origin,
+          isPartial: true,
+          track: this.#tracker(to),
+        }),
       )
     } finally {
-      await disk.close()
+      if (disk !== openDisk) await disk.close()
     }
   }
 
@@ -270,5 +295,3 @@ async function examine(
   })
   return Promise.all(facts)
 }
-
-export { containerRootOf }

@@ -37,6 +37,11 @@ export class RevisionFiles {
     this.#disks = new HostSessions(open)
   }
 
+  /** Lets other work use the same helper. */
+  diskOf(host: Host): HostDisk {
+    return this.#disks.of(host)
+  }
+
   /** Starts the helpers together instead of one after the other. */
   prepare(hosts: readonly Host[]): void {
     for (const host of hosts) this.#disks.of(host).prepare()
