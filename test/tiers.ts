@@ -90,6 +90,7 @@ export const testRows: readonly TestRow[] = [
   ['registry/test/sim/agent-{network-peers,suspected-hosts}', 'ci', 'agents'],
   ['compose/deploy/test/slow/{compose-model,compose-orders,fence,nft}', 'ci', 'deploy', 20],
   ['compose/deploy/test/slow/{network-mounts,released-backups,restic}', 'ci', 'deploy', 20],
+  ['compose/deploy/test/slow/reflinks', 'ci', 'deploy', 20],
   ['registrator/test/{names,traefik}', 'ci', 'registrator'],
   ['test/packages/{npm-package,release}', 'ci', 'packages', 30],
   ['test/scripts/test-runner', 'ci', 'packages'],

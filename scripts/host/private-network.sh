@@ -191,12 +191,16 @@ say_kept_routes() {
 
 has_recovery() { [[ -n $(docker ps -aq --filter 'name=^/?rollcall-recovery$' --filter label=rollcall.settings) ]]; }
 
+run_recovery() { # COMMAND [ARGUMENT]
+  docker run --rm --network none --userns host --security-opt label=disable -v /:/host --entrypoint node rollcall/network \
+    /usr/local/lib/rollcall/recovery.mjs "$1" "${env_values[DOCKER_SOCKET]:-/var/run/docker.sock}" "${@:2}"
+}
+
 # Gives the container that makes and receives backups the current image. An older image cannot run that container, which then stays as it is.
 update_recovery() {
   local output
   [[ -n $(docker image inspect --format '{{index .Config.Labels "rollcall.recovery"}}' rollcall/network) ]] || return 0
-  output=$(docker run --rm --network none --userns host --security-opt label=disable -v /:/host --entrypoint node rollcall/network \
-    /usr/local/lib/rollcall/recovery.mjs update "${env_values[DOCKER_SOCKET]:-/var/run/docker.sock}" 2>&1) ||
+  output=$(run_recovery update 2>&1) ||
     say "warning: could not start the container rollcall-recovery: $output. Run \"docker rollcall backup now\" for a project with backups"
 }
 
@@ -205,6 +209,8 @@ remove_recovery() {
   has_recovery || return 0
   had_recovery=yes
   docker stop rollcall-recovery >/dev/null && docker rm rollcall-recovery >/dev/null
+  # An older image lacks this command, and keeps no copies. Docker would pull a missing image.
+  { docker image inspect rollcall/network && run_recovery clean "$HOSTNAME"; } &>/dev/null || true
   docker ps -aq --filter 'name=^/?rollcall-standby-' --filter label=rollcall.settings | xargs -r docker rm -fv >/dev/null
   say 'this host no longer takes part in backups or failover. Run "docker rollcall compose up -d" for each project that has either, which chooses other hosts'
 }

@@ -233,6 +233,12 @@ describe('scripts/leave.sh', () => {
     )
   })
 
+  it('removes the copies that the recovery process has kept', async () => {
+    const containers = '"ps -aq"*service=network*) echo n1 ;; "ps -aq"*rollcall-recovery*) echo r1 ;;'
+    await leave('', `${containers} run*recovery.mjs*) echo "$*" >${folder}/cleaned ;;`)
+    assertMentions(readFileSync(join(folder, 'cleaned'), 'utf8'), 'recovery.mjs clean /var/run/docker.sock')
+  })
+
   describe('after the containers of the private network were removed', () => {
     const noContainers = '"ps -aq"*) ;;'
     /** The program deletes the tunnel, and then finds no agent. */

@@ -224,7 +224,7 @@ describe('backups', () => {
     await up()
     const volume = `${bench.rootOf('host2')}/volumes/shop_rows`
     const isCopying = () =>
-      fs.readdirSync(volume).some((name) => fs.existsSync(`${volume}/${name}/.rollcall-directories.tar`))
+      fs.readdirSync(volume).some((name) => fs.existsSync(`${volume}/${name}/.rollcall-pass/directories.tar`))
     const thawing = setInterval(() => isCopying() && fs.writeFileSync(freezer(), 'THAWED'), 1)
     assertMentions(
       await type('backup now shop', 1).finally(() => clearInterval(thawing)),

@@ -124,11 +124,10 @@ export function fileTests(cluster: DeployCluster): void {
       assertMentions(output, fault === 'hang' ? 'max-pause' : 'rollcall-recovery')
       inApp('host3', 'rm /shared/busy')
       await cluster.type('docker rollcall backup now wiki')
+      // An interrupted copy would still have the removed file, or the files of its pass.
+      const leftovers = "-path '*/.rollcall-backup-*' '(' -name busy -o -name .rollcall-pass ')'"
       assert.equal(
-        hosts.type(
-          'host3',
-          `find ${hosts.disk('host3')}/data/volumes /var/lib/rollcall-projects -name '.rollcall-backup-*'`,
-        ),
+        hosts.type('host3', `find ${hosts.disk('host3')}/data/volumes /var/lib/rollcall-projects ${leftovers}`),
         '',
       )
     })

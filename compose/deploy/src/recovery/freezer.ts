@@ -57,19 +57,17 @@ class Cgroup {
   }
 }
 
-interface FreezeSteps {
-  /** Runs just before the freeze. */
-  prepare(): Promise<void>
-  /** @param signal fires at the limit */
-  work(signal: AbortSignal): Promise<void>
-}
-
-/** @param containers running, and not paused by Docker @returns the length of the pause @throws PauseTooLong */
+/**
+ * @param containers running, and not paused by Docker
+ * @param work its signal fires at the limit
+ * @returns the length of the pause
+ * @throws PauseTooLong
+ */
 export async function whileFrozen(
   context: RecoveryContext,
   containers: readonly ContainerDetails[],
   limit: Millis,
-  { prepare, work }: FreezeSteps,
+  work: (signal: AbortSignal) => Promise<void>,
 ): Promise<Millis> {
   const cgroups = containers.map((each) => new Cgroup(context.root, each))
   const guard = await context.startThawGuard([`${(limit + guardDelay) / 1000}`, ...cgroups.map(({ file }) => file)])
@@ -81,7 +79,6 @@ export async function whileFrozen(
   }
   process.on('exit', thaw)
   try {
-    await prepare()
     await afterHealthChecks(context, containers, limit)
     await guard.converse((channel) => channel.write('\n').then(() => channel.receive()))
     const start = performance.now()

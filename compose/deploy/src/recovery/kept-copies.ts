@@ -7,10 +7,12 @@ import fs from 'node:fs'
 import { posix } from 'node:path'
 import type { Millis } from 'registry/model'
 import { removeAcls } from '../helper/moves/archive.ts'
+import { isWithin } from '../helper/protocol.ts'
 import { repositoryNameOf } from '../model/backups/recovery-plan.ts'
 import { messageOf } from '../model/errors.ts'
 import type { RecoveryContext } from './context.ts'
-import type { DataItem } from './data-items.ts'
+import { keptCopyPrefix } from './copy-pass.ts'
+import { type DataItem, usersOf } from './data-items.ts'
 import { removePaths } from './programs.ts'
 import { StagedCopy } from './staged-copy.ts'
 
@@ -70,7 +72,13 @@ export class KeptCopies {
   }
 
   /** Of two copies of a path, the newer stays. Never fails. */
-  keep(copy: KeptCopy): Promise<void> {
+  async keep(copy: KeptCopy): Promise<void> {
+    try {
+      if (await this.#isMounted(copy)) return await this.drop(copy)
+      await copy.content.rest()
+    } catch {
+      return this.drop(copy)
+    }
     const other = this.#idle.get(copy.item.place.path)
     if (other && other.takenAt > copy.takenAt) return this.drop(copy)
     if (other) void this.drop(other)
@@ -97,16 +105,26 @@ export class KeptCopies {
     return this.dropIdle((copy) => !isBackedUp(copy) || !this.#isWorthKeeping(copy))
   }
 
-  /** A disk has plenty of room if it can spare a fifth of its size, and the size of the copy. */
+  /** A disk has plenty of room if it can spare a fifth of its size and of its inodes, and the size of the copy. */
   #isWorthKeeping(copy: KeptCopy): boolean {
     try {
-      const { blocks, bsize } = fs.statfsSync(copy.directory)
+      const { blocks, bsize, files, ffree } = fs.statfsSync(copy.directory)
+      if (ffree < files / 5) return false
       const plenty = Math.max(copy.size, Math.min(plentyMax, (blocks * bsize) / 5))
       const isRecent = performance.now() - copy.takenAt < idleTimeMax
       return isRecent && this.#isInPlace(copy) && this.#context.usableSpace(copy.directory) >= plenty
     } catch {
       return false
     }
+  }
+
+  /** A copy at the top of a disk is part of the data of any container that mounts the whole disk, and would move with that data. */
+  async #isMounted({ item, directory }: KeptCopy): Promise<boolean> {
+    const { root, engine, files } = this.#context
+    if (item.volume || isWithin(directory, files.directory)) return false
+    const path = directory.slice(root.length)
+    const own = { ...item, source: path, place: { ...item.place, path } }
+    return (await usersOf(this.#context, await engine.containers.list({}), [own])).length > 0
   }
 
   #isInPlace({ item, inode, directory }: KeptCopy): boolean {
@@ -134,7 +152,7 @@ export class KeptCopies {
     // A container must not see the copy.
     const isElsewhere = mountPoint === path || (!volume && (mountPoint === '/' || device === fs.statSync(own).dev))
     const parent = isElsewhere ? own : root + (volume ? posix.dirname(path) : mountPoint)
-    const directory = `${parent}/.rollcall-backup-kept-${randomBytes(6).toString('hex')}`
+    const directory = `${parent}/${keptCopyPrefix}${randomBytes(6).toString('hex')}`
     try {
       fs.symlinkSync(directory, this.#recordOf(directory))
       fs.mkdirSync(directory, 0o700)

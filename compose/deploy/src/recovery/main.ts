@@ -6,6 +6,7 @@
  *   recovery.mjs work SOCKET HOST    its worker
  *   recovery.mjs serve SOCKET        the plugin's helper, on standard input and output
  *   recovery.mjs update SOCKET       gives the container of the recovery process the current image, if the host has plans
+ *   recovery.mjs clean SOCKET HOST   removes the copies that the recovery process has kept, after the removal of its container
  *   recovery.mjs shutdown            passes services to their standbys, because the host is shutting down
  */
 
@@ -34,6 +35,7 @@ import { RecoveryProcess } from './recovery-process.ts'
 import { startRestServer } from './rest-server.ts'
 import { ResticProgram } from './restic.ts'
 import { serveRecovery } from './serve-recovery.ts'
+import { Stagings } from './staging.ts'
 import { RecoveryWorker } from './worker.ts'
 import { serveWorker, startWorker } from './worker-process.ts'
 
@@ -44,9 +46,9 @@ async function main(): Promise<void> {
   const [command = '', socket, knownHost] = process.argv.slice(2)
   const files = new RecoveryFiles(root)
   if (command === 'shutdown') return askProcess({ files, host: 'this host' }, 'handOver')
-  if (!['run', 'work', 'serve', 'update'].includes(command) || socket === undefined)
+  if (!['run', 'work', 'serve', 'update', 'clean'].includes(command) || socket === undefined)
     throw new Error(
-      `expected run, work, serve or update, and the path of Docker's socket; received "${process.argv.slice(2).join(' ')}"`,
+      `expected run, work, serve, update or clean, and the path of Docker's socket; received "${process.argv.slice(2).join(' ')}"`,
     )
   // The container's root directory is read-only.
   process.env.TMPDIR = '/dev/shm'
@@ -60,6 +62,7 @@ async function main(): Promise<void> {
   const agent = (): ReturnType<typeof connectToAgent> => connectToAgent(engine)
   const start = (): Promise<void> => startRecoveryContainer(engine, socket)
   if (command === 'update') return files.projects().length > 0 ? withHostLock(files, start) : undefined
+  if (command === 'clean') return new Stagings(dataContextOf(common, files, false)).cleanUp()
   if (command === 'work') return serveWorker(new RecoveryWorker(dataContextOf(common, files, true), agent))
   if (command === 'serve') {
     const control = { start, agent, stop: () => removeRecoveryContainer(engine) }

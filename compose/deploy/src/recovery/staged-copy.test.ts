@@ -33,8 +33,18 @@ describe('a staged copy', () => {
     fs.rmSync(base, { recursive: true })
   })
 
-  /** Makes the early pass with a mark just after the present files, as if they were old. */
-  async function precopied(): Promise<StagedCopy> {
+  const rules = { excluded: [], hasReliableTimes: true, requireRoom: async () => 1e12 }
+  const shell = (script: string, cwd = `${base}/data`) => execFileSync('sh', ['-ec', script], { cwd, encoding: 'utf8' })
+  const python = (program: string, cwd = `${base}/data`) =>
+    execFileSync('python3', ['-c', `import os\n${program}`], { cwd, encoding: 'utf8' })
+  const stamps = () => shell("find . -printf '%p %i %C@\\n' | sort", `${base}/staging/data`).split('\n')
+  const large = (letter: string) => letter.repeat(20_000)
+
+  /** Makes the early pass with a flush just after the present files, as if they were old. */
+  async function precopied(
+    copy = new StagedCopy(`${base}/data`, `${base}/staging`),
+    hasReliableTimes = true,
+  ): Promise<StagedCopy> {
     const probe = `${base}/probe`
     const stamp = () => {
       fs.writeFileSync(probe, 'x')
@@ -43,12 +53,11 @@ describe('a staged copy', () => {
     const written = Math.ceil(stamp())
     await until('the clock of the file system has advanced', () => stamp() > written + 20)
     Date.now = () => now() + 1990
-    const copy = new StagedCopy(`${base}/data`, `${base}/staging`)
+    await copy.begin({ ...rules, hasReliableTimes })
     await copy.precopy()
     return copy
   }
   async function finish(copy: StagedCopy): Promise<void> {
-    await copy.dropOutdated()
     await copy.finalPass()
     await copy.complete()
     assert.deepEqual(read(`${base}/staging/data`), read(`${base}/data`))
@@ -73,23 +82,26 @@ describe('a staged copy', () => {
     assert.equal(cold(), before)
   })
 
-  it('catches a write through mmap to a page that was dirty already', async function () {
-    if (!['ext4', 'xfs', 'btrfs'].includes(placeOf('', base).fileSystem)) this.skip()
-    const program =
-      'import mmap,sys\nm=mmap.mmap(3,0)\nfor line in sys.stdin:\n m[:4]=line.encode()[:4]; print(flush=True)'
-    const descriptor = fs.openSync(`${base}/data/mapped`, 'r+')
-    const writer = spawn('python3', ['-c', program], { stdio: ['pipe', 'pipe', 'inherit', descriptor] })
-    const write = (text: string) => Promise.all([writer.stdin!.write(`${text}\n`), once(writer.stdout!, 'data')])
-    try {
-      await write('1111')
-      const copy = await precopied()
-      await write('2222')
-      await finish(copy)
-    } finally {
-      writer.kill()
-      fs.closeSync(descriptor)
-    }
-  })
+  for (const hasReliableTimes of [true, false])
+    it(`catches a write through mmap to a page that was dirty already, ${hasReliableTimes ? 'after' : 'without'} a flush`, async function () {
+      if (!['ext4', 'xfs', 'btrfs'].includes(placeOf('', base).fileSystem)) this.skip()
+      const program =
+        'import mmap,sys\nm=mmap.mmap(3,0)\nfor line in sys.stdin:\n m[:4]=line.encode()[:4]; print(flush=True)'
+      const descriptor = fs.openSync(`${base}/data/mapped`, 'r+')
+      const writer = spawn('python3', ['-c', program], { stdio: ['pipe', 'pipe', 'inherit', descriptor] })
+      const write = (text: string) => Promise.all([writer.stdin!.write(`${text}\n`), once(writer.stdout!, 'data')])
+      try {
+        await write('1111')
+        const copy = await precopied(undefined, hasReliableTimes)
+        await write('2222')
+        await finish(copy)
+        await write('3333')
+        await finish(await precopied(copy))
+      } finally {
+        writer.kill()
+        fs.closeSync(descriptor)
+      }
+    })
 
   it('keeps hard links across passes, holes, and names in any encoding', async () => {
     fs.linkSync(`${base}/data/cold`, `${base}/data/a/same`)
@@ -115,11 +127,93 @@ describe('a staged copy', () => {
     assert.deepEqual(read(`${base}/host`), { precious: 'kept' })
   })
 
-  it('copies everything again after the clock was set back', async () => {
+  it('trusts no ctime that was read after the clock was set back', async () => {
     const copy = await precopied()
+    Date.now = () => now() - 60_000
+    await finish(copy)
     fs.writeFileSync(`${base}/staging/data/restamped`, 'bad!')
     fs.utimesSync(`${base}/staging/data/restamped`, 1e9, 1e9)
-    Date.now = () => now() - 60_000
+    await finish(await precopied(copy))
+  })
+
+  it('catches a change whose ctime is before the previous backup', async () => {
+    const copy = await precopied()
+    Date.now = () => now() + 60_000
+    await copy.begin(rules)
+    await finish(copy)
+    shell('printf new! >restamped; touch -d @1000000000 restamped')
+    await copy.begin(rules)
+    await finish(copy)
+  })
+
+  it('writes only the blocks that differ, and changes no other ctime', async () => {
+    shell('yes | head -c 3000001 >a/table; ln cold b/same')
+    const copy = await precopied()
+    await finish(copy)
+    shell(
+      'touch -r a/table ../time; printf ab | dd of=a/table bs=1 seek=1048575 conv=notrunc status=none; touch -r ../time a/table',
+    )
+    const written = () => Number(/wchar: (\d+)/.exec(fs.readFileSync('/proc/self/io', 'utf8'))![1])
+    const [before, bytes] = [stamps(), written()]
+    await finish(await precopied(copy))
+    assert.ok(written() - bytes < 1e6, `${written() - bytes} bytes`)
+    assert.deepEqual(
+      stamps().flatMap((line) => (before.includes(line) ? [] : line.split(' ')[0])),
+      ['.', './a', './a/table'],
+    )
+  })
+
+  it('follows files that grow, shrink, get holes, and gain or lose names', async () => {
+    put(`${base}/data`, Object.fromEntries([...'pqrstu'].map((name) => [name, large(name)])))
+    shell('ln p p2; ln q q2; ln r r2')
+    const copy = await precopied()
+    await finish(copy)
+    shell(
+      'rm p q2; cp s p; cp s q2; echo more >>r; ln -f s cold; truncate -s 17000 t; : >u; truncate -s 1M u; rm -r a; ln r a',
+    )
+    await finish(copy)
+  })
+
+  it('does not read the holes of a huge file', async () => {
+    shell('truncate -s 1T huge; echo end >>huge')
+    await precopied()
+    assert.equal(shell('tail -c 4 huge', `${base}/staging/data`), 'end\n')
+  })
+
+  it('adds, changes and removes extended attributes, and lets no file inherit an ACL', async () => {
+    put(`${base}/data`, { 'a/table': large('t'), 'b/table': large('t') })
+    shell('ln a/table same')
+    const acl = '0200000001000700ffffffff020007003930000004000500ffffffff10000700ffffffff20000500ffffffff'
+    python("for p in 'a', 'b', 'cold', 'a/table', 'b/table': os.setxattr(p, 'user.old', b'1\\n')")
+    python(`os.setxattr('b', 'system.posix_acl_default', bytes.fromhex('${acl}'))`)
+    const copy = await precopied()
+    await finish(copy)
+    python("for p in 'a', 'cold', 'a/table': os.removexattr(p, 'user.old'); os.setxattr(p, 'user.new', b'2')")
+    python("for p in 'b', 'b/table': os.setxattr(p, 'user.old', b'3')")
+    shell('mv gone empty b')
+    await finish(copy)
+    const list =
+      "import glob\nfor p in sorted(glob.glob('**', recursive=True)): print(p, sorted((n, os.getxattr(p, n)) for n in os.listxattr(p)))"
+    assert.equal(python(list, `${base}/staging/data`), python(list))
+  })
+
+  it('recovers from an abandoned pass, and from the loss of copied files', async () => {
+    put(`${base}/data`, { 'a/table': large('a'), 'b/table': large('b') })
+    const copy = await precopied()
+    shell('mv a c; mv b a')
+    await copy.finalPass()
+    await copy.rest()
+    shell('mv a b; mv c a; rm -r ../staging/data/cold ../staging/data/empty')
+    await finish(copy)
+  })
+
+  it('reads nothing through a link that replaces a directory during a pass', async () => {
+    put(base, { 'host/file': 'host', 'host/later': 'host', 'data/a/later': 'mine' })
+    const copy = new StagedCopy(`${base}/data`, `${base}/staging`)
+    const requireRoom = async () => Number(shell('test -L a || { mv a c; ln -s ../host a; }'))
+    await copy.begin({ ...rules, requireRoom })
+    await copy.precopy()
+    if (!copy.hasReflinks) assert.deepEqual(read(`${base}/staging/data/a`), { file: 'aaaa', later: 'mine' })
     await finish(copy)
   })
 })

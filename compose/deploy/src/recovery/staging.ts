@@ -12,12 +12,12 @@ import { sizeText } from '../model/data-places.ts'
 import type { ContainerDetails } from '../model/docker-shapes.ts'
 import { messageOf } from '../model/errors.ts'
 import type { RecoveryContext } from './context.ts'
+import { type CopyRules, foreignEntries, isForeign } from './copy-pass.ts'
 import type { DataItem } from './data-items.ts'
 import { PauseTooLong, whileFrozen } from './freezer.ts'
 import { KeptCopies, type KeptCopy } from './kept-copies.ts'
 import { diskUsage, removePaths } from './programs.ts'
 import type { Upload } from './restic.ts'
-import { foreignEntries, isForeign, StagedCopy } from './staged-copy.ts'
 
 export class NoRoomForCopy extends Error {}
 
@@ -102,7 +102,12 @@ export class Stagings {
           copies.push(...(await this.#copyUnfrozen(item, sizeOf(item), request)))
       return { at, pause, sizeOf, ...this.#viewsOf(copies, excluded) }
     } catch (error) {
-      for (const copy of copies) await this.#copies.drop(copy)
+      for (const copy of copies)
+        await (error instanceof PauseTooLong ? this.#copies.keep(copy) : this.#copies.drop(copy))
+      if (/no space left|quota exceeded/i.test(messageOf(error)))
+        throw new NoRoomForCopy(`a disk of ${this.#context.host} became full during the copy. Free some space`, {
+          cause: error,
+        })
       throw error instanceof PauseTooLong ? new Error(pauseAdvice(request.limit)) : error
     }
   }
@@ -111,8 +116,8 @@ export class Stagings {
     copies: readonly KeptCopy[],
     { writers, limit, excluded }: StagingRequest,
   ): Promise<Pick<StagedBackup, 'at' | 'pause'>> {
-    const { now, root } = this.#context
-    for (const copy of copies) copy.content = new StagedCopy(root + copy.item.place.path, copy.directory, excluded)
+    const { now } = this.#context
+    for (const copy of copies) await copy.content.begin(this.#rulesOf(copy, excluded, hasReliableTimes(copy)))
     const early = writers.length > 0 ? copies.filter(hasReliableTimes) : []
     for (let pass = 1, duration = Infinity; pass <= passesMax && duration > shortPass; pass++) {
       const start = performance.now()
@@ -120,15 +125,12 @@ export class Stagings {
       duration = performance.now() - start
     }
     let [at, pause] = [now(), 0]
-    const prepare = async (): Promise<void> => {
-      for (const { content } of early) await content.dropOutdated()
-    }
     const work = async (signal?: AbortSignal): Promise<void> => {
       at = now()
       for (const { content } of copies) await content.finalPass(signal)
     }
     if (writers.length === 0 || copies.length === 0) await work()
-    else pause = await whileFrozen(this.#context, writers, limit, { prepare, work })
+    else pause = await whileFrozen(this.#context, writers, limit, work)
     for (const { content } of copies) await content.complete()
     return { at, pause }
   }
@@ -139,7 +141,10 @@ export class Stagings {
     try {
       copy = this.#copies.take(request.project, item, size)
       await this.#makeRoom([copy])
-      await this.#copyFrozen([copy], { ...request, writers: [] })
+      // To compare these few files is cheaper than to flush their disk.
+      await copy.content.begin(this.#rulesOf(copy, request.excluded, false))
+      await copy.content.finalPass()
+      await copy.content.complete()
       return [copy]
     } catch (error) {
       if (copy) await this.#copies.drop(copy)
@@ -149,12 +154,19 @@ export class Stagings {
     }
   }
 
+  #rulesOf({ directory }: KeptCopy, excluded: readonly string[], hasReliableTimes: boolean): CopyRules {
+    return { excluded, hasReliableTimes, requireRoom: (bytes) => this.#requireRoom(directory, bytes) }
+  }
+
+  /** A pass keeps the outdated files until its end, so even a kept copy may need its whole size again. */
   async #makeRoom(copies: readonly KeptCopy[]): Promise<void> {
-    for (const [device, group] of Map.groupBy(copies, (copy) => copy.device)) {
+    for (const group of Map.groupBy(copies, (copy) => copy.device).values()) {
       const { directory } = group[0] as KeptCopy
-      const isCloned = ({ place }: DataItem): boolean => place.device === device && hasReflinks(directory)
-      const needed = group.reduce((sum, { item, size }) => sum + (isCloned(item) ? 1 : size), 0)
-      await this.#requireRoom(directory, needed)
+      const needed = group.reduce((sum, { content, size }) => sum + (content.hasReflinks ? 1 : size), 0)
+      await this.#requireRoom(directory, needed).catch(async () => {
+        for (const { content } of group) await content.clear()
+        await this.#requireRoom(directory, needed)
+      })
     }
   }
 
@@ -190,7 +202,7 @@ export class Stagings {
     }
     const release = async (): Promise<void> => {
       await removePaths(directories).catch((error) => this.#context.log('warn', messageOf(error)))
-      for (const copy of copies) await this.#copies.drop(copy)
+      for (const copy of copies) await this.#copies.keep(copy)
     }
     return { view, release: () => (released ??= release()) }
   }
@@ -239,16 +251,3 @@ function pathInCopy({ item, directory }: KeptCopy, { place, title }: DataItem): 
 
 const pauseAdvice = (limit: Millis): string =>
   `copying the changed files would pause the service for more than ${formatDuration(limit)}, so the backup was cancelled. Raise the label rollcall.backup.max-pause, or keep the data on XFS or btrfs. If the service writes each file only once, set that label to 0`
-
-function hasReflinks(directory: string): boolean {
-  const [original, clone] = [`${directory}/.original`, `${directory}/.clone`]
-  try {
-    fs.writeFileSync(original, 'x')
-    fs.copyFileSync(original, clone, fs.constants.COPYFILE_FICLONE_FORCE)
-    return true
-  } catch {
-    return false
-  } finally {
-    for (const file of [original, clone]) fs.rmSync(file, { force: true })
-  }
-}
