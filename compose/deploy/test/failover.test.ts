@@ -327,7 +327,7 @@ describe('failover', () => {
       /docker rollcall failover shop db/,
     )
     assert.equal(await failOver('db'), 0, bench.report())
-    await up({ db: database(withData) })
+    await up({ db: database(withData) }, 1)
     assert.equal(await bench.type('backup now shop'), 0, bench.report())
     assertMentions(bench.log, 'Backed up db to host1')
   })

@@ -55,7 +55,10 @@ export class ResticDouble implements Restic {
   async upload(repository: Repository, { cwd, paths, at, tags, signal }: Upload): Promise<void> {
     signal?.throwIfAborted()
     const aborted = signal ? [once(signal, 'abort')] : []
-    const path = await Promise.race([this.#open('upload', repository), ...aborted])
+    const path = await Promise.race([
+      this.#open(repository.url.endsWith('/password-check') ? 'index' : 'upload', repository),
+      ...aborted,
+    ])
     signal?.throwIfAborted()
     const id = randomBytes(8).toString('hex')
     for (const each of paths) copy(join(cwd, each), `${path}/data/${id}/${each}`)

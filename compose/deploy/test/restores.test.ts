@@ -152,7 +152,7 @@ describe('a restore', () => {
     assertMentions(await type('restore --yes shop db', 1), 'other hosts still reach its agent')
   })
 
-  it('never starts on partial data', async () => {
+  it('starts on partial data only after a confirmation', async () => {
     const worker = {
       ...database({}),
       volumes: [...database().volumes!.slice(0, 1), { type: 'volume', target: '/own' }],
@@ -162,11 +162,13 @@ describe('a restore', () => {
     db.volumes?.push({ type: 'volume', target: '/new' })
     db.environment.VERSION = '2'
     assert.equal(await bench.deploy({ db, worker }), 0)
-    assertMentions(await type('restore --yes shop db', 1), 'lacks the anonymous volume at /new', '--to')
+    assertMentions(await type('restore shop db', 1), 'No backup has the anonymous volume at /new', 'add --yes')
     await type('backup now shop')
     bench.cutPower('host2')
-    assertMentions(await type('restore --yes shop db', 1), 'worker must run with db', '/own')
+    assertMentions(await type('restore shop db', 1), 'shop-worker-1', '/own, which starts empty', 'add --yes')
     assert.deepEqual([bench.hostsOf('db'), bench.engineOf('host1').volumes.size], [['host2'], 0])
+    await type('restore --yes shop db')
+    assert.deepEqual(bench.contents('host1', 'worker'), ['later', undefined])
   })
 
   for (const options of ['', ' --host host3'])

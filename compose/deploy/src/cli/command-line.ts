@@ -34,10 +34,15 @@ or none if the member has no Docker.`,
   ],
   history: ['PROJECT', 'List the revisions of a project'],
   rollback: [
-    '[--yes] PROJECT [REVISION]',
+    '[--yes] [--with-data] [--at TIME] PROJECT [REVISION]',
     'Restore the images, settings and read-only files of a revision',
+    `Options:
+  --with-data    Also restore the last backup from before the update, which undoes a migration.
+                 Keeps the present data under another name
+  --at TIME      With --with-data, use the newest backup up to this time instead
+  -y, --yes      Do not ask for confirmation`,
     `Without a revision, undoes the last deployment. Does not need the project's directory.
-Never changes data, and never repeats or undoes a migration.`,
+Changes data only with --with-data, and never repeats a migration.`,
   ],
   backup: [
     'COMMAND',
@@ -51,18 +56,19 @@ Never changes data, and never repeats or undoes a migration.`,
                                  AWS_SECRET_ACCESS_KEY and AWS_DEFAULT_REGION
   target --identity FILE sftp:USER@HOST:/PATH
                                  Also send all backups to an SFTP server, with this private key
+  target --read-only URL         Only restore from a target, such as in a recovery drill
   target --remove URL            Stop sending backups to a target. Deletes no backup`,
     `To turn backups on, give a service the label rollcall.backup with an interval such as 1h, or set
 ROLLCALL_BACKUP in the project's .env, and run "docker rollcall compose up -d".`,
   ],
   restore: [
-    '[--yes] [--at TIME] [--host HOST] [--to DIRECTORY] PROJECT SERVICE',
-    'Restore the data of a service from a backup, also if its host is gone',
+    '[--yes] [--at TIME] [--host HOST] [--to DIRECTORY] PROJECT [SERVICE]',
+    'Restore the data of a project or a service, also if its host is gone',
     `Options:
   --at TIME         Use the newest backup up to this time: 2030-01-02T03:04:05Z, a local
                     "2030-01-02 03:04", or an age such as 2h. Default: the newest backup
-  --host HOST       Run the service on this host. Default: its present host, if that is reachable
-  --to DIRECTORY    Only fetch the files into a new directory on this machine
+  --host HOST       Run the services on this host. Default: their present host, if that is reachable
+  --to DIRECTORY    Only fetch the files of one service into a new directory on this machine
   -y, --yes         Do not ask for confirmation`,
     'Keeps the present data under another name. If the command is interrupted, run it again.',
   ],
@@ -99,7 +105,7 @@ export const backupUsages: ReadonlyMap<string, string> = new Map([
   ['now', 'PROJECT [SERVICE...]'],
   ['ls', 'PROJECT [SERVICE...]'],
   ['password', ''],
-  ['target', '[--remove] [--identity FILE] [URL]'],
+  ['target', '[--remove] [--read-only] [--identity FILE] [URL]'],
 ])
 
 export type Command = keyof typeof commands

@@ -1,6 +1,6 @@
 /** The records of projects and volumes, which `store/records.ts` keeps in the registry. Field names are stored; never rename them. */
 
-import type { BackupAssignment, RestoreRecord } from './backups/backup-records.ts'
+import type { BackupAssignment, RestoreRecord, UpdateMark } from './backups/backup-records.ts'
 import type { ContainerSummary, Volume } from './docker-shapes.ts'
 import type { FailoverAssignment } from './failover/failover-records.ts'
 import type { MoveRecord } from './moves/move-record.ts'
@@ -71,6 +71,10 @@ export interface ProjectRecord {
   restore?: RestoreRecord
   /** By the name of the repository. */
   backups?: Record<string, BackupAssignment>
+  /** The highest epoch of the backups. Outlasts `backups`. */
+  backupEpoch?: number
+  /** Oldest first. */
+  updateMarks?: UpdateMark[]
   /** By the name of the service. */
   failovers?: Record<string, FailoverAssignment>
   /** For each host that may have a recovery plan of the project: the hash of that plan, or '' if it is not known. */
@@ -98,3 +102,7 @@ export const emptyProjectRecord = (): ProjectRecord => ({
   fileHosts: [],
   containers: [],
 })
+
+/** 0 if the project is not known to have had backups. */
+export const highestEpochOf = ({ backupEpoch = 0, backups = {} }: ProjectRecord): number =>
+  Math.max(backupEpoch, ...Object.values(backups).map(({ epoch }) => epoch))

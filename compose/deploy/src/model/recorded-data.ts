@@ -2,7 +2,7 @@
 
 import { posix } from 'node:path'
 import { pathOnHost } from './host-paths.ts'
-import type { ProjectRecord, VolumeRecord } from './project-record.ts'
+import { highestEpochOf, type ProjectRecord, type VolumeRecord } from './project-record.ts'
 
 interface RecordedData {
   /** Such as "volume shop_data", or an absolute path on the host. */
@@ -45,11 +45,18 @@ export function dropHost(record: ProjectRecord, host: string): void {
     }
   }
   for (const [name, assignment] of Object.entries(record.backups ?? {})) {
-    if (assignment.host === host) delete record.backups?.[name]
-    else if (assignment.receiver?.name === host) delete assignment.receiver
+    if (assignment.host === host) {
+      record.backupEpoch = highestEpochOf(record)
+      delete record.backups?.[name]
+    } else if (assignment.receiver?.name === host) delete assignment.receiver
   }
   for (const { hosts } of Object.values(record.failovers ?? {})) delete hosts[host]
-  if (record.restore?.host === host) delete record.restore
+  const restoring = record.restore ? [record.restore.host, ...(record.restore.otherHosts ?? [])] : []
+  if (record.restore && restoring.includes(host)) {
+    const [first, ...otherHosts] = restoring.filter((each) => each !== host)
+    if (first === undefined) delete record.restore
+    else Object.assign(record.restore, { host: first, otherHosts })
+  }
   delete record.adoptedDirectories[host]
   record.fileHosts = record.fileHosts.filter((each) => each !== host)
   record.containers = record.containers.filter((each) => each.host !== host)

@@ -73,6 +73,7 @@ async function create(
   }
   await requireCompanions(context, host, service, request)
   await deployment.revisions.storeFirst()
+  if (!isOneOff) await deployment.backups.updates.beforeChange(read)
   const { Image: imageName } = request
   const imageId = await provideImages(context, deployment, host, path, request)
   if (!isOneOff) serviceRecordIn(deployment.state.record, service).replicas[number] = host.name

@@ -2,7 +2,6 @@
  * A writable mount of the project's directory can hold deployed files. A backup includes what the manifest knew about those files, so that
  * after a restore `up` replaces the older files instead of taking them for the work of a container.
  */
-import fs from 'node:fs'
 import { posix } from 'node:path'
 import { type ManifestPart, manifestPartOf } from '../helper/moves/manifest-part.ts'
 import { isWithin, toBytes } from '../helper/protocol.ts'
@@ -11,8 +10,7 @@ import type { ManifestEntry } from '../model/moves/move-record.ts'
 import type { DataItem } from './data-items.ts'
 
 /** In a snapshot. The directory of a mount never begins with a dot. */
-export const manifestsDirectory = '.rollcall'
-const fileName = 'manifests.json'
+export const manifestsFile = '.rollcall/manifests.json'
 
 /** Undefined unless the item is Rollcall's copy of a path in the project's directory. */
 export function manifestEntryOf(project: string, { source }: Pick<DataItem, 'source'>): ManifestEntry | undefined {
@@ -21,18 +19,25 @@ export function manifestEntryOf(project: string, { source }: Pick<DataItem, 'sou
   return { file: `${directory}/project-manifest.json`, path: toBytes(posix.relative(directory, source)) }
 }
 
-/** @param staging the directory that is uploaded @returns whether any item has a manifest */
-export function stageManifests(root: string, project: string, items: readonly DataItem[], staging: string): boolean {
+/** Undefined if no item has a manifest. */
+export function manifestsTextOf(root: string, project: string, items: readonly DataItem[]): string | undefined {
   const parts = items.flatMap((item) => {
     const entry = manifestEntryOf(project, item)
     return entry ? [[item.name, manifestPartOf(root, entry)]] : []
   })
-  if (parts.length === 0) return false
-  fs.mkdirSync(`${staging}/${manifestsDirectory}`)
-  fs.writeFileSync(`${staging}/${manifestsDirectory}/${fileName}`, JSON.stringify(Object.fromEntries(parts)))
-  return true
+  return parts.length === 0 ? undefined : JSON.stringify(Object.fromEntries(parts))
 }
 
-/** @param directory the downloaded `manifestsDirectory` */
-export const downloadedManifest = (directory: string, { name }: DataItem): ManifestPart | undefined =>
-  JSON.parse(fs.readFileSync(`${directory}/${fileName}`, 'utf8'))[name]
+/** @param text of `manifestsFile` @param subpath selects a directory within the item */
+export function manifestPartIn(text: string, name: string, subpath: string): ManifestPart | undefined {
+  const part: ManifestPart | undefined = JSON.parse(text)[name]
+  const top = toBytes(subpath)
+  return (
+    part && {
+      copies: part.copies.filter(([path]) => isWithin(path, top)).map(([path, copy]) => [path.slice(top.length), copy]),
+      dataMounts: part.dataMounts
+        .filter(({ path }) => isWithin(path, top))
+        .map((mount) => ({ ...mount, path: mount.path.slice(top.length) })),
+    }
+  )
+}

@@ -7,13 +7,16 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { recoveryService } from 'registry/backup-reports'
 import { type CallRequest, dispatch, exchange, type Result, resultOf } from '../helper/calls.ts'
 import { Channel, ChannelClosed } from '../helper/channel.ts'
-import type { BackupOutcome } from './backup-run.ts'
+import type { BackupOutcome } from './backups/backup-runs.ts'
 import type { RecoveryContext } from './context.ts'
 import type { RecoveryFiles } from './recovery-files.ts'
+import type { RecoveryWorker } from './worker.ts'
 
-export interface ControlRequests {
+export interface ControlRequests
+  extends Pick<RecoveryWorker, 'backUpNow' | 'backUpBeforeUpdate' | 'awaitUploads' | 'dropCopies'> {
   reload(): Promise<void>
   handOver(): Promise<void>
+  /** For the plugin of release 0.7.0. */
   backUp(name: string): Promise<BackupOutcome>
 }
 

@@ -15,7 +15,7 @@ import {
 } from '../model/backups/recovery-plan.ts'
 import type { NetworkRequest } from '../model/docker-shapes.ts'
 import { union } from '../model/observed-record.ts'
-import { storedFormat, storedJson } from '../model/stored-json.ts'
+import { NewerFormat, storedFormat, storedJson } from '../model/stored-json.ts'
 import { planWrite } from './failover/atomic-write.ts'
 
 const text = z.string()
@@ -164,10 +164,25 @@ export class RecoveryFiles {
     else fs.rmSync(`${this.directory}/${path}`, { force: true })
   }
 
+  /** Undefined for a missing or damaged file. @throws NewerFormat */
+  readIfIntact<T>(path: string, schema: z.ZodMiniType): T | undefined {
+    return readable(() => this.#read<T>(path, schema, ''))
+  }
+
   #read<T>(path: string, schema: z.ZodMiniType, advice: string): T | undefined {
     const file = `${this.directory}/${path}`
     if (!fs.existsSync(file)) return undefined
     return storedJson<T>(fs.readFileSync(file, 'utf8'), schema, `the file ${recoveryDirectory}/${path}`, advice)
+  }
+}
+
+/** Undefined for a damaged file, which is then replaced. A file of a newer format stays. */
+export function readable<T>(read: () => T): T | undefined {
+  try {
+    return read()
+  } catch (error) {
+    if (error instanceof NewerFormat) throw error
+    return undefined
   }
 }
 

@@ -6,6 +6,7 @@
 import type { Client } from 'registry/client'
 import { messageOf } from '../model/errors.ts'
 import { SerialQueues } from '../model/serial-queues.ts'
+import type { BackupOutcome } from './backups/backup-runs.ts'
 import type { FailoverContext } from './context.ts'
 import type { ControlRequests } from './control.ts'
 import { Failovers } from './failover/failovers.ts'
@@ -36,10 +37,15 @@ export class RecoveryProcess {
     // A failed report does not fail the request.
     const reported = <T>(result: Promise<T>): Promise<T> =>
       result.finally(() => this.#callWorker('report').catch(() => {}))
+    const call: CallWorker = (name, ...args) => this.#inTurn(async () => {}).then(() => this.#callWorker(name, ...args))
     return {
       reload: () => reported(this.#inTurn(() => this.failovers.reload().then(() => this.#reloadBackups()))),
       handOver: () => this.failovers.handOver(),
-      backUp: (name) => reported(this.#inTurn(async () => {}).then(() => this.#callWorker('backUp', name))),
+      backUp: async (name) => (await reported(call('backUpNow', [name], false)))[name] as BackupOutcome,
+      backUpNow: (names, isForStandby) => reported(call('backUpNow', names, isForStandby)),
+      backUpBeforeUpdate: (project) => call('backUpBeforeUpdate', project),
+      awaitUploads: (project) => call('awaitUploads', project),
+      dropCopies: () => this.#callWorker('dropCopies'),
     }
   }
 

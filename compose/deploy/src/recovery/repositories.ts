@@ -2,7 +2,8 @@
 import { hash } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import type { BackupJob, BackupSettings, BackupSource, DataSet, FurtherTarget } from '../model/backups/recovery-plan.ts'
-import { repositoryNameOf } from '../model/backups/recovery-plan.ts'
+import { readableTargets, repositoryNameOf } from '../model/backups/recovery-plan.ts'
+import { type Snapshot, snapshotOf } from '../model/backups/snapshots.ts'
 import type { RecoveryContext } from './context.ts'
 import type { RecoveryFiles } from './recovery-files.ts'
 import { restServerPort } from './rest-server.ts'
@@ -45,9 +46,53 @@ export function repositoriesOf(context: RecoveryContext, job: BackupJob): Reposi
 export function repositoryAt(context: RecoveryContext, source: BackupSource, set: DataSet): Repository {
   if (source.kind === 'local') return localRepository(context, set)
   if (source.kind === 'host') return restRepository(source)
-  const target = requireSettings(context).targets.find(({ url }) => url === source.url)
-  if (target === undefined) throw new Error(`${context.host} does not know the target ${source.url}`)
-  return furtherRepository(context.files, target, repositoryNameOf(set))
+  return furtherRepository(context.files, targetAt(context, source.url), repositoryNameOf(set))
+}
+
+function targetAt(context: RecoveryContext, url: string): FurtherTarget {
+  const target = readableTargets(requireSettings(context)).find((each) => each.url === url)
+  if (target === undefined) throw new Error(`${context.host} does not know the target ${url}`)
+  return target
+}
+
+/** Without the snapshots of other programs. */
+export const snapshotsIn = async ({ restic }: RecoveryContext, repository: Repository): Promise<Snapshot[]> =>
+  (await restic.list(repository)).flatMap((each) => snapshotOf(each) ?? [])
+
+/** This small repository proves a target's password. restic cannot list a target's repositories, so the tags of its snapshots name them. */
+export const indexName = 'password-check'
+const indexTag = 'repository='
+
+export async function indexedNames(
+  context: RecoveryContext,
+  target: FurtherTarget | string,
+  knownHostsFile?: string,
+): Promise<string[]> {
+  const index = furtherRepository(
+    context.files,
+    typeof target === 'string' ? targetAt(context, target) : target,
+    indexName,
+    knownHostsFile,
+  )
+  const tags = (await context.restic.list(index)).flatMap((each) => each.tags ?? [])
+  return tags.flatMap((tag) => (tag.startsWith(indexTag) ? tag.slice(indexTag.length) : []))
+}
+
+export async function addToIndex(context: RecoveryContext, url: string, set: DataSet): Promise<void> {
+  const { files, restic, host, now } = context
+  const index = furtherRepository(files, targetAt(context, url), indexName)
+  // A snapshot cannot be empty.
+  files.writeText('index/entry', 'The tag of this snapshot names a repository of this target.\n')
+  await restic.prepare(index)
+  await restic.upload(index, {
+    cwd: files.folder('index'),
+    paths: ['entry'],
+    excluded: [],
+    at: now(),
+    host,
+    tags: [indexTag + repositoryNameOf(set)],
+    isLive: false,
+  })
 }
 
 function restRepository({ name, url, user, secret, password }: BackupSource & { kind: 'host' }): Repository {

@@ -7,35 +7,43 @@ import { removeAcls, stagedPathOf } from '../helper/moves/archive.ts'
 import { publish } from '../helper/moves/renames.ts'
 import { placeOf } from '../helper/moves/survey.ts'
 import { isWithin } from '../helper/protocol.ts'
-import type { Snapshot } from '../model/backups/snapshots.ts'
+import { dataKeyOf, type Snapshot } from '../model/backups/snapshots.ts'
 import { sizeText } from '../model/data-places.ts'
 import { messageOf } from '../model/errors.ts'
 import { directoryOf } from '../model/host-paths.ts'
 import { changeId, stagingPath } from '../model/moves/move-paths.ts'
 import type { MovedItem } from '../model/moves/move-record.ts'
-import { downloadedManifest, manifestEntryOf, manifestsDirectory } from './backed-up-manifests.ts'
+import { manifestEntryOf, manifestPartIn, manifestsFile } from './backed-up-manifests.ts'
+import { inheritIdentity } from './backups/data-identities.ts'
 import type { RecoveryContext } from './context.ts'
+import { askProcess } from './control.ts'
 import { type DataItem, rootOwnerOf, usersOf } from './data-items.ts'
 import { movedItemOf, prepareSettingAside } from './old-data.ts'
-import { runProgram } from './programs.ts'
+import { removePaths, runProgram } from './programs.ts'
 import type { Repository } from './restic.ts'
+import { copySelinuxLabel } from './selinux-labels.ts'
+
+/** `name` is the directory in the snapshot, and `subpath` leads from there to the item's data. */
+export type DownloadedItem = DataItem & { subpath?: string }
 
 export class RestoredData {
   readonly #context: RecoveryContext
   /** By the path of the item. */
   readonly #downloads = new Map<string, { item: DataItem; moved: MovedItem }>()
+  /** The ID that each item had in its backup, by the path of the item; '' if the backup has other data. */
+  readonly #origins = new Map<string, { item: DataItem; id: string }>()
   readonly #stagings = new Set<string>()
 
   constructor(context: RecoveryContext) {
     this.#context = context
   }
 
-  /** Changes no data. After a failure, another repository can be tried. */
+  /** Changes no data. After a failure, another repository can be tried. An item inside an earlier download replaces its part there. */
   async download(
     project: string,
     repository: Repository,
     snapshot: Snapshot,
-    items: readonly DataItem[],
+    items: readonly DownloadedItem[],
   ): Promise<void> {
     const { root, host, restic } = this.#context
     const rootOwner = await rootOwnerOf(this.#context)
@@ -43,29 +51,62 @@ export class RestoredData {
       throw new Error(
         `${host} maps users differently (userns-remap) than the host of the backup, so the service would not own its files. Choose another host with --host`,
       )
-    const stagings = new Map<DataItem, string>()
+    const stagings = new Map<DownloadedItem, string>()
     for (const item of items)
-      stagings.set(item, await this.#createStaging(project, item, Number(rootOwner.split('.')[1])))
-    this.#requireSpace(snapshot, items)
+      stagings.set(
+        item,
+        this.#outerOf(item)?.staging ?? (await this.#createStaging(project, item, Number(rootOwner.split('.')[1]))),
+      )
+    await this.#requireSpace(snapshot, items)
     for (const [item, staging] of stagings) {
+      const { name, place, title, subpath = '' } = item
       const target = `${root}${staging}/download`
-      await restic.download(repository, snapshot.id, item.name, target)
-      const [entry, other] = fs.readdirSync(target, { withFileTypes: true })
-      if (entry === undefined || other !== undefined || !(entry.isFile() || entry.isDirectory()))
-        throw new Error(`the backup of ${item.title} is not one file or directory`)
-      const manifest = snapshot.hasManifests ? manifestEntryOf(project, item) : undefined
-      if (manifest) await restic.download(repository, snapshot.id, manifestsDirectory, `${root}${staging}/manifests`)
-      const part = manifest && downloadedManifest(`${root}${staging}/manifests`, item)
-      const moved = {
-        ...movedItemOf(item, staging),
-        isFile: entry.isFile(),
-        ...(part && { manifests: { from: manifest, to: manifest } }),
+      await removePaths([target])
+      await restic.download(repository, snapshot.id, name, target)
+      const downloaded = pathInside(onlyEntryOf(target, title), subpath)
+      if (!fs.existsSync(downloaded)) {
+        if (place.type === 'file') throw new Error(`the backup lacks ${title}. Choose another backup with --at`)
+        fs.mkdirSync(downloaded)
       }
-      if (moved.isFile) fs.mkdirSync(`${root}${staging}/data`)
-      fs.renameSync(`${target}/${entry.name}`, root + stagedPathOf(moved))
-      fs.writeFileSync(`${root}${staging}/verified`, JSON.stringify(part ?? null))
+      await copySelinuxLabel(root + place.path, downloaded)
+      const outer = this.#outerOf(item)
+      if (outer) {
+        const replaced = pathInside(root + stagedPathOf(outer), place.path.slice(outer.to.length))
+        await removePaths([replaced])
+        fs.renameSync(downloaded, replaced)
+      } else {
+        const manifest = snapshot.hasManifests ? manifestEntryOf(project, item) : undefined
+        const part =
+          manifest && manifestPartIn(await restic.read(repository, snapshot.id, manifestsFile), name, subpath)
+        const moved = {
+          ...movedItemOf(item, staging),
+          isFile: fs.statSync(downloaded).isFile(),
+          ...(part && { manifests: { from: manifest, to: manifest } }),
+        }
+        if (moved.isFile) fs.mkdirSync(`${root}${staging}/data`)
+        fs.renameSync(downloaded, root + stagedPathOf(moved))
+        fs.writeFileSync(`${root}${staging}/verified`, JSON.stringify(part ?? null))
+        this.#downloads.set(place.path, { item, moved })
+      }
       await runProgram(['sync', '--file-system', root + staging])
-      this.#downloads.set(item.place.path, { item, moved })
+      const origin = snapshot.data?.[name]
+      this.#origins.set(place.path, { item, id: origin?.key === dataKeyOf(item) ? origin.id : '' })
+    }
+  }
+
+  /** Call after `swap`, for the mounts without a download of their own. Creates the missing directories. @param mounts `id` is set for restored data */
+  async provideMounts(project: string, mounts: readonly { item: DataItem; id?: string }[]): Promise<void> {
+    const { root } = this.#context
+    const [user = 0, group = 0] = (await rootOwnerOf(this.#context)).split('.').map(Number)
+    for (const { item, id } of mounts) {
+      const { path, type } = placeOf(root, item.place.path)
+      if (path !== item.place.path) continue
+      if (type === 'missing' && item.place.type !== 'file') {
+        this.#createProjectDirectory(project, path, group)
+        fs.mkdirSync(root + path, { recursive: true })
+        fs.chownSync(root + path, user || -1, group || -1)
+      }
+      if (id !== undefined) inheritIdentity(this.#context, item, { id, isNew: false })
     }
   }
 
@@ -95,6 +136,7 @@ export class RestoredData {
       )
     )
       throw new Error('the downloaded backup has vanished')
+    for (const { item, id } of this.#origins.values()) inheritIdentity(this.#context, item, { id, isNew: false })
     files.setSwapping(project, false)
     await this.discard()
     return { removals: steps.map(({ removal }) => removal) }
@@ -102,8 +144,8 @@ export class RestoredData {
 
   async discard(): Promise<void> {
     const { root } = this.#context
-    for (const staging of this.#stagings)
-      await runProgram(['rm', '--recursive', '--force', '--one-file-system', '--', root + staging])
+    for (const staging of this.#stagings) await removePaths([root + staging])
+    this.#origins.clear()
     this.#stagings.clear()
     this.#downloads.clear()
   }
@@ -117,33 +159,61 @@ export class RestoredData {
         `${title} includes another mount at ${mountsBelow[0] ?? path}, which a restore never changes. Unmount it first`,
       )
     const staging = stagingPath(path, mountPoint === path, `restore-${hash('sha256', path).slice(0, 8)}`, 0)
-    const projectDirectory = placeOf(root, directoryOf(project))
-    if (projectDirectory.type === 'missing' && isWithin(path, projectDirectory.path)) {
-      fs.mkdirSync(posix.dirname(root + projectDirectory.path), { recursive: true })
-      fs.mkdirSync(root + projectDirectory.path, rootGroup === 0 ? 0o700 : 0o710)
-      fs.chownSync(root + projectDirectory.path, -1, rootGroup || -1)
-    }
+    this.#createProjectDirectory(project, path, rootGroup)
     this.#downloads.delete(path)
     this.#stagings.add(staging)
-    await runProgram(['rm', '--recursive', '--force', '--one-file-system', '--', root + staging])
+    await removePaths([root + staging])
     fs.mkdirSync(posix.dirname(root + staging), { recursive: true })
     fs.mkdirSync(root + staging, 0o700)
     removeAcls(root + staging)
     return staging
   }
 
-  #requireSpace({ sizes }: Snapshot, items: readonly DataItem[]): void {
-    const { root, host, usableSpace } = this.#context
+  #createProjectDirectory(project: string, path: string, rootGroup: number): void {
+    const { root } = this.#context
+    const directory = placeOf(root, directoryOf(project))
+    if (directory.type !== 'missing' || !isWithin(path, directory.path)) return
+    fs.mkdirSync(posix.dirname(root + directory.path), { recursive: true })
+    fs.mkdirSync(root + directory.path, rootGroup === 0 ? 0o700 : 0o710)
+    fs.chownSync(root + directory.path, -1, rootGroup || -1)
+  }
+
+  #outerOf({ place }: DataItem): MovedItem | undefined {
+    return [...this.#downloads].find(([path]) => path !== place.path && isWithin(place.path, path))?.[1].moved
+  }
+
+  async #requireSpace({ sizes }: Snapshot, items: readonly DataItem[]): Promise<void> {
+    const { root, host, files, usableSpace } = this.#context
     for (const group of Map.groupBy(items, ({ place }) => place.device).values()) {
       const { existing, mountPoint } = (group[0] as DataItem).place
-      const [needed, usable] = [
-        group.reduce((sum, { name }) => sum + (sizes[name] ?? 0), 0),
-        usableSpace(root + existing),
-      ]
+      const needed = group.reduce((sum, { name }) => sum + (sizes[name] ?? 0), 0)
+      // The copies that speed up backups give way.
+      if (needed > usableSpace(root + existing) && files.projects().length > 0)
+        await askProcess(this.#context, 'dropCopies').catch(() => {})
+      const usable = usableSpace(root + existing)
       if (needed > usable)
         throw new Error(
           `the backup needs ${sizeText(needed)} in ${mountPoint} on ${host}, which can spare only ${sizeText(usable)}. Free some space, or choose another host with --host`,
         )
     }
   }
+}
+
+/** The path of the file or directory that a download has written. */
+export function onlyEntryOf(directory: string, title: string): string {
+  const [entry, other] = fs.readdirSync(directory, { withFileTypes: true })
+  if (entry && other === undefined && (entry.isFile() || entry.isDirectory())) return `${directory}/${entry.name}`
+  throw new Error(`the backup of ${title} is not one file or directory`)
+}
+
+/** Creates the parents. A container has written the tree, so a link in the tree could lead to the host's files. */
+function pathInside(top: string, subpath: string): string {
+  let path = top
+  for (const name of subpath.split('/').slice(1)) {
+    fs.mkdirSync(path, { recursive: true })
+    path += `/${name}`
+    if (name === '..' || fs.lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink())
+      throw new Error(`the backup has a link in place of ${subpath.slice(1)}. Choose another backup with --at`)
+  }
+  return path
 }

@@ -9,6 +9,9 @@ import { recoveryService } from 'registry/backup-reports'
 import type { Client } from 'registry/client'
 import { serveCalls } from '../helper/calls.ts'
 import type { Channel } from '../helper/channel.ts'
+import { keepDownloadedMount } from '../helper/revisions/revision-directory.ts'
+import { containersFile, filesDirectoryOf } from '../model/backups/backed-up-containers.ts'
+import type { DataSurvey } from '../model/backups/backup-records.ts'
 import type { MountList } from '../model/backups/mount-list.ts'
 import type {
   BackupSettings,
@@ -18,20 +21,32 @@ import type {
   ReceivedBackup,
   RecoveryPlan,
 } from '../model/backups/recovery-plan.ts'
-import { repositoryNameOf } from '../model/backups/recovery-plan.ts'
-import { type Snapshot, snapshotOf } from '../model/backups/snapshots.ts'
+import { dataSetsIn, repositoryNameOf } from '../model/backups/recovery-plan.ts'
+import type { DataIdentity, Snapshot } from '../model/backups/snapshots.ts'
 import type { InspectedVolume, NetworkRequest } from '../model/docker-shapes.ts'
 import { type FailoverPlan, unitNameOf } from '../model/failover/failover-plan.ts'
-import { NewerFormat } from '../model/stored-json.ts'
+import { union } from '../model/observed-record.ts'
+import { BackupCounter } from './backups/backup-counter.ts'
+import { dataIdentityOf, inheritIdentity } from './backups/data-identities.ts'
+import { innerNetworkMounts } from './backups/moment-copy.ts'
 import type { RecoveryContext } from './context.ts'
 import { askProcess } from './control.ts'
 import { type DataItem, dataItemsOf, usersOf } from './data-items.ts'
 import { withHostLock } from './host-lock.ts'
 import { retireContainers } from './old-data.ts'
-import { htpasswdHash } from './recovery-files.ts'
-import { furtherRepository, repositoryAt, requireSettings } from './repositories.ts'
+import { removePaths } from './programs.ts'
+import { htpasswdHash, readable } from './recovery-files.ts'
+import {
+  furtherRepository,
+  indexedNames,
+  indexName,
+  repositoryAt,
+  requireSettings,
+  snapshotsIn,
+} from './repositories.ts'
 import type { RestServer } from './rest-server.ts'
-import { RestoredData } from './restored-data.ts'
+import { type DownloadedItem, onlyEntryOf, RestoredData } from './restored-data.ts'
+import { Stagings } from './staging.ts'
 
 export type RecoveryOperations = ReturnType<typeof planOperations> & ReturnType<typeof restoreOperations>
 
@@ -56,16 +71,6 @@ export async function serveRecovery(
   }
 }
 
-/** Undefined for a damaged file, which the plugin then replaces. A file of a newer format stays. */
-function readable<T>(read: () => T): T | undefined {
-  try {
-    return read()
-  } catch (error) {
-    if (error instanceof NewerFormat) throw error
-    return undefined
-  }
-}
-
 function planOperations(context: RecoveryContext, process: ProcessControl) {
   const { files, failoverFiles, restic } = context
   const locked =
@@ -75,6 +80,7 @@ function planOperations(context: RecoveryContext, process: ProcessControl) {
   const reconcileProcess = async (): Promise<void> => {
     if (files.projects().length > 0) return process.start().then(() => askProcess(context, 'reload'))
     await process.stop()
+    await new Stagings(context).cleanUp()
     await (await process.agent()).agent.deregisterService(recoveryService).catch((error) => {
       if (error.status !== 404 && error.status !== 500) throw error
     })
@@ -90,8 +96,22 @@ function planOperations(context: RecoveryContext, process: ProcessControl) {
     /** Opens or creates a small repository, which proves the credentials and the password. @returns the server's keys, for SFTP */
     async testTarget(target: FurtherTarget): Promise<string> {
       const knownHosts = files.writeText('ssh/new-host', '')
-      await restic.prepare(furtherRepository(files, target, 'password-check', knownHosts))
+      await restic.prepare(furtherRepository(files, target, indexName, knownHosts))
       return fs.readFileSync(knownHosts, 'utf8')
+    },
+    /** Writes nothing to the target. @returns the server's keys, and the number of repositories in the target's index */
+    async testReadOnlyTarget(target: FurtherTarget): Promise<{ knownHosts: string; count: number }> {
+      const knownHosts = files.writeText('ssh/new-host', '')
+      const { length: count } = await indexedNames(context, target, knownHosts)
+      return { knownHosts: fs.readFileSync(knownHosts, 'utf8'), count }
+    },
+    /** @param moved the identities that the data had on its former host */
+    async surveyData(containers: readonly MountList[], moved: DataSurvey['data']): Promise<DataSurvey> {
+      const { items, skipped } = await dataItemsOf(context, containers)
+      for (const item of items)
+        if (moved[item.name]?.id) inheritIdentity(context, item, moved[item.name] as DataIdentity)
+      const data = Object.fromEntries(items.map((item) => [item.name, dataIdentityOf(context, item)]))
+      return { data, skipped: union(skipped, innerNetworkMounts(context.root, items)) }
     },
     credentials: (sets: readonly ReceivedBackup[]) => sets.map((set) => files.uploadSecret(set).hash),
     /** @param networks those of the received services, which may exist only on the sender */
@@ -116,6 +136,11 @@ function planOperations(context: RecoveryContext, process: ProcessControl) {
     }),
     grantPermit: (unit: Pick<FailoverPlan, 'project' | 'service'>) => failoverFiles.grantPermit(unit),
     backUp: (set: DataSet) => askProcess(context, 'backUp', repositoryNameOf(set)),
+    backUpNow: (sets: readonly DataSet[], isForStandby: boolean) =>
+      askProcess(context, 'backUpNow', sets.map(repositoryNameOf), isForStandby),
+    backUpBeforeUpdate: (project: string) => askProcess(context, 'backUpBeforeUpdate', project),
+    awaitUploads: (project: string) => askProcess(context, 'awaitUploads', project),
+    backupCounter: (project: string) => new BackupCounter(files, project).value,
   }
 }
 
@@ -123,16 +148,12 @@ function restoreOperations(channel: Channel, context: RecoveryContext, restored:
   const { files, engine, restic, host, address } = context
   return {
     /** The data sets of a project for which this host has a repository. */
-    repositories(project: string): DataSet[] {
-      const names = fs.existsSync(files.repositories) ? fs.readdirSync(files.repositories) : []
-      return names.flatMap((name) => {
-        const [, owner, service = '', dataHost = ''] = /^([^.]+)\.([\w.-]+)(?:@([\w.-]+))?$/.exec(name) ?? []
-        return owner === project ? { project, service, dataHost } : []
-      })
-    },
-    async snapshots(source: BackupSource, set: DataSet): Promise<Snapshot[]> {
-      return (await restic.list(repositoryAt(context, source, set))).flatMap((each) => snapshotOf(each) ?? [])
-    },
+    repositories: (project: string) =>
+      dataSetsIn(project, fs.existsSync(files.repositories) ? fs.readdirSync(files.repositories) : []),
+    indexedRepositories: async (url: string, project: string) => dataSetsIn(project, await indexedNames(context, url)),
+    snapshots: (source: BackupSource, set: DataSet) => snapshotsIn(context, repositoryAt(context, source, set)),
+    readContainers: (source: BackupSource, set: DataSet, id: string) =>
+      restic.read(repositoryAt(context, source, set), id, containersFile),
     /** Lets another host read a local repository for as long as this helper runs. */
     async share(set: DataSet): Promise<BackupSource> {
       const [user, secret] = [repositoryNameOf(set), randomBytes(32).toString('hex')]
@@ -152,8 +173,25 @@ function restoreOperations(channel: Channel, context: RecoveryContext, restored:
     locate: (containers: readonly MountList[], volumes: readonly InspectedVolume[]) =>
       dataItemsOf(context, containers, volumes),
     users: async (items: readonly DataItem[]) => usersOf(context, await engine.containers.list({}), items),
-    download: (source: BackupSource, set: DataSet, snapshot: Snapshot, items: readonly DataItem[]) =>
+    download: (source: BackupSource, set: DataSet, snapshot: Snapshot, items: readonly DownloadedItem[]) =>
       restored.download(set.project, repositoryAt(context, source, set), snapshot, items),
+    /** Stores a read-only mount of the backup among the contents of the project's revisions. @param path in the project */
+    async downloadFiles(source: BackupSource, set: DataSet, id: string, path: string) {
+      const directory = `${files.folder('downloads')}/${set.project}`
+      await removePaths([directory])
+      try {
+        await restic.download(repositoryAt(context, source, set), id, filesDirectoryOf(path), directory)
+        return await keepDownloadedMount(
+          context.root,
+          set.project,
+          onlyEntryOf(directory, path).slice(context.root.length),
+        )
+      } finally {
+        await removePaths([directory])
+      }
+    },
+    provideMounts: (project: string, mounts: readonly { item: DataItem; id?: string }[]) =>
+      restored.provideMounts(project, mounts),
     swap: (project: string) => restored.swap(project),
     discard: () => restored.discard(),
     retire: (project: string, ids: readonly string[]) => retireContainers(context, project, ids),

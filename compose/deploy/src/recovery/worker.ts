@@ -13,14 +13,14 @@ import type { Snapshot } from '../model/backups/snapshots.ts'
 import type { ContainerRequest } from '../model/docker-shapes.ts'
 import type { FailoverData } from '../model/failover/failover-plan.ts'
 import { SerialQueues } from '../model/serial-queues.ts'
-import type { BackupOutcome } from './backup-run.ts'
+import type { BackupOutcome } from './backups/backup-runs.ts'
+import { Scheduler } from './backups/scheduler.ts'
 import type { RecoveryContext } from './context.ts'
 import { thawLeftovers } from './freezer.ts'
 import { sharingClient, type WithAgent } from './local-agent.ts'
 import { retireContainers } from './old-data.ts'
 import { copyPlaceholderProgram } from './placeholder-program.ts'
 import { repeat } from './repeat.ts'
-import { Scheduler } from './scheduler.ts'
 import { Stagings } from './staging.ts'
 import { StandbyBackups } from './standby-backups.ts'
 
@@ -32,6 +32,7 @@ const checkId = `service:${recoveryService}`
 
 export class RecoveryWorker {
   readonly #context: RecoveryContext
+  readonly #stagings: Stagings
   readonly #scheduler: Scheduler
   readonly #standby: StandbyBackups
   readonly #withAgent: WithAgent
@@ -42,8 +43,9 @@ export class RecoveryWorker {
 
   constructor(context: RecoveryContext, connect: () => Promise<Client>) {
     this.#context = context
-    this.#scheduler = new Scheduler(context)
-    this.#standby = new StandbyBackups(context, () => '')
+    this.#stagings = new Stagings(context)
+    this.#scheduler = new Scheduler(context, this.#stagings)
+    this.#standby = new StandbyBackups(context, (job) => this.#scheduler.damageOf(job))
     this.#withAgent = sharingClient(connect)
     this.#startedAt = context.now()
   }
@@ -51,7 +53,7 @@ export class RecoveryWorker {
   /** Undoes what a killed process has left. */
   async cleanUp(): Promise<void> {
     await thawLeftovers(this.#context)
-    await new Stagings(this.#context).cleanUp()
+    await this.#stagings.cleanUp()
   }
 
   /** Never returns. Call after `cleanUp` and `reload`. */
@@ -62,6 +64,7 @@ export class RecoveryWorker {
       this.#scheduler.removeStaleLocks(),
       repeat(context, 'receive backups', 1000, () => this.receive()),
       repeat(context, 'start the backups', 5000, async () => void this.startDue()),
+      repeat(context, 'remove unneeded copies', 3000, () => this.#stagings.trim(this.#scheduler.projects)),
       repeat(context, 'report to the agent', 2000, () => this.report()),
       repeat(context, 'look for replaced containers', 500, async () => {
         index = await this.followCluster(index)
@@ -77,8 +80,20 @@ export class RecoveryWorker {
     return this.#scheduler.serve()
   }
 
-  backUp(name: string): Promise<BackupOutcome> {
-    return this.#scheduler.backUpNow(name)
+  backUpNow(names: readonly string[], isForStandby: boolean): Promise<Record<string, BackupOutcome>> {
+    return this.#scheduler.backUpNow(names, isForStandby)
+  }
+
+  backUpBeforeUpdate(project: string): Promise<string[]> {
+    return this.#scheduler.backUpBeforeUpdate(project)
+  }
+
+  awaitUploads(project: string): Promise<void> {
+    return this.#scheduler.awaitUploads(project)
+  }
+
+  dropCopies(): Promise<void> {
+    return this.#stagings.dropIdle()
   }
 
   newestBackup(job: BackupJob): Promise<Snapshot | undefined> {
@@ -129,15 +144,15 @@ export class RecoveryWorker {
 
   /** Consistent reads, because a returning host has an outdated copy of the keys. @returns the index for the next call */
   async followCluster(before: number): Promise<number> {
-    const { host } = this.#context
+    const { host, files } = this.#context
     const [checks, { value: pairs, index }] = await this.#withAgent(async ({ kv, health }) => {
       const keys = await kv.list(replacedPrefix, { consistent: true, index: before, wait: watchWait })
       return [(await health.node(host, { consistent: true })).value, keys] as const
     })
     const ids = pairs.map(({ Key }) => Key.slice(replacedPrefix.length))
-    if (ids.length > 0) {
+    if (ids.length > 0 || files.projects().some((project) => files.retiring(project).length > 0)) {
       // Any token that may deploy can write these keys, so only the projects with a plan on this host count.
-      for (const project of this.#context.files.projects()) await retireContainers(this.#context, project, ids)
+      for (const project of files.projects()) await retireContainers(this.#context, project, ids)
       await this.#scheduler.reload()
     }
     this.#standing = checks.some(({ CheckID }) => CheckID === abandonedCheckId) ? 'abandoned' : 'member'

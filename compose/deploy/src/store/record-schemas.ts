@@ -33,6 +33,8 @@ const service = z.object({
   uncoveredData: z.optional(z.array(z.object({ reason: text, titles: texts }))),
 })
 
+const dataIdentity = z.object({ key: text, id: text.check(z.regex(/^[0-9a-f]*$/)), isNew: z.boolean() })
+
 const assignment = z.object({
   service: text,
   dataHost: text,
@@ -42,6 +44,17 @@ const assignment = z.object({
   isNew: z.boolean(),
   revision: z.int(),
   hash: text,
+  secretEpoch: z.optional(z.int()),
+  mounts: z.optional(texts),
+  survey: z.optional(z.object({ data: z.record(text, dataIdentity), skipped: texts })),
+})
+
+const updateMark = z.object({
+  revision: z.int(),
+  at: z.number(),
+  epoch: z.int(),
+  positions: z.record(text, z.object({ epoch: z.int(), counter: z.optional(z.int()) })),
+  isUnfinished: z.boolean(),
 })
 
 const failover = z.object({
@@ -59,6 +72,11 @@ const restore = z.object({
   service: text,
   host: text,
   at: text,
+  otherHosts: z.optional(texts),
+  services: z.optional(texts),
+  moments: z.optional(texts),
+  revision: z.optional(z.int()),
+  started: z.optional(texts),
   created: texts,
   stopped: z.record(containerId, z.object({ wasRunning: z.boolean() })),
 })
@@ -84,6 +102,8 @@ export const projectSchema = (project: string): z.ZodMiniType =>
     move: z.optional(z.lazy(() => moveSchema(project))),
     restore: z.optional(restore),
     backups: z.optional(z.record(text, assignment)),
+    backupEpoch: z.optional(z.int()),
+    updateMarks: z.optional(z.array(updateMark)),
     failovers: z.optional(z.record(dockerName, failover)),
     recoveryHosts: z.optional(textMap),
     replacedContainers: z.optional(z.record(containerId, text)),

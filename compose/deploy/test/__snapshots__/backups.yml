@@ -1,6 +1,6 @@
 backups cover all data once with ROLLCALL_BACKUP, unless a label turns them off:
   - - "Backed up agent on host1 to host2 at TIME: N MB, with a pause of N s."
-    - "Backed up agent on host2 to host3 at TIME: N MB, with a pause of N s."
+    - "Backed up agent on host2 to host1 at TIME: N MB, with a pause of N s."
     - "Backed up db to host1 at TIME: N MB, with a pause of N s."
   - |-
     SERVICE   BACKUPS    NEWEST BACKUP
@@ -21,7 +21,7 @@ backups explain bad arguments:
     - 'backup target sftp:ann@nas:/backups: an SFTP target requires --identity with the file of a private key. Create a separate key for the backups. See "docker rollcall --help"'
     - 'backup target --remove s3:s3.example.com/backups: there is no target "s3:s3.example.com/backups". Targets: none'
     - 'backup target --identity /key.pub sftp:ann@nas:/backups: /key.pub is not a private key of OpenSSH. Create a key with: ssh-keygen -t ed25519 -N "" -f backup-key'
-    - 'restore shop: restore requires the names of a project and a service. See "docker rollcall --help"'
+    - 'restore shop: no backup found for project shop. To list the backups, run "docker rollcall backup ls shop".'
     - 'restore shop web: project shop has no service "web". Its services: db'
     - 'restore shop db: no backup found for db. To list the backups, run "docker rollcall backup ls shop".'
     - 'restore shop db --at yesterday: --at is "yesterday"; expected a time such as 2030-01-02T03:04:05Z or "2030-01-02 03:04", or an age such as 2h. See "docker rollcall --help"'

@@ -3,8 +3,7 @@ import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import fs from 'node:fs'
 import { assertMentions } from '../../../../test/mentions.ts'
-import { SerialQueues } from '../../src/model/serial-queues.ts'
-import { backUp } from '../../src/recovery/backup-run.ts'
+import { copyMoment, type ServiceCopy } from '../../src/recovery/backups/moment-copy.ts'
 import { ResticProgram } from '../../src/recovery/restic.ts'
 import { Stagings } from '../../src/recovery/staging.ts'
 import { database } from '../backup-bench.ts'
@@ -29,14 +28,11 @@ const leavesOutInnerMount = (pauseMax: number) => async (bench: FailoverBench) =
   const context = { ...bench.contextOf('host2'), restic: new ResticProgram() }
   const repository = { title: 'disk', url: `${root}/repository`, password: 'password' }
   const job = { ...context.files.plan('shop')!.jobs[0]!, pauseMax }
-  const { failures, skipped, bytes } = await backUp(
-    context,
-    job,
-    [repository],
-    new SerialQueues(),
-    new Stagings(context),
-  )
-  assert.deepEqual([failures, skipped.length, bytes >= 100_000], [{ disk: '' }, 1, true])
+  const { services } = await copyMoment(context, new Stagings(context), [job], false)
+  const { upload, skipped, bytes } = services.get(job) as ServiceCopy
+  await context.restic.prepare(repository)
+  await context.restic.upload(repository, upload)
+  assert.deepEqual([skipped.length, bytes >= 100_000], [1, true])
   assertMentions(skipped, 'files/my [nas]', 'network mount')
   const [snapshot] = await context.restic.list(repository)
   await context.restic.download(repository, snapshot!.id, 'rows', `${root}/restored`)
@@ -69,7 +65,7 @@ export const scenarios: Record<string, (bench: FailoverBench) => Promise<void>> 
     for (const point of ['/mnt/nas', volume.Source]) hang(bench.rootOf('host2') + point)
     // Docker may touch a volume that it is asked about.
     bench.engineOf('host2').failing = /^GET \/volumes\/nfs/
-    const { failures, skipped } = await bench.processes.get('host2')!.worker.backUp('shop.db')
+    const { failures, skipped } = await bench.processes.get('host2')!.process.requests.backUp('shop.db')
     assert.deepEqual(failures, { host1: '' })
     assertMentions(skipped, '/mnt/nas/dumps', 'network mount', 'the volume nfs')
   },

@@ -14,7 +14,7 @@ the plugin's command line shows its help:
       history     List the revisions of a project
       rollback    Restore the images, settings and read-only files of a revision
       backup      Make and list backups of the data of services
-      restore     Restore the data of a service from a backup, also if its host is gone
+      restore     Restore the data of a project or a service, also if its host is gone
       failover    Let the standby of a service take over now
       move        Move a service and its data to another host
       hosts       List the hosts, and show which are drained or abandoned

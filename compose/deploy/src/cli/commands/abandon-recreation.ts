@@ -1,7 +1,7 @@
 /** The second half of `abandon`: the offer to restore and recreate what the host ran. */
 import { print } from 'registrator/print'
 import { Refusal } from '../../model/errors.ts'
-import { recreateLostServices } from '../../operations/backups/lost-services.ts'
+import { recreateLostServices } from '../../operations/restores/lost-services.ts'
 import type { Predecessor } from '../../resources/networks/inheritance.ts'
 import type { Resources } from '../../resources/resources.ts'
 import { confirm } from '../confirmation.ts'
@@ -24,7 +24,7 @@ export async function recreateProjects(
 ): Promise<string[]> {
   const incomplete: string[] = []
   for (const project of new Set([...affected, ...others])) {
-    const faults = await recreateLostServices(resources, project, predecessors)
+    const faults = await recreateLostServices(resources, project, predecessors, affected.includes(project))
     for (const fault of faults ?? []) resources.log(`Error: ${fault}`)
     if (faults === undefined ? affected.includes(project) : faults.length > 0) incomplete.push(project)
     else if (faults) print(`Project ${project} has all its containers.`)

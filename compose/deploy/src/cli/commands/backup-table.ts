@@ -1,6 +1,6 @@
 /** The backups in the output of `plan`. */
 import { ageText, newestBackupTime } from 'registry/backup-reports'
-import { timeText } from '../../model/backups/backup-choice.ts'
+import { timeText } from '../../model/backups/backup-order.ts'
 import { backupPolicyOf, intervalText } from '../../model/backups/backup-policy.ts'
 import { dataMountsOf } from '../../model/placement/project-data.ts'
 import { servicesWithData } from '../../operations/backups/backup-obstacles.ts'

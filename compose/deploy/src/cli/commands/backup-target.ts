@@ -1,7 +1,7 @@
 /** `docker rollcall backup target`: lists, adds and removes the places that get all backups besides another host. */
 import { readFileSync } from 'node:fs'
 import { print } from 'registrator/print'
-import type { FurtherTarget } from '../../model/backups/recovery-plan.ts'
+import { type FurtherTarget, readableTargets } from '../../model/backups/recovery-plan.ts'
 import { messageOf, PluginError, Refusal } from '../../model/errors.ts'
 import {
   changeSettings,
@@ -17,7 +17,7 @@ const s3Variables = ['AWS_ACCESS_KEY_ID', 'AWS_SECRET_ACCESS_KEY', 'AWS_DEFAULT_
 
 export async function backupTarget(resources: Resources, recovery: RecoveryHosts, args: string[]): Promise<number> {
   const { hosts, log } = resources
-  const { operands, flags, values } = parseOperands('backup', args, ['remove'], ['identity'])
+  const { operands, flags, values } = parseOperands('backup', args, ['remove', 'read-only'], ['identity'])
   const url = operands[0]
     ?.trim()
     .replace(/\/+$/, '')
@@ -25,25 +25,43 @@ export async function backupTarget(resources: Resources, recovery: RecoveryHosts
   if (operands.length > 1 || (url === undefined && args.length > 0))
     throw new UsageError('backup target accepts one URL')
   if (url === undefined) {
-    const { targets = [] } = (await readSettings(recovery, await settingsVersion(resources, 'stale'))) ?? {}
+    const { targets = [], readOnlyTargets = [] } =
+      (await readSettings(recovery, await settingsVersion(resources, 'stale'))) ?? {}
     for (const target of targets) print(target.url)
-    if (targets.length === 0) log('There is no further target. Each backup goes only to another host.')
+    for (const target of readOnlyTargets) print(`${target.url} (read-only)`)
+    if (targets.length + readOnlyTargets.length === 0)
+      log('There is no further target. Each backup goes only to another host.')
     return 0
   }
   const added = flags.has('remove') ? undefined : targetAt(url, values.identity)
-  const [tester] = await recovery.capable()
+  const isReadOnly = added !== undefined && flags.has('read-only')
+  const [tester] = await (isReadOnly ? recovery.current() : recovery.capable())
   if (tester === undefined) throw new Refusal(unableHost('each host'))
   await changeSettings(resources, recovery, async (settings) => {
-    const former = settings.targets.find((each) => each.url === url)
+    const former = readableTargets(settings).find((each) => each.url === url)
     if (added === undefined && former === undefined)
       throw new PluginError(
         404,
-        `there is no target ${JSON.stringify(url)}. Targets: ${settings.targets.map((each) => each.url).join(', ') || 'none'}`,
+        `there is no target ${JSON.stringify(url)}. Targets: ${
+          readableTargets(settings)
+            .map((each) => each.url)
+            .join(', ') || 'none'
+        }`,
       )
     settings.targets = settings.targets.filter((each) => each !== former)
+    settings.readOnlyTargets = settings.readOnlyTargets?.filter((each) => each !== former)
     if (added === undefined) return
     const target = { ...added, password: givenPassword() ?? former?.password ?? settings.password }
-    const knownHosts = await recovery.call(tester, 'testTarget', target).catch((error) => {
+    const test = async (): Promise<string> => {
+      if (!isReadOnly) return recovery.call(tester, 'testTarget', target)
+      const { knownHosts, count } = await recovery.call(tester, 'testReadOnlyTarget', target)
+      if (count === 0)
+        log(
+          `Warning: ${url} lists no backups. Check the URL. To find the backups of release 0.7.0, name their service in "backup ls" and "restore".`,
+        )
+      return knownHosts
+    }
+    const knownHosts = await test().catch((error) => {
       const advice = `If the target contains backups from a previous cluster, set ROLLCALL_BACKUP_PASSWORD to their password`
       throw new Refusal(
         `cannot use the target: ${messageOf(error).replace(/\.$/, '')}. Nothing was changed. ${advice}.`,
@@ -53,11 +71,14 @@ export async function backupTarget(resources: Resources, recovery: RecoveryHosts
       target.ssh.knownHosts = knownHosts
       log(`The hosts will accept only this key of the server: ${knownHosts.trim()}`)
     }
-    settings.targets.push(target)
+    if (isReadOnly) settings.readOnlyTargets = [...(settings.readOnlyTargets ?? []), target]
+    else settings.targets.push(target)
   })
   for (const { name } of hosts.all.filter((host) => hosts.failureOf(host)))
     log(`Warning: ${name} is unreachable. When it is back, run "docker rollcall backup now" for its projects.`)
-  print(added ? `All backups now also go to ${url}.` : `No more backups go to ${url}. Its backups were not deleted.`)
+  if (isReadOnly) print(`The backups at ${url} can now be restored. This cluster writes nothing there.`)
+  else
+    print(added ? `All backups now also go to ${url}.` : `No more backups go to ${url}. Its backups were not deleted.`)
   return 0
 }
 

@@ -3,16 +3,16 @@ import { print } from 'registrator/print'
 import { ageText } from 'registry/backup-reports'
 import type { Cluster } from '../../engine/cluster.ts'
 import type { Host } from '../../engine/hosts.ts'
-import { timeText } from '../../model/backups/backup-choice.ts'
+import { isInFuture, timeText } from '../../model/backups/backup-order.ts'
 import { backupLabel } from '../../model/backups/backup-policy.ts'
-import type { BackupAssignment } from '../../model/backups/backup-records.ts'
-import type { DataSet } from '../../model/backups/recovery-plan.ts'
+import { type DataSet, readableTargets, repositoryNameOf } from '../../model/backups/recovery-plan.ts'
 import { sizeOf } from '../../model/backups/snapshots.ts'
 import { sizeText } from '../../model/data-places.ts'
 import { messageOf, PluginError } from '../../model/errors.ts'
 import { listOf } from '../../model/placement/wording.ts'
 import type { ProjectRecord } from '../../model/project-record.ts'
 import { Deployment } from '../../operations/projects/deployment.ts'
+import type { BackupOutcome } from '../../recovery/backups/backup-runs.ts'
 import { listBackups } from '../../resources/backups/backup-list.ts'
 import { readSettings, settingsVersion } from '../../resources/backups/backup-settings.ts'
 import { RecoveryHosts } from '../../resources/backups/recovery-hosts.ts'
@@ -85,79 +85,83 @@ async function backUpNow(resources: Resources, recovery: RecoveryHosts, args: st
     log(`Error: ${message}`)
     status = 1
   }
-  const backUp = async (assignment: BackupAssignment): Promise<void> => {
-    const title = titleOf(assignment)
-    const host = hosts.all.find(({ name }) => name === assignment.host)
-    if (host === undefined) throw new Error(`${assignment.host} is not in the cluster`)
-    log(`Backing up ${title}`)
-    const { at, bytes, pause, skipped, failures } = await recovery.call(host, 'backUp', { ...assignment, project })
-    for (const [failure, targets] of Map.groupBy(Object.keys(failures), (target) => failures[target])) {
-      if (failure) fail(`the backup of ${title} to ${listOf(targets)} has failed: ${failure}.`)
-      else
-        print(
-          `Backed up ${title} to ${listOf(targets)} at ${timeText(at)}: ${sizeText(bytes)}, with a pause of ${(pause / 1000).toFixed(2)} s.`,
-        )
+  const backUp = async (name: string, sets: readonly DataSet[]): Promise<void> => {
+    const host = hosts.all.find((each) => each.name === name)
+    if (host === undefined) throw new Error(`${name} is not in the cluster`)
+    log(`Backing up ${listOf(sets.map(titleOf))}`)
+    const outcomes = await recovery.backUp(host, sets)
+    for (const set of sets) {
+      const title = titleOf(set)
+      const { at, bytes, pause, skipped, failures, notices = [] } = outcomes[repositoryNameOf(set)] as BackupOutcome
+      for (const [failure, targets] of Map.groupBy(Object.keys(failures), (target) => failures[target])) {
+        if (failure) fail(`the backup of ${title} to ${listOf(targets)} has failed: ${failure}.`)
+        else
+          print(
+            `Backed up ${title} to ${listOf(targets)} at ${timeText(at)}: ${sizeText(bytes)}, with a pause of ${(pause / 1000).toFixed(2)} s.`,
+          )
+      }
+      for (const reason of skipped) log(`Warning: ${reason}, and is not in the backup of ${title}.`)
+      for (const text of new Set(notices.flatMap(({ kind, text }) => (kind === 'omitted' ? [] : text))))
+        log(`Warning: ${title}: ${text}.`)
     }
-    for (const reason of skipped) log(`Warning: ${reason}, and is not in the backup of ${title}.`)
   }
   const selected = all.filter(({ service }) => services.length === 0 || services.includes(service))
   await Promise.all(
-    [...Map.groupBy(selected, ({ host }) => host).values()].map(async (assignments) => {
-      for (const each of assignments)
-        await backUp(each).catch((error) => fail(`cannot back up ${titleOf(each)}: ${messageOf(error)}`))
-    }),
+    [...Map.groupBy(selected, ({ host }) => host)].map(([host, assignments]) =>
+      backUp(
+        host,
+        assignments.map(({ service, dataHost }) => ({ project, service, dataHost })),
+      ).catch((error) => fail(`cannot back up ${listOf(assignments.map(titleOf))}: ${messageOf(error)}`)),
+    ),
   )
   return status
 }
-
-/** The data sets that a project may have at a further target. */
-const dataSetsOf = (project: string, { services, backups = {} }: ProjectRecord): DataSet[] => [
-  ...Object.values(backups).map(({ service, dataHost }) => ({ project, service, dataHost })),
-  ...Object.entries(services).flatMap(([service, { volumes, paths }]) =>
-    volumes.length + Object.keys(paths).length > 0 ? { project, service, dataHost: '' } : [],
-  ),
-]
 
 /** Exits with status 1 if a repository cannot be read. */
 async function list(resources: Resources, recovery: RecoveryHosts, args: string[]): Promise<number> {
   const { hosts, log } = resources
   const { project, services } = parseServices('ls', args)
   const record = (await resources.records.projects()).get(project)
-  const known = [
-    ...(record ? dataSetsOf(project, record) : []),
-    ...services.map((service) => ({ project, service, dataHost: '' })),
-  ]
-  const { backups, faults } = await listBackups(
-    resources,
-    recovery,
-    project,
-    known,
-    ({ service }) => services.length === 0 || services.includes(service),
+  const named = services.map((service) => ({ project, service, dataHost: '' }))
+  const { backups: all, faults } = await listBackups(resources, recovery, { project, record, named })
+  // Other services, and the same service under a former name, may have backed up the same data.
+  const keys = Object.values(record?.backups ?? {}).flatMap(({ service, survey }) =>
+    services.includes(service) ? Object.values(survey?.data ?? {}).map(({ key }) => key) : [],
   )
+  const backups = all.filter(
+    ({ service, data = {} }) =>
+      services.length === 0 || services.includes(service) || Object.values(data).some(({ key }) => keys.includes(key)),
+  )
+  const showsClusters = backups.some(({ otherCluster }) => otherCluster)
   const rows = backups
     .toSorted((one, other) => titleOf(one).localeCompare(titleOf(other)))
     .map((each) => [
-      ...[
-        titleOf(each),
-        timeText(each.at),
-        ageText(Date.now() - each.at),
-        sizeText(sizeOf(each)),
-        `${each.revision || '-'}`,
-      ],
+      titleOf(each),
+      timeText(each.at),
+      isInFuture(each.at, Date.now()) ? 'in the future' : ageText(Date.now() - each.at),
+      sizeText(sizeOf(each)),
+      `${each.revision || '-'}`,
       each.copies
         .map(({ place }) => place)
         .sort()
         .join(', '),
+      ...(showsClusters ? [each.otherCluster ?? 'this cluster'] : []),
     ])
   const unknown = services.find((name) => !Object.hasOwn(record?.services ?? {}, name))
-  if (rows.length > 0) print(table([['SERVICE', 'TIME', 'AGE', 'SIZE', 'REVISION', 'STORED ON'], ...rows]))
+  if (rows.length > 0)
+    print(
+      table([
+        ['SERVICE', 'TIME', 'AGE', 'SIZE', 'REVISION', 'STORED ON', ...(showsClusters ? ['CLUSTER'] : [])],
+        ...rows,
+      ]),
+    )
   else if (record === undefined && faults.length === 0) await requireProject(resources, project)
   else if (record && unknown !== undefined)
     throw new PluginError(
       404,
       `project ${project} has no service ${JSON.stringify(unknown)}. Its services: ${listOf(Object.keys(record.services))}`,
     )
-  else log(`No backups found. ${record?.backups ? `The first backup starts one minute after "up".` : labelAdvice}`)
+  else log(`No backups found. ${record?.backups ? `The first backup starts within a minute after "up".` : labelAdvice}`)
   for (const { name } of hosts.all.filter((host: Host) => hosts.failureOf(host)))
     log(`Warning: ${name} is unreachable, so its backups are not listed.`)
   for (const fault of faults) log(`Error: ${fault}`)
@@ -169,7 +173,7 @@ async function showPassword(resources: Resources, recovery: RecoveryHosts, args:
   const settings = await readSettings(recovery, await settingsVersion(resources, 'stale'))
   if (settings === undefined) throw new PluginError(404, `the cluster has no backup password yet. ${labelAdvice}`)
   process.stdout.write(`${settings.password}\n`)
-  for (const { url } of settings.targets.filter(({ password }) => password !== settings.password))
+  for (const { url } of readableTargets(settings).filter(({ password }) => password !== settings.password))
     resources.log(`Warning: the backups at ${url} keep the password with which you added that target.`)
   return 0
 }

@@ -1,21 +1,21 @@
 /** `docker rollcall failover PROJECT SERVICE`: lets the standby take over now. The hosts do the same work as after the loss of the owner. */
 import { print } from 'registrator/print'
-import { recoveryService } from 'registry/backup-reports'
+import { newestBackupTime, recoveryService } from 'registry/backup-reports'
 import type { Millis } from 'registry/model'
 import { lossText, type Ownership, withSwappedHosts } from 'registry/ownership'
 import type { Cluster } from '../../engine/cluster.ts'
 import type { Host } from '../../engine/hosts.ts'
-import { describeBackup } from '../../model/backups/backup-choice.ts'
+import { describeBackup } from '../../model/backups/backup-order.ts'
 import type { ContainerSummary } from '../../model/docker-shapes.ts'
 import { messageOf, PluginError, Refusal } from '../../model/errors.ts'
 import { unitNameOf } from '../../model/failover/failover-plan.ts'
 import { failoverLabel } from '../../model/failover/failover-policy.ts'
 import { listOf } from '../../model/placement/wording.ts'
-import { requireSilent } from '../../operations/backups/restore-plan.ts'
 import { Deployment } from '../../operations/projects/deployment.ts'
 import { containersOf } from '../../operations/projects/project-state.ts'
+import { requireSilent } from '../../operations/restores/restore-obstacles.ts'
 import { untilReady } from '../../operations/updates/readiness.ts'
-import { listBackups } from '../../resources/backups/backup-list.ts'
+import { listBackups, reportedBackups } from '../../resources/backups/backup-list.ts'
 import { type Resources, resourcesOf } from '../../resources/resources.ts'
 import { changeOwnership, readOwnership } from '../../store/ownership-records.ts'
 import { inRegistry } from '../../store/records.ts'
@@ -103,7 +103,7 @@ async function handOver(
       await stopped.host.engine.containers.stop(stopped.id)
       interruption.signal.throwIfAborted()
       // The service must stay stopped until its data has been copied, also after an interruption.
-      const { failures } = await backups.recovery.call(stopped.host, 'backUp', set)
+      const { failures = {} } = (await backups.recovery.backUp(stopped.host, [set], true))[unitNameOf(set)] ?? {}
       if (failures[standby.name] !== '') throw new Refusal(`the last backup has failed: ${failures[standby.name]}`)
     }
     await deployment.confirmLock()
@@ -166,12 +166,24 @@ async function describeLoss(
   service: string,
   standby: Host,
 ): Promise<string> {
-  const set = { project: state.name, service, dataHost: '' }
-  const list = await listBackups(resources, backups.recovery, state.name, [set], (each) => each.service === service)
-  const [newest] = list.backups
-  if (newest?.copies.some(({ place }) => place === standby.name))
+  const { name: project, record } = state
+  const list = await listBackups(resources, backups.recovery, { project, record, skipsFurtherTargets: true })
+  const newest = list.backups.find((each) => each.service === service)
+  const reports = (await reportedBackups(resources)).filter(
+    (each) => each.project === project && each.service === service,
+  )
+  const { epoch = 0, survey } = record.backups?.[unitNameOf({ project, service })] ?? {}
+  const hasAllMounts =
+    newest &&
+    (newest.epoch >= epoch ||
+      Object.entries(survey?.data ?? {}).every(([name, { key }]) => newest.data?.[name]?.key === key))
+  if (
+    hasAllMounts &&
+    newest.at >= newestBackupTime(reports) &&
+    newest.copies.some(({ place }) => place === standby.name)
+  )
     return `Use the backup from ${describeBackup(newest, Date.now())}. Later changes will be missing.`
   throw new Refusal(
-    `${standby.name} lacks the newest backup of ${service}. Run "docker rollcall restore ${state.name} ${service}".`,
+    `${standby.name} lacks a current backup of all data of ${service}. Run "docker rollcall restore ${state.name} ${service}".`,
   )
 }

@@ -52,6 +52,8 @@ export class Preparation {
       const keepsContainers = this.#parsed.command === 'run' || isSet(this.#parsed, 'no-recreate')
       if (withImages && !keepsContainers)
         await this.#onEachHost(services, (host, names) => this.#provideBuiltImages(host, names))
+      const { updates } = deployment.backups
+      if (withImages && !keepsContainers) await updates.beforeUp(this.#local)
       const labelsOf = (name: string): Labels[] =>
         deployment.state.containers
           .map(({ container }) => container.Labels)
@@ -65,6 +67,8 @@ export class Preparation {
       await this.#onEachHost(refreshed, (host, names) =>
         files.copy(host, this.#local, names.flatMap(mountsOf), { services: names }),
       )
+      if (!keepsContainers && refreshed.some((name) => deployment.state.record.services[name]?.hasChanged))
+        await updates.beforeChange(this.#local)
       for (const name of refreshed) if (name in deployment.state.record.services) files.noteDirectory(name, directory)
     })
     return this.#result

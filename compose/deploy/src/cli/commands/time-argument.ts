@@ -1,7 +1,8 @@
 /** Reads the value of `--at`. */
 import type { Millis } from 'registry/model'
-import { timeText } from '../../model/backups/backup-choice.ts'
+import { timeText } from '../../model/backups/backup-order.ts'
 import { durationIn } from '../../model/backups/backup-policy.ts'
+import { UsageError } from '../command-line.ts'
 
 /** A time without a zone is local, and a date alone means the end of that day. Undefined for an invalid text. */
 export function parseTime(text: string, now: Millis): Millis | undefined {
@@ -17,4 +18,13 @@ export function parseTime(text: string, now: Millis): Millis | undefined {
   // A number alone could be a year.
   const age = /[a-z]/i.test(text) ? durationIn(text.replace(/ ago$/i, ''), [0, now]) : undefined
   return age === undefined ? undefined : now - age
+}
+
+/** The value of `--at`. @throws UsageError */
+export function timeOption(text: string | undefined): Millis | undefined {
+  const at = text === undefined ? undefined : parseTime(text, Date.now())
+  if (text === undefined || at !== undefined) return at
+  throw new UsageError(
+    `--at is ${JSON.stringify(text)}; expected a time such as 2030-01-02T03:04:05Z or "2030-01-02 03:04", or an age such as 2h`,
+  )
 }

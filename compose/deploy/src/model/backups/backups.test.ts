@@ -2,8 +2,10 @@ import assert from 'node:assert/strict'
 import { mentioning } from '../../../../../test/mentions.ts'
 import { parseTime } from '../../cli/commands/time-argument.ts'
 import { unsupportedKeys } from '../placement/unsupported.ts'
-import { type Backup, chooseBackup } from './backup-choice.ts'
+import { chooseBackups } from './backup-choice.ts'
+import type { Backup } from './backup-order.ts'
 import { backupPolicyOf, checkedDefault, meantBackupLabel } from './backup-policy.ts'
+import { expiredSnapshots } from './retention.ts'
 import { directoryNameOf, snapshotOf, tagsOf } from './snapshots.ts'
 
 const hour = 3_600_000
@@ -63,6 +65,63 @@ describe('the choice of a backup', () => {
   const backup = (age: number, epochAge: number, isNew = false): Backup => ({
     ...{ project: 'shop', service: 'db', dataHost: '', copies: [], revision: 1, rootOwner: '0.0', sizes: { data: 5 } },
     ...{ at: now - age * hour, epoch: (now - epochAge * hour) / 1000, isNew },
+  })
+
+  const data = { key: 'shop_data', title: 'the volume', dataHost: '', mounts: [{ service: 'db', name: 'data' }] }
+  const chooseBackup = (backups: Backup[], at: number | undefined, now: number) =>
+    chooseBackups([data], { backups, at, now, mountedKeys: [], command: () => 'restore' }).get(data)?.backup
+  const counted = (counter: number, age: number, facts: Partial<Backup> = {}): Backup => ({
+    ...backup(age, 5000),
+    counter,
+    host: 'host1',
+    cluster: 'own',
+    interval: hour,
+    data: { data: { key: 'shop_data', id: 'a', isNew: false } },
+    ...facts,
+  })
+
+  it('puts released backups before counted backups, unless the data has since passed to an older host', () => {
+    const newest = counted(1, 3)
+    for (const released of [backup(1, 5000), backup(-700, 10), backup(4, 10)])
+      assert.equal(chooseBackup([released, newest], undefined, now), newest)
+    const afterTakeover = backup(1, 2)
+    assert.equal(chooseBackup([newest, afterTakeover], undefined, now), afterTakeover)
+  })
+
+  it('thins out old backups, but keeps the highest counters, backups before updates and those of other clusters', () => {
+    const kept = (all: Backup[], at = now) => {
+      const snapshots = all.map((each) => ({ ...each, id: `${each.counter}` }))
+      const expired = expiredSnapshots(snapshots, 'own', at)
+      return snapshots.flatMap((each) => (expired.includes(each) ? [] : (now - each.at) / hour))
+    }
+    // Two backups a day for 50 days. `now` is the start of a Thursday.
+    const regular = Array.from({ length: 100 }, (_, at) => counted(200 - at, 1 + 12 * at))
+    const ages = [1, 13, 25, 49, 73, 97, 121, 145, 241, 409]
+    assert.deepEqual(kept(regular), ages)
+    assert.deepEqual(kept(regular, now + 9000 * hour), ages)
+    const special = [
+      counted(3, -720),
+      counted(2, 2000, { isBeforeUpdate: true }),
+      counted(1, 3000, { cluster: 'other' }),
+    ]
+    assert.deepEqual(kept([...regular, ...special]), [...ages, -720, 2000, 3000])
+    assert.ok(kept([...regular, counted(201, 90_000)]).includes(90_000))
+  })
+
+  it('reads back the tags of format 2, whatever the paths on the host', () => {
+    const {
+      project: _,
+      service: __,
+      dataHost: ___,
+      copies: ____,
+      ...facts
+    } = counted(4, 0, {
+      services: ['db', 'web'],
+      isBeforeUpdate: true,
+      data: { data: { key: '/srv/a,b=c: 100% größe', id: 'ab', isNew: true } },
+    })
+    assert.ok(tagsOf(facts).every((tag) => /^[^\s,=]+=[^\s,=]+$/.test(tag)))
+    assert.deepEqual(snapshotOf({ id: 'a', time: '2030-01-10T00:00:00Z', tags: tagsOf(facts) }), { id: 'a', ...facts })
   })
 
   it('prefers the newer epoch to the later time, unless the time is named exactly', () => {

@@ -8,7 +8,7 @@ import { isProjectName, projectsDirectory } from '../host-paths.ts'
 export const recoveryDirectory = `${projectsDirectory}/.recovery`
 export const repositoriesDirectory = '/var/lib/rollcall-backups'
 export const recoveryImage = 'rollcall/network'
-/** The images that have the recovery process have this label. */
+/** The images that have the recovery process have this label. Its value is the newest format of backups that the image writes. */
 export const recoveryImageLabel = 'rollcall.recovery'
 export const recoveryProgram = [
   'node',
@@ -32,7 +32,16 @@ export interface BackupSettings {
   version: number
   password: string
   targets: FurtherTarget[]
+  /** Apart from `targets`, because release 0.7.0 writes to all of those. */
+  readOnlyTargets?: FurtherTarget[] | undefined
+  /** A random ID. It is independent of the registry, so it outlasts a recovery of the registry. */
+  cluster?: string | undefined
 }
+
+export const readableTargets = (settings: BackupSettings | undefined): FurtherTarget[] => [
+  ...(settings?.targets ?? []),
+  ...(settings?.readOnlyTargets ?? []),
+]
 
 export interface FurtherTarget {
   /** In restic's syntax. Each repository is a directory below this URL. */
@@ -57,8 +66,16 @@ export interface DataSet {
 export const repositoryNameOf = ({ project, service, dataHost }: DataSet): string =>
   `${project}.${service}${dataHost && `@${dataHost}`}`
 
+/** The data sets of the project among these names of repositories. */
+export function dataSetsIn(project: string, names: readonly string[]): DataSet[] {
+  return names.flatMap((name) => {
+    const [, owner, service = '', dataHost = ''] = /^([^.]+)\.([\w.-]+)(?:@([\w.-]+))?$/.exec(name) ?? []
+    return owner === project ? { project, service, dataHost } : []
+  })
+}
+
 export interface BackupJob extends DataSet {
-  /** When the data was first deployed, or last moved or restored, in seconds. */
+  /** Increases when the data is deployed, moved or restored, and when the mounts change. See `nextEpoch`. */
   epoch: number
   /** Whether the epoch began with a deployment, and so perhaps with empty data. */
   isNew: boolean
@@ -68,7 +85,7 @@ export interface BackupJob extends DataSet {
   /** The number of the project's revision; 0 if unknown. */
   revision: number
   receiver?: { name: string; address: string } | undefined
-  /** After a takeover, the epoch from which the password for the receiver is derived. */
+  /** After a takeover or a change of the mounts, the epoch from which the password for the receiver is derived. */
   secretEpoch?: number | undefined
 }
 
@@ -82,6 +99,10 @@ export interface ReceivedBackup extends DataSet {
 export interface RecoveryPlan {
   jobs: BackupJob[]
   received: ReceivedBackup[]
+  /** All services of the project that have backups, on any host. */
+  services?: string[] | undefined
+  /** As in `ProjectPlace`. */
+  adoptedDirectory?: string | undefined
 }
 
 /** A repository, as the plugin names it to a host. */

@@ -1,8 +1,37 @@
-/** A backup is a restic snapshot with one directory for each mount. Its tags describe it, so a list needs no download. Pure. */
+/**
+ * A backup consists of one restic snapshot for each service that was frozen, with one directory for each mount. The tags describe the
+ * snapshot, so a list needs no download. Format 2 only adds tags and directories, so release 0.7.0 reads it as format 1. Pure.
+ */
+import { unescape as percentDecoded } from 'node:querystring'
 import { parseRfc3339 } from 'registry/go-time'
 import type { Millis } from 'registry/model'
 
-export interface SnapshotFacts {
+/** Which data was behind a mount. */
+export interface DataIdentity {
+  /** The result of `dataKeyOf`. */
+  key: string
+  /** Follows the data to other hosts. '' if the file system cannot tell one directory from its replacement. */
+  id: string
+  /** False if the data came from a backup, so that it cannot be an empty replacement. */
+  isNew: boolean
+}
+
+/** What format 2 adds. */
+interface MomentFacts {
+  /** Counts the backups of the project on `host`. Equal for the services that were frozen together. */
+  counter: number
+  host: string
+  /** '' until a current plugin has given the cluster an ID. */
+  cluster: string
+  interval: Millis
+  /** All services of the project that had backups, on any host. */
+  services: string[]
+  /** By the name of the directory. */
+  data: Record<string, DataIdentity>
+  isBeforeUpdate: boolean
+}
+
+export interface SnapshotFacts extends Partial<MomentFacts> {
   /** When the service was frozen, in whole seconds. Equal in all repositories that have this backup. */
   at: Millis
   epoch: number
@@ -27,32 +56,74 @@ export interface ResticSnapshot {
   tags?: string[] | null
 }
 
-const formatTag = 'rollcall=1'
+const ownTag = 'rollcall=1'
 
-export const tagsOf = ({ epoch, isNew, revision, rootOwner, sizes, hasManifests }: SnapshotFacts): string[] => [
-  ...[formatTag, `epoch=${epoch}`, `new=${isNew}`, `revision=${revision}`, `root=${rootOwner}`],
-  ...(hasManifests ? ['manifests=true'] : []),
-  ...Object.entries(sizes).map(([name, bytes]) => `size:${name}=${bytes}`),
-]
+export function tagsOf(facts: SnapshotFacts): string[] {
+  const { epoch, isNew, revision, rootOwner, sizes, hasManifests, counter, host, cluster, interval, data = {} } = facts
+  const values = {
+    epoch,
+    new: isNew,
+    revision,
+    root: rootOwner,
+    manifests: hasManifests || undefined,
+    format: counter && 2,
+    counter,
+    host,
+    cluster,
+    interval,
+    services: facts.services?.join('+'),
+    'before-update': facts.isBeforeUpdate || undefined,
+  }
+  return [
+    ownTag,
+    ...Object.entries(values).flatMap(([name, value = '']) => (value === '' ? [] : `${name}=${value}`)),
+    ...Object.entries(sizes).map(([name, bytes]) => `size:${name}=${bytes}`),
+    ...Object.entries(data).map(
+      ([name, each]) =>
+        `data:${name}=${each.id}:${each.isNew ? 'new' : 'restored'}:${each.key.replace(/[^\w./:-]+/g, encodeURIComponent)}`,
+    ),
+  ]
+}
 
 /** Undefined for a snapshot of another program or format. */
 export function snapshotOf({ id, time, tags }: ResticSnapshot): Snapshot | undefined {
-  if (!tags?.includes(formatTag)) return undefined
-  const pairs = tags.map((tag) => tag.split('=') as [string, string])
-  const { epoch, new: isNew, revision, root = '0.0', manifests } = Object.fromEntries(pairs)
-  const sizes = pairs.flatMap(([key, bytes]) => (key.startsWith('size:') ? [[key.slice(5), Number(bytes)]] : []))
+  if (!tags?.includes(ownTag)) return undefined
+  const pairs = tags.map((tag) => tag.split('=') as [string, string?])
+  const values: Record<string, string | undefined> = Object.fromEntries(pairs)
+  const byDirectory = <T>(prefix: string, parse: (text: string) => T): Record<string, T> =>
+    Object.fromEntries(
+      pairs.flatMap(([key, text = '']) => (key.startsWith(prefix) ? [[key.slice(prefix.length), parse(text)]] : [])),
+    )
+  const moment: MomentFacts = {
+    counter: Number(values.counter),
+    host: values.host ?? '',
+    cluster: values.cluster ?? '',
+    interval: Number(values.interval),
+    services: values.services?.split('+') ?? [],
+    data: byDirectory('data:', parseIdentity),
+    isBeforeUpdate: values['before-update'] === 'true',
+  }
   return {
-    ...{
-      id,
-      at: Math.floor(parseRfc3339(time) ?? 0),
-      epoch: Number(epoch),
-      isNew: isNew === 'true',
-      revision: Number(revision),
-    },
-    ...{ rootOwner: root, sizes: Object.fromEntries(sizes) },
-    ...(manifests === 'true' && { hasManifests: true }),
+    id,
+    at: Math.floor(parseRfc3339(time) ?? 0),
+    epoch: Number(values.epoch),
+    isNew: values.new === 'true',
+    revision: Number(values.revision),
+    rootOwner: values.root ?? '0.0',
+    sizes: byDirectory('size:', Number),
+    ...(values.manifests === 'true' && { hasManifests: true }),
+    ...(Number.isSafeInteger(moment.counter) && moment),
   }
 }
+
+function parseIdentity(text: string): DataIdentity {
+  const [id = '', origin, ...key] = text.split(':')
+  return { key: percentDecoded(key.join(':')), id, isNew: origin === 'new' }
+}
+
+/** The name of a volume, or a path on the host. Only a path begins with a slash. */
+export const dataKeyOf = ({ volume, source }: { volume?: string | undefined; source: string }): string =>
+  volume ?? source
 
 /** Names the data after its path in the container, which is the same on every host: `/var/lib/mysql` is `var_lib_mysql`. */
 export function directoryNameOf(target: string, containerNumber = 1): string {
@@ -66,14 +137,6 @@ export function directoryNameOf(target: string, containerNumber = 1): string {
 
 export const sizeOf = ({ sizes }: SnapshotFacts): number => Object.values(sizes).reduce((sum, each) => sum + each, 0)
 
-/** The old host can still upload after a restore, so the epoch takes precedence over the time. */
+/** For the snapshots of one repository and cluster. The old host can still upload after a restore, so the epoch takes precedence. */
 export const newestFirst = (one: SnapshotFacts, other: SnapshotFacts): number =>
-  other.epoch - one.epoch || other.at - one.at
-
-const formerEpochAge: Millis = 28 * 86_400_000
-
-/** The data may have been redeployed empty by mistake, so newer backups must not cause the earlier backups to be pruned. */
-export function protectedEpochs(snapshots: readonly SnapshotFacts[], now: Millis): number[] {
-  const newest = Math.max(...snapshots.map(({ epoch }) => epoch))
-  return [...new Set(snapshots.flatMap(({ epoch, at }) => (epoch < newest && now - at < formerEpochAge ? epoch : [])))]
-}
+  other.epoch - one.epoch || (other.counter ?? 0) - (one.counter ?? 0) || other.at - one.at

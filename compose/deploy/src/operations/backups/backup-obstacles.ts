@@ -1,5 +1,6 @@
 /** Finds, before any change, why the backups that a project asks for could not be made. */
 import { backupPolicyOf } from '../../model/backups/backup-policy.ts'
+import { readableTargets } from '../../model/backups/recovery-plan.ts'
 import type { ServicePlacement } from '../../model/placement/placement.ts'
 import { dataMountsOf } from '../../model/placement/project-data.ts'
 import { readSettings, settingsVersion } from '../../resources/backups/backup-settings.ts'
@@ -37,7 +38,10 @@ export async function backupObstacles(
   const possible = hosts.all.filter((host) => capable.includes(host) || hosts.failureOf(host)).map(({ name }) => name)
   const unable = senders.find(({ host }) => !possible.includes(host))
   if (unable) return [`cannot back up ${unable.service}: ${unableHost(unable.host)}.`]
-  if (possible.length > 1 || (await readSettings(recovery, await settingsVersion(resources, 'stale')))?.targets.length)
+  if (
+    possible.length > 1 ||
+    readableTargets(await readSettings(recovery, await settingsVersion(resources, 'stale'))).length > 0
+  )
     return []
   const [other] = hosts.all.filter(({ name }) => !possible.includes(name))
   const advice = other ? `: ${unableHost(other.name)}` : '. Add a host, or run "docker rollcall backup target URL"'

@@ -5,39 +5,48 @@
 
 import { replacedKey } from 'registry/replaced-containers'
 import type { Host } from '../../engine/hosts.ts'
-import { recoveryAddress } from '../../engine/recovery-address.ts'
-import { backupPolicyOf, intervalText } from '../../model/backups/backup-policy.ts'
-import { type BackupAssignment, nextEpoch } from '../../model/backups/backup-records.ts'
-import { type RecoveryPlan, repositoryNameOf } from '../../model/backups/recovery-plan.ts'
+import { restoredWith } from '../../model/backups/backed-up-containers.ts'
+import { backupPolicyOf } from '../../model/backups/backup-policy.ts'
+import type { BackupAssignment } from '../../model/backups/backup-records.ts'
+import { type RecoveryPlan, readableTargets, repositoryNameOf } from '../../model/backups/recovery-plan.ts'
 import { messageOf, Refusal } from '../../model/errors.ts'
-import { union } from '../../model/observed-record.ts'
-import type { Revision } from '../../model/revision.ts'
+import { type HostContainer, union } from '../../model/observed-record.ts'
+import { highestEpochOf } from '../../model/project-record.ts'
 import { changeSettings, readSettings, settingsVersion } from '../../resources/backups/backup-settings.ts'
 import { RecoveryHosts } from '../../resources/backups/recovery-hosts.ts'
+import { imagesLabel, namedUsesOf, withVersion } from '../../resources/images/image-uses.ts'
+import { keptNameOf } from '../../resources/images/kept-images.ts'
+import { tag } from '../../resources/images/transfers.ts'
+import { digestsOf } from '../../resources/images/versions.ts'
 import type { Resources } from '../../resources/resources.ts'
-import { markedHosts } from '../../store/host-records.ts'
 import { inRegistry } from '../../store/records.ts'
-import { readRevisions } from '../../store/revision-records.ts'
 import type { Deployment } from '../projects/deployment.ts'
 import type { ProjectModel } from '../projects/project-planner.ts'
 import { containersOf } from '../projects/project-state.ts'
-import { type BackedUpData, backedUpData, companionsOf, serviceOf } from './backed-up-data.ts'
+import { type BackedUpData, backedUpData, serviceOf } from './backed-up-data.ts'
+import { assignBackups } from './backup-assignments.ts'
 import { hasRecoveryProcess, planHashOf } from './host-processes.ts'
+import { UpdateMarks } from './update-marks.ts'
 
 export class ProjectBackups {
   readonly recovery: RecoveryHosts
   /** Why the hosts may not make the backups that the project asks for. */
   readonly failures: string[] = []
+  readonly updates: UpdateMarks
+  /** Whether the backups fail only because the cluster has nothing but read-only targets, as in a drill. */
+  hasOnlyReadOnlyTargets = false
   readonly #resources: Resources
   readonly #deployment: Deployment
-  /** The highest epoch among the backups of each restored service. */
-  readonly #restored = new Map<string, number>()
+  readonly #formerContainers: readonly HostContainer[]
+  #restoredServices: readonly string[] = []
   #rewritesPlans = false
 
   constructor(resources: Resources, deployment: Deployment) {
     this.#resources = resources
     this.#deployment = deployment
     this.recovery = new RecoveryHosts(resources, deployment.state.name)
+    this.updates = new UpdateMarks(resources, deployment)
+    this.#formerContainers = containersOf(deployment.state)
   }
 
   /** Call when a service is deployed from its Compose file. */
@@ -46,8 +55,11 @@ export class ProjectBackups {
     if (record !== undefined) Object.assign(record, { defaultBackup, defaultFailover })
   }
 
-  noteRestore(service: string, highestEpoch: number): void {
-    this.#restored.set(service, highestEpoch)
+  /** @param highestEpoch among the project's backups, of which the record may not know */
+  noteRestore(services: readonly string[], highestEpoch: number): void {
+    const { record } = this.#deployment.state
+    this.#restoredServices = services
+    record.backupEpoch = Math.max(highestEpoch, highestEpochOf(record))
   }
 
   /** Repairs the plans and settings that a host has lost. */
@@ -59,6 +71,7 @@ export class ProjectBackups {
   async conclude(): Promise<void> {
     const { move, restore } = this.#deployment.state.record
     if (move || restore) return
+    this.updates.conclude()
     const data = await this.apply()
     for (const each of data)
       await this.#sendImages(each).catch((error) =>
@@ -81,8 +94,19 @@ export class ProjectBackups {
       await this.retireReplaced().catch((error) =>
         this.#deployment.warn(`cannot remove a replaced container: ${messageOf(error)}`),
       )
-      const data = await backedUpData(this.#deployment, this.#resources.hosts.all)
-      await this.#assign(data)
+      const before = state.record.backups ?? {}
+      const data = await assignBackups(
+        this.#resources,
+        this.#deployment,
+        backedUpData(state, this.#resources.hosts.all),
+        {
+          formerContainers: this.#formerContainers,
+          restoredServices: this.#restoredServices,
+          surveysAll: this.#rewritesPlans,
+        },
+      )
+      this.#restoredServices = []
+      await this.#awaitLastUploads(before)
       await this.#writePlans(data)
       return data
     } catch (error) {
@@ -123,60 +147,16 @@ export class ProjectBackups {
     this.#deployment.warn(`cannot set up the backups: ${messageOf(error)}`)
   }
 
-  async #assign(data: readonly BackedUpData[]): Promise<void> {
-    const { hosts, registry, inform, log } = this.#resources
-    const { state } = this.#deployment
-    const before = state.record.backups ?? {}
-    const after = Object.fromEntries(
-      Object.entries(before).filter(([, { host }]) => state.unobservedHosts.includes(host)),
+  /** A receiver that loses a service's plan would reject the rest of the backup from before this update. */
+  async #awaitLastUploads(before: Record<string, BackupAssignment>): Promise<void> {
+    const { name: project, record } = this.#deployment.state
+    const senders = Object.entries(before).flatMap(([name, { host, receiver }]) =>
+      record.backups?.[name]?.receiver?.name === receiver?.name ? [] : host,
     )
-    const latest = data.length > 0 ? await this.#latestRevision() : undefined
-    const drained = data.length > 0 ? await markedHosts(registry, 'drained', 'stale') : new Map()
-    for (const each of data) {
-      const { service, dataHost, host, policy } = each
-      const name = repositoryNameOf(each)
-      const former = before[name]
-      const restoredEpoch = this.#restored.get(service)
-      const continues = former?.host === host.name && restoredEpoch === undefined
-      const hash = latest?.services[service]?.hash ?? ''
-      const kept = hosts.all.find((other) => other !== host && other.name === former?.receiver?.name)
-      const others = (await this.recovery.capable()).filter((other) => other !== host && !drained.has(other.name))
-      const receiver =
-        this.#deployment.failover.standbyOf(service) ??
-        (kept && !(drained.has(kept.name) && others.length > 0)
-          ? kept
-          : await this.#chooseReceiver(host, others, after))
-      const address =
-        receiver && (hosts.failureOf(receiver) ? former?.receiver?.address : await recoveryAddress(receiver.engine))
-      after[name] = {
-        ...{ service, dataHost, host: host.name, hash, sentImages: former?.sentImages },
-        receiver: receiver && address ? { name: receiver.name, address } : undefined,
-        epoch: continues ? former.epoch : nextEpoch(Date.now(), former?.epoch ?? 0, restoredEpoch ?? 0),
-        isNew: continues ? former.isNew : former === undefined && restoredEpoch === undefined,
-        revision: former?.hash === hash ? former.revision : (latest?.number ?? 0),
-      }
-      if (receiver && (!continues || receiver !== kept))
-        inform?.(`${host.name} backs up ${service} to ${receiver.name} every ${intervalText(policy.interval)}`)
+    for (const host of this.updates.copyingHosts.filter(({ name }) => senders.includes(name))) {
+      this.#resources.log(`Waiting for the last backup of a renamed or removed service on ${host.name}`)
+      await this.recovery.call(host, 'awaitUploads', project).catch((error) => this.#deployment.warn(messageOf(error)))
     }
-    for (const [name, { service }] of Object.entries(before))
-      if (!Object.values(after).some((each) => each.service === service) && containersOf(state, service).length > 0)
-        log(`Warning: ${service} gets no more backups of its own. The repository ${name} is kept.`)
-    this.#restored.clear()
-    state.record.backups = after
-  }
-
-  /** A restore prefers the receiver, so the receiver should be able to run the same images. */
-  async #chooseReceiver(
-    sender: Host,
-    others: readonly Host[],
-    assigned: Record<string, BackupAssignment>,
-  ): Promise<Host | undefined> {
-    const { hosts: facts } = await this.#deployment.planner.survey()
-    const architectureOf = ({ name }: Host): unknown => facts.find((each) => each.name === name)?.architecture
-    const cost = (host: Host): number =>
-      (architectureOf(host) === architectureOf(sender) ? 0 : 1000) +
-      Object.values(assigned).filter(({ receiver }) => receiver?.name === host.name).length
-    return others.toSorted((a, b) => cost(a) - cost(b) || (a.name < b.name ? -1 : 1))[0]
   }
 
   async #writePlans(data: readonly BackedUpData[]): Promise<void> {
@@ -208,10 +188,17 @@ export class ProjectBackups {
     await this.#deployment.save()
     for (const { host } of outdated) (await recovery.clientOf(host).catch(() => undefined))?.prepare()
     const settings = version > 0 ? await readSettings(recovery, version) : undefined
-    if (data.some((each) => !state.record.backups?.[repositoryNameOf(each)]?.receiver) && !settings?.targets.length)
+    if (settings && settings.cluster === undefined) {
+      // Release 0.7.0 gave the cluster no ID.
+      await changeSettings(resources, recovery)
+      return this.#writePlans(data)
+    }
+    if (data.some((each) => !state.record.backups?.[repositoryNameOf(each)]?.receiver) && !settings?.targets.length) {
+      this.hasOnlyReadOnlyTargets = readableTargets(settings).length > 0
       this.#fail(
         new Refusal('no other host can receive the backups. Add a host, or run "docker rollcall backup target URL"'),
       )
+    }
     for (const { plan } of outdated) await this.#addCredentials(plan, data)
     const names = containersOf(state).flatMap(({ container }) => Object.keys(container.NetworkSettings?.Networks ?? {}))
     const networks = await resources.networks.requestsOf(names)
@@ -220,7 +207,9 @@ export class ProjectBackups {
       if (isInvolved && settings) await recovery.call(host, 'writeSettings', settings)
       await recovery.call(host, 'applyPlan', state.name, plan, plan.received.length > 0 ? networks : [])
       if (!isInvolved) delete hashes[host.name]
-      else hashes[host.name] = plan.received.every(({ credential }) => credential) ? hash : ''
+      else
+        hashes[host.name] =
+          plan.received.every(({ credential }) => credential) && this.failures.length === 0 ? hash : ''
     })
     for (const result of await Promise.allSettled(writes)) if (result.status === 'rejected') this.#fail(result.reason)
     this.#rewritesPlans = false
@@ -230,40 +219,49 @@ export class ProjectBackups {
     const { name: project, record } = this.#deployment.state
     const jobs = data.flatMap((each) => {
       const assignment = record.backups?.[repositoryNameOf(each)] as BackupAssignment
-      const { service, dataHost, epoch, isNew, revision, receiver } = assignment
+      const { service, dataHost, epoch, secretEpoch, isNew, revision, receiver } = assignment
       const { interval, pauseMax } = each.policy
       return each.host === host
-        ? { project, service, dataHost, epoch, isNew, interval, pauseMax, revision, receiver }
+        ? { project, service, dataHost, epoch, secretEpoch, isNew, interval, pauseMax, revision, receiver }
         : []
     })
     const received = Object.values(record.backups ?? {}).flatMap(({ service, dataHost, epoch, receiver }) =>
       receiver?.name === host.name ? { project, service, dataHost, epoch } : [],
     )
-    return { jobs, received }
+    const services = union(Object.values(record.backups ?? {}).map(({ service }) => service)).sort()
+    return { jobs, received, services, adoptedDirectory: record.adoptedDirectories[host.name] }
   }
 
   /** Adds what only the senders know. */
   async #addCredentials(plan: RecoveryPlan, data: readonly BackedUpData[]): Promise<void> {
     for (const set of plan.received) {
       const sender = data.find((each) => repositoryNameOf(each) === repositoryNameOf(set))?.host
-      if (sender) set.credential = (await this.recovery.call(sender, 'credentials', [set]))[0]
+      const epoch = this.#deployment.state.record.backups?.[repositoryNameOf(set)]?.secretEpoch ?? set.epoch
+      if (sender) set.credential = (await this.recovery.call(sender, 'credentials', [{ ...set, epoch }]))[0]
     }
   }
 
-  /** An image that was built or loaded on the sender would be lost with that host. */
+  /** An image that was built or loaded on the sender would be lost with that host. After a failed update, no revision has the running image. */
   async #sendImages(data: BackedUpData): Promise<void> {
     const { state, revisions } = this.#deployment
     const assignment = state.record.backups?.[repositoryNameOf(data)]
     const receiver = (await this.#resources.hosts.reachable()).find(({ name }) => name === assignment?.receiver?.name)
     if (assignment === undefined || receiver === undefined || data.dataHost !== '') return
-    const [latest, services] = [await this.#latestRevision(), companionsOf(state, data)]
-    const sentImages = planHashOf([receiver.name, services.map((service) => latest?.services[service]?.images)])
+    const neighbours = containersOf(state).flatMap(({ host, container }) => (host === data.host.name ? container : []))
+    const containers = restoredWith(data.service, neighbours)
+    const sentImages = planHashOf([
+      receiver.name,
+      union(containers.map(({ ImageID, Labels }) => `${ImageID} ${Labels[imagesLabel]}`)).sort(),
+    ])
     if (sentImages === assignment.sentImages) return
-    await revisions.provideImages(receiver, services)
+    for (const host of [data.host, receiver]) await revisions.noteHost(host)
+    for (const container of containers)
+      for (const use of await namedUsesOf(data.host, container)) {
+        const { target, name, version, image } = await withVersion(use)
+        const kept = { target, name, version, digests: image ? digestsOf(image) : [] }
+        if (image) await tag(data.host, image.Id, keptNameOf(state.name, kept))
+        await this.#resources.images.provideKept(receiver, state.name, kept)
+      }
     assignment.sentImages = sentImages
-  }
-
-  async #latestRevision(): Promise<Revision | undefined> {
-    return (await readRevisions(this.#resources.registry, this.#deployment.state.name)).revisions.at(-1)
   }
 }

@@ -9,10 +9,12 @@ import { isWithin } from '../../helper/protocol.ts'
 import type { InspectedVolume } from '../../model/docker-shapes.ts'
 import type { HostUnreachable } from '../../model/errors.ts'
 import { pathOnHost, projectsDirectory } from '../../model/host-paths.ts'
-import { type HostContainer, projectPathsOn, union } from '../../model/observed-record.ts'
+import { composeIdentity } from '../../model/labels.ts'
+import { dataPathsOf, type HostContainer, projectPathsOn, union } from '../../model/observed-record.ts'
 import type { DataItem } from '../../model/placement/project-data.ts'
 import { abandonAdvice } from '../../model/placement/wording.ts'
 import type { ProjectRecord, ServiceRecord, VolumeRecord } from '../../model/project-record.ts'
+import { highestEpochOf } from '../../model/project-record.ts'
 import type { PathFacts } from '../../resources/files/project-files.ts'
 import type { Resources } from '../../resources/resources.ts'
 
@@ -151,12 +153,22 @@ class DataSearch {
     // The service may have been renamed, and a volume may have been recorded by another project.
     const hasItem = ({ volumes, paths }: ServiceRecord): boolean =>
       kind === 'volume' ? volumes.includes(name) : key in paths
-    const [service] = Object.entries(this.#project.record.services).find(([, each]) => hasItem(each)) ?? []
+    const [service] = Object.entries(this.#project.record.services).findLast(([, each]) => hasItem(each)) ?? []
     const reset =
       service === undefined
         ? `run \`docker --context rollcall volume rm ${name}\``
         : `remove the containers that mount it, and run \`docker rollcall forget ${this.#project.name} ${service}\``
-    return `${subject} was on ${host.name}, and no longer exists there. Restore the data. If you have moved or deleted the data on purpose, ${reset}.`
+    const { name: project, record, containers } = this.#project
+    // A restore fills what the service's container mounts, or else what its last container has mounted.
+    const own = containers.filter(({ container }) => composeIdentity(container.Labels)?.service === service)
+    const isRestorable =
+      highestEpochOf(record) > 0 &&
+      service !== undefined &&
+      (own.length === 0 || own.some(({ container }) => dataPathsOf(container, '').includes(key)))
+    const restore = isRestorable
+      ? `To restore the data, run \`docker rollcall restore ${project}${containers.length > 0 ? ` ${service}` : ''}\``
+      : 'Restore the data'
+    return `${subject} was on ${host.name}, and no longer exists there. ${restore}. If you have moved or deleted the data on purpose, ${reset}.`
   }
 
   #pathOn(host: Host, { kind, name }: DataItem): string {

@@ -19,8 +19,7 @@ export function unprotectedServices(
       const { service = '' } = composeIdentity(Labels) ?? {}
       const { defaultBackup, defaultFailover } = record.services[service] ?? {}
       const { owner, standby } = record.failovers?.[service] ?? {}
-      // A project stays deployable while its only possible standby is down, which has a warning of its own.
-      const lacksStandby = owner && !standby && unobservedHosts.length === 0
+      const lacksStandby = owner && !standby
       const asks = backupPolicyOf(Labels, defaultBackup) ?? failoverPolicyOf(Labels, defaultFailover)
       return asks && (!isSetUp || unobservedHosts.includes(host) || lacksStandby) ? service : []
     }),

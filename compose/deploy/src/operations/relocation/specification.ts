@@ -1,6 +1,8 @@
 /** Describes an existing container, so that any host can get an equal container. Changes nothing. */
 
 import { posix } from 'node:path'
+import { injectedFilesOf } from '../../engine/injected-files.ts'
+import type { BackedUpContainer } from '../../model/backups/backed-up-containers.ts'
 import type { ContainerRequest } from '../../model/docker-shapes.ts'
 import { mountsLabel, pathsLabel, sharesDataLabel, takeoverLabel } from '../../model/labels.ts'
 import { moveLabel } from '../../model/moves/move-record.ts'
@@ -8,18 +10,21 @@ import { dataPathsOf } from '../../model/observed-record.ts'
 import { requestedMounts } from '../../model/requested-project.ts'
 import type { ContainerSpecification } from '../../model/revision.ts'
 import { namedUsesOf, withVersion } from '../../resources/images/image-uses.ts'
-import { digestsOf } from '../../resources/images/versions.ts'
+import { digestsOf, type ImageDetails } from '../../resources/images/versions.ts'
 import { copyRequest } from './copy-request.ts'
-import { injectedFilesOf } from './injected-files.ts'
 import type { Original } from './original.ts'
 
 /** Labels that say how a container came to be. */
 const incidentalLabels = [moveLabel, sharesDataLabel, takeoverLabel, 'com.docker.compose.replace']
 
-/** @param companions replaces the IDs of the containers whose namespaces or volumes the original shares */
+/**
+ * @param companions replaces the IDs of the containers whose namespaces or volumes the original shares
+ * @param backedUp answers for a container that exists only in a backup
+ */
 export async function specificationOf(
   original: Original,
   companions?: Map<string, string>,
+  backedUp?: BackedUpContainer,
 ): Promise<ContainerSpecification> {
   const { host, name, summary, identity } = original
   const request = clientRequestOf(original, companions)
@@ -29,14 +34,23 @@ export async function specificationOf(
     [mountsLabel]: JSON.stringify(projectMounts),
     [pathsLabel]: JSON.stringify(dataPathsOf(summary, identity.directory)),
   }
-  const uses = await Promise.all((await namedUsesOf(host, summary)).map((use) => withVersion(use)))
+  const findImage =
+    backedUp &&
+    (async (_host: unknown, id: string) => (id === summary.ImageID ? (backedUp.image as ImageDetails) : undefined))
+  const uses = await Promise.all((await namedUsesOf(host, summary)).map((use) => withVersion(use, findImage)))
   const images = uses.map(({ target, name, version, image }) => ({
     target,
     name,
     version,
     digests: image ? digestsOf(image) : [],
   }))
-  return { name, request, projectMounts, images, injectedFiles: await injectedFilesOf(original) }
+  return {
+    name,
+    request,
+    projectMounts,
+    images,
+    injectedFiles: backedUp?.injectedFiles ?? (await injectedFilesOf(host.engine, summary)),
+  }
 }
 
 /** Has the user's paths instead of the host's copies. Pure. */

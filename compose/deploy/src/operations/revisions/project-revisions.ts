@@ -127,12 +127,17 @@ export class ProjectRevisions {
     })
   }
 
+  /** Call before the host gets files or tags of the project's revisions, so that `down` removes them. */
+  async noteHost({ name }: Host): Promise<RevisionList> {
+    const list = await this.#list()
+    if (!list.hosts.includes(name)) await this.#write({ ...list, hosts: [...list.hosts, name] })
+    return list
+  }
+
   /** Gives the host the images of the latest revision of these services. The host keeps them as long as that revision. */
   async provideImages(host: Host, services: readonly string[]): Promise<void> {
-    const list = await this.#list()
-    const latest = list.revisions.at(-1)
+    const latest = (await this.noteHost(host)).revisions.at(-1)
     if (latest === undefined) throw new Refusal('the project has no revision')
-    if (!list.hosts.includes(host.name)) await this.#write({ ...list, hosts: [...list.hosts, host.name] })
     for (const [service, entry] of Object.entries(latest.services).filter(([name]) => services.includes(name))) {
       const { revision } = await this.files.read(latest.number, service, entry, false)
       for (const image of revision.containers.flatMap(({ images }) => images))
@@ -257,6 +262,7 @@ export class ProjectRevisions {
       delete record.hasChanged
       delete record.isStopped
     }
+    delete this.#deployment.state.record.updateMarks
     const list = { ...(await this.#list()), revisions: [] }
     if (list.hosts.length === 0) return
     await this.#write(list)

@@ -1,6 +1,7 @@
 /** Decides what a rollback does with each container, and finds its obstacles. Changes no container and no mounted file. */
 
 import { posix } from 'node:path'
+import { injectedContentOf } from '../../engine/injected-files.ts'
 import { Refusal } from '../../model/errors.ts'
 import { mountsLabel } from '../../model/labels.ts'
 import { isAnonymousVolume, union } from '../../model/observed-record.ts'
@@ -22,7 +23,6 @@ import type { StoredRevision } from '../../resources/revisions/revision-files.ts
 import type { Deployment } from '../projects/deployment.ts'
 import type { ProjectModel } from '../projects/project-planner.ts'
 import { modelOfRequests } from '../relocation/container-model.ts'
-import { injectedContentOf } from '../relocation/injected-files.ts'
 import { lackedPaths } from '../relocation/mounted-paths.ts'
 import type { Original } from '../relocation/original.ts'
 import { inspectProject } from '../relocation/original.ts'

@@ -112,7 +112,9 @@ async function create(
   const { hasData, order, monitor } = policy as UpdatePolicy
   const overlapsPredecessor = isRolling && order === 'start-first' && current?.details.State.Status === 'running'
   const own = images.get('') as ProvidedImage
+  const { isStopped } = serviceRecordIn(deployment.state.record, service)
   deployment.revisions.noteCreation(service, undefined)
+  if (isStopped && !shouldRun) serviceRecordIn(deployment.state.record, service).isStopped = true
   await deployment.history.attempt(service, specification?.images[0]?.name ?? own.name, own.id, host.name)
   const successor = await createFromSpecification(
     resources,

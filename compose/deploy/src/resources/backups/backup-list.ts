@@ -2,11 +2,12 @@
 import { type BackupReport, currentReports, readBackupReports, recoveryService } from 'registry/backup-reports'
 import type { Cluster } from '../../engine/cluster.ts'
 import type { Host } from '../../engine/hosts.ts'
-import type { Backup, BackupCopy } from '../../model/backups/backup-choice.ts'
+import { type Backup, type BackupCopy, momentOf, rankBackups } from '../../model/backups/backup-order.ts'
 import type { BackupSource, DataSet } from '../../model/backups/recovery-plan.ts'
-import { repositoryNameOf } from '../../model/backups/recovery-plan.ts'
-import { newestFirst } from '../../model/backups/snapshots.ts'
-import { messageOf } from '../../model/errors.ts'
+import { readableTargets, repositoryNameOf } from '../../model/backups/recovery-plan.ts'
+import type { Snapshot } from '../../model/backups/snapshots.ts'
+import { HostUnreachable, messageOf } from '../../model/errors.ts'
+import { highestEpochOf, type ProjectRecord } from '../../model/project-record.ts'
 import { inRegistry } from '../../store/records.ts'
 import { readSettings, settingsVersion } from './backup-settings.ts'
 import type { RecoveryHosts } from './recovery-hosts.ts'
@@ -18,48 +19,96 @@ interface BackupList {
   faults: string[]
 }
 
-/** @param known the data sets to look for at further targets, besides those that have a repository on a host */
+interface ListRequest {
+  project: string
+  record: ProjectRecord | undefined
+  /** Release 0.7.0 kept no index at further targets, so its repositories there are found only by these names and by the record. */
+  named?: readonly DataSet[]
+  skipsFurtherTargets?: boolean
+}
+
 export async function listBackups(
   cluster: Cluster,
   recovery: RecoveryHosts,
-  project: string,
-  known: readonly DataSet[],
-  isWanted: (set: DataSet) => boolean = () => true,
+  request: ListRequest,
 ): Promise<BackupList> {
+  const { project, record, named = [], skipsFurtherTargets } = request
   const found: (DataSet & BackupCopy)[] = []
   const faults = new Set<string>()
-  const sets = [...known]
-  const attempt = (work: Promise<void>): Promise<unknown> => work.catch((error) => faults.add(messageOf(error)))
-  const list = async (host: Host, source: BackupSource, set: DataSet): Promise<void> => {
-    const [place, isOnHost] = source.kind === 'target' ? [source.url, false] : [host.name, true]
-    for (const snapshot of await recovery.call(host, 'snapshots', source, set))
-      found.push({ ...set, place, isOnHost, snapshot })
-  }
-  const listLocal = async (host: Host): Promise<void> => {
-    for (const set of (await recovery.call(host, 'repositories', project)).filter(isWanted)) {
+  const sets = [...named, ...(record ? dataSetsOf(project, record) : [])]
+  const attempt = <T>(work: Promise<T>): Promise<T | undefined> =>
+    work.catch((error) => void faults.add(messageOf(error)))
+  const [hosts, current] = await Promise.all([recovery.capable(), recovery.current()])
+  const reader = current[0] ?? hosts[0]
+  const listOnHost = async (host: Host, set: DataSet): Promise<Snapshot[]> =>
+    // A host of release 0.7.0 would drop the newer tags.
+    current[0] && !current.includes(host)
+      ? recovery.call(current[0], 'snapshots', await recovery.call(host, 'share', set), set)
+      : recovery.call(host, 'snapshots', { kind: 'local' }, set)
+  const listHost = async (host: Host): Promise<void> => {
+    for (const set of await recovery.call(host, 'repositories', project)) {
       sets.push(set)
-      await attempt(list(host, { kind: 'local' }, set))
+      for (const snapshot of (await attempt(listOnHost(host, set))) ?? [])
+        found.push({ ...set, place: host.name, isOnHost: true, snapshot })
     }
   }
-  const listFurther = async (host: Host): Promise<void> => {
-    const settings = await readSettings(recovery, await settingsVersion(cluster, 'stale'))
-    if (!settings?.targets.length) return
-    await recovery.call(host, 'writeSettings', settings)
-    const distinct = [...new Map(sets.filter(isWanted).map((set) => [repositoryNameOf(set), set])).values()]
-    const listTarget = async (url: string): Promise<void> => {
-      for (const set of distinct) await list(host, { kind: 'target', url }, set)
-    }
-    for (const { url } of settings.targets) await attempt(listTarget(url))
+  await Promise.all(hosts.map((host) => attempt(listHost(host))))
+  const settings =
+    reader && (await attempt(settingsVersion(cluster, 'stale').then((version) => readSettings(recovery, version))))
+  const listTarget = async (host: Host, url: string): Promise<void> => {
+    if (settings) await recovery.call(host, 'writeSettings', settings)
+    const indexed = current.includes(host) ? await recovery.call(host, 'indexedRepositories', url, project) : []
+    for (const set of new Map([...sets, ...indexed].map((each) => [repositoryNameOf(each), each])).values())
+      for (const snapshot of await recovery.call(host, 'snapshots', { kind: 'target', url }, set))
+        found.push({ ...set, place: url, isOnHost: false, snapshot })
   }
-  const hosts = await recovery.capable()
-  await Promise.all(hosts.map((host) => attempt(listLocal(host))))
-  if (hosts[0]) await attempt(listFurther(hosts[0]))
-  const groups = Map.groupBy(found, (copy) => `${repositoryNameOf(copy)} ${copy.snapshot.epoch} ${copy.snapshot.at}`)
-  const backups = [...groups.values()].map((copies) => {
+  for (const { url } of skipsFurtherTargets ? [] : readableTargets(settings))
+    await attempt(listTarget(reader as Host, url))
+  const hasOwn = found.some(({ snapshot }) => snapshot.cluster && snapshot.cluster === settings?.cluster)
+  const otherClusterOf = ({ cluster: id, epoch }: Snapshot): string | undefined => {
+    if (id) return id === settings?.cluster ? undefined : id
+    return hasOwn && record && epoch > highestEpochOf(record) ? 'of an older release' : undefined
+  }
+  const groups = Map.groupBy(found, (copy) => `${repositoryNameOf(copy)} ${momentOf({ ...copy, ...copy.snapshot })}`)
+  const backups = [...groups.values()].map((copies): Backup => {
     const { service, dataHost, snapshot } = copies[0] as (typeof found)[number]
-    return { ...snapshot, project, service, dataHost, copies }
+    return { ...snapshot, project, service, dataHost, copies, otherCluster: otherClusterOf(snapshot) }
   })
-  return { backups: backups.sort(newestFirst), faults: [...faults] }
+  return { backups: rankBackups(backups, Date.now()), faults: [...faults] }
+}
+
+const dataSetsOf = (project: string, { services, backups = {} }: ProjectRecord): DataSet[] => [
+  ...Object.values(backups).map(({ service, dataHost }) => ({ project, service, dataHost })),
+  ...Object.entries(services).flatMap(([service, { volumes, paths }]) =>
+    volumes.length + Object.keys(paths).length > 0 ? { project, service, dataHost: '' } : [],
+  ),
+]
+
+/** Tries each copy of the backup, the nearest first. @param host reads the copy */
+export async function withAnyCopy<T>(
+  cluster: Cluster,
+  recovery: RecoveryHosts,
+  host: Host,
+  backup: Backup,
+  read: (source: BackupSource, copy: BackupCopy) => Promise<T>,
+): Promise<T> {
+  const distance = ({ place, isOnHost }: BackupCopy): number => (place === host.name ? 0 : isOnHost ? 1 : 2)
+  const sourceOf = async ({ place, isOnHost }: BackupCopy): Promise<BackupSource> => {
+    if (place === host.name) return { kind: 'local' }
+    if (isOnHost) return recovery.call(cluster.hosts.all.find(({ name }) => name === place) as Host, 'share', backup)
+    const settings = await readSettings(recovery, await settingsVersion(cluster, 'stale'))
+    if (settings) await recovery.call(host, 'writeSettings', settings)
+    return { kind: 'target', url: place }
+  }
+  for (const copies = backup.copies.toSorted((one, other) => distance(one) - distance(other)); ; ) {
+    const copy = copies.shift() as BackupCopy
+    try {
+      return await read(await sourceOf(copy), copy)
+    } catch (error) {
+      if (copies.length === 0 || (error instanceof HostUnreachable && error.host === host.name)) throw error
+      cluster.log(`Warning: ${messageOf(error)}. Trying another copy.`)
+    }
+  }
 }
 
 /** What the hosts have last reported, also the hosts that are down. Needs no quorum. */

@@ -44,7 +44,12 @@ export async function changeSettings(
   try {
     const present = await readSettings(recovery, await settingsVersion(cluster, 'consistent'))
     const given = givenPassword()
-    const settings = present ?? { version: 0, password: given ?? randomBytes(24).toString('hex'), targets: [] }
+    const settings: BackupSettings = present ?? {
+      version: 0,
+      password: given ?? randomBytes(24).toString('hex'),
+      targets: [],
+    }
+    settings.cluster ??= randomBytes(8).toString('hex')
     await change(settings)
     settings.version = Math.max(Date.now(), settings.version + 1)
     const results = await Promise.allSettled(

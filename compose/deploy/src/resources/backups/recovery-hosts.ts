@@ -7,13 +7,16 @@ import { HelperClient } from '../../helper/helper-client.ts'
 import { createHelper, startHelper } from '../../helper/helper-container.ts'
 import { HostSessions } from '../../helper/host-sessions.ts'
 import {
+  type DataSet,
   fileCapabilities,
   recoveryImage,
   recoveryImageLabel,
   recoveryProgram,
+  repositoryNameOf,
 } from '../../model/backups/recovery-plan.ts'
 import type { ContainerSummary } from '../../model/docker-shapes.ts'
 import { HostUnreachable, Refusal } from '../../model/errors.ts'
+import type { BackupOutcome } from '../../recovery/backups/backup-runs.ts'
 import type { RecoveryOperations } from '../../recovery/serve-recovery.ts'
 
 type RecoveryClient = HelperClient<RecoveryOperations>
@@ -35,6 +38,7 @@ export const unableHost = (name: string): string =>
 export class RecoveryHosts {
   readonly #hosts: Hosts
   readonly #sessions: HostSessions<RecoveryClient, [socket: string]>
+  readonly #olderHosts = new Set<Host>()
   #sockets: Promise<Map<Host, string>> | undefined
 
   /** @param lockedProject ends the helpers of an interrupted command of that project */
@@ -47,6 +51,19 @@ export class RecoveryHosts {
   /** The reachable hosts that can take part in backups. */
   async capable(): Promise<Host[]> {
     return [...(await this.#findSockets()).keys()]
+  }
+
+  /** The capable hosts that know format 2 of backups, and its operations. */
+  async current(): Promise<Host[]> {
+    return (await this.capable()).filter((host) => !this.#olderHosts.has(host))
+  }
+
+  /** Freezes the services together, unless the host is too old for that. @param isForStandby skips the further targets @returns by repository */
+  async backUp(host: Host, sets: readonly DataSet[], isForStandby = false): Promise<Record<string, BackupOutcome>> {
+    if ((await this.current()).includes(host)) return this.call(host, 'backUpNow', sets, isForStandby)
+    const outcomes: Record<string, BackupOutcome> = {}
+    for (const set of sets) outcomes[repositoryNameOf(set)] = await this.call(host, 'backUp', set)
+    return outcomes
   }
 
   /** Calls on one host take turns. An error names the host. @throws Refusal if the host cannot take part in backups */
@@ -84,6 +101,7 @@ export class RecoveryHosts {
         new Map(
           lists.flatMap(({ host, value: [container] }) => {
             const socket = container?.Mounts?.find(({ Destination }) => Destination === '/var/run/docker.sock')
+            if (container?.Labels[recoveryImageLabel] === '1') this.#olderHosts.add(host)
             return socket ? [[host, socket.Source] as const] : []
           }),
         ),

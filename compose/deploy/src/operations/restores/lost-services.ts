@@ -1,8 +1,7 @@
 /** Restores and recreates the containers of a project that were on an abandoned host. */
 import { messageOf, PluginError } from '../../model/errors.ts'
-import { requestedMounts } from '../../model/requested-project.ts'
-import { identityOfSpecification, type Revision, type ServiceEntry } from '../../model/revision.ts'
-import { listBackups } from '../../resources/backups/backup-list.ts'
+import { identityOfSpecification } from '../../model/revision.ts'
+import { settingsVersion } from '../../resources/backups/backup-settings.ts'
 import type { Predecessor } from '../../resources/networks/inheritance.ts'
 import type { Resources } from '../../resources/resources.ts'
 import { readRevisions } from '../../store/revision-records.ts'
@@ -10,18 +9,21 @@ import { Deployment } from '../projects/deployment.ts'
 import { containersOf } from '../projects/project-state.ts'
 import { applyRollback, provideImages } from '../revisions/rollback.ts'
 import { planRollback } from '../revisions/rollback-plan.ts'
-import { applyRestore } from './restore.ts'
+import { applyRestore, StartFailure } from './restore.ts'
+import { NoBackup } from './restore-obstacles.ts'
 import { planRestore } from './restore-plan.ts'
+import { describeRestore } from './restore-text.ts'
 
 /** @param predecessors by container name @returns why containers are still missing; undefined if the project has no revision */
 export async function recreateLostServices(
   resources: Resources,
   project: string,
   predecessors: ReadonlyMap<string, Predecessor>,
+  wasRunning: boolean,
 ): Promise<string[] | undefined> {
   const faults: string[] = []
   const latest = (await readRevisions(resources.registry, project)).revisions.at(-1)
-  if (latest === undefined) return undefined
+  const record = await resources.records.project(project)
   /** Each step has its own entry in the project's history. */
   const inDeployment = async (work: (deployment: Deployment) => Promise<void>): Promise<void> => {
     let deployment: Deployment | undefined
@@ -36,34 +38,34 @@ export async function recreateLostServices(
       await deployment?.end()
     }
   }
-  const { services } = await resources.records.project(project)
+  const isLost = (service: string): boolean => Object.keys(record.services[service]?.replicas ?? {}).length === 0
   const unrestored = new Set<string>()
-  for (const service of Object.keys(latest.services).filter(
-    (name) => Object.keys(services[name]?.replicas ?? {}).length === 0,
-  ))
+  // A project that was taken down has no revision, and must stay down.
+  if (
+    (latest || wasRunning) &&
+    Object.keys(record.services).some(isLost) &&
+    (await settingsVersion(resources, 'stale')) > 0
+  )
     await inDeployment(async (deployment) => {
-      // The service may have been restored with another service.
-      if (containersOf(deployment.state, service).length > 0) return
-      const isWanted = (set: { service: string; dataHost: string }): boolean =>
-        set.service === service && set.dataHost === ''
-      const { backups, faults: unread } = await listBackups(
-        resources,
-        deployment.backups.recovery,
-        project,
-        [{ project, service, dataHost: '' }],
-        isWanted,
+      const isWanted = (service: string): boolean => {
+        if (isLost(service) && containersOf(deployment.state, service).length === 0) unrestored.add(service)
+        return unrestored.has(service)
+      }
+      const plan = await planRestore(resources, deployment, { isWanted }).catch((error) =>
+        error instanceof NoBackup && error.doubtfulServices.length === 0 ? undefined : Promise.reject(error),
       )
-      if (backups.length === 0 && (unread.length === 0 || !(await writesData(deployment, latest, service)))) return
-      unrestored.add(service)
-      const plan = await planRestore(resources, deployment, { service })
-      resources.log([`Restoring ${service} of project ${project} on ${plan.host.name}:`, ...plan.lines].join('\n  - '))
-      await applyRestore(resources, deployment, plan, predecessors)
-      unrestored.delete(service)
+      if (plan === undefined) return unrestored.clear()
+      resources.log(describeRestore(deployment.state, plan, Date.now()))
+      await applyRestore(resources, deployment, plan, { predecessors }).catch((error) =>
+        error instanceof StartFailure ? faults.push(error.message) : Promise.reject(error),
+      )
+      unrestored.clear()
     })
   for (const service of unrestored)
     faults.push(
       `${service} was not restored, and "up" would start it with empty data. First run "docker rollcall restore ${project} ${service}".`,
     )
+  if (latest === undefined) return faults.length > 0 ? faults : undefined
   await inDeployment(async (deployment) => {
     const { record } = deployment.state
     const plan = await planRollback(resources, deployment, latest, latest)
@@ -80,13 +82,4 @@ export async function recreateLostServices(
     await applyRollback(resources, deployment, plan, await provideImages(resources, deployment, plan))
   })
   return faults
-}
-
-async function writesData(
-  { revisions }: Deployment,
-  { number, services }: Revision,
-  service: string,
-): Promise<boolean> {
-  const { revision } = await revisions.files.read(number, service, services[service] as ServiceEntry, false)
-  return revision.containers.some(({ request }) => requestedMounts(request).some(({ read_only }) => !read_only))
 }

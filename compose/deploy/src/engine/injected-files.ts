@@ -1,18 +1,18 @@
 /** Reads the secrets and configs that Compose has written into a container's own file system. */
 
 import { buffer } from 'node:stream/consumers'
-import { PluginError } from '../../model/errors.ts'
-import type { InjectedFile } from '../../model/revision.ts'
-import { notesIn } from '../../model/service-notes.ts'
-import { contentOf } from '../../model/single-file-archive.ts'
-import type { Original } from './original.ts'
+import type { ContainerSummary } from '../model/docker-shapes.ts'
+import { PluginError } from '../model/errors.ts'
+import type { InjectedFile } from '../model/revision.ts'
+import { notesIn } from '../model/service-notes.ts'
+import { contentOf } from '../model/single-file-archive.ts'
+import type { Engine } from './engine.ts'
 
-export async function injectedFilesOf(original: Original): Promise<InjectedFile[]> {
-  const { host, summary } = original
+export async function injectedFilesOf(engine: Engine, summary: ContainerSummary): Promise<InjectedFile[]> {
   const files: InjectedFile[] = []
-  for (const path of notesIn(summary.Labels)?.injectedPaths ?? (await addedSecrets(original))) {
+  for (const path of notesIn(summary.Labels)?.injectedPaths ?? (await addedSecrets(engine, summary))) {
     const source = `/containers/${summary.Id}/archive?${new URLSearchParams({ path })}`
-    const archive = await host.engine.stream({ method: 'GET', path: source }).then(buffer, (error) => {
+    const archive = await engine.stream({ method: 'GET', path: source }).then(buffer, (error) => {
       // The container has deleted the file, or Compose has not written it yet.
       if (!(error instanceof PluginError && error.status === 404)) throw error
     })
@@ -24,8 +24,8 @@ export async function injectedFilesOf(original: Original): Promise<InjectedFile[
 export const injectedContentOf = ({ archive }: InjectedFile): string => contentOf(Buffer.from(archive, 'base64'))
 
 /** Without notes, only the secrets in their usual directory can be found. */
-async function addedSecrets({ host, summary }: Original): Promise<string[]> {
-  const changes = await host.engine.find<{ Path: string }[] | null>(`/containers/${summary.Id}/changes`)
+async function addedSecrets(engine: Engine, summary: ContainerSummary): Promise<string[]> {
+  const changes = await engine.find<{ Path: string }[] | null>(`/containers/${summary.Id}/changes`)
   return (changes ?? [])
     .map(({ Path }) => Path)
     .filter(

@@ -1,11 +1,12 @@
 /** When each upload and each verification has last run, and when it is due. Survives a restart if the disk has room. */
 import { readFileSync } from 'node:fs'
+import type { BackupNotice } from 'registry/backup-reports'
 import type { Millis } from 'registry/model'
-import { messageOf } from '../model/errors.ts'
-import type { RecoveryContext } from './context.ts'
+import { messageOf } from '../../model/errors.ts'
+import type { RecoveryContext } from '../context.ts'
 
 /** Field names are stored; never rename them. */
-interface TaskState {
+export interface TaskState {
   /** When the host was given the task. */
   since: Millis
   /** The time of the last success; 0 if there is none. */
@@ -14,6 +15,17 @@ interface TaskState {
   failedAt: Millis
   /** The number of failures in a row. */
   failureCount: number
+  /** For a verification: whether restic's check has failed. */
+  isDamaged?: boolean
+  /** The remaining fields describe a repository to which this host uploads. */
+  repositoryId?: string
+  hasVanished?: boolean
+  /** Whether the index of the further target has the repository's name. */
+  isIndexed?: boolean
+  /** The latest time of any backup, which a wrong clock may have put in the future. */
+  latestAt?: Millis
+  /** About the last successful upload. */
+  notices?: BackupNotice[]
 }
 
 const file = 'history.json'
@@ -63,8 +75,13 @@ export class TaskHistory {
     const change = failure
       ? { failedAt: this.#context.now(), failureCount: state.failureCount + 1 }
       : { at, failureCount: 0 }
-    this.#states.set(key, { ...state, ...change, failure })
-    this.#save()
+    this.note(key, { ...change, failure })
+  }
+
+  note(key: string, change: Partial<TaskState>): void {
+    const before = this.stateOf(key)
+    this.#states.set(key, { ...before, ...change })
+    if (JSON.stringify(this.stateOf(key)) !== JSON.stringify(before)) this.#save()
   }
 
   /** Resets the task, as if the host had just been given it. */

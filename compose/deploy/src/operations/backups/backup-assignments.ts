@@ -1,0 +1,160 @@
+/** Decides which host receives the backups of each service, and when a new epoch begins. */
+import type { Host } from '../../engine/hosts.ts'
+import { recoveryAddress } from '../../engine/recovery-address.ts'
+import { sourcesOverlap } from '../../model/backups/backed-up-containers.ts'
+import { intervalText } from '../../model/backups/backup-policy.ts'
+import { type BackupAssignment, type DataSurvey, nextEpoch } from '../../model/backups/backup-records.ts'
+import { repositoryNameOf } from '../../model/backups/recovery-plan.ts'
+import { dataKeyOf } from '../../model/backups/snapshots.ts'
+import type { HostContainer } from '../../model/observed-record.ts'
+import { highestEpochOf } from '../../model/project-record.ts'
+import { inStartOrder } from '../../model/start-order.ts'
+import type { Resources } from '../../resources/resources.ts'
+import { markedHosts } from '../../store/host-records.ts'
+import { readRevisions } from '../../store/revision-records.ts'
+import type { Deployment } from '../projects/deployment.ts'
+import { containersOf } from '../projects/project-state.ts'
+import { type BackedUpData, dataMountsIn, serviceOf } from './backed-up-data.ts'
+
+interface AssignmentFacts {
+  /** The containers at the start of the deployment. */
+  formerContainers: readonly HostContainer[]
+  restoredServices: readonly string[]
+  /** Whether to ask the hosts about unchanged mounts too. */
+  surveysAll: boolean
+}
+
+interface SurveyedData extends BackedUpData {
+  former: BackupAssignment | undefined
+  survey: DataSurvey
+  /** Whether the data is where it was, and was not restored. */
+  staysInPlace: boolean
+  hasSameMounts: boolean
+  isNew: boolean
+}
+
+/** Changes the record. @returns the data that gets backups */
+export async function assignBackups(
+  resources: Resources,
+  deployment: Deployment,
+  requested: readonly BackedUpData[],
+  facts: AssignmentFacts,
+): Promise<BackedUpData[]> {
+  const { hosts, registry, inform, log } = resources
+  const { state } = deployment
+  const before = state.record.backups ?? {}
+  const after = Object.fromEntries(
+    Object.entries(before).filter(([, { host }]) => state.unobservedHosts.includes(host)),
+  )
+  const data: SurveyedData[] = []
+  for (const each of requested) {
+    const surveyed = await surveyData(deployment, each, facts)
+    const hasData = Object.keys(surveyed.survey.data).length > 0
+    if (hasData) data.push(surveyed)
+    // `backup now` names these mounts with its results.
+    for (const reason of facts.surveysAll && hasData ? [] : surveyed.survey.skipped)
+      deployment.warn(`${reason}, and is not in the backup of ${each.service}.`)
+    if (!hasData && (each.policy.isExplicit || surveyed.survey.skipped.length > 0))
+      deployment.warn(`${each.service} writes to no volume or directory on its host's disk, so it gets no backup.`)
+  }
+  const latest = data.length > 0 ? (await readRevisions(registry, state.name)).revisions.at(-1) : undefined
+  const drained = data.length > 0 ? await markedHosts(registry, 'drained', 'stale') : new Map()
+  const highestEpoch = highestEpochOf(state.record)
+  const newEpoch = nextEpoch(Date.now(), highestEpoch)
+  for (const each of data) {
+    const { service, dataHost, host, policy, mounts, former, survey, staysInPlace, isNew } = each
+    // The backups of shared data are only comparable within one epoch.
+    const sharing = inStartOrder([each], (one) =>
+      data.filter((other) => other.host === host && sourcesOverlap(one.sources, other.sources)),
+    )
+    const continues = sharing.every(
+      (other) => other.staysInPlace && other.hasSameMounts && other.former?.epoch === former?.epoch,
+    )
+    const hash = latest?.services[service]?.hash ?? ''
+    const kept = hosts.all.find((other) => other !== host && other.name === former?.receiver?.name)
+    const others = (await deployment.backups.recovery.capable()).filter(
+      (other) => other !== host && !drained.has(other.name),
+    )
+    const receiver =
+      deployment.failover.standbyOf(service) ??
+      (kept && !(drained.has(kept.name) && others.length > 0)
+        ? kept
+        : await chooseReceiver(deployment, host, others, after))
+    const address =
+      receiver && (hosts.failureOf(receiver) ? former?.receiver?.address : await recoveryAddress(receiver.engine))
+    after[repositoryNameOf(each)] = {
+      service,
+      dataHost,
+      host: host.name,
+      hash,
+      sentImages: former?.sentImages,
+      receiver: receiver && address ? { name: receiver.name, address } : undefined,
+      epoch: continues && former ? former.epoch : newEpoch,
+      // Another password would end an upload that is under way.
+      secretEpoch: staysInPlace ? (former?.secretEpoch ?? (continues ? undefined : former?.epoch)) : undefined,
+      isNew: continues && former ? former.isNew : isNew,
+      revision: former?.hash === hash ? former.revision : (latest?.number ?? 0),
+      mounts,
+      survey,
+    }
+    if (receiver && (!staysInPlace || receiver !== kept))
+      inform?.(`${host.name} backs up ${service} to ${receiver.name} every ${intervalText(policy.interval)}`)
+  }
+  for (const [name, { service }] of Object.entries(before))
+    if (!Object.values(after).some((each) => each.service === service) && containersOf(state, service).length > 0)
+      log(`Warning: ${service} gets no more backups of its own. The repository ${name} is kept.`)
+  state.record.backups = after
+  state.record.backupEpoch = Math.max(highestEpoch, highestEpochOf(state.record))
+  return data
+}
+
+/** Only the host can tell what is behind a mount. After a move, the host also takes over the identities of the data. */
+async function surveyData(
+  { state, backups: { recovery } }: Deployment,
+  data: BackedUpData,
+  facts: AssignmentFacts,
+): Promise<SurveyedData> {
+  const { service, host, mounts, lists } = data
+  const former = state.record.backups?.[repositoryNameOf(data)]
+  const isRestored = facts.restoredServices.includes(service)
+  const staysInPlace = former?.host === host.name && !isRestored
+  const formerMounts =
+    former?.mounts ??
+    dataMountsIn(
+      facts.formerContainers.filter((each) => each.host === host.name && serviceOf(each.container) === service),
+    )
+  const hasSameMounts = `${formerMounts}` === `${mounts}`
+  const isNew =
+    !isRestored && (former === undefined || (staysInPlace && formerMounts.some((mount) => !mounts.includes(mount))))
+  const ask = async (): Promise<DataSurvey> => {
+    if (mounts.length === 0) return { data: {}, skipped: [] }
+    const moved = staysInPlace || isRestored ? undefined : former?.survey?.data
+    if ((await recovery.current()).includes(host)) return recovery.call(host, 'surveyData', lists, moved ?? {})
+    const { items, skipped } = await recovery.call(host, 'locate', lists, [])
+    return {
+      data: Object.fromEntries(items.map((item) => [item.name, { key: dataKeyOf(item), id: '', isNew }])),
+      skipped,
+    }
+  }
+  const known = staysInPlace && hasSameMounts && !facts.surveysAll ? former.survey : undefined
+  return { ...data, former, survey: known ?? (await ask()), staysInPlace, hasSameMounts, isNew }
+}
+
+/** A restore prefers the receiver, so the receiver should be able to run the same images, and should have all of a backup. */
+async function chooseReceiver(
+  { planner }: Deployment,
+  sender: Host,
+  others: readonly Host[],
+  assigned: Record<string, BackupAssignment>,
+): Promise<Host | undefined> {
+  const { hosts: facts } = await planner.survey()
+  const architectureOf = ({ name }: Host): unknown => facts.find((each) => each.name === name)?.architecture
+  const cost = (host: Host): number => {
+    const received = Object.values(assigned).filter(({ receiver }) => receiver?.name === host.name)
+    return (
+      (architectureOf(host) === architectureOf(sender) ? 0 : 1000) +
+      (received.some((each) => each.host === sender.name) ? -1 : received.length)
+    )
+  }
+  return others.toSorted((a, b) => cost(a) - cost(b) || (a.name < b.name ? -1 : 1))[0]
+}

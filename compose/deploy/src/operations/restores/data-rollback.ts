@@ -1,0 +1,168 @@
+/** `rollback --with-data`: a restore of the data that the revision mounts, during which the stopped containers are replaced. */
+import { posix } from 'node:path'
+import { ageText } from 'registry/backup-reports'
+import type { Millis } from 'registry/model'
+import { isOtherData } from '../../model/backups/backup-choice.ts'
+import { momentOf, timeText } from '../../model/backups/backup-order.ts'
+import { backupPolicyOf } from '../../model/backups/backup-policy.ts'
+import { isBeforeMark } from '../../model/backups/backup-records.ts'
+import { type MountList, mountListOf } from '../../model/backups/mount-list.ts'
+import { Refusal } from '../../model/errors.ts'
+import { isAnonymousVolume, union } from '../../model/observed-record.ts'
+import { listOf } from '../../model/placement/wording.ts'
+import type { Revision, RevisionList } from '../../model/revision.ts'
+import type { Resources } from '../../resources/resources.ts'
+import { hasDataPerHost } from '../backups/backed-up-data.ts'
+import type { Deployment } from '../projects/deployment.ts'
+import { mountsOn } from '../relocation/mounted-paths.ts'
+import { inspectProject, type Original } from '../relocation/original.ts'
+import type { RollbackPlan } from '../revisions/rollback-plan.ts'
+import { requireFeasible, usersToStop } from './restore-obstacles.ts'
+import { findBackups, planData, type RestorePlan } from './restore-plan.ts'
+import type { RestoreTarget } from './restore-targets.ts'
+import { dataLines, keptLines, restoredTimes } from './restore-text.ts'
+import { imageDifference, ownImageOf, ServiceVersions } from './service-versions.ts'
+
+/** @param at replaces the mark of the update @returns a plan whose notes describe all of its work with data @throws Refusal */
+export async function planDataRollback(
+  resources: Resources,
+  deployment: Deployment,
+  rollback: RollbackPlan,
+  { list, target, at }: { list: RevisionList; target: Revision; at: Millis | undefined },
+): Promise<RestorePlan> {
+  const { name: project, record } = deployment.state
+  const { backups: all } = await findBackups(resources, deployment, [])
+  const own = all.filter(({ otherCluster }) => otherCluster === undefined)
+  const mark = record.updateMarks?.find(({ revision }) => revision === target.number)
+  const resumed = own.filter((each) => record.restore?.moments?.includes(momentOf(each)))
+  const backups =
+    at !== undefined ? all : resumed.length > 0 ? resumed : own.filter((each) => mark && isBeforeMark(each, mark))
+  const originals = await inspectProject(resources, deployment.state)
+  const targets = targetsOf(deployment, rollback, originals, Object.keys(mark?.positions ?? {}))
+  const plan = await planData(resources, { deployment, backups }, targets, { at, command: undefined })
+  // The revision's own data is better than a backup of whatever that data has replaced.
+  plan.lacked.push(
+    ...plan.restored.filter(
+      (each) => each.item.volume && !isAnonymousVolume(each.key) && isOtherData(each, each.choice),
+    ),
+  )
+  plan.restored = plan.restored.filter((each) => !plan.lacked.includes(each))
+  if (plan.restored.length === 0) {
+    const next = list.revisions.find(({ number }) => number > target.number)
+    const guess = own.find(
+      (each) => !mark && at === undefined && each.revision <= target.number && each.at <= Date.parse(next?.at ?? ''),
+    )
+    throw new Refusal(
+      guess
+        ? `no record tells when the update after revision ${target.number} began. If it began after ${timeText(guess.at)}, run "docker rollcall rollback --with-data --at ${timeText(guess.at)} ${project} ${target.number}". Otherwise, name an earlier time.`
+        : `no backup is known to be from before the update of revision ${target.number}. Name a backup with --at, or keep the present data with "docker rollcall rollback ${project} ${target.number}".`,
+    )
+  }
+  plan.highestEpoch = Math.max(...all.map(({ epoch }) => epoch))
+  await requireFeasible(resources, deployment, plan)
+  const steps = rollback.services.flatMap(({ containers }) => containers)
+  // Neither the newer version nor its migration may reach the restored data, also not through the network.
+  const newer = originals.filter(({ summary, identity }) =>
+    rollback.jobs.includes(identity.service)
+      ? summary.State !== 'exited'
+      : steps.some(({ current, action }) => current?.summary.Id === summary.Id && action !== 'keep'),
+  )
+  plan.stopped = await usersToStop(deployment, originals, plan, newer)
+  const isStopped = (name: string): boolean => plan.stopped.some((each) => each.name === name)
+  plan.started = union(
+    record.restore?.started,
+    steps.flatMap(({ name, shouldRun, action }) => (shouldRun && (action !== 'keep' || isStopped(name)) ? name : [])),
+  )
+  const now = Date.now()
+  const [oldest = now] = restoredTimes(plan)
+  plan.notes = [
+    ...dataLines(plan, now),
+    `The writes of the last ${minutesText(now - oldest)} are set aside.`,
+    ...(plan.stopped.length > 0
+      ? [`Stop ${listOf(plan.stopped.map(({ name }) => name))} until the data is complete.`]
+      : []),
+    ...keptLines(plan),
+    ...(await imageNotes(new ServiceVersions(resources, deployment), rollback, plan)),
+  ]
+  return plan
+}
+
+const minutesText = (age: Millis): string => {
+  const minutes = Math.max(1, Math.ceil(age / 60_000))
+  return minutes === 1 ? '1 minute' : `${minutes} minutes${minutes >= 120 ? ` (${ageText(age)})` : ''}`
+}
+
+/** The same rollback without any start, because the restore starts the containers. */
+export const withoutStarts = (plan: RollbackPlan): RollbackPlan => {
+  for (const service of plan.services) {
+    service.isRolling = false
+    for (const step of service.containers)
+      Object.assign(step, { shouldRun: false }, step.action === 'start' && { action: 'keep' })
+  }
+  return plan
+}
+
+/** @param repositories those that had backups when the update began */
+function targetsOf(
+  deployment: Deployment,
+  rollback: RollbackPlan,
+  originals: readonly Original[],
+  repositories: readonly string[],
+): RestoreTarget[] {
+  const { state } = deployment
+  const containers = [
+    ...originals.flatMap(({ identity: { service }, host, summary }) =>
+      rollback.jobs.includes(service) ? { service, host, labels: summary.Labels, list: mountListOf(summary) } : [],
+    ),
+    ...rollback.services.flatMap(({ service, containers: steps }) =>
+      steps.flatMap(({ specification, current, host: name }) => {
+        if (specification === undefined) return []
+        const host = deployment.reachableHost(name, service)
+        const { number, mounts } = mountsOn(deployment, host, specification, false)
+        // The replacement keeps the anonymous volumes of the present container.
+        const present = current?.summary.Mounts?.filter(({ Name = '' }) => isAnonymousVolume(Name)) ?? []
+        const list: MountList = {
+          number,
+          mounts: mounts.map(
+            (mount) =>
+              (isAnonymousVolume(mount.Name ?? '') &&
+                present.find(({ Destination }) => posix.resolve(Destination) === mount.Destination)) ||
+              mount,
+          ),
+        }
+        return { service, host, labels: specification.request.Labels, list }
+      }),
+    ),
+  ]
+  return [...Map.groupBy(containers, ({ service, host }) => `${service} ${host.name}`).values()].flatMap((own) => {
+    const { service, host, labels } = own[0] as (typeof containers)[number]
+    const hadBackups =
+      backupPolicyOf(labels, state.record.services[service]?.defaultBackup) ||
+      repositories.includes(`${state.name}.${service}`)
+    return hadBackups
+      ? {
+          service,
+          host,
+          dataHost: hasDataPerHost(state, service) ? host.name : '',
+          mounts: own.map(({ list }) => list),
+        }
+      : []
+  })
+}
+
+async function imageNotes(
+  reader: ServiceVersions,
+  rollback: RollbackPlan,
+  { restored }: RestorePlan,
+): Promise<string[]> {
+  const notes: string[] = []
+  const names = rollback.services.flatMap(({ service, stored }) => (stored ? service : []))
+  for (const { service, stored } of rollback.services) {
+    const backups = restored.flatMap(({ services, choice }) => (services.includes(service) ? choice.backup : []))
+    const former = stored && (await reader.thatRan(stored.revision, backups, names))
+    const difference = former && imageDifference(ownImageOf(stored.revision), ownImageOf(former.revision))
+    if (difference)
+      notes.push(`${service} gets the image ${difference[0]}, but the backup was made with ${difference[1]}.`)
+  }
+  return notes
+}

@@ -1,0 +1,205 @@
+/** Plans the containers that a restore creates: their host, their version, and what the host lacks for them. Only copies images. */
+import type { Host } from '../../engine/hosts.ts'
+import type { InspectedVolume, NetworkRequest, Volume } from '../../model/docker-shapes.ts'
+import { Refusal } from '../../model/errors.ts'
+import { isAnonymousVolume, union } from '../../model/observed-record.ts'
+import { requestedMounts, requestedVolume } from '../../model/requested-project.ts'
+import type { ContainerSpecification, KeptImage } from '../../model/revision.ts'
+import { composeImageLabel } from '../../resources/images/image-uses.ts'
+import type { ProvidedImage } from '../../resources/images/images.ts'
+import { networksOf, partOf, requestOf } from '../../resources/networks/parts.ts'
+import type { Resources } from '../../resources/resources.ts'
+import { requestFor } from '../../resources/volumes/volumes.ts'
+import type { Deployment } from '../projects/deployment.ts'
+import { containersOf } from '../projects/project-state.ts'
+import { checkMove } from '../relocation/suitability.ts'
+import { modelOfRevision, servicesInStartOrder } from '../revisions/rollback-plan.ts'
+import { imageDifference, ownImageOf, type ServiceVersion, writableMountsOf } from './service-versions.ts'
+
+/** Services that must run on the same host. */
+export interface Recreation {
+  host: Host
+  /** The host on which the services have run; '' if that is not known. */
+  from: string
+  /** In the order in which they start. */
+  services: Map<string, ServiceVersion>
+  images: Map<KeptImage, ProvidedImage>
+  notes: string[]
+}
+
+export interface MissingVolume {
+  host: Host
+  request: Volume
+  planned: InspectedVolume
+}
+
+/** The restore cannot create a container, but `up` can. */
+export class NeedsDeployment extends Refusal {}
+
+export const specificationsOf = ({ services }: Recreation): ContainerSpecification[] =>
+  [...services.values()].flatMap(({ revision }) => revision.containers)
+
+/**
+ * Includes the services that must run on the same host, unless they are there already.
+ * @param candidates the first suitable host is chosen
+ * @throws Refusal
+ */
+export async function planRecreation(
+  deployment: Deployment,
+  versions: ReadonlyMap<string, ServiceVersion>,
+  service: string,
+  from: string,
+  candidates: readonly Host[],
+): Promise<Recreation> {
+  const { state } = deployment
+  if (!versions.has(service))
+    throw new NeedsDeployment(`neither a revision nor a backup has the container of ${service}`)
+  const model = modelOfRevision(state.name, versions)
+  const absent = Object.fromEntries([...versions.keys()].map((name) => [name, { 1: from }]))
+  const checks = []
+  for (const host of candidates)
+    checks.push({ host, ...(await checkMove(deployment, model, service, from, host.name, absent)) })
+  const suitable = checks.filter(({ host, conflicts }) => host.name === from || conflicts.length === 0)
+  const chosen = suitable.find(({ host, pins }) => host.name === from || pins.length === 0) ?? suitable[0]
+  if (chosen === undefined)
+    throw new Refusal(
+      [`no reachable host can run ${service}:`, ...union(...checks.map(({ conflicts }) => conflicts))].join('\n  - '),
+    )
+  const { host, pins } = chosen
+  const isThere = (name: string): boolean =>
+    !state.record.restore?.created.includes(name) && containersOf(state, name).some((each) => each.host === host.name)
+  const names = servicesInStartOrder(model.project).filter((name) => chosen.services.includes(name) && !isThere(name))
+  return {
+    host,
+    from,
+    services: new Map(names.map((name) => [name, versions.get(name) as ServiceVersion])),
+    images: new Map(),
+    notes: pins.map((pin) => `Edit the Compose file before the next \`up\`: ${pin}`),
+  }
+}
+
+/**
+ * Lets a service start with the image that has written its data, and gives the host that image.
+ * @param former the version in the chosen backup
+ * @throws NeedsDeployment
+ */
+export async function settleVersion(
+  { images }: Resources,
+  recreation: Recreation,
+  service: string,
+  former: ServiceVersion | undefined,
+): Promise<void> {
+  const latest = recreation.services.get(service) as ServiceVersion
+  const provide = async (version: ServiceVersion): Promise<string> => {
+    recreation.services.set(service, version)
+    try {
+      for (const image of version.revision.containers.flatMap((each) => each.images))
+        recreation.images.set(image, await images.provideKept(recreation.host, version.revision.project, image))
+      return ''
+    } catch (error) {
+      if (error instanceof Refusal) return error.message
+      throw error
+    }
+  }
+  const difference = former && imageDifference(ownImageOf(former.revision), ownImageOf(latest.revision))
+  if (difference) {
+    const [old, current] = difference
+    const fault = await provide(withImageOf(former, latest))
+    recreation.notes.push(
+      fault
+        ? `${service} gets the image ${current}, but the backup was made with ${old}, which no reachable host has or can pull.`
+        : `${service} gets the image ${old}, with which the backup was made, instead of ${current}.`,
+    )
+    if (!fault) return
+  }
+  const fault = await provide({ ...latest, backedUp: latest.backedUp ?? former?.backedUp })
+  if (fault) throw new NeedsDeployment(`cannot create ${service}: ${fault}`)
+}
+
+/** The whole former version if it fits the present name and data. Otherwise its program and settings, with the present mounts. */
+function withImageOf(former: ServiceVersion, latest: ServiceVersion): ServiceVersion {
+  const shapeOf = ({ revision }: ServiceVersion): string =>
+    JSON.stringify([revision.service, writableMountsOf(revision)])
+  if (shapeOf(former) === shapeOf(latest)) return { ...former, isRunning: latest.isRunning }
+  const { request: old } = former.revision.containers.at(-1) as ContainerSpecification
+  const containers = latest.revision.containers.map(({ request, images, ...rest }): ContainerSpecification => {
+    // Without its hash, the next `up` recreates the container.
+    const Labels = {
+      ...request.Labels,
+      [composeImageLabel]: old.Labels[composeImageLabel] ?? '',
+      'com.docker.compose.config-hash': '',
+    }
+    // Docker has merged the image's command and variables into each request.
+    const { Env = null, Cmd, Entrypoint, WorkingDir, User, Healthcheck } = old as typeof old & Record<string, unknown>
+    const program = { Env, Cmd, Entrypoint, WorkingDir, User, Healthcheck }
+    return {
+      ...rest,
+      request: { ...request, ...program, Labels },
+      images: [ownImageOf(former.revision), ...images.slice(1)],
+    }
+  })
+  return { ...latest, revision: { ...latest.revision, containers }, backedUp: latest.backedUp ?? former.backedUp }
+}
+
+export async function missingVolumes(
+  { volumes }: Resources,
+  recreations: readonly Recreation[],
+): Promise<MissingVolume[]> {
+  const missing = new Map<string, MissingVolume>()
+  for (const recreation of recreations) {
+    const { host, services } = recreation
+    const { DockerRootDir } = await host.engine.info()
+    const backedUp = [...services.values()].flatMap((each) => each.backedUp?.content.volumes ?? [])
+    for (const { request: container } of specificationsOf(recreation))
+      for (const { type, source: name } of requestedMounts(container)) {
+        if (type !== 'volume' || missing.has(name) || (await host.engine.volumes.find(name))) continue
+        const recorded = isAnonymousVolume(name) ? undefined : await volumes.inspect(name)
+        const known = backedUp.find(({ Name }) => Name === name) ?? recorded
+        const request = known ? requestFor(known) : requestedVolume(container, name)
+        const planned = {
+          ...request,
+          Options: request.DriverOpts ?? null,
+          Mountpoint: `${DockerRootDir}/volumes/${name}/_data`,
+        }
+        missing.set(name, { host, request, planned })
+      }
+  }
+  return [...missing.values()]
+}
+
+/** The networks that no reachable host has. @throws NeedsDeployment */
+export async function missingNetworks(
+  { networks }: Resources,
+  { state, backups: { recovery } }: Deployment,
+  recreations: readonly Recreation[],
+): Promise<{ host: Host; request: NetworkRequest }[]> {
+  const missing = new Map<string, { host: Host; request: NetworkRequest }>()
+  const backedUp = recreations.flatMap(({ services }) =>
+    [...services.values()].flatMap((each) => each.backedUp?.content.networks ?? []),
+  )
+  for (const recreation of recreations)
+    for (const name of specificationsOf(recreation).flatMap(({ request }) =>
+      Object.keys(request.NetworkingConfig?.EndpointsConfig ?? {}),
+    )) {
+      const { host } = recreation
+      if (
+        missing.has(name) ||
+        (await networks.inspect(name).catch((error) => (error.status === 404 ? undefined : Promise.reject(error))))
+      )
+        continue
+      const saved = await Promise.all(
+        (await recovery.capable()).map((each) => recovery.call(each, 'networks', state.name)),
+      )
+      const requests = [
+        ...saved.flat(),
+        ...networksOf(
+          backedUp.map((details) => partOf(host, details)),
+          [],
+        ).map(requestOf),
+      ]
+      const request = requests.find(({ Name }) => Name === name)
+      if (request === undefined) throw new NeedsDeployment(`no reachable host has the network ${name}`)
+      missing.set(name, { host, request })
+    }
+  return [...missing.values()]
+}

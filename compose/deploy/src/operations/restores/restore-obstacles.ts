@@ -1,0 +1,225 @@
+/** The reasons for which a restore is refused before any change. The commands in each refusal lead out of that refusal. */
+import { posix } from 'node:path'
+import { isWithin } from '../../helper/protocol.ts'
+import { timeText } from '../../model/backups/backup-order.ts'
+import { sharedWithHost } from '../../model/data-places.ts'
+import { PluginError, Refusal } from '../../model/errors.ts'
+import { pathOnHost } from '../../model/host-paths.ts'
+import { union } from '../../model/observed-record.ts'
+import { listOf } from '../../model/placement/wording.ts'
+import { unableHost } from '../../resources/backups/recovery-hosts.ts'
+import type { Resources } from '../../resources/resources.ts'
+import { inRegistry } from '../../store/records.ts'
+import { serviceOf } from '../backups/backed-up-data.ts'
+import { originalsInStartOrder } from '../moves/move-plan.ts'
+import type { Deployment } from '../projects/deployment.ts'
+import { containersOf, type ProjectState } from '../projects/project-state.ts'
+import { mountsOn, requireHostPaths } from '../relocation/mounted-paths.ts'
+import type { Original } from '../relocation/original.ts'
+import { NeedsDeployment, type Recreation, specificationsOf } from './recreation.ts'
+import type { RestorePlan, RestoreRequest } from './restore-plan.ts'
+import { formerHostOf, isInPlace, type TargetFacts } from './restore-targets.ts'
+
+const aliveStatus = 1
+
+export class NoBackup extends PluginError {
+  /** The services that may have backups in a place that could not be read. */
+  readonly doubtfulServices: readonly string[]
+
+  constructor(message: string, doubtfulServices: readonly string[]) {
+    super(404, message)
+    this.doubtfulServices = doubtfulServices
+  }
+}
+
+/** @param isComplete whether all places with backups could be read */
+export function noBackup(
+  state: ProjectState,
+  service: string | undefined,
+  covered: readonly string[],
+  isComplete: boolean,
+): NoBackup {
+  const isGone = containersOf(state, service).length === 0 && Object.keys(state.record.services).length > 0
+  const advice =
+    isGone && isComplete
+      ? `To start without the data, run ${commandList(deploymentSteps(state, service))}`
+      : `To list the backups, run "docker rollcall backup ls ${state.name}"`
+  return new NoBackup(
+    `no backup found for ${service ?? `project ${state.name}`}. ${advice}.`,
+    isComplete ? [] : covered,
+  )
+}
+
+export function withDeploymentSteps(
+  state: ProjectState,
+  { message }: NeedsDeployment,
+  { service, at }: RestoreRequest,
+): Refusal {
+  const restore = ['restore', state.name, service ?? [], at === undefined ? [] : `--at ${timeText(at)}`]
+    .flat()
+    .join(' ')
+  return new Refusal(
+    `${message}. Deploy the project with empty data first, which deletes no backup. In the project's directory, run ${commandList([...deploymentSteps(state, service), restore])}.`,
+  )
+}
+
+/** `up` refuses while the record has data on a lost host, or data that has vanished. */
+function deploymentSteps(state: ProjectState, service: string | undefined): string[] {
+  const missing = Object.keys(state.record.services).filter((name) => containersOf(state, name).length === 0)
+  const named = missing.filter((name) => name === (service ?? name))
+  const lost = state.unobservedHosts.filter((host) => named.some((name) => formerHostOf(state, name) === host))
+  const vanished = named.filter((name) => !['', ...lost].includes(formerHostOf(state, name)))
+  return [
+    ...lost.map((host) => `abandon ${host}`),
+    ...(vanished.length > 0 ? [`forget ${state.name} ${vanished.join(' ')}`] : []),
+    'compose up -d',
+  ]
+}
+
+const commandList = (commands: readonly string[]): string =>
+  commands.map((each) => `"docker rollcall ${each}"`).join(', then ')
+
+/** @throws PluginError if the service has neither a container nor a version */
+export function requireKnownService(
+  { deployment: { state }, backups, versions }: TargetFacts,
+  service: string,
+  isComplete: boolean,
+): void {
+  if (versions.has(service) || isInPlace(state, service, undefined)) return
+  const { services } = state.record
+  const hasBackups = backups.some((each) => each.service === service)
+  const current = union([...versions.keys()], state.record.containers.map(serviceOf))
+  if (!hasBackups && !Object.hasOwn(services, service))
+    throw new PluginError(
+      404,
+      `project ${state.name} has no service ${JSON.stringify(service)}. Its services: ${listOf(current) || 'none'}`,
+    )
+  const dataOf = (name: string): string[] => [
+    ...(services[name]?.volumes ?? []),
+    ...Object.keys(services[name]?.paths ?? {}),
+  ]
+  const heir = current.find((name) => name !== service && dataOf(name).some((data) => dataOf(service).includes(data)))
+  if (heir !== undefined)
+    throw new Refusal(
+      `${service} has no container, and ${heir} mounts its data. Run "docker rollcall restore ${state.name} ${heir}".`,
+    )
+  if (!hasBackups) throw noBackup(state, service, [service], isComplete)
+}
+
+/** @throws Refusal */
+export async function requireFeasible(resources: Resources, deployment: Deployment, plan: RestorePlan): Promise<void> {
+  const { state, backups } = deployment
+  const { restored, replaced, recreations } = plan
+  const [capable, current] = await Promise.all([backups.recovery.capable(), backups.recovery.current()])
+  for (const [name, containers] of Map.groupBy(replaced, ({ host }) => host)) {
+    if (state.unobservedHosts.includes(name)) await requireSilent(resources, [name], listOf(containers.map(serviceOf)))
+    else if (!capable.some((host) => host.name === name)) throw new Refusal(unableHost(name))
+  }
+  for (const each of restored) {
+    const { host, item, title, choice, isIncluded, services } = each
+    const isNested = restored.some(
+      (outer) => outer !== each && outer.host === host && isWithin(item.place.path, outer.item.place.path),
+    )
+    if (!isIncluded && (isNested || choice.subpath !== '') && !current.includes(host))
+      throw new Refusal(
+        `${host.name} is too old to restore ${title}, which lies inside another mount. Run scripts/upgrade.sh on ${host.name}.`,
+      )
+    const isOnNewHost = recreations.some(
+      (moved) => moved.from !== host.name && services.some((name) => moved.services.has(name)),
+    )
+    if (isOnNewHost && sharedWithHost.test(item.place.path) && !item.place.isEmpty)
+      throw new Refusal(
+        `${title} exists on ${host.name}, and may belong to that host. Move its content elsewhere, choose another host with --host, or fetch the files with --to.`,
+      )
+  }
+  for (const recreation of recreations) {
+    await requireHostPaths(resources, deployment, recreation.host, specificationsOf(recreation))
+    await requireFiles(deployment, plan, recreation, current.includes(recreation.host))
+  }
+}
+
+/** Data may start empty, but the files of the project may not. */
+async function requireFiles(
+  deployment: Deployment,
+  { lacked }: RestorePlan,
+  recreation: Recreation,
+  readsBackups: boolean,
+): Promise<void> {
+  const { name: project, record } = deployment.state
+  const { host, services } = recreation
+  const place = { project, adoptedDirectory: record.adoptedDirectories[host.name] }
+  const specifications = specificationsOf(recreation)
+  const written = specifications
+    .flatMap((each) => mountsOn(deployment, host, each, false).mounts)
+    .flatMap(({ RW, Source }) => (RW ? Source : []))
+  for (const mount of specifications.flatMap(({ projectMounts }) => projectMounts)) {
+    const source = pathOnHost(place, mount)
+    const isMissing = lacked.some(
+      (each) => each.host === host && each.key === source && each.item.place.type === 'missing',
+    )
+    if (isMissing && (mount.path === '.' || posix.extname(mount.path) !== '' || !written.includes(source)))
+      throw new NeedsDeployment(`no backup has the project's files in ${source}`)
+  }
+  for (const version of services.values()) {
+    const mounts = version.revision.mounts.filter(
+      ({ path }) => !(readsBackups && version.backedUp?.content.files[path]),
+    )
+    await deployment.files
+      .requireRestorable(host, { ...version, revision: { ...version.revision, mounts } })
+      .catch((error) => {
+        throw error instanceof Refusal
+          ? new NeedsDeployment(`no backup has the read-only files of ${version.revision.service}`)
+          : error
+      })
+  }
+}
+
+/** A host that only this machine cannot reach still serves its clients. */
+export async function requireSilent({ registry }: Resources, hosts: readonly string[], service: string): Promise<void> {
+  const { value: members } = hosts.length === 0 ? { value: [] } : await inRegistry(() => registry.agent.members())
+  const { Name } = members.find(({ Name, Status }) => hosts.includes(Name) && Status === aliveStatus) ?? {}
+  if (Name !== undefined)
+    throw new Refusal(
+      `this machine cannot reach Docker on ${Name}, but the other hosts still reach its agent, so ${service} may be running there. Repair the access to its Docker, or shut ${Name} down and try again.`,
+    )
+}
+
+/** @param further containers to stop besides the users of the data @throws Refusal if a container that is no service of the project uses the data */
+export async function usersToStop(
+  { state, backups }: Deployment,
+  originals: readonly Original[],
+  { restored, recreations }: RestorePlan,
+  further: readonly Original[] = [],
+): Promise<Original[]> {
+  const ids = further.map(({ summary }) => summary.Id)
+  for (const [host, own] of Map.groupBy(restored, (each) => each.host)) {
+    const users = await backups.recovery.call(
+      host,
+      'users',
+      own.map(({ item }) => item),
+    )
+    const foreign = users.find(
+      ({ Id, State }) =>
+        /^(running|paused)$/.test(State) &&
+        !originals.some(({ summary }) => summary.Id === Id) &&
+        !state.record.replacedContainers?.[Id],
+    )
+    if (foreign)
+      throw new Refusal(
+        `the container ${foreign.Names[0]?.slice(1)} on ${host.name} also uses the data. Stop the container first.`,
+      )
+    ids.push(...users.map(({ Id }) => Id))
+  }
+  const isAffected = ({ host, summary, details }: Original): boolean =>
+    ids.includes(summary.Id) ||
+    // A host of release 0.7.0 overlooks a volume that the image declares.
+    restored.some((each) => each.host === host && summary.Mounts?.some(({ Name }) => Name === each.key)) ||
+    // A container loses its network when the owner of that network restarts.
+    ids.some((id) => details.HostConfig.NetworkMode === `container:${id}`) ||
+    summary.Id in (state.record.restore?.stopped ?? {})
+  return originalsInStartOrder(
+    originals.filter(
+      (each) => isAffected(each) && !recreations.some(({ services }) => services.has(each.identity.service)),
+    ),
+  )
+}

@@ -1,0 +1,293 @@
+/** Decides which backups a restore uses, on which hosts, and which containers it stops, creates and starts. Changes no data and no container. */
+
+import type { Millis } from 'registry/model'
+import type { Host } from '../../engine/hosts.ts'
+import { sourcesOf } from '../../model/backups/backed-up-containers.ts'
+import { chooseBackups } from '../../model/backups/backup-choice.ts'
+import { type Backup, momentOf, rankBackups } from '../../model/backups/backup-order.ts'
+import type { NetworkRequest } from '../../model/docker-shapes.ts'
+import { messageOf, Refusal } from '../../model/errors.ts'
+import { union } from '../../model/observed-record.ts'
+import type { RecordedContainer } from '../../model/project-record.ts'
+import { requestedMounts } from '../../model/requested-project.ts'
+import { isJob, type Revision } from '../../model/revision.ts'
+import { listBackups } from '../../resources/backups/backup-list.ts'
+import { unableHost } from '../../resources/backups/recovery-hosts.ts'
+import type { Resources } from '../../resources/resources.ts'
+import { readRevisions } from '../../store/revision-records.ts'
+import { hasDataPerHost, serviceOf } from '../backups/backed-up-data.ts'
+import { hasRecoveryProcess } from '../backups/host-processes.ts'
+import type { Deployment } from '../projects/deployment.ts'
+import { containersOf } from '../projects/project-state.ts'
+import { inspectProject, type Original } from '../relocation/original.ts'
+import { specificationOf } from '../relocation/specification.ts'
+import {
+  type MissingVolume,
+  missingNetworks,
+  missingVolumes,
+  NeedsDeployment,
+  type Recreation,
+  settleVersion,
+  specificationsOf,
+} from './recreation.ts'
+import {
+  noBackup,
+  requireFeasible,
+  requireKnownService,
+  usersToStop,
+  withDeploymentSteps,
+} from './restore-obstacles.ts'
+import {
+  isInPlace,
+  type RestoreTarget,
+  servicesWithBackups,
+  type TargetFacts,
+  targetsOf,
+  withDependencies,
+} from './restore-targets.ts'
+import { type LocatedData, locateData, type RestoredItem, restoredItemsOf } from './restored-items.ts'
+import { imageDifference, ownImageOf, ServiceVersions } from './service-versions.ts'
+
+export interface RestoreRequest {
+  /** Undefined for all services with backups. */
+  service?: string | undefined
+  /** Limits a restore of all services. */
+  isWanted?(service: string): boolean
+  /** Undefined for the newest backup. */
+  at?: Millis | undefined
+  host?: Host | undefined
+}
+
+export interface RestorePlan {
+  /** Undefined for the whole project. */
+  service: string | undefined
+  restored: RestoredItem[]
+  /** The data of the services that no backup has. */
+  lacked: LocatedData[]
+  /** The containers that use the data, in the order in which they start. */
+  stopped: Original[]
+  recreations: Recreation[]
+  volumes: MissingVolume[]
+  networks: { host: Host; request: NetworkRequest }[]
+  /** The containers on other hosts that the new containers replace. */
+  replaced: RecordedContainer[]
+  /** The names of the containers that run afterwards. */
+  started: string[]
+  /** Among all backups of the project. */
+  highestEpoch: number
+  /** Sentences for the user. */
+  notes: string[]
+}
+
+/** Waits for the uploads of the backups that have been frozen, and warns of each place that may have a newer backup. */
+export async function findBackups(
+  resources: Resources,
+  deployment: Deployment,
+  named: readonly string[],
+): Promise<{ backups: Backup[]; isComplete: boolean }> {
+  const { name: project, record, unobservedHosts } = deployment.state
+  const { recovery } = deployment.backups
+  const assignments = Object.values(record.backups ?? {})
+  for (const host of await recovery.current())
+    if (assignments.some((each) => each.host === host.name) && hasRecoveryProcess(deployment.state, host))
+      await recovery
+        .call(host, 'awaitUploads', project)
+        .catch((error) => deployment.warn(`a backup may be missing from the choice: ${messageOf(error)}`))
+  const { backups, faults } = await listBackups(resources, recovery, {
+    project,
+    record,
+    named: named.map((service) => ({ project, service, dataHost: '' })),
+  })
+  const receivers = unobservedHosts.filter((name) => assignments.some(({ receiver }) => receiver?.name === name))
+  for (const fault of [...faults, ...receivers.map((name) => `${name} is unreachable`)])
+    deployment.warn(`a backup may be missing from the choice: ${fault}`)
+  return { backups, isComplete: faults.length + receivers.length === 0 }
+}
+
+/** @throws Refusal, or NoBackup */
+export async function planRestore(
+  resources: Resources,
+  deployment: Deployment,
+  request: RestoreRequest,
+): Promise<RestorePlan> {
+  const { state } = deployment
+  const { service, at, host, isWanted = () => true } = request
+  const [anyHost] = await deployment.backups.recovery.capable()
+  if (anyHost === undefined) throw new Refusal(unableHost('each host'))
+  if (service !== undefined && hasDataPerHost(state, service) && !(host && isInPlace(state, service, host)))
+    throw new Refusal(
+      `${service} has separate data on each host. Add --host with a reachable host that runs the service, or fetch the files with --to.`,
+    )
+  const { revisions } = await readRevisions(resources.registry, state.name)
+  const latest = revisions.at(-1)
+  const lost = Object.keys(latest?.services ?? {}).filter((name) => !isInPlace(state, name, undefined))
+  const { backups: all, isComplete } = await findBackups(resources, deployment, service ? [service] : lost)
+  const resumed = state.record.restore?.moments
+  const chosenBefore = at === undefined ? all.filter((each) => resumed?.includes(momentOf(each))) : []
+  const backups = chosenBefore.length > 0 ? chosenBefore : all
+  const eligible = union(
+    backups.filter((each) => each.at === at),
+    backups.filter((each) => each.at <= (at ?? Infinity)),
+    backups,
+  )
+  const reader = new ServiceVersions(resources, deployment)
+  const versions =
+    service && isInPlace(state, service, host) ? new Map() : await reader.latest(latest, eligible, service)
+  const facts: TargetFacts = { deployment, backups: eligible, versions, host }
+  try {
+    if (service !== undefined) requireKnownService(facts, service, isComplete)
+    const services = service ? [service] : servicesWithBackups(facts, anyHost).filter(isWanted)
+    if (services.length === 0 && backups.length > 0 && versions.size + containersOf(state).length === 0)
+      throw new NeedsDeployment(`neither a revision nor a backup has the containers of project ${state.name}`)
+    const targets = backups.length === 0 ? [] : await targetsOf(facts, services)
+    // The advice for a limited restore must not restore the other services.
+    const commandFor = (data: LocatedData): string =>
+      `docker rollcall restore ${state.name} ${service ?? (request.isWanted ? data.services[0] : '')}`.trim()
+    const command = chosenBefore.length > 0 ? undefined : commandFor
+    const plan = await planData(resources, { ...facts, backups }, targets, { at, command })
+    if (!plan.restored.some((each) => service === undefined || each.services.includes(service)))
+      throw noBackup(state, service, services, isComplete)
+    plan.service = service
+    plan.highestEpoch = Math.max(...all.map(({ epoch }) => epoch))
+    await planContainers(resources, facts, plan, reader, revisions)
+    const untouched = services.filter(
+      (name) => hasDataPerHost(state, name) && !targets.some((each) => each.service === name),
+    )
+    plan.notes.push(...untouched.map((name) => `${name} has separate data on each host, and is not restored.`))
+    return plan
+  } catch (error) {
+    throw error instanceof NeedsDeployment ? withDeploymentSteps(state, error, request) : error
+  }
+}
+
+/** The part of the plan that concerns data. Drops the containers that would get no data from a backup. @throws Refusal */
+export async function planData(
+  resources: Resources,
+  { deployment, backups }: Pick<TargetFacts, 'deployment' | 'backups'>,
+  targets: readonly RestoreTarget[],
+  choice: { at: Millis | undefined; command: ((data: LocatedData) => string) | undefined },
+): Promise<RestorePlan> {
+  const planned = union(targets.flatMap(({ recreation }) => recreation ?? []))
+  const volumes = await missingVolumes(resources, planned)
+  const wanted = await locateData(deployment, targets, (host) =>
+    volumes.flatMap((each) => (each.host === host ? each.planned : [])),
+  )
+  const mountedKeys = union(
+    wanted.map(({ key }) => key),
+    ...containersOf(deployment.state).map(({ container }) => sourcesOf(container)),
+  )
+  const restored = await restoredItemsOf(
+    deployment,
+    wanted,
+    chooseBackups(wanted, { ...choice, backups, mountedKeys, now: Date.now() }),
+  )
+  const recreations = planned.filter(({ services }) =>
+    restored.some((each) => each.services.some((name) => services.has(name))),
+  )
+  const dropped = planned.flatMap((each) => (recreations.includes(each) ? [] : [...each.services.keys()]))
+  const lacked = wanted.filter(
+    ({ item, services }) =>
+      !restored.some((each) => each.item === item) && !services.every((name) => dropped.includes(name)),
+  )
+  const notes = dropped.map((name) => `${name} has no backup, and is not created.`)
+  return {
+    service: undefined,
+    restored,
+    lacked,
+    recreations,
+    notes,
+    stopped: [],
+    volumes,
+    networks: [],
+    replaced: [],
+    started: [],
+    highestEpoch: 0,
+  }
+}
+
+async function planContainers(
+  resources: Resources,
+  facts: TargetFacts,
+  plan: RestorePlan,
+  reader: ServiceVersions,
+  revisions: readonly Revision[],
+): Promise<void> {
+  const { deployment } = facts
+  const { state } = deployment
+  const { record } = state
+  const backupsOf = (service: string): Backup[] =>
+    rankBackups(
+      union(plan.restored.flatMap(({ services, choice }) => (services.includes(service) ? choice.backup : []))),
+      Date.now(),
+    )
+  const current = [...facts.versions.keys(), ...record.containers.map(serviceOf)]
+  const withData = [...plan.recreations]
+  plan.recreations = await withDependencies(facts, withData)
+  for (const recreation of plan.recreations)
+    for (const [service, { revision }] of [...recreation.services])
+      await settleVersion(resources, recreation, service, await reader.thatRan(revision, backupsOf(service), current))
+  const dependencies = plan.recreations.filter((each) => !withData.includes(each))
+  const isMounted = ({ request }: MissingVolume): boolean =>
+    withData
+      .flatMap(specificationsOf)
+      .some((each) => requestedMounts(each.request).some(({ source }) => source === request.Name))
+  plan.volumes = [...plan.volumes.filter(isMounted), ...(await missingVolumes(resources, dependencies))]
+  plan.networks = await missingNetworks(resources, deployment, plan.recreations)
+  plan.replaced = record.containers.filter((each) =>
+    plan.recreations.some(({ host, services }) => each.host !== host.name && services.has(serviceOf(each))),
+  )
+  await requireFeasible(resources, deployment, plan)
+  const originals = await inspectProject(resources, state)
+  plan.stopped = await usersToStop(deployment, originals, plan)
+
+  const created = plan.recreations.flatMap(({ services }) => [...services])
+  const labels = [
+    ...originals.map(({ summary }) => summary.Labels),
+    ...[...facts.versions.values()].flatMap(({ revision }) => revision.containers.map(({ request }) => request.Labels)),
+  ]
+  // Damaged data is a common reason why a service has exited.
+  const shouldRun = (service: string, wasRunning: boolean): boolean =>
+    !record.services[service]?.isStopped &&
+    !isJob(service, labels) &&
+    (wasRunning || (plan.service === undefined ? backupsOf(service).length > 0 : service === plan.service))
+  const isActive = ({ summary }: Original): boolean =>
+    record.restore?.stopped[summary.Id]?.wasRunning ?? /^(running|restarting|paused)$/.test(summary.State)
+  plan.started = [
+    ...plan.stopped.flatMap((each) => (isActive(each) || shouldRun(each.identity.service, false) ? each.name : [])),
+    ...created.flatMap(([service, { revision, isRunning }]) =>
+      shouldRun(service, isRunning) ? revision.containers.map(({ name }) => name) : [],
+    ),
+  ]
+  for (const [service, own] of Map.groupBy(plan.stopped, ({ identity }) => identity.service)) {
+    const used = rankBackups(
+      union(
+        backupsOf(service),
+        plan.restored.flatMap(({ key, choice }) =>
+          own.some(({ summary }) => sourcesOf(summary).includes(key)) ? choice.backup : [],
+        ),
+      ),
+      Date.now(),
+    )
+    const present = { service, containers: [await specificationOf(own.at(-1) as Original)] }
+    for (const backup of used) {
+      const former = await reader.thatRan(present, [backup], current)
+      const difference = former && imageDifference(ownImageOf(present), ownImageOf(former.revision))
+      if (difference)
+        plan.notes.push(
+          `${service} keeps the image ${difference[0]}, but the backup was made with ${difference[1]}. To undo an update together with its data, use "rollback --with-data" instead.`,
+        )
+    }
+  }
+  const hashIn = (number: number | undefined, service: string): unknown =>
+    revisions.find((each) => each.number === number)?.services[service]?.hash
+  for (const { service, revision, counter } of plan.restored.map(({ choice }) => choice.backup))
+    if (
+      counter === undefined &&
+      revision > 0 &&
+      hashIn(revision, service) !== hashIn(revisions.at(-1)?.number, service) &&
+      !Object.values(record.backups ?? {}).some((each) => each.service === service && each.revision === revision)
+    )
+      plan.notes.push(
+        `The backup of ${service} was made with revision ${revision}, but the service starts in its current version.`,
+      )
+}

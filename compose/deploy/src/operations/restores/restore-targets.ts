@@ -1,0 +1,155 @@
+/** Decides which services a restore covers, and for each service whether its containers stay or are created, and on which host. */
+import type { Host } from '../../engine/hosts.ts'
+import { dependenciesOf, sourcesOf, sourcesOverlap } from '../../model/backups/backed-up-containers.ts'
+import type { Backup } from '../../model/backups/backup-order.ts'
+import { backupPolicyOf } from '../../model/backups/backup-policy.ts'
+import { type MountList, mountListOf } from '../../model/backups/mount-list.ts'
+import { isSystemPath } from '../../model/data-places.ts'
+import type { Labels } from '../../model/docker-shapes.ts'
+import { Refusal } from '../../model/errors.ts'
+import { isAnonymousVolume, union } from '../../model/observed-record.ts'
+import { requestedMounts } from '../../model/requested-project.ts'
+import { isJob } from '../../model/revision.ts'
+import { hasDataPerHost, serviceOf } from '../backups/backed-up-data.ts'
+import type { Deployment } from '../projects/deployment.ts'
+import { containersOf, type ProjectState } from '../projects/project-state.ts'
+import { mountsOn } from '../relocation/mounted-paths.ts'
+import { planRecreation, type Recreation } from './recreation.ts'
+import { type ServiceVersion, writableMountsOf } from './service-versions.ts'
+
+/** One service on one host. */
+export interface RestoreTarget {
+  service: string
+  host: Host
+  dataHost: string
+  mounts: MountList[]
+  /** Set if the restore creates the containers. */
+  recreation?: Recreation
+  /** Whether the service only accompanies another service to its former host, where the data that is still there stays. */
+  keepsPresentData?: boolean
+}
+
+export interface TargetFacts {
+  deployment: Deployment
+  /** The newest first. */
+  backups: readonly Backup[]
+  versions: ReadonlyMap<string, ServiceVersion>
+  /** The value of `--host`. */
+  host: Host | undefined
+}
+
+/** The host on which the service has run; '' if that is not known. */
+export const formerHostOf = ({ record }: ProjectState, service: string): string =>
+  record.containers.find((each) => serviceOf(each) === service)?.host ?? record.services[service]?.replicas[1] ?? ''
+
+export const isInPlace = (state: ProjectState, service: string, host: Host | undefined): boolean =>
+  !state.record.restore?.created.includes(service) &&
+  containersOf(state, service).some((each) => each.host === (host?.name ?? each.host))
+
+const labelsOf = ({ deployment, versions }: TargetFacts, service: string): Labels =>
+  containersOf(deployment.state, service).at(-1)?.container.Labels ??
+  versions.get(service)?.revision.containers.at(-1)?.request.Labels ??
+  {}
+
+/** The services with backups turned on, or else those that once had backups. An old backup must not replace the data of any other service. */
+export function servicesWithBackups(facts: TargetFacts, anyHost: Host): string[] {
+  const { deployment, versions, backups } = facts
+  const { state } = deployment
+  const present = containersOf(state).map(({ container }) => container)
+  const isSuperseded = (service: string): boolean => {
+    const containers = versions.get(service)?.revision.containers ?? []
+    const sources = containers.flatMap((each) =>
+      sourcesOf({ Mounts: [...mountsOn(deployment, anyHost, each, false).mounts] }, { writableOnly: true }),
+    )
+    const isUsed = (source: string): boolean =>
+      present.some((each) => sourcesOverlap([source], sourcesOf(each, { writableOnly: true })))
+    return sources.every(isUsed) && !state.record.restore?.created.includes(service)
+  }
+  const names = union(
+    present.map(serviceOf),
+    [...versions.keys()].filter((service) => !isSuperseded(service)),
+  ).sort()
+  const turnedOn = names.filter(
+    (service) =>
+      backupPolicyOf(labelsOf(facts, service), state.record.services[service]?.defaultBackup) ||
+      (!(service in state.record.services) && backups[0]?.services?.includes(service)),
+  )
+  return turnedOn.length > 0 ? turnedOn : names.filter((name) => backups.some(({ service }) => service === name))
+}
+
+/** Each service must have containers in place, or a version. @throws Refusal */
+export async function targetsOf(facts: TargetFacts, services: readonly string[]): Promise<RestoreTarget[]> {
+  const { deployment, backups, versions, host: wanted } = facts
+  const { state } = deployment
+  const targets: RestoreTarget[] = []
+  for (const service of services) {
+    if (targets.some((each) => each.service === service)) continue
+    const isPerHost = hasDataPerHost(state, service)
+    if (isPerHost || isInPlace(state, service, wanted)) {
+      for (const [name, own] of Map.groupBy(containersOf(state, service), ({ host }) => host))
+        if (name === (wanted?.name ?? name))
+          targets.push({
+            service,
+            host: deployment.reachableHost(name, service),
+            dataHost: isPerHost ? name : '',
+            mounts: own.map(({ container }) => mountListOf(container)),
+          })
+      continue
+    }
+    const from = formerHostOf(state, service)
+    const copies = backups.find((each) => each.service === service)?.copies ?? []
+    // Services that were frozen together should stay together.
+    const preference = (host: Host): number =>
+      host.name === from
+        ? 3
+        : targets.some((each) => each.host === host && each.recreation?.from === from)
+          ? 2
+          : Number(copies.some(({ place }) => place === host.name))
+    const candidates = wanted
+      ? [wanted]
+      : (await deployment.backups.recovery.capable()).toSorted((a, b) => preference(b) - preference(a))
+    const recreation = await planRecreation(deployment, versions, service, from, candidates)
+    const { host } = recreation
+    for (const [name, { revision }] of recreation.services) {
+      const mounts = (withReadOnlyData: boolean): MountList[] =>
+        revision.containers.map((each) => mountsOn(deployment, host, each, withReadOnlyData))
+      const target = { service: name, host, dataHost: '', recreation }
+      if (services.includes(name)) targets.push({ ...target, mounts: mounts(false) })
+      targets.push({ ...target, mounts: mounts(true), keepsPresentData: host.name === from })
+    }
+  }
+  return targets
+}
+
+/** A service may not become healthy without its dependencies. Adds those that have no container, unless they have data or a standby. */
+export async function withDependencies(facts: TargetFacts, planned: readonly Recreation[]): Promise<Recreation[]> {
+  const { deployment, versions } = facts
+  const { state } = deployment
+  const recreations = [...planned]
+  const labels = [...versions.keys()].map((name) => labelsOf(facts, name))
+  const capable = await deployment.backups.recovery.capable()
+  const hasData = ({ revision }: ServiceVersion): boolean =>
+    revision.containers.some(
+      ({ projectMounts, request }) =>
+        projectMounts.some(({ isData }) => isData) ||
+        requestedMounts(request).some(({ type, source, read_only }) =>
+          type === 'volume' ? !isAnonymousVolume(source) : !read_only && !isSystemPath(source),
+        ),
+    ) ||
+    (writableMountsOf(revision).length > 0 && facts.backups.some(({ service }) => service === revision.service))
+  // The loop also visits the recreations that it adds.
+  for (const { host, services } of recreations)
+    for (const name of [...services.keys()].flatMap((service) => dependenciesOf(labelsOf(facts, service)))) {
+      const isProvided = isInPlace(state, name, undefined) || recreations.some((each) => each.services.has(name))
+      if (isProvided || !versions.has(name) || isJob(name, labels) || state.record.failovers?.[name]?.owner) continue
+      const recreation = await planRecreation(
+        deployment,
+        versions,
+        name,
+        formerHostOf(state, name),
+        union([host], capable),
+      ).catch((error) => (error instanceof Refusal ? deployment.warn(error.message) : Promise.reject(error)))
+      if (recreation && ![...recreation.services.values()].some(hasData)) recreations.push(recreation)
+    }
+  return recreations
+}

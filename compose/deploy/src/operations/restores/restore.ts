@@ -1,0 +1,355 @@
+/**
+ * Carries out a restore. The download changes nothing. From the first stop until the data is complete, the project's record blocks other
+ * commands, and no restart policy starts a container. A repeated restore begins again with the download, and sets aside whatever it finds.
+ */
+
+import { isWithin } from '../../helper/protocol.ts'
+import { sourcesOf, sourcesOverlap } from '../../model/backups/backed-up-containers.ts'
+import { isOtherData } from '../../model/backups/backup-choice.ts'
+import { momentOf, timeText } from '../../model/backups/backup-order.ts'
+import { intervalText } from '../../model/backups/backup-policy.ts'
+import { type RestoreRecord, unfinishedRestore, wholeProject } from '../../model/backups/backup-records.ts'
+import { messageOf, PluginError, Refusal } from '../../model/errors.ts'
+import { pathsLabel } from '../../model/labels.ts'
+import { isAnonymousVolume, serviceRecordIn, union } from '../../model/observed-record.ts'
+import { listOf } from '../../model/placement/wording.ts'
+import { requestedMounts } from '../../model/requested-project.ts'
+import type { KeptImage, KeptMount } from '../../model/revision.ts'
+import { jsonLabel } from '../../model/stored-json.ts'
+import { withAnyCopy } from '../../resources/backups/backup-list.ts'
+import type { ProvidedImage } from '../../resources/images/images.ts'
+import type { Predecessor } from '../../resources/networks/inheritance.ts'
+import type { Resources } from '../../resources/resources.ts'
+import { requestFor } from '../../resources/volumes/volumes.ts'
+import { serviceOf } from '../backups/backed-up-data.ts'
+import { createFromSpecification } from '../create-container.ts'
+import { originalsInStartOrder } from '../moves/move-plan.ts'
+import type { Deployment } from '../projects/deployment.ts'
+import { containersOf } from '../projects/project-state.ts'
+import { inspectProject } from '../relocation/original.ts'
+import { startContainer } from '../revisions/rollback.ts'
+import { discard } from '../updates/replacement.ts'
+import { type Recreation, specificationsOf } from './recreation.ts'
+import type { RestorePlan } from './restore-plan.ts'
+import { restoredHosts, restoredTimes } from './restore-text.ts'
+import { depthOf, type RestoredItem } from './restored-items.ts'
+import { ownImageOf } from './service-versions.ts'
+
+interface RestoreOptions {
+  /** By container name, for a host that has left the catalog. */
+  predecessors?: ReadonlyMap<string, Predecessor>
+  /** Replaces the stopped containers, after the data is complete and before anything starts. */
+  rollback?: { revision: number; replaceContainers(): Promise<void> }
+}
+
+/** The data is in place, but a container does not become ready. */
+export class StartFailure extends PluginError {}
+
+/** @throws PluginError */
+export async function applyRestore(
+  resources: Resources,
+  deployment: Deployment,
+  plan: RestorePlan,
+  options: RestoreOptions = {},
+): Promise<void> {
+  const { state, history } = deployment
+  const isResumed = state.record.restore !== undefined
+  history.describe('restore')
+  for (const { host, services } of plan.recreations)
+    for (const [service, { revision }] of services)
+      await history.attempt(service, ownImageOf(revision).name, ownImageOf(revision).version[0] ?? '', host.name)
+  await download(resources, deployment, plan).catch(async (error) => {
+    await discardDownloads(deployment, plan)
+    throw isResumed
+      ? error
+      : new PluginError(500, `${messageOf(error).replace(/\.$/, '')}. Nothing was changed.`, { cause: error })
+  })
+  const predecessors = new Map([
+    ...(options.predecessors ?? []),
+    ...(await predecessorsOf(resources, deployment, plan)),
+  ])
+  for (const service of union(
+    createdBy(plan),
+    plan.stopped.map(({ identity }) => identity.service),
+  ))
+    await deployment.failover.suspend(service)
+  const restore = await commit(resources, deployment, plan, options.rollback?.revision)
+  let refusal: string | undefined
+  try {
+    await stopContainers(resources, deployment, plan)
+    refusal = await swapData(resources, deployment, plan, !isResumed && plan.recreations.length === 0)
+    for (const { host, request } of plan.networks) await resources.networks.create(request, [host])
+    for (const recreation of plan.recreations) await createContainers(resources, deployment, recreation, predecessors)
+    if (refusal === undefined) await options.rollback?.replaceContainers()
+    await deployment.observe()
+    for (const { host, summary } of plan.stopped)
+      if (state.containers.some(({ container }) => container.Id === summary.Id))
+        await host.engine.containers.setRestartPolicy(summary.Id, restore.stopped[summary.Id]?.restartPolicy)
+    if (refusal === undefined) deployment.backups.noteRestore(usersOfData(deployment, plan), plan.highestEpoch)
+    await deployment.backups.apply()
+    delete state.record.restore
+    await deployment.save()
+  } catch (error) {
+    state.record.restore = restore
+    throw new PluginError(
+      500,
+      `${messageOf(error)}\n${unfinishedRestore(state.name, restore).message.replace(/^t/, 'T')}`,
+      { cause: error },
+    )
+  }
+  const wereRunning = plan.stopped.flatMap(({ name, summary }) => (restore.stopped[summary.Id]?.wasRunning ? name : []))
+  const faults = await startContainers(resources, deployment, refusal ? wereRunning : plan.started)
+  if (refusal) throw new Refusal([`${refusal}. The data was not changed.`, ...faults].join('\n'))
+  if (faults.length > 0)
+    throw new StartFailure(
+      500,
+      `${faults.join('\n')}\nThe data is restored on ${listOf(restoredHosts(plan))}. Repair the service, and run "docker rollcall compose up -d". Alternatively, restore an older backup with --at.`,
+    )
+}
+
+const createdBy = ({ recreations }: RestorePlan): string[] =>
+  recreations.flatMap(({ services }) => [...services.keys()])
+
+const usersOfData = ({ state }: Deployment, { restored }: RestorePlan): string[] =>
+  union(
+    restored.flatMap(({ services }) => services),
+    containersOf(state).flatMap(({ container }) =>
+      sourcesOverlap(
+        sourcesOf(container),
+        restored.map(({ key }) => key),
+      )
+        ? serviceOf(container)
+        : [],
+    ),
+  )
+
+/** Everything that can take long or fail, while the services still run. */
+async function download(resources: Resources, deployment: Deployment, plan: RestorePlan): Promise<void> {
+  const { recovery } = deployment.backups
+  for (const { host, request } of plan.volumes) await host.engine.volumes.create(request)
+  const downloads = plan.restored.filter(({ isIncluded }) => !isIncluded)
+  // An inner directory replaces its part of the outer directory's download, and so comes later.
+  const batchOf = (each: RestoredItem): string => {
+    const isInner = downloads.some((other) => other !== each && isWithin(each.item.place.path, other.item.place.path))
+    return [each.host.name, isInner && depthOf(each), each.choice.backup.service, momentOf(each.choice.backup)].join()
+  }
+  for (const batch of Map.groupBy(downloads, batchOf).values()) {
+    const {
+      host,
+      choice: { backup },
+    } = batch[0] as RestoredItem
+    const items = batch.map(({ item, choice: { name, subpath } }) => ({ ...item, name, subpath }))
+    await withAnyCopy(resources, recovery, host, backup, (source, { place, snapshot }) => {
+      resources.log(`Downloading the backup of ${backup.service} from ${place}`)
+      return recovery.call(host, 'download', source, backup, snapshot, items)
+    })
+  }
+  const current = await recovery.current()
+  for (const { host, services } of plan.recreations.filter((each) => current.includes(each.host)))
+    for (const version of services.values()) {
+      const { revision, backedUp } = version
+      const mounts = revision.mounts.filter(({ path, files }) => files === undefined && backedUp?.content.files[path])
+      if (backedUp === undefined || mounts.length === 0) continue
+      await deployment.revisions.noteHost(host)
+      // The contents of all mounts must be on one host.
+      if (version.text !== '') await deployment.revisions.files.write(version, host)
+      version.host = host
+      const withFiles = new Map<KeptMount, KeptMount>()
+      for (const mount of mounts) {
+        const files = await withAnyCopy(resources, recovery, host, backedUp.backup, (source, { snapshot }) =>
+          recovery.call(host, 'downloadFiles', source, backedUp.backup, snapshot.id, mount.path),
+        )
+        withFiles.set(mount, { ...mount, files })
+      }
+      version.revision = { ...revision, mounts: revision.mounts.map((mount) => withFiles.get(mount) ?? mount) }
+    }
+}
+
+/** Docker refuses to remove a volume that a container mounts. */
+async function discardDownloads({ backups }: Deployment, { restored, volumes }: RestorePlan): Promise<void> {
+  for (const host of union(restored.map((each) => each.host)))
+    await backups.recovery.call(host, 'discard').catch(() => {})
+  for (const { host, request } of volumes) await host.engine.volumes.remove(request.Name).catch(() => {})
+}
+
+async function predecessorsOf(
+  { networks }: Resources,
+  { state }: Deployment,
+  { replaced, recreations }: RestorePlan,
+): Promise<[string, Predecessor][]> {
+  if (recreations.length === 0) return []
+  const formerHosts = union(
+    replaced.map(({ host }) => host),
+    Object.values(state.record.replacedContainers ?? {}),
+  )
+  const announced = await Promise.all(formerHosts.map((name) => networks.announcedContainers(name)))
+  const present = containersOf(state).map(({ container }): [string, Predecessor] => [
+    container.Names[0]?.slice(1) ?? '',
+    container,
+  ])
+  return [...announced.flatMap((containers) => [...containers]), ...present]
+}
+
+/** From here on, the data belongs on the hosts of the restore. */
+async function commit(
+  { records }: Resources,
+  deployment: Deployment,
+  plan: RestorePlan,
+  revision: number | undefined,
+): Promise<RestoreRecord> {
+  const { service = wholeProject, restored, stopped, recreations, replaced, started } = plan
+  const { record } = deployment.state
+  const [host = '', ...otherHosts] = restoredHosts(plan)
+  const before = stopped.map(({ summary, details }) => [
+    summary.Id,
+    {
+      restartPolicy: details.HostConfig.RestartPolicy,
+      wasRunning: /^(running|restarting|paused)$/.test(summary.State),
+    },
+  ])
+  const restore: RestoreRecord = {
+    service,
+    host,
+    otherHosts,
+    revision,
+    started,
+    at: timeText(restoredTimes(plan).at(-1) ?? 0),
+    services: union(...restored.map(({ services }) => services)),
+    moments: union(restored.map(({ choice }) => momentOf(choice.backup))),
+    created: createdBy(plan),
+    stopped: { ...Object.fromEntries(before), ...record.restore?.stopped },
+  }
+  const former = structuredClone(record)
+  record.restore = restore
+  for (const { Id, host: name } of replaced) {
+    record.replacedContainers = { ...record.replacedContainers, [Id]: name }
+    // Release 0.6.0 knows only this field.
+    record.outdatedContainers = { ...record.outdatedContainers, [Id]: name }
+  }
+  record.containers = record.containers.filter(({ Id }) => !replaced.some((each) => each.Id === Id))
+  for (const recreation of recreations) {
+    for (const key of specificationsOf(recreation).flatMap(
+      ({ request }) => jsonLabel<string[]>(request.Labels, pathsLabel) ?? [],
+    ))
+      for (const { paths } of Object.values(record.services)) if (key in paths) paths[key] = [recreation.host.name]
+    for (const name of recreation.services.keys()) {
+      // A new cluster has no record of ROLLCALL_BACKUP.
+      const interval = Object.hasOwn(record.services, name)
+        ? undefined
+        : restored.find(({ choice }) => choice.backup.service === name)?.choice.backup.interval
+      Object.assign(
+        serviceRecordIn(record, name),
+        { replicas: { 1: recreation.host.name } },
+        interval && { defaultBackup: intervalText(interval) },
+      )
+    }
+  }
+  await deployment.save().catch(async (error) => {
+    // The write may have taken effect. Saving the former record at the end of the deployment then undoes it.
+    deployment.state.record = { ...former, recoveryHosts: { ...former.recoveryHosts, [host]: '' } }
+    throw error
+  })
+  for (const recreation of recreations) {
+    const mounts = specificationsOf(recreation).flatMap(({ request }) => requestedMounts(request))
+    for (const name of union(
+      mounts.flatMap(({ type, source }) => (type === 'volume' && !isAnonymousVolume(source) ? source : [])),
+    )) {
+      const request = requestFor(await recreation.host.engine.volumes.inspect(name))
+      await records.changeVolume(name, (stored) => ({
+        request,
+        ...stored,
+        hosts: { [recreation.host.name]: 'created' },
+        adoptedHosts: undefined,
+      }))
+    }
+  }
+  return restore
+}
+
+async function stopContainers(
+  { log }: Resources,
+  deployment: Deployment,
+  { stopped, recreations }: RestorePlan,
+): Promise<void> {
+  if (recreations.length > 0) await deployment.observe()
+  await deployment.backups.retireReplaced()
+  for (const { host, name, summary } of stopped.toReversed()) {
+    log(`Stopping ${name} on ${host.name}`)
+    await deployment.confirmLock()
+    await host.engine.containers.stopAndHold(summary.Id)
+  }
+  // An interrupted restore has created these.
+  for (const { host, services } of recreations)
+    for (const each of containersOf(deployment.state))
+      if (each.host === host.name && services.has(serviceOf(each.container)))
+        await discard({ host, id: each.container.Id })
+}
+
+/** @param canGiveUp whether the project is still as it was @returns why no data was changed */
+async function swapData(
+  { log }: Resources,
+  deployment: Deployment,
+  { restored, lacked }: RestorePlan,
+  canGiveUp: boolean,
+): Promise<string | undefined> {
+  const { recovery } = deployment.backups
+  for (const [host, items] of Map.groupBy(restored, (each) => each.host)) {
+    await deployment.confirmLock()
+    const result = await recovery.call(host, 'swap', deployment.state.name)
+    if ('refusal' in result) {
+      if (canGiveUp && host === restored[0]?.host) return `${host.name}: ${result.refusal}`
+      throw new Refusal(`${host.name}: ${result.refusal}`)
+    }
+    if (result.removals.length > 0)
+      log([`When you no longer need the previous data, run as root on ${host.name}:`, ...result.removals].join('\n  '))
+    const included = items
+      .filter(({ isIncluded }) => isIncluded)
+      .map((each) => ({
+        item: each.item,
+        id: (each.choice.subpath === '' && !isOtherData(each, each.choice) && each.choice.identity?.id) || '',
+      }))
+    const empty = lacked.flatMap((each) =>
+      each.host === host && !each.item.volume && each.item.place.type === 'missing' ? { item: each.item } : [],
+    )
+    if (included.length + empty.length > 0 && (await recovery.current()).includes(host))
+      await recovery.call(host, 'provideMounts', deployment.state.name, [...included, ...empty])
+  }
+  return undefined
+}
+
+async function createContainers(
+  resources: Resources,
+  deployment: Deployment,
+  { host, services, images }: Recreation,
+  predecessors: ReadonlyMap<string, Predecessor>,
+): Promise<void> {
+  for (const version of services.values()) {
+    await deployment.files.restore(host, version, version.revision.mounts)
+    for (const specification of version.revision.containers) {
+      const provideImage = async ({ target }: KeptImage): Promise<ProvidedImage> =>
+        images.get(specification.images.find((image) => image.target === target) as KeptImage) as ProvidedImage
+      resources.log(`Creating ${specification.name} on ${host.name}`)
+      await createFromSpecification(resources, deployment, specification, host, {
+        predecessor: predecessors.get(specification.name),
+        provideImage,
+      })
+    }
+  }
+}
+
+/** In the order of `depends_on`, across all hosts. @returns the failures */
+async function startContainers(
+  resources: Resources,
+  deployment: Deployment,
+  names: readonly string[],
+): Promise<string[]> {
+  const faults: string[] = []
+  for (const { host, name, summary } of originalsInStartOrder(await inspectProject(resources, deployment.state))) {
+    if (!names.includes(name)) continue
+    resources.log(`Starting ${name} on ${host.name}`)
+    await startContainer(resources, { host, id: summary.Id })
+      .then(() => resources.networks.untilForwarded(host, summary.Id))
+      .catch((error) => faults.push(messageOf(error)))
+  }
+  return faults
+}

@@ -1,0 +1,122 @@
+/** Finds the volumes and directories of a restore on the hosts, and sorts them by what happens to each. Changes nothing. */
+import type { Host } from '../../engine/hosts.ts'
+import { isWithin } from '../../helper/protocol.ts'
+import { type DataChoice, isOtherData, type WantedData } from '../../model/backups/backup-choice.ts'
+import { momentOf } from '../../model/backups/backup-order.ts'
+import { type MountList, mountListOf } from '../../model/backups/mount-list.ts'
+import { dataKeyOf, directoryNameOf } from '../../model/backups/snapshots.ts'
+import type { InspectedVolume } from '../../model/docker-shapes.ts'
+import { pathOnHost } from '../../model/host-paths.ts'
+import type { DataItem } from '../../recovery/data-items.ts'
+import { serviceOf } from '../backups/backed-up-data.ts'
+import type { Deployment } from '../projects/deployment.ts'
+import type { ProjectState } from '../projects/project-state.ts'
+import { containersOf } from '../projects/project-state.ts'
+import type { RestoreTarget } from './restore-targets.ts'
+
+export interface LocatedData extends WantedData {
+  host: Host
+  item: DataItem
+  services: string[]
+}
+
+export interface RestoredItem extends LocatedData {
+  choice: DataChoice
+  /** Whether the download of an outer directory brings this data back. */
+  isIncluded: boolean
+}
+
+/** Includes the mounts that lie inside other mounts. @param plannedVolumes the volumes that a host does not have yet */
+export async function locateData(
+  { state, backups: { recovery } }: Deployment,
+  targets: readonly RestoreTarget[],
+  plannedVolumes: (host: Host) => InspectedVolume[],
+): Promise<LocatedData[]> {
+  const found = new Map<string, LocatedData>()
+  for (const { service, host, dataHost, mounts: lists, keepsPresentData } of targets) {
+    const locate = async (some: readonly MountList[]): Promise<DataItem[]> =>
+      (await recovery.call(host, 'locate', some, plannedVolumes(host))).items
+    const items = await locate(lists)
+    for (const mount of lists.flatMap(({ mounts }) => mounts))
+      if (mount.RW && mount.Type === 'bind' && !items.some(({ source }) => source === mount.Source))
+        items.push(...(await locate([{ number: 1, mounts: [mount] }])))
+    for (const item of items.filter(({ place }) => !keepsPresentData || place.type === 'missing')) {
+      const where = `${host.name} ${item.place.path}`
+      const data = found.get(where) ?? {
+        key: dataKeyOf(item),
+        title: item.title,
+        dataHost,
+        host,
+        item,
+        mounts: [],
+        services: [],
+      }
+      found.set(where, data)
+      if (!data.services.includes(service)) data.services.push(service)
+      data.mounts.push({ service, name: item.name })
+    }
+  }
+  for (const data of found.values()) data.mounts.push(...otherMountsOf(state, data))
+  return [...found.values()]
+}
+
+/** A backup of format 1 does not name its data, so only the containers and the record tell which other services may have backed the data up. */
+function otherMountsOf(state: ProjectState, { key, host, item, services }: LocatedData): WantedData['mounts'] {
+  const sharing = containersOf(state).flatMap(({ host: name, container }) =>
+    (container.Mounts ?? []).flatMap(({ Name, Source, Destination }) =>
+      name === host.name && (Name ?? Source) === key
+        ? { service: serviceOf(container), name: directoryNameOf(Destination) }
+        : [],
+    ),
+  )
+  const place = { project: state.name, adoptedDirectory: state.record.adoptedDirectories[host.name] }
+  const pathOf = (recorded: string): string =>
+    recorded.startsWith('project:')
+      ? pathOnHost(place, { path: recorded.slice('project:'.length), isData: true })
+      : recorded.slice('path:'.length)
+  const renamed = Object.entries(state.record.services).flatMap(([service, { volumes, paths }]) =>
+    [...volumes, ...Object.keys(paths).map(pathOf)].includes(key) &&
+    !state.record.containers.some((each) => serviceOf(each) === service)
+      ? { service, name: item.name }
+      : [],
+  )
+  return [...sharing, ...renamed]
+    .filter(({ service }) => !services.includes(service))
+    .map((mount) => ({ ...mount, isForFormat1: true }))
+}
+
+/** Outer directories come first. Adds the data of other services that lies inside a restored directory. */
+export async function restoredItemsOf(
+  deployment: Deployment,
+  wanted: readonly LocatedData[],
+  choices: ReadonlyMap<LocatedData, DataChoice>,
+): Promise<RestoredItem[]> {
+  const hostsWithPaths = new Set([...choices.keys()].flatMap(({ host, item }) => (item.volume ? [] : host)))
+  const bystanders = [...hostsWithPaths].flatMap((host) =>
+    containersOf(deployment.state).flatMap(({ host: name, container }) =>
+      name === host.name ? { service: serviceOf(container), host, dataHost: '', mounts: [mountListOf(container)] } : [],
+    ),
+  )
+  const others = (await locateData(deployment, bystanders, () => [])).filter(
+    ({ host, item }) => !wanted.some((each) => each.host === host && each.item.place.path === item.place.path),
+  )
+  const restored: RestoredItem[] = []
+  for (const data of [...wanted, ...others].sort((a, b) => depthOf(a) - depthOf(b))) {
+    const outer = restored.findLast(
+      ({ host, item }) => host === data.host && isWithin(data.item.place.path, item.place.path),
+    )
+    const own = choices.get(data)
+    if (own) {
+      const isIncluded =
+        outer !== undefined &&
+        momentOf(outer.choice.backup) === momentOf(own.backup) &&
+        !isOtherData(data, own) &&
+        !isOtherData(outer, outer.choice)
+      restored.push({ ...data, choice: own, isIncluded })
+    } else if (outer)
+      restored.push({ ...data, choice: { ...outer.choice, identity: undefined, later: undefined }, isIncluded: true })
+  }
+  return restored
+}
+
+export const depthOf = ({ item }: LocatedData): number => item.place.path.split('/').length

@@ -1,0 +1,73 @@
+/** The uploads and verifications that follow from the plans of this host. */
+import type { BackupReport } from 'registry/backup-reports'
+import type { Millis } from 'registry/model'
+import { type BackupJob, type DataSet, repositoryNameOf } from '../../model/backups/recovery-plan.ts'
+import type { RecoveryContext } from '../context.ts'
+import { repositoriesOf } from '../repositories.ts'
+import type { Repository } from '../restic.ts'
+
+export interface Task extends DataSet {
+  kind: BackupReport['kind']
+  /** In the `TaskHistory`. */
+  key: string
+  target: string
+  isFurtherTarget: boolean
+  epoch: number
+  interval: Millis
+  firstDelay: Millis
+  /** @throws Error if the host lacks the settings */
+  repository(): Repository
+}
+
+export interface UploadTask extends Task {
+  job: BackupJob
+  /** In the `TaskHistory`. Unlike `key`, this key outlasts the epoch. */
+  repositoryKey: string
+}
+
+const day: Millis = 86_400_000
+/** A database needs some time to create its files, or to recover after a restore. */
+const firstBackupDelay: Millis = 50_000
+const firstVerificationDelay: Millis = 600_000
+
+export function uploadsOf(context: RecoveryContext, job: BackupJob): UploadTask[] {
+  const { project, service, dataHost, epoch, interval, receiver } = job
+  const receiverName = receiver?.name ?? 'another host'
+  const uploadTo = (target: string, repository: Task['repository']): UploadTask => ({
+    kind: 'upload',
+    project,
+    service,
+    dataHost,
+    target,
+    epoch,
+    interval,
+    repository,
+    job,
+    isFurtherTarget: target !== receiverName,
+    key: `upload ${repositoryNameOf(job)} ${epoch} ${target}`,
+    repositoryKey: `repository ${repositoryNameOf(job)} ${target}`,
+    firstDelay: firstBackupDelay,
+  })
+  try {
+    const repositories = repositoriesOf(context, job)
+    if (repositories.length > 0) return repositories.map((repository) => uploadTo(repository.title, () => repository))
+    throw new Error('the backup has no target. Add a host to the cluster, or run "docker rollcall backup target URL"')
+  } catch (error) {
+    return [
+      uploadTo(receiverName, () => {
+        throw error
+      }),
+    ]
+  }
+}
+
+export const verificationKeyOf = (set: DataSet, target: string): string =>
+  `verification ${repositoryNameOf(set)} ${target}`
+
+export const verificationOf = (subject: Omit<Task, 'kind' | 'key' | 'interval' | 'firstDelay'>): Task => ({
+  ...subject,
+  kind: 'verification',
+  key: verificationKeyOf(subject, subject.target),
+  interval: day,
+  firstDelay: firstVerificationDelay,
+})

@@ -1,0 +1,86 @@
+/** Asks Docker what runs on the data, so that a backup has the right version also during an update and after a takeover. */
+import { splitPhase } from 'registry/replacements'
+import { injectedFilesOf } from '../../engine/injected-files.ts'
+import { MountTable } from '../../helper/files/mount-table.ts'
+import { placeOf } from '../../helper/moves/survey.ts'
+import {
+  type BackedUpContainer,
+  type BackedUpContainers,
+  filesDirectoryOf,
+  restoredWith,
+} from '../../model/backups/backed-up-containers.ts'
+import type { ContainerSummary, NetworkDetails } from '../../model/docker-shapes.ts'
+import { hidePermit } from '../../model/failover/failover-plan.ts'
+import type { ProjectPlace } from '../../model/host-paths.ts'
+import { composeIdentity } from '../../model/labels.ts'
+import { projectMountsOn } from '../../model/mounted-project.ts'
+import { union } from '../../model/observed-record.ts'
+import type { RecoveryContext } from '../context.ts'
+import type { DataItem } from '../data-items.ts'
+
+export interface ServiceDescription {
+  content: BackedUpContainers
+  /** The read-only mounts of the project's files. */
+  files: DataItem[]
+}
+
+/** @param data the service's data. Docker may wait for a file server when it inspects any other volume */
+export async function describeService(
+  { engine, root }: RecoveryContext,
+  place: ProjectPlace,
+  service: string,
+  all: readonly ContainerSummary[],
+  data: readonly DataItem[],
+): Promise<ServiceDescription> {
+  const neighbours = structuredClone(currentContainers(place.project, all))
+  const containers: BackedUpContainer[] = []
+  for (const summary of restoredWith(service, neighbours)) {
+    const details = await engine.containers.find(summary.Id)
+    if (details === undefined) continue
+    for (const each of [summary, details, details.HostConfig]) hidePermit(each)
+    containers.push({
+      // The list shows an ID once the name has moved to another image.
+      summary: { ...summary, Image: details.Config.Image },
+      details,
+      image: await engine.find(`/images/${summary.ImageID}/json?manifests=1`),
+      injectedFiles: await injectedFilesOf(engine, summary),
+      projectMounts: projectMountsOn(place, summary, neighbours),
+    })
+  }
+  const content: BackedUpContainers = { containers, networks: [], volumes: [], files: {} }
+  for (const name of union(...containers.map(({ details }) => Object.keys(details.NetworkSettings?.Networks ?? {})))) {
+    const network = await engine.find<NetworkDetails>(`/networks/${encodeURIComponent(name)}`)
+    if (network) content.networks.push({ ...network, Containers: null })
+  }
+  const mounts = containers.flatMap(({ details }) => details.Mounts ?? [])
+  for (const name of union(
+    mounts.flatMap(({ Name, Source }) => (Name && data.some(({ source }) => source === Source) ? Name : [])),
+  ))
+    content.volumes.push(await engine.volumes.inspect(name))
+  const files: DataItem[] = []
+  const table = new MountTable(root)
+  for (const { path, source, isData } of containers.flatMap(({ projectMounts }) => projectMounts)) {
+    if (isData || Object.hasOwn(content.files, path) || table.isOnNetwork(table.resolve(source))) continue
+    const item = { name: filesDirectoryOf(path), title: `the path ${source}`, place: placeOf(root, source), source }
+    if (item.place.type !== 'file' && item.place.type !== 'directory') continue
+    content.files[path] = item.name
+    files.push(item)
+  }
+  return { content, files }
+}
+
+/** During an update, a replica has two containers. The newest container that has run may have changed the data. */
+function currentContainers(project: string, all: readonly ContainerSummary[]): ContainerSummary[] {
+  const hasRun = ({ State }: ContainerSummary): number => Number(State !== 'created')
+  const isSuccessor = ({ Names }: ContainerSummary): number =>
+    Number(/starting|ready/.test(splitPhase(Names[0] ?? '').phase ?? ''))
+  const replicas = new Map<string, ContainerSummary>()
+  for (const container of all.toSorted(
+    (a, b) => hasRun(a) - hasRun(b) || isSuccessor(a) - isSuccessor(b) || a.Created - b.Created,
+  )) {
+    const identity = composeIdentity(container.Labels)
+    if (identity?.project === project && !identity.isOneOff)
+      replicas.set(`${identity.service} ${identity.number}`, container)
+  }
+  return [...replicas.values()]
+}

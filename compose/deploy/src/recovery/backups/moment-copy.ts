@@ -1,0 +1,187 @@
+/** Copies the data of several services of one project as it is at one moment, and describes the snapshot of each service. */
+
+import { lstatSync } from 'node:fs'
+import type { Millis } from 'registry/model'
+import { MountTable } from '../../helper/files/mount-table.ts'
+import { containersFile } from '../../model/backups/backed-up-containers.ts'
+import { mountListOf } from '../../model/backups/mount-list.ts'
+import { type BackupJob, repositoryNameOf } from '../../model/backups/recovery-plan.ts'
+import { type SnapshotFacts, sizeOf, tagsOf } from '../../model/backups/snapshots.ts'
+import type { ContainerDetails, ContainerSummary } from '../../model/docker-shapes.ts'
+import { messageOf } from '../../model/errors.ts'
+import { union } from '../../model/observed-record.ts'
+import { storedFormat } from '../../model/stored-json.ts'
+import { manifestsFile, manifestsTextOf } from '../backed-up-manifests.ts'
+import type { RecoveryContext } from '../context.ts'
+import { containersOfService, type DataItem, dataItemsOf, rootOwnerOf, usersOf } from '../data-items.ts'
+import type { Upload } from '../restic.ts'
+import type { StagedBackup, StagedSource, Stagings } from '../staging.ts'
+import { BackupCounter } from './backup-counter.ts'
+import { describeService, type ServiceDescription } from './container-descriptions.ts'
+import { dataIdentityOf } from './data-identities.ts'
+
+export interface ServiceCopy {
+  upload: Upload
+  bytes: number
+  pause: Millis
+  /** Explains each mount that the backup leaves out. */
+  skipped: string[]
+}
+
+export interface MomentCopy {
+  /** A service that cannot be backed up does not hold up the other services. */
+  services: Map<BackupJob, ServiceCopy | Error>
+  release(): Promise<void>
+}
+
+interface Observation {
+  job: BackupJob
+  items: DataItem[]
+  skipped: string[]
+  /** The running containers that can change the items. */
+  writers: ContainerDetails[]
+  /** Changes when a container starts or stops, or when an item is replaced. */
+  signature: string
+  description?: ServiceDescription | undefined
+}
+
+/** A deployment may replace the containers during the copy. */
+const attemptsMax = 3
+
+/** Calls must not overlap. */
+export async function copyMoment(
+  context: RecoveryContext,
+  stagings: Stagings,
+  jobs: readonly BackupJob[],
+  isBeforeUpdate: boolean,
+): Promise<MomentCopy> {
+  const { engine, files, root } = context
+  const { project } = jobs[0] as BackupJob
+  const place = { project, adoptedDirectory: files.plan(project)?.adoptedDirectory }
+  for (let attempt = 1; attempt <= attemptsMax; attempt++) {
+    const services: MomentCopy['services'] = new Map()
+    const all = await engine.containers.list({})
+    const observations: Observation[] = []
+    for (const job of jobs)
+      await observe(context, job, all).then(
+        (each) => observations.push(each),
+        (error) => services.set(job, error),
+      )
+    if (observations.length === 0) return { services, release: async () => {} }
+    for (const each of observations)
+      each.description = await describeService(context, place, each.job.service, all, each.items).catch(
+        (error) => void each.skipped.push(`the description of the containers is unavailable (${messageOf(error)})`),
+      )
+    const frozen = observations.filter(({ job }) => job.pauseMax > 0)
+    const writers = frozen.flatMap((each) => each.writers).filter(({ State }) => State.Status !== 'paused')
+    const sources = observations.flatMap(sourcesToStage)
+    const table = new MountTable(root)
+    const [result] = await Promise.allSettled([
+      stagings.stage({
+        project,
+        sources,
+        excluded: union(...sources.map(({ item }) => table.networkPointsBelow(item.place.path))).map(
+          (point) => root + point,
+        ),
+        writers: [...new Map(writers.map((each) => [each.Id, each])).values()],
+        limit: frozen.length === 0 ? 0 : Math.min(...frozen.map(({ job }) => job.pauseMax)),
+      }),
+    ])
+    let moment: MomentCopy | undefined
+    try {
+      if (await haveChanged(context, observations)) continue
+      if (result.status === 'rejected') throw result.reason
+      const shared = {
+        rootOwner: await rootOwnerOf(context),
+        counter: new BackupCounter(files, project).next(),
+        isBeforeUpdate,
+      }
+      for (const each of observations) services.set(each.job, serviceCopyOf(context, result.value, each, shared))
+      moment = { services, release: () => result.value.release() }
+      return moment
+    } finally {
+      if (moment === undefined && result.status === 'fulfilled') await result.value.release()
+    }
+  }
+  throw new Error(`the containers of project ${project} kept starting or stopping during the copy`)
+}
+
+const sourcesToStage = ({ job, items, description }: Observation): StagedSource[] => [
+  ...items.map((item): StagedSource => ({ item, mode: job.pauseMax > 0 ? 'frozen' : 'live' })),
+  ...(description?.files ?? []).map((item): StagedSource => ({ item, mode: 'unfrozen' })),
+]
+
+function serviceCopyOf(
+  context: RecoveryContext,
+  staged: StagedBackup,
+  observation: Observation,
+  shared: Pick<SnapshotFacts, 'rootOwner' | 'counter' | 'isBeforeUpdate'>,
+): ServiceCopy {
+  const { files, host, root } = context
+  const { job, items, skipped, description } = observation
+  const { project, service, epoch, isNew, revision, interval } = job
+  const manifests = manifestsTextOf(root, project, items)
+  const at = staged.at - (staged.at % 1000)
+  const facts: SnapshotFacts = {
+    ...shared,
+    at,
+    epoch,
+    isNew,
+    revision,
+    interval,
+    host,
+    cluster: files.settings()?.cluster ?? '',
+    services: files.plan(project)?.services ?? [],
+    sizes: Object.fromEntries(items.map((item) => [item.name, staged.sizeOf(item)])),
+    data: Object.fromEntries(items.map((item) => [item.name, dataIdentityOf(context, item)])),
+    hasManifests: manifests !== undefined,
+  }
+  const view = staged.view(repositoryNameOf(job), sourcesToStage(observation), {
+    ...(manifests && { [manifestsFile]: manifests }),
+    ...(description && { [containersFile]: JSON.stringify({ format: storedFormat, service, ...description.content }) }),
+  })
+  const pause = job.pauseMax > 0 ? staged.pause : 0
+  return { upload: { ...view, at, host, tags: tagsOf(facts) }, bytes: sizeOf(facts), pause, skipped }
+}
+
+async function haveChanged(context: RecoveryContext, observations: readonly Observation[]): Promise<boolean> {
+  const all = await context.engine.containers.list({})
+  for (const { job, signature } of observations)
+    if ((await observe(context, job, all).catch(() => undefined))?.signature !== signature) return true
+  return false
+}
+
+async function observe(
+  context: RecoveryContext,
+  job: BackupJob,
+  all: readonly ContainerSummary[],
+): Promise<Observation> {
+  const { engine, files, host, root } = context
+  const { project, service } = job
+  if (files.isSwapping(project)) throw new Error(`a restore of project ${project} is unfinished. Run the restore again`)
+  const own = containersOfService(all, project, service)
+  if (own.length === 0) throw new Error(`${service} has no container on ${host}. Run "docker rollcall compose up -d"`)
+  const { items, skipped } = await dataItemsOf(context, own.map(mountListOf))
+  if (items.length === 0)
+    throw new Error(
+      `${service} has no data that can be backed up${skipped.map((each) => `: ${each}`).join('')}. Set its label rollcall.backup to "off"`,
+    )
+  const missing = items.find(({ place }) => place.type === 'missing')
+  if (missing) throw new Error(`${missing.title} does not exist on ${host}`)
+  const users = await usersOf(context, all, items, { writersOnly: true })
+  const present = (await Promise.all(users.map(({ Id }) => engine.containers.find(Id)))).flatMap((each) => each ?? [])
+  const signature = JSON.stringify([
+    present.map(({ Id, State }) => [Id, State.Status, State.StartedAt]).sort(),
+    items.map(({ place }) => [place.path, `${lstatSync(root + place.path, { bigint: true }).ino}`]),
+  ])
+  const writers = present.filter(({ State }) => /^(running|paused)$/.test(State.Status))
+  return { job, items, skipped: union(skipped, innerNetworkMounts(root, items)), writers, signature }
+}
+
+/** Explains each network mount inside the items. */
+export function innerNetworkMounts(root: string, items: readonly DataItem[]): string[] {
+  const table = new MountTable(root)
+  return items
+    .flatMap(({ place }) => table.networkPointsBelow(place.path))
+    .map((point) => `the path ${point} is on a network mount`)
+}

@@ -1,0 +1,227 @@
+/** Runs the backups and verifications of this host's plans when they are due. Needs neither the agent nor a quorum. */
+
+import { existsSync, readdirSync } from 'node:fs'
+import type { BackupNotice, BackupReport } from 'registry/backup-reports'
+import type { Millis } from 'registry/model'
+import type { BackupChange, DataSet, ReceivedBackup } from '../../model/backups/recovery-plan.ts'
+import { repositoryNameOf } from '../../model/backups/recovery-plan.ts'
+import { messageOf } from '../../model/errors.ts'
+import { union } from '../../model/observed-record.ts'
+import { SerialQueues } from '../../model/serial-queues.ts'
+import type { RecoveryContext } from '../context.ts'
+import { Receiver } from '../receiver.ts'
+import { localRepository } from '../repositories.ts'
+import type { Stagings } from '../staging.ts'
+import { repositoryNotices } from './backup-notices.ts'
+import { type BackupOutcome, BackupRuns } from './backup-runs.ts'
+import { type Task, type UploadTask, uploadsOf, verificationKeyOf, verificationOf } from './backup-tasks.ts'
+import { TaskHistory } from './task-history.ts'
+import { verifyAndPrune } from './verification.ts'
+
+const probeInterval: Millis = 30_000
+
+export class Scheduler {
+  readonly #context: RecoveryContext
+  readonly #history: TaskHistory
+  readonly #receiver: Receiver
+  readonly #runs: BackupRuns
+  readonly #queues = new SerialQueues()
+  /** The targets with a running verification. */
+  readonly #verifiedTargets = new Set<string>()
+  #uploads: UploadTask[] = []
+  #verifications: Task[] = []
+  #received: ReceivedBackup[] = []
+  #changes: readonly BackupChange[] = []
+  #probedAt: Millis = 0
+
+  constructor(context: RecoveryContext, stagings: Stagings) {
+    this.#context = context
+    this.#history = new TaskHistory(context)
+    this.#receiver = new Receiver(context)
+    this.#runs = new BackupRuns(context, this.#history, stagings)
+  }
+
+  /** The projects whose data this host backs up. */
+  get projects(): string[] {
+    return union(this.#uploads.map(({ project }) => project))
+  }
+
+  /**
+   * Reads the plans again. A damaged plan stops only the tasks of the affected project.
+   * @param changes replace the planned entries of the services that have failed over
+   */
+  async reload(changes = this.#changes): Promise<void> {
+    const context = this.#context
+    const { files, host, log } = context
+    this.#changes = changes
+    const plans = files.projects().flatMap((project) => {
+      try {
+        const { jobs = [], received = [] } = files.plan(project) ?? {}
+        const own = changes.filter((each) => each.project === project)
+        const isKept = ({ service }: DataSet): boolean => !own.some((each) => each.service === service)
+        return [{ jobs: jobs.filter(isKept), received: received.filter(isKept) }, ...own]
+      } catch (error) {
+        log('error', messageOf(error))
+        return []
+      }
+    })
+    this.#received = plans.flatMap(({ received }) => received)
+    this.#uploads = plans.flatMap(({ jobs }) => jobs.flatMap((job) => uploadsOf(context, job)))
+    this.#verifications = [
+      ...this.#uploads.filter(({ isFurtherTarget }) => isFurtherTarget),
+      ...this.#received.map((set) => ({
+        ...set,
+        target: host,
+        isFurtherTarget: false,
+        repository: () => localRepository(context, set),
+      })),
+    ].map(verificationOf)
+    this.#history.keep([
+      ...this.#uploads.flatMap(({ key, repositoryKey }) => [key, repositoryKey]),
+      ...this.#verifications.map(({ key }) => key),
+    ])
+    await this.serve()
+  }
+
+  /** Call every second, because an upload can fill the disk quickly. */
+  serve(): Promise<void> {
+    return this.#queues.run('receiver', () => this.#receiver.serve(this.#received))
+  }
+
+  /** Starts what is due, the most overdue first. Calls may overlap. @returns when those tasks have ended */
+  async startDue(): Promise<void> {
+    await this.#probeReceivers()
+    const now = this.#context.now()
+    const dueAt = ({ key, interval, firstDelay }: Task): Millis => this.#history.dueAt(key, interval, firstDelay)
+    const dueOf = <T extends Task>(tasks: readonly T[]): T[] =>
+      tasks.filter((each) => dueAt(each) <= now).sort((a, b) => dueAt(a) - dueAt(b))
+    const started: Promise<unknown>[] = []
+    const idle = this.#uploads.filter((task) => !this.#runs.isPending(task))
+    for (const [project, due] of Map.groupBy(dueOf(idle), (task) => task.project)) {
+      const own = idle.filter((task) => task.project === project)
+      const interval = Math.min(...due.map((task) => task.interval))
+      // One freeze serves all tasks that are due soon. Services with the same interval never drift apart.
+      const soon = own.filter((task) => dueAt(task) <= now + Math.min(interval, task.interval) / 2)
+      const tasks = own.filter((task) => soon.some((other) => haveOneSchedule(task, other)))
+      started.push(this.#runs.start(tasks, { due }).ended)
+    }
+    for (const task of dueOf(this.#verifications)) {
+      if (this.#verifiedTargets.has(task.target)) continue
+      this.#verifiedTargets.add(task.target)
+      started.push(
+        verifyAndPrune(this.#context, this.#history, task).finally(() => this.#verifiedTargets.delete(task.target)),
+      )
+    }
+    await Promise.all(started)
+  }
+
+  /** Freezes the services together. The caller shows the notices, which acknowledges them. @param names of repositories of one project */
+  async backUpNow(names: readonly string[], isForStandby: boolean): Promise<Record<string, BackupOutcome>> {
+    const tasks = this.#uploads.filter(
+      (task) => names.includes(repositoryNameOf(task)) && !(isForStandby && task.isFurtherTarget),
+    )
+    const unknown = names.find((name) => !tasks.some((task) => repositoryNameOf(task) === name))
+    if (unknown !== undefined) throw new Error(`${this.#context.host} has no plan for the backup ${unknown}`)
+    const { outcomes, ended } = this.#runs.start(tasks)
+    await ended
+    // The disk may have room for only one service's copy at a time.
+    for (const name of names.some((each) => outcomes[each]?.at) ? names.filter((each) => !outcomes[each]?.at) : []) {
+      const run = this.#runs.start(tasks.filter((task) => repositoryNameOf(task) === name))
+      await run.ended
+      Object.assign(outcomes, run.outcomes)
+    }
+    for (const task of isForStandby ? [] : tasks) {
+      const outcome = outcomes[repositoryNameOf(task)] as BackupOutcome
+      if (outcome.failures[task.target] !== '') continue
+      this.#history.note(task.repositoryKey, { latestAt: outcome.at })
+      outcome.notices = [...(outcome.notices ?? []), ...this.#noticesOf(task)]
+      this.#history.note(task.repositoryKey, { hasVanished: false })
+    }
+    return outcomes
+  }
+
+  /** Returns when the data is copied. The uploads continue. @returns why a service has no copy */
+  async backUpBeforeUpdate(project: string): Promise<string[]> {
+    const tasks = this.#uploads.filter(
+      (task) => task.project === project && (isMainUpload(task) || !this.#runs.isPending(task)),
+    )
+    if (tasks.length === 0) throw new Error(`${this.#context.host} has no plan for the backups of ${project}`)
+    return union(await this.#runs.start(tasks, { isBeforeUpdate: true }).copied)
+  }
+
+  /** Waits until each backup that has begun has reached its main target, or has failed. */
+  awaitUploads(project: string): Promise<void> {
+    return this.#runs.settled((task) => task.project === project && isMainUpload(task))
+  }
+
+  /** Why the last verification of a received repository has failed; '' if the repository counts as intact. */
+  damageOf(set: DataSet): string {
+    const { isDamaged, failure } = this.#history.stateOf(verificationKeyOf(set, this.#context.host))
+    return isDamaged ? failure : ''
+  }
+
+  /** A process that was killed while it pruned would block uploads for half an hour. */
+  async removeStaleLocks(): Promise<void> {
+    const { files, restic, log } = this.#context
+    for (const set of this.#received) {
+      const locks = `${files.repositories}/${repositoryNameOf(set)}/locks`
+      try {
+        if (existsSync(locks) && readdirSync(locks).length > 0) await restic.unlock(localRepository(this.#context, set))
+      } catch (error) {
+        log('warn', `cannot remove the locks of ${repositoryNameOf(set)}: ${messageOf(error)}`)
+      }
+    }
+  }
+
+  reports(): BackupReport[] {
+    const reportOf = (
+      { kind, project, service, dataHost, target, epoch, interval, key }: Task,
+      notices: BackupNotice[] = [],
+    ): BackupReport => {
+      const { at, since, failure } = this.#history.stateOf(key)
+      return {
+        kind,
+        project,
+        service,
+        dataHost,
+        target,
+        epoch,
+        interval,
+        at,
+        since,
+        failure,
+        ...(notices.length > 0 && { notices }),
+      }
+    }
+    return [
+      ...this.#uploads.map((task) => reportOf(task, this.#noticesOf(task))),
+      ...this.#verifications.map((task) => reportOf(task)),
+    ]
+  }
+
+  #noticesOf(task: UploadTask): BackupNotice[] {
+    const state = this.#history.stateOf(task.repositoryKey)
+    return [...repositoryNotices(task, state, this.#context.host, this.#context.now()), ...(state.notices ?? [])]
+  }
+
+  /** Makes a backup due at once if its repository has vanished. Requests to a further target may cost money, so only an upload looks there. */
+  async #probeReceivers(): Promise<void> {
+    const { restic, now } = this.#context
+    if (Math.abs(now() - this.#probedAt) < probeInterval) return
+    this.#probedAt = now()
+    const tasks = this.#uploads.filter((task) => !task.isFurtherTarget && this.#history.stateOf(task.key).at > 0)
+    await Promise.allSettled(
+      tasks.map(async ({ key, repositoryKey, repository, firstDelay }) => {
+        if (!(await restic.isMissing(repository()))) return
+        this.#history.note(repositoryKey, { hasVanished: true })
+        this.#history.note(key, { at: 0, since: now() - firstDelay })
+      }),
+    )
+  }
+}
+
+const isMainUpload = ({ isFurtherTarget, job }: UploadTask): boolean => !isFurtherTarget || job.receiver === undefined
+
+/** Services can have different receivers. */
+const haveOneSchedule = (one: UploadTask, other: UploadTask): boolean =>
+  one.interval === other.interval && (one.target === other.target || !(one.isFurtherTarget || other.isFurtherTarget))
