@@ -9,7 +9,7 @@ import { describeRevision, isJob } from '../../model/revision.ts'
 import { Deployment } from '../../operations/projects/deployment.ts'
 import type { ProjectState } from '../../operations/projects/project-state.ts'
 import { containersOf } from '../../operations/projects/project-state.ts'
-import { planDataRollback, withoutStarts } from '../../operations/restores/data-rollback.ts'
+import { planDataRollback, removeStarts } from '../../operations/restores/data-rollback.ts'
 import { applyRestore } from '../../operations/restores/restore.ts'
 import { fingerprintOf } from '../../operations/revisions/capture.ts'
 import { applyRollback, provideImages } from '../../operations/revisions/rollback.ts'
@@ -66,8 +66,8 @@ export async function rollback(cluster: Cluster, args: string[], resources = res
     for (const omission of plan.omissions) cluster.log(`Warning: ${omission}`)
     await confirm('Continue?', flags.has('yes'))
     deployment.history.describe('deployment')
-    const replaceContainers = (): Promise<void> =>
-      applyRollback(resources, deployment, data ? withoutStarts(plan) : plan, provided)
+    if (data) removeStarts(plan)
+    const replaceContainers = (): Promise<void> => applyRollback(resources, deployment, plan, provided)
     await (data
       ? applyRestore(resources, deployment, data, { rollback: { revision: target.number, replaceContainers } })
       : replaceContainers()

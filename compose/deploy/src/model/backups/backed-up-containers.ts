@@ -1,5 +1,4 @@
 /** What a backup says about the containers that ran, mostly as Docker has described them. Field names are stored; never rename them. Pure. */
-import { hash } from 'node:crypto'
 import { isSystemPath } from '../data-places.ts'
 import type { ContainerDetails, ContainerSummary, InspectedVolume, Labels, NetworkDetails } from '../docker-shapes.ts'
 import { composeIdentity } from '../labels.ts'
@@ -26,7 +25,6 @@ export interface BackedUpContainers {
 
 /** In a snapshot. The directory of a mount never begins with a dot. */
 export const containersFile = '.rollcall/containers.json'
-export const filesDirectoryOf = (path: string): string => `.rollcall-files-${hash('sha256', path).slice(0, 12)}`
 
 export const dependenciesOf = (labels: Labels): string[] =>
   labels['com.docker.compose.depends_on']?.match(/(?<=^|,)[^:,]+/g) ?? []

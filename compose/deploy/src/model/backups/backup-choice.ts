@@ -17,7 +17,7 @@ export interface WantedData {
 }
 
 /** Where a backup has the wanted data, or the data that was behind the same mount before. */
-export interface StoredData {
+interface StoredData {
   backup: Backup
   /** The directory in the snapshot. */
   name: string

@@ -92,14 +92,13 @@ const minutesText = (age: Millis): string => {
   return minutes === 1 ? '1 minute' : `${minutes} minutes${minutes >= 120 ? ` (${ageText(age)})` : ''}`
 }
 
-/** The same rollback without any start, because the restore starts the containers. */
-export const withoutStarts = (plan: RollbackPlan): RollbackPlan => {
+/** Takes the starts out of the plan, because the restore starts the containers. */
+export function removeStarts(plan: RollbackPlan): void {
   for (const service of plan.services) {
     service.isRolling = false
     for (const step of service.containers)
       Object.assign(step, { shouldRun: false }, step.action === 'start' && { action: 'keep' })
   }
-  return plan
 }
 
 /** @param repositories those that had backups when the update began */

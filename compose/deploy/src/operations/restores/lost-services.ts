@@ -52,7 +52,7 @@ export async function recreateLostServices(
         return unrestored.has(service)
       }
       const plan = await planRestore(resources, deployment, { isWanted }).catch((error) =>
-        error instanceof NoBackup && error.doubtfulServices.length === 0 ? undefined : Promise.reject(error),
+        error instanceof NoBackup && (error.isCertain || unrestored.size === 0) ? undefined : Promise.reject(error),
       )
       if (plan === undefined) return unrestored.clear()
       resources.log(describeRestore(deployment.state, plan, Date.now()))

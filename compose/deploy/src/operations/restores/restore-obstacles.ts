@@ -23,31 +23,23 @@ import { formerHostOf, isInPlace, type TargetFacts } from './restore-targets.ts'
 const aliveStatus = 1
 
 export class NoBackup extends PluginError {
-  /** The services that may have backups in a place that could not be read. */
-  readonly doubtfulServices: readonly string[]
+  /** False if a place with backups could not be read. */
+  readonly isCertain: boolean
 
-  constructor(message: string, doubtfulServices: readonly string[]) {
+  constructor(message: string, isCertain: boolean) {
     super(404, message)
-    this.doubtfulServices = doubtfulServices
+    this.isCertain = isCertain
   }
 }
 
 /** @param isComplete whether all places with backups could be read */
-export function noBackup(
-  state: ProjectState,
-  service: string | undefined,
-  covered: readonly string[],
-  isComplete: boolean,
-): NoBackup {
+export function noBackup(state: ProjectState, service: string | undefined, isComplete: boolean): NoBackup {
   const isGone = containersOf(state, service).length === 0 && Object.keys(state.record.services).length > 0
   const advice =
     isGone && isComplete
       ? `To start without the data, run ${commandList(deploymentSteps(state, service))}`
       : `To list the backups, run "docker rollcall backup ls ${state.name}"`
-  return new NoBackup(
-    `no backup found for ${service ?? `project ${state.name}`}. ${advice}.`,
-    isComplete ? [] : covered,
-  )
+  return new NoBackup(`no backup found for ${service ?? `project ${state.name}`}. ${advice}.`, isComplete)
 }
 
 export function withDeploymentSteps(
@@ -103,7 +95,7 @@ export function requireKnownService(
     throw new Refusal(
       `${service} has no container, and ${heir} mounts its data. Run "docker rollcall restore ${state.name} ${heir}".`,
     )
-  if (!hasBackups) throw noBackup(state, service, [service], isComplete)
+  if (!hasBackups) throw noBackup(state, service, isComplete)
 }
 
 /** @throws Refusal */

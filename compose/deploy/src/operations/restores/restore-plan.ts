@@ -4,49 +4,26 @@ import type { Millis } from 'registry/model'
 import type { Host } from '../../engine/hosts.ts'
 import { sourcesOf } from '../../model/backups/backed-up-containers.ts'
 import { chooseBackups } from '../../model/backups/backup-choice.ts'
-import { type Backup, momentOf, rankBackups } from '../../model/backups/backup-order.ts'
+import { type Backup, momentOf } from '../../model/backups/backup-order.ts'
 import type { NetworkRequest } from '../../model/docker-shapes.ts'
 import { messageOf, Refusal } from '../../model/errors.ts'
 import { union } from '../../model/observed-record.ts'
 import type { RecordedContainer } from '../../model/project-record.ts'
-import { requestedMounts } from '../../model/requested-project.ts'
-import { isJob, type Revision } from '../../model/revision.ts'
 import { listBackups } from '../../resources/backups/backup-list.ts'
 import { unableHost } from '../../resources/backups/recovery-hosts.ts'
 import type { Resources } from '../../resources/resources.ts'
 import { readRevisions } from '../../store/revision-records.ts'
-import { hasDataPerHost, serviceOf } from '../backups/backed-up-data.ts'
+import { hasDataPerHost } from '../backups/backed-up-data.ts'
 import { hasRecoveryProcess } from '../backups/host-processes.ts'
 import type { Deployment } from '../projects/deployment.ts'
 import { containersOf } from '../projects/project-state.ts'
-import { inspectProject, type Original } from '../relocation/original.ts'
-import { specificationOf } from '../relocation/specification.ts'
-import {
-  type MissingVolume,
-  missingNetworks,
-  missingVolumes,
-  NeedsDeployment,
-  type Recreation,
-  settleVersion,
-  specificationsOf,
-} from './recreation.ts'
-import {
-  noBackup,
-  requireFeasible,
-  requireKnownService,
-  usersToStop,
-  withDeploymentSteps,
-} from './restore-obstacles.ts'
-import {
-  isInPlace,
-  type RestoreTarget,
-  servicesWithBackups,
-  type TargetFacts,
-  targetsOf,
-  withDependencies,
-} from './restore-targets.ts'
+import type { Original } from '../relocation/original.ts'
+import { type MissingVolume, missingVolumes, NeedsDeployment, type Recreation } from './recreation.ts'
+import { noBackup, requireKnownService, withDeploymentSteps } from './restore-obstacles.ts'
+import { isInPlace, type RestoreTarget, servicesWithBackups, type TargetFacts, targetsOf } from './restore-targets.ts'
+import { planContainers } from './restored-containers.ts'
 import { type LocatedData, locateData, type RestoredItem, restoredItemsOf } from './restored-items.ts'
-import { imageDifference, ownImageOf, ServiceVersions } from './service-versions.ts'
+import { ServiceVersions } from './service-versions.ts'
 
 export interface RestoreRequest {
   /** Undefined for all services with backups. */
@@ -146,7 +123,7 @@ export async function planRestore(
     const command = chosenBefore.length > 0 ? undefined : commandFor
     const plan = await planData(resources, { ...facts, backups }, targets, { at, command })
     if (!plan.restored.some((each) => service === undefined || each.services.includes(service)))
-      throw noBackup(state, service, services, isComplete)
+      throw noBackup(state, service, isComplete)
     plan.service = service
     plan.highestEpoch = Math.max(...all.map(({ epoch }) => epoch))
     await planContainers(resources, facts, plan, reader, revisions)
@@ -203,91 +180,4 @@ export async function planData(
     started: [],
     highestEpoch: 0,
   }
-}
-
-async function planContainers(
-  resources: Resources,
-  facts: TargetFacts,
-  plan: RestorePlan,
-  reader: ServiceVersions,
-  revisions: readonly Revision[],
-): Promise<void> {
-  const { deployment } = facts
-  const { state } = deployment
-  const { record } = state
-  const backupsOf = (service: string): Backup[] =>
-    rankBackups(
-      union(plan.restored.flatMap(({ services, choice }) => (services.includes(service) ? choice.backup : []))),
-      Date.now(),
-    )
-  const current = [...facts.versions.keys(), ...record.containers.map(serviceOf)]
-  const withData = [...plan.recreations]
-  plan.recreations = await withDependencies(facts, withData)
-  for (const recreation of plan.recreations)
-    for (const [service, { revision }] of [...recreation.services])
-      await settleVersion(resources, recreation, service, await reader.thatRan(revision, backupsOf(service), current))
-  const dependencies = plan.recreations.filter((each) => !withData.includes(each))
-  const isMounted = ({ request }: MissingVolume): boolean =>
-    withData
-      .flatMap(specificationsOf)
-      .some((each) => requestedMounts(each.request).some(({ source }) => source === request.Name))
-  plan.volumes = [...plan.volumes.filter(isMounted), ...(await missingVolumes(resources, dependencies))]
-  plan.networks = await missingNetworks(resources, deployment, plan.recreations)
-  plan.replaced = record.containers.filter((each) =>
-    plan.recreations.some(({ host, services }) => each.host !== host.name && services.has(serviceOf(each))),
-  )
-  await requireFeasible(resources, deployment, plan)
-  const originals = await inspectProject(resources, state)
-  plan.stopped = await usersToStop(deployment, originals, plan)
-
-  const created = plan.recreations.flatMap(({ services }) => [...services])
-  const labels = [
-    ...originals.map(({ summary }) => summary.Labels),
-    ...[...facts.versions.values()].flatMap(({ revision }) => revision.containers.map(({ request }) => request.Labels)),
-  ]
-  // Damaged data is a common reason why a service has exited.
-  const shouldRun = (service: string, wasRunning: boolean): boolean =>
-    !record.services[service]?.isStopped &&
-    !isJob(service, labels) &&
-    (wasRunning || (plan.service === undefined ? backupsOf(service).length > 0 : service === plan.service))
-  const isActive = ({ summary }: Original): boolean =>
-    record.restore?.stopped[summary.Id]?.wasRunning ?? /^(running|restarting|paused)$/.test(summary.State)
-  plan.started = [
-    ...plan.stopped.flatMap((each) => (isActive(each) || shouldRun(each.identity.service, false) ? each.name : [])),
-    ...created.flatMap(([service, { revision, isRunning }]) =>
-      shouldRun(service, isRunning) ? revision.containers.map(({ name }) => name) : [],
-    ),
-  ]
-  for (const [service, own] of Map.groupBy(plan.stopped, ({ identity }) => identity.service)) {
-    const used = rankBackups(
-      union(
-        backupsOf(service),
-        plan.restored.flatMap(({ key, choice }) =>
-          own.some(({ summary }) => sourcesOf(summary).includes(key)) ? choice.backup : [],
-        ),
-      ),
-      Date.now(),
-    )
-    const present = { service, containers: [await specificationOf(own.at(-1) as Original)] }
-    for (const backup of used) {
-      const former = await reader.thatRan(present, [backup], current)
-      const difference = former && imageDifference(ownImageOf(present), ownImageOf(former.revision))
-      if (difference)
-        plan.notes.push(
-          `${service} keeps the image ${difference[0]}, but the backup was made with ${difference[1]}. To undo an update together with its data, use "rollback --with-data" instead.`,
-        )
-    }
-  }
-  const hashIn = (number: number | undefined, service: string): unknown =>
-    revisions.find((each) => each.number === number)?.services[service]?.hash
-  for (const { service, revision, counter } of plan.restored.map(({ choice }) => choice.backup))
-    if (
-      counter === undefined &&
-      revision > 0 &&
-      hashIn(revision, service) !== hashIn(revisions.at(-1)?.number, service) &&
-      !Object.values(record.backups ?? {}).some((each) => each.service === service && each.revision === revision)
-    )
-      plan.notes.push(
-        `The backup of ${service} was made with revision ${revision}, but the service starts in its current version.`,
-      )
 }

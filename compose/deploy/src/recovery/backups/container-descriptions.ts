@@ -1,4 +1,6 @@
 /** Asks Docker what runs on the data, so that a backup has the right version also during an update and after a takeover. */
+
+import { hash } from 'node:crypto'
 import { splitPhase } from 'registry/replacements'
 import { injectedFilesOf } from '../../engine/injected-files.ts'
 import { MountTable } from '../../helper/files/mount-table.ts'
@@ -6,7 +8,6 @@ import { placeOf } from '../../helper/moves/survey.ts'
 import {
   type BackedUpContainer,
   type BackedUpContainers,
-  filesDirectoryOf,
   restoredWith,
 } from '../../model/backups/backed-up-containers.ts'
 import type { ContainerSummary, NetworkDetails } from '../../model/docker-shapes.ts'
@@ -23,6 +24,9 @@ export interface ServiceDescription {
   /** The read-only mounts of the project's files. */
   files: DataItem[]
 }
+
+/** The directory in a snapshot for a read-only mount. @param path in the project */
+export const filesDirectoryOf = (path: string): string => `.rollcall-files-${hash('sha256', path).slice(0, 12)}`
 
 /** @param data the service's data. Docker may wait for a file server when it inspects any other volume */
 export async function describeService(
