@@ -6,7 +6,7 @@ import { assertMentions } from '../mentions.ts'
 import { DeployCluster } from './deploy/cluster.ts'
 import { RecoverableProject } from './deploy/recoverable-project.ts'
 import { ownershipOf } from './failover/worker.ts'
-import { type HostName, names, skipAfterFailure, until } from './hosts.ts'
+import { type HostName, skipAfterFailure, until } from './hosts.ts'
 
 describe('a project with backups and a standby that 1091602b has deployed', () => {
   const cluster = new DeployCluster('upgrade-recovery')
@@ -47,25 +47,51 @@ describe('a project with backups and a standby that 1091602b has deployed', () =
     assert.deepEqual(project.containers(), before)
   })
 
-  it('keeps its containers, its standby and its schedule while the hosts are upgraded one at a time', async () => {
+  async function upgrade(...hosts: HostName[]): Promise<void> {
     // The upgraded hosts must find the plans as the release writes them.
     await usePlugin('released')
     await cluster.type('docker rollcall backup now shop')
     await project.untilArmed('host3')
     const [containers, { epoch }] = [project.containers(), ownershipOf(cluster, 'shop/db')]
-    for (const host of names) {
+    for (const host of hosts) {
       project.upgradeHost(host)
-      if (host !== 'host1') {
+      if (host !== 'host1')
         assert.equal(
           cluster.hosts.type(host, `docker inspect --format '{{.Image}}' rollcall-recovery`),
           cluster.hosts.type(host, `docker image inspect --format '{{.Id}}' rollcall/network:built`),
         )
-        await untilScheduledBackup()
-      }
+      await untilScheduledBackup()
       await project.untilArmed('host3')
       assert.deepEqual([project.containers(), ownershipOf(cluster, 'shop/db').epoch], [containers, epoch])
       assertRuns(2, 'host3')
     }
+  }
+
+  it('keeps its containers, its standby and its schedule while the other hosts are upgraded', () =>
+    upgrade('host1', 'host2'))
+
+  it('is listed and restored by the new plugin in the mixed cluster', async () => {
+    const { time, rows } = project.backups[2]!
+    await usePlugin('built')
+    const list = await cluster.type('docker rollcall backup ls shop')
+    for (const backup of project.backups) assertMentions(list, backup.time)
+    await cluster.type(`docker rollcall restore --yes --at ${time} shop`)
+    project.rows = rows
+    assertRuns(2, 'host3')
+  })
+
+  it('keeps its containers, its standby and its schedule while its own host is upgraded', () => upgrade('host3'))
+
+  it('has backups of both builds that plain restic reads', async () => {
+    await cluster.type('docker rollcall backup now shop')
+    const program = `${cluster.hosts.must(['scripts/tools/peer-restic.sh']).trim()}/restic`
+    const password = await cluster.type('docker rollcall backup password')
+    const restic = `RESTIC_PASSWORD=${password} ${program} --no-cache --no-lock -r ${project.s3.bucket}/shop.db`
+    const rowsIn = async (id: string) => (await cluster.type(`${restic} dump ${id} /files/data/rows`)).split('\n')
+    const snapshots: { id: string; time: string }[] = JSON.parse(await cluster.type(`${restic} snapshots --json`))
+    const { time, rows } = project.backups[0]!
+    assert.deepEqual(await rowsIn(snapshots.find((each) => each.time === time)!.id), rows)
+    assert.deepEqual(await rowsIn('latest'), project.rows)
   })
 
   it('is restored from a backup of the release', async () => {
