@@ -53,6 +53,15 @@ describe('the backups of a standby', () => {
     await assertArmed(false, 'clock of host3')
   })
 
+  it('do not arm the standby while their verification fails', async () => {
+    bench.restic.intercept = (call) => call === 'verify host3' && Promise.reject(new Error('a pack is damaged'))
+    await bench.advance(10 * minute)
+    await assertArmed(false, 'a pack is damaged')
+    bench.restic.intercept = () => {}
+    await bench.advance(minute)
+    await assertArmed(true)
+  })
+
   it('count the duration of the upload in the loss of a takeover', async () => {
     postdate(10 * minute)
     await assertArmed(true)
