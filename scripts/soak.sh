@@ -33,6 +33,9 @@
 #   scripts/soak.sh projects [MINUTES]  ten projects split over three Docker hosts while all of it ends at random; then 200 containers (default 20; as root)
 #   scripts/soak.sh differential [SEEDS]  generated Compose projects on one engine and on two hosts, compared (default 1-10, or such as 3,20-25; as root)
 #   scripts/soak.sh sequences [SEEDS]  random commands from two checkouts, with plain Compose and with the plugin, compared (default 1-30, or such as 3,20-25; as root)
+#   scripts/soak.sh histories [SEEDS [--on doubles] [--steps N]]  random histories of a project on doubles with the real restic, each restore compared with a model (default 1-200)
+#   scripts/soak.sh docker-histories [SEEDS [--steps N]]  the same on three Docker hosts (default 1-10, with 5 steps; as root)
+#   scripts/soak.sh history-bugs [SEEDS]  the histories find each planted bug, and after how many seeds
 #   scripts/soak.sh deploy-speed [ROUNDS [--unchanged]]  `up` of ten services with the plugin over ssh, and on one engine with Docker's ssh:// (default 5; as root)
 #   scripts/soak.sh updates [PROGRAM]  ten updates, broken versions and a drain under load, behind nginx and Traefik 3, or that program (as root)
 #   scripts/soak.sh host-loss [SECONDS [REGEX]]  HTTPS visitors while each host loses power, loses its cable and reboots; failover of a worker and PostgreSQL; then SECONDS of loaded cores (default 600; as root)
@@ -168,6 +171,12 @@ soak() {
       debian_need yes docker-registry:docker-registry openssl:openssl curl:curl
       node scripts/soak/sequences.ts --seeds "${count:-1-30}" "${@:3}"
       ;;
+    histories) node scripts/soak/histories.ts --seeds "${count:-1-200}" "${@:3}" ;;
+    docker-histories)
+      scripts/hosts.sh install
+      node scripts/soak/histories.ts --on docker --steps 5 --seeds "${count:-1-10}" "${@:3}"
+      ;;
+    history-bugs) node scripts/soak/history-bugs.ts "${@:2}" ;;
     deploy-speed)
       scripts/hosts.sh install
       node scripts/bench/deploy.ts --rounds "${count:-5}" "${@:3}"
@@ -213,7 +222,7 @@ soak() {
       ;;
     all) for each in raft sim agents gossip processes faults properties; do soak "$each"; done ;;
     *)
-      echo "scripts/soak.sh: expected raft, sim, agents, gossip, swarm, fuzz-gossip, fuzz-rpc, fuzz-http, fuzz-dns, dns-saturation, busy-cores, dns-changes, idle, clients, peer, waits, go-library, processes, slow-disk, upgrades, faults, cuts, chaos, network, nat, nat-speed, kernel-relay, real-host, names, projects, differential, sequences, deploy-speed, updates, host-loss, healthy-services, move-speed, backup-speed, failover-speed, five-commands, registrator, explore, seeded, properties or all, received \"$name\"" >&2
+      echo "scripts/soak.sh: expected raft, sim, agents, gossip, swarm, fuzz-gossip, fuzz-rpc, fuzz-http, fuzz-dns, dns-saturation, busy-cores, dns-changes, idle, clients, peer, waits, go-library, processes, slow-disk, upgrades, faults, cuts, chaos, network, nat, nat-speed, kernel-relay, real-host, names, projects, differential, sequences, histories, docker-histories, history-bugs, deploy-speed, updates, host-loss, healthy-services, move-speed, backup-speed, failover-speed, five-commands, registrator, explore, seeded, properties or all, received \"$name\"" >&2
       exit 2
       ;;
   esac

@@ -34,6 +34,11 @@ export class S3Server {
     )
   }
 
+  /** A hanging server accepts connections, and does not respond. */
+  setHanging(isHanging: boolean): void {
+    this.#process?.kill(isHanging ? 'SIGSTOP' : 'SIGCONT')
+  }
+
   stop(): void {
     this.#process?.kill()
   }

@@ -1,0 +1,50 @@
+/** Bugs that the histories must find. `scripts/soak.sh history-bugs` plants each bug while it loads the product. */
+import assert from 'node:assert/strict'
+import { readFileSync } from 'node:fs'
+
+interface PlantedBug {
+  /** Below `compose/deploy/src`. */
+  file: string
+  find: string
+  replace: string
+}
+
+export const plantedBugs: Record<string, PlantedBug> = {
+  'the clock orders the backups': {
+    file: 'model/backups/snapshots.ts',
+    find: '(other.counter ?? 0) - (one.counter ?? 0)',
+    replace: '0',
+  },
+  'each volume returns to its own moment': {
+    file: 'model/backups/backup-choice.ts',
+    find: 'momentOf(backup) === common',
+    replace: 'false',
+  },
+  'the backup of a replacement is the default': {
+    file: 'model/backups/backup-choice.ts',
+    find: 'choices.length > 1',
+    replace: 'false',
+  },
+  'a rollback uses a backup of the migration': {
+    file: 'model/backups/backup-records.ts',
+    find: '<= position.counter',
+    replace: '<= position.counter + 1',
+  },
+  'a restore starts a stopped service': {
+    file: 'operations/restores/restored-containers.ts',
+    find: '!services[service]?.isStopped',
+    replace: 'true',
+  },
+}
+
+export const urlOf = ({ file }: PlantedBug): URL => new URL(`../../src/${file}`, import.meta.url)
+
+export function sourceWith(bug: PlantedBug): string {
+  const parts = readFileSync(urlOf(bug), 'utf8').split(bug.find)
+  assert.equal(
+    parts.length,
+    2,
+    `${bug.file} has "${bug.find}" ${parts.length - 1} times; expected once. Adapt planted-bugs.ts`,
+  )
+  return parts.join(bug.replace)
+}
