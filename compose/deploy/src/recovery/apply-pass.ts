@@ -2,6 +2,7 @@
 import fs from 'node:fs'
 import { below, type CopyPass, statsOf } from './copy-pass.ts'
 import { archiveAttributes, copyAttributes, extractAttributes, withSurplusAttributes } from './file-attributes.ts'
+import { writeBlocks } from './file-blocks.ts'
 import { removePaths, runProgram } from './programs.ts'
 import { isTurnOver, nextTurn } from './turns.ts'
 
@@ -22,6 +23,15 @@ export async function applyPass(pass: CopyPass): Promise<void> {
       if (statsOf(to)?.isDirectory() && statsOf(from)?.isDirectory()) await moveIn(path)
       else await remove(path).then(() => fs.renameSync(from, to))
     }
+  }
+  for (const { path, blocks, position } of pass.deferredWrites.splice(0)) {
+    const file = fs.openSync(below(directory, path), fs.constants.O_WRONLY | fs.constants.O_NOFOLLOW)
+    try {
+      writeBlocks(file, blocks, position)
+    } finally {
+      fs.closeSync(file)
+    }
+    if (isTurnOver()) await nextTurn()
   }
   for (const path of pass.removed) await remove(path)
   if (pass.updated.length > 0) await finishUpdatedFiles(pass)

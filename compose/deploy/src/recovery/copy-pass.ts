@@ -24,6 +24,8 @@ export interface CopyRules {
   excluded: readonly string[]
   /** Whether each write after a flush updates the ctime. Otherwise a pass compares the content of all files. */
   hasReliableTimes: boolean
+  /** For blocks that are written after the freeze. The copies of one freeze share it. */
+  spareMemory: { bytes: number }
   /** Fails unless the disk can spare these bytes. @returns how many it can spare */
   requireRoom(bytes: number): Promise<number>
 }
@@ -64,6 +66,7 @@ export class CopyPass {
   readonly removed: string[] = []
   /** The files whose blocks were updated. An empty file in `incoming` has the attributes. */
   readonly updated: string[] = []
+  readonly deferredWrites: { path: string; blocks: Buffer; position: number }[] = []
   readonly largeClones: string[] = []
   /** The further names of files. */
   readonly links: [first: string, further: string][] = []
@@ -217,7 +220,8 @@ export class CopyPass {
       target = isUpdate
         ? fs.openSync(below(directory, path), O_RDWR | O_NOFOLLOW)
         : fs.openSync(this.#incomingPath(path), 'wx', 0o600)
-      const hasChanged = await updateBlocks(original, target, size, signal)
+      const defer = (blocks: Buffer, position: number): boolean => isUpdate && this.#defer(path, blocks, position)
+      const hasChanged = await updateBlocks(original, target, size, signal, defer)
       if (!isUpdate) return 'changed'
       if (isKnown && !hasChanged) return 'kept'
       fs.writeFileSync(this.#incomingPath(path), '', { flag: 'wx', mode: 0o600 })
@@ -244,6 +248,15 @@ export class CopyPass {
       return true
     }
     return false
+  }
+
+  /** A scattered write can wait for the disk, so the final pass holds as many blocks in memory as it may. */
+  #defer(path: string, blocks: Buffer, position: number): boolean {
+    const { isFinal, spareMemory } = this.settings
+    if (!isFinal || blocks.length > spareMemory.bytes) return false
+    spareMemory.bytes -= blocks.length
+    this.deferredWrites.push({ path, blocks: Buffer.from(blocks), position })
+    return true
   }
 
   async #reserve(bytes: number): Promise<void> {

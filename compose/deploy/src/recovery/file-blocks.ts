@@ -12,13 +12,15 @@ const buffers = { wanted: Buffer.alloc(chunkSize), present: Buffer.alloc(chunkSi
 /**
  * Where the copy grows, blocks of zeros become holes.
  * @param size of the original. If the original shrinks meanwhile, the rest counts as zeros
- * @returns whether the copy has changed
+ * @param defer returns true if it has copied the blocks, to write them later
+ * @returns whether the files differed
  */
 export async function updateBlocks(
   original: number,
   copy: number,
   size: number,
-  signal?: AbortSignal,
+  signal: AbortSignal | undefined,
+  defer: (blocks: Buffer, position: number) => boolean,
 ): Promise<boolean> {
   const formerSize = fs.fstatSync(copy).size
   let hasChanged = formerSize !== size
@@ -30,7 +32,8 @@ export async function updateBlocks(
     const present = load(copy, formerSize, buffers.present.subarray(0, size - position), position)
     if (wanted.equals(present)) continue
     hasChanged = true
-    writeDifferences(copy, wanted, present, position)
+    for (const [start, blocks] of differences(wanted, present))
+      if (!defer(blocks, position + start)) writeBlocks(copy, blocks, position + start)
   }
   return hasChanged
 }
@@ -42,11 +45,16 @@ function load(file: number, size: number, buffer: Buffer, position: number): Buf
   return buffer.fill(0, length)
 }
 
-function writeDifferences(copy: number, wanted: Buffer, present: Buffer, position: number): void {
+export function writeBlocks(file: number, blocks: Buffer, position: number): void {
+  for (let at = 0; at < blocks.length; ) at += fs.writeSync(file, blocks, at, blocks.length - at, position + at)
+}
+
+function* differences(wanted: Buffer, present: Buffer): Iterable<[start: number, blocks: Buffer]> {
   const endOf = (start: number): number => Math.min(start + blockSize, wanted.length)
   for (let start = 0; start < wanted.length; start += blockSize) {
     let end = start
     while (wanted.compare(present, end, endOf(end), end, endOf(end)) !== 0) end = endOf(end)
-    while (start < end) start += fs.writeSync(copy, wanted, start, end - start, position + start)
+    if (end > start) yield [start, wanted.subarray(start, end)]
+    start = end
   }
 }

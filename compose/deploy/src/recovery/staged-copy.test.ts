@@ -33,7 +33,7 @@ describe('a staged copy', () => {
     fs.rmSync(base, { recursive: true })
   })
 
-  const rules = { excluded: [], hasReliableTimes: true, requireRoom: async () => 1e12 }
+  const rules = { excluded: [], hasReliableTimes: true, spareMemory: { bytes: 1e9 }, requireRoom: async () => 1e12 }
   const shell = (script: string, cwd = `${base}/data`) => execFileSync('sh', ['-ec', script], { cwd, encoding: 'utf8' })
   const python = (program: string, cwd = `${base}/data`) =>
     execFileSync('python3', ['-c', `import os\n${program}`], { cwd, encoding: 'utf8' })
@@ -161,6 +161,19 @@ describe('a staged copy', () => {
       stamps().flatMap((line) => (before.includes(line) ? [] : line.split(' ')[0])),
       ['.', './a', './a/table'],
     )
+  })
+
+  it('writes blocks after the freeze, as far as they fit in memory', async () => {
+    put(`${base}/data`, { table: large('a') })
+    const copy = await precopied()
+    put(`${base}/data`, { table: `b${large('a').slice(2)}b` })
+    await copy.begin({ ...rules, spareMemory: { bytes: 4096 } })
+    await copy.finalPass()
+    const outline = () => fs.readFileSync(`${base}/staging/data/table`, 'utf8').replace(/a+/, 'a')
+    assert.equal(outline(), copy.hasReflinks ? 'a' : 'ab')
+    put(`${base}/data`, { table: large('c') })
+    await copy.complete()
+    assert.equal(outline(), 'bab')
   })
 
   it('follows files that grow, shrink, get holes, and gain or lose names', async () => {

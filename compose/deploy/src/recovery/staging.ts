@@ -58,6 +58,7 @@ const precopyFileSystems = ['ext4', 'xfs', 'btrfs']
 /** After a longer pass, another pass copies what has changed meanwhile. */
 const shortPass: Millis = 10_000
 const passesMax = 3
+const deferredBytesMax = 24e6
 const unfrozenSizeMax = 100e6
 
 export class Stagings {
@@ -117,7 +118,9 @@ export class Stagings {
     { writers, limit, excluded }: StagingRequest,
   ): Promise<Pick<StagedBackup, 'at' | 'pause'>> {
     const { now } = this.#context
-    for (const copy of copies) await copy.content.begin(this.#rulesOf(copy, excluded, hasReliableTimes(copy)))
+    const spareMemory = { bytes: deferredBytesMax }
+    for (const copy of copies)
+      await copy.content.begin(this.#rulesOf(copy, excluded, hasReliableTimes(copy), spareMemory))
     const early = writers.length > 0 ? copies.filter(hasReliableTimes) : []
     for (let pass = 1, duration = Infinity; pass <= passesMax && duration > shortPass; pass++) {
       const start = performance.now()
@@ -154,8 +157,13 @@ export class Stagings {
     }
   }
 
-  #rulesOf({ directory }: KeptCopy, excluded: readonly string[], hasReliableTimes: boolean): CopyRules {
-    return { excluded, hasReliableTimes, requireRoom: (bytes) => this.#requireRoom(directory, bytes) }
+  #rulesOf(
+    { directory }: KeptCopy,
+    excluded: readonly string[],
+    hasReliableTimes: boolean,
+    spareMemory = { bytes: 0 },
+  ): CopyRules {
+    return { excluded, hasReliableTimes, spareMemory, requireRoom: (bytes) => this.#requireRoom(directory, bytes) }
   }
 
   /** A pass keeps the outdated files until its end, so even a kept copy may need its whole size again. */
