@@ -1,30 +1,58 @@
 /**
  * Backs up and restores PostgreSQL, while a site behind nginx updates random rows. A checkpoint each second keeps every data file changing.
- * Prints medians, and exits with status 1 if a request fails or a figure misses its goal. The goals for the pause apply up to 1,000 MB.
+ * Alternates with the recovery process of a release. Also measures a backup after 1 MB was added to a file of 400 MB.
+ * Exits with status 1 if a request fails or a figure misses its goal.
  *
- *   node scripts/bench/backup.ts [--megabytes 1000] [--rounds 5] [--file-system xfs] [--file-system ext4]      as root
+ *   node scripts/bench/backup.ts [--megabytes 1000]... [--file-system xfs]... [--rounds 3] [--restores 3] [--release 1091602b]      as root
  */
 import assert from 'node:assert/strict'
 import { parseArgs } from 'node:util'
+import { askProcess } from '../../compose/deploy/src/recovery/control.ts'
+import { RecoveryFiles } from '../../compose/deploy/src/recovery/recovery-files.ts'
 import { DeployCluster } from '../../test/docker/deploy/cluster.ts'
-import { ballastRows, Database } from '../../test/docker/deploy/database.ts'
+import { ballastRows, Database, importPostgres } from '../../test/docker/deploy/database.ts'
+import { Project } from '../../test/docker/deploy/project.ts'
 import { ProxiedSite, program, withoutFailedRequests } from '../../test/docker/deploy/proxied-site.ts'
-import { until } from '../../test/docker/hosts.ts'
+import { root, until } from '../../test/docker/hosts.ts'
+import { median } from './median.ts'
 
 const { values } = parseArgs({
   options: {
-    megabytes: { type: 'string', default: '1000' },
-    rounds: { type: 'string', default: '5' },
-    'file-system': { type: 'string', multiple: true, default: ['xfs', 'ext4'] },
+    megabytes: { type: 'string', multiple: true, default: ['1000'] },
+    rounds: { type: 'string', default: '3' },
+    restores: { type: 'string', default: '3' },
+    release: { type: 'string', default: '1091602b' },
+    'file-system': { type: 'string', multiple: true, default: ['ext4', 'xfs'] },
   },
 })
-const [megabytes, rounds] = [Number(values.megabytes), Number(values.rounds)]
-assert.ok(megabytes >= 1 && rounds >= 1, '--megabytes and --rounds expect a positive number')
-const goals = { pause: { xfs: 0.5, ext4: 3 } as Record<string, number>, restore: 1.3, megabytes: 100 }
-const rows = ballastRows(megabytes)
+const [sizes, rounds] = [values.megabytes.map(Number), Number(values.rounds)]
+assert.ok(
+  [...sizes, rounds].every((each) => each >= 1),
+  '--megabytes and --rounds expect a positive number',
+)
+const goals = {
+  /** Up to 1,000 MB. */
+  pause: { xfs: 0.5, ext4: 3 } as Record<string, number>,
+  /** Against the release, from 5,000 MB on ext4. */
+  pauseRatio: 0.5,
+  writtenAfterAddition: 40,
+  restore: 1.3,
+  /** For each process. */
+  memory: 100,
+}
+
+/** In seconds and megabytes. */
+interface Figures {
+  pause: number
+  duration: number
+  /** To the disk of the data, including the service's own writes. */
+  written: number
+  /** The peak of the recovery process and of its worker, without restic. */
+  memory: number[]
+}
 
 /** Answers each request when PostgreSQL has committed an update. Speaks the simple query protocol, without a password. */
-const application = `
+const application = (rows: number): string => `
 const packet = (type, text) => Buffer.concat([Buffer.from(type), Buffer.from((text.length + 4).toString(16).padStart(8, '0'), 'hex'), Buffer.from(text)])
 const [db, waiting] = [net.connect(5432, 'db'), [() => {}]]
 db.write(packet('', '\\0\\3\\0\\0user\\0shop\\0database\\0postgres\\0\\0'))
@@ -42,7 +70,12 @@ http.createServer((_, response) => {
 
 const cluster = new DeployCluster('bench-backup')
 const { hosts } = cluster
-const median = (numbers: number[]): number => numbers.toSorted((a, b) => a - b)[numbers.length >> 1] as number
+
+function expectAtMost(title: string, value: number, goal = Infinity): void {
+  if (value <= goal) return
+  console.log(`Missed: ${title} is ${value.toFixed(2)}, and should be at most ${goal}.`)
+  process.exitCode = 1
+}
 
 async function secondsOf(work: () => Promise<unknown>): Promise<number> {
   hosts.must(['sync'])
@@ -51,46 +84,124 @@ async function secondsOf(work: () => Promise<unknown>): Promise<number> {
   return (performance.now() - start) / 1000
 }
 
-/** Gives host2 a disk with that file system. @returns the mount point */
-function mountDisk(fileSystem: string): string {
-  const [image, directory] = [`${hosts.disk('host2')}/${fileSystem}.img`, `/var/local/disk-${fileSystem}`]
-  hosts.type('host2', `truncate -s ${megabytes * 5 + 4000}M ${image} && mkfs.${fileSystem} -q ${image}`)
-  hosts.type('host2', `mkdir ${directory} && mount -o loop ${image} ${directory} && mkdir -m 777 ${directory}/data`)
-  return directory
+/** Gives host2 a disk with that file system. @param work gets the mount point */
+async function withDisk(
+  fileSystem: string,
+  megabytes: number,
+  work: (directory: string) => Promise<void>,
+): Promise<void> {
+  const [image, directory] = [`${hosts.disk('host2')}/disk.img`, `/var/local/disk-${fileSystem}-${megabytes}`]
+  // Otherwise ext4 writes its inode tables during the measurement.
+  const options = fileSystem === 'ext4' ? '-E lazy_itable_init=0,lazy_journal_init=0' : ''
+  hosts.type('host2', `truncate -s ${megabytes * 5 + 4000}M ${image} && mkfs.${fileSystem} -q ${options} ${image}`)
+  hosts.type('host2', `mkdir -p ${directory} && mount -o loop ${image} ${directory} && mkdir -m 777 ${directory}/data`)
+  // Otherwise the page cache holds all data twice.
+  hosts.type('host2', `losetup --direct-io=on $(findmnt -no SOURCE ${directory})`)
+  await work(directory)
+  hosts.type('host2', `docker rm -f rollcall-recovery; umount ${directory} && rm ${image}`)
 }
 
-async function deploy(name: string, directory: string): Promise<{ database: Database; site: ProxiedSite }> {
+/** Gives host2 a second image, which differs only in the programs. */
+function buildRelease(): void {
+  const lines = ['FROM rollcall/network:current', 'COPY dist /usr/local/lib/rollcall']
+  const folder = '/var/local/release'
+  hosts.type('host2', 'docker tag rollcall/network rollcall/network:current')
+  hosts.type(
+    'host2',
+    `mkdir ${folder} && tar -C ${folder} -xzf ${root}/test/released/${values.release}/images.tar.gz dist`,
+  )
+  hosts.type(
+    'host2',
+    `cd ${folder} && echo '${lines.join('\n')}' >Dockerfile && DOCKER_BUILDKIT=0 docker build -q -t rollcall/network:release .`,
+  )
+}
+
+/** A new process has no copy. */
+function useBuild(tag: 'current' | 'release'): void {
+  const update = '/usr/local/lib/rollcall/recovery.mjs update /var/run/docker.sock'
+  hosts.type('host2', `docker tag rollcall/network:${tag} rollcall/network`)
+  hosts.type('host2', `docker run --rm --network none -v /:/host --entrypoint node rollcall/network ${update}`)
+}
+
+async function deploy(
+  name: string,
+  directory: string,
+  rows: number,
+): Promise<{ database: Database; site: ProxiedSite }> {
   const database = new Database(cluster, name)
-  database.write('.env', 'ROLLCALL_BACKUP=1d\n')
   await database.start([], {
     labels: { 'rollcall.backup.max-pause': '1m' },
     volumes: [`${directory}/data:/tmp`, './postgres.sh:/postgres.sh:ro'],
   })
   hosts.type('host2', `sed -i '1i host all all all trust' ${directory}/data/postgres/pg_hba.conf`)
   database.addBallast(rows)
-  const web = { ...program(application), restart: 'always', networks: ['default', 'db'] }
+  const web = { ...program(application(rows)), restart: 'always', networks: ['default', 'db'] }
   const site = new ProxiedSite(cluster, `${name}-site`, 8080, { web })
   site.write('compose.override.yml', { networks: { db: { name: `${name}_default`, external: true } } })
   await site.launch('v')
+  // No scheduled backup may copy the database while it is being filled.
+  database.write('.env', 'ROLLCALL_BACKUP=1d\n')
+  await database.compose('up -d --wait')
   return { database, site }
 }
 
-async function measurePauses(database: Database, site: ProxiedSite): Promise<number[]> {
-  const pauses: number[] = []
-  const checkpoints = 'while sleep 1; do /usr/lib/postgresql/*/bin/psql -c checkpoint; done'
-  hosts.type('host2', `docker exec -d ${database.name}-db-1 sh -c '${checkpoints}'`)
-  await withoutFailedRequests(cluster, [site.url], async () => {
-    while (pauses.length < rounds) {
-      const output = await cluster.type(`docker rollcall backup now ${database.name}`)
-      pauses.push(Number(/pause of ([\d.]+) s/.exec(output)?.[1] ?? assert.fail(output)))
-    }
-  })
-  await database.assertNoRowLost()
-  return pauses
+/** Asks the recovery process directly, because the plugin would take the release for the current build. */
+async function measureBackup(title: string, repository: string, directory: string): Promise<Figures> {
+  const sectors = `sync -f ${directory} && awk '{ print $7 }' /sys/dev/block/$(mountpoint -d ${directory})/stat`
+  const writtenSoFar = async (): Promise<number> => (Number(await cluster.network.type('host2', sectors)) * 512) / 1e6
+  const target = { host: 'host2', files: new RecoveryFiles(cluster.pathOn('host2', '')) }
+  await askProcess(target, 'reload')
+  const [before, start] = [await writtenSoFar(), performance.now()]
+  const outcome = await askProcess(target, 'backUp', repository)
+  assert.deepEqual(Object.values(outcome.failures), [''])
+  const duration = (performance.now() - start) / 1000
+  const pause = Math.round(outcome.pause / 10) / 100
+  const [written, memory] = [(await writtenSoFar()) - before, peakMegabytes()]
+  console.log(
+    `  ${title}: pause ${pause} s, duration ${duration.toFixed(0)} s, ${written.toFixed(1)} MB written, peak memory ${memory.join(' + ')} MB`,
+  )
+  return { pause, duration, written, memory }
+}
+
+/** @param change runs before each backup */
+async function compareBuilds(
+  repository: string,
+  directory: string,
+  change = (): unknown => undefined,
+): Promise<Record<'release' | 'kept', Figures>> {
+  const measure = (title: string): Promise<Figures> => {
+    change()
+    return measureBackup(title, repository, directory)
+  }
+  await measure('This build, first copy')
+  const kept = await measure('This build, kept copy')
+  useBuild('release')
+  const release = await measure(values.release)
+  useBuild('current')
+  expectAtMost('the memory in MB', Math.max(...kept.memory), goals.memory)
+  return { release, kept }
+}
+
+async function measureAddition(fileSystem: string, directory: string): Promise<void> {
+  console.log(`${fileSystem}, 1 MB added to 400 MB`)
+  const project = new Project(cluster, `${fileSystem}-file`)
+  const append = (size: string): string => hosts.type('host2', `head -c ${size} /dev/urandom >>${directory}/data/file`)
+  const labels = { 'rollcall.host': 'host2', 'rollcall.backup': '1d' }
+  const app = { image: 'postgres', init: true, command: 'sleep infinity', volumes: [`${directory}/data:/data`], labels }
+  append('400MB')
+  project.write('compose.yml', { services: { app } })
+  await project.compose('up -d')
+  const { kept } = await compareBuilds(`${project.name}.app`, directory, () => append('1MB'))
+  expectAtMost('the number of MB written', kept.written, goals.writtenAfterAddition)
+  await project.compose('down')
 }
 
 /** Plain restic reads the same repository through the same tunnel. Both programs flush the files. */
-async function measureRestore(database: Database, directory: string): Promise<[plain: number, own: number]> {
+async function measureRestore(
+  database: Database,
+  directory: string,
+  rows: number,
+): Promise<[plain: number, own: number]> {
   const password = await cluster.type('docker rollcall backup password')
   const run = 'docker run --rm --network rollcall'
   const server = hosts.type(
@@ -111,32 +222,55 @@ async function measureRestore(database: Database, directory: string): Promise<[p
   return [plain, own - (end - startedAt) / 1000]
 }
 
-function peakMegabytes(): number {
+function peakMegabytes(): number[] {
   const files = `$(docker top rollcall-recovery -o pid,comm | awk '$2 ~ /^(node|MainThread)/ { print "/proc/" $1 "/status" }')`
-  return (Number(hosts.type('host2', `awk '/VmHWM/ { sum += $2 } END { print sum }' ${files}`)) * 1024) / 1e6
+  return hosts.type('host2', `awk '/VmHWM/ { print int($2 * 1024 / 1e6) }' ${files}`).split('\n').map(Number)
+}
+
+async function measureDatabase(fileSystem: string, megabytes: number, directory: string): Promise<void> {
+  const rows = ballastRows(megabytes)
+  const { database, site } = await deploy(`${fileSystem}-${megabytes}`, directory, rows)
+  console.log(
+    `${fileSystem}, ${Number.parseInt(hosts.type('host2', `du -sBMB ${directory}/data`), 10)} MB of PostgreSQL`,
+  )
+  const checkpoints = 'while sleep 1; do /usr/lib/postgresql/*/bin/psql -c checkpoint; done'
+  hosts.type('host2', `docker exec -d ${database.name}-db-1 sh -c '${checkpoints}'`)
+  const results: Record<'release' | 'kept', Figures>[] = []
+  await withoutFailedRequests(cluster, [site.url], async () => {
+    while (results.length < rounds) results.push(await compareBuilds(`${database.name}.db`, directory))
+  })
+  await database.assertNoRowLost()
+  await site.compose('down')
+  const ratio = median(results.map(({ kept, release }) => kept.pause / release.pause))
+  console.log(`  The pause is ${ratio.toFixed(2)} times that of ${values.release}.`)
+  if (megabytes <= 1000)
+    expectAtMost('the pause', median(results.map(({ kept }) => kept.pause)), goals.pause[fileSystem])
+  if (megabytes >= 5000 && fileSystem === 'ext4') expectAtMost('the ratio of the pauses', ratio, goals.pauseRatio)
+  const restores: [number, number][] = []
+  // The restored backup comes from a kept copy.
+  if (Number(values.restores) > 0)
+    for (const _ of [1, 2]) await cluster.type(`docker rollcall backup now ${database.name}`)
+  while (restores.length < Number(values.restores)) restores.push(await measureRestore(database, directory, rows))
+  if (restores.length > 0) {
+    const [plain, own] = [median(restores.map(([each]) => each)), median(restores.map(([, each]) => each))]
+    console.log(
+      `  Restore without the service's start: ${own.toFixed(1)} s, ${(own / plain).toFixed(2)} times the ${plain.toFixed(1)} s of plain restic.`,
+    )
+    expectAtMost('the ratio of the restores', own / plain, goals.restore)
+  }
+  await database.compose('down')
 }
 
 try {
   hosts.must(['bash', '-c', 'source scripts/tools/debian.sh && debian_need yes mkfs.xfs:xfsprogs mkfs.ext4:e2fsprogs'])
   await cluster.startConnected()
   ProxiedSite.importNginx(cluster)
+  importPostgres(hosts, 'host2')
+  buildRelease()
   for (const fileSystem of values['file-system']) {
-    const directory = mountDisk(fileSystem)
-    const { database, site } = await deploy(fileSystem, directory)
-    const bytes = Number.parseInt(hosts.type('host2', `du -sB1 ${directory}/data`), 10)
-    const pauses = await measurePauses(database, site)
-    await site.compose('down')
-    const restores: [number, number][] = []
-    while (restores.length < Math.min(rounds, 3)) restores.push(await measureRestore(database, directory))
-    const [plain, own] = [median(restores.map(([each]) => each)), median(restores.map(([, each]) => each))]
-    const [pause, memory] = [median(pauses), peakMegabytes()]
-    console.log(
-      `${fileSystem}, ${Math.round(bytes / 1e6)} MB. Pause: ${pause} s (${pauses.join(', ')}). Restore without the service's start: ${own.toFixed(1)} s, ` +
-        `${(own / plain).toFixed(2)} times the ${plain.toFixed(1)} s of plain restic. Peak memory of the recovery process: ${Math.round(memory)} MB.`,
-    )
-    const isPauseLong = megabytes <= 1000 && pause > (goals.pause[fileSystem] ?? Infinity)
-    if (isPauseLong || own / plain > goals.restore || memory > goals.megabytes) process.exitCode = 1
-    await database.compose('down')
+    if (fileSystem === 'ext4') await withDisk(fileSystem, 400, (directory) => measureAddition(fileSystem, directory))
+    for (const size of sizes)
+      await withDisk(fileSystem, size, (directory) => measureDatabase(fileSystem, size, directory))
   }
 } finally {
   cluster.stop()
