@@ -68,7 +68,13 @@ async function finishUpdatedFiles({ settings, incoming, updated }: CopyPass): Pr
     fs.renameSync(plain, below(directory, path))
   }
   await copyAttributes(incoming, directory, updated)
-  for (const path of updated) fs.unlinkSync(below(incoming, path))
+  for (const path of updated) {
+    const [from, to] = [below(incoming, path), below(directory, path)]
+    const [source, target] = [fs.lstatSync(from), fs.lstatSync(to)]
+    // cp leaves the setuid, setgid and sticky bits of an existing file.
+    if (source.isFile() && target.isFile() && source.mode !== target.mode) fs.chmodSync(to, source.mode & 0o7777)
+    fs.unlinkSync(from)
+  }
 }
 
 /** Only a new directory can lose an extended attribute. */

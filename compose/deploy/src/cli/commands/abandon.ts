@@ -139,7 +139,9 @@ export async function abandon(cluster: Cluster, args: string[], open = resources
   else if (reports.some(({ at }) => at > 0))
     print(`To restore the backups before "up" starts with empty data, run "docker rollcall abandon --restore ${name}".`)
   hosts.close()
-  if (affected.length > 0) print(`Run "docker rollcall compose up -d" for: ${affected.join(', ')}`)
+  const remaining = await resources.records.projects()
+  const deployable = affected.filter((project) => !remaining.get(project)?.restore)
+  if (deployable.length > 0) print(`Run "docker rollcall compose up -d" for: ${deployable.join(', ')}`)
   if (isMember) print(`To remove its vote from the cluster, run "scripts/leave.sh ${name}" on another host.`)
   return Number(recreates && affected.length > 0)
 }

@@ -2,6 +2,7 @@
 
 import { print } from 'registrator/print'
 import type { Cluster } from '../../engine/cluster.ts'
+import { timeText } from '../../model/backups/backup-order.ts'
 import { unfinishedRestore } from '../../model/backups/backup-records.ts'
 import { messageOf, PluginError, Refusal } from '../../model/errors.ts'
 import type { Revision, RevisionList } from '../../model/revision.ts'
@@ -80,6 +81,15 @@ export async function rollback(cluster: Cluster, args: string[], resources = res
       `Rolled back to revision ${target.number}${number === target.number ? '' : `, which is now revision ${number}`}.`,
     )
     if (plan.omissions.length === 0) return 0
+    const lost = plan.services.filter(({ stored, containers }) => stored && containers.length === 0)
+    const before = at ?? deployment.state.record.updateMarks?.find(({ revision }) => revision === target.number)?.at
+    const restores = lost.map(
+      ({ service }) => `"docker rollcall restore ${project} ${service} --at ${timeText(before ?? 0)}"`,
+    )
+    if (data && before && restores.length > 0)
+      throw new Refusal(
+        `some containers are still missing. To create them from their backups, run ${restores.join(', then ')}.`,
+      )
     throw new Refusal(
       `some containers are still missing. To create them with new data, run "docker rollcall compose up -d" in the project's directory.`,
     )

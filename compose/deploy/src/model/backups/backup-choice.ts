@@ -56,7 +56,7 @@ export function chooseBackups<Data extends WantedData>(
   const named = backups.find((each) => each.at === at)
   const options = histories
     .map(({ data, history }) => {
-      const candidates = at === undefined ? newestOf(data, history, request) : upTo(at, history, named)
+      const candidates = at === undefined ? newestOf(data, history, { ...request, backups }) : upTo(at, history, named)
       return { data, history, candidates: candidates.slice(0, sameDataCount(candidates)) }
     })
     .filter(({ candidates }) => candidates.length > 0)
@@ -124,15 +124,26 @@ function upTo(at: Millis, history: readonly StoredData[], named: Backup | undefi
 function newestOf<Data extends WantedData>(
   data: Data,
   history: readonly StoredData[],
-  { command, now }: ChoiceRequest<Data>,
+  { backups, command, now }: ChoiceRequest<Data>,
 ): StoredData[] {
   const [newest] = history
   const own = ofCluster(history, newest?.backup)
   if (newest === undefined || command === undefined) return own
   const ask = (reason: string, choices: readonly StoredData[]): never => {
-    const lines = choices.map(({ backup, identity }) => {
+    const lines = choices.map((choice, index) => {
+      const { backup, identity } = choice
+      // Other hosts may have backed up their part of the same state a little later.
+      const isOfSameState = (other: Backup): boolean =>
+        other.otherCluster === backup.otherCluster &&
+        other.at <= now &&
+        other.epoch < (index === 0 ? Infinity : (history[history.indexOf(choice) - 1]?.backup.epoch ?? 0)) &&
+        upTo(other.at, history, other)[0] === choice
+      const at = Math.max(
+        backup.at,
+        ...backups.filter((other) => other.at > backup.at && isOfSameState(other)).map((other) => other.at),
+      )
       const content = identity ? `${identity.key} of ${backup.host}` : `the data since ${timeText(backup.epoch * 1000)}`
-      return `  --at ${describeBackup(backup, now)} has ${content}${backup.otherCluster ? ` in the cluster ${backup.otherCluster}` : ''}`
+      return `  --at ${describeBackup({ ...backup, at }, now)} has ${content}${backup.otherCluster ? ` in the cluster ${backup.otherCluster}` : ''}`
     })
     throw new Refusal([`${reason}. Add one of these to "${command(data)}":`, ...union(lines).reverse()].join('\n'))
   }

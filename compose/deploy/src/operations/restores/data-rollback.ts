@@ -17,7 +17,7 @@ import type { Deployment } from '../projects/deployment.ts'
 import { mountsOn } from '../relocation/mounted-paths.ts'
 import { inspectProject, type Original } from '../relocation/original.ts'
 import type { RollbackPlan } from '../revisions/rollback-plan.ts'
-import { requireFeasible, usersToStop } from './restore-obstacles.ts'
+import { requireAllData, requireFeasible, usersToStop } from './restore-obstacles.ts'
 import { findBackups, planData, type RestorePlan } from './restore-plan.ts'
 import type { RestoreTarget } from './restore-targets.ts'
 import { dataLines, keptLines, restoredTimes } from './restore-text.ts'
@@ -31,7 +31,7 @@ export async function planDataRollback(
   { list, target, at }: { list: RevisionList; target: Revision; at: Millis | undefined },
 ): Promise<RestorePlan> {
   const { name: project, record } = deployment.state
-  const { backups: all } = await findBackups(resources, deployment, [])
+  const { backups: all, isComplete } = await findBackups(resources, deployment, [])
   const own = all.filter(({ otherCluster }) => otherCluster === undefined)
   const mark = record.updateMarks?.find(({ revision }) => revision === target.number)
   const resumed = own.filter((each) => record.restore?.moments?.includes(momentOf(each)))
@@ -40,6 +40,7 @@ export async function planDataRollback(
   const originals = await inspectProject(resources, deployment.state)
   const targets = targetsOf(deployment, rollback, originals, Object.keys(mark?.positions ?? {}))
   const plan = await planData(resources, { deployment, backups }, targets, { at, command: undefined })
+  if (!isComplete && at === undefined) requireAllData(deployment.state, plan)
   // The revision's own data is better than a backup of whatever that data has replaced.
   plan.lacked.push(
     ...plan.restored.filter(
@@ -47,7 +48,8 @@ export async function planDataRollback(
     ),
   )
   plan.restored = plan.restored.filter((each) => !plan.lacked.includes(each))
-  if (plan.restored.length === 0) {
+  // An interrupted rollback must end, even if its data was lost with a host.
+  if (plan.restored.length === 0 && record.restore === undefined) {
     const next = list.revisions.find(({ number }) => number > target.number)
     const guess = own.find(
       (each) => !mark && at === undefined && each.revision <= target.number && each.at <= Date.parse(next?.at ?? ''),
@@ -58,7 +60,7 @@ export async function planDataRollback(
         : `no backup is known to be from before the update of revision ${target.number}. Name a backup with --at, or keep the present data with "docker rollcall rollback ${project} ${target.number}".`,
     )
   }
-  plan.highestEpoch = Math.max(...all.map(({ epoch }) => epoch))
+  plan.highestEpoch = Math.max(0, ...all.map(({ epoch }) => epoch))
   await requireFeasible(resources, deployment, plan)
   const steps = rollback.services.flatMap(({ containers }) => containers)
   // Neither the newer version nor its migration may reach the restored data, also not through the network.
@@ -73,11 +75,13 @@ export async function planDataRollback(
     record.restore?.started,
     steps.flatMap(({ name, shouldRun, action }) => (shouldRun && (action !== 'keep' || isStopped(name)) ? name : [])),
   )
+  // The interrupted attempt has stopped these containers.
+  for (const step of steps) step.shouldRun ||= plan.started.includes(step.name)
   const now = Date.now()
   const [oldest = now] = restoredTimes(plan)
   plan.notes = [
     ...dataLines(plan, now),
-    `The writes of the last ${minutesText(now - oldest)} are set aside.`,
+    ...(plan.restored.length > 0 ? [`This sets aside about ${minutesText(now - oldest)} of writes.`] : []),
     ...(plan.stopped.length > 0
       ? [`Stop ${listOf(plan.stopped.map(({ name }) => name))} until the data is complete.`]
       : []),

@@ -1,4 +1,6 @@
 /** Restores and recreates the containers of a project that were on an abandoned host. */
+
+import { unfinishedRestore } from '../../model/backups/backup-records.ts'
 import { messageOf, PluginError } from '../../model/errors.ts'
 import { identityOfSpecification } from '../../model/revision.ts'
 import { settingsVersion } from '../../resources/backups/backup-settings.ts'
@@ -24,6 +26,7 @@ export async function recreateLostServices(
   const faults: string[] = []
   const latest = (await readRevisions(resources.registry, project)).revisions.at(-1)
   const record = await resources.records.project(project)
+  if (record.restore) return [unfinishedRestore(project, record.restore).message]
   /** Each step has its own entry in the project's history. */
   const inDeployment = async (work: (deployment: Deployment) => Promise<void>): Promise<void> => {
     let deployment: Deployment | undefined

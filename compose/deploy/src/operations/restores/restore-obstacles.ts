@@ -6,7 +6,7 @@ import { sharedWithHost } from '../../model/data-places.ts'
 import { PluginError, Refusal } from '../../model/errors.ts'
 import { pathOnHost } from '../../model/host-paths.ts'
 import { union } from '../../model/observed-record.ts'
-import { listOf } from '../../model/placement/wording.ts'
+import { abandonAdvice, listOf } from '../../model/placement/wording.ts'
 import { unableHost } from '../../resources/backups/recovery-hosts.ts'
 import type { Resources } from '../../resources/resources.ts'
 import { inRegistry } from '../../store/records.ts'
@@ -90,12 +90,24 @@ export function requireKnownService(
     ...(services[name]?.volumes ?? []),
     ...Object.keys(services[name]?.paths ?? {}),
   ]
-  const heir = current.find((name) => name !== service && dataOf(name).some((data) => dataOf(service).includes(data)))
+  const heir = current.find(
+    (name) =>
+      name !== service && dataOf(service).length > 0 && dataOf(service).every((data) => dataOf(name).includes(data)),
+  )
   if (heir !== undefined)
     throw new Refusal(
       `${service} has no container, and ${heir} mounts its data. Run "docker rollcall restore ${state.name} ${heir}".`,
     )
   if (!hasBackups) throw noBackup(state, service, isComplete)
+}
+
+/** Call if a place with backups could not be read, and if the present data must not stay by accident. @throws Refusal */
+export function requireAllData({ unobservedHosts }: ProjectState, { lacked }: RestorePlan): void {
+  if (lacked.length === 0) return
+  const advice = unobservedHosts.map((host) => ` ${abandonAdvice(host)}`).join('')
+  throw new Refusal(
+    `the backup of ${listOf(lacked.map(({ title }) => title))} may be in a place that cannot be read. Try again when that place is back, or add --at to accept the backups that are available.${advice}`,
+  )
 }
 
 /** @throws Refusal */

@@ -19,7 +19,7 @@ import type { Deployment } from '../projects/deployment.ts'
 import { containersOf } from '../projects/project-state.ts'
 import type { Original } from '../relocation/original.ts'
 import { type MissingVolume, missingVolumes, NeedsDeployment, type Recreation } from './recreation.ts'
-import { noBackup, requireKnownService, withDeploymentSteps } from './restore-obstacles.ts'
+import { noBackup, requireAllData, requireKnownService, withDeploymentSteps } from './restore-obstacles.ts'
 import { isInPlace, type RestoreTarget, servicesWithBackups, type TargetFacts, targetsOf } from './restore-targets.ts'
 import { planContainers } from './restored-containers.ts'
 import { type LocatedData, locateData, type RestoredItem, restoredItemsOf } from './restored-items.ts'
@@ -41,6 +41,8 @@ export interface RestorePlan {
   restored: RestoredItem[]
   /** The data of the services that no backup has. */
   lacked: LocatedData[]
+  /** The latest time that the user accepts for a backup. */
+  at: Millis | undefined
   /** The containers that use the data, in the order in which they start. */
   stopped: Original[]
   recreations: Recreation[]
@@ -122,6 +124,7 @@ export async function planRestore(
       `docker rollcall restore ${state.name} ${service ?? (request.isWanted ? data.services[0] : '')}`.trim()
     const command = chosenBefore.length > 0 ? undefined : commandFor
     const plan = await planData(resources, { ...facts, backups }, targets, { at, command })
+    if (resumed && service === undefined && at === undefined && !isComplete) requireAllData(state, plan)
     if (!plan.restored.some((each) => service === undefined || each.services.includes(service)))
       throw noBackup(state, service, isComplete)
     plan.service = service
@@ -169,6 +172,7 @@ export async function planData(
   const notes = dropped.map((name) => `${name} has no backup, and is not created.`)
   return {
     service: undefined,
+    at: choice.at,
     restored,
     lacked,
     recreations,

@@ -69,7 +69,7 @@ export function dataLines(plan: RestorePlan, now: Millis): string[] {
       )
       return `Return ${titlesOf(items)} to the backup from ${describeBackup(backup, now, bytes)}. ${backup.otherCluster ? 'Another cluster has made this backup. ' : ''}Later changes will be missing.`
     }),
-    ...(moments.length > 1
+    ...(times.length > 1
       ? [`These backups are from different moments, up to ${ageText(Math.max(...times) - Math.min(...times))} apart.`]
       : []),
     ...bystanders.map(
@@ -90,7 +90,7 @@ export function dataLines(plan: RestorePlan, now: Millis): string[] {
     }),
     ...lacked.map(
       (each) =>
-        `No backup has ${titlesOf([each])}, which ${each.item.place.type === 'missing' ? 'starts empty' : 'stays as it is'}.`,
+        `No backup has ${titlesOf([each])}, which ${each.item.place.type === 'missing' ? 'starts empty' : 'stays as it is'}.${plan.at === undefined ? '' : ' Backups after the time of --at do not count.'}`,
     ),
   ]
 }

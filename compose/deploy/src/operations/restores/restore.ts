@@ -100,10 +100,12 @@ export async function applyRestore(
   const wereRunning = plan.stopped.flatMap(({ name, summary }) => (restore.stopped[summary.Id]?.wasRunning ? name : []))
   const faults = await startContainers(resources, deployment, refusal ? wereRunning : plan.started)
   if (refusal) throw new Refusal([`${refusal}. The data was not changed.`, ...faults].join('\n'))
+  // `up` would deploy the version that a rollback has just undone.
+  const command = options.rollback ? `rollback ${state.name} ${options.rollback.revision}` : 'compose up -d'
   if (faults.length > 0)
     throw new StartFailure(
       500,
-      `${faults.join('\n')}\nThe data is restored on ${listOf(restoredHosts(plan))}. Repair the service, and run "docker rollcall compose up -d". Alternatively, restore an older backup with --at.`,
+      `${faults.join('\n')}\nThe data is restored on ${listOf(restoredHosts(plan))}. Repair the service, and run "docker rollcall ${command}". Alternatively, restore an older backup with --at.`,
     )
 }
 
@@ -199,7 +201,10 @@ async function commit(
 ): Promise<RestoreRecord> {
   const { service = wholeProject, restored, stopped, recreations, replaced, started } = plan
   const { record } = deployment.state
-  const [host = '', ...otherHosts] = restoredHosts(plan)
+  const [host = '', ...otherHosts] = union(
+    restoredHosts(plan),
+    stopped.map((each) => each.host.name),
+  )
   const before = stopped.map(({ summary, details }) => [
     summary.Id,
     {
@@ -213,7 +218,7 @@ async function commit(
     otherHosts,
     revision,
     started,
-    at: timeText(restoredTimes(plan).at(-1) ?? 0),
+    at: restored.length > 0 ? timeText(Math.max(...restoredTimes(plan))) : (record.restore?.at ?? ''),
     services: union(...restored.map(({ services }) => services)),
     moments: union(restored.map(({ choice }) => momentOf(choice.backup))),
     created: createdBy(plan),
