@@ -118,7 +118,8 @@ describe('a kept copy', () => {
       const copy = new StagedCopy(`${base}/data`, `${base}/staging`)
       for (const mode of [0o4755, 0o755]) {
         fs.chmodSync(`${base}/data/file`, mode)
-        await copy.begin({ excluded: [], hasReliableTimes: true, requireRoom: async () => 1e12 })
+        const spareMemory = { bytes: 0 }
+        await copy.begin({ excluded: [], hasReliableTimes: true, spareMemory, requireRoom: async () => 1e12 })
         await copy.finalPass()
         await copy.complete()
       }

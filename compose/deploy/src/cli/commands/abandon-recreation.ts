@@ -31,3 +31,10 @@ export async function recreateProjects(
   }
   return incomplete
 }
+
+/** Leaves out the projects with an unfinished restore, which `up` refuses. */
+export async function adviseDeployment({ records }: Resources, projects: readonly string[]): Promise<void> {
+  const recorded = await records.projects()
+  const deployable = projects.filter((project) => !recorded.get(project)?.restore)
+  if (deployable.length > 0) print(`Run "docker rollcall compose up -d" for: ${deployable.join(', ')}`)
+}

@@ -24,7 +24,7 @@ import { markedHosts, markHost, unmarkHost } from '../../store/host-records.ts'
 import { readOwnerships } from '../../store/ownership-records.ts'
 import { inRegistry } from '../../store/records.ts'
 import { confirm } from '../confirmation.ts'
-import { acceptsRecreation, recreateProjects } from './abandon-recreation.ts'
+import { acceptsRecreation, adviseDeployment, recreateProjects } from './abandon-recreation.ts'
 import { hostNamed, parseHostArguments } from './hosts.ts'
 import { table } from './tables.ts'
 
@@ -139,9 +139,7 @@ export async function abandon(cluster: Cluster, args: string[], open = resources
   else if (reports.some(({ at }) => at > 0))
     print(`To restore the backups before "up" starts with empty data, run "docker rollcall abandon --restore ${name}".`)
   hosts.close()
-  const remaining = await resources.records.projects()
-  const deployable = affected.filter((project) => !remaining.get(project)?.restore)
-  if (deployable.length > 0) print(`Run "docker rollcall compose up -d" for: ${deployable.join(', ')}`)
+  await adviseDeployment(resources, affected)
   if (isMember) print(`To remove its vote from the cluster, run "scripts/leave.sh ${name}" on another host.`)
   return Number(recreates && affected.length > 0)
 }
