@@ -22,6 +22,9 @@ export interface Backup {
   moments: Moment[]
 }
 
+/** Far less than the error of a wrong clock. */
+const momentLengthMax = 10 * 86_400_000
+
 export const originOf = ({ stamp }: Pick<Mount, 'stamp'>): string => stamp.split('.')[0]!
 export const mountsOf = (containers: Container[]): Mount[] => containers.flatMap(({ mounts }) => mounts)
 export const contains = (outer: string, inner: string): boolean => `${inner}/`.startsWith(`${outer}/`)
@@ -57,7 +60,13 @@ export class Model {
   record(containers: Container[], began: number, ended: number): void {
     const index = this.moments.length
     if (index > 0) this.present.until = ended
-    this.moments.push({ index, from: began, until: Infinity, clockErrors: { ...this.clockErrors }, containers })
+    this.moments.push({
+      index,
+      from: began,
+      until: ended + momentLengthMax,
+      clockErrors: { ...this.clockErrors },
+      containers,
+    })
     this.missing = this.missing.filter(({ service }) => !named(containers, service))
     for (const { service, host, mounts, lacksSettings } of containers) {
       assert.ok(!lacksSettings, `${service} lacks its read-only file`)

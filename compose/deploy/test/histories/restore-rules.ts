@@ -129,7 +129,10 @@ export class RestoreRules {
         assert.ok(chosenTimes.size <= 1, `one backup has all data, but it returns to ${[...chosenTimes]}`)
     }
     for (const mount of this.#isRollback ? [] : mounts.filter((each) => this.#formerBackupsOf(each).length > 0))
-      assert.ok(times.has(mount.source), `the former data of ${mount.source} has a backup, and does not return`)
+      assert.ok(
+        mountsOf(after).some(({ source, target }) => target === mount.target && times.has(source)),
+        `the former data of ${mount.source} has a backup, and does not return`,
+      )
   }
 
   #checkRollback(limit: Moment, times: Map<string, string>, after: Container[]): void {

@@ -109,9 +109,13 @@ export const steps: Record<string, Step> = {
     isPossible: ({ driver }) => driver.simulation,
     async run(user) {
       const { host } = user.pick(backedUp(user))
-      setClockError(user, host, user.pick([-100, 100]) * day)
+      const error = user.pick([-100, 100]) * day
+      setClockError(user, host, error)
       await backUp(user)
       if (user.random.chance(0.8)) setClockError(user, host, 0)
+      user.write()
+      if (error > 0) await backUp(user)
+      if (user.random.chance(0.5)) await restore(user)
     },
   },
   'hanging target': {

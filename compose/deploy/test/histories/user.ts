@@ -96,7 +96,7 @@ export class User {
       return assert.ok(rules ? !rules.hasBackups : mayBeImpossible, `"${line}" fails without advice`)
     }
     this.count('followed refusals')
-    for (const each of advice) await this.achieve(each, false, [...followed, refusal])
+    for (const each of advice) await this.achieve(this.#withHost(each, output), false, [...followed, refusal])
     const isReplaced = line.startsWith('abandon') || advice.some((each) => each.split(' ')[0] === line.split(' ')[0])
     if (!isReplaced) await this.achieve(line, mayBeImpossible, [...followed, refusal])
   }
@@ -144,6 +144,12 @@ export class User {
     for (const mount of mountsOf(this.containers))
       if (planned.has(mount.source)) model.newOrigins.delete(originOf(mount))
     return { status, output, rules }
+  }
+
+  /** Fills in a host that the refusal names, and on which the service does not run yet. */
+  #withHost(line: string, refusal: string): string {
+    const present = this.containers.find(({ service }) => line.includes(` ${service} `))?.host
+    return line.replace('HOST', refusal.match(/host\d/g)?.findLast((host) => host !== present) ?? 'HOST')
   }
 }
 
