@@ -13,6 +13,8 @@ export interface Moment {
   until: number
   clockErrors: Record<string, number>
   containers: Container[]
+  /** Includes the data that no container mounts, which may lie inside a mount. */
+  data: Model['data']
 }
 
 export interface Backup {
@@ -65,6 +67,7 @@ export class Model {
       from: began,
       until: ended + momentLengthMax,
       clockErrors: { ...this.clockErrors },
+      data: new Map(this.data),
       containers,
     })
     this.missing = this.missing.filter(({ service }) => !named(containers, service))
@@ -74,7 +77,7 @@ export class Model {
       for (const { source, stamp } of mounts) {
         const expected = this.data.get(source)?.stamp ?? ''
         assert.equal(stamp, expected, `${service} has "${stamp}" in ${source}; expected "${expected}"`)
-        this.data.set(source, { stamp, host })
+        for (const [inner, each] of this.data) if (contains(source, inner)) this.data.set(inner, { ...each, host })
       }
     }
   }

@@ -62,6 +62,9 @@ export class RestoreRules {
     const timeOf = (source: string): string | undefined =>
       times.get(source) ?? [...times].find(([outer]) => contains(outer, source))?.[1]
     for (const source of model.data.keys()) if (timeOf(source)) model.data.delete(source)
+    for (const [outer, time] of times)
+      for (const [source, each] of model.momentsAt(time)[0]?.data ?? [])
+        if (contains(outer, source)) model.data.set(source, each)
     for (const container of after) {
       const { service, host, mounts, isRunning } = container
       for (const { source, target, stamp } of mounts) {
@@ -75,9 +78,9 @@ export class RestoreRules {
           model.destroy((each, formerHost) => each === source && formerHost !== host)
           continue
         }
-        const stamps = model.momentsAt(time).map(({ containers }) => {
-          const all = mountsOf(containers)
-          return (all.find((each) => each.source === source) ?? all.find((each) => each.target === target))?.stamp ?? ''
+        const stamps = model.momentsAt(time).map(({ containers, data }) => {
+          const mounted = mountsOf(containers).find((each) => each.target === target)
+          return (mounted ?? data.get(source))?.stamp ?? ''
         })
         assert.ok(stamps.includes(stamp), `${source} has "${stamp}", but had "${stamps.join('" or "')}" at ${time}`)
         if (!times.has(source)) assert.ok(output.includes(source.slice(1)), `the plan omits that ${source} goes back`)
