@@ -261,6 +261,15 @@ async function checkMounts(
           ({ services, hosts, fault }) => services.includes(rollback.service) && (fault || !hosts.includes(host.name)),
         )
         .map((item) => `its data in ${describeData(item)}`)
+      const [dataHost] = located.flatMap(({ services, hosts, fault }) =>
+        services.includes(rollback.service) && !fault && !hosts.includes(host.name) ? hosts : [],
+      )
+      const { name, record } = deployment.state
+      const fromBackup = ' To get that data from a backup, deploy the older Compose file, and then restore with --at.'
+      const remedy = dataHost
+        ? ` First run "docker rollcall move ${name} ${rollback.service} ${dataHost}".`
+        : record.backups && fromBackup
+      const advice = (step.current && lacks.length > 0 && remedy) || ''
       const paths: string[] = []
       const own = identityOfSpecification(step.specification as ContainerSpecification).directory
       for (const { type, source, target } of requestedMounts(request)) {
@@ -289,7 +298,7 @@ async function checkMounts(
           plan,
           rollback,
           step,
-          `${host.name} lacks ${listOf(lacks)}. A rollback never starts a container without its data.`,
+          `${host.name} lacks ${listOf(lacks)}. A rollback never starts a container without its data.${advice}`,
         )
       else if (projectMounts.some(({ isData }) => isData))
         await deployment.adoptions.verify(host, undefined, projectMounts)
