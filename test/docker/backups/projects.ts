@@ -39,7 +39,9 @@ export function momentTests(cluster: DeployCluster): void {
     await album.compose('up -d --wait')
   })
 
-  it('never restore a row that names a missing file', async () => {
+  it('never restore a row that names a missing file', async function () {
+    // This test runs up to 40 commands.
+    this.timeout(3 * this.timeout())
     const store = 'echo $n >/uploads/$n; redis-cli -h db rpush rows $n; sleep 0.02'
     inApp(`n=0; while n=$((n + 1)); do ${store}; done >/dev/null`, '-d')
     const backups: { at: string; rows: number }[] = []
