@@ -20,7 +20,10 @@ export function momentTests(cluster: DeployCluster): void {
   function assertConsistent(): number {
     const rows = inApp('redis-cli -h db lrange rows 0 -1').split('\n')
     const files = new Set(inApp('find /uploads -type f -exec cat {} +').split('\n'))
-    assert.deepEqual([...new Set(rows).difference(files)], [])
+    assert.deepEqual(
+      rows.filter((row) => !files.has(row)),
+      [],
+    )
     assert.ok(files.size <= rows.length + 1, `${files.size} files for ${rows.length} rows`)
     return rows.length
   }
