@@ -3,6 +3,7 @@
  * `slow/released-backups.test.ts` opens the repositories, which needs restic.
  */
 import assert from 'node:assert/strict'
+import fs from 'node:fs'
 import { readBackupReports } from 'registry/backup-reports'
 import { ownershipKey, parseOwnership } from 'registry/ownership'
 import { rollback } from '../src/cli/commands/rollback.ts'
@@ -25,7 +26,7 @@ for (const recording of recoveryRecordings) {
       const restic = new ResticDouble('')
       const { epoch } = reportsOf('host3')[0]!
       const tags = tagsOf({ at: 0, epoch, isNew: false, revision: newest.revision, rootOwner: '0.0', sizes: {} })
-      restic.list = async () => [{ id: 'newest', time: newest.time, tags }]
+      restic.list = async ({ url }) => [{ id: fs.readdirSync(`${url}/snapshots`)[0]!, time: newest.time, tags }]
       bench = new RecordedBench(recording, restic)
       await bench.load()
     })
