@@ -176,7 +176,7 @@ describe('the backups of services', () => {
     await reader.node.request('PUT', '/v1/kv/rollcall/deploy/history/my_shop/1', JSON.stringify(entry))
     assert.deepEqual(problems(), [])
     reader.report({ host2: [{ ...db, state: 'exited', end: 'stopped' }] })
-    assertMentions(problems(), 'has left db stopped. the backup has vanished', /docker rollcall restore my_shop$/m)
+    assertMentions(problems(), 'has left db stopped. the backup has vanished', /docker rollcall restore my_shop db$/m)
   })
 
   it('keep their failures if not all reports fit into the Meta, and skip invalid rows', () => {

@@ -102,7 +102,9 @@ export function unfinishedRestores({ projects }: ClusterState): Problem[] {
     const isUnfinished =
       Action === 'restore' && /^(failed|interrupted)$/.test(Result) && !Reason?.includes('Nothing was changed')
     if (!isUnfinished || stopped.length === 0) return []
-    const command = `docker rollcall restore ${shellWord(name)}`
+    // Without a service, the command could restore more data than the user has asked for.
+    // If another restore is unfinished, the command refuses, and names the command that resumes that restore.
+    const command = `docker rollcall restore ${shellWord(name)} ${shellWord(stopped[0]?.name ?? '')}`
     return [
       {
         ...{ id: `restore/${projectAddress(name)}`, topic: 'services', tone: 'bad', project: name },

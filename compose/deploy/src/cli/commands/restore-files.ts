@@ -1,6 +1,6 @@
 /** `docker rollcall restore --to DIRECTORY`: fetches the files of a backup to this machine. Needs no quorum. */
 
-import { spawn } from 'node:child_process'
+import { execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import fs from 'node:fs'
 import { resolve } from 'node:path'
@@ -106,6 +106,9 @@ function chooseSnapshot(backups: readonly Backup[], at: Millis | undefined, comm
 
 /** The user has asked for data, and would not expect the secrets of the containers. */
 function removeDescription(directory: string): void {
-  for (const name of fs.readdirSync(directory).filter((each) => each.startsWith('.rollcall')))
+  for (const name of fs.readdirSync(directory).filter((each) => each.startsWith('.rollcall'))) {
+    // Only root can empty a directory without write permission.
+    execFileSync('chmod', ['-R', 'u+rwX', `${directory}/${name}`])
     fs.rmSync(`${directory}/${name}`, { recursive: true })
+  }
 }

@@ -45,7 +45,7 @@ function isNewer(one: Backup, other: Backup, now: Millis): boolean {
   if (one.otherCluster !== other.otherCluster)
     return one.otherCluster === undefined || (other.otherCluster !== undefined && one.at > other.at)
   if (one.counter === undefined && other.counter === undefined) return one.at > other.at
-  // During a rolling upgrade, the data can pass to a host that does not count yet.
+  // During a rolling upgrade, the data can move to an older host, whose backups have no counter.
   if (one.counter === undefined) return one.epoch > other.epoch && one.at > other.at && one.at <= now + clockTolerance
   if (other.counter === undefined) return !isNewer(other, one, now)
   const isAhead = newestFirst(one, other) < 0

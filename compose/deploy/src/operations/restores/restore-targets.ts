@@ -25,7 +25,7 @@ export interface RestoreTarget {
   mounts: MountList[]
   /** Set if the restore creates the containers. */
   recreation?: Recreation
-  /** Whether the service only accompanies another service to its former host, where the data that is still there stays. */
+  /** Whether to restore only the data that the host lacks. */
   keepsPresentData?: boolean
 }
 
