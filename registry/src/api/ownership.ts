@@ -1,5 +1,5 @@
 /**
- * Which of two hosts runs a service with failover. `docker rollcall` and the recovery processes of both hosts change the key only with
+ * Which host runs a unit of failover. `docker rollcall` and the recovery processes of the unit's hosts change the key only with
  * check-and-set, and agents only read it. Field names are stored; never rename them. Pure.
  */
 import { parseJsonText } from '../formats/json-text.ts'
@@ -9,6 +9,8 @@ import { ageText } from './backup-reports.ts'
 export const ownershipPrefix = 'rollcall/deploy/failover/'
 export const ownershipKey = (project: string, service: string): string => `${ownershipPrefix}${project}/${service}`
 export const ownershipFormat = 1
+/** Takes the place of a service's name for the unit that has all data of a project with `x-rollcall`. */
+export const dataUnit = '_data'
 
 export interface Ownership {
   /** Increases with each write, because the store ignores a write of an equal value. */
@@ -37,6 +39,14 @@ export interface Ownership {
   changedAt: Millis
   /** Newest first. */
   takeovers: Takeover[]
+  /** The services of the unit. Only a unit that `x-rollcall` has formed has this field and the following fields. */
+  members?: string[] | undefined
+  /** How long after the owner's last heartbeat the standby takes over. */
+  takeoverAfter?: Millis | undefined
+  /** The names of the containers that stay stopped after a takeover. */
+  stopped?: string[] | undefined
+  /** With `isLossless`, the last backup has a higher counter than this value. */
+  outdatedCounter?: number | undefined
 }
 
 export interface Takeover {
@@ -49,11 +59,15 @@ export interface Takeover {
   backupAt: Millis
   /** How long the former owner may have written after that backup. */
   loss: Millis
+  /** How long the new owner took to restore the data and to start the containers. Release 0.7.0 does not measure this time. */
+  startDuration?: Millis | undefined
 }
 
 export const takeoversMax = 10
 /** This reason is no problem. */
 export const stoppedReason = 'The service is stopped'
+/** The owner of a unit with `members` arms its standby by itself when enough hosts run. */
+export const fewHostsReason = 'A takeover needs three running hosts that are voting servers'
 
 const fieldTypes = {
   ...{ serial: 'number', epoch: 'number', changedAt: 'number', takeovers: 'object' },
@@ -74,6 +88,7 @@ const takeoverTypes = {
   index: 'number',
   backupAt: 'number',
   loss: 'number',
+  startDuration: 'number',
 }
 
 const hasFields = (value: Record<string, unknown>, types: Record<string, string>): boolean =>
@@ -82,11 +97,27 @@ const hasFields = (value: Record<string, unknown>, types: Record<string, string>
     return typeof each === type && (typeof each !== 'number' || (each >= 0 && each < 1e14))
   })
 
+const isNameList = (value: unknown = []): boolean =>
+  Array.isArray(value) && value.every((each) => typeof each === 'string')
+
+const hasUnitFields = ({
+  members,
+  stopped,
+  takeoverAfter = 0,
+  outdatedCounter = 0,
+}: Record<string, unknown>): boolean =>
+  isNameList(members) &&
+  isNameList(stopped) &&
+  hasFields({ takeoverAfter, outdatedCounter }, { takeoverAfter: 'number', outdatedCounter: 'number' })
+
 /** Undefined if the value is damaged or has a newer format. */
 export function parseOwnership(text: string): Ownership | undefined {
   try {
-    const { format, ...value } = parseJsonText(text) as Record<string, unknown> & { takeovers: never[] }
-    const isValid = hasFields(value, fieldTypes) && value.takeovers.every((each) => hasFields(each, takeoverTypes))
+    const { format, ...value } = parseJsonText(text) as Record<string, unknown> & { takeovers: object[] }
+    const isValid =
+      hasFields(value, fieldTypes) &&
+      hasUnitFields(value) &&
+      value.takeovers.every((each) => hasFields({ startDuration: 0, ...each }, takeoverTypes))
     return format === ownershipFormat && isValid ? (value as unknown as Ownership) : undefined
   } catch {
     return undefined
