@@ -4,6 +4,7 @@ import fs from 'node:fs'
 import { assertMentions } from '../../../test/mentions.ts'
 import type { Backup } from '../src/model/backups/backup-order.ts'
 import { uploadNotices } from '../src/recovery/backups/backup-notices.ts'
+import { TaskHistory } from '../src/recovery/backups/task-history.ts'
 import { listBackups } from '../src/resources/backups/backup-list.ts'
 import { RecoveryHosts } from '../src/resources/backups/recovery-hosts.ts'
 import { ProjectBench, target } from './project-bench.ts'
@@ -91,6 +92,18 @@ describe('the backups of a project', () => {
       uploadNotices(task as never, { skipped: [], pause } as never, 0, '').map(({ text }) => text)
     assert.deepEqual(textsFor(6000), [])
     assertMentions(textsFor(8000), '8.0 s', '10s', 'rollcall.backup.max-pause')
+  })
+
+  it('measure how old the newest backup at the target gets', async () => {
+    await bench.apply({ db: { ...db, host: 'host2' } })
+    await bench.advance(minute)
+    bench.restic.intercept = (call) => {
+      if (call.startsWith('upload')) bench.time += 3 * minute
+    }
+    await bench.advance(6 * minute)
+    const { epoch, target } = (await bench.reports()).find(({ kind }) => kind === 'upload')!
+    const { lossWindow = 0 } = new TaskHistory(bench.contextOf('host2')).stateOf(`upload shop.db ${epoch} ${target}`)
+    assert.equal(Math.round(lossWindow / minute), 9)
   })
 
   it('cancel a hanging upload to a further target if the disk has room for only one copy', async () => {

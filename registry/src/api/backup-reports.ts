@@ -28,6 +28,8 @@ export interface BackupReport {
   since: Millis
   /** Why the last attempt failed; '' after a success. */
   failure: string
+  /** For an upload, the greatest age that the newest backup at the target reaches, as last measured. Version 0.7.0 does not measure it. */
+  lossWindow?: Millis
   /** Absent if there are none. */
   notices?: BackupNotice[]
 }
@@ -47,9 +49,9 @@ export interface BackupNotice {
 
 /** Follows the rows of the reports, and refers to them by position. Version 0.7.0 skips it as an invalid report. */
 type NoticeRow = [kind: BackupNotice['kind'], text: string, positions: number[]]
-type Field = Exclude<keyof BackupReport, 'notices'>
+type Field = Exclude<keyof BackupReport, 'notices' | 'lossWindow'>
 
-/** In the order of a row. */
+/** In the order of a row. `lossWindow` may follow. */
 const fieldTypes: Record<Field, string> = {
   kind: 'string',
   project: 'string',
@@ -76,7 +78,10 @@ export function backupMeta(reports: readonly BackupReport[]): Meta {
   const sorted = reports
     .toSorted((one, other) => rank(one) - rank(other))
     .map((report) => ({ ...report, failure: report.failure.slice(0, failureLengthMax) }))
-  const rows = [...sorted.map((report) => fields.map((field) => report[field])), ...noticeRows(sorted)]
+  const rows = [
+    ...sorted.map((report) => fields.map((field) => report[field]).concat(report.lossWindow ?? [])),
+    ...noticeRows(sorted),
+  ]
     .map((row) => JSON.stringify(row))
     // Meta limits bytes.
     .map((row) => row.replace(/[^ -~]/g, (each) => `\\u${each.charCodeAt(0).toString(16).padStart(4, '0')}`))
@@ -108,6 +113,8 @@ export function readBackupReports(meta: Meta | null | undefined): BackupReport[]
       .flatMap((row, position) => {
         if (!fields.every((field, at) => typeof row?.[at] === fieldTypes[field])) return []
         const report = Object.fromEntries(fields.map((field, at) => [field, row[at]])) as unknown as BackupReport
+        const lossWindow = row[fields.length]
+        if (typeof lossWindow === 'number' && lossWindow >= 0 && lossWindow < 1e14) report.lossWindow = lossWindow
         const notices = allNotices.flatMap(([kind, text, positions]) =>
           positions.includes(position) ? { kind, text } : [],
         )

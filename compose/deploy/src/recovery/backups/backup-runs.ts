@@ -236,6 +236,10 @@ export class BackupRuns {
     const { latestAt } = this.#history.stateOf(repositoryKey)
     const notices = uploadNotices(task, copy, latestAt === undefined ? 0 : now() - startedAt, separation)
     this.#history.note(repositoryKey, { latestAt: Math.max(latestAt ?? 0, at), notices })
+    const previous = this.#history.stateOf(key)
+    // A gap after a failure says nothing about the next gap, and neither does a backup that was made early.
+    const spacing = Math.max(task.interval, previous.at > 0 && !previous.failure ? at - previous.at : 0)
+    this.#history.note(key, { lossWindow: Math.round(spacing + Math.max(0, now() - at)) })
     this.#history.record(key, at, '')
     log('info', `backed up ${repositoryNameOf(task)} to ${target}, with a pause of ${Math.round(copy.pause)} ms`)
   }

@@ -15,6 +15,8 @@ export interface TaskState {
   failedAt: Millis
   /** The number of failures in a row. */
   failureCount: number
+  /** For an upload: see `BackupReport`. */
+  lossWindow?: Millis
   /** For a verification: whether restic's check has failed. */
   isDamaged?: boolean
   /** The remaining fields describe a repository to which this host uploads. */
