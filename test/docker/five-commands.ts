@@ -84,7 +84,10 @@ describe('the quickstart', () => {
       return times?.some((time) => Date.parse(time) > savedAt)
     })
     await until('the status gives the answer that the page awaits', async () => {
-      assert.match((await cluster.start('docker rollcall status').result).output, /Survives the loss of any one host/)
+      assert.match(
+        (await cluster.start('docker rollcall status').result).output,
+        /Recovers from the loss of any host in about/,
+      )
       return true
     })
     const first = await cutPower('host1')

@@ -10,6 +10,7 @@ import {
   lossAnswer,
   otherProjectCaveats,
   projectOverview,
+  shownLosses,
   sitesAnswer,
   survivalAdvice,
   survivalAnswer,
@@ -49,13 +50,18 @@ export function overviewLines(
       ),
     ]
   }
-  const losses = worstFirst(overview.HostLosses.map((loss) => ({ ...loss, ...lossAnswer(loss) })))
+  const losses = worstFirst(shownLosses(overview).map((loss) => ({ ...loss, ...lossAnswer(loss) })))
   const reasons = [...new Set(losses.flatMap(({ Reasons }) => Reasons))].map((reason) => {
     const hosts = losses.flatMap(({ Host, Reasons }) => (Reasons.includes(reason) ? Host : []))
     return `Without ${shortened(hosts).replace(' and ', ' or ')}, ${reason}.`
   })
   const backups = backupsAnswer(overview)
+  const { Takeovers = [] } = overview
+  const commands = Takeovers.flatMap(({ Command }) =>
+    Command ? oneLine(`To take over at once, run "${Command}".`) : [],
+  )
   return [
+    ...(commands.length > 0 ? [...commands, ''] : []),
     ...section(
       'Sites',
       sitesAnswer(overview),

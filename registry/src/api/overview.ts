@@ -3,6 +3,7 @@
  * would survive the loss of each host, and how old the backups are. Texts are for people, and have no full stop. Pure.
  */
 import { count, shortened } from '../lib/counts.ts'
+import type { Millis } from '../model.ts'
 import type { ProjectStatus } from './project-shapes.ts'
 
 export interface OverviewShape {
@@ -14,6 +15,26 @@ export interface OverviewShape {
   OtherServices: number
   /** One entry for each service with data. */
   Backups: ServiceBackupShape[]
+  /** The running takeovers, the longest first. Absent if there are none. */
+  Takeovers?: TakeoverShape[]
+}
+
+export interface TakeoverShape {
+  Project: string
+  From: string
+  To: string[]
+  /** Until the services should run again; 0 if the takeover is late. */
+  RemainingSeconds: number
+  Text: string
+  /** The command that takes over at once; '' if the containers are starting already. */
+  Command: string
+}
+
+export interface RecoveryPromise {
+  /** From the loss of the host until the containers run on the standby. */
+  RecoverySeconds: number
+  /** The writes of this time may be lost; 0 without data. */
+  DataLossSeconds: number
 }
 
 export interface Answer {
@@ -35,7 +56,8 @@ export interface HostLossShape {
   Effects: LossEffect[]
 }
 
-export interface LossEffect {
+/** Only the outcome `fails-over` has the figures. */
+export interface LossEffect extends Partial<RecoveryPromise> {
   Kind: 'service' | 'site' | 'proxy' | 'cluster'
   /** For a service, its qualified name. */
   Subject: string
@@ -68,6 +90,7 @@ export function projectOverview(overview: OverviewShape, project: string): Overv
       Effects: loss.Effects.filter(({ Kind, Projects }) => Kind === 'cluster' || Projects.includes(project)),
     })),
     Backups: overview.Backups.filter(({ Project }) => Project === project),
+    ...(overview.Takeovers && { Takeovers: overview.Takeovers.filter(({ Project }) => Project === project) }),
   }
 }
 
@@ -114,13 +137,39 @@ export function lossAnswer({ Effects, Unreachable }: HostLossShape): Answer & { 
   return { Status, Text: 'already unreachable', Reasons }
 }
 
-export function survivalAnswer({ HostLosses, Uncertainty }: OverviewShape): Answer {
+/** The worst figures among all hosts. Undefined if nothing would fail over, or if the loss of a host could cause a lasting outage. */
+export function recoveryPromise({ HostLosses }: OverviewShape): RecoveryPromise | undefined {
+  const effects = HostLosses.flatMap(({ Effects }) => Effects).filter(({ Outcome }) => Outcome !== 'continues')
+  if (effects.length === 0 || effects.some(({ RecoverySeconds }) => RecoverySeconds === undefined)) return undefined
+  const worst = (field: keyof RecoveryPromise): number => Math.max(...effects.map((each) => each[field] ?? 0))
+  return { RecoverySeconds: worst('RecoverySeconds'), DataLossSeconds: worst('DataLossSeconds') }
+}
+
+const minutesText = (minutes: number): string =>
+  minutes <= 1 ? 'a minute' : minutes < 120 ? `${minutes} minutes` : `${Math.ceil(minutes / 60)} hours`
+
+/** Such as `about 20 seconds` or `about a minute`. */
+export const approximateTime = (time: Millis): string =>
+  `about ${time <= 50_000 ? `${Math.ceil(time / 5000) * 5} seconds` : minutesText(Math.round(time / 60_000))}`
+
+/** The loss is rounded up, except for the few seconds that every backup takes. */
+function promiseText({ RecoverySeconds, DataLossSeconds }: RecoveryPromise): string {
+  const loss = `, and may lose ${minutesText(Math.ceil((DataLossSeconds - 15) / 60))} of writes`
+  return `in ${approximateTime(RecoverySeconds * 1000)}${DataLossSeconds > 0 ? loss : ''}`
+}
+
+export function survivalAnswer(overview: OverviewShape): Answer {
+  const { HostLosses, Uncertainty, Takeovers = [] } = overview
   if (Uncertainty !== '') return unknown
   if (!HostLosses.some(({ Effects }) => Effects.some(({ Kind }) => Kind === 'service')))
     return { Status: '', Text: 'No service is running' }
   const { Status, worst } = worstRows(HostLosses.map((loss) => ({ ...loss, ...lossAnswer(loss) })))
+  if (Takeovers.length > 0 && Status !== 'critical') return { Status: 'warning', Text: 'A takeover is in progress' }
   const remaining = HostLosses.filter(({ Unreachable }) => !Unreachable)
   const any = remaining.length < HostLosses.length ? 'another host' : 'any one host'
+  const promise = Status === 'passing' && recoveryPromise(overview)
+  if (promise)
+    return { Status, Text: `Recovers from the loss of ${any.replace('any one', 'any')} ${promiseText(promise)}` }
   if (Status === 'passing') return { Status, Text: `Survives the loss of ${any}` }
   const names = worst.flatMap(({ Host, Unreachable }) => (Unreachable ? [] : Host))
   if (names.length === 0) return { Status, Text: `Affected by the loss of ${shortened(worst.map(({ Host }) => Host))}` }
@@ -144,9 +193,15 @@ export function survivalCaveats({ Uncertainty, OtherServices }: OverviewShape): 
   return OtherServices > 0 ? [`For ${count(OtherServices, 'service')} outside projects, run "registry what-if"`] : []
 }
 
-export const survivalAdvice = ({ HostLosses }: OverviewShape): string[] => [
+/** During a takeover, the effects of a further loss would only distract. */
+export const shownLosses = ({ HostLosses, Takeovers = [] }: OverviewShape): HostLossShape[] =>
+  Takeovers.length > 0 ? HostLosses.filter((loss) => lossAnswer(loss).Status === 'critical') : HostLosses
+
+export const survivalAdvice = (overview: OverviewShape): string[] => [
   ...new Set(
-    HostLosses.flatMap(({ Effects, Unreachable }) => (Unreachable ? [] : Effects.flatMap((each) => each.Advice ?? []))),
+    shownLosses(overview).flatMap(({ Effects, Unreachable }) =>
+      Unreachable ? [] : Effects.flatMap((each) => each.Advice ?? []),
+    ),
   ),
 ]
 

@@ -11,6 +11,8 @@ import { projectServices } from './projects/project-state.ts'
 
 export function headline({ services, projects }: ClusterState, problems: readonly Problem[]): string {
   const { length } = problems
+  const lead = problems.find((each) => each.headline)?.headline
+  if (lead !== undefined) return lead
   const down = downSites(problems)
   if (down.length > 0) return `${shortened(down)} ${down.length === 1 ? 'is' : 'are'} down`
   if (length > 0) return `${spelled(length)} ${length === 1 ? 'problem needs' : 'problems need'} attention`

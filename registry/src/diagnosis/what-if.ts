@@ -7,6 +7,7 @@ import { ageText, newestBackupTime } from '../api/backup-reports.ts'
 import { containerPhase } from '../api/container-meta.ts'
 import { catalogSpelling } from '../api/container-reports.ts'
 import { isOwnService } from '../api/entry-point.ts'
+import { approximateTime } from '../api/overview.ts'
 import { readNetworks } from '../api/spanning-networks.ts'
 import type { WhatIfShape } from '../api/what-if-shape.ts'
 import { count, listed, shortened } from '../lib/counts.ts'
@@ -28,9 +29,10 @@ import {
 import { voterNoun } from './labels.ts'
 import { nearNames } from './near-names.ts'
 import { plainText } from './plain-text.ts'
-import { backupCoverage } from './projects/backup-coverage.ts'
+import { backupCoverage, hasUploads } from './projects/backup-coverage.ts'
 import { isReady } from './projects/container-conditions.ts'
-import { type ExpectedTakeover, takeoversWithout } from './projects/expected-takeovers.ts'
+import { type ExpectedTakeover, isTakenOver, takeoversWithout } from './projects/expected-takeovers.ts'
+import { staysStopped, takeoverTimes } from './projects/failover-units.ts'
 import { type ProjectService, projectServices, runsOn } from './projects/project-state.ts'
 import { splitData } from './projects/service-faults.ts'
 import { entryWithout, hostNames, sitesOf } from './sites.ts'
@@ -81,7 +83,7 @@ export function* whatIfSteps(
     ...backupText(state, gone, takeovers, now),
     writeText(Servers, losesLeader, state.servers.nonVoting, hasCopy),
     ...lockText(Locks),
-    ...gone.flatMap(deploymentText),
+    ...gone.filter((host) => !(host.isSilent && isTakenOver(host, state))).flatMap(deploymentText),
   ]
   yield {
     ...{ Hosts, Mistakes: errors(asked, state, hidesHosts(view)), Services, Servers, Locks },
@@ -238,13 +240,21 @@ function unansweredText(
 }
 
 function takeoverText(takeovers: readonly ExpectedTakeover[], now: Millis): Consequence[] {
-  return takeovers.map(({ service: { qualifiedName, backups }, standby }) => {
-    const at = newestBackupTime(backups.filter(({ target }) => target === standby))
-    const data = at > 0 ? ` after three minutes, from a backup that is now ${ageText(now - at)} old` : ''
+  return [...Map.groupBy(takeovers, ({ service }) => service.ownership).values()].map((unit) => {
+    const { service, standby } = unit[0] as ExpectedTakeover
+    const members = unit.map((each) => each.service)
+    const names = members.flatMap((each) => (staysStopped(each) ? [] : each.qualifiedName))
+    const times = members
+      .filter(hasUploads)
+      .map(({ backups }) => newestBackupTime(backups.filter(({ target }) => target === standby)))
+    const at = times.length > 0 ? Math.min(...times) : 0
+    const { wait, start } = takeoverTimes(service)
+    const data =
+      at > 0 ? ` after ${approximateTime(wait + start)}, from a backup that is now ${ageText(now - at)} old` : ''
     return {
       Topic: 'services',
       Status: at > 0 ? 'warning' : 'passing',
-      Text: `${qualifiedName} would fail over to ${standby}${data}.`,
+      Text: `${shortened(names, namedMax) || service.project} would fail over to ${standby}${data}.`,
     }
   })
 }

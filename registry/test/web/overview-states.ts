@@ -7,14 +7,18 @@ import { minute, now, type SampleSites } from './sample-sites.ts'
 export const overviewStates: Record<string, { change(sites: SampleSites): unknown; answers: string[] }> = {
   healthy: {
     change: () => {},
-    answers: ['Both sites are up', 'Survives the loss of any one host', 'Backed up 2 minutes ago'],
+    answers: [
+      'Both sites are up',
+      'Recovers from the loss of any host in about 3 minutes, and may lose 5 minutes of writes',
+      'Backed up 2 minutes ago',
+    ],
   },
   failover: {
     change(sites) {
       for (const host of ['host1', 'host2']) sites.notice(host, entryNotices.site)
       return sites.beginTakeover()
     },
-    answers: ['1 of 2 sites is down', 'Would not survive the loss of another host', 'Backed up 2 minutes ago'],
+    answers: ['1 of 2 sites is down', 'A takeover is in progress', 'Backed up 2 minutes ago'],
   },
   down: {
     change(sites) {

@@ -7,9 +7,9 @@ import { listed, shortened } from '../../lib/counts.ts'
 import type { Millis } from '../../model.ts'
 import type { ClusterState } from '../cluster-state.ts'
 import { plainText } from '../plain-text.ts'
-import { backupCoverage, hasUploads } from '../projects/backup-coverage.ts'
+import { backupCoverage, hasUploads, lacksReport } from '../projects/backup-coverage.ts'
 import type { ProjectService } from '../projects/project-state.ts'
-import { type HostBackup, hasFutureDate, noticeTexts } from '../projects/service-backups.ts'
+import { areOnlyLocal, type HostBackup, hasFutureDate, noticeTexts } from '../projects/service-backups.ts'
 
 /** @param isRestricted the reader may not see all reports */
 export function backupAges(state: ClusterState, isRestricted: boolean, now: Millis): ServiceBackupShape[] {
@@ -22,10 +22,11 @@ export function backupAges(state: ClusterState, isRestricted: boolean, now: Mill
       if (!mayHaveData || (service.isJob && noticeTexts(service.backups).length === 0)) return []
       const at = newestBackupTime(oldest ?? [])
       const missing = services.some(hasUploads) ? ` of ${plainText(listed(uncovered))}` : ''
+      const advice = lacksReport(service) ? '' : '; if none is set up, add the label "rollcall.backup: 1h"'
       const answers = parts.map((reports) =>
         reports.length > 0
           ? healthOf(service, reports, state, now)
-          : warning(`no backup${missing}; add the label "rollcall.backup: 1h"`),
+          : warning(`no backup${missing} is reported${advice}`),
       )
       const health: Answer =
         isRestricted || oldest === undefined || (!state.hasLeader && oldest.length > 0)
@@ -49,7 +50,8 @@ const targetsOf = (reports: readonly HostBackup[]): string =>
 
 function healthOf(service: ProjectService, reports: readonly HostBackup[], state: ClusterState, now: Millis): Answer {
   const uploads = reports.filter(({ kind }) => kind === 'upload')
-  const fault = reports.find(({ failure }) => failure !== '') ?? reports.find((each) => now > overdueAt(each))
+  const fault =
+    reports.find(({ failure }) => failure !== '') ?? reports.find((each) => !each.isInherited && now > overdueAt(each))
   if (fault !== undefined) {
     const task = fault.kind === 'upload' ? 'backup to' : 'verification on'
     return { Status: 'critical', Text: `${task} ${targetsOf([fault])} ${fault.failure ? 'has failed' : 'is overdue'}` }
@@ -59,10 +61,11 @@ function healthOf(service: ProjectService, reports: readonly HostBackup[], state
   if (newestBackupTime(uploads) === 0) return warning('waiting for the first backup')
   const omitted = service.containers.find(({ host }) => !uploads.some(({ dataHost }) => ['', host].includes(dataHost)))
   if (omitted !== undefined) return warning(`no backup of the data on ${omitted.host}`)
+  if (!service.ownership?.isStarting && areOnlyLocal(uploads, service.containers))
+    return warning('only on the host that has the data')
   const made = uploads.filter(({ at }) => at > 0)
   if (made.every((each) => now > overdueAt({ ...each, since: 0 }))) return warning('waiting for a new backup')
   const away = made.filter(({ target }) => state.hosts.some(({ node, isSilent }) => isSilent && node.name === target))
   if (away.length > 0) return warning(`unreachable on ${targetsOf(away)}`)
-  if (made.every(({ host, target }) => host === target)) return warning('only on the host that has the data')
   return { Status: 'passing', Text: `stored on ${targetsOf(made)}` }
 }

@@ -7,8 +7,9 @@ import { entryMeta, entryNotices, entryService } from '../../api/entry-point.ts'
 import type { HostLossShape, LossEffect } from '../../api/overview.ts'
 import type { Millis } from '../../model.ts'
 import type { ClusterApi, ClusterState, HostState } from '../cluster-state.ts'
-import { successorOf, takeoversWithout } from '../projects/expected-takeovers.ts'
-import { type ProjectService, projectServices, runsOn } from '../projects/project-state.ts'
+import { isTakenOver, successorOf, takeoversWithout } from '../projects/expected-takeovers.ts'
+import { staysStopped } from '../projects/failover-units.ts'
+import { isPresent, type ProjectService, projectServices, runsOn } from '../projects/project-state.ts'
 import {
   entryHosts,
   entryWithout,
@@ -36,13 +37,17 @@ export function hostLosses(api: ClusterApi, state: ClusterState, sites: readonly
     const own = byHost.get(name)
     if (own === undefined) return []
     const takeovers = hasQuorum ? takeoversWithout(state, [host]) : []
+    // Replicas that wait for the takeover of a dependency are not lost.
+    const isRecovering = host.isSilent && isTakenOver(host, state)
     return own.map(({ service }) => {
       const { qualifiedName, project } = service
       const takeover = takeovers.find((each) => each.service === service)
       const loss = serviceLoss(service, {
         host: name,
-        hasReplica: substitutes.get(service)?.some((each) => each !== name) === true,
+        hasReplica:
+          substitutes.get(service)?.some((each) => each !== name) === true || (isRecovering && isPresent(service)),
         standby: takeover && state.hosts.find(({ node }) => node.name === takeover.standby),
+        members: takeovers.flatMap((each) => (each.service.ownership === service.ownership ? each.service : [])),
         isProxied: proxied.has(service),
         now,
       })
@@ -68,6 +73,7 @@ export function hostLosses(api: ClusterApi, state: ClusterState, sites: readonly
 /** During a takeover, a service depends on a host that has no container of the service yet. */
 function nextOwner(service: ProjectService, state: ClusterState): string | undefined {
   const { owner, isStarting } = service.ownership ?? {}
+  if (staysStopped(service)) return undefined
   if (owner === undefined || isStarting) return owner
   const lost = state.hosts.find(({ node, isSilent }) => isSilent && node.name === owner)
   return lost && successorOf(service, lost, state)

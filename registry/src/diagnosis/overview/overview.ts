@@ -1,9 +1,10 @@
 /** The data behind the three answers of the overview. Whatever this agent cannot confirm counts as unknown, never as well. */
 import type { OverviewShape } from '../../api/overview.ts'
 import type { Millis } from '../../model.ts'
-import { type ClusterApi, type ClusterState, hidesRows } from '../cluster-state.ts'
+import { ChangeTimes, type ClusterApi, type ClusterState, hidesRows } from '../cluster-state.ts'
 import type { Problem } from '../problems/problem.ts'
 import { otherServiceCount } from '../projects/other-instances.ts'
+import { runningTakeovers } from '../projects/running-takeovers.ts'
 import { declaredSites } from '../sites.ts'
 import { backupAges } from './backup-ages.ts'
 import { hostLosses } from './host-losses.ts'
@@ -21,12 +22,14 @@ export function overviewOf(
   const isRestricted = hidesRows(api.view) || api.view.clusterEvents().leftOut === true
   const Uncertainty = uncertaintyOf(state, isRestricted)
   const sites = declaredSites(state)
+  const Takeovers = Uncertainty === '' ? runningTakeovers(state, new ChangeTimes(api.view), now) : []
   return {
     Uncertainty,
     Sites: siteHealth(state, sites, problems, Uncertainty === ''),
     HostLosses: Uncertainty === '' ? hostLosses(api, state, sites, now) : [],
     OtherServices: otherServiceCount(state),
     Backups: backupAges(state, isRestricted, now),
+    ...(Takeovers.length > 0 && { Takeovers }),
   }
 }
 

@@ -1,11 +1,13 @@
 /** What happens to one service of a project without one of its hosts. */
 import { overdueAt, recoveryService } from '../../api/backup-reports.ts'
-import type { LossEffect } from '../../api/overview.ts'
+import { approximateTime, type LossEffect, type RecoveryPromise } from '../../api/overview.ts'
 import type { Millis, NodeName } from '../../model.ts'
 import type { HostState } from '../cluster-state.ts'
+import { backupCoverage, hasUploads } from '../projects/backup-coverage.ts'
 import { isEntryPoint, isServing } from '../projects/container-conditions.ts'
+import { takeoverTimes } from '../projects/failover-units.ts'
 import type { ProjectService } from '../projects/project-state.ts'
-import { hasFutureDate, writtenData } from '../projects/service-backups.ts'
+import { type HostBackup, hasFutureDate, writtenData } from '../projects/service-backups.ts'
 import { splitData } from '../projects/service-faults.ts'
 import { isPassingOn } from '../sites.ts'
 
@@ -15,39 +17,66 @@ interface LossFacts {
   hasReplica: boolean
   /** Set if the standby is armed, and a quorum remains. */
   standby: HostState | undefined
+  /** With `standby`, all services of the unit. */
+  members: readonly ProjectService[]
   /** Visitors reach the service through Rollcall's Traefik. */
   isProxied: boolean
   now: Millis
 }
 
-type Loss = Pick<LossEffect, 'Outcome' | 'Text' | 'Advice'>
+type Loss = Pick<LossEffect, 'Outcome' | 'Text' | 'Advice' | keyof RecoveryPromise>
 
 export const stops = (reason: string): Loss => ({ Outcome: 'stops', Text: `will be down (${reason})` })
 export const uncertain = (reason: string): Loss => ({ Outcome: 'uncertain', Text: `may be down (${reason})` })
 
-export function serviceLoss(service: ProjectService, { host, hasReplica, standby, isProxied, now }: LossFacts): Loss {
-  const loss = standby ? takeover(service, standby, now) : hasReplica ? replicas(service) : outage(service, host)
+export function serviceLoss(
+  service: ProjectService,
+  { host, hasReplica, standby, members, isProxied, now }: LossFacts,
+): Loss {
+  const loss = standby
+    ? takeover(service, members, standby, now)
+    : hasReplica
+      ? replicas(service)
+      : outage(service, host)
   if (isProxied || loss.Outcome === 'stops' || loss.Outcome === 'uncertain') return loss
   return service.containers.some(isEntryPoint)
     ? { Outcome: 'uncertain', Text: 'will be reachable only at the addresses of other hosts' }
     : loss
 }
 
-function takeover({ containers, backups }: ProjectService, standby: HostState, now: Millis): Loss {
+function takeover(service: ProjectService, members: readonly ProjectService[], standby: HostState, now: Millis): Loss {
   const { name } = standby.node
   // Only the recovery processes disarm a standby, so the key stays armed while they are stopped.
   if (!isPassingOn(standby, recoveryService)) return uncertain(`${recoveryService} does not report on ${name}`)
-  if (!containers.some((each) => isServing(each) || each.condition === 'unknown'))
+  if (!service.containers.some((each) => isServing(each) || each.condition === 'unknown'))
     return uncertain('not running properly now')
-  if (writtenData(containers).length === 0) return { Outcome: 'fails-over', Text: `will restart on ${name}` }
-  const reports = backups.filter(({ target }) => target === name)
-  const isCurrent = reports.some(
+  const { wait, start } = takeoverTimes(service)
+  const recovery = { Outcome: 'fails-over', RecoverySeconds: Math.ceil((wait + start) / 1000) } as const
+  const parts = members.flatMap((each) =>
+    each.isJob && !hasUploads(each) ? [] : (backupCoverage(each, members)?.parts ?? []),
+  )
+  if (parts.length === 0) return { ...recovery, DataLossSeconds: 0, Text: `will restart on ${name}` }
+  const loss = Math.max(
+    ...parts.map((reports) =>
+      dataLoss(
+        reports.filter(({ target }) => target === name),
+        now,
+      ),
+    ),
+  )
+  if (loss === Infinity) return uncertain(`the standby ${name} may lack a usable backup`)
+  const Text = `will restart on ${name} after ${approximateTime(wait + start)}, from the last backup`
+  return { ...recovery, DataLossSeconds: Math.ceil(loss / 1000), Text }
+}
+
+/** Infinite without a usable backup. @param reports of one service and target */
+function dataLoss(reports: readonly HostBackup[], now: Millis): Millis {
+  const current = reports.find(
     (each) =>
       each.kind === 'upload' && each.at > 0 && !hasFutureDate(each, now) && now <= overdueAt({ ...each, since: 0 }),
   )
-  if (!isCurrent || reports.some(({ failure }) => failure !== ''))
-    return uncertain(`the standby ${name} may lack a usable backup`)
-  return { Outcome: 'fails-over', Text: `will restart on ${name} after 3 minutes, from the last backup` }
+  if (current === undefined || reports.some(({ failure }) => failure !== '')) return Infinity
+  return Math.max(current.interval, current.lossWindow ?? 0, now - current.at)
 }
 
 function replicas({ containers }: ProjectService): Loss {
@@ -71,9 +100,6 @@ function outage(service: ProjectService, host: NodeName): Loss {
   }
   if (splitData(service).length > 0) return stops('the other hosts have different data')
   if (containers.some((each) => each.host !== host)) return stops('no replica is ready on another host')
-  const Advice =
-    writtenData(containers).length > 0
-      ? 'Give a service with data the labels rollcall.failover, rollcall.backup and rollcall.max-data-loss.'
-      : 'Give a service without data a second replica, or the label rollcall.failover.'
+  const Advice = 'Add "x-rollcall: {failover: true}" to the Compose file.'
   return { ...stops('no replica or standby'), Advice }
 }

@@ -14,9 +14,8 @@ import { remainingToleranceText, voterNoun } from '../labels.ts'
 import { address, hostAddress } from '../links.ts'
 import { outputEnd } from '../output-line.ts'
 import { phrase, time } from '../phrase.ts'
-import { isServing } from '../projects/container-conditions.ts'
-import { successorOf } from '../projects/expected-takeovers.ts'
-import { projectServices, runsOn } from '../projects/project-state.ts'
+import { isTakenOver } from '../projects/expected-takeovers.ts'
+import { isPresent, projectServices, runsOn } from '../projects/project-state.ts'
 import { entryWithout, hostNames, instanceOn } from '../sites.ts'
 import { isBeyondUplink, silentSites, tunnelAdvice } from './path-problems.ts'
 import { collapseAbove, type NextStep, type Problem } from './problem.ts'
@@ -118,27 +117,28 @@ export function silentHosts(state: ClusterState, times: ChangeTimes): Problem[] 
   return [...own.map(unheard), ...sites.map(site), ...others]
 }
 
-function hasLostDeployedService(host: HostState, state: ClusterState): boolean {
+export function hasLostDeployedService(host: HostState, state: ClusterState): boolean {
   const deployed = readNetworks(instanceOn(host, privateNetworkService)?.service.meta)?.projects ?? []
-  return projectServices(state.projects).some(
-    (each) =>
-      deployed.includes(each.project) &&
-      runsOn(each, [host.node.name]) &&
-      !each.containers.some(isServing) &&
-      successorOf(each, host, state) === undefined,
+  return (
+    !isTakenOver(host, state) &&
+    projectServices(state.projects).some(
+      (each) => deployed.includes(each.project) && runsOn(each, [host.node.name]) && !isPresent(each),
+    )
   )
 }
 
 /** The consequences of losing these hosts. */
 export function consequences(hosts: readonly HostState[], state: ClusterState): string {
   const whose = hosts.length === 1 ? 'Its' : 'Their'
+  const deployed = new Set(projectServices(state.projects).map(({ qualifiedName }) => catalogSpelling(qualifiedName)))
   const instances = hosts.flatMap((host) => host.instances).filter(({ service }) => !isOwnService(service.name))
   const loss = lossText(
     hosts.map(({ node }) => node.name),
     projectServices(state.projects),
   )
   const sentences = [entryText(hosts, state), loss].filter((each) => each !== '')
-  if (instances.length > 0) {
+  // The sentences about the projects cover their instances.
+  if (instances.some(({ service, isLeftOut }) => !isLeftOut || !deployed.has(service.name))) {
     const [subject, verb] =
       instances.length === 1
         ? [`${whose} only instance`, 'is']
@@ -148,9 +148,7 @@ export function consequences(hosts: readonly HostState[], state: ClusterState): 
       : `${verb === 'is' ? 'remains' : 'remain'} in DNS until a leader records the failure`
     sentences.push(`${subject} ${outcome}.`)
     const alone = [...new Set(instances.map(({ service }) => service.name))].filter(
-      (name) =>
-        state.services.get(name)?.answering === 0 &&
-        !projectServices(state.projects).some(({ qualifiedName }) => catalogSpelling(qualifiedName) === name),
+      (name) => state.services.get(name)?.answering === 0 && !deployed.has(name),
     )
     if (alone.length > 0) sentences.push(`There are no other healthy instances of ${shortened(alone)}.`)
   }

@@ -32,6 +32,14 @@ export interface Problem {
   next: NextStep
   /** The single problems, if this one stands for several. */
   parts?: () => Problem[]
+  /** If this host is lost or hands its services over, the problem becomes one of the `consequences` of that event. */
+  lostHost?: NodeName | undefined
+  /** The part of `detail` that is still shown then. */
+  brief?: Phrase
+  /** The problems that follow from this problem. Only notifications report them separately. */
+  consequences?: readonly Problem[]
+  /** Replaces the headline of the cluster. */
+  headline?: string
 }
 
 export interface NextStep {
@@ -58,4 +66,7 @@ export function collapseAbove<Item>(
 }
 
 export const downSites = (problems: readonly Problem[]): string[] =>
-  problems.flatMap((each) => (each.id === 'sites' && each.parts?.()) || each).flatMap(({ downSite }) => downSite ?? [])
+  problems
+    .flatMap((each) => each.consequences ?? each)
+    .flatMap((each) => (each.id === 'sites' && each.parts?.()) || each)
+    .flatMap(({ downSite }) => downSite ?? [])

@@ -2,6 +2,7 @@
 
 import type { ChangeTimes, ClusterState } from '../cluster-state.ts'
 import type { OwnFacts } from '../own-facts.ts'
+import { runningTakeovers } from '../projects/running-takeovers.ts'
 import { openCluster } from './access-problems.ts'
 import { backupProblems } from './backup-problems.ts'
 import { certificateProblems } from './certificate-problems.ts'
@@ -10,6 +11,7 @@ import { containerProblems } from './container-problems.ts'
 import { diskProblems, slowDisks } from './disk-problems.ts'
 import { dockerHostProblems } from './docker-host-problems.ts'
 import { failoverProblems } from './failover-problems.ts'
+import { foldedProblems } from './folded-problems.ts'
 import { silentHosts, unsyncedHosts, unwellHosts } from './host-problems.ts'
 import { instanceProblems } from './instance-problems.ts'
 import { loginProblems } from './login-problems.ts'
@@ -76,5 +78,6 @@ export function clusterProblems(state: ClusterState, times: ChangeTimes, now: nu
   problems.push(...missingNameProblems(state, problems), ...resourceProblems(state, problems))
   // A host that is cut off cannot tell what visitors see.
   if (uplink.length === 0 && state.isolation === undefined) problems.unshift(...siteProblems(state, problems))
-  return [...problems.filter(({ tone }) => tone === 'bad'), ...problems.filter(({ tone }) => tone === 'warn')]
+  const folded = foldedProblems(problems, state, runningTakeovers(state, times, now))
+  return [...folded.filter(({ tone }) => tone === 'bad'), ...folded.filter(({ tone }) => tone === 'warn')]
 }

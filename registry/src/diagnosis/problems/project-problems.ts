@@ -15,7 +15,7 @@ import {
   isRecovering,
   isServing,
 } from '../projects/container-conditions.ts'
-import { type ProjectService, projectServices, runsOn } from '../projects/project-state.ts'
+import { isPresent, type ProjectService, projectServices, runsOn } from '../projects/project-state.ts'
 import { type ServiceFault, splitData } from '../projects/service-faults.ts'
 import { collapseAbove, type Problem } from './problem.ts'
 
@@ -89,6 +89,7 @@ function faultProblem(service: ProjectService, services: readonly ProjectService
         !isUp(first) &&
         `${listed(hostsOf(splitData(service)))} have separate data for ${service.name}. Find out which copy is current before you start a container. `,
       first.condition === 'interrupted' &&
+        service.ownership === undefined &&
         phrase`To start it automatically, add ${code('restart: unless-stopped')} to the service. `,
       first.state === 'exited' &&
         !isNeeded &&
@@ -159,7 +160,7 @@ const namedMax = 12
 /** The project services that ran on hosts whose state is not known, in sentences. */
 export function lossText(hosts: readonly NodeName[], services: readonly ProjectService[]): string {
   const affected = services.filter((each) => runsOn(each, hosts))
-  const lost = affected.filter(({ containers }) => !containers.some(isServing))
+  const lost = affected.filter((each) => !isPresent(each))
   const others = affected.filter((each) => !lost.includes(each))
   const names = (some: readonly ProjectService[]) =>
     shortened(

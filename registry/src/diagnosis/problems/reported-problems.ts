@@ -89,9 +89,10 @@ function speakersOf({ hosts }: ClusterState): string[] {
 const titleMax = 200
 const detailMax = 1_000
 
-function reported({ id, continues = id, tone, title, detail, parts }: Problem): ReportedProblem[] {
+function reported({ id, continues = id, tone, title, detail, parts, consequences = [] }: Problem): ReportedProblem[] {
   if (parts !== undefined) return parts().flatMap(reported)
   return [
+    ...consequences.flatMap(reported),
     {
       id: continues,
       status: tone === 'bad' ? 'critical' : 'warning',

@@ -1,5 +1,5 @@
 /** Backups of project services that have failed or vanished, are overdue or cannot be verified, and unfinished restores. Data without a backup is no problem. */
-import { overdueAt, recoveryService } from '../../api/backup-reports.ts'
+import { newestBackupTime, overdueAt, recoveryService } from '../../api/backup-reports.ts'
 import { shownText } from '../../api/secrets.ts'
 import { count, listed } from '../../lib/counts.ts'
 import { shellWord } from '../../lib/shell-word.ts'
@@ -7,8 +7,11 @@ import type { Millis } from '../../model.ts'
 import type { ClusterState } from '../cluster-state.ts'
 import { address, projectAddress } from '../links.ts'
 import { phrase, time } from '../phrase.ts'
+import { lacksReport } from '../projects/backup-coverage.ts'
+import { isServing } from '../projects/container-conditions.ts'
+import { unitOperands, withMergedUnits } from '../projects/failover-units.ts'
 import { type ProjectService, projectServices } from '../projects/project-state.ts'
-import { type HostBackup, hasFutureDate, noticeTexts, writtenData } from '../projects/service-backups.ts'
+import { areOnlyLocal, type HostBackup, hasFutureDate, noticeTexts, writtenData } from '../projects/service-backups.ts'
 import { isPassingOn } from '../sites.ts'
 import { collapseAbove, type Problem } from './problem.ts'
 import { faultId } from './project-problems.ts'
@@ -21,11 +24,11 @@ export function serviceBackupProblems({ hosts, projects, hasLeader }: ClusterSta
     hasFutureDate(report, now) ? !isReporting(report) : now > overdueAt(report)
   // Without a leader, no report reaches the catalog. A silent host is a problem already.
   const isFaulty = (report: HostBackup): boolean =>
-    !report.isSilent && (report.failure !== '' || (hasLeader && isOverdue(report)))
-  const problems = projectServices(projects).flatMap((service) =>
+    !report.isSilent && !report.isInherited && (report.failure !== '' || (hasLeader && isOverdue(report)))
+  const problems = withMergedUnits(projectServices(projects)).flatMap((service) =>
     [...Map.groupBy(service.backups.filter(isFaulty), ({ kind }) => kind).values()]
       .map((reports) => problemOf(service, reports, now))
-      .concat(vanishedBackups(service)),
+      .concat(vanishedBackups(service), lapsedBackups(service, now)),
   )
   return collapseAbove(
     problems,
@@ -33,7 +36,7 @@ export function serviceBackupProblems({ hosts, projects, hasLeader }: ClusterSta
     (all) => ({
       ...{ id: 'service-backups', topic: 'services', tone: 'bad' },
       title: `${count(all.length, 'backup')} need attention`,
-      detail: phrase`${listed([...new Set(all.map(({ service = '' }) => service))])}. ${all[0]?.detail}`,
+      detail: phrase`${listed([...new Set(all.map(({ project = '', service = project }) => service))])}. ${all[0]?.detail}`,
       next: { address: address('projects'), label: 'View projects', command: 'registry projects' },
     }),
   )
@@ -55,11 +58,12 @@ function problemOf(service: ProjectService, reports: readonly HostBackup[], now:
       : ['successful verification', `on ${targets} ${failure ? 'cannot be verified' : 'was not verified in time'}`]
   const step =
     kind === 'upload' && failure
-      ? { command: `docker rollcall backup now ${shellWord(project)} ${shellWord(name)}` }
+      ? { command: `docker rollcall backup now ${unitOperands(service)}` }
       : { command: `docker logs --tail 20 ${recoveryService}`, on: host }
   return {
     id: `${kind}-${faultId(service)}`,
-    ...{ topic: 'services', tone: 'bad', project, service: qualifiedName },
+    ...{ topic: 'services', tone: 'bad', project, ...(name && { service: qualifiedName }) },
+    lostHost: reports.every((each) => each.target === target) ? target : undefined,
     title: `The backup of ${qualifiedName} ${fault}`,
     detail: [
       cause,
@@ -73,6 +77,36 @@ function problemOf(service: ProjectService, reports: readonly HostBackup[], now:
   }
 }
 
+/** The time that a new plan or a new owner has for its first backup. */
+const firstBackupMax: Millis = 120_000
+
+/** A backup is set up, but no other host is known to have it. */
+function lapsedBackups(service: ProjectService, now: Millis): Problem[] {
+  const { project, name, qualifiedName, backups, containers, ownership } = service
+  const { isStarting, isSuspended, changedAt = 0, takeovers = [] } = ownership ?? {}
+  const host = containers.find(isServing)?.host
+  const isLocal = areOnlyLocal(backups, containers)
+  const since = Math.max(isLocal ? (takeovers[0]?.at ?? 0) : changedAt, ...backups.map((each) => each.since))
+  if (!(isLocal || lacksReport(service)) || !host || isStarting || isSuspended || now - since < firstBackupMax)
+    return []
+  const step = isLocal
+    ? { command: `docker rollcall ${ownership ? 'protect' : 'backup now'} ${shellWord(project)}` }
+    : { command: `docker logs --tail 20 ${recoveryService}`, on: host }
+  return [
+    {
+      ...{ id: `lapsed-${faultId(service)}`, topic: 'services', tone: 'bad', project },
+      ...(name && { service: qualifiedName }),
+      title: isLocal
+        ? `The only backup of ${qualifiedName} is on ${host}, which also has the data`
+        : `${host} reports no backup of ${qualifiedName}`,
+      detail: isLocal
+        ? phrase`The last backup was ${time(newestBackupTime(backups), 'ago')}. If ${host} fails, the data and the backup are lost together.`
+        : `Backups are set up, but the container ${recoveryService} may not be making them.`,
+      next: { address: projectAddress(project), label: 'View project', ...step },
+    },
+  ]
+}
+
 function vanishedBackups(service: ProjectService): Problem[] {
   const { project, qualifiedName, backups } = service
   const reports = backups.filter((each) => !each.isSilent && noticeTexts([each], 'vanished').length > 0)
@@ -84,7 +118,7 @@ function vanishedBackups(service: ProjectService): Problem[] {
       topic: 'services',
       tone: 'bad',
       project,
-      service: qualifiedName,
+      ...(service.name && { service: qualifiedName }),
       title: `Earlier backups of ${qualifiedName} on ${listed([...new Set(reports.map(({ target }) => shownText(target)))])} have vanished`,
       detail: `${noticeTexts(reports, 'vanished').join('. ')}. Check the disk or bucket. To accept the loss, make a backup.`,
       next: { address: projectAddress(project), label: 'View project', command },

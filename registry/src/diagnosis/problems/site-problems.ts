@@ -7,8 +7,8 @@ import type { ClusterState, HostState } from '../cluster-state.ts'
 import { address, hostAddress, serviceAddress } from '../links.ts'
 import { code, type Phrase, phrase } from '../phrase.ts'
 import { isServing } from '../projects/container-conditions.ts'
-import { successorOf } from '../projects/expected-takeovers.ts'
-import { projectServices, runsOn } from '../projects/project-state.ts'
+import { isTakenOver } from '../projects/expected-takeovers.ts'
+import { isPresent, projectServices, runsOn } from '../projects/project-state.ts'
 import {
   entryHosts,
   floatingAddressOf,
@@ -21,11 +21,11 @@ import {
   type Site,
   sitesOf,
 } from '../sites.ts'
-import { hostStep } from './host-problems.ts'
+import { hasLostDeployedService, hostStep } from './host-problems.ts'
 import { collapseAbove, type NextStep, type Problem } from './problem.ts'
 import { restoreAdvice } from './project-problems.ts'
 
-type Explanation = Pick<Problem, 'detail' | 'next'>
+type Explanation = Pick<Problem, 'detail' | 'next' | 'lostHost' | 'brief'>
 
 /** @param others the cluster's other problems, which may be the cause */
 export function siteProblems(state: ClusterState, others: readonly Problem[]): Problem[] {
@@ -97,7 +97,13 @@ function outageOf(
   const symptom = notice === undefined ? 'No container serves the site.' : `The site ${notice.reason}.`
   const cause = causeOf(site, state, others)
   if (notice === undefined || failing.length === proxies.length)
-    return { ...down, since: notice?.since, detail: [symptom, ' ', cause.detail], next: cause.next }
+    return {
+      ...down,
+      ...cause,
+      since: notice?.since,
+      detail: [symptom, ' ', cause.detail],
+      brief: [symptom, cause.brief],
+    }
   return {
     ...{ ...about, since: notice.since, title: `${name} fails through the proxy on ${hostNames(failing)}` },
     detail: `${symptom} It works through ${hostNames(proxies.filter((host) => !failing.includes(host)))}.`,
@@ -114,34 +120,35 @@ const hasBackend = ({ backends, services }: Site): boolean =>
 /** A silent host that had the only container of a service in the site's project, or else the first problem of that project. */
 function causeOf({ backends, services }: Site, state: ClusterState, others: readonly Problem[]): Explanation {
   const projects = services.map(({ project }) => project)
-  const missing = projectServices(state.projects).filter(
-    ({ project, containers }) => projects.includes(project) && !containers.some(isServing),
-  )
+  const missing = projectServices(state.projects).filter((each) => projects.includes(each.project) && !isPresent(each))
   const lostOn = ({ node }: HostState) => missing.filter((each) => runsOn(each, [node.name]))
   const hasAllBackends = (host: HostState) => backends.length > 0 && backends.every((each) => each.host === host)
   const host = state.hosts.find((each) => each.isSilent && (lostOn(each).length > 0 || hasAllBackends(each)))
   const service = backends[0]?.instance.service.name ?? services[0]?.qualifiedName ?? ''
   if (host !== undefined) {
     const lost = lostOn(host).map(({ qualifiedName }) => qualifiedName)
-    const successors = lostOn(host).flatMap((each) => successorOf(each, host, state) ?? [])
-    const advice: Phrase =
-      lost.length === 0
+    const advice: Phrase = isTakenOver(host, state)
+      ? 'Wait for the takeover.'
+      : lost.length === 0
         ? `Start ${host.node.name} again.`
-        : successors.length < lost.length
-          ? restoreAdvice(host.node.name)
-          : `Wait for ${shortened([...new Set(successors)])} to take over, which takes three to five minutes for a service with data.`
+        : restoreAdvice(host.node.name)
     const detail = phrase`${host.node.name} is unreachable, and no other host runs ${shortened(lost) || service}. ${advice}`
-    return { detail, next: hostStep(host, 'View host') }
+    const isAdvised = isTakenOver(host, state) || hasLostDeployedService(host, state)
+    return { detail, next: hostStep(host, 'View host'), lostHost: host.node.name, brief: !isAdvised && [' ', advice] }
   }
+  const lostHost = projectServices(state.projects).find(
+    ({ project, ownership }) => projects.includes(project) && ownership?.isStarting,
+  )?.ownership?.standby
   const cause = others
     .flatMap((each) => each.parts?.() ?? each)
     .find((each) => projects.includes(each.project ?? '') || each.service === service)
-  if (cause !== undefined) return { detail: phrase`${cause.title}.`, next: cause.next }
+  if (cause !== undefined) return { detail: phrase`${cause.title}.`, next: cause.next, lostHost }
   const command = projects[0]
     ? `docker rollcall compose -p ${projects[0]} logs --tail 20`
     : `registry status ${service}`
   return {
     detail: "See the logs of the site's containers.",
+    lostHost,
     next: { address: serviceAddress(service), label: 'View service', command },
   }
 }

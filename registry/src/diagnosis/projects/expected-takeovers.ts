@@ -23,7 +23,7 @@ export function takeoversWithout({ hosts, projects }: ClusterState, gone: readon
     // An armed standby has a reason only if it refuses to take over.
     if (!isArmed || reason || lost === undefined || !remains) return []
     const registered = lost.instances.filter((each) =>
-      service.containers.some(({ id }) => id === markOf(each.service, 'container')),
+      service.containers.some(({ id }) => id === markOf(each.service, 'container')?.slice(0, 12)),
     )
     const { qualifiedName } = service
     return {
@@ -38,7 +38,19 @@ export function takeoversWithout({ hosts, projects }: ClusterState, gone: readon
 export function successorOf(service: ProjectService, lost: HostState, state: ClusterState): NodeName | undefined {
   const { owner, isStarting, reason } = service.ownership ?? {}
   if (owner === undefined || !state.hasLeader || reason) return undefined
-  const name = isStarting ? owner : takeoversWithout(state, [lost]).find((each) => each.service === service)?.standby
+  const name = isStarting
+    ? owner
+    : takeoversWithout(state, [lost]).find((each) => each.service.ownership === service.ownership)?.standby
   return state.hosts.find((host) => host.node.name === name && !host.isSilent && isPassingOn(host, recoveryService))
     ?.node.name
 }
+
+/** Whether a standby is about to start any service of an unreachable host. */
+export const isTakenOver = (lost: HostState, state: ClusterState): boolean =>
+  projectServices(state.projects).some(
+    (each) => sourceHost(each) === lost.node.name && successorOf(each, lost, state) !== undefined,
+  )
+
+/** The host that the service leaves in its running or next takeover. The roles are swapped before the start. */
+export const sourceHost = ({ ownership }: ProjectService): NodeName | undefined =>
+  ownership?.isStarting ? ownership.standby : ownership?.owner

@@ -51,13 +51,13 @@ export function projectShape(project: ProjectState, problems: readonly Problem[]
 export function problemsOf({ name, services }: ProjectState, all: readonly Problem[]): Problem[] {
   const registered = new Set(services.map(({ qualifiedName }) => catalogSpelling(qualifiedName)))
   const unknown = services.flatMap(({ containers }) => containers.filter(({ condition }) => condition === 'unknown'))
-  return all
-    .flatMap((each) => each.parts?.() ?? each)
-    .filter(({ project, affectedProjects, service, host }) => {
-      if (affectedProjects !== undefined) return affectedProjects.includes(name)
-      if (project !== undefined) return project === name
-      return service === undefined ? unknown.some((each) => each.host === host) : registered.has(service)
-    })
+  const concerns = ({ project, affectedProjects, service, host, consequences = [] }: Problem): boolean => {
+    if (consequences.flatMap((each) => each.parts?.() ?? each).some(concerns)) return true
+    if (affectedProjects !== undefined) return affectedProjects.includes(name)
+    if (project !== undefined) return project === name
+    return service === undefined ? unknown.some((each) => each.host === host) : registered.has(service)
+  }
+  return all.flatMap((each) => each.parts?.() ?? each).filter(concerns)
 }
 
 const severities: readonly ProjectStatus[] = ['critical', 'warning', 'unknown', 'passing']

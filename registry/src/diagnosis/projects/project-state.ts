@@ -15,8 +15,9 @@ import { mapSteps, type Steps } from '../../lib/steps.ts'
 import { type NodeName, privateNetworkService, type ServiceName } from '../../model.ts'
 import { type HostReport, isReportCurrent, reportOf } from '../../store/container-reports.ts'
 import type { HostState } from '../cluster-state.ts'
-import { type ContainerState, conditionOf, isActive } from './container-conditions.ts'
-import { backupsOf, type HostBackup } from './service-backups.ts'
+import { type ContainerState, conditionOf, isActive, isServing } from './container-conditions.ts'
+import { memberOwnerships, type UnitOwnership } from './failover-units.ts'
+import { backupsOf, currentBackups, type HostBackup } from './service-backups.ts'
 import { type ServiceFault, withFaults } from './service-faults.ts'
 
 export interface ProjectState {
@@ -42,7 +43,7 @@ export interface ProjectService {
   dependents: ContainerState[]
   backups: HostBackup[]
   /** Set for a service with failover. */
-  ownership?: Ownership | undefined
+  ownership?: UnitOwnership | undefined
   fault?: ServiceFault | undefined
   /** The service whose outage explains the fault. */
   cause?: ProjectService | undefined
@@ -65,7 +66,7 @@ interface ProjectFacts {
   history?: readonly DeploymentShape[]
   /** The IDs of the containers that a restore has replaced. */
   replaced?: ReadonlySet<string>
-  /** By `PROJECT/SERVICE`. */
+  /** By `PROJECT/UNIT`. */
   ownerships?: ReadonlyMap<string, Ownership>
 }
 
@@ -86,14 +87,15 @@ export function* projectStateSteps(
     return hostContainers(host, reportOf(reports, host.node.name), listed, hasLeader)
   })
   const backups = backupsOf(included)
-  const ownershipOf = ({ project, service }: ContainerState): Ownership | undefined => {
-    const ownership = ownerships?.get(`${project}/${service}`)
-    // After failover is turned off, the key stays without an owner until both hosts have removed their plans.
-    return ownership?.owner ? ownership : undefined
-  }
+  const byMember = memberOwnerships(ownerships)
+  const ownershipOf = ({ project, service }: ContainerState): UnitOwnership | undefined =>
+    byMember.get(`${project}/${service}`)
   const hasSuccessor = (container: ContainerState): boolean => {
     const { owner = container.host, isStarting, isSuspended } = ownershipOf(container) ?? {}
-    return owner !== container.host && !isStarting && !container.isOneOff && !isSuspended
+    if (owner === container.host || container.isOneOff || isSuspended) return false
+    const isSuccessor = ({ project, service, isOneOff }: ContainerState): boolean =>
+      project === container.project && service === container.service && !isOneOff
+    return !isStarting || all.some(({ name, containers }) => name === owner && containers.some(isSuccessor))
   }
   const states: ProjectState[] = []
   for (const name of [...new Set(all.flatMap(({ projects }) => projects))].sort(collator.compare)) {
@@ -171,7 +173,7 @@ export const isSameService = (one: string, other: string): boolean => one.toLowe
 function* servicesOf(
   all: readonly ContainerState[],
   backups: readonly HostBackup[],
-  ownershipOf: (container: ContainerState) => Ownership | undefined,
+  ownershipOf: (container: ContainerState) => UnitOwnership | undefined,
 ): Steps<ProjectService[]> {
   const groups = [...Map.groupBy(all, ({ service }) => service.toLowerCase()).values()]
   const names = new Map(
@@ -194,10 +196,12 @@ function* servicesOf(
     const needed = containers.flatMap(({ dependencies }) =>
       dependencies.map(({ service }) => names.get(service.toLowerCase()) ?? name),
     )
+    const ownership = containers[0] && ownershipOf(containers[0])
+    const reports = backups.filter((each) => each.project === project && each.service === name)
     return {
       ...{ project, name, qualifiedName: qualifiedName({ project, service: name }), containers, isJob },
-      backups: backups.filter((each) => each.project === project && each.service === name),
-      ownership: containers[0] && ownershipOf(containers[0]),
+      backups: currentBackups(reports, ownership),
+      ownership,
       oneOffs: group.filter(({ isOneOff }) => isOneOff),
       dependencies: [...new Set(needed)].filter((each) => each !== name).sort(),
       dependents: isJob ? [] : [...new Set(uses.map(({ client }) => client))].filter(isActive),
@@ -208,6 +212,10 @@ function* servicesOf(
 
 export const projectServices = (projects: readonly ProjectState[]): ProjectService[] =>
   projects.flatMap(({ services }) => services)
+
+/** Whether a reachable host runs the service. A container that waits for a dependency counts. */
+export const isPresent = ({ containers, cause }: ProjectService): boolean =>
+  cause !== undefined || containers.some((each) => isServing(each) || each.condition === 'unhealthy')
 
 /** Whether the service has a container on one of the hosts that runs, or is meant to run. */
 export function runsOn({ containers, isJob, fault }: ProjectService, hosts: readonly NodeName[]): boolean {

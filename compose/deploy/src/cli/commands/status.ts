@@ -2,7 +2,7 @@
 import { print } from 'registrator/print'
 import type { Client } from 'registry/client'
 import { oneLine, withEscapedControls } from 'registry/one-line'
-import { projectOverview } from 'registry/overview'
+import { projectOverview, recoveryPromise } from 'registry/overview'
 import { overviewLines } from 'registry/overview-text'
 import { problemText } from 'registry/problem-text'
 import type { Cluster } from '../../engine/cluster.ts'
@@ -41,8 +41,13 @@ export async function status(
     log(`Warning: cannot look for data that was left behind or has no backup: ${oneLine(messageOf(error))}`)
     return []
   })
+  const Recovery = report.Overview && recoveryPromise(report.Overview)
   if (format === 'json')
-    print(withEscapedControls(JSON.stringify({ ...report, ...(DataWarnings.length > 0 && { DataWarnings }) }, null, 2)))
+    print(
+      withEscapedControls(
+        JSON.stringify({ ...report, Recovery, ...(DataWarnings.length > 0 && { DataWarnings }) }, null, 2),
+      ),
+    )
   else {
     const paragraphs = [
       [report.Headline],
@@ -80,7 +85,8 @@ function reportOf(cluster: ClusterStatus, Projects: Project[], project: Project 
   if (project === undefined) return { Time, Headline, Overview, Projects, Problems }
   return {
     Time,
-    Headline: `${project.Name}: ${project.Summary}`,
+    Headline:
+      Overview?.Takeovers?.find((each) => each.Project === project.Name)?.Text ?? `${project.Name}: ${project.Summary}`,
     Overview: Overview && projectOverview(Overview, project.Name),
     Projects: [project],
     // Without a leader, the project's own state may be outdated.

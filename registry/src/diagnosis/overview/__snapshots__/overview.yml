@@ -2,10 +2,10 @@ the answers of the overview are all good with replicas, armed standbys, a floati
   - - Sites      Both sites are up
     - "           https://blog.example.com: up, checked through 3 proxies"
     - "           https://wiki.example.com: up, checked through 3 proxies"
-    - Host loss  Survives the loss of any one host
+    - Host loss  Recovers from the loss of any host in about 3 minutes, and may lose 5 minutes of writes
     - "           Without host2, blog-worker will restart on host1."
-    - "           Without host3, blog-db will restart on host2 after 3 minutes,"
-    - "             from the last backup."
+    - "           Without host3, blog-db will restart on host2 after about 3"
+    - "             minutes, from the last backup."
     - Backups    Backed up 2 minutes ago
     - "           blog-db: 2 minutes ago, stored on host2"
 the answers of the overview account for two voters:
@@ -94,8 +94,7 @@ the answers of the overview account for a site without a check:
 the answers of the overview account for a dependency on one host:
   - - Host loss  Would not survive the loss of host1
     - "           Without host1, blog-cache will be down (no replica or standby)."
-    - "           Give a service without data a second replica, or the label"
-    - "             rollcall.failover."
+    - '           Add "x-rollcall: {failover: true}" to the Compose file.'
 the answers of the overview account for a missing route:
   - - Sites      1 of 2 sites is unchecked
     - "           https://blog.example.com: not checked, because status 404 may"
@@ -134,7 +133,8 @@ the answers of the overview account for replicas with separate data:
     - "           Without host1 or host2, wiki-db may be down (the other replicas"
     - "             have separate data)."
     - Backups    1 service has no backup
-    - '           wiki-db: no backup; add the label "rollcall.backup: 1h"'
+    - "           wiki-db: no backup is reported; if none is set up, add the label"
+    - '             "rollcall.backup: 1h"'
 the answers of the overview account for an unarmed standby:
   - - Host loss  Would not survive the loss of host3
     - "           Without host3, blog-db will be down (the standby host2 is not"
@@ -177,27 +177,23 @@ the answers of the overview account for no first backup:
     - Backups    1 service has no backup
     - "           blog-db: waiting for the first backup"
 the answers of the overview account for a lost standby:
-  - - Sites      1 of 2 sites is degraded
+  - - To take over at once, run "docker rollcall failover blog worker".
+    - ""
+    - Sites      1 of 2 sites is degraded
     - "           https://blog.example.com: degraded; blog-worker is unavailable"
     - "           https://wiki.example.com: up, checked through 2 proxies"
-    - Host loss  Would not survive the loss of host1 or host3
-    - "           Without host1, blog-worker will be down (the standby host1 cannot"
-    - "             take over)."
-    - "           Without host1, wiki-app will be down (no replica is ready on"
-    - "             another host)."
-    - "           Without host3, blog-db will be down (the standby host2 cannot"
-    - "             take over)."
+    - Host loss  A takeover is in progress
     - Backups    1 backup needs attention
     - "           blog-db: 2 minutes ago, unreachable on host2"
 the answers of the overview account for a service outside projects:
   - - '           For 1 service outside projects, run "registry what-if".'
 the answers of the overview account for a lost owner:
-  - - Sites      1 of 2 sites is degraded
+  - - To take over at once, run "docker rollcall failover blog db".
+    - ""
+    - Sites      1 of 2 sites is degraded
     - "           https://blog.example.com: degraded; blog-db is unavailable"
     - "           https://wiki.example.com: up, checked through 2 proxies"
-    - Host loss  Would not survive the loss of host2
-    - "           Without host2, blog-db will be down (the standby host2 cannot"
-    - "             take over)."
+    - Host loss  A takeover is in progress
 the answers of the overview account for a lost host without a standby:
   - - Sites      1 of 2 sites is degraded
     - "           https://blog.example.com: degraded; blog-db is unavailable"
@@ -206,19 +202,12 @@ the answers of the overview account for a lost host without a standby:
     - "           Without host3, blog-db will be down (the standby host2 is not"
     - "             armed)."
 the answers of the overview account for a lost spare host:
-  - - Host loss  Survives the loss of another host
+  - - Host loss  Recovers from the loss of another host in about 3 minutes, and may lose 5 minutes of writes
 the answers of the overview account for a running takeover:
   - - Sites      1 of 2 sites is degraded
     - "           https://blog.example.com: degraded; blog-db is unavailable"
     - "           https://wiki.example.com: up, checked through 2 proxies"
-    - Host loss  Would not survive the loss of another host
-    - "           Without host1 or host2, the cluster will have no quorum for"
-    - "             failover and deployments."
-    - "           Without host2, blog-db will be down (the standby host3 is not"
-    - "             armed)."
-    - "           Without host2, blog-worker will be down (the standby host1 cannot"
-    - "             take over)."
-    - "           Without host3, blog-db will start on host2 shortly."
+    - Host loss  A takeover is in progress
 the answers of the overview account for no leader:
   - - Sites      Unknown
     - "           https://blog.example.com: unknown"
@@ -232,5 +221,5 @@ the answers of the overview account for a single relay:
   - - Host loss  Would not survive the loss of host1
     - "           Without host1, the private network will have no relay."
 a site that is down during a failover is explained by the takeover, and the host is to be abandoned only if no standby takes over:
-  - - The site responds with status 502. host3 is unreachable, and no other host runs blog-db. Wait for host2 to take over, which takes three to five minutes for a service with data.
-    - The site responds with status 502. host3 is unreachable, and no other host runs blog-db. Wait for host2 to take over, which takes three to five minutes for a service with data.
+  - - Traefik still runs on host1 and host2. No other host runs blog-db. blog-web is still running on other hosts. The cluster still has a quorum (2 of 3 servers) and cannot tolerate another failure. blog.example.com is down. The site responds with status 502. blog-db is failing over from host3 to host2, and should run again in about 3 minutes. Wait, or run docker rollcall failover blog db.
+    - Traefik still runs on host1 and host2. No other host runs blog-db. blog-web is still running on other hosts. The cluster still has a quorum (2 of 3 servers) and cannot tolerate another failure. blog.example.com is down. The site responds with status 502. blog-db is failing over from host3 to host2, and should run again in about 10 seconds.

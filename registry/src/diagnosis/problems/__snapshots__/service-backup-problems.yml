@@ -27,7 +27,7 @@ the backups of services cover each volume and path separately, also through an o
     Service: my_shop-worker
     At: ""
     Status: warning
-    Text: 'no backup of the path /srv/app2; add the label "rollcall.backup: 1h"'
+    Text: 'no backup of the path /srv/app2 is reported; if none is set up, add the label "rollcall.backup: 1h"'
 the backups of services count in what-if only if their target would remain:
   - - - '"docker rollcall restore" could use the backup of my_shop-db (5 minutes old) and my_shop-worker (5 minutes old).'
     - - There would be no backup of the data of my_shop-cache.

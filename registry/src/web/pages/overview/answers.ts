@@ -4,6 +4,7 @@ import {
   backupsAnswer,
   lossAnswer,
   type OverviewShape,
+  shownLosses,
   sitesAnswer,
   survivalAnswer,
   survivalCaveats,
@@ -28,14 +29,14 @@ interface Row extends Answer {
 const rowsMax = 4
 
 export function answers(overview: OverviewShape): Html {
-  const { Sites, HostLosses, Backups, Uncertainty } = overview
+  const { Sites, Backups, Uncertainty, Takeovers = [] } = overview
   const sites = Sites.map((site) => ({
     ...site,
     id: site.Name,
     name: siteLink(site.URL),
     notes: [capitalized(site.Text)],
   }))
-  const results = HostLosses.map((loss) => ({ ...loss, ...lossAnswer(loss) }))
+  const results = shownLosses(overview).map((loss) => ({ ...loss, ...lossAnswer(loss) }))
   const reachable = results.filter(({ Unreachable }) => !Unreachable)
   const shared = reachable[1]?.Reasons.filter((each) => reachable.every(({ Reasons }) => Reasons.includes(each))) ?? []
   const sharedNote = shared.length === 0 ? [] : [`In each case, ${shared.join('; ')}`]
@@ -52,7 +53,10 @@ export function answers(overview: OverviewShape): Html {
     ...{ value: ago(backup.At), notes: [capitalized(backup.Text)] },
   }))
   const siteHint = sites.length === 0 && Uncertainty === '' ? ['No service has a Traefik label with a Host rule'] : []
-  return html`<div class="answers">
+  const commands = Takeovers.map(
+    ({ Command }) => Command && html`<p>To take over at once, run <code>${Command}</code>.</p>`,
+  )
+  return html`${commands}<div class="answers">
 ${section('sites', 'Sites', sitesAnswer(overview), sites, siteHint)}
 ${section('host-loss', 'If a host fails', survivalAnswer(overview), losses, [...sharedNote, ...survivalCaveats(overview)])}
 ${section('backups', 'Backups', backupsAnswer(overview), backups, [])}

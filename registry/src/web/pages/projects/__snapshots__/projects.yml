@@ -134,8 +134,8 @@ projects on other pages lead the overview, which shows each container once and l
     - "! host3 would cause an outage blog-db will be down (no replica or standby)"
     - Backups
     - "! 2 services have no backup"
-    - '! blog-db No backup; add the label "rollcall.backup: 1h"'
-    - '! blog-redis No backup; add the label "rollcall.backup: 1h"'
+    - '! blog-db No backup is reported; if none is set up, add the label "rollcall.backup: 1h"'
+    - '! blog-redis No backup is reported; if none is set up, add the label "rollcall.backup: 1h"'
     - ✕
     - blog-db is down
     - blog-db-1 on host3 was killed (at 2026-01-31 03:00:00 UTC). web depends on db.
@@ -151,8 +151,7 @@ projects on other pages lead the overview, which shows each container once and l
     - ✓ running ▲ single point of failure ○ standby ↓ backup ! not ready ✕ failed ? unknown
     - "To survive the loss of any host:"
     - Use three voting servers to keep a quorum.
-    - Give a service without data a second replica, or the label rollcall.failover.
-    - Give a service with data the labels rollcall.failover, rollcall.backup and rollcall.max-data-loss.
+    - 'Add "x-rollcall: {failover: true}" to the Compose file.'
 projects on other pages are on the page of a host, which is not called healthy while a container is down:
   - - Hosts / host3
     - host3 is reachable, but blog-db-1 needs attention

@@ -1,0 +1,50 @@
+/** The takeovers that need no command to finish: the standby waits for a lost owner, or is starting the containers. */
+import { approximateTime, type TakeoverShape } from '../../api/overview.ts'
+import { shortened } from '../../lib/counts.ts'
+import type { Millis } from '../../model.ts'
+import type { ChangeTimes, ClusterState } from '../cluster-state.ts'
+import { plainText } from '../plain-text.ts'
+import { sourceHost, successorOf } from './expected-takeovers.ts'
+import { takeoverTimes, unitOperands, withMergedUnits } from './failover-units.ts'
+import { type ProjectService, projectServices } from './project-state.ts'
+
+/** One entry for each project and former owner, the longest takeover first. @param now wall clock */
+export function runningTakeovers(state: ClusterState, times: ChangeTimes, now: Millis): TakeoverShape[] {
+  const units = withMergedUnits(projectServices(state.projects))
+    .flatMap((unit) => progressOf(unit, state, times, now) ?? [])
+    .sort((one, other) => other.remaining - one.remaining)
+  return [...Map.groupBy(units, ({ unit, from }) => `${unit.project}/${from}`).values()].map((group) => {
+    const { unit, from, remaining } = group[0] as Progress
+    const To = [...new Set(group.map(({ to }) => to))]
+    const waiting = group.find((each) => !each.unit.ownership?.isStarting)
+    const subject = group.length === 1 ? unit.qualifiedName : unit.project
+    const outlook =
+      remaining > 0 ? `and should run again in ${approximateTime(remaining)}` : 'which takes longer than expected'
+    return {
+      ...{ Project: unit.project, From: from, To, RemainingSeconds: Math.max(0, Math.ceil(remaining / 1000)) },
+      Text: plainText(`${subject} is failing over from ${from} to ${shortened(To)}, ${outlook}`),
+      Command: waiting ? plainText(`docker rollcall failover ${unitOperands(waiting.unit)}`) : '',
+    }
+  })
+}
+
+interface Progress {
+  unit: ProjectService
+  from: string
+  to: string
+  remaining: Millis
+}
+
+/** Allows for the start of a service without data, which is not measured before its first takeover. */
+const startDurationMin: Millis = 5000
+
+function progressOf(unit: ProjectService, state: ClusterState, times: ChangeTimes, now: Millis): Progress | undefined {
+  if (unit.ownership === undefined) return undefined
+  const { isStarting, changedAt } = unit.ownership
+  const former = state.hosts.find(({ node }) => node.name === sourceHost(unit))
+  const to = former && (isStarting || former.isSilent) && successorOf(unit, former, state)
+  if (!former || !to) return undefined
+  const { wait, start } = takeoverTimes(unit)
+  const startsAt = isStarting ? changedAt : (times.hostLost(former.node) ?? now) + wait
+  return { unit, from: former.node.name, to, remaining: startsAt + Math.max(start, startDurationMin) - now }
+}
