@@ -22,9 +22,9 @@ After=docker.service
 Type=oneshot
 RemainAfterExit=yes
 Environment=DOCKER_CONTEXT=default
-ExecStop=-/usr/bin/env timeout 9 docker exec rollcall-recovery node /usr/local/lib/rollcall/recovery.mjs shutdown
+ExecStop=-/usr/bin/env timeout 295 docker exec rollcall-recovery node /usr/local/lib/rollcall/recovery.mjs shutdown
 ExecStop=-/usr/bin/env docker exec $registrator sh -c 'kill -USR2 -1; sleep 2'
-TimeoutStopSec=20
+TimeoutStopSec=300
 
 [Install]
 WantedBy=multi-user.target"

@@ -82,7 +82,7 @@ export class BackupBench extends RollingBench {
     for (const [at, engine] of this.engines.entries()) {
       engine.volumePath = (name) => `/volumes/${name}/_data`
       engine.networks.push({ Name: 'rollcall', Id: 'private', IPAM: { Config: [{ Subnet: `10.210.${at + 1}.0/24` }] } })
-      const Labels = { 'rollcall.recovery': '2', 'com.docker.compose.service': 'network' }
+      const Labels = { 'rollcall.recovery': '3', 'com.docker.compose.service': 'network' }
       engine.create('network', {
         Image: 'rollcall/network',
         Labels,
@@ -295,6 +295,6 @@ export class BackupBench extends RollingBench {
       deregisterService: (ServiceID: string) => send('deregister', { ServiceID }),
       updateCheck: async () => {},
     }
-    return { kv: client.kv, health: client.health, agent } as never
+    return { kv: client.kv, health: client.health, status: client.status, agent } as never
   }
 }

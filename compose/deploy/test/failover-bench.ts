@@ -42,6 +42,20 @@ export class FailoverBench extends BackupBench {
     }
   }
 
+  /** Lets the hosts act until the work has ended. */
+  async during<T>(work: Promise<T>): Promise<T> {
+    let isRunning = true
+    const stop = () => {
+      isRunning = false
+    }
+    work.then(stop, stop)
+    for (let steps = 0; isRunning; steps++) {
+      assert.ok(steps < 4000, this.report())
+      await this.pass(0.25).then(() => new Promise(setImmediate))
+    }
+    return work
+  }
+
   override failoverPartsOf(host: string): Pick<FailoverContext, 'clock' | 'fences' | 'openHeartbeatLink'> {
     const address = `10.210.${host.at(-1)}.253`
     const { clock, fences } = super.failoverPartsOf(host)

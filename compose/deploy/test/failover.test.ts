@@ -37,18 +37,7 @@ describe('failover', () => {
     const { owner, standby, isArmed } = await bench.ownership(service)
     return `${owner} ${standby} ${isArmed ? 'armed' : 'unarmed'}`
   }
-  /** The hosts act while the command waits. */
-  async function failOver(service: string): Promise<number> {
-    let isRunning = true
-    const command = bench.runCommand(failover, ['--yes', 'shop', service]).finally(() => {
-      isRunning = false
-    })
-    for (let steps = 0; isRunning; steps++) {
-      assert.ok(steps < 4000, bench.report())
-      await bench.pass(0.25).then(() => new Promise(setImmediate))
-    }
-    return command
-  }
+  const failOver = (service: string) => bench.during(bench.runCommand(failover, ['--yes', 'shop', service]))
   async function upWithBackup(): Promise<void> {
     await up({ db: database(withData) })
     bench.write('host2', 'saved')

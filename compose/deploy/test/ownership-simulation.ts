@@ -1,17 +1,17 @@
 /**
- * Two hosts with `OwnershipMachine`, a kernel with a fence, and a registry with check-and-set, in simulated time. Messages and writes can be
+ * Two hosts, or three for a unit, with `OwnershipMachine`, a kernel with a fence, and a registry with check-and-set, in simulated time. Messages and writes can be
  * lost or delayed, and each process has its own clock. The simulation fails as soon as two exclusive copies can use the network.
  */
 import assert from 'node:assert/strict'
 import { type Ownership, withSwappedHosts } from 'registry/ownership'
 import { Random } from '../../../registry/src/io/random.ts'
-import { type Facts, OwnershipMachine, type SavedRole } from '../src/model/failover/ownership-machine.ts'
+import { type Facts, OwnershipMachine, type SavedRole, timing } from '../src/model/failover/ownership-machine.ts'
 
-export type Kind = 'plain' | 'exclusive' | 'data'
-type Name = 'a' | 'b'
+export type Kind = 'plain' | 'exclusive' | 'data' | 'unit'
+type Name = 'a' | 'b' | 'c'
 
 const tick = 250
-const other = (name: Name): Name => (name === 'a' ? 'b' : 'a')
+const takeoverDelays = { plain: 0, exclusive: 0, data: timing.waitWithData, unit: 20_000 }
 
 interface Process {
   machine: OwnershipMachine
@@ -39,7 +39,8 @@ class Host {
 }
 
 export class OwnershipSimulation {
-  readonly hosts = { a: new Host(), b: new Host() }
+  readonly hosts = { a: new Host(), b: new Host(), c: new Host() }
+  readonly #names: Name[]
   /** Each change of the active hosts. */
   readonly history = ['a']
   ownership: Ownership
@@ -56,6 +57,7 @@ export class OwnershipSimulation {
 
   constructor(kind: Kind, seed = 1, Machine = OwnershipMachine) {
     this.#kind = kind
+    this.#names = kind === 'unit' ? ['a', 'b', 'c'] : ['a', 'b']
     this.#seed = seed
     this.#random = new Random(seed)
     this.#Machine = Machine
@@ -75,12 +77,12 @@ export class OwnershipSimulation {
     this.#snapshots.push(this.ownership)
     this.hosts.a.container = 'running'
     this.hosts.a.saved.isActive = true
-    for (const name of ['a', 'b'] as const) this.#startProcess(name)
+    for (const name of this.#names) this.#startProcess(name)
   }
 
   /** The hosts whose containers can use the network. */
   get active(): Name[] {
-    return (['a', 'b'] as const).filter((name) => {
+    return this.#names.filter((name) => {
       const { isOn, container, hasPermit, fencedAt } = this.hosts[name]
       return isOn && container === 'running' && (this.#kind === 'plain' || (hasPermit && fencedAt > this.#now))
     })
@@ -92,10 +94,10 @@ export class OwnershipSimulation {
       const due = this.#events.filter(({ at }) => at <= this.#now)
       if (due.length > 0) this.#events = this.#events.filter(({ at }) => at > this.#now)
       for (const { run } of due) run()
-      for (const name of ['a', 'b'] as const) this.#step(name)
+      for (const name of this.#names) this.#step(name)
       const active = this.active.join('')
       if (active !== this.history.at(-1)) this.history.push(active)
-      if (active === 'ab' && this.#kind !== 'plain')
+      if (active.length > 1 && this.#kind !== 'plain')
         assert.fail(`both hosts are active at ${this.#now} ms of seed ${this.#seed}`)
     }
     return this
@@ -113,10 +115,18 @@ export class OwnershipSimulation {
       (name) => this.restart(name, 1, { isClean: true }),
       (name, seconds) => Object.assign(this.hosts[name].process ?? {}, { stalledUntil: this.#now + seconds * 1000 }),
       (name, seconds) => Object.assign(this.hosts[name], { fenceStuckUntil: this.#now + seconds * 1000 }),
-      (name, seconds) => this.cut([`${name}>${other(name)}`], seconds),
+      (name, seconds) => this.cut([`${name}>${this.#peerOf(name)}`], seconds),
       (name, seconds) => this.cut([`${name}>registry`], seconds),
-      (name, seconds) => this.cut([`${name}>registry`, 'a>b', 'b>a'], seconds),
-      (_name, seconds) => this.cut(['a>registry', 'b>registry'], seconds),
+      (name, seconds) =>
+        this.cut(
+          [`${name}>registry`, ...this.#names.flatMap((each) => [`${name}>${each}`, `${each}>${name}`])],
+          seconds,
+        ),
+      (_name, seconds) =>
+        this.cut(
+          this.#names.map((each) => `${each}>registry`),
+          seconds,
+        ),
       () => this.handOver(),
       () => {
         this.#delayMax = this.#pick([0, 2000, 20_000])
@@ -125,7 +135,10 @@ export class OwnershipSimulation {
     ]
     for (let count = 0; count < 40; count++) {
       this.run(this.#pick([0.25, 1, 2, 5, 10, 20]))
-      this.#pick(faults)(this.#pick(['a', 'b']), this.#pick([2, 5, 10, 20, 40, this.#kind === 'data' ? 200 : 8]))
+      this.#pick(faults)(
+        this.#pick(this.#names),
+        this.#pick([2, 5, 10, 20, 40, { plain: 8, exclusive: 8, data: 200, unit: 70 }[this.#kind]]),
+      )
     }
     this.#delayMax = 0
     for (const host of Object.values(this.hosts)) host.failsToStart = false
@@ -135,8 +148,13 @@ export class OwnershipSimulation {
   assertSettled(expected = this.ownership.owner): void {
     const { owner, isArmed } = this.ownership
     assert.deepEqual(
-      { owner, isArmed, active: this.active, standby: this.hosts[other(owner as Name)].container },
-      { owner: expected, isArmed: true, active: [expected], standby: 'missing' },
+      {
+        owner,
+        isArmed,
+        active: this.active,
+        withContainer: this.#names.filter((name) => this.hosts[name].container !== 'missing'),
+      },
+      { owner: expected, isArmed: true, active: [expected], withContainer: [expected] },
       `seed ${this.#seed} ends with ${JSON.stringify(this.ownership)}`,
     )
   }
@@ -190,9 +208,9 @@ export class OwnershipSimulation {
     const pairing = {
       plan: 'plan',
       host: name,
-      peer: other(name),
+      peer: name === 'a' ? 'b' : 'a',
       isExclusive: kind !== 'plain',
-      hasData: kind === 'data',
+      takeoverAfter: takeoverDelays[kind],
     }
     const offset = this.#pick([0, 1e6, 5e7]) - this.#now
     const machine = new this.#Machine(pairing, host.saved, this.#now + offset)
@@ -227,7 +245,7 @@ export class OwnershipSimulation {
       this.#start(name, process)
     const heartbeat = this.#now % 1000 === 0 && machine.heartbeat(now, this.#factsOf(name, process))
     if (!heartbeat) return
-    const peerName = other(name)
+    const peerName = machine.peer as Name
     this.#send(`${name}>${peerName}`, () => {
       const peer = this.hosts[peerName].process
       if (peer === undefined) return
@@ -235,7 +253,7 @@ export class OwnershipSimulation {
         const reply = peer.machine.answer(heartbeat, at, this.#factsOf(peerName, peer))
         this.hosts[peerName].saved = { ...peer.machine.saved }
         this.#send(`${peerName}>${name}`, () =>
-          this.#inProcess(name, process, (at) => machine.receive(reply, heartbeat.epoch, at)),
+          this.#inProcess(name, process, (at) => machine.receive(reply, heartbeat.epoch, at, peerName)),
         )
       })
     })
@@ -258,8 +276,21 @@ export class OwnershipSimulation {
   }
 
   #factsOf(name: Name, { fencedAt, failure }: Process): Facts {
-    const hasPeerFailed = !this.hosts[other(name)].isOn || this.#isCut(`${other(name)}>registry`)
-    return { container: this.hosts[name].container, fencedAt, obstacle: '', failure, hasPeerFailed }
+    const running = this.#names.filter((each) => this.hosts[each].isOn && !this.#isCut(`${each}>registry`))
+    const peer = this.#peerOf(name)
+    const spare = running.find((each) => each !== name && each !== peer)
+    return {
+      container: this.hosts[name].container,
+      fencedAt,
+      obstacle: '',
+      failure,
+      hasPeerFailed: !running.includes(peer),
+      spare,
+    }
+  }
+
+  #peerOf(name: Name): Name {
+    return (this.hosts[name].saved.peer as Name) ?? (name === 'a' ? 'b' : 'a')
   }
 
   /** The write may take effect long after the process has given up. */
@@ -303,8 +334,11 @@ export class OwnershipSimulation {
   }
 }
 
-export function simulateSeeds(count: number, Machine = OwnershipMachine): void {
-  const kinds = ['exclusive', 'data', 'exclusive', 'plain'] as const
+export function simulateSeeds(
+  count: number,
+  Machine = OwnershipMachine,
+  kinds: Kind[] = ['exclusive', 'data', 'exclusive', 'plain'],
+): void {
   for (let seed = 1; seed <= count; seed++)
     new OwnershipSimulation(kinds[seed % kinds.length]!, seed, Machine).runWithFaults()
 }

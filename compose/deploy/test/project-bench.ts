@@ -13,6 +13,7 @@ import { failover } from '../src/cli/commands/failover.ts'
 import { forget } from '../src/cli/commands/forget.ts'
 import { history } from '../src/cli/commands/history.ts'
 import { move } from '../src/cli/commands/move.ts'
+import { protect } from '../src/cli/commands/protect.ts'
 import { readmit } from '../src/cli/commands/readmit.ts'
 import { restore } from '../src/cli/commands/restore.ts'
 import { rollback } from '../src/cli/commands/rollback.ts'
@@ -38,6 +39,8 @@ export const target = 's3:s3.invalid/backups'
 export class ProjectBench extends FailoverBench {
   override directory = this.rootOf('laptop')
   file: ProjectFile = {}
+  /** The value of `x-rollcall`. */
+  settings: unknown
   /** Runs when a container of the project starts. */
   program = (_service: string, _container: ContainerDouble): void => {}
   /** Runs when Compose has sent its last request, while the plugin still holds the project's lock. */
@@ -85,6 +88,7 @@ export class ProjectBench extends FailoverBench {
       forget,
       history,
       move,
+      protect,
       readmit,
       restore,
       rollback,
@@ -187,6 +191,7 @@ export class ProjectBench extends FailoverBench {
 
   #compose(args: string[]): Promise<number> {
     const project = resolvedProject('shop', this.directory, this.file)
+    if (this.settings !== undefined) project['x-rollcall'] = this.settings
     const named = args.filter((word) => word in this.file)
     const services = named.length > 0 ? named : Object.keys(this.file)
     const compose: Compose = async (run) => {

@@ -18,6 +18,8 @@ export interface ServiceEntry {
   dependencies?: string[]
   /** Makes the service a job that exits with this status. */
   exitStatus?: number
+  /** Further keys, as Compose prints them. */
+  keys?: Partial<ServiceModel>
 }
 
 /** Each service follows its dependencies. */
@@ -51,6 +53,7 @@ export function resolvedProject(name: string, directory: string, file: ProjectFi
       volumes: (entry.volumes ?? []).map(mountOf),
       secrets: (entry.secrets ?? []).map((source) => ({ source, target: `/run/secrets/${source}` })),
       depends_on: Object.fromEntries(dependencies.map((each) => [each, { condition: conditionOf(each) }])),
+      ...entry.keys,
     }
   }
   return { name, services, volumes, secrets }

@@ -10,6 +10,7 @@ import { parseComposeArguments } from '../src/cli/commands/compose-arguments.ts'
 import type { Engine } from '../src/engine/engine.ts'
 import { PluginError } from '../src/model/errors.ts'
 import type { ComposeProject } from '../src/model/placement/compose-project.ts'
+import { modelWith } from '../src/proxy/variables.ts'
 import type { ContainerDouble } from './container-double.ts'
 import type { Interceptor } from './engine-double.ts'
 import { ProxyBench } from './proxy-bench.ts'
@@ -98,7 +99,7 @@ export class RollingBench extends ProxyBench {
       directory: this.directory,
       services: selection ?? Object.keys(project.services),
       isRolling: this.isRolling,
-      defaultBackup: this.defaultBackup,
+      defaultBackup: modelWith(project, this.directory, {}).defaultBackup ?? this.defaultBackup,
       defaultFailover: this.defaultFailover,
       removesOrphans: args.includes('--remove-orphans'),
     }

@@ -73,10 +73,15 @@ ROLLCALL_BACKUP in the project's .env, and run "docker rollcall compose up -d".`
     'Keeps the present data under another name. If the command is interrupted, run it again.',
   ],
   failover: [
-    '[--yes] PROJECT SERVICE',
-    'Let the standby of a service take over now',
+    '[--yes] PROJECT [SERVICE]',
+    "Let the standby of a project's data, or of a service, take over now",
     `While the service's host is running, no data is lost. That host then becomes the standby.
-To give a service a standby, add the label rollcall.failover, and run "docker rollcall compose up -d".`,
+To give a project standbys, add "x-rollcall: {failover: true}" to its Compose file, and run "docker rollcall compose up -d".`,
+  ],
+  protect: [
+    '[PROJECT]',
+    'Prepare the standbys again, such as after a host has joined',
+    'Needs no Compose file, and changes no container. Exits with status 1 if a standby is missing.',
   ],
   move: ['[--yes] PROJECT SERVICE HOST', 'Move a service and its data to another host'],
   hosts: ['', 'List the hosts, and show which are drained or abandoned'],

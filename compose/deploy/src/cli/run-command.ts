@@ -19,6 +19,7 @@ import { history } from './commands/history.ts'
 import { hosts } from './commands/hosts.ts'
 import { move } from './commands/move.ts'
 import { plan } from './commands/plan.ts'
+import { protect } from './commands/protect.ts'
 import { readmit } from './commands/readmit.ts'
 import { restore } from './commands/restore.ts'
 import { rollback } from './commands/rollback.ts'
@@ -51,6 +52,7 @@ export async function runCommand(command: Exclude<Command, 'version'>, args: str
       backup,
       restore,
       failover,
+      protect,
       move,
       hosts,
       drain,

@@ -3,6 +3,7 @@
 import type { BackupAssignment, RestoreRecord, UpdateMark } from './backups/backup-records.ts'
 import type { ContainerSummary, Volume } from './docker-shapes.ts'
 import type { FailoverAssignment } from './failover/failover-records.ts'
+import type { FailoverSettings } from './failover/project-settings.ts'
 import type { MoveRecord } from './moves/move-record.ts'
 import type { ReplicaHosts } from './placement/placement.ts'
 
@@ -24,10 +25,12 @@ export interface ServiceRecord {
   hasChanged?: true | undefined
   /** Whether a user has stopped the service, so that only a user may start it. */
   isStopped?: true | undefined
-  /** The value of ROLLCALL_BACKUP when the service was last deployed. */
+  /** The interval from `x-rollcall` or ROLLCALL_BACKUP when the service was last deployed. */
   defaultBackup?: string | undefined
   /** Whether ROLLCALL_FAILOVER was set when the service was last deployed. */
   defaultFailover?: boolean | undefined
+  /** Set if `x-rollcall` gave the service failover when it was last deployed. `isMember`: its definition puts the service in the unit with the data. */
+  failoverSettings?: (FailoverSettings & { isMember: boolean }) | undefined
   /** The data of the service's definition and containers at the last `up`, by `DataItem.key`. */
   dataKeys?: string[] | undefined
   /** The data that the service has left behind. It may have been removed since. */
@@ -75,7 +78,7 @@ export interface ProjectRecord {
   backupEpoch?: number
   /** Oldest first. */
   updateMarks?: UpdateMark[]
-  /** By the name of the service. */
+  /** By the name of the unit. */
   failovers?: Record<string, FailoverAssignment>
   /** For each host that may have a recovery plan of the project: the hash of that plan, or '' if it is not known. */
   recoveryHosts?: Record<string, string>

@@ -3,7 +3,7 @@
 import { posix } from 'node:path'
 import * as z from 'zod/mini'
 import type { Labels } from './docker-shapes.ts'
-import { isExclusive } from './failover/failover-policy.ts'
+import { isFenced } from './failover/failover-policy.ts'
 import type { ComposeProject, ComposeService } from './placement/compose-project.ts'
 import { jsonLabel } from './stored-json.ts'
 
@@ -40,7 +40,7 @@ export const notesIn = (labels: Labels): ServiceNotes | undefined =>
 export function obstacleToOverlap(labels: Labels, service: string): string | undefined {
   const { hasHooks, stopsFirst } = notesIn(labels) ?? {}
   if (hasHooks) return `only Compose can run the post_start and pre_stop hooks of ${service}`
-  if (isExclusive(labels)) return `${service} is exclusive, and must not run twice`
+  if (isFenced(labels)) return `${service} is exclusive, and must not run twice`
   return stopsFirst ? `${service} has order: stop-first, and must not run twice` : undefined
 }
 

@@ -10,25 +10,37 @@ export const storedFormat = 1
 
 export class NewerFormat extends Refusal {}
 
-/** @param place `the label a` @param advice how to repair the text @throws Refusal */
-export function storedJson<T>(text: string, schema: z.ZodMiniType, place: string, advice: string): T {
+/** @param place `the label a` @param advice how to repair the text @param newestFormat of this kind of value @throws Refusal */
+export function storedJson<T>(
+  text: string,
+  schema: z.ZodMiniType,
+  place: string,
+  advice: string,
+  newestFormat = storedFormat,
+): T {
   let value: unknown
   try {
     value = parseJsonText(text)
   } catch (error) {
     throw new Refusal(`${place} is not valid JSON (${messageOf(error)}). ${advice}`)
   }
-  const fault = storedFault(value, schema, place, advice)
+  const fault = storedFault(value, schema, place, advice, newestFormat)
   if (fault !== undefined) throw fault
   return value as T
 }
 
 /** Why this plugin cannot use a stored value. */
-export function storedFault(value: unknown, schema: z.ZodMiniType, place: string, advice: string): Refusal | undefined {
+export function storedFault(
+  value: unknown,
+  schema: z.ZodMiniType,
+  place: string,
+  advice: string,
+  newestFormat = storedFormat,
+): Refusal | undefined {
   const { format = storedFormat } = Object(value)
-  if (format !== storedFormat)
+  if (format !== storedFormat && format !== newestFormat)
     return new NewerFormat(
-      `${place} has format ${JSON.stringify(format)}, and this plugin reads format ${storedFormat}. Upgrade docker-rollcall.`,
+      `${place} has format ${JSON.stringify(format)}, and this plugin reads format ${newestFormat}. Upgrade docker-rollcall.`,
     )
   const [issue] = schema.safeParse(value, { error: problemOf }).error?.issues ?? []
   return issue && new Refusal(`${place} is damaged: ${issue.path.join('.') || 'the value'} ${issue.message}. ${advice}`)

@@ -1,10 +1,11 @@
 /** Decides how the containers of each service are replaced. Pure. */
 
-import { hasJobLabel } from 'registry/container-reports'
 import { parseDuration } from 'registry/duration'
 import type { Millis } from 'registry/model'
 import { Refusal } from './errors.ts'
 import { isExclusive } from './failover/failover-policy.ts'
+import { settingsKey } from './failover/project-settings.ts'
+import { isJobIn } from './failover/unit-members.ts'
 import type { ComposeProject, ComposeService } from './placement/compose-project.ts'
 import { dataMountsOf, type Mount, sharesData } from './placement/project-data.ts'
 import { referencesOf } from './placement/requirements.ts'
@@ -37,15 +38,24 @@ export function updatePolicies(input: PolicyInput): Record<string, UpdatePolicy>
   const mounts = dataMountsOf(project, directory)
   const entries = Object.entries(project.services).flatMap(([name, service]): [string, UpdatePolicy][] => {
     const { order, parallelism = 1, delay = '0', monitor, failure_action } = service.deploy?.update_config ?? {}
-    if (isJob(project, name) || (order !== 'start-first' && !isRolling)) return []
+    if (isJobIn(project, name) || (order !== 'start-first' && !isRolling)) return []
     if (![undefined, 'rollback', 'pause', 'continue'].includes(failure_action))
       throw new Refusal(
         `services.${name}.deploy.update_config.failure_action is "${failure_action}"; expected rollback, pause or continue`,
       )
     const written = mounts.find((mount) => mount.service === name && mount.isWritable)
-    const data = written ? describeData(written) : anonymousVolumes.includes(name) ? 'an anonymous volume' : undefined
+    // The containers then share their data as replicas do, and a failed successor is rolled back.
+    const mayOverlap =
+      order === 'start-first' && written !== undefined && settingsKey in project && !exclusionOf(service)
+    const data = mayOverlap
+      ? undefined
+      : written
+        ? describeData(written)
+        : anonymousVolumes.includes(name)
+          ? 'an anonymous volume'
+          : undefined
     const hook = data && service.pre_start?.length ? `shares ${data} with its pre_start hook` : undefined
-    const entanglement = entanglementOf(project, name, mounts) ?? hook
+    const entanglement = entanglementOf(project, name, mayOverlap ? [] : mounts) ?? hook
     const exclusion = data ? `writes to ${data}` : order === 'stop-first' ? 'asks for that' : exclusionOf(service)
     const policy: UpdatePolicy = {
       order: entanglement ? 'recreate' : exclusion ? 'stop-first' : 'start-first',
@@ -66,12 +76,6 @@ export function mayRollBack({ hasData, failureAction }: UpdatePolicy, isSuccesso
   // A container that runs but is not ready may be converting its data.
   return !hasData || (failureAction === undefined ? !isSuccessorRunning : failureAction === 'rollback')
 }
-
-const isJob = ({ services }: ComposeProject, name: string): boolean =>
-  hasJobLabel(services[name]?.labels) ||
-  Object.values(services).some(
-    ({ depends_on }) => (depends_on?.[name] as { condition?: string })?.condition === 'service_completed_successfully',
-  )
 
 /** Why two containers of the service cannot run on one host. */
 function exclusionOf(service: ComposeService): string | undefined {
@@ -103,7 +107,7 @@ function entanglementOf({ services }: ComposeProject, name: string, mounts: read
     (mount) =>
       mount.isWritable &&
       mount.service in (service.depends_on ?? {}) &&
-      isJob({ name: '', services }, mount.service) &&
+      isJobIn({ services }, mount.service) &&
       own.some((each) => sharesData(each, mount)),
   )
   return job && `shares ${describeData(job)} with ${job.service}`

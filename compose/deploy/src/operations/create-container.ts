@@ -4,10 +4,7 @@ import { posix } from 'node:path'
 import { createWithNetworks, injectFiles } from '../engine/container-creation.ts'
 import type { ContainerOnHost, Host } from '../engine/hosts.ts'
 import type { ContainerRequest, CreatedContainer } from '../model/docker-shapes.ts'
-import { addPermit } from '../model/failover/failover-plan.ts'
-import { isExclusive } from '../model/failover/failover-policy.ts'
 import { pathOnHost } from '../model/host-paths.ts'
-import { composeIdentity } from '../model/labels.ts'
 import { serviceRecordIn } from '../model/observed-record.ts'
 import { requestedMounts } from '../model/requested-project.ts'
 import type { ContainerSpecification, KeptImage } from '../model/revision.ts'
@@ -32,9 +29,7 @@ export function createOn(
 ): Promise<CreatedContainer> {
   const { request } = container
   return queues.run(host, async () => {
-    await deployment.failover.beforeChange(host, request.Labels, { starts: true })
-    const identity = composeIdentity(request.Labels)
-    if (identity?.isOneOff === false && isExclusive(request.Labels)) addPermit(request, identity)
+    await deployment.failover.beforeCreation(host, request)
     await networks.prepareContainer(host, container)
     await deployment.confirmLock()
     return createWithNetworks(host.engine, path, request)

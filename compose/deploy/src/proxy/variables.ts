@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs'
 import { typedTruth } from 'registry/typed-values'
 import { checkedDefault } from '../model/backups/backup-policy.ts'
 import { Refusal } from '../model/errors.ts'
+import { settingsOf } from '../model/failover/project-settings.ts'
 import type { ComposeProject } from '../model/placement/compose-project.ts'
 import type { ProjectModel } from '../operations/projects/project-planner.ts'
 import { composeConfig } from './docker-cli.ts'
@@ -55,7 +56,7 @@ export function modelWith(
   if (platform) for (const service of Object.values(project.services)) service.platform ??= platform
   if (variables.ROLLCALL_BACKUPS)
     throw new Refusal('ROLLCALL_BACKUPS is not a variable of Rollcall. Use ROLLCALL_BACKUP')
-  const defaultBackup = checkedDefault(variables.ROLLCALL_BACKUP)
+  const defaultBackup = checkedDefault(settingsOf(project).backup ?? variables.ROLLCALL_BACKUP)
   return {
     project,
     directory,

@@ -16,6 +16,7 @@ export interface ControlRequests
   extends Pick<RecoveryWorker, 'backUpNow' | 'backUpBeforeUpdate' | 'awaitUploads' | 'dropCopies'> {
   reload(): Promise<void>
   handOver(): Promise<void>
+  handOverUnit(name: string): Promise<void>
   /** For the plugin of release 0.7.0. */
   backUp(name: string): Promise<BackupOutcome>
 }

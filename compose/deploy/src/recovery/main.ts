@@ -26,6 +26,7 @@ import { askProcess, serveControl } from './control.ts'
 import { FailoverFiles } from './failover/failover-files.ts'
 import { kernelFences } from './failover/fence.ts'
 import { openHeartbeatLink } from './failover/heartbeats.ts'
+import { UnpackedBackups } from './failover/unpacked-backups.ts'
 import { withHostLock } from './host-lock.ts'
 import { connectToAgent } from './local-agent.ts'
 import { usableSpace } from './programs.ts'
@@ -62,7 +63,11 @@ async function main(): Promise<void> {
   const agent = (): ReturnType<typeof connectToAgent> => connectToAgent(engine)
   const start = (): Promise<void> => startRecoveryContainer(engine, socket)
   if (command === 'update') return files.projects().length > 0 ? withHostLock(files, start) : undefined
-  if (command === 'clean') return new Stagings(dataContextOf(common, files, false)).cleanUp()
+  if (command === 'clean') {
+    const context = dataContextOf(common, files, false)
+    await new UnpackedBackups(context).removeAll()
+    return new Stagings(context).cleanUp()
+  }
   if (command === 'work') return serveWorker(new RecoveryWorker(dataContextOf(common, files, true), agent))
   if (command === 'serve') {
     const control = { start, agent, stop: () => removeRecoveryContainer(engine) }

@@ -6,6 +6,8 @@ import { placeOf } from '../helper/moves/survey.ts'
 import { mountListOf } from '../model/backups/mount-list.ts'
 import { quoted, sharedWithHost } from '../model/data-places.ts'
 import type { ContainerSummary } from '../model/docker-shapes.ts'
+import { otherUsersOf } from '../model/failover/failover-plan.ts'
+import { isInUnit } from '../model/failover/failover-policy.ts'
 import { composeIdentity } from '../model/labels.ts'
 import { changeId, oldCopyPath } from '../model/moves/move-paths.ts'
 import type { MovedItem } from '../model/moves/move-record.ts'
@@ -83,14 +85,24 @@ async function retire(
     files.setRetiring(project, [])
     return []
   }
-  await Promise.all(old.map(({ Id }) => engine.containers.stopAndHold(Id)))
+  // The fence of a unit opens when its members are gone.
+  const fenced = otherUsersOf(
+    project,
+    old.filter(({ Labels }) => isInUnit(Labels)),
+    all,
+  ).filter(({ Labels }) => composeIdentity(Labels)?.isOneOff !== false)
+  await Promise.all([
+    ...old.map(({ Id }) => engine.containers.stopAndHold(Id)),
+    ...fenced.map(({ Id }) => engine.containers.stop(Id)),
+  ])
+  for (const { Id, Labels } of fenced) if (composeIdentity(Labels)) await engine.containers.discard(Id)
   // Until the containers are gone, no backup may upload the emptied data.
   files.setRetiring(
     project,
     old.map(({ Id }) => Id),
   )
   const { items } = await dataItemsOf(context, old.map(mountListOf))
-  const others = all.filter((each) => !old.includes(each))
+  const others = all.filter((each) => !old.includes(each) && !fenced.includes(each))
   const unshared: DataItem[] = []
   for (const item of items)
     if (!sharedWithHost.test(item.place.path) && (await usersOf(context, others, [item])).length === 0)

@@ -63,8 +63,8 @@ export class RecoveryFiles {
   /** The projects with a plan of backups or of a failover. */
   projects(): string[] {
     return union(
-      this.#names('plans'),
-      this.#names('failovers').map((name) => name.replace(/\..*/, '')),
+      this.namesIn('plans'),
+      this.namesIn('failovers').map((name) => name.replace(/\..*/, '')),
     )
   }
 
@@ -154,7 +154,7 @@ export class RecoveryFiles {
   }
 
   /** The names of the JSON files in a directory, without their suffix. */
-  #names(folder: string): string[] {
+  namesIn(folder: string): string[] {
     const names = fs.existsSync(`${this.directory}/${folder}`) ? fs.readdirSync(`${this.directory}/${folder}`) : []
     return names.flatMap((each) => /^(.*)\.json$/.exec(each)?.[1] ?? [])
   }

@@ -47,6 +47,8 @@ export interface Restic {
   read(repository: Repository, id: string, path: string): Promise<string>
   /** Writes the content of one directory of a snapshot. */
   download(repository: Repository, id: string, directory: string, target: string): Promise<void>
+  /** Like `download`, for a target with any content. @param previousId the snapshot that the target holds, or '' if that is unknown */
+  synchronize(repository: Repository, id: string, directory: string, target: string, previousId: string): Promise<void>
   /** The snapshot as a tar archive. */
   archive(repository: Repository, id: string): AsyncIterable<Buffer>
   /** @param part such as `3/30`. Default: reads all data */
@@ -83,6 +85,8 @@ const lockAttempts = { replacement: 3, max: 16 }
 const clockLeadMax: Millis = 5 * 60_000
 /** The length of a command line is limited. */
 const idsPerRun = 5000
+/** In seconds. Reproducible builds give their files the times 0 and 1. */
+const unusualTime = 12_345.678
 const reading = ['--quiet', '--no-lock', '--no-cache']
 const vanished = /no such file or directory/
 
@@ -124,10 +128,47 @@ export class ResticProgram implements Restic {
     return this.#request(repository, ['dump', id, `/${path}`])
   }
 
-  async download(repository: Repository, id: string, directory: string, target: string): Promise<void> {
-    const args = ['restore', ...reading, '--sparse', '--exclude-xattr=security.selinux']
+  async download(
+    repository: Repository,
+    id: string,
+    directory: string,
+    target: string,
+    ...flags: string[]
+  ): Promise<void> {
+    const args = ['restore', ...reading, ...flags, '--sparse', '--exclude-xattr=security.selinux']
     const isFatal = (line: string): boolean => /^ignoring error/.test(line)
     await this.#run(repository, [...args, `--target=${target}`, `${id}:/${directory}`], { isFatal })
+  }
+
+  /** With `if-changed`, restic skips a file of the right size and time. A file can change without either, so the changed files lose their time. */
+  async synchronize(
+    repository: Repository,
+    id: string,
+    directory: string,
+    target: string,
+    previousId: string,
+  ): Promise<void> {
+    const markChanges = async (): Promise<boolean> => {
+      const trees = [previousId, id].map((each) => `${each}:/${directory}`)
+      const lines = await this.#run(repository, ['diff', '--no-lock', '--no-cache', '--json', ...trees])
+      const changes: { path: string; modifier?: string }[] = lines
+        .trim()
+        .split('\n')
+        .map((line) => JSON.parse(line))
+      for (const { path, modifier = '' } of changes)
+        if (modifier.includes('M')) fs.lutimesSync(target + path, unusualTime, unusualTime)
+      return true
+    }
+    // The previous snapshot may have been pruned, and JSON cannot hold every name.
+    const isMarked = previousId !== '' && (await markChanges().catch(() => false))
+    await this.download(
+      repository,
+      id,
+      directory,
+      target,
+      '--delete',
+      `--overwrite=${isMarked ? 'if-changed' : 'always'}`,
+    )
   }
 
   async *archive(repository: Repository, id: string): AsyncIterable<Buffer> {

@@ -24,7 +24,11 @@ import type { Repository } from './restic.ts'
 import { copySelinuxLabel } from './selinux-labels.ts'
 
 /** `name` is the directory in the snapshot, and `subpath` leads from there to the item's data. */
-export type DownloadedItem = DataItem & { subpath?: string }
+export type DownloadedItem = DataItem & {
+  subpath?: string
+  /** Moves an unpacked copy to the target. Returns false if there is none. */
+  take?(target: string): boolean
+}
 
 export class RestoredData {
   readonly #context: RecoveryContext
@@ -57,12 +61,15 @@ export class RestoredData {
         item,
         this.#outerOf(item)?.staging ?? (await this.#createStaging(project, item, Number(rootOwner.split('.')[1]))),
       )
-    await this.#requireSpace(snapshot, items)
+    const absent = items.filter((item) => !item.take?.(`${root}${stagings.get(item)}/download`))
+    await this.#requireSpace(snapshot, absent)
     for (const [item, staging] of stagings) {
       const { name, place, title, subpath = '' } = item
       const target = `${root}${staging}/download`
-      await removePaths([target])
-      await restic.download(repository, snapshot.id, name, target)
+      if (absent.includes(item)) {
+        await removePaths([target])
+        await restic.download(repository, snapshot.id, name, target)
+      }
       const downloaded = pathInside(onlyEntryOf(target, title), subpath)
       if (!fs.existsSync(downloaded)) {
         if (place.type === 'file') throw new Error(`the backup lacks ${title}. Choose another backup with --at`)

@@ -25,6 +25,7 @@ import { dataSetsIn, repositoryNameOf } from '../model/backups/recovery-plan.ts'
 import type { DataIdentity, Snapshot } from '../model/backups/snapshots.ts'
 import type { InspectedVolume, NetworkRequest } from '../model/docker-shapes.ts'
 import { type FailoverPlan, unitNameOf } from '../model/failover/failover-plan.ts'
+import type { StoredPlan } from '../model/failover/released-plan.ts'
 import { union } from '../model/observed-record.ts'
 import { BackupCounter } from './backups/backup-counter.ts'
 import { filesDirectoryOf } from './backups/container-descriptions.ts'
@@ -128,7 +129,7 @@ function planOperations(context: RecoveryContext, process: ProcessControl) {
       await reconcileProcess()
     }),
     /** @param plan null ends this host's part in the failover of the service */
-    applyFailover: locked(async (unit: Pick<FailoverPlan, 'project' | 'service'>, plan: FailoverPlan | null) => {
+    applyFailover: locked(async (unit: Pick<FailoverPlan, 'project' | 'service'>, plan: StoredPlan | null) => {
       await failoverFiles.savePlan(unitNameOf(unit), plan ?? undefined)
       // The process removes its fence and its placeholder.
       if (files.projects().length === 0 && (await failoverFiles.units()).length > 0)
@@ -136,6 +137,8 @@ function planOperations(context: RecoveryContext, process: ProcessControl) {
       await reconcileProcess()
     }),
     grantPermit: (unit: Pick<FailoverPlan, 'project' | 'service'>) => failoverFiles.grantPermit(unit),
+    handOver: (unit: Pick<FailoverPlan, 'project' | 'service'>) =>
+      askProcess(context, 'handOverUnit', unitNameOf(unit)),
     backUp: (set: DataSet) => askProcess(context, 'backUp', repositoryNameOf(set)),
     backUpNow: (sets: readonly DataSet[], isForStandby: boolean) =>
       askProcess(context, 'backUpNow', sets.map(repositoryNameOf), isForStandby),

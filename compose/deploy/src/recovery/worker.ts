@@ -8,21 +8,18 @@ import { type BackupReport, backupMeta, recoveryService } from 'registry/backup-
 import { type Client, nextIndex } from 'registry/client'
 import type { Millis } from 'registry/model'
 import { replacedPrefix } from 'registry/replaced-containers'
-import type { BackupChange, BackupJob } from '../model/backups/recovery-plan.ts'
-import type { Snapshot } from '../model/backups/snapshots.ts'
-import type { ContainerRequest } from '../model/docker-shapes.ts'
-import type { FailoverData } from '../model/failover/failover-plan.ts'
+import type { BackupChange } from '../model/backups/recovery-plan.ts'
 import { SerialQueues } from '../model/serial-queues.ts'
 import type { BackupOutcome } from './backups/backup-runs.ts'
 import { Scheduler } from './backups/scheduler.ts'
 import type { RecoveryContext } from './context.ts'
+import { type PlanWithData, type StandbyBackup, StandbyBackups } from './failover/standby-backups.ts'
 import { thawLeftovers } from './freezer.ts'
 import { sharingClient, type WithAgent } from './local-agent.ts'
 import { retireContainers } from './old-data.ts'
 import { copyPlaceholderProgram } from './placeholder-program.ts'
 import { repeat } from './repeat.ts'
 import { Stagings } from './staging.ts'
-import { StandbyBackups } from './standby-backups.ts'
 
 /** After a boot, scheduled backups wait this long for the cluster to tell whether the data is still current. */
 const clusterTimeout: Millis = 120_000
@@ -96,17 +93,31 @@ export class RecoveryWorker {
     return this.#stagings.dropIdle()
   }
 
-  newestBackup(job: BackupJob): Promise<Snapshot | undefined> {
-    return this.#standby.newest(job)
+  /** Sends one moment of these repositories to their receiver. @returns a counter that is lower than the counter of that moment */
+  async backUpUnit(names: readonly string[]): Promise<number> {
+    const outcomes = Object.values(await this.#scheduler.backUpNow(names, true))
+    const failure = outcomes.flatMap(({ failures }) => Object.values(failures)).find(Boolean)
+    if (failure) throw new Error(`the backup has failed: ${failure}`)
+    if (outcomes.some((each) => each.counter !== outcomes[0]?.counter))
+      throw new Error('the services could not be backed up together. Run "docker rollcall status"')
+    return (outcomes[0]?.counter ?? 0) - 1
+  }
+
+  newestBackup(plan: PlanWithData): Promise<StandbyBackup | undefined> {
+    return this.#standby.newest(plan)
   }
 
   /** @returns the time of the backup */
-  restoreNewest(data: FailoverData, request: ContainerRequest): Promise<Millis> {
-    return this.#standby.restore(data, request)
+  restoreNewest(plan: PlanWithData, outdatedCounter: number): Promise<Millis> {
+    return this.#standby.restore(plan, outdatedCounter)
   }
 
-  async retire(project: string, containerId: string): Promise<void> {
-    await retireContainers(this.#context, project, [containerId])
+  dropUnpacked(project: string): Promise<void> {
+    return this.#standby.dropUnpacked(project)
+  }
+
+  async retire(project: string, containerIds: readonly string[]): Promise<void> {
+    await retireContainers(this.#context, project, containerIds)
   }
 
   copyPlaceholderProgram(): void {

@@ -26,6 +26,7 @@ const service = z.object({
   isStopped: z.optional(z.literal(true)),
   defaultBackup: z.optional(text),
   defaultFailover: z.optional(z.boolean()),
+  failoverSettings: z.optional(z.object({ takeoverAfter: z.int(), lossMax: z.int(), isMember: z.boolean() })),
   dataKeys: z.optional(texts),
   formerData: z.optional(
     z.array(z.object({ host: text, source: z.union([dockerName, normalPath]), target: z.optional(text) })),
@@ -66,6 +67,10 @@ const failover = z.object({
   mounts: z.array(z.object({ path: text, isData: z.boolean() })),
   volumes: texts,
   paths: texts,
+  members: z.optional(texts),
+  preparedHosts: z.optional(texts),
+  ports: z.optional(z.array(z.object({ port: z.int(), protocol: text, address: text, container: text }))),
+  outdatedCounter: z.optional(z.int()),
 })
 
 const restore = z.object({
@@ -104,7 +109,7 @@ export const projectSchema = (project: string): z.ZodMiniType =>
     backups: z.optional(z.record(text, assignment)),
     backupEpoch: z.optional(z.int()),
     updateMarks: z.optional(z.array(updateMark)),
-    failovers: z.optional(z.record(dockerName, failover)),
+    failovers: z.optional(z.record(text.check(z.regex(/^\w[\w.-]*$/)), failover)),
     recoveryHosts: z.optional(textMap),
     replacedContainers: z.optional(z.record(containerId, text)),
   })

@@ -15,6 +15,8 @@ import { projectSchema, volumeSchema } from './record-schemas.ts'
 import { recordedRequest } from './volume-options.ts'
 
 const prefix = 'rollcall/deploy/'
+/** The record of a project with units has this format, so that a plugin that would break the units refuses to change the project. */
+const unitRecordFormat = 2
 
 export const lockKey = (project: string): string => `${prefix}locks/${project}`
 
@@ -99,7 +101,16 @@ export class Records {
 
   /** Fails unless the session still holds the project's lock. */
   saveProject(name: string, record: ProjectRecord, session: string): Promise<void> {
-    return writeUnderLock(this.#registry, name, session, `${prefix}projects/${name}`, record)
+    const hasUnits =
+      Object.values(record.services).some(({ failoverSettings }) => failoverSettings) ||
+      Object.values(record.failovers ?? {}).some(({ members }) => members)
+    return writeUnderLock(
+      this.#registry,
+      name,
+      session,
+      `${prefix}projects/${name}`,
+      hasUnits ? { format: unitRecordFormat, ...record } : record,
+    )
   }
 
   /** Projects can share a volume, so its record is changed with check-and-set. `change` returns undefined to delete the record. */
@@ -155,6 +166,12 @@ const format = (record: object): string => JSON.stringify({ format: storedFormat
 function parse<T>(kind: RecordKind, name: string, text: string): T {
   const schema = kind === 'project' ? projectSchema(name) : volumeSchema(name)
   const advice = `Restore or delete the key ${prefix}${kind}s/${name} with \`registry kv\`.`
-  const { format: _, ...record } = storedJson<{ format: number }>(text, schema, `the record of ${kind} ${name}`, advice)
+  const { format: _, ...record } = storedJson<{ format: number }>(
+    text,
+    schema,
+    `the record of ${kind} ${name}`,
+    advice,
+    kind === 'project' ? unitRecordFormat : storedFormat,
+  )
   return record as T
 }

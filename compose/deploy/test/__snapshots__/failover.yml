@@ -10,5 +10,5 @@ failover refuses what it cannot keep, before any change:
     - services.db.labels.rollcall.max-data-loss is "little"; expected a duration from 1m to 366d, such as 15m.
     - "db cannot fail over, because it has data in the volume shop_rows, and would start from a backup. To accept that loss, set the labels rollcall.failover: exclusive, rollcall.backup: 5m and rollcall.max-data-loss: 15m."
     - db cannot fail over, because a backup every 1h can lose more than 15m. Set rollcall.max-data-loss to at least 2h, or back up more often.
-    - db cannot fail over, because db and reader share the volume shop_rows, and only a single service can fail over. Remove the label rollcall.failover.
+    - 'db cannot fail over, because db and reader share the volume shop_rows, and the label covers only a single service. Remove the label rollcall.failover, and add "x-rollcall: {failover: true}" to the Compose file.'
     - worker cannot fail over, because the cluster has 2 voting servers, and a takeover needs 3. Add hosts.

@@ -4,14 +4,22 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { simulateSeeds } from '../ownership-simulation.ts'
+import { type Kind, simulateSeeds } from '../ownership-simulation.ts'
 
 describe('the ownership of a service', function () {
   this.timeout(600_000)
 
   it('keeps exclusive copies apart and recovers, with 2,000 seeds', () => simulateSeeds(2000))
 
-  const bugs: Record<string, [string, string]> = {
+  it('keeps the copies of a unit on three hosts apart and recovers, with 2,000 seeds', () =>
+    simulateSeeds(2000, undefined, ['unit']))
+
+  const bugs: Record<string, [string, string, Kind[]?]> = {
+    'a restart forgets the new standby': [
+      'this.saved = { ...saved }',
+      'this.saved = { ...saved, peer: undefined }',
+      ['unit'],
+    ],
     'the fence outlasts the promise': ['margin: 3000', 'margin: -3000'],
     'a new owner ignores its own promises': ['!isExclusive || now >= this.#promisedUntil', 'true'],
     'the owner forgets that its write may be delayed': [' && this.#index > this.#armedAtIndex', ''],
@@ -24,7 +32,7 @@ describe('the ownership of a service', function () {
     'an owner makes promises': [' && epoch >= saved.epoch && !this.isOwner', ''],
     'the standby takes over without being armed': ['!isStandby || !current.isArmed ||', '!isStandby ||'],
   }
-  for (const [title, [original, planted]] of Object.entries(bugs))
+  for (const [title, [original, planted, kinds]] of Object.entries(bugs))
     it(`is checked by a simulation that finds this planted bug: ${title}`, async () => {
       const source = readFileSync(join(import.meta.dirname, '../../src/model/failover/ownership-machine.ts'), 'utf8')
       assert.ok(source.includes(original))
@@ -34,6 +42,9 @@ describe('the ownership of a service', function () {
         source.replace(original, planted).replace('registry/ownership', import.meta.resolve('registry/ownership')),
       )
       const mutant = await import(pathToFileURL(file).href).finally(() => rmSync(file))
-      assert.throws(() => simulateSeeds(2000, mutant.OwnershipMachine), /both hosts are active|seed \d+ ends with/)
+      assert.throws(
+        () => simulateSeeds(2000, mutant.OwnershipMachine, kinds),
+        /both hosts are active|seed \d+ ends with/,
+      )
     })
 })

@@ -56,9 +56,6 @@ export function failoverTests(): void {
       if (owner !== 'host3') plugin(`failover --yes jobs ${service}`)
     }
     for (const service of ['plain', 'exclusive'] as const) await untilProtected(service, 'host3')
-    // Under emulation, starting Node takes longer than the unit allows.
-    const longerTimeouts = 's/timeout 9 /timeout 120 /; s/^TimeoutStopSec=.*/TimeoutStopSec=150/'
-    run('host3', `sed -i '${longerTimeouts}' /etc/systemd/system/rollcall-shutdown.service && systemctl daemon-reload`)
     await machine.reboot()
     await until('the agent has a leader', () =>
       run('host3', 'curl -fsS http://127.0.0.1:8400/v1/status/leader').includes(':8300'),

@@ -8,9 +8,11 @@ import { abandonedCheckId } from 'registry/abandoned-hosts'
 import { ageText, newestBackupTime } from 'registry/backup-reports'
 import { nextIndex } from 'registry/client'
 import { entryService } from 'registry/entry-point'
+import { dataUnit } from 'registry/ownership'
 import type { Cluster } from '../../engine/cluster.ts'
 import { Hosts } from '../../engine/hosts.ts'
 import { messageOf, Refusal } from '../../model/errors.ts'
+import { unitTitle } from '../../model/failover/failover-records.ts'
 import { composeIdentity } from '../../model/labels.ts'
 import { concludeIn, movedVolume } from '../../model/moves/concluded-record.ts'
 import { type MoveRecord, mayHaveStarted, moveCommand } from '../../model/moves/move-record.ts'
@@ -177,6 +179,6 @@ async function requireNoTakeover({ records, registry }: Resources, project: stri
   for (const [service, ownership] of await inRegistry(() => readOwnerships(registry, project, 'consistent')))
     if (ownership?.owner === host && ownership.isArmed)
       throw new Refusal(
-        `${ownership.standby} stands by for ${service} of project ${project}, and has not taken over yet. First run "docker rollcall failover ${project} ${service}".`,
+        `${ownership.standby} stands by for ${unitTitle(ownership.members ?? [service])} of project ${project}, and has not taken over yet. First run "docker rollcall failover ${project}${service === dataUnit ? '' : ` ${service}`}".`,
       )
 }

@@ -10,9 +10,15 @@ import type { Cluster } from '../../engine/cluster.ts'
 import { messageOf, Refusal } from '../../model/errors.ts'
 import { composeIdentity, pathsLabel } from '../../model/labels.ts'
 import type { HostContainer } from '../../model/observed-record.ts'
+import type { ServicePlacement } from '../../model/placement/placement.ts'
 import { listOf } from '../../model/placement/wording.ts'
 import { backupObstacles } from '../../operations/backups/backup-obstacles.ts'
-import { obstaclesIn, plannedStandbys } from '../../operations/failover/standby-choices.ts'
+import {
+  failoverWarnings,
+  obstaclesIn,
+  outdatedContainers,
+  plannedStandbys,
+} from '../../operations/failover/standby-choices.ts'
 import type { Deployment } from '../../operations/projects/deployment.ts'
 import { containersOf, type ProjectState } from '../../operations/projects/project-state.ts'
 import type { ProxyContext } from '../../proxy/call.ts'
@@ -154,13 +160,7 @@ export async function changeProject(
     scales = scaleOptions(parsed, local)
     const rolls = command === 'up' && !staysAttached(parsed) && !isSet(parsed, 'no-start')
     const rollout = rolls ? rolloutOf(context, deployment, local, parsed) : undefined
-    const placed = await deployment.place(local, local.services)
-    const hosts = hostsOf(placed, local.services)
-    const selected = Object.fromEntries(Object.entries(placed).filter(([name]) => name in hosts && command !== 'run'))
-    const [obstacle] = await backupObstacles(context, deployment.backups.recovery, local, selected)
-    if (obstacle) throw new Refusal(obstacle)
-    const unkept = obstaclesIn(await plannedStandbys(context, deployment.backups.recovery, deployment, local, selected))
-    if (unkept.length > 0) throw new Refusal(unkept.join('\n'))
+    const hosts = hostsOf(await checkedPlacement(context, deployment, local, command), local.services)
     const preparation = new Preparation(context, local, parsed, hosts)
     await preparation.check(deployment)
     await deployment.revisions.storeFirst()
@@ -203,6 +203,31 @@ export async function changeProject(
       `Error: cannot set up the backups or the standby of ${listOf(current.unprotectedServices)}. When the cluster works again, run "docker rollcall compose up -d".`,
     )
   return Number(deployments.lacksProtection)
+}
+
+/** @throws Refusal with all obstacles to the placement, the backups and the failover */
+async function checkedPlacement(
+  context: ProxyContext,
+  deployment: Deployment,
+  local: LocalProject,
+  command: string,
+): ReturnType<Deployment['place']> {
+  const { state, backups } = deployment
+  const obstacles: string[] = []
+  const placed = await deployment.place(local, local.services).catch((error) => {
+    if (!(error instanceof Refusal)) throw error
+    obstacles.push(error.message)
+    return {}
+  })
+  const names = command === 'run' ? [] : local.services
+  const selected = Object.fromEntries(Object.entries<ServicePlacement>(placed).filter(([name]) => names.includes(name)))
+  const standbys = await plannedStandbys(context, backups.recovery, deployment, local, names, placed)
+  obstacles.push(...(await backupObstacles(context, backups.recovery, local, selected)), ...obstaclesIn(standbys))
+  if (obstacles.length > 0) throw new Refusal(obstacles.join('\n'))
+  if (command !== 'up') return placed
+  for (const warning of failoverWarnings(state, local, standbys)) deployment.warn(warning)
+  context.images.composeLabels.outdatedIds = outdatedContainers(state, local).map(({ container }) => container.Id)
+  return placed
 }
 
 /** The options that tell Compose the counts of global services. @throws Refusal if Compose would reduce such a service to one container */

@@ -1,6 +1,7 @@
 /** `docker rollcall drain HOST` and `undrain HOST`. A drain keeps no progress of its own, so repeating the command continues it. */
 
 import { print } from 'registrator/print'
+import { dataUnit } from 'registry/ownership'
 import type { Cluster } from '../../engine/cluster.ts'
 import type { Host } from '../../engine/hosts.ts'
 import { messageOf, Refusal } from '../../model/errors.ts'
@@ -16,7 +17,9 @@ import { relocate } from '../../operations/relocation/relocate.ts'
 import { currentInput } from '../../operations/relocation/suitability.ts'
 import { type Resources, resourcesOf } from '../../resources/resources.ts'
 import { markedHosts, markHost, unmarkHost } from '../../store/host-records.ts'
+import { failOver } from './failover.ts'
 import { hostNamed, parseHostArguments } from './hosts.ts'
+import { protectProjects } from './protect.ts'
 
 interface Outcome {
   leftovers: Leftover[]
@@ -46,7 +49,7 @@ export async function drain(cluster: Cluster, args: string[], resources = resour
       `${name} keeps the backups of ${listOf(senders)} that it has received. New backups go to another host if there is one.`,
     )
   const owners = [...records].flatMap(([project, { failovers = {} }]) =>
-    Object.values(failovers).some(({ standby }) => standby === name) ? project : [],
+    Object.values(failovers).some(({ hosts }) => name in hosts) ? project : [],
   )
   const deployed = new Set([...senders, ...owners])
   for (const { value: container } of containers) {
@@ -70,16 +73,23 @@ export async function drain(cluster: Cluster, args: string[], resources = resour
       outcome.leftovers.push({ subject, reason: 'it is stopped, but mounts data of this host', advice })
     }
   }
+  const running = containers.flatMap(({ value }) => (value.State === 'running' && composeIdentity(value.Labels)) || [])
+  const isRunning = (project: string, service: string): boolean =>
+    running.some((each) => each.project === project && each.service === service)
   for (const project of [...deployed].sort()) {
-    await drainProject(resources, project, host, outcome).catch((error) => {
+    const fail = (error: unknown): void => {
       outcome.hasFailed = true
       cluster.log(`Error: cannot drain project ${project}: ${messageOf(error)}`)
-    })
+    }
+    for (const [unit, { owner, standby, members }] of Object.entries(new Map(records).get(project)?.failovers ?? {}))
+      if (members && owner === name && standby !== '' && (unit === dataUnit || isRunning(project, unit)))
+        await failOver(resources, project, unit, true).catch(fail)
+    await drainProject(resources, project, host, outcome).catch(fail)
   }
   const volumes = await resources.records.volumes('stale')
   for (const [subject, { message: advice }] of [...records.faults, ...volumes.faults])
     outcome.leftovers.push({ subject, reason: 'its record is unreadable, and may name data on this host', advice })
-  for (const { project, service, data } of dataOnHost(records, volumes, name)) {
+  for (const { project, service, data } of dataOnHost(await resources.records.projects(), volumes, name)) {
     if (service === undefined) {
       const advice = `Copy the data that you need, and then run: docker --context rollcall ${data.replace(' ', ' rm ')}`
       outcome.leftovers.push({ subject: data, reason: 'no service mounts it', advice })
@@ -130,12 +140,13 @@ async function drainProject(resources: Resources, project: string, host: Host, o
 }
 
 /** Also accepts a drained host that has left the cluster. */
-export async function undrain(cluster: Cluster, args: string[]): Promise<number> {
+export async function undrain(cluster: Cluster, args: string[], resources = resourcesOf(cluster)): Promise<number> {
   const { name } = parseHostArguments('undrain', args)
   if ((await markedHosts(cluster.registry, 'abandoned')).has(name))
     throw new Refusal(`${name} was abandoned. To use the host again, run "docker rollcall readmit ${name}".`)
   if (!(await markedHosts(cluster.registry, 'drained')).has(name)) hostNamed(cluster, name)
   await unmarkHost(cluster.registry, name, 'drained')
   print(`${name} takes new containers. Existing containers stay where they are.`)
+  await protectProjects(resources)
   return 0
 }

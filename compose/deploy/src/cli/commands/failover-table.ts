@@ -1,14 +1,18 @@
 /** The standbys in the output of `plan`. */
-import type { ServiceChoice } from '../../operations/failover/standby-choices.ts'
+import type { UnitChoice } from '../../operations/failover/standby-choices.ts'
 import { table } from './tables.ts'
 
-const failoverModeOf = ({ policy }: ServiceChoice): string => (policy.isExclusive ? 'exclusive' : 'true')
+const failoverModeOf = ({ policy }: UnitChoice): string => (policy.isExclusive ? 'exclusive' : 'true')
 
 /** For the JSON format. */
-export const plannedFailover = (choice: ServiceChoice | undefined): object | null =>
+export const plannedFailover = (choice: UnitChoice | undefined): object | null =>
   choice ? { mode: failoverModeOf(choice), standby: choice.standby || null } : null
 
-export function failoverTables(choices: ReadonlyMap<string, ServiceChoice>): string[] {
-  const rows = [...choices].map(([name, choice]) => [name, failoverModeOf(choice), choice.standby || 'none'])
+export function failoverTables(choices: readonly UnitChoice[]): string[] {
+  const rows = choices.map((choice) => [
+    choice.members?.join(', ') ?? choice.service,
+    failoverModeOf(choice),
+    choice.standby || 'none',
+  ])
   return rows.length === 0 ? [] : [table([['SERVICE', 'FAILOVER', 'STANDBY'], ...rows.sort()])]
 }

@@ -1,16 +1,19 @@
-/** `docker rollcall failover PROJECT SERVICE`: lets the standby take over now. The hosts do the same work as after the loss of the owner. */
+/** `docker rollcall failover PROJECT [SERVICE]`: lets the standby take over now. The hosts do the same work as after the loss of the owner. */
 import { print } from 'registrator/print'
 import { newestBackupTime, recoveryService } from 'registry/backup-reports'
 import type { Millis } from 'registry/model'
-import { lossText, type Ownership, withSwappedHosts } from 'registry/ownership'
+import { dataUnit, lossText, type Ownership, withSwappedHosts } from 'registry/ownership'
 import type { Cluster } from '../../engine/cluster.ts'
-import type { Host } from '../../engine/hosts.ts'
+import type { ContainerOnHost, Host } from '../../engine/hosts.ts'
 import { describeBackup } from '../../model/backups/backup-order.ts'
+import type { DataSet } from '../../model/backups/recovery-plan.ts'
 import type { ContainerSummary } from '../../model/docker-shapes.ts'
-import { messageOf, PluginError, Refusal } from '../../model/errors.ts'
+import { HostUnreachable, messageOf, PluginError, Refusal } from '../../model/errors.ts'
 import { unitNameOf } from '../../model/failover/failover-plan.ts'
 import { failoverLabel } from '../../model/failover/failover-policy.ts'
+import { unitsWith, unitTitle } from '../../model/failover/failover-records.ts'
 import { listOf } from '../../model/placement/wording.ts'
+import { serviceOf } from '../../operations/backups/backed-up-data.ts'
 import { Deployment } from '../../operations/projects/deployment.ts'
 import { containersOf } from '../../operations/projects/project-state.ts'
 import { requireSilent } from '../../operations/restores/restore-obstacles.ts'
@@ -28,74 +31,137 @@ const pollInterval: Millis = 250
 /** After `up` or a takeover, the standby needs a moment. */
 const armingTimeout: Millis = 20_000
 
+interface Unit {
+  project: string
+  /** The name of the unit. */
+  service: string
+  members: string[]
+  title: string
+  /** The members' repositories. */
+  sets: DataSet[]
+  /** @throws Refusal if the unit has no standby */
+  read(): Promise<Ownership>
+}
+
 export async function failover(cluster: Cluster, args: string[], resources = resourcesOf(cluster)): Promise<number> {
   const { operands, flags } = parseOperands('failover', args, ['yes'])
-  const [project = '', service = ''] = operands
-  if (operands.length !== 2) throw new UsageError('failover requires the names of a project and a service')
-  const names = Object.entries((await requireProject(resources, project)).failovers ?? {}).flatMap(
-    ([name, { owner }]) => (owner ? name : []),
-  )
-  if (!names.includes(service))
+  const [project, service] = operands
+  if (project === undefined || operands.length > 2)
+    throw new UsageError('failover requires the name of a project, and optionally of a service')
+  const record = await requireProject(resources, project)
+  const units = Object.entries(record.failovers ?? {}).filter(([, { owner }]) => owner !== '')
+  const [[unit] = []] =
+    service === undefined
+      ? units.filter(([name]) => name === dataUnit || units.length === 1)
+      : unitsWith(record, service)
+  const names = listOf(units.flatMap(([name, { members = [name] }]) => members))
+  if (unit === undefined && service === undefined && names)
+    throw new UsageError(`the services of project ${project} fail over separately. Name one of ${names}`)
+  if (unit === undefined)
     throw new PluginError(
       404,
-      `project ${project} has no service ${JSON.stringify(service)} with failover. ${names.length > 0 ? `Services with failover: ${listOf(names)}. ` : ''}Add the label ${failoverLabel}, and run "docker rollcall compose up -d".`,
+      `project ${project} has no service ${service ? `${JSON.stringify(service)} ` : ''}with failover. ${names && `Services with failover: ${names}. `}Add "x-rollcall: {failover: true}" or the label ${failoverLabel}, and run "docker rollcall compose up -d".`,
     )
-  const deployment = await Deployment.begin(resources, project)
-  // The hosts' plans stay valid, so the deployment must not replace them at its end.
-  const takeover = await handOver(resources, deployment, service, flags.has('yes')).finally(() => deployment.release())
-  print(`${service} runs on ${takeover.owner}. ${lossText(takeover.takeovers[0] ?? { backupAt: 0, loss: 0 })}.`)
+  await failOver(resources, project, unit, flags.has('yes'))
   return 0
+}
+
+export async function failOver(
+  resources: Resources,
+  project: string,
+  service: string,
+  isConfirmed: boolean,
+): Promise<void> {
+  const deployment = await Deployment.begin(resources, project)
+  const { failovers, backups } = deployment.state.record
+  const members = failovers?.[service]?.members ?? [service]
+  const title = unitTitle(members)
+  const sets = members
+    .map((name) => ({ project, service: name, dataHost: '' }))
+    .filter((set) => backups?.[unitNameOf(set)])
+  const read = async (): Promise<Ownership> => {
+    const { ownership } = await inRegistry(() => readOwnership(resources.registry, project, service))
+    if (ownership && ownership.standby !== '' && !ownership.isSuspended) return ownership
+    throw new Refusal(`${title} has no standby. ${ownership?.reason || 'Run "docker rollcall compose up -d"'}.`)
+  }
+  // The hosts' plans stay valid, so the deployment must not replace them at its end.
+  const { owner, takeovers } = await handOver(
+    resources,
+    deployment,
+    { project, service, members, title, sets, read },
+    isConfirmed,
+  ).finally(() => deployment.release())
+  print(
+    `${listOf(members)} ${members.length > 1 ? 'run' : 'runs'} on ${owner}. ${lossText(takeovers[0] ?? { backupAt: 0, loss: 0 })}.`,
+  )
 }
 
 async function handOver(
   resources: Resources,
   deployment: Deployment,
-  service: string,
+  unit: Unit,
   isConfirmed: boolean,
 ): Promise<Ownership> {
-  const { registry, clock, log } = resources
-  const { state, backups } = deployment
-  const { name: project } = state
-  const read = async (): Promise<Ownership> => {
-    const { ownership } = await inRegistry(() => readOwnership(registry, project, service))
-    if (ownership && ownership.standby !== '' && !ownership.isSuspended) return ownership
-    throw new Refusal(`${service} has no standby. ${ownership?.reason || 'Run "docker rollcall compose up -d"'}.`)
-  }
+  const { clock, log } = resources
+  const { project, service, members, title, sets, read } = unit
   let before = await read()
-  const current = containersOf(state, service).find(({ host }) => host === before.owner)
-  const standby = deployment.reachableHost(before.standby, service, `Try again when ${before.standby} is back.`)
-  const owner = current && deployment.reachableHost(current.host, service)
-  const set = { project, service, dataHost: '' }
-  const hasData = state.record.backups?.[unitNameOf(set)] !== undefined
+  const current = containersOf(deployment.state).find(
+    ({ host, container }) => host === before.owner && members.includes(serviceOf(container)),
+  )
+  if (before.isStarting)
+    throw new Refusal(`${title} is already failing over to ${before.owner}. ${before.reason}`.trim())
+  const standby = deployment.reachableHost(before.standby, listOf(members), `Try again when ${before.standby} is back.`)
+  const owner = current && deployment.reachableHost(current.host, listOf(members))
+  const hasData = sets.length > 0
+  const mustBeArmed = owner && !hasData && !before.members
   for (
     const start = clock.now();
-    owner && !hasData && !before.isArmed && clock.now() - start < armingTimeout;
+    mustBeArmed && !before.isArmed && clock.now() - start < armingTimeout;
     before = await read()
   )
     await clock.pause(pollInterval)
-  if (before.isStarting)
-    throw new Refusal(`${service} is already failing over to ${before.owner}. ${before.reason}`.trim())
-  if (owner && !hasData && !before.isArmed) throw new Refusal(`${standby.name} cannot take over. ${before.reason}.`)
-  if (await containerOn(standby, project, service))
-    throw new Refusal(
-      `${standby.name} still has a container of ${service}. Run "docker logs ${recoveryService}" there.`,
-    )
-  if (owner === undefined) await requireSilent(resources, [before.owner], service)
-  if (owner && current?.container.State !== 'running')
+  if (mustBeArmed && !before.isArmed) throw new Refusal(`${standby.name} cannot take over. ${before.reason}.`)
+  if (!(owner && before.members) && (await containersOn(standby, unit)).length > 0)
+    throw new Refusal(`${standby.name} still has a container of ${title}. Run "docker logs ${recoveryService}" there.`)
+  if (owner === undefined) await requireSilent(resources, [before.owner], title)
+  if (owner && service !== dataUnit && current?.container.State !== 'running')
     throw new Refusal(`${service} is stopped. Start the service, or use "docker rollcall move".`)
   const lines = [
-    ...(hasData && owner ? [`Stop ${service}, and make a last backup.`] : []),
-    ...(hasData && !owner ? [await describeLoss(resources, deployment, service, standby)] : []),
+    ...(hasData && owner
+      ? [`${before.members ? 'Copy most of the data. Then stop' : 'Stop'} ${listOf(members)}, and make a last backup.`]
+      : []),
+    ...(hasData && !owner ? [await describeLoss(resources, deployment, unit, standby)] : []),
     ...(before.isExclusive && !owner && !before.isArmed
       ? [`Warning: ${before.owner} is not fenced. Make sure that it is switched off.`]
       : []),
-    `Start ${service} on ${standby.name}${hasData ? ' from that backup' : ''}.`,
-    `${owner ? 'Remove' : `If ${before.owner} returns, remove`} the container on ${before.owner}${hasData ? ', and keep its data under another name' : ''}. ${before.owner} becomes the standby.`,
+    `Start ${listOf(members)} on ${standby.name}${hasData ? ' from that backup' : ''}.`,
+    `${owner ? 'Remove' : `If ${before.owner} returns, remove`} the ${members.length > 1 ? 'containers' : 'container'} on ${before.owner}${hasData ? ', and keep its data under another name' : ''}. ${before.owner} becomes the standby.`,
   ]
-  print([`Failing ${service} of project ${project} over to ${standby.name}:`, ...lines].join('\n  - '))
+  print([`Failing ${listOf(members)} of project ${project} over to ${standby.name}:`, ...lines].join('\n  - '))
   await confirm('Continue?', isConfirmed)
+  if (owner && before.members) {
+    log(`${owner.name} is handing ${title} over, and continues if you interrupt this command`)
+    await deployment.confirmLock()
+    await deployment.backups.recovery.call(owner, 'handOver', { project, service }).catch(async (error) => {
+      if ((await read()).epoch > before.epoch) return
+      throw error instanceof HostUnreachable
+        ? error
+        : new Refusal(`${title} stays on ${owner.name}: ${messageOf(error)}.`)
+    })
+  } else
+    await swapHosts(resources, deployment, unit, before, owner && current && { host: owner, id: current.container.Id })
+  return untilTakenOver(resources, unit, standby, owner !== undefined)
+}
 
-  const stopped = hasData && owner && current ? { host: owner, id: current.container.Id } : undefined
+/** For an owner that is down, and for a service with labels, whose hosts may be too old for a handover. @param running the container, unless the owner is down */
+async function swapHosts(
+  { registry, log }: Resources,
+  deployment: Deployment,
+  { project, service, title, sets, read }: Unit,
+  before: Ownership,
+  running: ContainerOnHost | undefined,
+): Promise<void> {
+  const stopped = sets.length > 0 ? running : undefined
   const interruption = deferInterruption('failover', log)
   try {
     if (stopped) {
@@ -103,44 +169,44 @@ async function handOver(
       await stopped.host.engine.containers.stop(stopped.id)
       interruption.signal.throwIfAborted()
       // The service must stay stopped until its data has been copied, also after an interruption.
-      const { failures = {} } = (await backups.recovery.backUp(stopped.host, [set], true))[unitNameOf(set)] ?? {}
-      if (failures[standby.name] !== '') throw new Refusal(`the last backup has failed: ${failures[standby.name]}`)
+      const [outcome] = Object.values(await deployment.backups.recovery.backUp(stopped.host, sets, true))
+      const failure = outcome?.failures[before.standby]
+      if (failure !== '') throw new Refusal(`the last backup has failed: ${failure}`)
     }
     await deployment.confirmLock()
     interruption.signal.throwIfAborted()
     await inRegistry(() =>
       changeOwnership(registry, project, service, (ownership) => {
-        if (ownership?.epoch === before.epoch && !ownership.isSuspended && (ownership.isArmed || !owner || hasData))
+        // The standby has not waited for the user's confirmation.
+        if (!running && ownership?.owner === before.standby) return ownership
+        const isUnchanged =
+          ownership?.epoch === before.epoch && ownership.standby === before.standby && !ownership.isSuspended
+        if (isUnchanged && (ownership.isArmed || !running || stopped))
           return { ...withSwappedHosts(ownership), isLossless: stopped !== undefined }
-        throw new Refusal(`the owner or the standby of ${service} has changed meanwhile. Run the command again.`)
+        throw new Refusal(`the owner or the standby of ${title} has changed meanwhile. Run the command again.`)
       }),
     )
   } catch (error) {
     // If the write has taken effect after all, the host fences and removes the container.
     if (stopped && (await read().catch(() => before)).epoch === before.epoch)
       await stopped.host.engine.containers.start(stopped.id)
-    throw new Refusal(`${messageOf(error).replace(/\.$/, '')}. ${service} stays on ${before.owner}.`)
+    throw new Refusal(
+      `${messageOf(error).replace(/\.$/, '')}. ${title.replace(/^the /, 'The ')} stays on ${before.owner}.`,
+    )
   } finally {
     interruption.end()
   }
-  return untilTakenOver(resources, set, standby, read, owner !== undefined)
 }
 
 /** @param canReturn whether the former owner is alive, and takes the service back after a failure */
-async function untilTakenOver(
-  resources: Resources,
-  { project, service }: { project: string; service: string },
-  standby: Host,
-  read: () => Promise<Ownership>,
-  canReturn: boolean,
-): Promise<Ownership> {
+async function untilTakenOver(resources: Resources, unit: Unit, standby: Host, canReturn: boolean): Promise<Ownership> {
   const { clock, log } = resources
   log(`Waiting for ${standby.name}`)
   for (let failedAt = clock.now(); ; await clock.pause(pollInterval)) {
-    const after = await read()
+    const after = await unit.read()
     if (after.owner !== standby.name)
       throw new Refusal(
-        `${standby.name} could not start ${service}, so the service returns to ${after.owner}. For the cause, run "docker logs ${recoveryService}" on ${standby.name}.`,
+        `${standby.name} could not start ${unit.title}, which returns to ${after.owner}. For the cause, run "docker logs ${recoveryService}" on ${standby.name}.`,
       )
     // A return takes a few seconds.
     failedAt = after.reason === '' ? clock.now() : failedAt
@@ -148,42 +214,47 @@ async function untilTakenOver(
       throw new Refusal(`${after.reason}. ${standby.name} keeps trying.`)
     if (resources.hosts.failureOf(standby)) throw resources.hosts.failureOf(standby)
     if (after.isStarting) continue
-    const successor = await containerOn(standby, project, service)
-    if (successor) await untilReady(resources, { host: standby, id: successor.Id }, [])
-    if (successor) await resources.networks.untilForwarded(standby, successor.Id)
+    for (const { Id, Names } of await containersOn(standby, unit)) {
+      if (after.stopped?.includes(Names[0]?.slice(1) ?? '')) continue
+      await untilReady(resources, { host: standby, id: Id }, [])
+      await resources.networks.untilForwarded(standby, Id)
+    }
     return after
   }
 }
 
-async function containerOn({ engine }: Host, project: string, service: string): Promise<ContainerSummary | undefined> {
-  const label = [`project=${project}`, `service=${service}`, 'oneoff=False'].map((each) => `com.docker.compose.${each}`)
-  return (await engine.containers.list({ label }))[0]
+async function containersOn({ engine }: Host, { project, members }: Unit): Promise<ContainerSummary[]> {
+  const label = [`project=${project}`, 'oneoff=False'].map((each) => `com.docker.compose.${each}`)
+  return (await engine.containers.list({ label })).filter((each) => members.includes(serviceOf(each)))
 }
 
 async function describeLoss(
   resources: Resources,
   { state, backups }: Deployment,
-  service: string,
+  unit: Unit,
   standby: Host,
 ): Promise<string> {
   const { name: project, record } = state
   const list = await listBackups(resources, backups.recovery, { project, record, skipsFurtherTargets: true })
-  const newest = list.backups.find((each) => each.service === service)
-  const reports = (await reportedBackups(resources)).filter(
-    (each) => each.project === project && each.service === service,
-  )
-  const { epoch = 0, survey } = record.backups?.[unitNameOf({ project, service })] ?? {}
-  const hasAllMounts =
-    newest &&
-    (newest.epoch >= epoch ||
-      Object.entries(survey?.data ?? {}).every(([name, { key }]) => newest.data?.[name]?.key === key))
-  if (
-    hasAllMounts &&
-    newest.at >= newestBackupTime(reports) &&
-    newest.copies.some(({ place }) => place === standby.name)
-  )
-    return `Use the backup from ${describeBackup(newest, Date.now())}. Later changes will be missing.`
-  throw new Refusal(
-    `${standby.name} lacks a current backup of all data of ${service}. Run "docker rollcall restore ${state.name} ${service}".`,
-  )
+  const reports = (await reportedBackups(resources)).filter((each) => each.project === project)
+  const chosen = unit.sets.map((set) => {
+    const newest = list.backups.find(({ service }) => service === set.service)
+    const { epoch = 0, survey } = record.backups?.[unitNameOf(set)] ?? {}
+    const hasAllMounts =
+      newest &&
+      (newest.epoch >= epoch ||
+        Object.entries(survey?.data ?? {}).every(([name, { key }]) => newest.data?.[name]?.key === key))
+    const reportedAt = newestBackupTime(reports.filter(({ service }) => service === set.service))
+    if (hasAllMounts && newest.at >= reportedAt && newest.copies.some(({ place }) => place === standby.name))
+      return newest
+    throw new Refusal(
+      `${standby.name} lacks a current backup of all data of ${set.service}. Run "docker rollcall restore ${project}${unit.service === dataUnit ? '' : ` ${set.service}`}".`,
+    )
+  })
+  const oldest = chosen.reduce((a, b) => (b.at < a.at ? b : a))
+  const isOutdated = (oldest.counter ?? 0) <= (record.failovers?.[unit.service]?.outdatedCounter ?? -1)
+  const advice = isOutdated
+    ? ' The backup is older than the last update, so run "up" afterwards to repeat any migration.'
+    : ''
+  return `Use the backup from ${describeBackup(oldest, Date.now())}. Later changes will be missing.${advice}`
 }

@@ -8,7 +8,12 @@ import { describeRevision } from '../../model/revision.ts'
 import type { UpdatePolicy } from '../../model/update-policy.ts'
 import { updatePolicies } from '../../model/update-policy.ts'
 import { backupObstacles } from '../../operations/backups/backup-obstacles.ts'
-import { obstaclesIn, plannedStandbys, type ServiceChoice } from '../../operations/failover/standby-choices.ts'
+import {
+  failoverWarnings,
+  obstaclesIn,
+  plannedStandbys,
+  type UnitChoice,
+} from '../../operations/failover/standby-choices.ts'
 import { ProjectPlanner } from '../../operations/projects/project-planner.ts'
 import type { ProjectState } from '../../operations/projects/project-state.ts'
 import { observeProject } from '../../operations/projects/project-state.ts'
@@ -61,7 +66,7 @@ export async function plan(cluster: Cluster, args: string[], resources = resourc
       placement: placed[each.service]?.reason ?? null,
       update: policies[each.service]?.order ?? 'recreate',
       backup: backups[each.service] ?? null,
-      failover: plannedFailover(standbys.get(each.service)),
+      failover: plannedFailover(standbys.find(({ service, members = [service] }) => members.includes(each.service))),
     }))
     const running = revision ? { number: revision.number, by: revision.by, at: revision.at } : null
     const hasChanges = changeSections(changes.services).length > 0
@@ -95,7 +100,7 @@ interface PlacementPreview {
   placed: Placement['services']
   policies: Record<string, UpdatePolicy>
   state: ProjectState
-  standbys: Map<string, ServiceChoice>
+  standbys: UnitChoice[]
   warnings: string[]
   errors: string[]
 }
@@ -107,7 +112,7 @@ export async function previewProject(resources: Resources, local: LocalProject):
     Object.fromEntries(Object.entries(all).filter(([name]) => local.services.includes(name)))
   const usedHosts = Object.values(selected(services)).flatMap(({ replicas }) => Object.values(replicas))
   const recovery = new RecoveryHosts(resources)
-  const standbys = await plannedStandbys(resources, recovery, { planner, state }, local, selected(services))
+  const standbys = await plannedStandbys(resources, recovery, { planner, state }, local, local.services, services)
   const errors = [
     ...unsupportedKeys({ ...local.project, services: selected(local.project.services) }),
     ...(await backupObstacles(resources, recovery, local, selected(services)).finally(() => recovery.close())),
@@ -132,7 +137,7 @@ export async function previewProject(resources: Resources, local: LocalProject):
     policies,
     state,
     standbys,
-    warnings: [...warnings, ...versions],
+    warnings: [...warnings, ...versions, ...failoverWarnings(state, local, standbys)],
     errors,
   }
 }

@@ -11,6 +11,7 @@ import { resourcesOf } from '../../resources/resources.ts'
 import { markedHosts, unmarkHost } from '../../store/host-records.ts'
 import { confirm } from '../confirmation.ts'
 import { hostNamed, parseHostArguments } from './hosts.ts'
+import { protectProjects } from './protect.ts'
 
 /** @param cluster includes the abandoned hosts */
 export async function readmit(cluster: Cluster, args: string[], resources = resourcesOf(cluster)): Promise<number> {
@@ -54,5 +55,8 @@ export async function readmit(cluster: Cluster, args: string[], resources = reso
   await Promise.all(old.map(({ Id }) => host.engine.containers.remove(Id, { force: true })))
   await unmarkHost(registry, name, 'abandoned')
   print(`${name} takes new containers.`)
+  const abandoned = await markedHosts(registry, 'abandoned')
+  if (cluster.hosts.all.every((each) => !abandoned.has(each.name))) await protectProjects(resources)
+  else print(`To let ${name} stand by, run "docker rollcall protect".`)
   return 0
 }

@@ -19,7 +19,7 @@ export interface BackupPolicy {
 const day: Millis = 86_400_000
 const defaultPause: Millis = 10_000
 const ranges = { interval: [60_000, 366 * day], pause: [0, 600_000] } as const
-const intervalAdvice = 'expected an interval from 1m to 366d, such as 15m, 1h or 1d, or "off"'
+export const intervalAdvice = 'expected an interval from 1m to 366d, such as 15m, 1h or 1d, or "off"'
 
 /** Accepts the usual spellings, such as `1H` and `2 days`. */
 export function durationIn(text: string, [min, max]: readonly [Millis, Millis]): Millis | undefined {
@@ -29,7 +29,7 @@ export function durationIn(text: string, [min, max]: readonly [Millis, Millis]):
 }
 
 /** 0 for `off`, and undefined for an invalid text. */
-const intervalIn = (text: string): Millis | undefined =>
+export const intervalIn = (text: string): Millis | undefined =>
   typedTruth(text).value === false ? 0 : durationIn(text, ranges.interval)
 
 /** @returns the value of ROLLCALL_BACKUP, or undefined if it turns no backups on @throws Refusal */

@@ -1,36 +1,113 @@
 /**
- * What the plugin stores on the owner and on the standby of a service, so that either host can run the service without the plugin. Only root
+ * What the plugin stores on each host of a unit, so that any of these hosts can run the unit without the plugin. Only root
  * can read the file. Field names are stored; never rename them. Pure.
  */
 import type { Millis } from 'registry/model'
+import { dataUnit } from 'registry/ownership'
+import { sourcesOf, sourcesOverlap } from '../backups/backed-up-containers.ts'
+import type { MountList } from '../backups/mount-list.ts'
 import type { BackupJob } from '../backups/recovery-plan.ts'
-import type { ContainerRequest, MountPoint, MountRequest, Volume } from '../docker-shapes.ts'
+import type { ContainerRequest, ContainerSummary, MountPoint, MountRequest, Volume } from '../docker-shapes.ts'
 import { projectsDirectory } from '../host-paths.ts'
+import { composeIdentity } from '../labels.ts'
+import { requestedMounts } from '../requested-project.ts'
 import type { InjectedFile } from '../revision.ts'
 
 export interface FailoverPlan {
   id: string
   project: string
+  /** The name of the unit: that of its only service, or `dataUnit`. */
   service: string
   /** The epoch of the ownership when the plan was made. */
   epoch: number
   isExclusive: boolean
-  /** The container that runs on this host now. Undefined on the standby. */
-  containerId?: string | undefined
-  /** The other host, and the key for the heartbeats. Undefined if no host is suitable. */
-  peer?: { name: string; address: string; secret: string } | undefined
-  /** The container as this host would create it. Undefined without a peer. */
-  container?: { name: string; request: ContainerRequest; injectedFiles: InjectedFile[] } | undefined
+  /** The containers that this host has now, in the order of their start. Empty except on the owner. */
+  containerIds: string[]
+  /** The other hosts. The owner lists the standby first, and the other hosts list the owner first. */
+  peers: Peer[]
+  /** The key for the heartbeats. */
+  secret: string
+  /** The containers as this host would create them, in the order of their start. Empty without a peer. */
+  containers: PlannedContainer[]
   data?: FailoverData | undefined
+  /** Undefined unless `x-rollcall` has formed the unit. */
+  unit?: UnitSettings | undefined
+}
+
+export interface Peer {
+  name: string
+  address: string
+  /** The hash of the password with which the peer uploads, for each job. */
+  credentials: string[]
+}
+
+export interface PlannedContainer {
+  name: string
+  request: ContainerRequest
+  injectedFiles: InjectedFile[]
 }
 
 export interface FailoverData {
   lossMax: Millis
   volumes: Volume[]
   /** The backups that this host makes while it is the owner. */
-  job: BackupJob
-  /** The hash of the password with which the peer uploads. */
-  credential: string
+  jobs: BackupJob[]
+  /** Up to this counter, the first owner's backups have the data of other images, such as a database before its migration. */
+  outdatedCounter?: number | undefined
+}
+
+/** By the dependent service, and then by its direct or indirect dependency. */
+export type StartConditions = Record<string, Record<string, 'started' | 'healthy'>>
+
+export interface UnitSettings {
+  members: string[]
+  /** The members that only `up` starts. */
+  jobs: string[]
+  conditions: StartConditions
+  /** The other units that start first if their host is lost too. */
+  dependencies: string[]
+  takeoverAfter: Millis
+  /** The standby, and the names of the stopped containers, when the plan was made. */
+  standby: string
+  stopped: string[]
+}
+
+export const membersOf = ({ unit, service }: FailoverPlan): string[] => unit?.members ?? [service]
+
+/** The containers of `compose run` and `docker run` that mount the members' data, and those that plain Compose has put in a member's place. */
+export function otherUsersOf(
+  project: string,
+  members: readonly Pick<ContainerSummary, 'Id' | 'Mounts'>[],
+  all: readonly ContainerSummary[],
+): ContainerSummary[] {
+  const sources = members.flatMap((each) => sourcesOf(each, { writableOnly: true }))
+  return all.filter((each) => {
+    const identity = composeIdentity(each.Labels)
+    if (members.some(({ Id }) => Id === each.Id) || each.Labels['rollcall.helper']) return false
+    // A container outside the project may mount a parent directory for another purpose.
+    if (identity === undefined) return sourcesOf(each).some((source) => sources.includes(source))
+    return identity.project === project && sourcesOverlap(sources, sourcesOf(each))
+  })
+}
+
+/** Includes the mounts from `volumes_from`. @param service undefined for all members */
+export function plannedMounts({ containers }: FailoverPlan, service?: string): MountList[] {
+  const mountsOf = (request: ContainerRequest): MountPoint[] => {
+    const inherited = (request.HostConfig.VolumesFrom ?? []).flatMap((entry) => {
+      const [name, mode] = entry.split(':')
+      const mounts = containers.flatMap((each) => (each.name === name ? mountsOf(each.request) : []))
+      return mounts.map((mount) => ({ ...mount, RW: mount.RW && mode !== 'ro' }))
+    })
+    const own = requestedMounts(request).map(({ type, source, target, read_only }) => ({
+      ...{ Type: type, Destination: target.replace(/(?<=.)\/+$/, ''), RW: !read_only },
+      ...(type === 'volume' ? { Name: source, Source: '' } : { Source: source }),
+    }))
+    return [...new Map([...inherited, ...own].map((mount) => [mount.Destination, mount])).values()]
+  }
+  return containers.flatMap(({ request }) => {
+    const { number = 1, service: own } = composeIdentity(request.Labels) ?? {}
+    return (service ?? own) === own ? { number, mounts: mountsOf(request) } : []
+  })
 }
 
 /** Compose allows no dot in the name of a project. */
@@ -40,8 +117,9 @@ export const unitNameOf = ({ project, service }: Pick<FailoverPlan, 'project' | 
 /** Has the program that each placeholder runs. */
 export const placeholderDirectory = `${projectsDirectory}/.placeholder`
 export const placeholderPrefix = 'rollcall-standby-'
-export const placeholderNameOf = (unit: Pick<FailoverPlan, 'project' | 'service'>): string =>
-  placeholderPrefix + unitNameOf(unit)
+/** @param position of the container in the plan */
+export const placeholderNameOf = (unit: Pick<FailoverPlan, 'project' | 'service'>, position = 0): string =>
+  placeholderPrefix + unitNameOf(unit) + (unit.service === dataUnit ? `.${position + 1}` : '')
 
 export const fixedAddressesOf = ({ NetworkingConfig }: ContainerRequest): string[] =>
   Object.values(NetworkingConfig?.EndpointsConfig ?? {}).flatMap((each) => each?.IPAMConfig?.IPv4Address ?? [])

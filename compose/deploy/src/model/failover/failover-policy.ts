@@ -8,21 +8,32 @@ import type { Labels } from '../docker-shapes.ts'
 
 export const failoverLabel = 'rollcall.failover'
 export const lossLabel = 'rollcall.max-data-loss'
+/** Marks a container that `x-rollcall` has put in a unit. Such a container mounts a permit. */
+export const unitLabel = 'rollcall.deploy.unit'
+export const votersMin = 3
 
 export interface FailoverPolicy {
   isExclusive: boolean
   /** Undefined if the user accepts no loss. */
   lossMax: Millis | undefined
-  /** Whether the service has its own label. */
+  /** False for ROLLCALL_FAILOVER. */
   isExplicit: boolean
+  /** Only from `x-rollcall`. */
+  takeoverAfter?: Millis
 }
 
 /** A time service may set the clock back by a little. */
 const clockStepMax: Millis = 5000
-const lossRange = [60_000, 366 * 86_400_000] as const
+export const lossAdvice = 'a duration from 1m to 366d, such as 15m'
+export const lossRange = [60_000, 366 * 86_400_000] as const
 
 export const isExclusive = (labels: Labels | null = {}): boolean =>
   labels?.[failoverLabel]?.trim().toLowerCase() === 'exclusive'
+
+export const isInUnit = (labels: Labels): boolean => labels[unitLabel] === 'true'
+
+/** Whether the container must never run on two hosts. */
+export const isFenced = (labels: Labels): boolean => isExclusive(labels) || isInUnit(labels)
 
 /** Undefined if the service does not ask for failover. @param isDefault whether ROLLCALL_FAILOVER is set */
 export function failoverPolicyOf(labels: Labels = {}, isDefault = false): FailoverPolicy | undefined {
@@ -48,7 +59,7 @@ export function failoverLabelFaults(key: string, labels: Labels): string[] {
     if (meant !== label) return `${key}.${label} is not a label of Rollcall. Use ${meant}.`
     if (label === failoverLabel)
       return isExclusive(labels) || typedTruth(value).value !== undefined ? [] : fault('"true", "false" or exclusive')
-    if (durationIn(value, lossRange) === undefined) return fault('a duration from 1m to 366d, such as 15m')
+    if (durationIn(value, lossRange) === undefined) return fault(lossAdvice)
     return isExclusive(labels) ? [] : `${key}.${label} has no effect without the label ${failoverLabel}: exclusive.`
   })
 }

@@ -1,7 +1,9 @@
 /** What a project's record says about the failover of its services. Field names are stored; never rename them. Pure. */
 import type { Ownership } from 'registry/ownership'
 import { composeIdentity } from '../labels.ts'
+import type { PublishedPort } from '../placement/ports.ts'
 import type { ProjectMount } from '../placement/project-data.ts'
+import { listOf } from '../placement/wording.ts'
 import type { ProjectRecord } from '../project-record.ts'
 
 export interface FailoverAssignment {
@@ -19,26 +21,65 @@ export interface FailoverAssignment {
   /** The named volumes and the keys of the data paths that follow the owner. */
   volumes: string[]
   paths: string[]
+  /** The services of a unit that `x-rollcall` has formed. */
+  members?: string[] | undefined
+  /** The hosts that have the current plan. Placement keeps `ports` free on them. */
+  preparedHosts?: string[] | undefined
+  ports?: PublishedPort[] | undefined
+  /** Changes with the project's images. */
+  images?: string | undefined
+  /** As in `FailoverData`. */
+  outdatedCounter?: number | undefined
 }
 
-/** The hosts change the owner without the plugin, so the ownership takes precedence over the record. @returns whether the record has changed */
-export function followTakeover(record: ProjectRecord, service: string, ownership: Ownership | undefined): boolean {
-  const assignment = record.failovers?.[service]
-  if (!assignment || !ownership || ownership.isStarting || ownership.epoch <= assignment.epoch) return false
+export const unitTitle = (members: readonly string[]): string =>
+  `${members.length > 1 ? 'the unit of ' : ''}${listOf(members)}`
+
+/** The name and the assignment of each unit that has the service. Only an unfinished change of the units leaves several. */
+export const unitsWith = ({ failovers = {} }: ProjectRecord, service: string): [string, FailoverAssignment][] =>
+  Object.entries(failovers).filter(([name, { owner, members = [name] }]) => owner !== '' && members.includes(service))
+
+/** The ports that a takeover would publish on the host. */
+export const standbyPortsOn = (host: string, project: string, { failovers = {} }: ProjectRecord): PublishedPort[] =>
+  Object.values(failovers)
+    .filter(({ owner, preparedHosts }) => owner !== host && preparedHosts?.includes(host))
+    .flatMap(({ ports = [] }) =>
+      ports.map((port) => ({ ...port, container: `the standby of ${project}/${port.container}` })),
+    )
+
+/** The hosts change the owner and the standby without the plugin, so the ownership takes precedence over the record. @returns whether the owner has changed */
+export function followTakeover(record: ProjectRecord, unit: string, ownership: Ownership | undefined): boolean {
+  const assignment = record.failovers?.[unit]
+  if (!assignment || !ownership || ownership.isStarting || ownership.epoch < assignment.epoch) return false
   const { owner, standby, epoch } = ownership
+  const { members = [unit], hosts } = assignment
+  const backups = Object.values(record.backups ?? {}).filter(({ service }) => members.includes(service))
+  const address = hosts[standby]
+  if (assignment.members && address && standby !== assignment.standby) {
+    assignment.standby = standby
+    for (const backup of backups) backup.receiver = { name: standby, address }
+  }
+  if (epoch === assignment.epoch) return false
   const former = record.containers.filter(
-    ({ host, Labels }) => host !== owner && composeIdentity(Labels)?.service === service,
+    ({ host, Labels }) => host !== owner && members.includes(composeIdentity(Labels)?.service ?? ''),
   )
   for (const { Id, host } of former) {
     record.replacedContainers = { ...record.replacedContainers, [Id]: host }
     record.outdatedContainers = { ...record.outdatedContainers, [Id]: host }
   }
   record.containers = record.containers.filter((each) => !former.includes(each))
-  const own = record.services[service]
-  for (const number of Object.keys(own?.replicas ?? {})) Object.assign(own?.replicas ?? {}, { [number]: owner })
-  for (const key of assignment.paths) Object.assign(own?.paths ?? {}, { [key]: [owner] })
-  for (const backup of Object.values(record.backups ?? {}).filter((each) => each.service === service))
+  for (const [service, { replicas, paths }] of Object.entries(record.services)) {
+    // A service without containers, such as a tool for `compose run`, can mount the unit's data too.
+    const keys = assignment.paths.filter((key) => service === unit || key in paths)
+    for (const key of keys) paths[key] = [owner]
+    const sharesData =
+      keys.length > 0 || record.services[service]?.volumes.some((name) => assignment.volumes.includes(name))
+    const isIdle = !record.containers.some(({ Labels }) => composeIdentity(Labels)?.service === service)
+    if (members.includes(service) || (sharesData && isIdle))
+      for (const number of Object.keys(replicas)) replicas[Number(number)] = owner
+  }
+  for (const backup of backups)
     Object.assign(backup, { host: owner, epoch: backup.epoch + epoch - assignment.epoch, isNew: false })
-  Object.assign(assignment, { epoch, owner, standby })
+  Object.assign(assignment, { epoch, owner, standby, outdatedCounter: undefined })
   return true
 }

@@ -1,12 +1,13 @@
 /**
- * Decides what one of the two hosts of a service does (docs/reference/failover.md). Pure: the caller sends the heartbeats, writes the key with
+ * Decides what one of the hosts of a unit does (docs/reference/failover.md). Pure: the caller sends the heartbeats, writes the key with
  * check-and-set, and runs the container. All times are from a monotonic clock.
  *
  * Two rules keep the copies of an exclusive service apart. The owner's fence is open only under a promise of the standby, or while the owner
- * knows that the standby is not armed. A new owner opens its fence only when its own promises have expired.
+ * knows that the standby is not armed. A new owner opens its fence only when its own promises have expired. The owner replaces its
+ * standby only while that host is not armed, and then relies on no promise of that host.
  */
 import type { Index, Millis } from 'registry/model'
-import { type Ownership, stoppedReason, withSwappedHosts } from 'registry/ownership'
+import { fewHostsReason, type Ownership, stoppedReason, withSwappedHosts } from 'registry/ownership'
 
 export const timing = {
   heartbeat: 1000,
@@ -20,6 +21,8 @@ export const timing = {
   margin: 3000,
   /** A reboot loses no data, and a takeover does. */
   waitWithData: 180_000,
+  /** After this time without a reply, a spare host becomes the standby. */
+  replaceStandby: 30_000,
   /** After an outage of the quorum, the owner gets this time to be heard again. */
   afterOutage: 8000,
   /** A longer gap between two reads counts as an outage of the quorum, and a shorter gap as an election. */
@@ -28,7 +31,7 @@ export const timing = {
   stall: 2000,
 }
 
-const missingReason = 'Its container was removed or replaced directly'
+export const missingReason = 'Its container was removed or replaced directly'
 
 interface Pairing {
   plan: string
@@ -36,7 +39,8 @@ interface Pairing {
   /** '' without a standby. */
   peer: string
   isExclusive: boolean
-  hasData: boolean
+  /** The least time between the owner's last heartbeat and a takeover. */
+  takeoverAfter: Millis
 }
 
 /** The caller saves this state before it sends a reply or acts on a decision. Field names are stored; never rename them. */
@@ -49,6 +53,8 @@ export interface SavedRole {
   longPromise: number
   /** Whether the last of those may still hold. */
   hasLongPromise: boolean
+  /** Replaces the peer of the plan. */
+  peer?: string | undefined
 }
 
 export interface Heartbeat {
@@ -84,6 +90,10 @@ export interface Facts {
   failure: string
   /** Whether the cluster counts the other host as failed. */
   hasPeerFailed: boolean
+  /** A running host that has the plan, other than the peer. */
+  spare?: string | undefined
+  /** Whether the loss of a further host would end the quorum. An armed standby could then only close the fence. */
+  hasFewHosts?: boolean
 }
 
 export interface Decision {
@@ -144,6 +154,20 @@ export class OwnershipMachine {
     return this.current ? this.current.owner === this.#pairing.host : this.saved.isActive
   }
 
+  /** For the owner, the standby or ''. For the other hosts, the owner. */
+  get peer(): string {
+    return this.saved.peer ?? this.#pairing.peer
+  }
+
+  /** Why the standby could not take over. Undefined until the standby has replied. */
+  get peerObstacle(): string | undefined {
+    return this.#reply?.obstacle
+  }
+
+  isPeerResponding(now: Millis): boolean {
+    return this.#reply !== undefined && now - this.#repliedAt < timing.disarm
+  }
+
   /** Until when the other host may have used the network. */
   get promisedUntil(): Millis {
     return this.#promisedUntil
@@ -164,6 +188,7 @@ export class OwnershipMachine {
     this.#ownership = ownership
     this.#index = index
     this.#readAt = now
+    this.#followPeer(now)
     if (ownership === undefined || ownership.epoch <= this.saved.epoch) return
     // The plugin's new plan leaves the service where it runs.
     const isActive = ownership.owner === this.#pairing.host && !ownership.isStarting && this.saved.isActive
@@ -172,8 +197,8 @@ export class OwnershipMachine {
 
   /** Undefined unless this host is the owner. */
   heartbeat(now: Millis, { fencedAt }: Facts): Heartbeat | undefined {
-    const { plan, peer, isExclusive } = this.#pairing
-    if (!this.isOwner || peer === '') return undefined
+    const { plan, isExclusive } = this.#pairing
+    if (!this.isOwner || this.peer === '') return undefined
     const isFenceShort = !isExclusive || fencedAt <= now + this.#promise - timing.margin || this.#isKnownUnarmed
     const releases = isFenceShort && !this.isStopping ? (this.#reply?.longPromise ?? 0) : 0
     return { plan, epoch: this.saved.epoch, sentAt: now, isStopping: this.isStopping, releases }
@@ -196,7 +221,8 @@ export class OwnershipMachine {
   }
 
   /** The caller passes only replies to the heartbeats of this machine, with the epoch of that heartbeat. */
-  receive(reply: Reply, epoch: number, now: Millis): void {
+  receive(reply: Reply, epoch: number, now: Millis, sender: string): void {
+    if (sender !== this.peer) return
     if (epoch !== this.saved.epoch || !reply.isPromise || reply.sentAt < (this.#reply?.sentAt ?? 0)) return
     this.#reply = reply
     this.#repliedAt = now
@@ -215,13 +241,23 @@ export class OwnershipMachine {
   }
 
   /** Whether the key belongs to this plan, and lets the hosts act. */
-  get #isInForce(): boolean {
+  get isInForce(): boolean {
     return this.current?.plan === this.#pairing.plan && !this.current.isSuspended
   }
 
   get #isKnownUnarmed(): boolean {
     if (this.#index === undefined) return false
     return this.#ownership === undefined || (this.current?.isArmed === false && this.#index > this.#armedAtIndex)
+  }
+
+  #followPeer(now: Millis): void {
+    const { current } = this
+    const peer = this.isOwner ? current?.standby : current?.owner
+    if (current?.plan !== this.#pairing.plan || peer === this.peer) return
+    this.saved.peer = peer
+    this.#repliedAt = now
+    this.#leaseUntil = 0
+    this.#reply = undefined
   }
 
   #enterEpoch(epoch: number, isActive: boolean, now: Millis): void {
@@ -233,8 +269,8 @@ export class OwnershipMachine {
   }
 
   #decideAsOwner(now: Millis, facts: Facts): Step {
-    const { saved, current } = this
-    const { host, peer, plan, isExclusive } = this.#pairing
+    const { saved, current, peer } = this
+    const { host, plan, isExclusive } = this.#pairing
     if (!isExclusive || now >= this.#promisedUntil) Object.assign(saved, { isActive: true, hasLongPromise: false })
     const isSilent = now - this.#repliedAt >= timing.disarm
     const step: Step = {
@@ -249,7 +285,7 @@ export class OwnershipMachine {
       step.ownership = { ...this.#ownership, ...repair }
     } else if (current?.isStarting) {
       const canReturn = !isSilent && this.#reply?.hasContainer && facts.container === 'missing'
-      if (!this.#isInForce) step.action = 'none'
+      if (!this.isInForce) step.action = 'none'
       else if (facts.failure !== '' && canReturn)
         step.ownership = { ...withSwappedHosts(current), isReturn: true, reason: facts.failure }
       else if (facts.failure !== '' && facts.failure !== current.reason)
@@ -264,14 +300,18 @@ export class OwnershipMachine {
     return step
   }
 
-  /** The write that arms or disarms the standby, if one is due. */
-  #arming(current: Ownership, now: Millis, { container, obstacle, fencedAt }: Facts): Ownership | undefined {
-    const { peer, isExclusive } = this.#pairing
+  /** The write that arms, disarms or replaces the standby, if one is due. */
+  #arming(current: Ownership, now: Millis, facts: Facts): Ownership | undefined {
+    const { container, obstacle, fencedAt, spare, hasFewHosts } = facts
+    const [{ peer }, { isExclusive }] = [this, this.#pairing]
     const isSilent = now - this.#repliedAt >= timing.disarm
     const ownReason = { running: '', stopped: stoppedReason, missing: missingReason }[container]
-    const reason = ownReason || (isSilent ? `${peer} does not respond` : obstacle || this.#reply?.obstacle)
-    if (!this.#isInForce || peer === '')
+    const shortage = hasFewHosts && !current.isArmed ? fewHostsReason : ''
+    const reason = ownReason || (isSilent ? `${peer} does not respond` : obstacle || shortage || this.#reply?.obstacle)
+    if (!this.isInForce || peer === '')
       return current.isArmed || (!this.#isKnownUnarmed && isSilent) ? { ...current, isArmed: false } : undefined
+    if (spare && this.#isKnownUnarmed && now - this.#repliedAt >= timing.replaceStandby)
+      return { ...current, standby: spare, reason: `${spare} is still preparing` }
     if (reason === undefined) return undefined
     if (reason !== '')
       return this.#isKnownUnarmed && reason === current.reason ? undefined : { ...current, isArmed: false, reason }
@@ -284,22 +324,18 @@ export class OwnershipMachine {
 
   #decideAsStandby(now: Millis, facts: Facts): Step {
     const { current } = this
-    const { host, isExclusive, hasData } = this.#pairing
-    const isStandby = this.#isInForce && current?.standby === host
+    const { host, isExclusive, takeoverAfter } = this.#pairing
+    const isStandby = this.isInForce && current?.standby === host
     const hasContainer = facts.container !== 'missing'
     const step: Step = {
       openUntil: 0,
       // Until its successor runs, the old container may get the service back.
       action: hasContainer && current?.isStarting === false ? 'retire' : 'none',
-      keepsPlaceholder: isStandby && !hasContainer,
+      keepsPlaceholder: this.isInForce && !hasContainer,
       wantsRead: isStandby && current.isArmed && now - this.#heardAt >= timing.stall,
     }
     this.#hasDecidedFence = true
-    const claimsAt = Math.max(
-      this.#promisedUntil,
-      this.#claimsNotBefore,
-      this.#heardAt + (hasData ? timing.waitWithData : 0),
-    )
+    const claimsAt = Math.max(this.#promisedUntil, this.#claimsNotBefore, this.#heardAt + takeoverAfter)
     // Without a fence, a takeover from a host that still works would leave two copies running.
     const isLost = isExclusive || facts.hasPeerFailed
     if (!isStandby || !current.isArmed || now < claimsAt || now - this.#readAt > timing.stall || !isLost) return step

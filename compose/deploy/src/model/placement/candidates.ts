@@ -43,6 +43,19 @@ export function candidatesOf(input: PlacementInput, group: Group): Candidates {
   }
 
   const hosts = allowedBy(requirements, members)
+  const places = owners.flatMap((name): [string, string][] => {
+    const [host] = [
+      ...previousHostsOf(input, [name]),
+      ...group.mounts.flatMap(({ service, key }) => (service === name && input.data[key]) || []),
+    ]
+    return host ? [[name, host]] : []
+  })
+  if (
+    hosts.length === 0 &&
+    group.ties.some(({ isUnit }) => isUnit) &&
+    places.some(([, host]) => host !== places[0]?.[1])
+  )
+    return { obstacles: [splitDataObstacle(input.project.name, places)] }
   if (hosts.length === 0) return { obstacles: [...fewestOf(requirements, members), ...causesOf(input, group)] }
   if (data.length === 0) return { hosts }
   if (copies.length === 1 && hosts.includes(copies[0] as string)) return { hosts: copies }
@@ -50,6 +63,19 @@ export function candidatesOf(input: PlacementInput, group: Group): Candidates {
     'Set the label rollcall.host to the host with the right data.' +
     (used.length > 1 ? ' If each host should have separate data, add the label rollcall.data=per-host.' : '')
   return { obstacles: data.filter(({ hosts }) => hosts.length > 1).map(({ reason }) => ({ reason, remedy })) }
+}
+
+/** Advises the host that has most of the services. */
+export function splitDataObstacle(project: string, places: readonly [service: string, host: string][]): Obstacle {
+  const byHost = [...Map.groupBy(new Map(places), ([, host]) => host)].sort(([, a], [, b]) => b.length - a.length)
+  const hosts = byHost.map(([host]) => host)
+  const commands = byHost
+    .slice(1)
+    .flatMap(([, own]) => own.map(([service]) => `docker rollcall move ${project} ${service} ${hosts[0]}`))
+  return {
+    reason: `the data of a project fails over as one unit, but is on ${listOf(hosts)}`,
+    remedy: `Data does not move with a service. Run "${commands.join(' && ')}".`,
+  }
 }
 
 /** In the order of the container numbers, without the replicas that the services no longer have. */

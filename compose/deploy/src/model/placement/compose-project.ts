@@ -16,6 +16,10 @@ export interface ComposeProject {
   >
   configs?: Record<string, { file?: string; external?: boolean }>
   secrets?: Record<string, { file?: string; external?: boolean }>
+  /** See `settingsOf`. */
+  'x-rollcall'?: unknown
+  /** Not from Compose: the services that fail over together, and so share a host. */
+  unitMembers?: string[] | undefined
   /** Not from Compose: the bind mounts that the file writes as `../PATH`, as absolute paths. See `parentPathsOf`. */
   parentPaths?: string[]
   /** Not from Compose: the numbers that a service's containers will have, if those have gaps. See `predictContainerNumbers`. */

@@ -10,7 +10,7 @@ import {
   serviceOfContainer,
   type TunnelPolicy,
 } from './requirements.ts'
-import { describeData, readOnlyAdvice } from './wording.ts'
+import { describeData, listOf, readOnlyAdvice } from './wording.ts'
 
 export interface Group {
   services: string[]
@@ -29,13 +29,15 @@ export interface Tie {
   remedy: string
   /** The writable mount that causes the tie. */
   mount?: Mount
+  /** Set if the services only fail over together. */
+  isUnit?: true
 }
 
 export function groupsOf(input: PlacementInput, policy: TunnelPolicy): Group[] {
   const { services } = input.project
   const mounts = dataMountsOf(input.project, input.directory)
   const unique = mounts.filter(({ service }) => services[service]?.labels?.['rollcall.data'] !== 'per-host')
-  const ties = [...dataTiesOf(unique), ...referenceTiesOf(input), ...networkTiesOf(input, policy)]
+  const ties = [...dataTiesOf(unique), ...referenceTiesOf(input), ...networkTiesOf(input, policy), ...unitTiesOf(input)]
   let sets = Object.keys(services).map((name) => [name])
   for (const tie of ties) {
     const tied = sets.filter((set) => set.some((name) => tie.services.includes(name)))
@@ -81,7 +83,14 @@ function dataTiesOf(mounts: readonly Mount[]): Tie[] {
   )
 }
 
-function referenceTiesOf(input: PlacementInput): Tie[] {
+function unitTiesOf({ project }: PlacementInput): Tie[] {
+  const services = project.unitMembers?.filter((name) => name in project.services) ?? []
+  return services.length > 1
+    ? [{ services, reason: `${listOf(services)} fail over together`, remedy: '', isUnit: true }]
+    : []
+}
+
+export function referenceTiesOf(input: Pick<PlacementInput, 'project'>): Tie[] {
   return Object.entries(input.project.services).flatMap(([user, service]) =>
     referencesOf(service).flatMap(({ key, kind, name }) => {
       const owner = kind === 'service' ? name : serviceOfContainer(input, name)

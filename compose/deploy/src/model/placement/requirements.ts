@@ -118,13 +118,16 @@ export function referencesOf(service: ComposeService): { key: string; kind: stri
 }
 
 /** The service of the project that a container name belongs to. */
-export function serviceOfContainer({ project }: PlacementInput, container: string): string | undefined {
+export function serviceOfContainer(
+  { project }: Pick<PlacementInput, 'project'>,
+  container: string,
+): string | undefined {
   return Object.entries(project.services).find(([name, { container_name }]) =>
     container_name ? container_name === container : container.replace(/-\d+$/, '') === `${project.name}-${name}`,
   )?.[0]
 }
 
-const foreignContainersOf = (input: PlacementInput, service: ComposeService): string[] =>
+export const foreignContainersOf = (input: PlacementInput, service: ComposeService): string[] =>
   referencesOf(service)
     .filter(({ kind, name }) => kind === 'container' && !serviceOfContainer(input, name))
     .map(({ name }) => name)

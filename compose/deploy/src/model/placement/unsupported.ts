@@ -1,20 +1,24 @@
 /** The Compose keys that cannot work across hosts. Pure. */
 
+import { dataUnit } from 'registry/ownership'
 import { interchangeableLabel } from 'registry/replicas'
 import { typedTruth } from 'registry/typed-values'
 import { backupLabelFaults, meantBackupLabel } from '../backups/backup-policy.ts'
 import { failoverLabelFaults, meantFailoverLabel } from '../failover/failover-policy.ts'
+import { settingsOf } from '../failover/project-settings.ts'
 import type { ComposeProject } from './compose-project.ts'
 import { parseConstraint } from './constraints.ts'
 
 /** Each message names the key and the alternative. */
 export function unsupportedKeys(project: ComposeProject): string[] {
-  const messages = new Set<string>()
+  const messages = new Set(settingsOf(project).faults)
   const reject = (key: string, alternative: string) => messages.add(`${key} is not supported. ${alternative}`)
   const requireServiceLabels = (key: string, labels: Record<string, string> = {}): void => {
     for (const label of Object.keys(labels).filter((each) => meantBackupLabel(each) ?? meantFailoverLabel(each)))
       reject(`${key}.${label}`, 'Move the label to the labels of the service.')
   }
+  if (dataUnit in project.services && settingsOf(project).failover)
+    reject(`services.${dataUnit}`, 'Rename the service.')
   for (const [name, volume] of Object.entries(project.volumes ?? {}))
     requireServiceLabels(`volumes.${name}.labels`, volume.labels)
   for (const [name, service] of Object.entries(project.services)) {

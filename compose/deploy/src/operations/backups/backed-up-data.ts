@@ -7,9 +7,11 @@ import { type MountList, mountListOf } from '../../model/backups/mount-list.ts'
 import type { DataSet } from '../../model/backups/recovery-plan.ts'
 import { mayHoldData } from '../../model/data-kinds.ts'
 import type { ContainerSummary } from '../../model/docker-shapes.ts'
+import { isInUnit } from '../../model/failover/failover-policy.ts'
 import { composeIdentity } from '../../model/labels.ts'
 import type { HostContainer } from '../../model/observed-record.ts'
 import { union } from '../../model/observed-record.ts'
+import { isJob } from '../../model/revision.ts'
 import type { ProjectState } from '../projects/project-state.ts'
 import { containersOf } from '../projects/project-state.ts'
 
@@ -51,9 +53,20 @@ export function backedUpData(state: ProjectState, hosts: readonly Host[]): Backe
     if (sources.length > 0 || policy.isExplicit)
       found.push({ project: state.name, service, dataHost, host, policy, sources, mounts, lists })
   }
+  const labels = containersOf(state).map(({ container }) => container.Labels)
+  const members = found.filter(
+    ({ service, sources }) =>
+      sources.length > 0 && containersOf(state, service).some(({ container }) => isInUnit(container.Labels)),
+  )
+  // A takeover needs one moment of the whole unit.
+  const interval = Math.min(...members.map(({ policy }) => policy.interval))
+  for (const { policy } of members) policy.interval = interval
+  // A prune removes a finished job, and that must not end the backups of its unit.
+  const isFleeting = (each: BackedUpData): number => Number(members.includes(each) && isJob(each.service, labels))
   const ranked = found.sort(
     (a, b) =>
       Number(b.policy.isExplicit) - Number(a.policy.isExplicit) ||
+      isFleeting(a) - isFleeting(b) ||
       b.sources.length - a.sources.length ||
       (a.service < b.service ? -1 : 1),
   )

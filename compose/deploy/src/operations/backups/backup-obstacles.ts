@@ -1,6 +1,7 @@
 /** Finds, before any change, why the backups that a project asks for could not be made. */
 import { backupPolicyOf } from '../../model/backups/backup-policy.ts'
 import { readableTargets } from '../../model/backups/recovery-plan.ts'
+import { settingsOf } from '../../model/failover/project-settings.ts'
 import type { ServicePlacement } from '../../model/placement/placement.ts'
 import { dataMountsOf } from '../../model/placement/project-data.ts'
 import { readSettings, settingsVersion } from '../../resources/backups/backup-settings.ts'
@@ -40,6 +41,7 @@ export async function backupObstacles(
   if (unable) return [`cannot back up ${unable.service}: ${unableHost(unable.host)}.`]
   if (
     possible.length > 1 ||
+    (hosts.all.length === 1 && settingsOf(model.project).failover) ||
     readableTargets(await readSettings(recovery, await settingsVersion(resources, 'stale'))).length > 0
   )
     return []

@@ -10,6 +10,7 @@ import { backupPolicyOf } from '../../model/backups/backup-policy.ts'
 import type { BackupAssignment } from '../../model/backups/backup-records.ts'
 import { type RecoveryPlan, readableTargets, repositoryNameOf } from '../../model/backups/recovery-plan.ts'
 import { messageOf, Refusal } from '../../model/errors.ts'
+import { serviceSettingsOf } from '../../model/failover/unit-members.ts'
 import { type HostContainer, union } from '../../model/observed-record.ts'
 import { highestEpochOf } from '../../model/project-record.ts'
 import { changeSettings, readSettings, settingsVersion } from '../../resources/backups/backup-settings.ts'
@@ -50,9 +51,11 @@ export class ProjectBackups {
   }
 
   /** Call when a service is deployed from its Compose file. */
-  noteModel(service: string, { defaultBackup, defaultFailover }: ProjectModel): void {
+  noteModel(service: string, model: ProjectModel): void {
+    const { defaultBackup, defaultFailover } = model
     const record = this.#deployment.state.record.services[service]
-    if (record !== undefined) Object.assign(record, { defaultBackup, defaultFailover })
+    if (record !== undefined)
+      Object.assign(record, { defaultBackup, defaultFailover, failoverSettings: serviceSettingsOf(model, service) })
   }
 
   /** @param highestEpoch among the project's backups, of which the record may not know */
@@ -170,7 +173,10 @@ export class ProjectBackups {
       assignments.length === 0
         ? 0
         : (await settingsVersion(resources, 'consistent')) || (await changeSettings(resources, recovery)).version
-    const involved = union(assignments.flatMap(({ host, receiver }) => [host, receiver?.name ?? host]))
+    const involved = union(
+      assignments.flatMap(({ host, receiver }) => [host, receiver?.name ?? host]),
+      this.#deployment.failover.spareHosts,
+    )
     for (const name of involved) hashes[name] ??= ''
     const outdated = resources.hosts.all.flatMap((host) => {
       if (!(host.name in hashes) || state.unobservedHosts.includes(host.name)) return []
@@ -195,9 +201,9 @@ export class ProjectBackups {
     }
     if (data.some((each) => !state.record.backups?.[repositoryNameOf(each)]?.receiver) && !settings?.targets.length) {
       this.hasOnlyReadOnlyTargets = readableTargets(settings).length > 0
-      this.#fail(
-        new Refusal('no other host can receive the backups. Add a host, or run "docker rollcall backup target URL"'),
-      )
+      const message = 'no other host can receive the backups. Add a host, or run "docker rollcall backup target URL"'
+      if (this.#deployment.failover.awaitsHosts) this.#deployment.warn(message)
+      else this.#fail(new Refusal(message))
     }
     for (const { plan } of outdated) await this.#addCredentials(plan, data)
     const names = containersOf(state).flatMap(({ container }) => Object.keys(container.NetworkSettings?.Networks ?? {}))

@@ -1,115 +1,184 @@
-/** Gives the two hosts of a service what they need to run it, and describes that in a plan for each. */
+/** Gives the hosts of a unit what they need to run the owner's present containers, and describes that in a plan for each. */
 import { randomBytes } from 'node:crypto'
 import { addressLabels } from 'registrator/address-claims'
 import { generationLabel, generationOf } from 'registry/replacements'
 import type { Host } from '../../engine/hosts.ts'
-import { backupPolicyOf } from '../../model/backups/backup-policy.ts'
-import type { BackupJob } from '../../model/backups/recovery-plan.ts'
-import type { ContainerRequest, Volume } from '../../model/docker-shapes.ts'
-import { Refusal } from '../../model/errors.ts'
-import { addPermit, type FailoverPlan, fixedAddressesOf, unitNameOf } from '../../model/failover/failover-plan.ts'
+import { type BackupJob, repositoryNameOf } from '../../model/backups/recovery-plan.ts'
+import type { ContainerRequest } from '../../model/docker-shapes.ts'
+import { messageOf, Refusal } from '../../model/errors.ts'
+import {
+  addPermit,
+  type FailoverPlan,
+  fixedAddressesOf,
+  type Peer,
+  type PlannedContainer,
+} from '../../model/failover/failover-plan.ts'
+import { unitLabel } from '../../model/failover/failover-policy.ts'
 import { union } from '../../model/observed-record.ts'
 import { requestedMounts } from '../../model/requested-project.ts'
-import type { ContainerSpecification } from '../../model/revision.ts'
+import type { ContainerSpecification, KeptMount } from '../../model/revision.ts'
+import { isJob } from '../../model/revision.ts'
 import { keptNameOf } from '../../resources/images/kept-images.ts'
 import type { Resources } from '../../resources/resources.ts'
-import type { StoredRevision } from '../../resources/revisions/revision-files.ts'
 import { requestFor } from '../../resources/volumes/volumes.ts'
+import { backedUpData } from '../backups/backed-up-data.ts'
 import { requestOn } from '../create-container.ts'
 import type { Deployment } from '../projects/deployment.ts'
 import { requireHostPaths } from '../relocation/mounted-paths.ts'
 import type { Original } from '../relocation/original.ts'
-import type { ServiceChoice } from './standby-choices.ts'
+import { specificationOf } from '../relocation/specification.ts'
+import { keepImages, namesById } from '../revisions/capture.ts'
+import type { RunningUnit } from './running-units.ts'
 
-interface Pair {
+interface Member {
   original: Original
-  standby: Host
-  stored: StoredRevision
-  choice: ServiceChoice
-  /** The address of the recovery process, by host. */
-  addresses: Record<string, string>
+  specification: ContainerSpecification
+  /** The read-only files. Empty for further replicas. */
+  mounts: KeptMount[]
 }
 
-/** @param base the fields that both plans share @returns the plans of the owner and of the standby */
+/**
+ * @param hosts the owner, the standby, and perhaps a spare host, which is left out after a failure
+ * @param base the owner's plan without peers
+ */
 export async function prepareHosts(
   resources: Resources,
   deployment: Deployment,
-  pair: Pair,
+  unit: RunningUnit,
+  hosts: readonly Host[],
   base: FailoverPlan,
-): Promise<FailoverPlan[]> {
-  const { original, standby, stored, choice, addresses } = pair
-  const specification = stored.revision.containers[0] as ContainerSpecification
-  const { name, injectedFiles } = specification
-  await requireHostPaths(resources, deployment, standby, [specification])
-  await deployment.revisions.provideImages(standby, [base.service])
-  await deployment.files.restore(standby, stored, stored.revision.mounts)
-  const hosts = [original.host, standby]
-  const requests: ContainerRequest[] = []
-  for (const host of hosts) requests.push(await requestOf(resources, deployment, pair, host))
-  const inherited = union(...requests.map((each) => [...fixedAddressesOf(each), ...inheritedBy(each)]))
-  const secret = randomBytes(32).toString('hex')
-  const plans: FailoverPlan[] = []
-  for (const [at, request] of requests.entries()) {
-    const peer = hosts[1 - at] as Host
-    request.Labels[addressLabels.inherited] = `${inherited}`
-    request.Labels[generationLabel] = `${generationOf(original.summary.Labels)}`
-    if (base.isExclusive) {
-      const networks = Object.keys(request.NetworkingConfig?.EndpointsConfig ?? {}).length
-      if (request.HostConfig.NetworkMode !== 'none' && (networks === 0 || fixedAddressesOf(request).length < networks))
-        throw new Refusal('the fence needs a fixed address in each network of the service')
-      addPermit(request, base)
+): Promise<Map<Host, FailoverPlan>> {
+  const { state, revisions, backups } = deployment
+  const { hosts: addresses = {}, outdatedCounter } = state.record.failovers?.[unit.service] ?? {}
+  for (const host of hosts) await revisions.noteHost(host)
+  const members = await describeMembers(deployment, unit.originals)
+  const jobs = unit.hasData ? jobsOf(resources, deployment, unit) : []
+  if (unit.hasData && jobs.length === 0) throw new Refusal('the service has no backups')
+  const prepared: { host: Host; peer: Peer; containers: PlannedContainer[] }[] = []
+  for (const host of hosts)
+    try {
+      const containers = await containersOn(resources, deployment, members, host, base)
+      const credentials = jobs.length > 0 ? await backups.recovery.call(host, 'credentials', jobs) : []
+      prepared.push({
+        host,
+        containers,
+        peer: { name: host.name, address: addresses[host.name] as string, credentials },
+      })
+    } catch (error) {
+      if (host.name !== unit.spare) throw error
+      deployment.warn(`${host.name} cannot replace the standby ${unit.standby}: ${messageOf(error)}`)
     }
-    const address = addresses[peer.name] as string
-    plans.push({
-      ...base,
-      containerId: at === 0 ? original.summary.Id : undefined,
-      peer: { name: peer.name, address, secret },
-      container: { name, request, injectedFiles },
-      data: choice.hasData ? await dataOf(deployment, pair, request, peer, address) : undefined,
-    })
+  for (const copies of Map.groupBy(
+    prepared.flatMap(({ containers }) => containers),
+    ({ name }) => name,
+  ).values()) {
+    const inherited = union(...copies.map(({ request }) => [...fixedAddressesOf(request), ...inheritedBy(request)]))
+    for (const { request } of copies) request.Labels[addressLabels.inherited] = `${inherited}`
   }
-  return plans
+  const [{ host: owner }] = unit.originals
+  const mounts = members.flatMap(({ specification }) => requestedMounts(specification.request))
+  const names = union(mounts.flatMap(({ type, source }) => (type === 'volume' ? source : [])))
+  const volumes = await Promise.all(names.map(async (name) => requestFor(await owner.engine.volumes.inspect(name))))
+  const data = unit.hasData ? { lossMax: unit.policy.lossMax ?? 0, volumes, jobs, outdatedCounter } : undefined
+  const secret = randomBytes(32).toString('hex')
+  return new Map(
+    prepared.map(({ host, containers }) => {
+      const peers = prepared.flatMap((other) => (other.host === host ? [] : other.peer))
+      return [host, { ...base, containerIds: host === owner ? base.containerIds : [], containers, peers, secret, data }]
+    }),
+  )
+}
+
+/** The plan of an owner without a standby. */
+export function ownerPlanOf({ state }: Deployment, unit: RunningUnit, epoch: number): FailoverPlan {
+  const { service, members, originals, conditions, dependencies, standby } = unit
+  const { isExclusive, takeoverAfter = 0 } = unit.policy
+  const labels = [...state.record.containers, ...originals.map(({ summary }) => summary)].map(({ Labels }) => Labels)
+  const jobs = members?.filter((name) => isJob(name, labels)) ?? []
+  const stopped = originals
+    .flatMap(({ name, identity, summary }) =>
+      /running|restarting/.test(summary.State) && !jobs.includes(identity.service) ? [] : name,
+    )
+    .sort()
+  return {
+    ...{ id: randomBytes(8).toString('hex'), project: state.name, service, epoch, isExclusive },
+    ...{ containerIds: originals.map(({ summary }) => summary.Id), containers: [], peers: [], secret: '' },
+    unit: members && { members, jobs, conditions, dependencies, takeoverAfter, standby, stopped },
+  }
+}
+
+/** The backups of the unit, without their receiver. */
+export function jobsOf(
+  { hosts }: Resources,
+  { state }: Deployment,
+  { service, members = [service] }: RunningUnit,
+): BackupJob[] {
+  return backedUpData(state, hosts.all).flatMap((data) => {
+    const assignment = state.record.backups?.[repositoryNameOf(data)]
+    if (assignment === undefined || !members.includes(data.service)) return []
+    const [{ epoch, isNew, revision }, { interval, pauseMax }] = [assignment, data.policy]
+    return { project: state.name, service: data.service, dataHost: '', epoch, isNew, revision, interval, pauseMax }
+  })
 }
 
 const inheritedBy = ({ Labels }: ContainerRequest): string[] => Labels[addressLabels.inherited]?.match(/[^,]+/g) ?? []
 
-async function requestOf(
-  { images, networks, queues }: Resources,
-  deployment: Deployment,
-  { original, stored }: Pair,
-  host: Host,
-): Promise<ContainerRequest> {
-  const { name: project } = deployment.state
-  const specification = stored.revision.containers[0] as ContainerSpecification
-  // A pull could give the image's own name to another version.
-  const request = await requestOn(deployment, specification, host, async (image) => ({
-    ...(await images.provideKept(host, project, image)),
-    name: keptNameOf(project, image),
-  }))
-  const container = { name: specification.name, request, predecessor: original.summary, hasReplicas: false }
-  await queues.run(host, () => networks.prepareContainer(host, container))
-  return request
+/** After a failed update or a restart with edited files, no revision has what runs. */
+async function describeMembers({ revisions }: Deployment, originals: readonly Original[]): Promise<Member[]> {
+  await keepImages(originals)
+  const members: Member[] = []
+  for (const original of originals) {
+    const isFirst = !members.some((each) => each.original.identity.service === original.identity.service)
+    const mounts: KeptMount[] = []
+    for (const mount of original.projectMounts.filter(({ isData }) => isFirst && !isData))
+      mounts.push(await revisions.files.keepMount(original.host, mount))
+    members.push({ original, mounts, specification: await specificationOf(original, namesById(originals)) })
+  }
+  return members
 }
 
-async function dataOf(
-  { state, backups }: Deployment,
-  { original, choice }: Pair,
-  request: ContainerRequest,
-  peer: Host,
-  address: string,
-): Promise<FailoverPlan['data']> {
-  const { project, service } = original.identity
-  const assignment = state.record.backups?.[unitNameOf({ project, service })]
-  const policy = backupPolicyOf(original.summary.Labels, state.record.services[service]?.defaultBackup)
-  if (assignment === undefined || policy === undefined) throw new Refusal('the service has no backups')
-  const { epoch, isNew, revision } = assignment
-  const job: BackupJob = {
-    ...{ project, service, dataHost: '', epoch, isNew, revision, interval: policy.interval, pauseMax: policy.pauseMax },
-    receiver: { name: peer.name, address },
+async function containersOn(
+  resources: Resources,
+  deployment: Deployment,
+  members: readonly Member[],
+  host: Host,
+  { project, isExclusive, unit }: FailoverPlan,
+): Promise<PlannedContainer[]> {
+  const { images, networks, queues } = resources
+  const isOwner = members[0]?.original.host === host
+  if (!isOwner)
+    await requireHostPaths(
+      resources,
+      deployment,
+      host,
+      members.map(({ specification }) => specification),
+    )
+  const containers = new Map<Original, PlannedContainer>()
+  for (const { original, specification, mounts } of members) {
+    const revision = { project, service: original.identity.service, salt: '', containers: [specification], mounts }
+    if (!isOwner) await deployment.files.restore(host, { revision, host: original.host }, mounts)
+    // A pull could give the image's own name to another version.
+    const request = await requestOn(deployment, specification, host, async (image) => ({
+      ...(await images.provideKept(host, project, image)),
+      name: keptNameOf(project, image),
+    }))
+    containers.set(original, { name: specification.name, request, injectedFiles: specification.injectedFiles })
   }
-  const volumes: Volume[] = []
-  for (const { type, source } of requestedMounts(request))
-    if (type === 'volume') volumes.push(requestFor(await original.host.engine.volumes.inspect(source)))
-  const [credential = ''] = await backups.recovery.call(peer, 'credentials', [job])
-  return { lossMax: choice.policy.lossMax ?? 0, volumes, job, credential }
+  // The reservation of an address expires, so the slow copies come first.
+  for (const [{ summary, identity }, { name, request }] of containers) {
+    await queues.run(host, () =>
+      networks.prepareContainer(host, { name, request, predecessor: summary, hasReplicas: false }),
+    )
+    request.Labels[generationLabel] = `${generationOf(summary.Labels)}`
+    if (unit) request.Labels[unitLabel] = 'true'
+    if (!isExclusive) continue
+    const count = Object.keys(request.NetworkingConfig?.EndpointsConfig ?? {}).length
+    if (
+      !/^(none$|container:)/.test(request.HostConfig.NetworkMode ?? '') &&
+      fixedAddressesOf(request).length < Math.max(1, count)
+    )
+      throw new Refusal('the fence needs a fixed address in each network of the service')
+    addPermit(request, identity)
+  }
+  return [...containers.values()]
 }

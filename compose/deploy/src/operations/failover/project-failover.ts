@@ -1,21 +1,27 @@
 /**
- * What one deployment does with the failover of its project's services. The first change to a service suspends its failover, and the end of
- * the deployment gives both hosts new plans. An interrupted or failed update therefore leaves no standby that would start the old version.
+ * What one deployment does with the failover of its project's units. The first change to a service suspends the failover of its unit, and the
+ * end of the deployment gives the hosts new plans. An interrupted update therefore leaves no standby that would start the old version.
  */
 
-import { randomBytes } from 'node:crypto'
 import type { Ownership } from 'registry/ownership'
+import { dataUnit, fewHostsReason } from 'registry/ownership'
 import type { Host } from '../../engine/hosts.ts'
+import { removePlaceholders } from '../../engine/placeholders.ts'
 import { recoveryAddress } from '../../engine/recovery-address.ts'
-import type { Labels } from '../../model/docker-shapes.ts'
+import type { ContainerRequest, Labels } from '../../model/docker-shapes.ts'
 import { messageOf, Refusal } from '../../model/errors.ts'
-import { type FailoverPlan, placeholderNameOf, unitNameOf } from '../../model/failover/failover-plan.ts'
-import { failoverPolicyOf, isExclusive } from '../../model/failover/failover-policy.ts'
+import { addPermit, type FailoverPlan, unitNameOf } from '../../model/failover/failover-plan.ts'
+import { failoverLabel, isFenced, unitLabel } from '../../model/failover/failover-policy.ts'
 import type { FailoverAssignment } from '../../model/failover/failover-records.ts'
+import { unitsWith, unitTitle } from '../../model/failover/failover-records.ts'
+import { type StoredPlan, storedPlanOf } from '../../model/failover/released-plan.ts'
+import { obstacleText } from '../../model/failover/unit-obstacles.ts'
 import { composeIdentity, mountsInLabels } from '../../model/labels.ts'
-import { dataPathsOf, namedVolumesOf, serviceRecordIn, union } from '../../model/observed-record.ts'
-import type { ServiceEntry } from '../../model/revision.ts'
+import { dataPathsOf, namedVolumesOf, union } from '../../model/observed-record.ts'
+import { listOf } from '../../model/placement/wording.ts'
 import { SerialQueues } from '../../model/serial-queues.ts'
+import { composeImageLabel } from '../../resources/images/image-uses.ts'
+import { replicaLabel } from '../../resources/networks/networks.ts'
 import type { Resources } from '../../resources/resources.ts'
 import { changeOwnership, readOwnership } from '../../store/ownership-records.ts'
 import { inRegistry } from '../../store/records.ts'
@@ -23,48 +29,64 @@ import { readRevisions } from '../../store/revision-records.ts'
 import { serviceOf } from '../backups/backed-up-data.ts'
 import { hasRecoveryProcess, planHashOf } from '../backups/host-processes.ts'
 import type { Deployment } from '../projects/deployment.ts'
-import { containersOf } from '../projects/project-state.ts'
-import { modelOf } from '../relocation/container-model.ts'
-import { inspectProject, type Original } from '../relocation/original.ts'
-import { currentInput } from '../relocation/suitability.ts'
+import { containersOf, type ProjectState } from '../projects/project-state.ts'
 import { fingerprintOf } from '../revisions/capture.ts'
-import { prepareHosts } from './host-plans.ts'
-import { obstacleText, type ServiceChoice, standbyChoices } from './standby-choices.ts'
-
-interface RequestedStandby {
-  original: Original
-  choice: ServiceChoice
-  /** Undefined if the container is not that of the latest revision. */
-  revision: { number: number; entry: ServiceEntry } | undefined
-}
-
-const unfinishedReason = 'Its last update has failed or was interrupted. Run "docker rollcall compose up -d"'
+import { jobsOf, ownerPlanOf, prepareHosts } from './host-plans.ts'
+import { type RunningUnit, runningUnits } from './running-units.ts'
 
 export class ProjectFailover {
   /** Why a service has no standby although it asks for failover. */
   readonly failures: string[] = []
+  /** Repairs the plans that a host has lost. */
+  replacesUnarmedPlans = false
   readonly #resources: Resources
   readonly #deployment: Deployment
   readonly #queues = new SerialQueues()
   readonly #suspended = new Set<string>()
-  readonly #requested = new Map<string, RequestedStandby>()
+  #units: RunningUnit[] = []
 
   constructor(resources: Resources, deployment: Deployment) {
     this.#resources = resources
     this.#deployment = deployment
   }
 
-  /** Call before a container is created, started, stopped or removed. Grants the permit that an exclusive container needs. */
+  /** Marks a new member of a unit, and adds the permit to a container that needs one. */
+  async beforeCreation(host: Host, request: ContainerRequest): Promise<void> {
+    const { Labels } = request
+    const identity = composeIdentity(Labels)
+    if (identity === undefined || identity.isOneOff) return
+    const { state, backups } = this.#deployment
+    const { failoverSettings } = state.record.services[identity.service] ?? {}
+    // A rollback can bring back labels or replicas.
+    if (failoverSettings && !(failoverLabel in Labels) && (failoverSettings.isMember || !(replicaLabel in Labels))) {
+      if (!(await backups.recovery.knowingUnits()).includes(host))
+        throw new Refusal(
+          `${identity.service} has failover, but ${host.name} lacks the private network or this release of Rollcall. Run scripts/join.sh --network there.`,
+        )
+      Labels[unitLabel] = 'true'
+    }
+    await this.beforeChange(host, Labels, { starts: true })
+    if (isFenced(Labels)) addPermit(request, identity)
+  }
+
+  /** Call before a container is started, stopped or removed. Grants the permit that an exclusive container needs. */
   async beforeChange(host: Host, labels: Labels, { starts = false } = {}): Promise<void> {
     const identity = composeIdentity(labels)
     if (identity === undefined || identity.isOneOff) return
     await this.suspend(identity.service)
-    if (starts && isExclusive(labels))
+    if (starts && isFenced(labels))
       await this.#queues.run(host, () => this.#deployment.backups.recovery.call(host, 'grantPermit', identity))
   }
 
   /** @throws Refusal if the service has changed its host since the deployment began */
-  suspend(service: string): Promise<void> {
+  async suspend(service: string): Promise<void> {
+    const { record } = this.#deployment.state
+    // A new service with data joins the unit.
+    if (record.services[service]?.failoverSettings?.isMember) await this.#suspendUnit(dataUnit)
+    for (const [name] of unitsWith(record, service)) await this.#suspendUnit(name)
+  }
+
+  #suspendUnit(service: string): Promise<void> {
     return this.#queues.run(service, async () => {
       const { name: project, record, unobservedHosts } = this.#deployment.state
       const assignment = record.failovers?.[service]
@@ -73,43 +95,24 @@ export class ProjectFailover {
         if (ownership === undefined || ownership.isSuspended) return ownership
         const isStuck = ownership.isStarting && (ownership.reason !== '' || unobservedHosts.includes(ownership.owner))
         if (ownership.epoch > assignment.epoch && !isStuck)
-          throw new Refusal(`${service} is failing over to ${ownership.owner}. Run the command again in a moment.`)
+          throw new Refusal(
+            `${unitTitle(assignment.members ?? [service])} is failing over to ${ownership.owner}. Run the command again in a moment.`,
+          )
         return { ...ownership, isArmed: false, isSuspended: true, reason: '' }
       })
       this.#suspended.add(service)
       // The placeholder would keep the networks and the image in use.
-      for (const { engine } of this.#observed(Object.keys(assignment.hosts)))
-        await engine.containers.discard(placeholderNameOf({ project, service }))
+      await Promise.all(
+        this.#observed(Object.keys(assignment.hosts)).map((host) => removePlaceholders(host, { project, service })),
+      )
     })
   }
 
   /** Chooses the standbys, which also receive the backups. Call when the revision has been stored. Never fails. */
   async choose(): Promise<void> {
-    const { state, backups } = this.#deployment
-    const { record } = state
-    const asking = containersOf(state).flatMap(({ container }) => {
-      const own = serviceRecordIn(record, serviceOf(container))
-      return failoverPolicyOf(container.Labels, own.defaultFailover) ? [[serviceOf(container), own] as const] : []
-    })
-    if (asking.length === 0 || record.move || record.restore) return
+    const { move, restore } = this.#deployment.state.record
     try {
-      const originals = await inspectProject(this.#resources, state)
-      const input = await currentInput(this.#deployment, modelOf(state, originals))
-      for (const [name, service] of Object.entries(input.project.services))
-        service.scale = record.containers.filter((each) => serviceOf(each) === name).length
-      const latest = (await readRevisions(this.#resources.registry, state.name)).revisions.at(-1)
-      const choices = await standbyChoices(this.#resources, backups.recovery, state, input, new Map(asking))
-      for (const [service, choice] of choices) {
-        const entry = latest?.services[service]
-        const isCurrent =
-          entry?.fingerprint === fingerprintOf(containersOf(state, service)) && !record.services[service]?.hasChanged
-        const original = originals.find(({ identity }) => identity.service === service) as Original
-        this.#requested.set(service, {
-          original,
-          choice,
-          revision: latest && entry && isCurrent ? { number: latest.number, entry } : undefined,
-        })
-      }
+      if (!move && !restore) this.#units = await runningUnits(this.#resources, this.#deployment)
     } catch (error) {
       this.#fail(`cannot choose the standbys: ${messageOf(error)}`)
     }
@@ -117,118 +120,188 @@ export class ProjectFailover {
 
   /** The host that must receive the backups of the service. */
   standbyOf(service: string): Host | undefined {
-    const { standby = '' } = this.#requested.get(service)?.choice ?? {}
+    const { standby = '' } = this.#unitOf(service) ?? {}
     return this.#observed([standby])[0]
+  }
+
+  /** The hosts that may receive backups later, and need their settings. */
+  get spareHosts(): string[] {
+    return this.#observed(this.#units.flatMap(({ hasData, spare }) => (hasData ? spare : []))).map(({ name }) => name)
+  }
+
+  /** Whether the cluster is still too small for the project's failover. */
+  get awaitsHosts(): boolean {
+    return this.#units.some(({ awaitsHosts }) => awaitsHosts)
   }
 
   /** Call after `choose`, when the backups have been set up. Never fails. */
   async conclude(): Promise<void> {
     const { record } = this.#deployment.state
     if (record.move || record.restore || this.failures.length > 0) return
-    for (const service of union([...this.#requested.keys()], Object.keys(record.failovers ?? {}))) {
-      const requested = this.#requested.get(service)
-      await (requested ? this.#arrange(service, requested) : this.#withdraw(service)).catch((error) =>
-        this.#fail(`cannot prepare the standby of ${service}: ${messageOf(error)}`),
-      )
-    }
+    const failFor = (members: string[]) => (error: unknown) =>
+      this.#fail(`cannot prepare the standby of ${unitTitle(members)}: ${messageOf(error)}`)
+    for (const [name, { members = [name] }] of Object.entries(record.failovers ?? {}))
+      if (!this.#units.some(({ service }) => service === name)) await this.#withdraw(name).catch(failFor(members))
+    for (const unit of this.#units) await this.#arrange(unit).catch(failFor(unit.members ?? [unit.service]))
     if (Object.keys(record.failovers ?? {}).length === 0) delete record.failovers
   }
 
-  /** Replaces the hosts' plans only if they are outdated. */
-  async #arrange(service: string, requested: RequestedStandby): Promise<void> {
-    const { original, choice, revision } = requested
-    const { registry } = this.#resources
-    const deployment = this.#deployment
-    const { name: project, record } = deployment.state
-    const { host: owner, summary } = original
-    const [standby] = revision ? this.#observed([choice.standby]) : []
-    const backup = choice.hasData ? record.backups?.[unitNameOf({ project, service })] : undefined
-    const before = record.failovers?.[service]
-    const { ownership } = await inRegistry(() => readOwnership(registry, project, service))
-    // A takeover is under way.
-    if (ownership && before && ownership.epoch > before.epoch && !ownership.isSuspended) return
-    const wanted = planHashOf([
-      revision?.entry.hash,
-      summary.Id,
-      choice.standby,
-      choice.obstacle,
-      backup?.epoch,
-      record.services[service]?.defaultBackup,
-    ])
-    const hasProcess = (host: Host): boolean => hasRecoveryProcess(deployment.state, host)
-    const isInForce =
-      ownership !== undefined && !ownership.isSuspended && ownership.epoch === before?.epoch && before.hash !== ''
-    if (choice.obstacle) this.#fail(obstacleText(service, choice.obstacle))
-    else if (revision && !standby) deployment.warn(`${service} has no standby until ${choice.standby} is back.`)
-    // The former standby resumes its role when it returns, unless another host receives the backups now.
-    const waitsForStandby =
-      choice.standby === before?.standby && (backup?.receiver?.name ?? choice.standby) === choice.standby
-    if (isInForce && revision && !standby && waitsForStandby) return
-    const hosts = [owner, ...(standby ? [standby] : [])]
-    if (isInForce && wanted === before.hash && hosts.every(hasProcess)) return this.#release(service, hosts)
-    const epoch = Math.max(ownership?.epoch ?? 0, before?.epoch ?? 0, Math.floor(Date.now() / 1000)) + 1
-    await this.#replacePlans(service, requested, hosts, { epoch, hash: wanted })
+  #unitOf(name: string): RunningUnit | undefined {
+    return this.#units.find(({ service, members = [service] }) => members.includes(name))
   }
 
-  /** @param hosts the owner, and the standby if there is one */
+  /** Replaces the hosts' plans only if they are outdated. */
+  async #arrange(unit: RunningUnit): Promise<void> {
+    const { service, members = [service], originals, obstacles } = unit
+    const { state } = this.#deployment
+    const { name: project, record, unobservedHosts } = state
+    const [standby] = this.#observed([unit.standby])
+    const before = record.failovers?.[service]
+    const { ownership } = await inRegistry(() => readOwnership(this.#resources.registry, project, service))
+    // A takeover is under way.
+    if (ownership && before && ownership.epoch > before.epoch && !ownership.isSuspended) return
+    const hash = await this.#hashOf(unit)
+    const isInForce =
+      ownership !== undefined && !ownership.isSuspended && ownership.epoch === before?.epoch && before.hash !== ''
+    for (const obstacle of obstacles) this.#fail(obstacleText(obstacle))
+    if (unit.standby && !standby)
+      this.#deployment.warn(`${unitTitle(members)} has no standby until ${unit.standby} is back.`)
+    this.#warnOfEnd(before?.members ?? [])
+    // The former standby resumes its role when it returns, unless another host receives the backups now.
+    const receivers = members.map(
+      (name) => record.backups?.[unitNameOf({ project, service: name })]?.receiver?.name ?? unit.standby,
+    )
+    if (isInForce && unit.standby && !standby && [before.standby, ...receivers].every((name) => name === unit.standby))
+      return
+    const hosts = [originals[0].host, ...(standby ? [standby, ...this.#observed([unit.spare])] : [])]
+    const names = hosts.map(({ name }) => name).sort()
+    const prepared = (before?.preparedHosts ?? names).filter((name) => !unobservedHosts.includes(name)).sort()
+    const areHostsReady = `${prepared}` === `${names}` && hosts.every((host) => hasRecoveryProcess(state, host))
+    if (isInForce && hash === before.hash && areHostsReady && (ownership.isArmed || !this.replacesUnarmedPlans))
+      return this.#release(service, hosts)
+    const epoch = Math.max(ownership?.epoch ?? 0, before?.epoch ?? 0, Math.floor(Date.now() / 1000)) + 1
+    await this.#suspendUnit(service)
+    await this.#replacePlans(unit, hosts, await this.#assign(unit, hosts, epoch), hash)
+    if (
+      standby &&
+      record.failovers?.[service]?.standby &&
+      (before?.standby !== standby.name || before.owner !== hosts[0]?.name)
+    )
+      this.#resources.inform?.(`${standby.name} stands by for ${unitTitle(members)}, which runs on ${hosts[0]?.name}`)
+  }
+
+  /** For a service with labels, release 0.7.0 computes the same hash, so an upgrade replaces no plan. */
+  async #hashOf(unit: RunningUnit): Promise<string> {
+    const { service, members = [service], originals, standby, obstacles, policy, dependencies, hasData } = unit
+    const { state } = this.#deployment
+    const latest = (await readRevisions(this.#resources.registry, state.name)).revisions.at(-1)
+    const versions = members.map((name) => {
+      const entry = latest?.services[name]
+      // Each new revision removes the tags of the images that are in no revision.
+      return entry?.fingerprint === fingerprintOf(containersOf(state, name)) ? entry.hash : latest?.number
+    })
+    const jobs = hasData ? jobsOf(this.#resources, this.#deployment, unit) : []
+    return planHashOf([
+      `${versions}`,
+      `${originals.map(({ summary }) => summary.Id)}`,
+      standby,
+      obstacles[0]?.reason,
+      jobs[0]?.epoch,
+      state.record.services[service]?.defaultBackup,
+      ...(unit.members ? [policy, jobs, dependencies.toSorted(), hasData && imagesHashOf(state)] : []),
+    ])
+  }
+
+  /** Records the hosts before they get their plans, so that `down` finds the plans even if this process dies. */
+  async #assign(unit: RunningUnit, hosts: readonly Host[], epoch: number): Promise<FailoverAssignment> {
+    const { service, members, originals, ports, hasData } = unit
+    const { state, backups } = this.#deployment
+    const [{ host: owner }] = originals
+    const before = state.record.failovers?.[service]
+    const summaries = originals.map(({ summary }) => summary)
+    const assignment: FailoverAssignment = {
+      ...{ epoch, owner: owner.name, standby: '', hosts: { ...before?.hosts }, hash: '', members, ports },
+      mounts: summaries.flatMap(({ Labels }) => mountsInLabels(Labels)),
+      volumes: union(...summaries.map(namedVolumesOf)),
+      paths: union(...summaries.map((each) => dataPathsOf(each, ''))),
+    }
+    for (const { name, engine } of hosts) assignment.hosts[name] = await recoveryAddress(engine)
+    if (members && hasData) {
+      assignment.images = imagesHashOf(state)
+      const isUnchanged = before?.images === assignment.images && before.owner === owner.name
+      assignment.outdatedCounter = isUnchanged
+        ? before.outdatedCounter
+        : await backups.recovery.call(owner, 'backupCounter', state.name)
+    }
+    state.record.failovers = Object.assign(state.record.failovers ?? {}, { [service]: assignment })
+    await this.#deployment.save()
+    return assignment
+  }
+
+  /** @param hosts the owner, and then the standby and the spare host if there are any */
   async #replacePlans(
-    service: string,
-    { original, choice, revision }: RequestedStandby,
+    unit: RunningUnit,
     hosts: readonly Host[],
-    { epoch, hash }: Pick<FailoverAssignment, 'epoch' | 'hash'>,
+    assignment: FailoverAssignment,
+    hash: string,
   ): Promise<void> {
     const deployment = this.#deployment
-    const { name: project, record } = deployment.state
-    const { host: owner, summary } = original
+    const { service, members, obstacles, originals, awaitsHosts } = unit
+    const { epoch, owner } = assignment
     const [, standby] = hosts
-    const before = record.failovers?.[service]
-    await this.suspend(service)
-    const addresses = { ...before?.hosts }
-    for (const { name, engine } of hosts) addresses[name] = await recoveryAddress(engine)
-    const assignment: FailoverAssignment = {
-      ...{ epoch, owner: owner.name, standby: standby?.name ?? '', hosts: addresses, hash: '' },
-      ...{ mounts: mountsInLabels(summary.Labels), volumes: namedVolumesOf(summary), paths: dataPathsOf(summary, '') },
-    }
-    // `down` must find the plans, even if this process dies.
-    record.failovers = { ...record.failovers, [service]: assignment }
-    await deployment.save()
-    const base = { id: randomBytes(8).toString('hex'), project, service, epoch, isExclusive: choice.policy.isExclusive }
-    let plans: FailoverPlan[] = [{ ...base, containerId: summary.Id }]
-    let reason = !revision
-      ? unfinishedReason
-      : choice.obstacle
-        ? `It cannot fail over, because ${choice.obstacle}`
-        : `${choice.standby} was unreachable during the last deployment. Run "docker rollcall compose up -d"`
-    if (standby && revision) {
+    const base = ownerPlanOf(deployment, unit, epoch)
+    let plans = new Map([[originals[0].host, base]])
+    const advice = `Run "docker rollcall protect ${base.project}"`
+    let reason = obstacles[0]
+      ? `It cannot fail over, because ${obstacles[0].reason}`
+      : `${awaitsHosts ? `${fewHostsReason}. Add hosts` : `${unit.standby} was unreachable during the last deployment`}. ${advice}`
+    if (standby) {
       try {
-        const stored = await deployment.revisions.files.read(revision.number, service, revision.entry, true)
-        plans = await prepareHosts(this.#resources, deployment, { original, standby, stored, choice, addresses }, base)
+        plans = await prepareHosts(this.#resources, deployment, unit, hosts, base)
+        assignment.standby = standby.name
         reason = `${standby.name} is still preparing`
       } catch (error) {
-        assignment.standby = ''
-        reason = `The last deployment could not prepare ${standby.name}. Run "docker rollcall compose up -d"`
-        this.#fail(`cannot prepare the standby of ${service} on ${standby.name}: ${messageOf(error)}`)
+        reason = `The last deployment could not prepare ${standby.name}. ${advice}`
+        this.#fail(
+          `cannot prepare the standby of ${unitTitle(members ?? [service])} on ${standby.name}: ${messageOf(error)}`,
+        )
       }
     }
     await deployment.confirmLock()
     await this.#change(service, (former) => ({
       ...{ serial: former?.serial ?? 0, takeovers: former?.takeovers ?? [], changedAt: 0, reason },
-      ...{ plan: base.id, epoch, owner: owner.name, standby: assignment.standby, isExclusive: base.isExclusive },
+      ...{ plan: base.id, epoch, owner, standby: assignment.standby, isExclusive: base.isExclusive },
       ...{ isArmed: false, isSuspended: false, isStarting: false, isLossless: false, isReturn: false },
+      ...{ members, takeoverAfter: base.unit?.takeoverAfter, stopped: base.unit?.stopped },
     }))
-    for (const [at, plan] of [...plans.entries()].reverse()) await this.#call(hosts[at] as Host, plan, plan)
+    // The owner needs its plan to start the containers after a reboot, even if another host fails now.
+    const errors: unknown[] = []
+    for (const [host, plan] of [...plans].reverse())
+      await this.#call(host, plan, storedPlanOf(plan)).catch((error) => errors.push(error))
+    if (errors.length > 0) throw errors[0]
     this.#suspended.delete(service)
-    if (plans.length > 1 || choice.obstacle) assignment.hash = hash
-    if (plans.length > 1 && (before?.standby !== standby?.name || before?.owner !== owner.name))
-      this.#resources.inform?.(`${standby?.name} stands by for ${service}, which runs on ${owner.name}`)
-    await this.#release(service, hosts.slice(0, plans.length))
+    assignment.preparedHosts = [...plans.keys()].map(({ name }) => name)
+    if (plans.size > 1 || unit.standby === '') assignment.hash = hash
+    await this.#release(service, [...plans.keys()])
   }
 
-  /** The service is gone, or no longer asks for failover. */
+  #warnOfEnd(formerMembers: readonly string[]): void {
+    const ended = formerMembers.filter(
+      (name) => containersOf(this.#deployment.state, name).length > 0 && !this.#unitOf(name),
+    )
+    if (ended.length > 0)
+      this.#deployment.warn(
+        `the failover of ${listOf(ended)} has ended. If that is a mistake, check x-rollcall, the label ${failoverLabel} and ROLLCALL_FAILOVER, and run "up" again.`,
+      )
+  }
+
+  /** The unit is gone, or no longer asks for failover. */
   async #withdraw(service: string): Promise<void> {
     const { record, unobservedHosts } = this.#deployment.state
     const assignment = record.failovers?.[service] as FailoverAssignment
-    if (record.containers.some((each) => serviceOf(each) === service && unobservedHosts.includes(each.host))) return
+    const { members = [service] } = assignment
+    if (record.containers.some((each) => members.includes(serviceOf(each)) && unobservedHosts.includes(each.host)))
+      return
     const isLost = !this.#resources.hosts.all.some(({ name }) => name === assignment.owner)
     const { ownership } = await inRegistry(() =>
       readOwnership(this.#resources.registry, this.#deployment.state.name, service),
@@ -237,16 +310,27 @@ export class ProjectFailover {
     if ([assignment.owner, ownership?.owner ?? ''].some((name) => unobservedHosts.includes(name))) return
     // The standby of a host that has left may still take over.
     if (isLost && ownership && (ownership.isArmed || ownership.isStarting) && !ownership.isSuspended) return
-    await this.suspend(service)
+    if (assignment.owner !== '') this.#warnOfEnd(members)
+    await this.#suspendUnit(service)
     await this.#release(service, [])
     const isFinished = Object.keys(assignment.hosts).length === 0
     // A host that returns must learn that it is not the owner.
     await this.#change(service, (former) => {
       if (isFinished) return undefined
-      return former?.owner ? { ...former, owner: '', standby: '', isStarting: false } : former
+      return former?.owner
+        ? { ...former, owner: '', standby: '', isStarting: false, members: former.members && [] }
+        : former
     })
     if (isFinished) delete record.failovers?.[service]
-    else Object.assign(assignment, { owner: '', standby: '', hash: '', mounts: [] })
+    else
+      Object.assign(assignment, {
+        owner: '',
+        standby: '',
+        hash: '',
+        mounts: [],
+        ports: [],
+        members: assignment.members && [],
+      })
   }
 
   /** Removes the plans from the other hosts. */
@@ -265,7 +349,7 @@ export class ProjectFailover {
   #call(
     host: Host,
     { project, service }: Pick<FailoverPlan, 'project' | 'service'>,
-    plan: FailoverPlan | null,
+    plan: StoredPlan | null,
   ): Promise<void> {
     return this.#deployment.backups.recovery.call(host, 'applyFailover', { project, service }, plan)
   }
@@ -284,3 +368,6 @@ export class ProjectFailover {
     this.#deployment.warn(message)
   }
 }
+
+const imagesHashOf = ({ record }: ProjectState): string =>
+  planHashOf(union(record.containers.map(({ Labels, Image }) => Labels[composeImageLabel] ?? Image)).sort())

@@ -155,7 +155,11 @@ export class DeployedFiles {
   }
 
   /** Restores these mounts on the host from a revision. A mount without files gets the deployed files. @throws Refusal as `requireRestorable` */
-  restore(host: Host, { revision, host: source }: StoredRevision, mounts: readonly KeptMount[]): Promise<void> {
+  restore(
+    host: Host,
+    { revision, host: source }: Pick<StoredRevision, 'revision' | 'host'>,
+    mounts: readonly KeptMount[],
+  ): Promise<void> {
     return this.#queues.run(host, async () => {
       if (mounts.length === 0) return
       const { state, revisions } = this.#deployment

@@ -7,6 +7,7 @@ import type { Host } from '../../engine/hosts.ts'
 import { unfinishedRestore } from '../../model/backups/backup-records.ts'
 import type { ContainerSummary } from '../../model/docker-shapes.ts'
 import { messageOf, Refusal } from '../../model/errors.ts'
+import { unitsWith } from '../../model/failover/failover-records.ts'
 import { composeIdentity, projectLabel } from '../../model/labels.ts'
 import { unfinishedMove } from '../../model/moves/move-record.ts'
 import { dataPathsOf, namedVolumesOf, serviceRecordIn, union } from '../../model/observed-record.ts'
@@ -125,7 +126,7 @@ export class Deployment {
       const containers = record.containers.filter(({ Labels }) => composeIdentity(Labels)?.service === name)
       const used = union(
         containers.map(({ host }) => host),
-        [record.failovers?.[name]?.owner ?? ''],
+        unitsWith(record, name).map(([, { owner }]) => owner),
         ...Object.values(service.paths),
         ...service.volumes.map((volume) => Object.keys(volumes.get(volume)?.hosts ?? {})),
       )
@@ -228,7 +229,8 @@ export class Deployment {
     } catch (error) {
       this.warn(`cannot update the record of project ${this.state.name}: ${messageOf(error)}`)
     }
-    if (!this.lacksProtection) this.unprotectedServices = unprotectedServices(this.state, containers, isSetUp)
+    if (!this.lacksProtection)
+      this.unprotectedServices = unprotectedServices(this.state, containers, isSetUp, this.failover.awaitsHosts)
     await this.release()
   }
 

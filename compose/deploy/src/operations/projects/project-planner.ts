@@ -2,6 +2,9 @@
 
 import type { Located } from '../../engine/inventory.ts'
 import type { ContainerSummary, EngineInfo } from '../../model/docker-shapes.ts'
+import { standbyPortsOn } from '../../model/failover/failover-records.ts'
+import { settingsOf } from '../../model/failover/project-settings.ts'
+import { dataMembersOf } from '../../model/failover/unit-members.ts'
 import { isProjectName } from '../../model/host-paths.ts'
 import { composeIdentity } from '../../model/labels.ts'
 import { ambiguityOf, isAnonymousVolume } from '../../model/observed-record.ts'
@@ -39,7 +42,7 @@ export interface ProjectModel {
   isRolling?: boolean
   /** ROLLCALL_REMOVE_FILES is set. */
   removesFiles?: boolean | undefined
-  /** The value of ROLLCALL_BACKUP. */
+  /** The interval from `x-rollcall` or ROLLCALL_BACKUP. */
   defaultBackup?: string | undefined
   /** ROLLCALL_FAILOVER is set. */
   defaultFailover?: boolean | undefined
@@ -120,8 +123,12 @@ export class ProjectPlanner {
       const { service = '', number = 0 } = composeIdentity(Labels) ?? {}
       existing[service] = { ...existing[service], [number]: host }
     }
+    const anonymousVolumes = this.servicesWithAnonymousVolumes()
+    const unitMembers = settingsOf(project).failover
+      ? dataMembersOf({ project, directory }, anonymousVolumes)
+      : project.unitMembers
     return {
-      project,
+      project: { ...project, unitMembers },
       directory,
       hosts,
       networks,
@@ -129,7 +136,7 @@ export class ProjectPlanner {
       preferences,
       existing,
       data: Object.fromEntries(located.filter(({ hosts }) => hosts.length > 0).map(({ key, hosts }) => [key, hosts])),
-      anonymousVolumes: this.servicesWithAnonymousVolumes(),
+      anonymousVolumes,
       containers: containerHosts(project, all),
       architectures: await this.#imageArchitectures(project, hosts),
       faults: located.flatMap(({ services, fault }) => (fault ? [{ services, message: fault }] : [])),
@@ -180,18 +187,22 @@ export class ProjectPlanner {
     return !hasCopy && locations.some(({ inPlaceOn }) => inPlaceOn?.includes(host))
   }
 
+  #readRecords(): Promise<[Map<string, ProjectRecord>, Map<string, VolumeRecord>]> {
+    const { records } = this.#resources
+    this.#records ??= Promise.all([records.projects(), records.volumes('stale')]).catch((error) => {
+      this.#records = undefined
+      throw error
+    })
+    return this.#records
+  }
+
   async #checkMounts(
     { project, directory }: ProjectModel,
     placed: Placement['services'],
   ): Promise<Omit<Placement, 'services'>> {
-    const { records } = this.#resources
     const state = this.#state
     if (state.name === '') return { conflicts: [], warnings: [] }
-    this.#records ??= Promise.all([records.projects(), records.volumes('stale')])
-    const [projects, volumes] = await this.#records.catch((error) => {
-      this.#records = undefined
-      throw error
-    })
+    const [projects, volumes] = await this.#readRecords()
     const services = this.#selectedServices ?? Object.keys(project.services)
     const existingData = [...this.#data].flatMap(([key, { hosts }]) => (hosts.length > 0 ? key : []))
     const checkout = checkoutIdOf(directory)
@@ -248,11 +259,12 @@ export class ProjectPlanner {
 
   async #takeSurvey(): Promise<{ hosts: HostFacts[]; networks: NetworkSurvey['networks'] }> {
     const { hosts, networks, registry } = this.#resources
-    const [survey, engines, { value: nodes }, drained] = await Promise.all([
+    const [survey, engines, { value: nodes }, drained, [projects]] = await Promise.all([
       inRegistry(() => networks.survey()),
       hosts.collect<EngineInfo>('/info'),
       inRegistry(() => registry.catalog.nodes({ stale: true })),
       markedHosts(registry, 'drained', 'stale'),
+      this.#readRecords(),
     ])
     const facts = hosts.all.map((host): HostFacts => {
       const engine = engines.find((each) => each.host === host)?.value
@@ -265,11 +277,17 @@ export class ProjectPlanner {
         ...(engine && { architecture: architectureOf(engine.Architecture) }),
         engineLabels: Object.fromEntries((engine?.Labels ?? []).map((label) => label.split(/=(.*)/s))),
         nodeLabels: nodes.find(({ Node }) => Node === host.name)?.Meta ?? {},
-        usedPorts: neighbours.flatMap(({ value: { Names, Ports } }) =>
-          (Ports ?? []).flatMap(({ PublicPort: port, Type: protocol, IP: address = '' }) =>
-            port ? [{ port, protocol, address, container: Names[0]?.slice(1) ?? '' }] : [],
+        usedPorts: neighbours
+          .flatMap(({ value: { Names, Ports } }) =>
+            (Ports ?? []).flatMap(({ PublicPort: port, Type: protocol, IP: address = '' }) =>
+              port ? [{ port, protocol, address, container: Names[0]?.slice(1) ?? '' }] : [],
+            ),
+          )
+          .concat(
+            [...projects].flatMap(([project, record]) =>
+              project === this.#state.name ? [] : standbyPortsOn(host.name, project, record),
+            ),
           ),
-        ),
       }
     })
     return { hosts: facts, networks: survey.networks }

@@ -1,5 +1,6 @@
 /** Rebuilds a project's model from its containers, as far as placement reads the model. Pure. */
 
+import { dataUnit } from 'registry/ownership'
 import { composeIdentity } from '../../model/labels.ts'
 import type { ComposeProject } from '../../model/placement/compose-project.ts'
 import { noDirectory } from '../../model/placement/project-data.ts'
@@ -14,13 +15,15 @@ import { clientRequestOf } from './specification.ts'
 /** A later container of a service counts as newer. */
 type ModelledContainer = Pick<ContainerSpecification, 'name' | 'request'> & { id?: string }
 
-export function modelOf({ name }: Pick<ProjectState, 'name'>, originals: readonly Original[]): ProjectModel {
+export function modelOf({ name, record }: ProjectState, originals: readonly Original[]): ProjectModel {
   const directory = originals[0]?.identity.directory || noDirectory
   const byService = [...Map.groupBy(originals, ({ identity }) => identity.service).values()]
   const containers = byService
     .flatMap((replicas) => replicas.toSorted((a, b) => a.summary.Created - b.summary.Created))
     .map((each) => ({ name: each.name, id: each.summary.Id, request: clientRequestOf(each, undefined, directory) }))
-  return modelOfRequests(name, directory, containers)
+  const model = modelOfRequests(name, directory, containers)
+  model.project.unitMembers = record.failovers?.[dataUnit]?.members
+  return model
 }
 
 export function modelOfRequests(

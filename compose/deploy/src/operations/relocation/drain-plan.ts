@@ -1,6 +1,6 @@
 /** Decides which of a project's containers leave a drained host, and why the others stay. Pure. */
 
-import { isExclusive } from '../../model/failover/failover-policy.ts'
+import { isFenced } from '../../model/failover/failover-policy.ts'
 import { anchorOf } from '../../model/placement/drained-hosts.ts'
 import { groupsOf } from '../../model/placement/groups.ts'
 import { type PlacementInput, placeProject } from '../../model/placement/placement.ts'
@@ -85,7 +85,7 @@ function obstacleToCopy(original: Original, originals: readonly Original[]): Omi
   if (obstacle || summary.State !== 'running' || reason === undefined) return obstacle
   return {
     reason,
-    advice: isExclusive(summary.Labels)
+    advice: isFenced(summary.Labels)
       ? `docker rollcall failover ${project} ${service} && docker rollcall drain ${host.name}`
       : `docker rollcall compose rm --stop ${service} && docker rollcall compose up -d ${service}`,
   }

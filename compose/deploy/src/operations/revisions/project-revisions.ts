@@ -134,17 +134,6 @@ export class ProjectRevisions {
     return list
   }
 
-  /** Gives the host the images of the latest revision of these services. The host keeps them as long as that revision. */
-  async provideImages(host: Host, services: readonly string[]): Promise<void> {
-    const latest = (await this.noteHost(host)).revisions.at(-1)
-    if (latest === undefined) throw new Refusal('the project has no revision')
-    for (const [service, entry] of Object.entries(latest.services).filter(([name]) => services.includes(name))) {
-      const { revision } = await this.files.read(latest.number, service, entry, false)
-      for (const image of revision.containers.flatMap(({ images }) => images))
-        await this.#resources.images.provideKept(host, revision.project, image)
-    }
-  }
-
   /** Call when the containers have been observed at the end of the deployment. */
   async conclude(hasFailed: boolean): Promise<void> {
     const { state } = this.#deployment

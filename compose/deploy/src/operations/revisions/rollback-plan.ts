@@ -3,6 +3,8 @@
 import { posix } from 'node:path'
 import { injectedContentOf } from '../../engine/injected-files.ts'
 import { Refusal } from '../../model/errors.ts'
+import { isInUnit } from '../../model/failover/failover-policy.ts'
+import { settingsKey } from '../../model/failover/project-settings.ts'
 import { mountsLabel } from '../../model/labels.ts'
 import { isAnonymousVolume, union } from '../../model/observed-record.ts'
 import type { ComposeProject, ComposeService } from '../../model/placement/compose-project.ts'
@@ -78,7 +80,9 @@ export async function planRollback(
   const jobs = names.filter((service) => isJob(service, labels))
   const model = modelOfRevision(state.name, stored)
   const anonymousVolumes = deployment.planner.servicesWithAnonymousVolumes()
-  const policies = updatePolicies({ ...model, isRolling: true, anonymousVolumes })
+  const hasUnits = originals.some(({ summary }) => isInUnit(summary.Labels))
+  const project = { ...model.project, ...(hasUnits && { [settingsKey]: {} }) }
+  const policies = updatePolicies({ ...model, project, isRolling: true, anonymousVolumes })
   const plan: RollbackPlan = { services: [], jobs, omissions: [] }
   for (const service of union(
     names.filter((name) => !stored.has(name)),

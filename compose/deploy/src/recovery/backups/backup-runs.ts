@@ -19,6 +19,8 @@ import type { TaskHistory } from './task-history.ts'
 export interface BackupOutcome {
   /** 0 if no copy was made. */
   at: Millis
+  /** Equal for the services that were frozen together. */
+  counter?: number
   bytes: number
   pause: Millis
   /** Explains each mount that the backup leaves out. */
@@ -97,6 +99,7 @@ export class BackupRuns {
         // This task was to accompany a backup that has failed.
         if (copy === undefined) return
         if (copy instanceof Error) throw copy
+        outcome.counter = copy.counter
         Object.assign(outcome, { at: copy.upload.at, bytes: copy.bytes, pause: copy.pause, skipped: copy.skipped })
         await this.#queues.run(task.repositoryKey, () => this.#transfer(task, copy, cancellation.signal))
         this.#recordSuccess(task, copy, startedAt, separation)

@@ -22,6 +22,7 @@ import { dataIdentityOf } from './data-identities.ts'
 
 export interface ServiceCopy {
   upload: Upload
+  counter: number
   bytes: number
   pause: Millis
   /** Explains each mount that the backup leaves out. */
@@ -141,7 +142,13 @@ function serviceCopyOf(
     ...(description && { [containersFile]: JSON.stringify({ format: storedFormat, service, ...description.content }) }),
   })
   const pause = job.pauseMax > 0 ? staged.pause : 0
-  return { upload: { ...view, at, host, tags: tagsOf(facts) }, bytes: sizeOf(facts), pause, skipped }
+  return {
+    upload: { ...view, at, host, tags: tagsOf(facts) },
+    counter: shared.counter ?? 0,
+    bytes: sizeOf(facts),
+    pause,
+    skipped,
+  }
 }
 
 async function haveChanged(context: RecoveryContext, observations: readonly Observation[]): Promise<boolean> {

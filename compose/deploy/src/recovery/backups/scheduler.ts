@@ -96,7 +96,11 @@ export class Scheduler {
     const dueOf = <T extends Task>(tasks: readonly T[]): T[] =>
       tasks.filter((each) => dueAt(each) <= now).sort((a, b) => dueAt(a) - dueAt(b))
     const started: Promise<unknown>[] = []
-    const idle = this.#uploads.filter((task) => !this.#runs.isPending(task))
+    const pending = this.#uploads.filter((task) => this.#runs.isPending(task))
+    // A service that went ahead of a slower service would leave their target without a complete moment.
+    const idle = this.#uploads.filter(({ project, target, interval }) =>
+      pending.every((each) => each.project !== project || each.target !== target || each.interval !== interval),
+    )
     for (const [project, due] of Map.groupBy(dueOf(idle), (task) => task.project)) {
       const own = idle.filter((task) => task.project === project)
       const interval = Math.min(...due.map((task) => task.interval))
@@ -178,7 +182,7 @@ export class Scheduler {
       { kind, project, service, dataHost, target, epoch, interval, key }: Task,
       notices: BackupNotice[] = [],
     ): BackupReport => {
-      const { at, since, failure } = this.#history.stateOf(key)
+      const { at, since, failure, lossWindow } = this.#history.stateOf(key)
       return {
         kind,
         project,
@@ -191,6 +195,7 @@ export class Scheduler {
         since,
         failure,
         ...(notices.length > 0 && { notices }),
+        ...(lossWindow !== undefined && { lossWindow }),
       }
     }
     return [

@@ -47,8 +47,9 @@ export class BackgroundSteps {
     this.failures.set(purpose, message)
   }
 
-  /** Resolves when no step is running. */
-  async settled(): Promise<void> {
+  /** Resolves when no step is running. @param purpose the only step to wait for */
+  async settled(purpose?: string): Promise<void> {
+    if (purpose !== undefined) return this.#running.get(purpose)
     while (this.#running.size > 0) await Promise.all(this.#running.values())
   }
 }

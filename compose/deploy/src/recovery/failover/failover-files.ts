@@ -4,10 +4,14 @@ import fs from 'node:fs/promises'
 import * as z from 'zod/mini'
 import { jsonFileIn, recoveryDirectory } from '../../model/backups/recovery-plan.ts'
 import { type FailoverPlan, permitPathOf } from '../../model/failover/failover-plan.ts'
+import { migratedPlan, type StoredPlan, unitPlanFormat } from '../../model/failover/released-plan.ts'
 import { union } from '../../model/observed-record.ts'
 import { storedFormat, storedJson } from '../../model/stored-json.ts'
 import { writeAtomically } from './atomic-write.ts'
 import type { UnitState } from './role-file.ts'
+
+/** Release 0.7.0 reads and writes only `containerId`. */
+type StoredRole = Omit<UnitState, 'containerIds'> & { containerId?: string; furtherIds?: string[] }
 
 const text = z.string()
 /** These names become paths. */
@@ -36,36 +40,53 @@ export class FailoverFiles {
   }
 
   /** @throws Refusal if the file is damaged or has a newer format */
-  plan(unit: string): Promise<FailoverPlan | undefined> {
-    return this.#read(jsonFileIn('failovers', unit), planSchema, redeployAdvice)
+  async plan(unit: string): Promise<FailoverPlan | undefined> {
+    const stored = await this.#read<StoredPlan>(
+      jsonFileIn('failovers', unit),
+      planSchema,
+      redeployAdvice,
+      unitPlanFormat,
+    )
+    return stored && migratedPlan(stored)
   }
 
-  savePlan(unit: string, plan: FailoverPlan | undefined): Promise<void> {
+  savePlan(unit: string, plan: StoredPlan | undefined): Promise<void> {
     return this.#writeOrRemove(jsonFileIn('failovers', unit), plan)
   }
 
   /** @throws Refusal if the file is damaged or has a newer format */
-  role(unit: string): Promise<UnitState | undefined> {
-    return this.#read(jsonFileIn('roles', unit), roleSchema, `Delete the file. ${redeployAdvice}`)
+  async role(unit: string): Promise<UnitState | undefined> {
+    const stored = await this.#read<StoredRole>(
+      jsonFileIn('roles', unit),
+      roleSchema,
+      `Delete the file. ${redeployAdvice}`,
+    )
+    if (stored === undefined) return undefined
+    const { containerId, furtherIds = [], ...state } = stored
+    return { ...state, containerIds: containerId ? [containerId, ...furtherIds] : [] }
   }
 
   saveRole(unit: string, state: UnitState | undefined): Promise<void> {
-    return this.#writeOrRemove(jsonFileIn('roles', unit), state)
+    const [containerId, ...furtherIds] = state?.containerIds ?? []
+    return this.#writeOrRemove(
+      jsonFileIn('roles', unit),
+      state && { ...state, containerIds: undefined, containerId, furtherIds },
+    )
   }
 
   async grantPermit(unit: Pick<FailoverPlan, 'project' | 'service'>): Promise<void> {
     await fs.mkdir(this.#root + permitPathOf(unit), { recursive: true, mode: 0o755 })
   }
 
-  async #read<T>(path: string, schema: z.ZodMiniType, advice: string): Promise<T | undefined> {
+  async #read<T>(path: string, schema: z.ZodMiniType, advice: string, newestFormat?: number): Promise<T | undefined> {
     const content = await fs.readFile(`${this.#directory}/${path}`, 'utf8').catch(unlessMissing)
     if (content === undefined) return undefined
-    return storedJson<T>(content, schema, `the file ${recoveryDirectory}/${path}`, advice)
+    return storedJson<T>(content, schema, `the file ${recoveryDirectory}/${path}`, advice, newestFormat)
   }
 
   async #writeOrRemove(path: string, value: object | undefined): Promise<void> {
     if (value === undefined) return fs.rm(`${this.#directory}/${path}`, { force: true })
-    await writeAtomically(this.#directory, path, JSON.stringify({ ...value, format: storedFormat }))
+    await writeAtomically(this.#directory, path, JSON.stringify({ format: storedFormat, ...value }))
   }
 }
 

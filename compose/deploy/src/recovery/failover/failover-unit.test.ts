@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict'
 import { setImmediate } from 'node:timers/promises'
 import { type Ownership, ownershipText, parseOwnership, withSwappedHosts } from 'registry/ownership'
+import { migratedPlan } from '../../model/failover/released-plan.ts'
 import { FailoverUnit } from './failover-unit.ts'
 
 class Pair {
@@ -47,7 +48,11 @@ class Pair {
       container: { name: 'db', request: { Labels: {}, HostConfig: {}, NetworkingConfig }, injectedFiles: [] },
       data: { lossMax: 900_000, job: { epoch: 1 } },
     }
-    const running = { Config: { Labels: { 'rollcall.settings': 'plan' } }, State: { Status: 'running', Running: true } }
+    const running = {
+      Name: '/db',
+      Config: { Labels: { 'rollcall.settings': 'plan' } },
+      State: { Status: 'running', Running: true },
+    }
     const set = async (_unit: string, _addresses: string[], duration: number) => {
       host.openUntil = this.now + duration
     }
@@ -66,12 +71,13 @@ class Pair {
       link: { send: (_address: string, datagram: Buffer) => void this.hosts[peer].unit.receive(datagram) },
       withAgent: (work: (client: object) => unknown) => work({ kv, agent: { members: async () => ({ value: [] }) } }),
       callWorker: (operation: string) =>
-        operation === 'newestBackup' && !host.hasHangingWorker ? onDisk({ epoch: 1, at: 0 }) : new Promise(() => {}),
+        operation === 'newestBackup' && !host.hasHangingWorker ? onDisk({ epoch: 0, at: 0 }) : new Promise(() => {}),
       onRoleChange: () => {},
+      isShuttingDown: () => false,
       wake: () => {},
     }
     const host = {
-      unit: new FailoverUnit(context as never, services as never, plan as never, undefined),
+      unit: new FailoverUnit(context as never, services as never, migratedPlan(plan as never), undefined),
       openUntil: 0,
       hasHangingWorker: false,
       stall: () => {

@@ -1,21 +1,29 @@
-/** Carries out the decisions of `OwnershipMachine` for one service. No slow step delays the heartbeats or the fence. */
+/** Carries out the decisions of `OwnershipMachine` for one unit. No slow step delays the heartbeats or the fence. */
 import { randomBytes } from 'node:crypto'
 import { type Client, textOf } from 'registry/client'
 import type { Index, Millis } from 'registry/model'
 import { lossText, type Ownership, ownershipKey, ownershipText, parseOwnership, takeoversMax } from 'registry/ownership'
-import type { BackupChange } from '../../model/backups/recovery-plan.ts'
-import type { Snapshot } from '../../model/backups/snapshots.ts'
-import { type FailoverPlan, fixedAddressesOf, unitNameOf } from '../../model/failover/failover-plan.ts'
-import { backupObstacle } from '../../model/failover/failover-policy.ts'
-import { type Decision, type Facts, OwnershipMachine, timing } from '../../model/failover/ownership-machine.ts'
+import { removePlaceholders } from '../../engine/placeholders.ts'
+import { type BackupChange, repositoryNameOf } from '../../model/backups/recovery-plan.ts'
+import { type FailoverPlan, type Peer, unitNameOf } from '../../model/failover/failover-plan.ts'
+import { backupObstacle, votersMin } from '../../model/failover/failover-policy.ts'
+import {
+  type Decision,
+  type Facts,
+  missingReason,
+  OwnershipMachine,
+  timing,
+} from '../../model/failover/ownership-machine.ts'
 import type { FailoverContext } from '../context.ts'
 import type { WithAgent } from '../local-agent.ts'
 import type { CallWorker } from '../worker-process.ts'
 import { BackgroundSteps } from './background-steps.ts'
-import { type HeartbeatLink, signed, verified } from './heartbeats.ts'
-import { isPlaceholderRunning, removePlaceholder, startPlaceholder } from './placeholder.ts'
+import { type HeartbeatLink, type PeerState, signed, verified } from './heartbeats.ts'
+import { missingPlaceholders, startPlaceholder } from './placeholder.ts'
 import { RoleFile, type UnitState } from './role-file.ts'
-import { awaitsPermit, createSuccessor } from './service-container.ts'
+import type { StandbyBackup } from './standby-backups.ts'
+import { UnitContainers } from './unit-containers.ts'
+import { UnitFence } from './unit-fence.ts'
 
 export interface UnitServices {
   link: HeartbeatLink
@@ -25,20 +33,24 @@ export interface UnitServices {
   wake(): void
   /** Called when this host's part in the service's backups has changed. */
   onRoleChange(): void
+  isShuttingDown(): boolean
 }
 
 const requestTimeout: Millis = 3000
 const aliveStatus = 1
 /** How often each step runs at most. */
-const intervals = { inspect: 1000, read: 400, write: 400, save: 1000, fence: 5000, standby: 5000, retry: 5000 }
-/** At a shutdown, Docker stops the service and this process at about the same time. */
-const stopDelay: Millis = 1500
-/** A standby that is stuck for this long could not start the service. Shorter than `timing.waitWithData`. */
+const intervals = { inspect: 1000, read: 400, write: 400, save: 1000, standby: 5000, retry: 5000, backup: 60_000 }
+/** A standby that is stuck for this long could not start the unit. */
 const preparationTimeout: Millis = 120_000
+/** The unit gets this time to start before it is frozen for a standby that lacks a backup. */
+const backupDelay: Millis = 10_000
+/** A unit waits at most this long for the units that it depends on, in addition to their own waiting time. */
+const dependencyTimeout: Millis = 120_000
 
 export class FailoverUnit {
   readonly plan: FailoverPlan
   readonly machine: OwnershipMachine
+  peerState: PeerState = { unpackedCounter: 0, isShuttingDown: false }
   readonly #context: FailoverContext
   readonly #services: UnitServices
   readonly #name: string
@@ -46,21 +58,25 @@ export class FailoverUnit {
   readonly #state: UnitState
   readonly #file: RoleFile
   readonly #steps: BackgroundSteps
-  #newestBackup: Snapshot | undefined
+  readonly #containers: UnitContainers
+  readonly #fence: UnitFence
+  readonly #tickListeners = new Set<() => void>()
+  #newestBackup: StandbyBackup | undefined
   #backupRole = ''
-  #seenRunningAt: Millis
-  #container: Facts['container']
-  /** What the kernel has: the latest expiry that a running or failed call may have set, and the expiry of the last successful call. */
-  #fence: { latest: Millis; applied: Millis | undefined } = { latest: Infinity, applied: undefined }
-  #macs: string[] = []
+  /** When the standby is due a backup outside the schedule. */
+  #backupDueAt: Millis = Infinity
+  #start = { epoch: 0, at: 0 }
+  #isHandingOver = false
   #hasPlaceholder: boolean | undefined
   #canFence = false
-  #hasPeerFailed = false
+  /** Undefined until the first read. */
+  #runningHosts: string[] | undefined
+  #hasFewHosts = false
   #heartbeatAt = -Infinity
 
   /** @param stored the content of the file with this host's role */
   constructor(context: FailoverContext, services: UnitServices, plan: FailoverPlan, stored: UnitState | undefined) {
-    const { id, isExclusive, peer, data } = plan
+    const { id, isExclusive, peers, data, unit } = plan
     this.plan = plan
     this.#context = context
     this.#services = services
@@ -68,28 +84,47 @@ export class FailoverUnit {
     this.#steps = new BackgroundSteps(context, this.#name)
     this.#file = new RoleFile(context.failoverFiles, plan, stored)
     this.#state = this.#file.state
-    const pairing = { plan: id, host: context.host, peer: peer?.name ?? '', isExclusive, hasData: data !== undefined }
-    this.#seenRunningAt = context.clock()
+    const takeoverAfter = unit?.takeoverAfter ?? (data ? timing.waitWithData : 0)
+    const pairing = { plan: id, host: context.host, peer: peers[0]?.name ?? '', isExclusive, takeoverAfter }
     this.machine = new OwnershipMachine(pairing, this.#state, context.clock())
-    this.#container = this.#state.containerId ? 'running' : 'missing'
+    this.#containers = new UnitContainers(context, plan, this.#state, stored?.plan === id && 'stopped' in stored)
+    this.#fence = new UnitFence(context, this.#steps, plan, this.#state)
   }
 
-  /** Undefined until the owner has changed. */
-  get backups(): BackupChange | undefined {
-    const { data, id, project, service } = this.plan
-    const { swaps, isActive, containerId } = this.#state
+  /** Empty until the owner or the standby has changed. */
+  get backups(): BackupChange[] {
+    const { data, id, project } = this.plan
+    const { swaps, isActive, containerIds, hasOtherStandby } = this.#state
     const { current, isOwner } = this.machine
-    if (data === undefined || swaps === 0) return undefined
-    if (current !== undefined && current.plan !== id && !isOwner) return undefined
-    const { job, credential } = data
-    const epoch = job.epoch + swaps
-    const backsUp = isActive && containerId !== undefined && !current?.isStarting
-    return {
-      project,
-      service,
-      jobs: backsUp ? [{ ...job, epoch, isNew: false, secretEpoch: job.epoch }] : [],
-      received: isOwner ? [] : [{ project, service, dataHost: '', epoch, credential }],
-    }
+    const peer = this.#peer
+    if (data === undefined || (swaps === 0 && !hasOtherStandby)) return []
+    if (current !== undefined && current.plan !== id && !isOwner) return []
+    const backsUp = isActive && containerIds.length > 0 && !current?.isStarting
+    const receiver = peer && { name: peer.name, address: peer.address }
+    return data.jobs.map((job, at) => {
+      const { service, isNew } = job
+      const epoch = job.epoch + swaps
+      return {
+        project,
+        service,
+        jobs: backsUp ? [{ ...job, epoch, receiver, isNew: isNew && swaps === 0, secretEpoch: job.epoch }] : [],
+        received:
+          isOwner || this.#isSpare
+            ? []
+            : [{ project, service, dataHost: '', epoch, credential: peer?.credentials[at] }],
+      }
+    })
+  }
+
+  /** Whether this host runs the unit, and neither a takeover nor a deployment is under way. */
+  get isInCharge(): boolean {
+    const { isOwner, isInForce, current, saved } = this.machine
+    return isOwner && isInForce && saved.isActive && !current?.isStarting
+  }
+
+  /** Why the standby's plan does not match what runs here. */
+  get ownObstacle(): string {
+    return this.#containers.isIncomplete || this.#containers.status === 'missing' ? missingReason : ''
   }
 
   /** @param index of the response. Call with the result of each consistent read */
@@ -99,17 +134,23 @@ export class FailoverUnit {
     if (pair !== undefined && ownership === undefined) return
     this.machine.observe(ownership, pair?.ModifyIndex ?? index, requestedAt, this.#context.clock())
     const { current } = this.machine
-    if (current?.plan === this.plan.id) this.#state.swaps = current.epoch - this.plan.epoch
+    const { id, epoch, unit } = this.plan
+    if (current?.plan !== id) return
+    this.#state.swaps = current.epoch - epoch
+    if (unit && current.standby !== unit.standby) this.#state.hasOtherStandby = true
   }
 
   /** @returns whether the datagram was for this service */
   receive(datagram: Buffer): boolean {
-    const { peer } = this.plan
-    const message = peer && verified(peer.secret, datagram)
+    const { peers, secret } = this.plan
+    const { host, clock } = this.#context
+    const message = verified(secret, datagram)
+    const peer = peers.find(({ name }) => name === (message?.host ?? name))
     if (!peer || !message) return false
-    const now = this.#context.clock()
+    const now = clock()
     if ('reply' in message) {
-      if (message.sender === this.#sender) this.machine.receive(message.reply, message.epoch, now)
+      if (message.sender === this.#sender) this.machine.receive(message.reply, message.epoch, now, peer.name)
+      if (peer === this.#peer && message.state) this.peerState = message.state
       this.tick()
       return true
     }
@@ -117,8 +158,11 @@ export class FailoverUnit {
     const reply = this.machine.answer(heartbeat, now, this.#facts())
     if (reply.isPromise) delete this.#state.writesEnd
     this.#noteRole()
+    const { isUnpacked, epoch, counter = 0 } = this.#newestBackup ?? {}
+    const unpackedCounter = isUnpacked && epoch === this.#state.swaps ? counter : 0
+    const state = { unpackedCounter, isShuttingDown: this.#services.isShuttingDown() }
     const send = (): void =>
-      this.#services.link.send(peer.address, signed(peer.secret, { sender, reply, epoch: heartbeat.epoch }))
+      this.#services.link.send(peer.address, signed(secret, { sender, host, state, reply, epoch: heartbeat.epoch }))
     if (this.#file.isRoleSaved) send()
     // The next tick reports a failure.
     else
@@ -134,9 +178,9 @@ export class FailoverUnit {
     const { machine, plan } = this
     const now = this.#context.clock()
     const decision = machine.decide(now, this.#facts())
-    const { write, wantsRead, action, keepsPlaceholder } = decision
+    const { write = this.#ownWrite(), wantsRead, action, keepsPlaceholder } = decision
     this.#noteRole()
-    const { isSaved } = this.#file
+    const { isSaved, isRoleSaved } = this.#file
     if (!isSaved || this.#steps.failures.has('save the role'))
       this.#steps.attempt('save the role', this.#steps.failures.has('save the role') ? intervals.save : 0, () =>
         this.#file.save().then(this.#services.wake),
@@ -146,14 +190,19 @@ export class FailoverUnit {
     if (machine.isStopping) return
     if (plan.isExclusive && !this.#canFence)
       this.#steps.attempt('check the kernel', intervals.retry, () => this.#checkKernel())
-    this.#steps.attempt('inspect the container', intervals.inspect, () => this.#inspect())
-    if (wantsRead) this.#steps.attempt('read the owner', intervals.read, () => this.#read())
-    if (write && (isSaved || !write.ownership.isStarting))
+    this.#steps.attempt('inspect the container', intervals.inspect, () => this.#containers.inspect())
+    for (const listener of [...this.#tickListeners]) listener()
+    this.#backUpIfDue(now)
+    // An owner without an armed standby watches for hosts that return or join.
+    if (wantsRead || (plan.unit && this.isInCharge && !machine.current?.isArmed))
+      this.#steps.attempt('read the owner', wantsRead ? intervals.read : intervals.retry, () => this.read())
+    // A restarted owner must not rely on the promises of a former standby.
+    if (write && (write.ownership.isStarting ? isSaved : isRoleSaved || !write.ownership.isArmed))
       this.#steps.attempt('change the owner', intervals.write, () => this.write(write.ownership, write.index))
-    const isOpen = !plan.isExclusive || (this.#fence.applied ?? 0) > now
+    const isOpen = !plan.isExclusive || this.#fence.isOpenAt(now)
     const retry = (purpose: string): Millis => (this.#steps.failures.has(purpose) ? intervals.retry : 0)
     if (this.#isBusy) return
-    if (action === 'start' && isOpen && isSaved) this.#steps.attempt('start', retry('start'), () => this.#start())
+    if (action === 'start' && isOpen && isSaved) this.#steps.attempt('start', retry('start'), () => this.#takeOver())
     else if (action === 'retire') this.#steps.attempt('retire', retry('retire'), () => this.#retire())
     else if (keepsPlaceholder)
       this.#steps.attempt('prepare', this.#hasPlaceholder === false ? retry('prepare') : intervals.standby, () =>
@@ -166,9 +215,9 @@ export class FailoverUnit {
   /** Whether the standby has promised to wait, and the fence allows for that. */
   get mayStop(): boolean {
     const { machine, plan } = this
-    if (!machine.isOwner || !machine.current?.isArmed || plan.peer === undefined) return true
+    if (!machine.isOwner || !machine.current?.isArmed || plan.peers.length === 0) return true
     const shortFence = this.#context.clock() + timing.promise.exclusive
-    return machine.hasLongLease && (!plan.isExclusive || (this.#fence.applied ?? 0) > shortFence)
+    return machine.hasLongLease && (!plan.isExclusive || this.#fence.isOpenAt(shortFence))
   }
 
   /** Resolves when no step is running. */
@@ -187,9 +236,94 @@ export class FailoverUnit {
     )
     const { owner, standby, isArmed, reason } = ownership
     if (isWritten && owner !== before?.owner) log('warn', `${this.#name} passes from ${standby} to ${owner}`)
+    else if (isWritten && standby !== before?.standby) log('info', `${standby} stands by for ${this.#name}`)
     else if (isWritten && (isArmed !== before?.isArmed || reason !== before.reason))
       log('info', `the standby of ${this.#name} is ${isArmed ? 'armed' : 'not armed'}${reason && `. ${reason}`}`)
-    await this.#read()
+    await this.read()
+  }
+
+  /** Reads the key, and which hosts are running. */
+  read(): Promise<void> {
+    const { project, service, unit } = this.plan
+    const requestedAt = this.#context.clock()
+    return this.#services.withAgent(async ({ kv, agent, status }) => {
+      const [{ value, index }, members, voters] = await Promise.all([
+        kv.get(ownershipKey(project, service), { consistent: true, ...timeLimit() }),
+        agent.members(),
+        unit && status.peers(),
+      ])
+      this.#runningHosts = members.value.flatMap(({ Name, Status }) => (Status === aliveStatus ? Name : []))
+      if (voters) this.#hasFewHosts = Math.min(voters.value.length, this.#runningHosts.length) < votersMin
+      this.observe(value, index, requestedAt)
+    })
+  }
+
+  /** Tests the condition at each tick, and passes its error on. */
+  async until(isDone: () => boolean): Promise<void> {
+    while (!isDone()) {
+      const { promise, resolve } = Promise.withResolvers<void>()
+      this.#tickListeners.add(resolve)
+      await promise
+      this.#tickListeners.delete(resolve)
+    }
+  }
+
+  /** Sends the standby a backup of all data. @returns a counter that is lower than the counter of that backup */
+  async backUp(): Promise<number> {
+    const counter = await this.#services.callWorker('backUpUnit', this.plan.data?.jobs.map(repositoryNameOf) ?? [])
+    this.#backupDueAt = Infinity
+    return counter
+  }
+
+  /** Stops the containers, and writes the ownership that `prepare` returns. Unless that write takes effect, the containers start again. */
+  async whileStopped(prepare: () => Promise<Ownership>): Promise<void> {
+    if (this.#isHandingOver) throw new Error('another handover is under way')
+    const state = this.#state
+    const { epoch } = state
+    this.#isHandingOver = true
+    try {
+      await this.#steps.settled('resume')
+      this.#containers.isResuming = true
+      state.handoverIndex ??= 0
+      await this.#file.save()
+      await this.#containers.stop()
+      const ownership = await prepare()
+      state.handoverIndex = this.machine.index
+      await this.#file.save()
+      await this.write({ ...ownership, stopped: state.stopped }, state.handoverIndex)
+      if (this.machine.saved.epoch === epoch) throw new Error('the state of the standby has changed')
+    } finally {
+      this.#isHandingOver = false
+    }
+  }
+
+  get #peer(): Peer | undefined {
+    return this.plan.peers.find(({ name }) => name === this.machine.peer)
+  }
+
+  get #isSpare(): boolean {
+    const { current, isOwner } = this.machine
+    return !isOwner && current !== undefined && current.standby !== this.#context.host
+  }
+
+  /** Publishes which containers are stopped. Any write also settles a handover whose own write is in doubt. */
+  #ownWrite(): Decision['write'] {
+    const { current, index } = this.machine
+    const { stopped, handoverIndex } = this.#state
+    if (!current || !this.plan.unit || !this.isInCharge || this.#isHandingOver) return undefined
+    const isDue = handoverIndex === index || `${stopped}` !== `${current.stopped}`
+    return isDue ? { ownership: { ...current, stopped }, index } : undefined
+  }
+
+  #backUpIfDue(now: Millis): void {
+    const { machine } = this
+    if (machine.current?.isArmed && machine.isInForce) this.#backupDueAt = Infinity
+    if (now >= this.#backupDueAt && this.isInCharge && machine.isPeerResponding(now) && !this.#isHandingOver)
+      this.#steps.attempt(
+        'back up',
+        this.#steps.failures.has('back up') ? intervals.backup : 0,
+        async () => void (await this.backUp()),
+      )
   }
 
   get #isBusy(): boolean {
@@ -199,7 +333,7 @@ export class FailoverUnit {
   #facts(): Facts {
     const { host, now, clock } = this.#context
     const { machine } = this
-    const { data } = this.plan
+    const { data, peers, unit } = this.plan
     const failed = (purpose: string, text: string): string =>
       this.#steps.failures.has(purpose)
         ? `${host} cannot ${text}: ${this.#steps.failures.get(purpose)}`.slice(0, 400)
@@ -208,80 +342,64 @@ export class FailoverUnit {
     if (remaining <= 0 && !machine.saved.isActive) this.#state.writesEnd ??= now() + remaining
     const stall =
       this.#steps.durationOf('prepare') > preparationTimeout ? `${host} is waiting for a disk or for Docker` : ''
-    const owner = {
-      epoch: (data?.job.epoch ?? 0) + this.#state.swaps,
-      writesEnd: this.#state.writesEnd ?? now() + remaining,
-    }
+    const { swaps, writesEnd = now() + remaining } = this.#state
+    const isOutdated = swaps === 0 && (this.#newestBackup?.counter ?? 0) <= (data?.outdatedCounter ?? -1)
+    const newest = isOutdated ? undefined : this.#newestBackup
     const asStandby = (): string =>
       stall ||
+      (unit && this.#services.isShuttingDown() ? `${host} is shutting down` : '') ||
       failed('save the role', 'write to its disk') ||
       failed('prepare', 'prepare the service') ||
       (this.#hasPlaceholder ? '' : `${host} is still preparing`) ||
-      (data ? backupObstacle(host, data.lossMax, this.#newestBackup, owner, now()) : '')
+      (data ? backupObstacle(host, data.lossMax, newest, { epoch: swaps, writesEnd }, now()) : '')
     return {
-      container: this.#container,
+      container: this.#containers.status,
       fencedAt: this.#fence.latest,
       obstacle:
         failed('check the kernel', 'fence the service') ||
         failed('set the fence', 'set the fence') ||
-        (machine.isOwner ? '' : asStandby()),
+        (machine.isOwner ? this.ownObstacle : asStandby()),
       failure: stall || failed('start', 'start the service'),
-      hasPeerFailed: this.#hasPeerFailed,
+      hasPeerFailed: this.#runningHosts?.includes(machine.peer) === false,
+      spare: peers.find(({ name }) => name !== machine.peer && this.#runningHosts?.includes(name))?.name,
+      hasFewHosts: this.#hasFewHosts,
     }
   }
 
   /** Copies the machine's role into the state to save, and reports a change that affects the backups. */
   #noteRole(): void {
-    const { epoch, isActive, longPromise, hasLongPromise } = this.machine.saved
-    Object.assign(this.#state, { epoch, isActive, longPromise, hasLongPromise })
-    const role = JSON.stringify(this.backups ?? null)
-    if (role !== this.#backupRole) this.#services.onRoleChange()
+    const { epoch, isActive, longPromise, hasLongPromise, peer } = this.machine.saved
+    Object.assign(this.#state, { epoch, isActive, longPromise, hasLongPromise, peer })
+    const { backups, plan } = this
+    const role = JSON.stringify(backups)
+    if (role === this.#backupRole) return
     this.#backupRole = role
+    this.#services.onRoleChange()
+    // The first backup of new data keeps its schedule, because a database needs time to create its files.
+    if (plan.unit && (backups.length > 0 || plan.data?.outdatedCounter))
+      this.#backupDueAt = this.#context.clock() + backupDelay
   }
 
   #sendHeartbeat(now: Millis): void {
-    const { peer } = this.plan
+    const [peer, { host }] = [this.#peer, this.#context]
     const interval = this.machine.isStopping ? timing.heartbeat / 4 : timing.heartbeat
     const heartbeat = now - this.#heartbeatAt >= interval && this.machine.heartbeat(now, this.#facts())
     if (!peer || !heartbeat) return
     this.#heartbeatAt = now
-    this.#services.link.send(peer.address, signed(peer.secret, { sender: this.#sender, heartbeat }))
+    this.#services.link.send(peer.address, signed(this.plan.secret, { sender: this.#sender, host, heartbeat }))
   }
 
   /** Without a container of this host, the addresses may belong to a container that the plugin has moved here. */
   #followFence({ openUntil }: Decision, now: Millis): void {
     const { plan, machine } = this
-    const { fences, clock } = this.#context
     // A new owner opens its fence only when its role is on the disk. Any other renewal needs no disk.
     const allowed = this.#file.isSavedAsActive ? openUntil : 0
-    const until = machine.isOwner || this.#container !== 'missing' ? allowed : Infinity
+    const until = machine.isOwner || this.#containers.status !== 'missing' ? allowed : Infinity
     if (until === undefined) return
-    if (plan.isExclusive && machine.isOwner && until > now && (until === Infinity || (this.#fence.applied ?? 0) > now))
-      this.#steps.attempt('grant the permit', intervals.inspect, () => this.#permit())
-    const addresses = plan.isExclusive && plan.container ? fixedAddressesOf(plan.container.request) : []
-    if (addresses.length === 0 && !this.#state.hasFence) {
-      this.#fence = { latest: until, applied: until }
-      return
-    }
-    const isChanged = until !== this.#fence.applied && !this.#steps.failures.has('set the fence')
-    this.#steps.attempt(
-      'set the fence',
-      isChanged ? 0 : until < now ? intervals.inspect : intervals.fence,
-      async () => {
-        this.#state.hasFence = true
-        this.#fence.latest = Math.max(this.#fence.latest, until)
-        // In this order, a pause between the two readings can only close the fence earlier.
-        const [from, start] = [this.#context.now(), clock()]
-        await (addresses.length > 0
-          ? fences.set(this.#name, addresses, until - start, from, this.#macs)
-          : fences.remove(this.#name))
-        if (addresses.length === 0) delete this.#state.hasFence
-        // The kernel counts from the moment of the call, which a busy host may have delayed.
-        const delay = clock() - start
-        this.#fence =
-          delay < timing.margin / 2 ? { latest: until, applied: until } : { latest: until + delay, applied: undefined }
-      },
-    )
+    const isOpen = !plan.isExclusive || until === Infinity || (until > now && this.#fence.isOpenAt(now))
+    if (machine.isOwner && isOpen && !machine.isStopping && !machine.current?.isStarting && !this.#isHandingOver)
+      this.#steps.attempt('resume', intervals.inspect, () => this.#resume())
+    this.#fence.keepOpen(until, this.#containers.macs)
   }
 
   /** The fence of a standby or of an unarmed owner never expires, so setting that fence does not reveal an old kernel. */
@@ -290,120 +408,124 @@ export class FailoverUnit {
     this.#canFence = true
   }
 
-  async #permit(): Promise<void> {
-    const { engine } = this.#context
-    const { containerId } = this.#state
-    await this.#context.failoverFiles.grantPermit(this.plan)
-    const details = containerId && this.#container !== 'missing' ? await engine.containers.find(containerId) : undefined
-    if (details && awaitsPermit(details, this.plan)) await engine.containers.start(details.Id)
-  }
-
-  /** While Docker does not respond, the last state stays. */
-  async #inspect(): Promise<void> {
-    const { engine, clock } = this.#context
-    const { containerId } = this.#state
-    const details = containerId === undefined ? undefined : await engine.containers.find(containerId)
-    if (containerId !== this.#state.containerId) return
-    this.#macs = Object.values(details?.NetworkSettings?.Networks ?? {}).flatMap(({ MacAddress }) => MacAddress || [])
-    if (details && (/^(running|restarting)$/.test(details.State.Status) || awaitsPermit(details, this.plan)))
-      this.#seenRunningAt = clock()
-    this.#container =
-      details === undefined ? 'missing' : clock() - this.#seenRunningAt > stopDelay ? 'stopped' : 'running'
-  }
-
-  #read(): Promise<void> {
-    const { project, service, peer } = this.plan
-    const requestedAt = this.#context.clock()
-    return this.#services.withAgent(async ({ kv, agent }) => {
-      const [{ value, index }, members] = await Promise.all([
-        kv.get(ownershipKey(project, service), { consistent: true, ...timeLimit() }),
-        agent.members(),
-      ])
-      this.#hasPeerFailed = !members.value.some(({ Name, Status }) => Name === peer?.name && Status === aliveStatus)
-      this.observe(value, index, requestedAt)
-    })
+  /** Starts the containers after a reboot, or after a handover that has failed. */
+  async #resume(): Promise<void> {
+    const [containers, { machine }] = [this.#containers, this]
+    const { handoverIndex } = this.#state
+    await containers.grantPermits()
+    const isDecided = machine.current !== undefined && machine.index !== handoverIndex
+    const isCertain = this.isInCharge || (handoverIndex === 0 && machine.current === undefined)
+    const resumes = containers.isResuming && isCertain && (isDecided || handoverIndex === 0)
+    if (handoverIndex && !isDecided) return
+    const isDone = await containers.start(resumes ? (handoverIndex === undefined ? 'forgotten' : 'all') : 'waiting')
+    // During a deployment, the plugin decides what runs.
+    if (!isDone || !(resumes || isDecided)) return
+    containers.isResuming = false
+    delete this.#state.handoverIndex
   }
 
   async #prepare(): Promise<void> {
-    const { container, data } = this.plan
+    const { plan } = this
+    const { data, project, containers } = plan
     const { callWorker } = this.#services
-    if (container && !(await isPlaceholderRunning(this.#context, this.plan))) {
-      await callWorker('copyPlaceholderProgram')
-      // The plugin suspends the failover before it removes the placeholder, but the watch may not have reported that yet.
-      await this.#read()
+    const missing = await missingPlaceholders(this.#context, plan)
+    if (missing.length > 0) await callWorker('copyPlaceholderProgram')
+    if (missing.length === containers.length) await removePlaceholders(this.#context, plan)
+    for (const position of missing) {
+      // The plugin suspends the failover before it removes the placeholders, but the watch may not have reported that yet.
+      await this.read()
       if (this.machine.current?.isSuspended) return
-      await startPlaceholder(this.#context, this.plan, container.request)
+      await startPlaceholder(this.#context, plan, position)
+      // If a later call fails, the placeholder must still be dismissed.
+      this.#hasPlaceholder = undefined
     }
-    // If the next call fails, the placeholder must still be dismissed later.
-    this.#hasPlaceholder ||= undefined
-    if (data) this.#newestBackup = await callWorker('newestBackup', data.job)
+    if (data && this.#isSpare) await callWorker('dropUnpacked', project)
+    this.#newestBackup = data && !this.#isSpare ? await callWorker('newestBackup', { ...plan, data }) : undefined
     this.#hasPlaceholder = true
     this.#steps.failures.delete('start')
   }
 
   async #dismiss(): Promise<void> {
-    await removePlaceholder(this.#context, this.plan)
+    await removePlaceholders(this.#context, this.plan)
     this.#hasPlaceholder = false
   }
 
   async #retire(): Promise<void> {
-    await this.#services.callWorker('retire', this.plan.project, this.#state.containerId ?? '')
-    this.#setContainer(undefined)
+    await this.#services.callWorker('retire', this.plan.project, this.#state.containerIds)
+    this.#containers.replace([])
   }
 
-  /** Can be repeated after an interruption. A container that has run keeps its data, which is newer than any backup. */
-  async #start(): Promise<void> {
-    const { engine, host, now, log } = this.#context
-    const { plan, machine } = this
+  /** Whether a unit that this unit depends on is about to start on another host. */
+  async #awaitsDependency(): Promise<boolean> {
+    const { project, unit } = this.plan
+    if (!unit?.dependencies.length || this.machine.current?.isLossless) return false
+    await this.read()
+    const waited = this.#context.clock() - this.#start.at
+    for (const name of unit.dependencies) {
+      const text = await this.#services.withAgent(({ kv }) => kv.text(ownershipKey(project, name), timeLimit()))
+      const {
+        owner = '',
+        isArmed,
+        isStarting,
+        reason,
+        takeoverAfter = timing.waitWithData,
+      } = parseOwnership(text ?? '') ?? {}
+      const isComing = isStarting || (isArmed && !this.#runningHosts?.includes(owner))
+      if (isComing && !reason && waited < takeoverAfter + dependencyTimeout) return true
+    }
+    return false
+  }
+
+  /** Is repeated until all containers have started, also after an interruption. A container that has run keeps its data, which is newer than any backup. */
+  async #takeOver(): Promise<void> {
+    const { host, now, clock, log } = this.#context
+    const [{ plan, machine }, containers] = [this, this.#containers]
     const { epoch } = machine.saved
+    const { data } = plan
     const isCurrent = (): boolean => machine.current?.epoch === epoch && !machine.current.isSuspended
-    const { isReturn = false } = machine.current ?? {}
-    // The container of an earlier epoch has outdated data.
-    if (this.#state.containerId && this.#state.createdIn !== epoch && !isReturn) await this.#retire()
-    const { containerId } = this.#state
-    let id = containerId && (await engine.containers.find(containerId))?.Id
-    if (plan.isExclusive) await this.#context.failoverFiles.grantPermit(plan)
-    if (id === undefined) {
+    const { isReturn = false, isLossless, stopped = [], outdatedCounter = -1 } = machine.current ?? {}
+    if (this.#start.epoch !== epoch) this.#start = { epoch, at: clock() }
+    // The containers of an earlier epoch have outdated data.
+    if (this.#state.containerIds.length > 0 && this.#state.createdIn !== epoch && !isReturn) await this.#retire()
+    await containers.grantPermits()
+    containers.isResuming = true
+    Object.assign(this.#state, { stopped, handoverIndex: undefined })
+    if ((await containers.find()).length === 0) {
+      if (await this.#awaitsDependency().catch(() => false)) return
       this.#hasPlaceholder = false
-      if (plan.data && plan.container && this.#state.restoredIn !== epoch) {
-        const backupAt = await this.#services.callWorker('restoreNewest', plan.data, plan.container.request)
+      if (data && this.#state.restoredIn !== epoch) {
+        const backupAt = await this.#services.callWorker(
+          'restoreNewest',
+          { ...plan, data },
+          isLossless ? outdatedCounter : -1,
+        )
         Object.assign(this.#state, { backupAt, restoredIn: epoch })
       }
       if (!isCurrent()) return
-      id = await createSuccessor(this.#context, plan, epoch)
-      this.#state.createdIn = epoch
-      this.#setContainer(id)
+      await containers.create(epoch)
     }
     try {
       await this.#file.save()
-      await engine.containers.start(id)
+      if (!(await containers.start('all'))) return
     } catch (error) {
-      // Only a service that has never run here may return to the other host.
-      if ((await engine.containers.inspect(id)).State.Status === 'created') {
-        await engine.containers.remove(id)
-        this.#setContainer(undefined)
-      }
+      if (!isReturn) await containers.removeUnlessStarted()
       throw error
     }
     this.#steps.failures.delete('start')
-    this.#setContainer(id)
+    containers.replace([...this.#state.containerIds])
+    containers.isResuming = false
     const { current, index } = machine
     if (!current?.isStarting || current.epoch !== epoch) return
     const { backupAt, writesEnd = now() } = this.#state
     const loss = backupAt === 0 || current.isLossless ? 0 : Math.max(1, writesEnd - backupAt)
-    const takeover = { from: current.standby, to: host, at: now(), index, backupAt, loss }
+    const startDuration = Math.round(clock() - this.#start.at)
+    const takeover = { from: current.standby, to: host, at: now(), index, backupAt, loss, startDuration }
     const takeovers = isReturn ? current.takeovers : [takeover, ...current.takeovers].slice(0, takeoversMax)
     // A failure of this write is no failure of the start.
     await this.write({ ...current, isStarting: false, isLossless: false, isReturn: false, takeovers }, index).then(
       () => log('warn', `${this.#name} runs on this host. ${isReturn ? current.reason : lossText(takeover)}`),
       (error) => this.#steps.noteFailure('change the owner', error),
     )
-  }
-
-  #setContainer(id: string | undefined): void {
-    this.#state.containerId = id
-    this.#container = id === undefined ? 'missing' : 'running'
-    this.#seenRunningAt = this.#context.clock()
   }
 }
 

@@ -1,29 +1,35 @@
-/** The services with failover that this host runs or stands by for. */
+/** The units that this host runs or stands by for. */
 import { once } from 'node:events'
 import { setTimeout as pause } from 'node:timers/promises'
 import { nextIndex } from 'registry/client'
 import type { Index, Millis } from 'registry/model'
-import { ownershipKey, ownershipPrefix, withSwappedHosts } from 'registry/ownership'
+import { dataUnit, ownershipKey, ownershipPrefix, withSwappedHosts } from 'registry/ownership'
+import { removePlaceholders } from '../../engine/placeholders.ts'
 import type { BackupChange } from '../../model/backups/recovery-plan.ts'
 import { messageOf } from '../../model/errors.ts'
 import type { FailoverContext } from '../context.ts'
 import { FailoverUnit, type UnitServices } from './failover-unit.ts'
+import { handOver } from './handover.ts'
 import type { HeartbeatLink } from './heartbeats.ts'
-import { removePlaceholder } from './placeholder.ts'
 
 const watchWait: Millis = 30_000
 const stopTimeout: Millis = 3000
-/** The unit of scripts/host/shutdown-unit.sh waits nine seconds. */
-const handoverTimeout: Millis = 8000
+const swapTimeout: Millis = 8000
+/** The unit of scripts/host/shutdown-unit.sh waits five minutes. The last minute is for the last backup and the start. */
+const shutdownTimeouts = { copy: 230_000, total: 290_000 }
+
+type SharedServices = Omit<UnitServices, 'link' | 'wake' | 'isShuttingDown'>
 
 export class Failovers {
   readonly #context: FailoverContext
-  readonly #services: Omit<UnitServices, 'link' | 'wake'>
+  readonly #services: SharedServices
   readonly #units = new Map<string, FailoverUnit>()
   #link: HeartbeatLink | undefined
   #watch: AbortController | undefined
+  /** The shutdown may be cancelled, so the state expires. */
+  #shutdownEndsAt: Millis = 0
 
-  constructor(context: FailoverContext, services: Omit<UnitServices, 'link' | 'wake'>) {
+  constructor(context: FailoverContext, services: SharedServices) {
     this.#context = context
     this.#services = services
   }
@@ -43,12 +49,18 @@ export class Failovers {
           this.#link ??= context.openHeartbeatLink((datagram) =>
             [...this.#units.values()].some((unit) => unit.receive(datagram)),
           )
-          const services = { ...this.#services, link: this.#link, wake: () => this.#units.get(name)?.tick() }
+          const services = {
+            ...this.#services,
+            link: this.#link,
+            isShuttingDown: () => context.clock() < this.#shutdownEndsAt,
+            wake: () => this.#units.get(name)?.tick(),
+          }
           this.#units.set(name, new FailoverUnit(context, services, plan, stored))
           continue
         }
         const [project = '', ...service] = name.split('.')
-        await removePlaceholder(context, { project, service: service.join('.') })
+        await removePlaceholders(context, { project, service: service.join('.') })
+        if (`${service}` === dataUnit) await this.#services.callWorker('dropUnpacked', project)
         if (stored?.hasFence) await fences.remove(name)
         await files.saveRole(name, undefined)
       } catch (error) {
@@ -93,11 +105,34 @@ export class Failovers {
   }
 
   backupChanges(): BackupChange[] {
-    return [...this.#units.values()].flatMap(({ backups }) => backups ?? [])
+    return [...this.#units.values()].flatMap(({ backups }) => backups)
   }
 
-  /** Before a shutdown, passes the services that may run twice to their standbys. Resolves when those have started the services. */
+  /** Resolves when the standby is the owner of the unit. */
+  async handOverUnit(name: string, deadline: Millis = Infinity): Promise<void> {
+    const unit = this.#units.get(name)
+    if (unit === undefined) throw new Error(`${this.#context.host} has no plan. Run "docker rollcall protect"`)
+    await handOver(unit, this.#context.clock, deadline)
+  }
+
+  /** Before a shutdown, passes units to their standbys. Resolves when the standbys have started them. Any other unit waits for this host. */
   async handOver(): Promise<void> {
+    const { clock, log } = this.#context
+    const start = clock()
+    this.#shutdownEndsAt = start + shutdownTimeouts.total
+    const handovers = [...this.#units]
+      .filter(([, { plan, isInCharge }]) => plan.unit && plan.peers.length > 0 && isInCharge)
+      .map(([name, unit]) =>
+        this.handOverUnit(name, start + shutdownTimeouts.copy).then(
+          () => unit.until(() => !unit.machine.current?.isStarting || clock() > this.#shutdownEndsAt),
+          (error) => log('warn', `${name} waits for this host, because its handover has failed: ${messageOf(error)}`),
+        ),
+      )
+    await Promise.all([...handovers, this.#swapPlainUnits()])
+  }
+
+  /** These services may run twice. */
+  async #swapPlainUnits(): Promise<void> {
     const units = [...this.#units.values()].filter(({ plan, machine }) => !plan.isExclusive && machine.isOwner)
     await Promise.allSettled(
       units.map((unit) => {
@@ -105,7 +140,7 @@ export class Failovers {
         return current?.isArmed ? unit.write(withSwappedHosts(current), index) : undefined
       }),
     )
-    await this.#until(handoverTimeout, () => units.every(({ machine }) => !machine.current?.isStarting))
+    await this.#until(swapTimeout, () => units.every(({ machine }) => !machine.current?.isStarting))
   }
 
   /** Asks the standbys to wait for this process's successor. */

@@ -1,12 +1,25 @@
-/** Heartbeats and their replies, as UDP datagrams in the private network. The two hosts of a service sign them with the key in their plans. */
+/** Heartbeats and their replies, as UDP datagrams in the private network. The hosts of a unit sign them with the key in their plans. */
 import { createHmac, timingSafeEqual } from 'node:crypto'
 import { createSocket } from 'node:dgram'
 import type { Heartbeat, Reply } from '../../model/failover/ownership-machine.ts'
 
 const heartbeatPort = 8001
 
-/** `sender` tells the processes of one host apart, so that no process takes a reply to its predecessor's clock for its own. */
-type Message = { sender: string } & ({ heartbeat: Heartbeat } | { reply: Reply; epoch: number })
+/** What the owner needs to know of its standby for a handover. */
+export interface PeerState {
+  /** Of the owner's newest backup that the standby has unpacked; 0 if there is none. */
+  unpackedCounter: number
+  isShuttingDown: boolean
+}
+
+/**
+ * `sender` tells the processes of one host apart, so that no process takes a reply to its predecessor's clock for its own.
+ * Release 0.7.0 has only one peer, and sends neither `host` nor `state`.
+ */
+type Message = { sender: string; host?: string } & (
+  | { heartbeat: Heartbeat }
+  | { reply: Reply; epoch: number; state?: PeerState }
+)
 
 export interface HeartbeatLink {
   send(address: string, datagram: Buffer): void

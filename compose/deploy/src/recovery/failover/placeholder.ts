@@ -1,28 +1,33 @@
 /**
- * The container that stands in for a service on its standby. It only sleeps, but no prune removes the image, the networks or the addresses
+ * The container that stands in for a container of a unit on the unit's other hosts. It only sleeps, but no prune removes the image, the networks or the addresses
  * of a running container. A stopped copy of the service would be pruned, and Compose would mistake it for the service.
  */
 import { createWithNetworks } from '../../engine/container-creation.ts'
-import type { ContainerRequest } from '../../model/docker-shapes.ts'
-import { type FailoverPlan, placeholderDirectory, placeholderNameOf } from '../../model/failover/failover-plan.ts'
+import {
+  type FailoverPlan,
+  type PlannedContainer,
+  placeholderDirectory,
+  placeholderNameOf,
+} from '../../model/failover/failover-plan.ts'
 import type { FailoverContext } from '../context.ts'
 
 const planLabel = 'rollcall.settings'
 
-export async function isPlaceholderRunning({ engine }: FailoverContext, plan: FailoverPlan): Promise<boolean> {
-  const present = await engine.containers.find(placeholderNameOf(plan))
-  return present?.Config.Labels?.[planLabel] === plan.id && present.State.Running
+/** @returns the positions in the plan of the containers that lack a running placeholder */
+export async function missingPlaceholders({ engine }: FailoverContext, plan: FailoverPlan): Promise<number[]> {
+  const found = await Promise.all(plan.containers.map((_, at) => engine.containers.find(placeholderNameOf(plan, at))))
+  return found.flatMap((each, at) => (each?.Config.Labels?.[planLabel] === plan.id && each.State.Running ? [] : at))
 }
 
 /** Call after `copyPlaceholderProgram`. */
 export async function startPlaceholder(
-  context: FailoverContext,
+  { engine }: FailoverContext,
   plan: FailoverPlan,
-  request: ContainerRequest,
+  position: number,
 ): Promise<void> {
-  const { engine } = context
-  const name = placeholderNameOf(plan)
-  await removePlaceholder(context, plan)
+  const { request } = plan.containers[position] as PlannedContainer
+  const name = placeholderNameOf(plan, position)
+  await engine.containers.discard(name)
   const endpoints = Object.entries(request.NetworkingConfig?.EndpointsConfig ?? {})
   const placeholder = {
     Image: request.Image,
@@ -37,7 +42,10 @@ export async function startPlaceholder(
       'traefik.enable': 'false',
     },
     HostConfig: {
-      ...{ NetworkMode: request.HostConfig.NetworkMode ?? 'none', Binds: [`${placeholderDirectory}:/.rollcall:ro`] },
+      ...{
+        NetworkMode: request.HostConfig.NetworkMode?.replace(/^container:.*/, 'none') ?? 'none',
+        Binds: [`${placeholderDirectory}:/.rollcall:ro`],
+      },
       ...{ ReadonlyRootfs: true, CapDrop: ['ALL'], SecurityOpt: ['label=disable'], LogConfig: { Type: 'none' } },
     },
     NetworkingConfig: {
@@ -48,11 +56,4 @@ export async function startPlaceholder(
   }
   const { Id } = await createWithNetworks(engine, `/containers/create?name=${name}`, placeholder)
   await engine.containers.start(Id)
-}
-
-export function removePlaceholder(
-  { engine }: FailoverContext,
-  unit: Pick<FailoverPlan, 'project' | 'service'>,
-): Promise<void> {
-  return engine.containers.discard(placeholderNameOf(unit))
 }

@@ -1,5 +1,5 @@
-/** Keeps this host's state for one service on the disk, and knows how much of that state a restarted process would find. */
-import type { Millis } from 'registry/model'
+/** Keeps this host's state for one unit on the disk, and knows how much of that state a restarted process would find. */
+import type { Index, Millis } from 'registry/model'
 import { type FailoverPlan, unitNameOf } from '../../model/failover/failover-plan.ts'
 import type { SavedRole } from '../../model/failover/ownership-machine.ts'
 import { SerialQueues } from '../../model/serial-queues.ts'
@@ -8,7 +8,13 @@ import type { FailoverFiles } from './failover-files.ts'
 /** Field names are stored; never rename them. */
 export interface UnitState extends SavedRole {
   plan: string
-  containerId?: string | undefined
+  containerIds: string[]
+  /** The names of the containers that did not run when this host last looked. */
+  stopped?: string[] | undefined
+  /** Set from the first stop of a handover. A write at this index of the key may still pass the unit on. */
+  handoverIndex?: Index | undefined
+  /** Whether the standby has changed under this plan. */
+  hasOtherStandby?: true | undefined
   /** How often the owner has changed under this plan. */
   swaps: number
   /** The time of the backup from which this host's container has started. */
@@ -35,13 +41,14 @@ export class RoleFile {
 
   /** @param stored the content of the file, which may belong to a previous plan */
   constructor(files: FailoverFiles, plan: FailoverPlan, stored: UnitState | undefined) {
-    const { id, epoch, containerId } = plan
+    const { id, epoch, containerIds, unit } = plan
     const initial: UnitState = {
       plan: id,
       epoch,
       // A new standby may still have a container from a previous plan.
-      containerId: containerId ?? stored?.containerId,
-      isActive: containerId !== undefined,
+      containerIds: containerIds.length > 0 ? containerIds : (stored?.containerIds ?? []),
+      isActive: containerIds.length > 0,
+      stopped: unit?.stopped,
       swaps: 0,
       backupAt: 0,
       longPromise: 0,
@@ -61,7 +68,9 @@ export class RoleFile {
 
   /** Whether a restarted process would keep each promise that this role makes. The end of a long promise need not be saved for that. */
   get isRoleSaved(): boolean {
-    return (['epoch', 'isActive', 'longPromise'] as const).every((field) => this.state[field] === this.#durable[field])
+    return (['epoch', 'isActive', 'longPromise', 'peer'] as const).every(
+      (field) => this.state[field] === this.#durable[field],
+    )
   }
 
   /** Whether a restarted process would count itself as the owner. */

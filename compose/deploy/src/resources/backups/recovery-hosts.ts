@@ -38,7 +38,7 @@ export const unableHost = (name: string): string =>
 export class RecoveryHosts {
   readonly #hosts: Hosts
   readonly #sessions: HostSessions<RecoveryClient, [socket: string]>
-  readonly #olderHosts = new Set<Host>()
+  readonly #versions = new Map<Host, number>()
   #sockets: Promise<Map<Host, string>> | undefined
 
   /** @param lockedProject ends the helpers of an interrupted command of that project */
@@ -55,7 +55,12 @@ export class RecoveryHosts {
 
   /** The capable hosts that know format 2 of backups, and its operations. */
   async current(): Promise<Host[]> {
-    return (await this.capable()).filter((host) => !this.#olderHosts.has(host))
+    return (await this.capable()).filter((host) => this.#versions.get(host) !== 1)
+  }
+
+  /** The capable hosts that read the plans of `x-rollcall`. */
+  async knowingUnits(): Promise<Host[]> {
+    return (await this.capable()).filter((host) => (this.#versions.get(host) ?? 0) >= 3)
   }
 
   /** Freezes the services together, unless the host is too old for that. @param isForStandby skips the further targets @returns by repository */
@@ -101,7 +106,7 @@ export class RecoveryHosts {
         new Map(
           lists.flatMap(({ host, value: [container] }) => {
             const socket = container?.Mounts?.find(({ Destination }) => Destination === '/var/run/docker.sock')
-            if (container?.Labels[recoveryImageLabel] === '1') this.#olderHosts.add(host)
+            this.#versions.set(host, Number(container?.Labels[recoveryImageLabel]))
             return socket ? [[host, socket.Source] as const] : []
           }),
         ),

@@ -21,6 +21,8 @@ interface ClientRequest {
 export class ComposeLabels {
   /** The project whose containers Compose has listed last. Requests for images name no project. */
   listedProject = ''
+  /** The IDs of the containers that Compose must recreate, although their configuration is unchanged. */
+  outdatedIds: string[] = []
   /** The IDs to show in labels, by image reference. */
   readonly #shownIds = new Map<string, { use: ImageUse; id: string }[]>()
   /** The user agents that have asked for manifests. */
@@ -31,12 +33,15 @@ export class ComposeLabels {
     if (!call.isFromCompose) return containers
     const filter = parseFilters(call.query).label?.find((label) => label.startsWith(`${projectLabel}=`))
     this.listedProject = filter?.slice(projectLabel.length + 1) ?? this.listedProject
-    return listsFirst(call) ? containers : containers.map((each) => ({ ...each, Labels: this.labelsOf(each) }))
+    return containers.map((each) => ({
+      ...each,
+      Labels: listsFirst(call) ? this.#withHash(each) : this.labelsOf(each),
+    }))
   }
 
   /** The labels as Compose has seen them. */
   labelsOf({ Id, Labels }: ContainerSummary): Labels {
-    const labels = { ...Labels }
+    const labels = this.#withHash({ Id, Labels })
     for (const { use, id } of [...this.#shownIds.values()].flat()) {
       if (use.container.Id !== Id) continue
       const [label, prefix] = use.target === '' ? [composeImageLabel, ''] : [composeVolumesLabel, `${use.target}=`]
@@ -44,6 +49,10 @@ export class ComposeLabels {
       labels[label] = entries.map((entry) => (entry.startsWith(prefix) ? prefix + id : entry)).join(',')
     }
     return labels
+  }
+
+  #withHash({ Id, Labels }: Pick<ContainerSummary, 'Id' | 'Labels'>): Labels {
+    return { ...Labels, ...(this.outdatedIds.includes(Id) && { 'com.docker.compose.config-hash': 'outdated' }) }
   }
 
   /** Call with each inspection that Compose gets. */

@@ -45,7 +45,7 @@ export interface NewContainer {
 }
 
 /** Marks the containers whose aliases get `replicaSuffix`, also in networks that are connected later. */
-const replicaLabel = 'rollcall.replica'
+export const replicaLabel = 'rollcall.replica'
 /** An address is reserved for this many milliseconds, until Docker lists its container. */
 const reservationTime = 60_000
 

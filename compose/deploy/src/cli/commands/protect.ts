@@ -1,0 +1,47 @@
+/** `docker rollcall protect [PROJECT]`: chooses and prepares the standbys again, from the running containers. Changes no container. */
+import { print } from 'registrator/print'
+import type { Cluster } from '../../engine/cluster.ts'
+import { messageOf } from '../../model/errors.ts'
+import { unitTitle } from '../../model/failover/failover-records.ts'
+import { Deployment } from '../../operations/projects/deployment.ts'
+import { type Resources, resourcesOf } from '../../resources/resources.ts'
+import { parseOperands, UsageError } from '../command-line.ts'
+import { requireProject } from './backup.ts'
+
+/** Exits with status 1 if a project lacks a standby or backups that it asks for. */
+export async function protect(cluster: Cluster, args: string[], resources = resourcesOf(cluster)): Promise<number> {
+  const { operands } = parseOperands('protect', args, [])
+  if (operands.length > 1) throw new UsageError('protect takes at most the name of one project')
+  for (const project of operands) await requireProject(resources, project)
+  const results = await protectProjects(resources, operands[0])
+  if (results.length === 0)
+    print(
+      'There is no failover to set up. Add "x-rollcall: {failover: true}" to the Compose file, and run "docker rollcall compose up -d".',
+    )
+  return Number(results.includes(false))
+}
+
+/** A failure affects only its own project. @returns for each project with failover, whether it has all its standbys */
+export async function protectProjects(resources: Resources, onlyProject?: string): Promise<boolean[]> {
+  const results: boolean[] = []
+  for (const [project, { failovers }] of await resources.records.projects()) {
+    if (failovers === undefined || (onlyProject ?? project) !== project) continue
+    try {
+      const deployment = await Deployment.begin(resources, project)
+      deployment.backups.rewritePlans()
+      deployment.failover.replacesUnarmedPlans = true
+      await deployment.end()
+      const { record, unobservedHosts } = deployment.state
+      const units = Object.entries(record.failovers ?? {}).filter(([, { owner }]) => owner !== '')
+      const shown = (host: string): string => (unobservedHosts.includes(host) ? `${host} (unreachable)` : host)
+      for (const [name, { owner, standby, members = [name] }] of units)
+        print(`${project}: ${shown(standby) || 'no host'} stands by for ${unitTitle(members)} on ${shown(owner)}.`)
+      const hosts = units.flatMap(([, { owner, standby }]) => [owner, standby])
+      results.push(!deployment.lacksProtection && hosts.every((host) => host !== '' && !unobservedHosts.includes(host)))
+    } catch (error) {
+      resources.log(`Warning: cannot prepare the standbys of project ${project}: ${messageOf(error)}`)
+      results.push(false)
+    }
+  }
+  return results
+}

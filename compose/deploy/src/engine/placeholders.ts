@@ -1,0 +1,15 @@
+/** Removes the containers that stand in for a unit on a host. */
+import { dataUnit } from 'registry/ownership'
+import { type FailoverPlan, placeholderNameOf } from '../model/failover/failover-plan.ts'
+import type { Engine } from './engine.ts'
+
+export async function removePlaceholders(
+  { engine }: { engine: Engine },
+  unit: Pick<FailoverPlan, 'project' | 'service'>,
+): Promise<void> {
+  const first = placeholderNameOf(unit)
+  if (unit.service !== dataUnit) return engine.containers.discard(first)
+  // An earlier plan may have had more containers.
+  const own = (await engine.containers.list({})).filter(({ Names }) => Names[0]?.replace(/\d+$/, '1') === `/${first}`)
+  await Promise.all(own.map(({ Id }) => engine.containers.discard(Id)))
+}

@@ -1,0 +1,71 @@
+/** Reads the key `x-rollcall` of a Compose file. Pure. */
+import type { Millis } from 'registry/model'
+import { nearestWord } from 'registry/nearest-word'
+import { typedTruth } from 'registry/typed-values'
+import { durationIn, intervalAdvice, intervalIn } from '../backups/backup-policy.ts'
+import type { ComposeProject } from '../placement/compose-project.ts'
+import { lossAdvice, lossRange } from './failover-policy.ts'
+
+export const settingsKey = 'x-rollcall'
+
+/** Field names are stored; never rename them. */
+export interface FailoverSettings {
+  takeoverAfter: Millis
+  lossMax: Millis
+}
+
+interface ProjectSettings {
+  failover: FailoverSettings | undefined
+  /** An interval, or `off`. Undefined leaves the choice to ROLLCALL_BACKUP. */
+  backup: string | undefined
+  /** A mistake would leave the project without protection. */
+  faults: string[]
+}
+
+export const defaultSettings: FailoverSettings = { takeoverAfter: 60_000, lossMax: 900_000 }
+const defaultBackup = '2m'
+const takeoverRange = [20_000, 86_400_000] as const
+const keys = ['failover', 'takeover-after', 'backup', 'max-data-loss']
+
+export function settingsOf(project: ComposeProject): ProjectSettings {
+  // Other extensions, such as `x-rollcall-labels`, can hold YAML anchors.
+  const faults = Object.keys(project)
+    .filter((key) => key !== settingsKey && /^x-ro+l+e?[-_]?ca+l+s?$/i.test(key))
+    .map((key) => `${key} is not a key of Rollcall. Use ${settingsKey}.`)
+  const { [settingsKey]: given = {} } = project
+  if (typeof given !== 'object' || given === null || Array.isArray(given)) {
+    faults.push(
+      `${settingsKey} is ${JSON.stringify(given)}; expected a mapping, such as:\n  ${settingsKey}:\n    failover: true`,
+    )
+    return { failover: undefined, backup: undefined, faults }
+  }
+  const values = new Map(Object.entries(given))
+  for (const key of [...values.keys()].filter((each) => !keys.includes(each)))
+    faults.push(
+      `${settingsKey}.${key} is not a key of Rollcall. Use ${nearestWord(key.toLowerCase(), keys) ?? `one of ${keys.join(', ')}`}.`,
+    )
+  const read = <T>(key: string, parse: (text: string) => T | undefined, advice: string): T | undefined => {
+    const value = values.get(key)
+    const result = value === undefined || value === '' || typeof value === 'object' ? undefined : parse(`${value}`)
+    if (values.has(key) && result === undefined)
+      faults.push(`${settingsKey}.${key} is ${JSON.stringify(value)}; ${advice}.`)
+    return result
+  }
+  const isOn = read('failover', (text) => typedTruth(text).value, 'expected true or false')
+  const backup = read('backup', (text) => (intervalIn(text) === undefined ? undefined : text), intervalAdvice)
+  const takeoverAfter =
+    read(
+      'takeover-after',
+      (text) => durationIn(text, takeoverRange),
+      'expected a duration from 20s to 1d, such as 1m',
+    ) ?? defaultSettings.takeoverAfter
+  const lossMax =
+    read('max-data-loss', (text) => durationIn(text, lossRange), `expected ${lossAdvice}`) ?? defaultSettings.lossMax
+  for (const key of ['takeover-after', 'max-data-loss'].filter((each) => values.has(each) && !values.has('failover')))
+    faults.push(`${settingsKey}.${key} has no effect without failover. Add:\n  ${settingsKey}:\n    failover: true`)
+  return {
+    failover: isOn ? { takeoverAfter, lossMax } : undefined,
+    backup: backup ?? (isOn ? defaultBackup : undefined),
+    faults,
+  }
+}

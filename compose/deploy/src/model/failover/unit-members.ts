@@ -1,0 +1,68 @@
+/** Which services `x-rollcall` gives failover, and which of them form the unit with the project's data. Pure. */
+import { dataPerHostLabel, hasJobLabel } from 'registry/container-reports'
+import type { Labels } from '../docker-shapes.ts'
+import { composeIdentity } from '../labels.ts'
+import type { ComposeProject } from '../placement/compose-project.ts'
+import { referenceTiesOf, replicaCountOf } from '../placement/groups.ts'
+import type { PlacementInput } from '../placement/placement.ts'
+import { dataMountsOf } from '../placement/project-data.ts'
+import type { ServiceRecord } from '../project-record.ts'
+import { inStartOrder } from '../start-order.ts'
+import type { StartConditions } from './failover-plan.ts'
+import { failoverLabel } from './failover-policy.ts'
+import { settingsOf } from './project-settings.ts'
+
+type Project = Pick<PlacementInput, 'project' | 'directory'>
+
+/** @param anonymousVolumes only a container shows the volumes that its image declares */
+export function dataMembersOf({ project, directory }: Project, anonymousVolumes: readonly string[] = []): string[] {
+  const withData = dataMountsOf(project, directory).map(({ service }) => service)
+  const tied = referenceTiesOf({ project }).flatMap(({ services }) => services)
+  return Object.entries(project.services).flatMap(([name, { labels = {}, volumes = [] }]) => {
+    if (failoverLabel in labels || labels[dataPerHostLabel.key] === dataPerHostLabel.value) return []
+    const hasAnonymous =
+      anonymousVolumes.includes(name) || volumes.some(({ type, source }) => type === 'volume' && !source)
+    return withData.includes(name) || tied.includes(name) || (hasAnonymous && isSingle(project, name)) ? name : []
+  })
+}
+
+/** Undefined if the service has its own label, or needs no standby. */
+export function serviceSettingsOf(model: Project, service: string): ServiceRecord['failoverSettings'] {
+  const { project } = model
+  const { failover } = settingsOf(project)
+  if (failover === undefined || failoverLabel in (project.services[service]?.labels ?? {})) return undefined
+  const isMember = dataMembersOf(model).includes(service)
+  return isMember || isSingle(project, service) ? { ...failover, isMember } : undefined
+}
+
+const isSingle = (project: ComposeProject, name: string): boolean =>
+  replicaCountOf(project.services[name]) === 1 &&
+  project.services[name]?.deploy?.mode !== 'global' &&
+  !isJobIn(project, name)
+
+export const isJobIn = ({ services }: Pick<ComposeProject, 'services'>, name: string): boolean =>
+  hasJobLabel(services[name]?.labels) ||
+  Object.values(services).some(
+    ({ depends_on }) => (depends_on?.[name] as { condition?: string })?.condition === 'service_completed_successfully',
+  )
+
+/** A takeover runs no jobs, so a service also waits for what its migration waits for. @param labels those of all containers of the project */
+export function startConditionsOf(project: ComposeProject, labels: readonly Labels[]): StartConditions {
+  const edges = [
+    ...referenceTiesOf({ project }).map(({ services }) => services),
+    ...labels.flatMap((each) =>
+      (each['com.docker.compose.depends_on']?.match(/[^,]+/g) ?? []).map((entry) => [
+        composeIdentity(each)?.service,
+        ...entry.split(':'),
+      ]),
+    ),
+  ].map(([from = '', to = '', condition]) => ({ from, to, isHealthy: condition === 'service_healthy' }))
+  const conditionsOf = (service: string): StartConditions[string] => {
+    const reached = inStartOrder([service], (each) => edges.flatMap(({ from, to }) => (from === each ? to : [])))
+    const own = edges
+      .filter(({ from }) => reached.includes(from))
+      .sort((a, b) => Number(a.isHealthy) - Number(b.isHealthy))
+    return Object.fromEntries(own.map(({ to, isHealthy }) => [to, isHealthy ? 'healthy' : 'started']))
+  }
+  return Object.fromEntries(Object.keys(project.services).map((service) => [service, conditionsOf(service)]))
+}

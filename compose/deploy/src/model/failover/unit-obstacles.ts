@@ -1,0 +1,195 @@
+/** What in the definitions of a unit's services rules out a failover, and how to change that. Pure. */
+
+import { backupLabel, backupPolicyOf, intervalText } from '../backups/backup-policy.ts'
+import { isSystemPath, sharedWithHost } from '../data-places.ts'
+import type { ComposeService } from '../placement/compose-project.ts'
+import { hostState, usesHardware } from '../placement/drained-hosts.ts'
+import { type Group, replicaCountOf } from '../placement/groups.ts'
+import type { PlacementInput } from '../placement/placement.ts'
+import { contains, dataMountsOf, type Mount } from '../placement/project-data.ts'
+import { networksOf } from '../placement/project-networks.ts'
+import { foreignContainersOf, requirementsOf } from '../placement/requirements.ts'
+import { describeData, listOf } from '../placement/wording.ts'
+import { inStartOrder } from '../start-order.ts'
+import { failoverLabel, lossLabel } from './failover-policy.ts'
+import { unitTitle } from './failover-records.ts'
+import { timing } from './ownership-machine.ts'
+import { settingsKey } from './project-settings.ts'
+import type { StandbyQuestion } from './standby-choice.ts'
+import { isJobIn } from './unit-members.ts'
+
+export interface UnitObstacle {
+  subject: string
+  /** Follows "because". May end with advice. */
+  reason: string
+  /** A sentence, and the lines to add to the Compose file. */
+  addition?: string[] | undefined
+}
+
+/** Without advice, the service can only do without failover. */
+type Cause = [reason: string, advice?: string]
+
+export const obstacleText = ({ subject, reason, addition }: UnitObstacle): string =>
+  `${subject} cannot fail over, because ${reason}.${addition ? ` ${addition.join('\n  ')}` : ''}`
+
+export const hasDataIn = ({ project, directory, anonymousVolumes }: PlacementInput, name: string): boolean =>
+  anonymousVolumes.includes(name) || dataMountsOf(project, directory).some(({ service }) => service === name)
+
+/** @param groups those of the members */
+export function inherentObstacles(question: StandbyQuestion, groups: readonly Group[]): UnitObstacle[] {
+  const { input, service, members } = question
+  const ties = groups.flatMap((group) => group.ties).filter(({ isUnit }) => !isUnit)
+  const mounts = groups.flatMap((group) => group.mounts)
+  const causesOf = (name: string): Cause[] => [
+    ...causesInService(question, name, ties),
+    ...(hasDataIn(input, name) ? causesInData(question, name, mounts) : []),
+    ...causesInPlacement(input, name),
+  ]
+  if (members === undefined)
+    return causesOf(service)
+      .slice(0, 1)
+      .map(([reason, advice = `Remove the label ${failoverLabel}`]) => ({
+        subject: service,
+        reason: `${reason}. ${advice}`,
+      }))
+  const obstacles = members.flatMap((name) => {
+    const tied = inStartOrder([name], (each) =>
+      ties.flatMap(({ services }) => (services.includes(each) ? services : [])),
+    ).sort()
+    const addition = [
+      `To deploy ${listOf(tied)} without failover, add:`,
+      'services:',
+      ...tied.flatMap((each) => [`  ${each}:`, '    labels:', `      ${failoverLabel}: "false"`]),
+    ]
+    return causesOf(name).map((cause): UnitObstacle => ({ subject: name, reason: cause.join('. '), addition }))
+  })
+  for (const [at, obstacle] of obstacles.entries())
+    if (obstacles.slice(at + 1).some(({ addition }) => `${addition}` === `${obstacle.addition}`))
+      delete obstacle.addition
+  return [
+    ...obstacles,
+    ...(members.some((name) => hasDataIn(input, name)) ? settingObstacles(question, unitTitle(members)) : []),
+  ]
+}
+
+function* causesInService(
+  { input, policy, members }: StandbyQuestion,
+  name: string,
+  ties: Group['ties'],
+): Generator<Cause> {
+  const service = input.project.services[name] as ComposeService
+  if (!members && (replicaCountOf(service) > 1 || service.deploy?.mode === 'global'))
+    yield ['it has replicas, which survive the loss of a host already']
+  if (!members && isJobIn(input.project, name)) yield ['it is a job']
+  // A service without containers joins the unit when it is deployed.
+  const companions = members
+    ? [...members, ...(input.project.unitMembers ?? []).filter((each) => !input.existing?.[each])]
+    : [name]
+  const tie = ties.find(
+    ({ services }) => services.includes(name) && services.some((each) => !companions.includes(each)),
+  )
+  if (tie && members)
+    yield [
+      `${tie.reason}, but they would not fail over together`,
+      `Remove any label ${failoverLabel} from both, and deploy all services`,
+    ]
+  else if (tie)
+    yield [
+      `${tie.reason}, and the label covers only a single service`,
+      `Remove the label ${failoverLabel}, and add "${settingsKey}: {failover: true}" to the Compose file`,
+    ]
+  if (usesHardware(service)) yield ['it uses devices or the network of its host']
+  const system = service.volumes?.find(({ source = '' }) => hostState.test(source))
+  if (system !== undefined) yield [`it mounts ${system.source} of its host`]
+  for (const container of foreignContainersOf(input, service)) yield [`it uses the container ${container}`]
+  const networks = networksOf(input).filter((each) => each.services.includes(name))
+  const local = networks.find(({ localKey, existing }) => localKey !== undefined || existing?.spansHosts === false)
+  if (local !== undefined)
+    yield [
+      `the network ${local.name} does not span hosts`,
+      local.localKey || local.isExternal
+        ? 'Use another network'
+        : 'Run "docker rollcall compose down", which keeps volumes, and then "up" again',
+    ]
+  if (!policy.isExplicit && service.deploy?.update_config?.order === 'stop-first') yield ['it must not run twice']
+  const { network_mode = 'none', privileged, cap_add = [] } = service
+  const bypasses = [
+    !/^(none$|host$|service:|container:)/.test(network_mode) && `network_mode: ${network_mode}`,
+    networks.some((each) => each.name === 'rollcall') && 'the network rollcall',
+    privileged && 'privileged',
+    cap_add.find((each) => /^(CAP_)?(NET_ADMIN|ALL)$/i.test(each))?.replace(/^/, 'cap_add: '),
+  ]
+  const alternative =
+    members && !hasDataIn(input, name) ? `, or set the label ${failoverLabel}: "true" if ${name} may run twice` : ''
+  for (const bypass of policy.isExclusive ? bypasses.filter(Boolean) : [])
+    yield [`${bypass} would bypass the fence of an exclusive service`, `Remove that setting${alternative}`]
+}
+
+function* causesInPlacement(input: PlacementInput, name: string): Generator<Cause> {
+  const pin = requirementsOf(input, name, [], 'ignore').find(({ kind, hosts }) => kind === 'choice' && hosts.length < 2)
+  if (pin !== undefined && input.hosts.length > 1) yield [pin.reason, 'Allow a second host']
+}
+
+function* causesInData(question: StandbyQuestion, name: string, all: readonly Mount[]): Generator<Cause> {
+  const { input, policy, backup, members } = question
+  const { labels = {} } = input.project.services[name] ?? {}
+  const mounts = all.filter(({ service }) => service === name)
+  const data = mounts[0] ? describeData(mounts[0]) : 'an anonymous volume'
+  const excess = excessiveLoss(question)
+  if (members && backupLabel in labels && !backupPolicyOf(labels))
+    yield [`it has data in ${data}, and its backups are off`, `Remove the label ${backupLabel}`]
+  if (!members && (!policy.isExclusive || policy.lossMax === undefined || backup === undefined))
+    yield [
+      `it has data in ${data}, and would start from a backup`,
+      `To accept that loss, set the labels ${failoverLabel}: exclusive, ${backupLabel}: 5m and ${lossLabel}: 15m`,
+    ]
+  if (!members && excess) yield [excess.reason, `Set ${lossLabel} to at least ${excess.lossMin}, or back up more often`]
+  if (labels['rollcall.data'] === 'per-host') yield ['each host has separate data']
+  const isRemote = (volume: string): boolean =>
+    Object.values(input.project.volumes ?? {}).some(
+      ({ driver = 'local', driver_opts, ...each }) => each.name === volume && (driver !== 'local' || driver_opts),
+    )
+  for (const mount of mounts) {
+    const { key, kind, source = '' } = mount
+    const covers = (other: Mount): boolean =>
+      other.isWritable && (other.key === key || Boolean(other.source && source && contains(other.source, source)))
+    if (!all.some(covers)) yield [`no backup has ${describeData(mount)}, which it only reads`, 'Let it write there']
+    else if (
+      kind === 'volume'
+        ? isRemote(mount.name)
+        : kind === 'path' && (isSystemPath(source) || sharedWithHost.test(source))
+    )
+      yield [`${describeData(mount)} belongs to the host or to another system`, 'Use a volume without a driver']
+  }
+}
+
+function settingObstacles(question: StandbyQuestion, subject: string): UnitObstacle[] {
+  const excess = excessiveLoss(question)
+  if (question.backup === undefined)
+    return [
+      {
+        subject,
+        reason: 'it would start from a backup, and backups are off',
+        addition: ['Set:', `${settingsKey}:`, '  backup: 2m'],
+      },
+    ]
+  if (excess === undefined) return []
+  return [
+    {
+      subject,
+      reason: excess.reason,
+      addition: ['Back up more often, or set:', `${settingsKey}:`, `  max-data-loss: ${excess.lossMin}`],
+    },
+  ]
+}
+
+function excessiveLoss({
+  policy: { lossMax = 0 },
+  backup,
+}: StandbyQuestion): { reason: string; lossMin: string } | undefined {
+  if (backup === undefined) return undefined
+  // After a clean shutdown, the owner counts as writing for as long as its last promise holds.
+  const lossMin = Math.max(2 * backup.interval, backup.interval + timing.longPromise.exclusive + 60_000)
+  const reason = `a backup every ${intervalText(backup.interval)} can lose more than ${intervalText(lossMax)}`
+  return lossMax < lossMin ? { reason, lossMin: intervalText(lossMin) } : undefined
+}

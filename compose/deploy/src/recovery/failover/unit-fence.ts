@@ -1,0 +1,63 @@
+/** Keeps the kernel's fence of one unit in step with the decisions of its machine, and knows what the kernel has. */
+import type { Millis } from 'registry/model'
+import { type FailoverPlan, fixedAddressesOf, unitNameOf } from '../../model/failover/failover-plan.ts'
+import { timing } from '../../model/failover/ownership-machine.ts'
+import type { FailoverContext } from '../context.ts'
+import type { BackgroundSteps } from './background-steps.ts'
+import type { UnitState } from './role-file.ts'
+
+/** How often an unchanged fence is set again, because a reload of the firewall removes the table. */
+const repairIntervals = { closed: 1000, open: 5000 }
+
+export class UnitFence {
+  /** The latest expiry that a running or failed call may have set. */
+  latest: Millis = Infinity
+  #applied: Millis | undefined
+  readonly #context: FailoverContext
+  readonly #steps: BackgroundSteps
+  readonly #state: UnitState
+  readonly #name: string
+  readonly #addresses: string[]
+
+  constructor(context: FailoverContext, steps: BackgroundSteps, plan: FailoverPlan, state: UnitState) {
+    this.#context = context
+    this.#steps = steps
+    this.#state = state
+    this.#name = unitNameOf(plan)
+    this.#addresses = plan.isExclusive ? plan.containers.flatMap(({ request }) => fixedAddressesOf(request)) : []
+  }
+
+  /** By the last successful call. */
+  isOpenAt(time: Millis): boolean {
+    return (this.#applied ?? 0) > time
+  }
+
+  keepOpen(until: Millis, macs: readonly string[]): void {
+    const { fences, clock, now } = this.#context
+    const addresses = this.#addresses
+    if (addresses.length === 0 && !this.#state.hasFence) {
+      this.latest = this.#applied = until
+      return
+    }
+    const isChanged = until !== this.#applied && !this.#steps.failures.has('set the fence')
+    this.#steps.attempt(
+      'set the fence',
+      isChanged ? 0 : repairIntervals[until < clock() ? 'closed' : 'open'],
+      async () => {
+        this.#state.hasFence = true
+        this.latest = Math.max(this.latest, until)
+        // In this order, a pause between the two readings can only close the fence earlier.
+        const [from, start] = [now(), clock()]
+        await (addresses.length > 0
+          ? fences.set(this.#name, addresses, until - start, from, macs)
+          : fences.remove(this.#name))
+        if (addresses.length === 0) delete this.#state.hasFence
+        // The kernel counts from the moment of the call, which a busy host may have delayed.
+        const delay = clock() - start
+        const isPunctual = delay < timing.margin / 2
+        this.latest = isPunctual ? until : until + delay
+        this.#applied = isPunctual ? until : undefined
+      },
+    )
+  }
+}
