@@ -133,6 +133,7 @@ export class ComposeUp {
       },
       hostConfig: {
         RestartPolicy: { Name: restart },
+        NetworkMode: project.services[service]?.network_mode?.match(/^container:.*/)?.[0] ?? 'none',
         PortBindings: Object.fromEntries(
           ports.map(({ target, published }) => [`${target}/tcp`, [{ HostPort: published }]]),
         ),

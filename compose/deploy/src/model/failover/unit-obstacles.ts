@@ -81,11 +81,13 @@ function* causesInService(
   if (!members && (replicaCountOf(service) > 1 || service.deploy?.mode === 'global'))
     yield ['it has replicas, which survive the loss of a host already']
   if (!members && isJobIn(input.project, name)) yield ['it is a job']
+  const networks = networksOf(input).filter((each) => each.services.includes(name))
+  const local = networks.find(({ localKey, existing }) => localKey !== undefined || existing?.spansHosts === false)
   // A service without containers joins the unit when it is deployed.
   const companions = members
     ? [...members, ...(input.project.unitMembers ?? []).filter((each) => !input.existing?.[each])]
     : [name]
-  const tie = ties.find(
+  const tie = (local?.localKey ? [] : ties).find(
     ({ services }) => services.includes(name) && services.some((each) => !companions.includes(each)),
   )
   if (tie && members)
@@ -102,8 +104,6 @@ function* causesInService(
   const system = service.volumes?.find(({ source = '' }) => hostState.test(source))
   if (system !== undefined) yield [`it mounts ${system.source} of its host`]
   for (const container of foreignContainersOf(input, service)) yield [`it uses the container ${container}`]
-  const networks = networksOf(input).filter((each) => each.services.includes(name))
-  const local = networks.find(({ localKey, existing }) => localKey !== undefined || existing?.spansHosts === false)
   if (local !== undefined)
     yield [
       `the network ${local.name} does not span hosts`,

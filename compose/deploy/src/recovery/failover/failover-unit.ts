@@ -14,6 +14,7 @@ import {
   OwnershipMachine,
   timing,
 } from '../../model/failover/ownership-machine.ts'
+import type { StandbyBackup } from '../backups/standby-backups.ts'
 import type { FailoverContext } from '../context.ts'
 import type { WithAgent } from '../local-agent.ts'
 import type { CallWorker } from '../worker-process.ts'
@@ -21,7 +22,6 @@ import { BackgroundSteps } from './background-steps.ts'
 import { type HeartbeatLink, type PeerState, signed, verified } from './heartbeats.ts'
 import { missingPlaceholders, startPlaceholder } from './placeholder.ts'
 import { RoleFile, type UnitState } from './role-file.ts'
-import type { StandbyBackup } from './standby-backups.ts'
 import { UnitContainers } from './unit-containers.ts'
 import { UnitFence } from './unit-fence.ts'
 
