@@ -1,11 +1,11 @@
 /** Today's build takes over the revisions, the backups and the standby of release 1091602b. The tests depend on their order. */
 import assert from 'node:assert/strict'
-import { readdirSync } from 'node:fs'
+import { existsSync, readdirSync, rmSync } from 'node:fs'
 import { rollcallVersion } from 'registry/versions'
 import { assertMentions } from '../mentions.ts'
 import { DeployCluster } from './deploy/cluster.ts'
 import { RecoverableProject } from './deploy/recoverable-project.ts'
-import { ownershipOf } from './failover/worker.ts'
+import { ownershipOf, untilOwnership } from './failover/worker.ts'
 import { type HostName, skipAfterFailure, until } from './hosts.ts'
 
 describe('a project with backups and a standby that 1091602b has deployed', () => {
@@ -47,6 +47,25 @@ describe('a project with backups and a standby that 1091602b has deployed', () =
     assert.deepEqual(project.containers(), before)
   })
 
+  /** Pings the database from its own host. The kernel also replies during a freeze, so only the fence can lose a packet. */
+  async function withOpenFence(work: () => void): Promise<void> {
+    const address = cluster.hosts.type(
+      'host3',
+      "docker inspect -f '{{.NetworkSettings.Networks.shop_default.IPAddress}}' shop-db-1",
+    )
+    const flag = '/var/local/pinging'
+    const script = `open F, ">${flag}"; $p = Net::Ping->new("icmp"); while (-e "${flag}") { print $p->ping("${address}") ? "." : "x"; select undef, undef, undef, 0.2 }`
+    const replies = cluster.network.type('host3', `perl -MNet::Ping -e '${script}'`)
+    await until('the pings begin', () => existsSync(cluster.pathOn('host3', flag)))
+    try {
+      work()
+      await untilScheduledBackup()
+    } finally {
+      rmSync(cluster.pathOn('host3', flag))
+    }
+    assert.match(await replies, /^\.+$/)
+  }
+
   async function upgrade(...hosts: HostName[]): Promise<void> {
     // The upgraded hosts must find the plans as the release writes them.
     await usePlugin('released')
@@ -54,13 +73,12 @@ describe('a project with backups and a standby that 1091602b has deployed', () =
     await project.untilArmed('host3')
     const [containers, { epoch }] = [project.containers(), ownershipOf(cluster, 'shop/db')]
     for (const host of hosts) {
-      project.upgradeHost(host)
+      await withOpenFence(() => project.upgradeHost(host))
       if (host !== 'host1')
         assert.equal(
           cluster.hosts.type(host, `docker inspect --format '{{.Image}}' rollcall-recovery`),
           cluster.hosts.type(host, `docker image inspect --format '{{.Id}}' rollcall/network:built`),
         )
-      await untilScheduledBackup()
       await project.untilArmed('host3')
       assert.deepEqual([project.containers(), ownershipOf(cluster, 'shop/db').epoch], [containers, epoch])
       assertRuns(2, 'host3')
@@ -117,5 +135,18 @@ describe('a project with backups and a standby that 1091602b has deployed', () =
     await project.deployVersion(3)
     assertRuns(3, 'host2')
     await project.untilArmed('host2')
+  })
+
+  it('changes from labels to x-rollcall, after which the released plugin changes nothing', async () => {
+    await usePlugin('built')
+    project.write('compose.override.yml', { 'x-rollcall': { failover: true } })
+    await project.compose('up -d --wait')
+    await untilOwnership(cluster, 'shop/_data', { owner: 'host2', isArmed: true })
+    const before = project.containers()
+    await usePlugin('released')
+    for (const words of ['up -d --force-recreate', 'down'])
+      assertMentions(await project.refused(words), 'Upgrade docker-rollcall')
+    assert.deepEqual(project.containers(), before)
+    assertRuns(3, 'host2')
   })
 })

@@ -7,6 +7,7 @@ import { maintenanceTests } from './failover/maintenance.ts'
 import { neighbourTests } from './failover/neighbours.ts'
 import { patroniTests } from './failover/patroni.ts'
 import { statelessTests } from './failover/stateless.ts'
+import { unitTests } from './failover/unit.ts'
 
 describe('failover', () => {
   const cluster = new DeployCluster('failover')
@@ -17,6 +18,7 @@ describe('failover', () => {
   group('of a service without data', statelessTests, shortTimeout)
   group('of an exclusive service', exclusiveTests, shortTimeout)
   group('of a database', dataTests, shortTimeout)
+  group('of a unit', unitTests)
   group('beside other projects', neighbourTests)
   group('with Patroni', patroniTests)
   group('with routine work', maintenanceTests)
