@@ -59,7 +59,7 @@ export interface FailoverData {
 /** By the dependent service, and then by its direct or indirect dependency. */
 export type StartConditions = Record<string, Record<string, 'started' | 'healthy'>>
 
-export interface UnitSettings {
+interface UnitSettings {
   members: string[]
   /** The members that only `up` starts. */
   jobs: string[]
