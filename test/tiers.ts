@@ -41,7 +41,7 @@ export const testRows: readonly TestRow[] = [
   ['registry/test/commands/{https,kv-edit,missing-names,pipes,tls,verdicts,wait}', 'ci', 'consul', 10],
   ['compose/deploy/test/{checkouts,drain,move,open-cluster}', 'ci', 'deploy', 15],
   ['compose/deploy/test/{backup-moments,project-protection,restore-faults}', 'ci', 'deploy', 15],
-  ['compose/deploy/test/{unit-settings,units}', 'ci', 'deploy', 20],
+  ['compose/deploy/test/{unit-faults,unit-settings,units}', 'ci', 'deploy', 20],
   ['test/scripts/join-{docker-dns,other-hosts}', 'all', 'install', 30],
 
   // The default tier: any user, no system packages, no test near the limit of 100 seconds.

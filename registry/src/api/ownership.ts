@@ -45,6 +45,8 @@ export interface Ownership {
   takeoverAfter?: Millis | undefined
   /** The names of the containers that stay stopped after a takeover. */
   stopped?: string[] | undefined
+  /** While the owner has stopped the containers for a handover. */
+  isHandingOver?: true | undefined
   /** With `isLossless`, the last backup has a higher counter than this value. */
   outdatedCounter?: number | undefined
 }

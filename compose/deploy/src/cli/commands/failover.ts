@@ -82,6 +82,10 @@ export async function failOver(
   const read = async (): Promise<Ownership> => {
     const { ownership } = await inRegistry(() => readOwnership(resources.registry, project, service))
     if (ownership && ownership.standby !== '' && !ownership.isSuspended) return ownership
+    if (ownership && deployment.state.unobservedHosts.includes(ownership.owner))
+      throw new Refusal(
+        `${title} has no standby. Start ${ownership.owner} again, or run "docker rollcall ${sets.length > 0 ? `restore ${project}${service === dataUnit ? '' : ` ${service}`}` : `abandon --restore ${ownership.owner}`}".`,
+      )
     throw new Refusal(`${title} has no standby. ${ownership?.reason || 'Run "docker rollcall compose up -d"'}.`)
   }
   // The hosts' plans stay valid, so the deployment must not replace them at its end.
@@ -92,7 +96,7 @@ export async function failOver(
     isConfirmed,
   ).finally(() => deployment.release())
   print(
-    `${listOf(members)} ${members.length > 1 ? 'run' : 'runs'} on ${owner}. ${lossText(takeovers[0] ?? { backupAt: 0, loss: 0 })}.`,
+    `${listOf(members)} ${members.length > 1 ? 'are now' : 'runs'} on ${owner}. ${lossText(takeovers[0] ?? { backupAt: 0, loss: 0 })}.`,
   )
 }
 

@@ -125,6 +125,7 @@ export class OwnershipMachine {
   #heardAt: Millis
   #promisedUntil: Millis
   #claimsNotBefore: Millis = 0
+  #stallEndedAt: Millis = -Infinity
   #leaseUntil: Millis = 0
   #repliedAt: Millis
   #reply: Reply | undefined
@@ -232,8 +233,10 @@ export class OwnershipMachine {
 
   decide(now: Millis, facts: Facts): Decision {
     // Heartbeats may be waiting.
-    if (now - this.#decidedAt > timing.stall)
+    if (now - this.#decidedAt > timing.stall) {
       this.#claimsNotBefore = Math.max(this.#claimsNotBefore, now + timing.stall)
+      this.#stallEndedAt = now
+    }
     this.#decidedAt = now
     const decision = this.isOwner ? this.#decideAsOwner(now, facts) : this.#decideAsStandby(now, facts)
     const { ownership, ...rest } = decision
@@ -310,7 +313,7 @@ export class OwnershipMachine {
     const reason = ownReason || (isSilent ? `${peer} does not respond` : obstacle || shortage || this.#reply?.obstacle)
     if (!this.isInForce || peer === '')
       return current.isArmed || (!this.#isKnownUnarmed && isSilent) ? { ...current, isArmed: false } : undefined
-    if (spare && this.#isKnownUnarmed && now - this.#repliedAt >= timing.replaceStandby)
+    if (spare && this.#isKnownUnarmed && now - Math.max(this.#repliedAt, this.#stallEndedAt) >= timing.replaceStandby)
       return { ...current, standby: spare, reason: `${spare} is still preparing` }
     if (reason === undefined) return undefined
     if (reason !== '')

@@ -153,7 +153,11 @@ function* causesInData(question: StandbyQuestion, name: string, all: readonly Mo
     const { key, kind, source = '' } = mount
     const covers = (other: Mount): boolean =>
       other.isWritable && (other.key === key || Boolean(other.source && source && contains(other.source, source)))
-    if (!all.some(covers)) yield [`no backup has ${describeData(mount)}, which it only reads`, 'Let it write there']
+    if (!all.some(covers))
+      yield [
+        `no backup has ${describeData(mount)}, which it only reads`,
+        `Let it write there${members ? ', or deploy the service that does' : ''}`,
+      ]
     else if (
       kind === 'volume'
         ? isRemote(mount.name)

@@ -55,7 +55,9 @@ export function candidatesOf(input: PlacementInput, group: Group): Candidates {
     group.ties.some(({ isUnit }) => isUnit) &&
     places.some(([, host]) => host !== places[0]?.[1])
   )
-    return { obstacles: [splitDataObstacle(input.project.name, places)] }
+    return {
+      obstacles: [splitDataObstacle(input.project.name, places, places.find(([name]) => !input.existing?.[name])?.[1])],
+    }
   if (hosts.length === 0) return { obstacles: [...fewestOf(requirements, members), ...causesOf(input, group)] }
   if (data.length === 0) return { hosts }
   if (copies.length === 1 && hosts.includes(copies[0] as string)) return { hosts: copies }
@@ -65,9 +67,15 @@ export function candidatesOf(input: PlacementInput, group: Group): Candidates {
   return { obstacles: data.filter(({ hosts }) => hosts.length > 1).map(({ reason }) => ({ reason, remedy })) }
 }
 
-/** Advises the host that has most of the services. */
-export function splitDataObstacle(project: string, places: readonly [service: string, host: string][]): Obstacle {
-  const byHost = [...Map.groupBy(new Map(places), ([, host]) => host)].sort(([, a], [, b]) => b.length - a.length)
+/** Advises the host that has most of the services. @param target has data without a container, which no command can move */
+export function splitDataObstacle(
+  project: string,
+  places: readonly [service: string, host: string][],
+  target?: string,
+): Obstacle {
+  const byHost = [...Map.groupBy(new Map(places), ([, host]) => host)].sort(
+    ([one, a], [other, b]) => Number(other === target) - Number(one === target) || b.length - a.length,
+  )
   const hosts = byHost.map(([host]) => host)
   const commands = byHost
     .slice(1)

@@ -93,6 +93,14 @@ export class ProjectFailover {
       if (assignment === undefined || this.#suspended.has(service)) return
       await this.#change(service, (ownership) => {
         if (ownership === undefined || ownership.isSuspended) return ownership
+        if (
+          ownership.isHandingOver &&
+          !ownership.isStarting &&
+          this.#observed([ownership.owner]).some((host) => hasRecoveryProcess(this.#deployment.state, host))
+        )
+          throw new Refusal(
+            `${ownership.owner} is handing ${unitTitle(assignment.members ?? [service])} over. Run the command again in a moment.`,
+          )
         const isStuck = ownership.isStarting && (ownership.reason !== '' || unobservedHosts.includes(ownership.owner))
         if (ownership.epoch > assignment.epoch && !isStuck)
           throw new Refusal(
@@ -143,6 +151,11 @@ export class ProjectFailover {
     for (const [name, { members = [name] }] of Object.entries(record.failovers ?? {}))
       if (!this.#units.some(({ service }) => service === name)) await this.#withdraw(name).catch(failFor(members))
     for (const unit of this.#units) await this.#arrange(unit).catch(failFor(unit.members ?? [unit.service]))
+    for (const [name, { owner, members = [name] }] of Object.entries(record.failovers ?? {}))
+      if (this.#suspended.has(name) && this.#deployment.state.unobservedHosts.includes(owner))
+        this.#fail(
+          `${unitTitle(members)} has no standby, because ${owner} is unreachable. When ${owner} is back, run "docker rollcall compose up -d".`,
+        )
     if (Object.keys(record.failovers ?? {}).length === 0) delete record.failovers
   }
 
@@ -167,6 +180,7 @@ export class ProjectFailover {
     if (unit.standby && !standby)
       this.#deployment.warn(`${unitTitle(members)} has no standby until ${unit.standby} is back.`)
     this.#warnOfEnd(before?.members ?? [])
+    this.#warnOfLeftData(unit, before)
     // The former standby resumes its role when it returns, unless another host receives the backups now.
     const receivers = members.map(
       (name) => record.backups?.[unitNameOf({ project, service: name })]?.receiver?.name ?? unit.standby,
@@ -180,6 +194,10 @@ export class ProjectFailover {
     if (isInForce && hash === before.hash && areHostsReady && (ownership.isArmed || !this.replacesUnarmedPlans))
       return this.#release(service, hosts)
     const epoch = Math.max(ownership?.epoch ?? 0, before?.epoch ?? 0, Math.floor(Date.now() / 1000)) + 1
+    if (standby && unobservedHosts.includes(unit.spare))
+      this.#deployment.warn(
+        `${unit.spare} is unreachable, and cannot replace a standby. When ${unit.spare} is back, run "docker rollcall protect ${project}".`,
+      )
     await this.#suspendUnit(service)
     await this.#replacePlans(unit, hosts, await this.#assign(unit, hosts, epoch), hash)
     if (
@@ -283,6 +301,16 @@ export class ProjectFailover {
     assignment.preparedHosts = [...plans.keys()].map(({ name }) => name)
     if (plans.size > 1 || unit.standby === '') assignment.hash = hash
     await this.#release(service, [...plans.keys()])
+  }
+
+  #warnOfLeftData({ originals }: RunningUnit, before: FailoverAssignment | undefined): void {
+    const { state } = this.#deployment
+    const kept = originals.flatMap(({ summary }) => [...namedVolumesOf(summary), ...dataPathsOf(summary, '')])
+    for (const name of before?.members?.filter((each) => containersOf(state, each).length === 0) ?? []) {
+      const { volumes = [], paths = {} } = state.record.services[name] ?? {}
+      if ([...volumes, ...Object.keys(paths)].some((each) => !kept.includes(each)))
+        this.#deployment.warn(`${name} has no container, so a takeover would leave its data on ${before?.owner}.`)
+    }
   }
 
   #warnOfEnd(formerMembers: readonly string[]): void {

@@ -76,7 +76,7 @@ export async function runningUnits(resources: Resources, deployment: Deployment)
       const { reason, remedy } = unobserved
         ? {
             reason: `${serviceOf(unobserved)} is still on ${unobserved.host}`,
-            remedy: `Run "docker rollcall restore ${state.name} ${serviceOf(unobserved)}"`,
+            remedy: `Start ${unobserved.host} again, or run "docker rollcall abandon --restore ${unobserved.host}"`,
           }
         : splitDataObstacle(
             state.name,

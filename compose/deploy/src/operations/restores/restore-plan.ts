@@ -20,7 +20,14 @@ import { containersOf } from '../projects/project-state.ts'
 import type { Original } from '../relocation/original.ts'
 import { type MissingVolume, missingVolumes, NeedsDeployment, type Recreation } from './recreation.ts'
 import { noBackup, requireAllData, requireKnownService, withDeploymentSteps } from './restore-obstacles.ts'
-import { isInPlace, type RestoreTarget, servicesWithBackups, type TargetFacts, targetsOf } from './restore-targets.ts'
+import {
+  isInPlace,
+  type RestoreTarget,
+  requireWholeUnit,
+  servicesWithBackups,
+  type TargetFacts,
+  targetsOf,
+} from './restore-targets.ts'
 import { planContainers } from './restored-containers.ts'
 import { type LocatedData, locateData, type RestoredItem, restoredItemsOf } from './restored-items.ts'
 import { ServiceVersions } from './service-versions.ts'
@@ -119,6 +126,7 @@ export async function planRestore(
     if (services.length === 0 && backups.length > 0 && versions.size + containersOf(state).length === 0)
       throw new NeedsDeployment(`neither a revision nor a backup has the containers of project ${state.name}`)
     const targets = backups.length === 0 ? [] : await targetsOf(facts, services)
+    if (service !== undefined) requireWholeUnit(state, targets)
     // The advice for a limited restore must not restore the other services.
     const commandFor = (data: LocatedData): string =>
       `docker rollcall restore ${state.name} ${service ?? (request.isWanted ? data.services[0] : '')}`.trim()

@@ -1,4 +1,6 @@
 /** Decides which services a restore covers, and for each service whether its containers stay or are created, and on which host. */
+
+import { dataUnit } from 'registry/ownership'
 import type { Host } from '../../engine/hosts.ts'
 import { dependenciesOf, sourcesOf, sourcesOverlap } from '../../model/backups/backed-up-containers.ts'
 import type { Backup } from '../../model/backups/backup-order.ts'
@@ -8,6 +10,7 @@ import { isSystemPath } from '../../model/data-places.ts'
 import type { Labels } from '../../model/docker-shapes.ts'
 import { Refusal } from '../../model/errors.ts'
 import { isAnonymousVolume, union } from '../../model/observed-record.ts'
+import { listOf } from '../../model/placement/wording.ts'
 import { requestedMounts } from '../../model/requested-project.ts'
 import { isJob } from '../../model/revision.ts'
 import { hasDataPerHost, serviceOf } from '../backups/backed-up-data.ts'
@@ -119,6 +122,26 @@ export async function targetsOf(facts: TargetFacts, services: readonly string[])
     }
   }
   return targets
+}
+
+/** Call for a restore of only some services. @throws Refusal if a part of the unit would stay on another host */
+export function requireWholeUnit(
+  { name, record, unobservedHosts }: ProjectState,
+  targets: readonly RestoreTarget[],
+): void {
+  const { owner = '', members = [] } = record.failovers?.[dataUnit] ?? {}
+  const leaving = targets.find(({ service, host }) => members.includes(service) && host.name !== owner)
+  const staying = record.containers
+    .filter(({ host }) => host === owner)
+    .map(serviceOf)
+    .filter((each) => members.includes(each) && !targets.some(({ service }) => service === each))
+  if (leaving === undefined || staying.length === 0 || record.restore) return
+  const command = unobservedHosts.includes(owner)
+    ? `failover ${name}`
+    : `move ${name} ${leaving.service} ${leaving.host.name}`
+  throw new Refusal(
+    `${leaving.service} fails over together with ${listOf(staying)}, and cannot leave ${owner} alone. First run "docker rollcall ${command}".`,
+  )
 }
 
 /** A service may not become healthy without its dependencies. Adds those that have no container, unless they have data or a standby. */

@@ -2,13 +2,15 @@
 
 import { lstatSync } from 'node:fs'
 import type { Millis } from 'registry/model'
+import { dataUnit } from 'registry/ownership'
 import { MountTable } from '../../helper/files/mount-table.ts'
 import { containersFile } from '../../model/backups/backed-up-containers.ts'
-import { mountListOf } from '../../model/backups/mount-list.ts'
+import { type MountList, mountListOf } from '../../model/backups/mount-list.ts'
 import { type BackupJob, repositoryNameOf } from '../../model/backups/recovery-plan.ts'
 import { type SnapshotFacts, sizeOf, tagsOf } from '../../model/backups/snapshots.ts'
 import type { ContainerDetails, ContainerSummary } from '../../model/docker-shapes.ts'
 import { messageOf } from '../../model/errors.ts'
+import { plannedMounts, unitNameOf } from '../../model/failover/failover-plan.ts'
 import { union } from '../../model/observed-record.ts'
 import { storedFormat } from '../../model/stored-json.ts'
 import { manifestsFile, manifestsTextOf } from '../backed-up-manifests.ts'
@@ -69,7 +71,7 @@ export async function copyMoment(
         (error) => services.set(job, error),
       )
     if (observations.length === 0) return { services, release: async () => {} }
-    for (const each of observations)
+    for (const each of observations.filter(({ job }) => containersOfService(all, project, job.service).length > 0))
       each.description = await describeService(context, place, each.job.service, all, each.items).catch(
         (error) => void each.skipped.push(`the description of the containers is unavailable (${messageOf(error)})`),
       )
@@ -166,9 +168,10 @@ async function observe(
   const { engine, files, host, root } = context
   const { project, service } = job
   if (files.isSwapping(project)) throw new Error(`a restore of project ${project} is unfinished. Run the restore again`)
-  const own = containersOfService(all, project, service)
+  const present = containersOfService(all, project, service).map(mountListOf)
+  const own = present.length > 0 ? present : await prunedJobMounts(context, job, all)
   if (own.length === 0) throw new Error(`${service} has no container on ${host}. Run "docker rollcall compose up -d"`)
-  const { items, skipped } = await dataItemsOf(context, own.map(mountListOf))
+  const { items, skipped } = await dataItemsOf(context, own)
   if (items.length === 0)
     throw new Error(
       `${service} has no data that can be backed up${skipped.map((each) => `: ${each}`).join('')}. Set its label rollcall.backup to "off"`,
@@ -176,13 +179,24 @@ async function observe(
   const missing = items.find(({ place }) => place.type === 'missing')
   if (missing) throw new Error(`${missing.title} does not exist on ${host}`)
   const users = await usersOf(context, all, items, { writersOnly: true })
-  const present = (await Promise.all(users.map(({ Id }) => engine.containers.find(Id)))).flatMap((each) => each ?? [])
+  const details = (await Promise.all(users.map(({ Id }) => engine.containers.find(Id)))).flatMap((each) => each ?? [])
   const signature = JSON.stringify([
-    present.map(({ Id, State }) => [Id, State.Status, State.StartedAt]).sort(),
+    details.map(({ Id, State }) => [Id, State.Status, State.StartedAt]).sort(),
     items.map(({ place }) => [place.path, `${lstatSync(root + place.path, { bigint: true }).ino}`]),
   ])
-  const writers = present.filter(({ State }) => /^(running|paused)$/.test(State.Status))
+  const writers = details.filter(({ State }) => /^(running|paused)$/.test(State.Status))
   return { job, items, skipped: union(skipped, innerNetworkMounts(root, items)), writers, signature }
+}
+
+/** A prune removes a finished job, but the other members of its unit may read what only that job writes. */
+async function prunedJobMounts(
+  { failoverFiles }: RecoveryContext,
+  { project, service }: BackupJob,
+  all: readonly ContainerSummary[],
+): Promise<MountList[]> {
+  const plan = await failoverFiles.plan(unitNameOf({ project, service: dataUnit }))
+  const isUnitHere = plan?.unit?.members.some((name) => containersOfService(all, project, name).length > 0)
+  return isUnitHere && plan?.unit?.jobs.includes(service) ? plannedMounts(plan, service) : []
 }
 
 /** Explains each network mount inside the items. */

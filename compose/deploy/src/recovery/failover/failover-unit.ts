@@ -67,6 +67,7 @@ export class FailoverUnit {
   #backupDueAt: Millis = Infinity
   #start = { epoch: 0, at: 0 }
   #isHandingOver = false
+  #hasEnded = false
   #hasPlaceholder: boolean | undefined
   #canFence = false
   /** Undefined until the first read. */
@@ -220,6 +221,13 @@ export class FailoverUnit {
     return machine.hasLongLease && (!plan.isExclusive || this.#fence.isOpenAt(shortFence))
   }
 
+  /** Call after the last tick. */
+  end(): Promise<void> {
+    this.#hasEnded = true
+    for (const listener of this.#tickListeners) listener()
+    return this.settled()
+  }
+
   /** Resolves when no step is running. */
   async settled(): Promise<void> {
     await this.#file.settled()
@@ -261,6 +269,7 @@ export class FailoverUnit {
   /** Tests the condition at each tick, and passes its error on. */
   async until(isDone: () => boolean): Promise<void> {
     while (!isDone()) {
+      if (this.#hasEnded) throw new Error('a deployment has replaced the plan')
       const { promise, resolve } = Promise.withResolvers<void>()
       this.#tickListeners.add(resolve)
       await promise
@@ -282,6 +291,7 @@ export class FailoverUnit {
     const { epoch } = state
     this.#isHandingOver = true
     try {
+      await this.#announceHandover()
       await this.#steps.settled('resume')
       this.#containers.isResuming = true
       state.handoverIndex ??= 0
@@ -290,11 +300,20 @@ export class FailoverUnit {
       const ownership = await prepare()
       state.handoverIndex = this.machine.index
       await this.#file.save()
-      await this.write({ ...ownership, stopped: state.stopped }, state.handoverIndex)
+      await this.write({ ...ownership, stopped: state.stopped, isHandingOver: undefined }, state.handoverIndex)
       if (this.machine.saved.epoch === epoch) throw new Error('the state of the standby has changed')
     } finally {
       this.#isHandingOver = false
     }
+  }
+
+  /** A deployment would take the stopped containers for the user's wish. */
+  async #announceHandover(): Promise<void> {
+    const { machine } = this
+    do {
+      if (!machine.current || !this.isInCharge) throw new Error('a deployment has begun')
+      await this.write({ ...machine.current, isHandingOver: true }, machine.index)
+    } while (!machine.current?.isHandingOver)
   }
 
   get #peer(): Peer | undefined {
@@ -311,8 +330,10 @@ export class FailoverUnit {
     const { current, index } = this.machine
     const { stopped, handoverIndex } = this.#state
     if (!current || !this.plan.unit || !this.isInCharge || this.#isHandingOver) return undefined
-    const isDue = handoverIndex === index || `${stopped}` !== `${current.stopped}`
-    return isDue ? { ownership: { ...current, stopped }, index } : undefined
+    const isHandingOver = handoverIndex === undefined ? undefined : current.isHandingOver
+    const isDue =
+      handoverIndex === index || isHandingOver !== current.isHandingOver || `${stopped}` !== `${current.stopped}`
+    return isDue ? { ownership: { ...current, stopped, isHandingOver }, index } : undefined
   }
 
   #backUpIfDue(now: Millis): void {
@@ -398,7 +419,9 @@ export class FailoverUnit {
     if (until === undefined) return
     const isOpen = !plan.isExclusive || until === Infinity || (until > now && this.#fence.isOpenAt(now))
     if (machine.isOwner && isOpen && !machine.isStopping && !machine.current?.isStarting && !this.#isHandingOver)
-      this.#steps.attempt('resume', intervals.inspect, () => this.#resume())
+      this.#steps.attempt('resume', this.#steps.failures.has('resume') ? intervals.retry : intervals.inspect, () =>
+        this.#resume(),
+      )
     this.#fence.keepOpen(until, this.#containers.macs)
   }
 
@@ -417,7 +440,8 @@ export class FailoverUnit {
     const isCertain = this.isInCharge || (handoverIndex === 0 && machine.current === undefined)
     const resumes = containers.isResuming && isCertain && (isDecided || handoverIndex === 0)
     if (handoverIndex && !isDecided) return
-    const isDone = await containers.start(resumes ? (handoverIndex === undefined ? 'forgotten' : 'all') : 'waiting')
+    const usualScope = machine.current === undefined || this.isInCharge ? 'failed' : 'waiting'
+    const isDone = await containers.start(resumes ? (handoverIndex === undefined ? 'forgotten' : 'all') : usualScope)
     // During a deployment, the plugin decides what runs.
     if (!isDone || !(resumes || isDecided)) return
     containers.isResuming = false

@@ -43,7 +43,7 @@ export class Failovers {
         const [plan, present] = [await files.plan(name), this.#units.get(name)]
         if (plan !== undefined && plan.id === present?.plan.id) continue
         this.#units.delete(name)
-        await present?.settled()
+        await present?.end()
         const stored = await files.role(name)
         if (plan !== undefined) {
           this.#link ??= context.openHeartbeatLink((datagram) =>

@@ -8,7 +8,7 @@ import { removePlaceholders } from '../../engine/placeholders.ts'
 import type { ContainerDetails, ContainerSummary } from '../../model/docker-shapes.ts'
 import { type FailoverPlan, membersOf, otherUsersOf, permitPathOf } from '../../model/failover/failover-plan.ts'
 import type { Facts } from '../../model/failover/ownership-machine.ts'
-import { composeIdentity, takeoverLabel } from '../../model/labels.ts'
+import { composeIdentity, projectLabel, takeoverLabel } from '../../model/labels.ts'
 import { union } from '../../model/observed-record.ts'
 import type { FailoverContext } from '../context.ts'
 import type { UnitState } from './role-file.ts'
@@ -72,7 +72,8 @@ export class UnitContainers {
     const stopped = members.filter((each) => {
       const name = nameOf(each)
       const since = this.#stoppedSince.get(name) ?? now
-      const runs = /^(running|restarting)$/.test(each.State.Status) || this.#awaitsPermit(each)
+      const runs =
+        /^(running|restarting)$/.test(each.State.Status) || this.#awaitsPermit(each) || this.#hasFailedToStart(each)
       this.#stoppedSince.set(name, runs ? now : since)
       return unit?.jobs.includes(serviceOf(each)) || (!runs && (before.includes(name) || now - since > stopDelay))
     })
@@ -143,13 +144,15 @@ export class UnitContainers {
 
   /**
    * Starts the containers whose dependencies are ready. Call until the result is true.
-   * @param scope `waiting` starts only what Docker has tried to start without a permit. `forgotten` adds the containers that no restart policy starts
+   * @param scope `waiting` starts only what Docker has tried to start without a permit, including the containers of an unfinished deployment.
+   *   `failed` adds the members whose start has failed for another reason, and `forgotten` also adds the containers that no restart policy starts
    */
-  async start(scope: 'waiting' | 'forgotten' | 'all'): Promise<boolean> {
+  async start(scope: 'waiting' | 'failed' | 'forgotten' | 'all'): Promise<boolean> {
     const { engine, clock, log } = this.#context
-    const members = await this.find()
+    const members = [...(await this.find()), ...(scope === 'waiting' ? await this.#unplannedMembers() : [])]
     const isWanted = (each: ContainerDetails): boolean =>
       this.#awaitsPermit(each) ||
+      (scope !== 'waiting' && this.#hasFailedToStart(each)) ||
       (!this.#state.stopped?.includes(nameOf(each)) &&
         (scope === 'all' ||
           (scope === 'forgotten' && !/always|unless/.test(each.HostConfig.RestartPolicy?.Name ?? ''))))
@@ -163,7 +166,7 @@ export class UnitContainers {
         this.#starts.set(each.Id, progress)
         await engine.containers.start(each.Id).catch((error) => {
           if (clock() - progress.at < startTimeout || !members.some(({ State }) => State.Running)) throw error
-          log('error', `cannot start ${nameOf(each)}: ${error.message}`)
+          log('error', `cannot start ${nameOf(each)}, retrying: ${error.message}`)
         })
         progress.isDone = true
       }),
@@ -188,6 +191,27 @@ export class UnitContainers {
       )
     }
     for (const result of await Promise.allSettled(stops.values())) if (result.status === 'rejected') throw result.reason
+  }
+
+  async #unplannedMembers(): Promise<ContainerDetails[]> {
+    const { containers } = this.#context.engine
+    const unplanned = (await containers.list({ label: [`${projectLabel}=${this.#plan.project}`] })).filter(
+      ({ Id, Labels, State }) =>
+        State === 'exited' &&
+        !this.#state.containerIds.includes(Id) &&
+        membersOf(this.#plan).includes(composeIdentity(Labels)?.service ?? ''),
+    )
+    return (await Promise.all(unplanned.map(({ Id }) => containers.find(Id)))).flatMap((each) => each ?? [])
+  }
+
+  /** For example, the port is taken, or the container has looked for the namespace of a member that awaited its permit. */
+  #hasFailedToStart(details: ContainerDetails): boolean {
+    const { Status, Error: error } = details.State
+    return (
+      this.#plan.unit !== undefined &&
+      !this.#state.stopped?.includes(nameOf(details)) &&
+      (Status === 'created' || (Status === 'exited' && Boolean(error)))
+    )
   }
 
   #holdsUp(dependency: ContainerDetails, dependent: ContainerDetails, pending: readonly ContainerDetails[]): boolean {
