@@ -23,6 +23,8 @@ export interface BackupPart {
   item: DataItem
 }
 
+/** Comparing this many bytes takes less time than a further run of restic that lists the changes. */
+const smallSize = 100e6
 const folder = 'unpacked'
 /** By the host's path of each copy. `snapshot` is '' while the content is unknown. Field names are stored; never rename them. */
 const schema = z.object({
@@ -88,7 +90,7 @@ export class UnpackedBackups {
       )
     this.#note(project, directory, { snapshot: '', bytes })
     if (fs.mkdirSync(target, { recursive: true, mode: 0o700 })) removeAcls(target)
-    await restic.synchronize(repository, snapshot.id, item.name, target, before?.snapshot ?? '')
+    await restic.synchronize(repository, snapshot.id, item.name, target, bytes > smallSize ? (before?.snapshot ?? '') : '')
     await runProgram(['sync', '--file-system', target])
     this.#note(project, directory, { snapshot: snapshot.id, bytes })
   }
