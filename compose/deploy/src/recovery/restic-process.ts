@@ -132,5 +132,8 @@ function explanationOf(title: string, kind: FailureKind, output: string): string
     return 'the disk for the restored data is full. Free some space'
   if (kind === 'full') return `the disk of ${title} is full. Free some space there`
   if (rejected.test(output)) return `${title} rejects the credentials: ${detail}`
+  // restic can exit before it has passed on the message of ssh.
+  if (/unable to start the sftp session/.test(output) && !/subprocess /.test(output))
+    return `${title} is unreachable, or rejects the credentials. Try to log in with sftp from the hosts`
   return `restic failed with the repository on ${title}: ${detail}`
 }

@@ -105,6 +105,11 @@ describe('restic', function () {
     assert.deepEqual([read(`${target}/_data`), read(`${folder}/outside`)], [read(source), { kept: 'host' }])
   })
 
+  it('names the credentials if ssh ends before restic has passed on its message', async () => {
+    const repository = { ...local(), url: 'sftp:127.0.0.1:/backups', options: ['--option=sftp.command=head -c 1'] }
+    await assert.rejects(restic.prepare(repository), /rejects the credentials/)
+  })
+
   it('creates a repository, and sees a write that keeps the size and the time of a file', async () => {
     assert.deepEqual(await restic.list(remote()), [])
     await restic.prune(local(), [])
