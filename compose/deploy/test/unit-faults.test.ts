@@ -3,6 +3,7 @@ import assert from 'node:assert/strict'
 import fs from 'node:fs'
 import { dataUnit } from 'registry/ownership'
 import { permitPathOf } from '../src/model/failover/failover-plan.ts'
+import { target } from './project-bench.ts'
 import { site, UnitBench } from './unit-bench.ts'
 
 const everything = 'db front web worker'
@@ -147,7 +148,38 @@ describe('faults of a unit', function () {
     })
   })
 
+  it('do not keep "failover" from a standby whose backup is older than that of a further target', async () => {
+    await bench.protect()
+    await bench.expect(`backup target ${target}`)
+    bench.restic.intercept = (call) => call === 'upload host2' && Promise.reject(new Error('cut'))
+    await bench.advance(120_000)
+    bench.cutPower('host1')
+    await bench.during(bench.expect('failover --yes shop'))
+    assert.equal(bench.stored, 'saved saved')
+  })
+
   describe('"up"', () => {
+    it('keeps the password of an upload that is under way after a handover', async () => {
+      await bench.protect()
+      await bench.during(bench.expect('failover --yes shop'))
+      await bench.untilRoles('host2 host1 armed')
+      const users = () => ({ ...bench.restic.servers.get('10.210.1.253:8000')!.users })
+      const before = users()
+      await bench.apply(site())
+      assert.deepEqual(users(), before)
+    })
+
+    it('finds the inner directory of a returning service after a handover', async () => {
+      const web = { volumes: ['uploads:/uploads', './media:/media'] }
+      const whole = site({ web, scaler: { volumes: ['./media/small:/small'] } })
+      await bench.protect(whole)
+      bench.writeFile('scaler', '/small/file', 'picture')
+      await bench.apply(site({ web }))
+      await bench.during(bench.expect('failover --yes shop'))
+      await bench.apply(whole)
+      assert.equal(bench.readFile('scaler', '/small/file'), 'picture')
+    })
+
     it('fails if the owner is lost before the standby has its new plan', async () => {
       await bench.protect()
       bench.beforeComposeExits = async () => bench.cutPower('host1')

@@ -240,7 +240,10 @@ async function describeLoss(
 ): Promise<string> {
   const { name: project, record } = state
   const list = await listBackups(resources, backups.recovery, { project, record, skipsFurtherTargets: true })
-  const reports = (await reportedBackups(resources)).filter((each) => each.project === project)
+  const reports = (await reportedBackups(resources)).filter(
+    // `status` offers this command to skip the wait of the standby, which does not look at further targets either.
+    (each) => each.project === project && (unit.service !== dataUnit || !each.target.includes(':')),
+  )
   const chosen = unit.sets.map((set) => {
     const newest = list.backups.find(({ service }) => service === set.service)
     const { epoch = 0, survey } = record.backups?.[unitNameOf(set)] ?? {}

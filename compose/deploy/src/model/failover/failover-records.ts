@@ -2,7 +2,7 @@
 import type { Ownership } from 'registry/ownership'
 import { composeIdentity } from '../labels.ts'
 import type { PublishedPort } from '../placement/ports.ts'
-import type { ProjectMount } from '../placement/project-data.ts'
+import { contains, type ProjectMount } from '../placement/project-data.ts'
 import { listOf } from '../placement/wording.ts'
 import type { ProjectRecord } from '../project-record.ts'
 
@@ -68,9 +68,11 @@ export function followTakeover(record: ProjectRecord, unit: string, ownership: O
     record.outdatedContainers = { ...record.outdatedContainers, [Id]: host }
   }
   record.containers = record.containers.filter((each) => !former.includes(each))
+  const hasMoved = (key: string): boolean =>
+    assignment.paths.some((outer) => contains(outer.replace(':', '/'), key.replace(':', '/')))
   for (const [service, { replicas, paths }] of Object.entries(record.services)) {
     // A service without containers, such as a tool for `compose run`, can mount the unit's data too.
-    const keys = assignment.paths.filter((key) => service === unit || key in paths)
+    const keys = [...(service === unit ? assignment.paths : []), ...Object.keys(paths).filter(hasMoved)]
     for (const key of keys) paths[key] = [owner]
     const sharesData =
       keys.length > 0 || record.services[service]?.volumes.some((name) => assignment.volumes.includes(name))
@@ -78,6 +80,8 @@ export function followTakeover(record: ProjectRecord, unit: string, ownership: O
     if (members.includes(service) || (sharesData && isIdle))
       for (const number of Object.keys(replicas)) replicas[Number(number)] = owner
   }
+  // Another password would end an upload that is under way.
+  for (const backup of assignment.members ? backups : []) backup.secretEpoch ??= backup.epoch
   for (const backup of backups)
     Object.assign(backup, { host: owner, epoch: backup.epoch + epoch - assignment.epoch, isNew: false })
   Object.assign(assignment, { epoch, owner, standby, outdatedCounter: undefined })

@@ -1,6 +1,7 @@
 /** Gives the hosts of a unit what they need to run the owner's present containers, and describes that in a plan for each. */
 import { randomBytes } from 'node:crypto'
 import { addressLabels } from 'registrator/address-claims'
+import { dataUnit } from 'registry/ownership'
 import { generationLabel, generationOf } from 'registry/replacements'
 import type { Host } from '../../engine/hosts.ts'
 import { type BackupJob, repositoryNameOf } from '../../model/backups/recovery-plan.ts'
@@ -58,7 +59,14 @@ export async function prepareHosts(
   for (const host of hosts)
     try {
       const containers = await containersOn(resources, deployment, members, host, base)
-      const credentials = jobs.length > 0 ? await backups.recovery.call(host, 'credentials', jobs) : []
+      const credentials =
+        jobs.length > 0
+          ? await backups.recovery.call(
+              host,
+              'credentials',
+              jobs.map((job) => ({ ...job, epoch: job.secretEpoch ?? job.epoch })),
+            )
+          : []
       prepared.push({
         host,
         containers,
@@ -117,7 +125,19 @@ export function jobsOf(
     const assignment = state.record.backups?.[repositoryNameOf(data)]
     if (assignment === undefined || !members.includes(data.service)) return []
     const [{ epoch, isNew, revision }, { interval, pauseMax }] = [assignment, data.policy]
-    return { project: state.name, service: data.service, dataHost: '', epoch, isNew, revision, interval, pauseMax }
+    // A host of release 0.7.0 would ignore this field.
+    const secretEpoch = service === dataUnit ? assignment.secretEpoch : undefined
+    return {
+      project: state.name,
+      service: data.service,
+      dataHost: '',
+      epoch,
+      secretEpoch,
+      isNew,
+      revision,
+      interval,
+      pauseMax,
+    }
   })
 }
 

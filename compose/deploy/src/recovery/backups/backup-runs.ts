@@ -74,11 +74,16 @@ export class BackupRuns {
     await Promise.all([...this.#pending].map(({ task, ended }) => isAwaited(task) && ended))
   }
 
-  /** @param tasks of one project @param due nothing is frozen unless the repository of one of these tasks works */
-  start(tasks: readonly UploadTask[], { due = tasks, isBeforeUpdate = false } = {}): BackupRun {
+  /** @param tasks of one project @param due nothing is frozen unless the repository of one of these tasks works @param opened the tasks whose repositories need no check */
+  start(
+    tasks: readonly UploadTask[],
+    { due = tasks, isBeforeUpdate = false, opened = [] as UploadTask[] } = {},
+  ): BackupRun {
     const startedAt = this.#context.now()
     const outcomes: BackupRun['outcomes'] = {}
-    const openings = new Map(tasks.map((task) => [task, this.#open(task)]))
+    const openings = new Map(
+      tasks.map((task) => [task, opened.includes(task) ? Promise.resolve(task) : this.#open(task)]),
+    )
     const copying = this.#usableJobs(openings, due).then((jobs) =>
       this.#queues.run('freezer', async () => {
         const moment = await this.#copy(jobs, due, isBeforeUpdate)

@@ -19,6 +19,7 @@ import { TaskHistory } from './task-history.ts'
 import { verifyAndPrune } from './verification.ts'
 
 const probeInterval: Millis = 30_000
+const recentUpload: Millis = 120_000
 
 export class Scheduler {
   readonly #context: RecoveryContext
@@ -126,7 +127,12 @@ export class Scheduler {
     )
     const unknown = names.find((name) => !tasks.some((task) => repositoryNameOf(task) === name))
     if (unknown !== undefined) throw new Error(`${this.#context.host} has no plan for the backup ${unknown}`)
-    const { outcomes, ended } = this.#runs.start(tasks)
+    // The services are stopped during the last backup of a handover, which follows another backup.
+    const opened = tasks.filter(({ key }) => {
+      const { at, failure } = this.#history.stateOf(key)
+      return isForStandby && failure === '' && Math.abs(this.#context.now() - at) < recentUpload
+    })
+    const { outcomes, ended } = this.#runs.start(tasks, { opened })
     await ended
     // The disk may have room for only one service's copy at a time.
     for (const name of names.some((each) => outcomes[each]?.at) ? names.filter((each) => !outcomes[each]?.at) : []) {

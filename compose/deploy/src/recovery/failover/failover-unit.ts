@@ -103,12 +103,12 @@ export class FailoverUnit {
     const backsUp = isActive && containerIds.length > 0 && !current?.isStarting
     const receiver = peer && { name: peer.name, address: peer.address }
     return data.jobs.map((job, at) => {
-      const { service, isNew } = job
+      const { service, isNew, secretEpoch = job.epoch } = job
       const epoch = job.epoch + swaps
       return {
         project,
         service,
-        jobs: backsUp ? [{ ...job, epoch, receiver, isNew: isNew && swaps === 0, secretEpoch: job.epoch }] : [],
+        jobs: backsUp ? [{ ...job, epoch, receiver, isNew: isNew && swaps === 0, secretEpoch }] : [],
         received:
           isOwner || this.#isSpare
             ? []
@@ -541,7 +541,7 @@ export class FailoverUnit {
     const { current, index } = machine
     if (!current?.isStarting || current.epoch !== epoch) return
     const { backupAt, writesEnd = now() } = this.#state
-    const loss = backupAt === 0 || current.isLossless ? 0 : Math.max(1, writesEnd - backupAt)
+    const loss = backupAt === 0 || current.isLossless ? 0 : Math.max(1, Math.round(writesEnd - backupAt))
     const startDuration = Math.round(clock() - this.#start.at)
     const takeover = { from: current.standby, to: host, at: now(), index, backupAt, loss, startDuration }
     const takeovers = isReturn ? current.takeovers : [takeover, ...current.takeovers].slice(0, takeoversMax)
