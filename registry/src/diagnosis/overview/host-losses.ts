@@ -8,7 +8,7 @@ import type { HostLossShape, LossEffect } from '../../api/overview.ts'
 import type { Millis } from '../../model.ts'
 import type { ClusterApi, ClusterState, HostState } from '../cluster-state.ts'
 import { isTakenOver, successorOf, takeoversWithout } from '../projects/expected-takeovers.ts'
-import { staysStopped } from '../projects/failover-units.ts'
+import { recoveryTime, staysStopped } from '../projects/failover-units.ts'
 import { isPresent, type ProjectService, projectServices, runsOn } from '../projects/project-state.ts'
 import {
   entryHosts,
@@ -29,6 +29,7 @@ export function hostLosses(api: ClusterApi, state: ClusterState, sites: readonly
   const substitutes = substituteHosts(state, services)
   const placements = services.flatMap((service) => hostsOf(service, state).map((host) => ({ host, service })))
   const byHost = Map.groupBy(placements, ({ host }) => host)
+  const byProject = Map.groupBy(services, ({ project }) => project)
   const routed = entryHosts(state).length === 0 ? [] : sites.filter(({ backends }) => backends.length > 0)
   const proxied = new Set(routed.flatMap((site) => site.services))
 
@@ -48,6 +49,7 @@ export function hostLosses(api: ClusterApi, state: ClusterState, sites: readonly
           substitutes.get(service)?.some((each) => each !== name) === true || (isRecovering && isPresent(service)),
         standby: takeover && state.hosts.find(({ node }) => node.name === takeover.standby),
         members: takeovers.flatMap((each) => (each.service.ownership === service.ownership ? each.service : [])),
+        downtime: takeover ? recoveryTime(service, byProject.get(project) ?? []) : 0,
         isProxied: proxied.has(service),
         now,
       })

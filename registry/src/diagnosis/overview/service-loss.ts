@@ -5,7 +5,6 @@ import type { Millis, NodeName } from '../../model.ts'
 import type { HostState } from '../cluster-state.ts'
 import { backupCoverage, hasUploads } from '../projects/backup-coverage.ts'
 import { isEntryPoint, isServing } from '../projects/container-conditions.ts'
-import { takeoverTimes } from '../projects/failover-units.ts'
 import type { ProjectService } from '../projects/project-state.ts'
 import { type HostBackup, hasFutureDate, writtenData } from '../projects/service-backups.ts'
 import { splitData } from '../projects/service-faults.ts'
@@ -19,6 +18,8 @@ interface LossFacts {
   standby: HostState | undefined
   /** With `standby`, all services of the unit. */
   members: readonly ProjectService[]
+  /** With `standby`, the time until the service runs again. */
+  downtime: Millis
   /** Visitors reach the service through Rollcall's Traefik. */
   isProxied: boolean
   now: Millis
@@ -31,10 +32,10 @@ export const uncertain = (reason: string): Loss => ({ Outcome: 'uncertain', Text
 
 export function serviceLoss(
   service: ProjectService,
-  { host, hasReplica, standby, members, isProxied, now }: LossFacts,
+  { host, hasReplica, standby, members, downtime, isProxied, now }: LossFacts,
 ): Loss {
   const loss = standby
-    ? takeover(service, members, standby, now)
+    ? takeover(service, members, standby, downtime, now)
     : hasReplica
       ? replicas(service)
       : outage(service, host)
@@ -44,14 +45,19 @@ export function serviceLoss(
     : loss
 }
 
-function takeover(service: ProjectService, members: readonly ProjectService[], standby: HostState, now: Millis): Loss {
+function takeover(
+  service: ProjectService,
+  members: readonly ProjectService[],
+  standby: HostState,
+  downtime: Millis,
+  now: Millis,
+): Loss {
   const { name } = standby.node
   // Only the recovery processes disarm a standby, so the key stays armed while they are stopped.
   if (!isPassingOn(standby, recoveryService)) return uncertain(`${recoveryService} does not report on ${name}`)
   if (!service.containers.some((each) => isServing(each) || each.condition === 'unknown'))
     return uncertain('not running properly now')
-  const { wait, start } = takeoverTimes(service)
-  const recovery = { Outcome: 'fails-over', RecoverySeconds: Math.ceil((wait + start) / 1000) } as const
+  const recovery = { Outcome: 'fails-over', RecoverySeconds: Math.ceil(downtime / 1000) } as const
   const parts = members.flatMap((each) =>
     each.isJob && !hasUploads(each) ? [] : (backupCoverage(each, members)?.parts ?? []),
   )
@@ -65,7 +71,7 @@ function takeover(service: ProjectService, members: readonly ProjectService[], s
     ),
   )
   if (loss === Infinity) return uncertain(`the standby ${name} may lack a usable backup`)
-  const Text = `will restart on ${name} after ${approximateTime(wait + start)}, from the last backup`
+  const Text = `will restart on ${name} after ${approximateTime(downtime)}, from the last backup`
   return { ...recovery, DataLossSeconds: Math.ceil(loss / 1000), Text }
 }
 

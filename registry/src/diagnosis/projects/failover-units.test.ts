@@ -81,6 +81,20 @@ describe('the status of a unit', () => {
     assert.equal(promise(), undefined)
   })
 
+  it('promises a single service the time for its start, and for a unit on its host that it depends on', async () => {
+    const { sites } = await blog()
+    const promised = () =>
+      sites
+        .status()
+        .Overview!.HostLosses.flatMap(({ Effects }) => Effects)
+        .find(({ Subject }) => Subject === 'blog-front')!.RecoverySeconds
+    await sites.own('front', { members: ['front'], takeoverAfter: 15_000 })
+    sites.run('host3', 'blog', 'front', { dependencies: needs('worker') })
+    assert.equal(promised(), 17)
+    sites.run('host3', 'blog', 'front', { dependencies: needs('web') })
+    assert.equal(promised(), 72)
+  })
+
   it('has one sentence in what-if', async () => {
     const { sites } = await blog()
     const texts = [...whatIfSteps(sites.api, ['host3'], now)].at(-1)!.Consequences.map(({ Text }) => Text)

@@ -13,6 +13,8 @@ export interface UnitOwnership extends Ownership {
 const waits = { plain: 4000, exclusive: 15_000, withData: 180_000 }
 /** For a unit with data, until a takeover has measured the time. */
 const assumedStartDuration: Millis = 10_000
+/** For a unit with `members`. A measured start lacks the time to change the owner. */
+const promisedStartMin: Millis = 2000
 
 /** Replaces the members of each data unit with one service, which has the name '' and is shown under the name of its project. */
 export function withMergedUnits(services: readonly ProjectService[]): ProjectService[] {
@@ -51,10 +53,29 @@ export const staysStopped = ({ ownership, containers, isJob }: ProjectService): 
 
 /** How long the standby waits for the owner, and how long the start then takes. */
 export function takeoverTimes({ ownership, containers }: ProjectService): { wait: Millis; start: Millis } {
-  const { takeoverAfter, isExclusive, isDataUnit, takeovers = [] } = ownership ?? {}
+  const { takeoverAfter, isExclusive, isDataUnit, members, takeovers = [] } = ownership ?? {}
   const hasData = isDataUnit || writtenData(containers).length > 0
+  const measured = takeovers.find(({ startDuration }) => startDuration)?.startDuration
   return {
     wait: takeoverAfter ?? (hasData ? waits.withData : isExclusive ? waits.exclusive : waits.plain),
-    start: takeovers.find(({ startDuration }) => startDuration)?.startDuration ?? (hasData ? assumedStartDuration : 0),
+    start: Math.max(measured ?? (hasData ? assumedStartDuration : 0), members ? promisedStartMin : 0),
   }
+}
+
+/**
+ * From the loss of the owner until the service runs. A single service also waits for the units of that host that it depends on.
+ * @param all the services of its project
+ */
+export function recoveryTime(service: ProjectService, all: readonly ProjectService[]): Millis {
+  const { ownership } = service
+  const needed = new Set([service])
+  if (ownership?.members && !ownership.isDataUnit)
+    for (const { dependencies } of needed)
+      for (const each of all) if (dependencies.includes(each.name)) needed.add(each)
+  const times = [...needed].map((each) => {
+    const { wait, start } = takeoverTimes(each)
+    if (each === service) return wait + start
+    return each.ownership?.isArmed && each.ownership.owner === ownership?.owner ? wait + start + promisedStartMin : 0
+  })
+  return Math.max(...times)
 }
