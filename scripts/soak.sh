@@ -33,9 +33,9 @@
 #   scripts/soak.sh projects [MINUTES]  ten projects split over three Docker hosts while all of it ends at random; then 200 containers (default 20; as root)
 #   scripts/soak.sh differential [SEEDS]  generated Compose projects on one engine and on two hosts, compared (default 1-10, or such as 3,20-25; as root)
 #   scripts/soak.sh sequences [SEEDS]  random commands from two checkouts, with plain Compose and with the plugin, compared (default 1-30, or such as 3,20-25; as root)
-#   scripts/soak.sh histories [SEEDS [--on doubles] [--steps N]]  random histories of a project on doubles with the real restic, each restore compared with a model (default 1-200)
+#   scripts/soak.sh histories [SEEDS [--on doubles] [--steps N] [--failover]]  random histories of a project on doubles with the real restic, each restore or takeover compared with a model (default 1-200)
 #   scripts/soak.sh docker-histories [SEEDS [--steps N]]  the same on three Docker hosts (default 1-10, with 5 steps; as root)
-#   scripts/soak.sh history-bugs [SEEDS]  the histories find each planted bug, and after how many seeds
+#   scripts/soak.sh history-bugs [SEEDS [NAME]]  the histories find each planted bug, and after how many seeds
 #   scripts/soak.sh deploy-speed [ROUNDS [--unchanged]]  `up` of ten services with the plugin over ssh, and on one engine with Docker's ssh:// (default 5; as root)
 #   scripts/soak.sh updates [PROGRAM]  ten updates, broken versions and a drain under load, behind nginx and Traefik 3, or that program (as root)
 #   scripts/soak.sh host-loss [SECONDS [REGEX]]  HTTPS visitors while each host loses power, loses its cable and reboots; failover of a worker and PostgreSQL; then SECONDS of loaded cores (default 600; as root)

@@ -1,15 +1,17 @@
 /**
  * Runs random histories of a project with backups. Continues after a failed seed, and then exits with status 1.
  *
- *   node scripts/soak/histories.ts [--seeds 1-200] [--steps 10] [--on restic|doubles|docker]
+ *   node scripts/soak/histories.ts [--seeds 1-200] [--steps 10] [--on restic|doubles|docker] [--failover]
  *
  * `restic` is the doubles with the real restic. `docker` needs root, and runs all seeds on one cluster.
+ * `--failover` gives the project `x-rollcall: {failover: true}`, and compares power cuts with the promises of `status`.
  */
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { parseArgs } from 'node:util'
 import { BenchDriver } from '../../compose/deploy/test/histories/bench-driver.ts'
-import { runHistory } from '../../compose/deploy/test/histories/history.ts'
+import { FailoverDriver } from '../../compose/deploy/test/histories/failover-driver.ts'
+import { runFailoverHistory, runHistory } from '../../compose/deploy/test/histories/history.ts'
 import { HistoryHosts } from '../../test/docker/backups/history-driver.ts'
 import { parseSeeds } from './seed-list.ts'
 
@@ -18,11 +20,13 @@ const { values } = parseArgs({
     seeds: { type: 'string', default: '1-200' },
     steps: { type: 'string', default: '10' },
     on: { type: 'string', default: 'restic' },
+    failover: { type: 'boolean', default: false },
   },
 })
-const { on, steps } = values
+const { on, steps, failover } = values
 assert.match(on, /^(restic|doubles|docker)$/, `--on: expected restic, doubles or docker, received "${on}"`)
 assert.match(steps, /^[1-9]\d*$/, `--steps: expected a positive number, received "${steps}"`)
+assert.ok(!failover || on !== 'docker', '--failover: expected --on restic or --on doubles, received docker')
 const seeds = parseSeeds(values.seeds)
 const hosts = on === 'docker' ? new HistoryHosts() : undefined
 const failedSeeds: number[] = []
@@ -37,10 +41,13 @@ try {
   for (const seed of seeds) {
     const began = performance.now()
     try {
-      const counts = await runHistory(hosts?.driverFor(seed) ?? new BenchDriver(on === 'restic'), seed, Number(steps))
+      const counts = failover
+        ? await runFailoverHistory(new FailoverDriver(on === 'restic'), seed, Number(steps))
+        : await runHistory(hosts?.driverFor(seed) ?? new BenchDriver(on === 'restic'), seed, Number(steps))
       for (const [name, count] of Object.entries(counts)) totals[name] = (totals[name] ?? 0) + count
+      const takeovers = failover ? `${counts['checked takeovers'] ?? 0} takeovers, ` : ''
       log(
-        `seed ${seed}: ${counts['checked restores'] ?? 0} restores, ${Math.round((performance.now() - began) / 1000)} s`,
+        `seed ${seed}: ${takeovers}${counts['checked restores'] ?? 0} restores, ${Math.round((performance.now() - began) / 1000)} s`,
       )
     } catch (error) {
       log(`FAILED ${(error as Error).message}`)
@@ -57,6 +64,8 @@ log(
     .join(', ')}`,
 )
 if (failedSeeds.length > 0)
-  log(`To repeat the failed seeds: scripts/soak.sh histories ${failedSeeds} --on ${on} --steps ${steps}`)
+  log(
+    `To repeat the failed seeds: scripts/soak.sh histories ${failedSeeds} --on ${on} --steps ${steps}${failover ? ' --failover' : ''}`,
+  )
 log(`${seeds.length - failedSeeds.length} passed, ${failedSeeds.length} failed`)
 process.stdout.write('', () => process.exit(failedSeeds.length > 0 ? 1 : 0))

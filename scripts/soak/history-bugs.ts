@@ -2,7 +2,7 @@
  * Plants bugs in the plugin, one at a time, and runs histories on the doubles until one fails. That seed must pass without the bug.
  * Exits with status 1 if a bug is not found.
  *
- *   node scripts/soak/history-bugs.ts [SEEDS]      default: 1-100
+ *   node scripts/soak/history-bugs.ts [SEEDS [PART OF A BUG'S NAME]]      default: 1-100, and all bugs
  */
 import { registerHooks } from 'node:module'
 import { plantedBugs, sourceWith, urlOf } from '../../compose/deploy/test/histories/planted-bugs.ts'
@@ -10,7 +10,7 @@ import { parseSeeds } from './seed-list.ts'
 
 const seeds = parseSeeds(process.argv[2] ?? '1-100')
 const plugin = new URL('../../compose/deploy/', import.meta.url).href
-const bugs = Object.entries(plantedBugs)
+const bugs = Object.entries(plantedBugs).filter(([name]) => name.includes(process.argv[3] ?? ''))
 
 // Each bug gets its own copy of the modules, whose URLs end in `?NUMBER`.
 registerHooks({
@@ -26,20 +26,24 @@ registerHooks({
 })
 
 /** @returns the first line of the failure, or '' */
-async function failureOf(seed: number, mark: string): Promise<string> {
+async function failureOf(seed: number, mark: string, hasFailover: boolean): Promise<string> {
   const { BenchDriver } = await import(`${plugin}test/histories/bench-driver.ts${mark}`)
-  const { runHistory } = await import(`${plugin}test/histories/history.ts${mark}`)
-  return runHistory(new BenchDriver(false), seed).then(
+  const { FailoverDriver } = await import(`${plugin}test/histories/failover-driver.ts${mark}`)
+  const { runHistory, runFailoverHistory } = await import(`${plugin}test/histories/history.ts${mark}`)
+  const history = hasFailover
+    ? runFailoverHistory(new FailoverDriver(false), seed)
+    : runHistory(new BenchDriver(false), seed)
+  return history.then(
     () => '',
     (error: Error) => error.message.split('\n')[0],
   )
 }
 
-async function hunt(mark: string): Promise<string | undefined> {
+async function hunt(mark: string, hasFailover: boolean): Promise<string | undefined> {
   for (const seed of seeds) {
-    const failure = await failureOf(seed, mark)
+    const failure = await failureOf(seed, mark, hasFailover)
     if (failure === '') continue
-    const control = await failureOf(seed, '')
+    const control = await failureOf(seed, '', hasFailover)
     if (control === '') return failure
     console.log(`Also fails without the bug: ${control}`)
   }
@@ -47,8 +51,8 @@ async function hunt(mark: string): Promise<string | undefined> {
 }
 
 let missed = 0
-for (const [number, [name]] of bugs.entries()) {
-  const failure = await hunt(`?${number}`)
+for (const [number, [name, { needsFailover = false }]] of bugs.entries()) {
+  const failure = await hunt(`?${number}`, needsFailover)
   if (failure === undefined) missed++
   console.log(`${name}: ${failure ? `found by ${failure}` : 'NOT FOUND'}`)
 }

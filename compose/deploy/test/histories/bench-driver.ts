@@ -14,7 +14,7 @@ import { localRestic } from './local-restic.ts'
 const commandTimeout = 90_000
 
 /** Knows which calls of restic are running, because uploads can outlast a command. */
-class TrackingBench extends ProjectBench {
+export class TrackingBench extends ProjectBench {
   hasRealRestic = false
   runningCalls = 0
   /** The calls to the target fail when this promise is resolved. */
@@ -49,8 +49,8 @@ export class BenchDriver implements Driver {
   readonly simulation: NonNullable<Driver['simulation']>
   readonly #bench: TrackingBench
 
-  constructor(hasRealRestic: boolean, world?: ProjectBench['world']) {
-    const bench = Object.assign(new TrackingBench(world), { hasRealRestic, usesSockets: false })
+  constructor(hasRealRestic: boolean, world?: ProjectBench['world'], bench = new TrackingBench(world)) {
+    Object.assign(bench, { hasRealRestic, usesSockets: false })
     // The retention depends on the time of day.
     if (world === undefined) bench.time = new Date().setUTCHours(24, 0, 0, 0)
     this.#bench = bench
@@ -103,7 +103,7 @@ export class BenchDriver implements Driver {
             target: Destination,
             stamp: read(`${Source}/stamp`),
           })),
-          lacksSettings: Mounts.some(({ RW, Source }) => !RW && !read(Source)),
+          lacksSettings: Mounts.some(({ Destination, Source }) => Destination === '/settings' && !read(Source)),
         }))
     })
     return all.sort((one, other) => one.service.localeCompare(other.service))

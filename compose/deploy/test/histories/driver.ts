@@ -30,6 +30,8 @@ export interface Outcome {
 export interface Driver {
   readonly project: string
   readonly targetUrl: string
+  /** Whether the project has `x-rollcall: {failover: true}` instead of labels. */
+  readonly hasFailover?: boolean
   /** Missing on real hosts, which share this machine's clock, and start scheduled backups in the middle of any step. */
   readonly simulation?: {
     setClockError(host: string, error: number): void

@@ -1,18 +1,37 @@
 /** Runs the random history of one seed. On doubles, a seed always gives the same history. */
 import type { Driver } from './driver.ts'
-import { begin, steps } from './steps.ts'
+import type { FailoverDriver } from './failover-driver.ts'
+import { beginWithFailover, failoverSteps } from './failover-steps.ts'
+import { begin, type Step, steps } from './steps.ts'
 import { User } from './user.ts'
 
+interface Outline<D extends Driver> {
+  begin(user: User<D>): Promise<void>
+  steps: Record<string, Step<User<D>>>
+  lastStep: string
+}
+
 /** Ends with a restore, and closes the driver. @returns `User.counts` @throws Error with the seed and the history */
-export async function runHistory(driver: Driver, seed: number, length = 10): Promise<Record<string, number>> {
-  const user = new User(driver, seed)
+export const runHistory = (driver: Driver, seed: number, length = 10): Promise<User['counts']> =>
+  run(new User(driver, seed), seed, length, { begin, steps, lastStep: 'restore the project' })
+
+/** Like `runHistory`, but ends with a promised takeover. */
+export const runFailoverHistory = (driver: FailoverDriver, seed: number, length = 10): Promise<User['counts']> =>
+  run(new User(driver, seed), seed, length, { begin: beginWithFailover, steps: failoverSteps, lastStep: 'takeover' })
+
+async function run<D extends Driver>(
+  user: User<D>,
+  seed: number,
+  length: number,
+  { begin, steps, lastStep }: Outline<D>,
+): Promise<User['counts']> {
   try {
     await begin(user)
     for (let number = 1; number <= length; number++) {
       const choices = Object.entries(steps).flatMap(([name, { weight, isPossible = () => true }]) =>
         Array<string>(isPossible(user) ? weight : 0).fill(name),
       )
-      const name = number === length ? 'restore the project' : user.pick(choices)
+      const name = number === length ? lastStep : user.pick(choices)
       user.log.push(`# ${number}. ${name}`)
       user.count(name)
       user.write()
@@ -22,6 +41,6 @@ export async function runHistory(driver: Driver, seed: number, length = 10): Pro
   } catch (cause) {
     throw new Error([`seed ${seed}: ${(cause as Error).message}`, ...user.log].join('\n'), { cause })
   } finally {
-    await driver.close()
+    await user.driver.close()
   }
 }

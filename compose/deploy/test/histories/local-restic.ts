@@ -26,7 +26,13 @@ export function localRestic(servers: ResticDouble['servers'], targets: string): 
         if (name === 'isMissing') return false
         const url = pathOf(repository)
         if (name === 'prepare' && !fs.existsSync(`${url}/config`)) createRepository(url, repository.password)
-        return Reflect.get(program, name).call(program, { ...repository, url }, ...args)
+        const snapshots = (): string[] => (name === 'upload' ? fs.globSync(`${url}/snapshots/*`) : [])
+        const before = snapshots()
+        const result = await Reflect.get(program, name).call(program, { ...repository, url }, ...args)
+        // A standby reads the time of the arrival, which must be on the test's clock.
+        for (const path of snapshots().filter((each) => !before.includes(each)))
+          fs.utimesSync(path, Date.now() / 1000, Date.now() / 1000)
+        return result
       },
   })
 }

@@ -47,6 +47,8 @@ export class Model {
   missing: Container[] = []
   /** What `rollback --with-data` must undo. Undefined if the rules leave that open. */
   lastUp: { before: Moment; hasFailed: boolean } | undefined
+  /** The index of the first moment after the last restore. */
+  lastRestore = 0
   #writes = 0
 
   get present(): Moment {
@@ -111,14 +113,17 @@ export class Model {
     })
   }
 
-  /** Reads the output of `backup ls`, and checks the promises. Leaves out the backups of other clusters. */
-  backupsIn(listing: string): Backup[] {
+  /**
+   * Reads the output of `backup ls`, and checks the promises. Leaves out the backups of other clusters.
+   * @param isUnit whether the backup of one service can stand for another service
+   */
+  backupsIn(listing: string, isUnit = false): Backup[] {
     const backups = [...listing.matchAll(/^(\w+) +(\S+Z) /gm)]
       .map(([, service = '', time = '']) => ({ service, time, moments: this.momentsAt(time) }))
       .filter(({ moments }) => moments.length > 0)
     for (const [service, index] of this.promisedBackups)
       assert.ok(
-        backups.some((each) => each.service === service && each.moments.at(-1)!.index >= index),
+        backups.some((each) => (isUnit || each.service === service) && each.moments.at(-1)!.index >= index),
         `${service} lacks a backup of moment ${index} or later:\n${listing}`,
       )
     return backups

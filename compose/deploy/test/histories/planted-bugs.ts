@@ -7,6 +7,8 @@ interface PlantedBug {
   file: string
   find: string
   replace: string
+  /** Whether only a history with failover reaches the bug. */
+  needsFailover?: true
 }
 
 export const plantedBugs: Record<string, PlantedBug> = {
@@ -34,6 +36,18 @@ export const plantedBugs: Record<string, PlantedBug> = {
     file: 'operations/restores/restored-containers.ts',
     find: '!services[service]?.isStopped',
     replace: 'true',
+  },
+  'a takeover mixes two moments': {
+    file: 'recovery/backups/standby-backups.ts',
+    find: 'each.at === at && each.counter === counter && each.host === host',
+    replace: 'true',
+    needsFailover: true,
+  },
+  'a takeover starts a stopped member': {
+    file: 'recovery/failover/unit-containers.ts',
+    find: '!this.#state.stopped?.includes(nameOf(each))',
+    replace: 'true',
+    needsFailover: true,
   },
 }
 

@@ -6,10 +6,10 @@ import type { Container } from './driver.ts'
 import { mountsOf, named } from './model.ts'
 import { type User, up } from './user.ts'
 
-interface Step {
+export interface Step<U = User> {
   weight: number
-  isPossible?(user: User): unknown
-  run(user: User): Promise<unknown>
+  isPossible?(user: U): unknown
+  run(user: U): Promise<unknown>
 }
 
 export const imageVersions = 6
@@ -167,7 +167,7 @@ export async function begin(user: User): Promise<void> {
 }
 
 function addService(user: User, volumes: string[], backup = user.pick(['1m', '1m', '1m', '1d', '1d', ''])): void {
-  const entry: ServiceEntry = { image: 'app:1', volumes, backup }
+  const entry: ServiceEntry = { image: 'app:1', volumes, backup: user.driver.hasFailover ? '' : backup }
   user.file = { [user.newName('s')]: entry, ...user.file }
 }
 

@@ -12,8 +12,8 @@ export const up = 'compose up -d --remove-orphans'
 const describe = ({ service, host, image, interval, isRunning, mounts }: Container): string =>
   `${service} (${host} ${image} ${interval ?? 'off'}${isRunning ? '' : ' stopped'}) ${mounts.map(({ source, stamp }) => `${source}=${stamp}`).join(' ')}`
 
-export class User {
-  readonly driver: Driver
+export class User<D extends Driver = Driver> {
+  readonly driver: D
   readonly random: Random
   readonly model = new Model()
   /** The history with all output. */
@@ -25,7 +25,7 @@ export class User {
   hasTarget = false
   #names = 0
 
-  constructor(driver: Driver, seed: number) {
+  constructor(driver: D, seed: number) {
     this.driver = driver
     this.random = new Random(seed)
     this.model.record([], 0, 0)
@@ -71,7 +71,8 @@ export class User {
   }
 
   async backups(): Promise<Backup[]> {
-    return this.model.backupsIn((await this.driver.type(`backup ls ${this.driver.project}`)).output)
+    const { driver, model } = this
+    return model.backupsIn((await driver.type(`backup ls ${driver.project}`)).output, driver.hasFailover)
   }
 
   /**
@@ -127,6 +128,7 @@ export class User {
     if (rules && status === 0) {
       rules.checkChoice(output, after, began)
       this.count('checked restores')
+      if (plannedTimes(output).size > 0) model.lastRestore = model.moments.length
     }
     if (status === 0 || hasChanged(describe)) rules?.checkResult(output, after)
     if (line.startsWith('compose up')) {

@@ -1,0 +1,183 @@
+/** Runs histories with `x-rollcall: {failover: true}` on the doubles. Work with disks takes no simulated time. */
+import assert from 'node:assert/strict'
+import fs from 'node:fs'
+import type { OverviewShape } from 'registry/overview'
+import { dataUnit, type Ownership } from 'registry/ownership'
+import { until } from '../../../../test/until.ts'
+import { permitPathOf } from '../../src/model/failover/failover-plan.ts'
+import type { RecoveryContext } from '../../src/recovery/context.ts'
+import type { HostName } from '../backup-bench.ts'
+import { BenchDriver, TrackingBench } from './bench-driver.ts'
+import { overviewOf } from './bench-status.ts'
+import type { Container, Outcome } from './driver.ts'
+
+/** In seconds. */
+export const takeoverAfter = 20
+const tick = 500
+const scheduleInterval = 5000
+const permits = permitPathOf({ project: 'shop', service: '' })
+
+const pendingOperations = (): number =>
+  process.getActiveResourcesInfo().filter((kind) => /^(ProcessWrap|FSReq|CloseReq)/.test(kind)).length
+
+class TickingBench extends TrackingBench {
+  override settings = { failover: true, 'takeover-after': `${takeoverAfter}s`, backup: '1m' }
+  /** The monotonic clock. A history skips time only on the wall clock, so that no heartbeat is missed. */
+  uptime = 0
+  /** Further uploads fail. */
+  remainingUploads = Infinity
+  readonly hostLog: string[] = []
+  readonly #foreignOperations = pendingOperations()
+
+  override failoverPartsOf(host: string): ReturnType<TrackingBench['failoverPartsOf']> {
+    return { ...super.failoverPartsOf(host), clock: () => this.uptime }
+  }
+
+  override contextOf(host: string): RecoveryContext {
+    const context = super.contextOf(host)
+    const restic = new Proxy(context.restic, {
+      get: (inner, name) =>
+        name === 'upload' && this.remainingUploads-- <= 0
+          ? () => Promise.reject(new Error('connection reset'))
+          : Reflect.get(inner, name),
+    })
+    return {
+      ...context,
+      restic,
+      log: (_level, text) => void this.hostLog.push(`    ${host} at ${this.uptime / 1000} s: ${text}`),
+    }
+  }
+
+  override type(line: string): Promise<number> {
+    return /^(failover|drain)/.test(line) ? this.during(super.type(line)).finally(() => this.pass(2)) : super.type(line)
+  }
+
+  /** Also runs the schedules, and checks that no service runs twice. */
+  override async pass(seconds: number): Promise<void> {
+    for (let elapsed = 0; elapsed < seconds * 1000; elapsed += tick) {
+      this.time += tick
+      this.uptime += tick
+      for (const { process } of [...this.processes.values()]) {
+        if (this.uptime % 1000 === 0) await process.failovers.read().catch(() => process.failovers.tick())
+        else process.failovers.tick()
+        await process.failovers.settled()
+      }
+      await this.settle()
+      if (this.uptime % scheduleInterval === 0) await this.advance(0)
+      for (const service of Object.keys(this.file))
+        assert.ok(this.running(service).length <= 1, `${service} runs on several hosts`)
+    }
+  }
+
+  /** No promise tells when a standby has unpacked a backup. */
+  async settle(): Promise<void> {
+    const isIdle = () => new Promise(setImmediate).then(() => pendingOperations() <= this.#foreignOperations)
+    await until('the hosts are idle', async () => (await isIdle()) && isIdle())
+  }
+}
+
+export class FailoverDriver extends BenchDriver {
+  readonly hasFailover = true
+  readonly #bench: TickingBench
+
+  constructor(hasRealRestic: boolean) {
+    const bench = new TickingBench()
+    super(hasRealRestic, undefined, bench)
+    this.#bench = bench
+  }
+
+  override async type(line: string, duringMigration?: () => Promise<void>): Promise<Outcome> {
+    // The model would not know a backup between `backup ls` and a restore.
+    if (!/restore|--with-data/.test(line)) await this.pass(1)
+    return super.type(line, duringMigration)
+  }
+
+  override observe(): Container[] {
+    return super.observe().map((each) => ({ ...each, interval: each.mounts.length > 0 ? '1m' : undefined }))
+  }
+
+  override async runSchedules(): Promise<void> {
+    await this.pass(1)
+    await super.runSchedules()
+  }
+
+  pass(seconds: number): Promise<void> {
+    return this.#bench.pass(seconds)
+  }
+
+  async status(): Promise<OverviewShape> {
+    for (const { worker } of this.#bench.processes.values()) await worker.report()
+    return overviewOf(this.#bench)
+  }
+
+  /** Only for choosing a host or a time, never for a check. */
+  ownership(): Promise<Ownership> {
+    return this.#bench.ownership(dataUnit)
+  }
+
+  /** What the recovery processes have logged since the last call. */
+  takeLog(): string[] {
+    return this.#bench.hostLog.splice(0)
+  }
+
+  limitUploads(count: number): void {
+    this.#bench.remainingUploads = count
+  }
+
+  /** What a host does before a clean shutdown. */
+  async handOver(host: string): Promise<void> {
+    await this.#bench.during(this.#bench.processes.get(host)!.process.failovers.handOver())
+  }
+
+  override async cutPower(host: string): Promise<void> {
+    await this.#bench.settle()
+    await super.cutPower(host)
+    this.#updateQuorum()
+  }
+
+  /** Docker cannot start the containers that mount a permit, because the permits were in memory. */
+  async boot(host: string): Promise<void> {
+    const bench = this.#bench
+    for (const container of bench.engineOf(host).containers) {
+      if (!container.isRunning || !container.Mounts.some(({ Source }) => Source.startsWith(permits))) continue
+      const [{ starts }, inspect] = [container, container.details.bind(container)]
+      container.exit(255)
+      container.details = () => {
+        const details = inspect() as { State: object }
+        if (container.starts === starts) Object.assign(details.State, { Error: `no such path: ${permits}` })
+        return details
+      }
+    }
+    await bench.boot(host as HostName)
+    this.#updateQuorum()
+  }
+
+  /** The recovery process keeps running, and keeps its plans. */
+  eraseBackups(host: string): void {
+    const { repositories, directory } = this.#bench.contextOf(host).files
+    for (const path of fs.globSync([`${repositories}/*`, `${directory}/unpacked/.rollcall-*`]))
+      fs.rmSync(path, { recursive: true })
+  }
+
+  /** A host that is down joins again under its name, with an empty disk. */
+  async reinstall(host: string): Promise<void> {
+    const bench = this.#bench
+    const engine = bench.engineOf(host)
+    engine.containers = engine.containers.filter(({ name }) => name === 'network')
+    engine.volumes.clear()
+    engine.paths.clear()
+    engine.images?.prune()
+    fs.rmSync(`${bench.rootOf(host)}/var`, { recursive: true, force: true })
+    engine.isDown = false
+    engine.onChange()
+    await bench.agent.json('/v1/catalog/deregister', 'PUT', JSON.stringify({ Node: host }))
+  }
+
+  override async close(): Promise<void> {
+    await this.#bench.settle().finally(() => super.close())
+  }
+
+  #updateQuorum(): void {
+    this.#bench.agent.isDown = this.#bench.engines.filter(({ isDown }) => isDown).length > 1
+  }
+}
