@@ -34,6 +34,8 @@ export const named = (containers: Container[], name: string): Container | undefi
   containers.find(({ service }) => service === name)
 
 export class Model {
+  /** The images that restores have replaced, by `SERVICE RESTORED-IMAGE`. */
+  readonly replacedImages = new Map<string, string>()
   readonly moments: Moment[] = []
   /** The data that exists, by source. */
   readonly data = new Map<string, { stamp: string; host: string }>()

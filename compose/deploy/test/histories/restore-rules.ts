@@ -100,7 +100,7 @@ export class RestoreRules {
   /** Checks the choice of a command that has succeeded. Call before `checkResult`. */
   checkChoice(output: string, after: Container[], now: number): void {
     const times = plannedTimes(output)
-    if (this.#limit) this.#checkRollback(this.#limit, times, after)
+    if (this.#limit) this.#checkRollback(this.#limit, times, after, output)
     if (this.#at) return void assert.ok([...times.values()].includes(this.#at), `nothing returns to ${this.#at}`)
     const mounts = mountsOf(this.#scope)
     for (const group of Map.groupBy(mounts, (mount) => this.#groupOf(mount)).values()) {
@@ -138,12 +138,21 @@ export class RestoreRules {
       )
   }
 
-  #checkRollback(limit: Moment, times: Map<string, string>, after: Container[]): void {
+  #checkRollback(limit: Moment, times: Map<string, string>, after: Container[], output: string): void {
     const versionsOf = (containers: Container[]): string[] =>
       containers
         .flatMap(({ service, image, mounts }) => mounts.map(({ source }) => `${service} ${image} ${source}`))
         .sort()
-    assert.deepEqual(versionsOf(after), versionsOf(limit.containers))
+    // A restore can bring back an older image without a revision. The rollback then uses the revision's image, and must say so.
+    const expected = limit.containers.map((each) => {
+      const { service, image } = each
+      const replaced = this.#model.replacedImages.get(`${service} ${image}`)
+      const isAnnounced = output.includes(
+        `${service} gets the image ${replaced}, but the backup was made with ${image}`,
+      )
+      return replaced && isAnnounced ? { ...each, image: replaced } : each
+    })
+    assert.deepEqual(versionsOf(after), versionsOf(expected))
     for (const [source, time] of this.#at ? [] : times)
       assert.ok(
         this.#model.momentsAt(time)[0]!.index <= limit.index,
@@ -153,6 +162,8 @@ export class RestoreRules {
 
   #checkImage({ service, host, image }: Container, times: string[], output: string): void {
     const before = named(this.#model.present.containers, service)
+    const former = named(this.#model.project, service)?.image ?? image
+    if (former !== image) this.#model.replacedImages.set(`${service} ${image}`, former)
     const writers = times
       .flatMap((time) => this.#model.momentsAt(time))
       .flatMap(({ containers }) => named(containers, service)?.image ?? [])
