@@ -39,11 +39,21 @@ describe('an up with a fault after its last container has started', () => {
     assert.equal(await bench.deploy({ db: database() }), 1, bench.report())
   })
 
-  it('fails if the standby gets no revision', async () => {
+  it('has a working standby although it cannot store a revision', async () => {
     const withFiles = bench.withFiles.bind(bench)
     bench.withFiles = (resources) => Object.assign(withFiles(resources), { openDisk: () => assert.fail('no space') })
+    assert.equal(await bench.deploy({ api }), 0, bench.report())
+    assertMentions(bench.log, 'cannot store a revision')
+    await bench.pass(3)
+    bench.cutPower('host1')
+    await bench.pass(6)
+    assert.deepEqual(bench.running('api'), ['host2 v1'])
+  })
+
+  it('fails if the standby gets no plan', async () => {
+    beforeEnd(() => bench.intercept((request) => (request === 'HELPER applyFailover' ? 'refused' : undefined)))
     assert.equal(await bench.deploy({ api }), 1, bench.report())
-    assertMentions(bench.log, 'cannot store a revision', 'backups or the standby of api')
+    assertMentions(bench.log, 'cannot prepare the standby of api')
   })
 
   it('succeeds if the project asks for no protection', async () => {

@@ -15,7 +15,8 @@ the plugin's command line shows its help:
       rollback    Restore the images, settings and read-only files of a revision
       backup      Make and list backups of the data of services
       restore     Restore the data of a project or a service, also if its host is gone
-      failover    Let the standby of a service take over now
+      failover    Let the standby of a project's data, or of a service, take over now
+      protect     Prepare the standbys again, such as after a host has joined
       move        Move a service and its data to another host
       hosts       List the hosts, and show which are drained or abandoned
       drain       Move stateless services off a host, and place nothing new there
