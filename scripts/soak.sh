@@ -39,6 +39,7 @@
 #   scripts/soak.sh deploy-speed [ROUNDS [--unchanged]]  `up` of ten services with the plugin over ssh, and on one engine with Docker's ssh:// (default 5; as root)
 #   scripts/soak.sh updates [PROGRAM]  ten updates, broken versions and a drain under load, behind nginx and Traefik 3, or that program (as root)
 #   scripts/soak.sh host-loss [SECONDS [REGEX]]  HTTPS visitors while each host loses power, loses its cable and reboots; failover of a worker and PostgreSQL; then SECONDS of loaded cores (default 600; as root)
+#   scripts/soak.sh host-loss 0 ordinary  only its last group: a site with `failover: true` is updated, is handed over, and loses two hosts for good (MEGABYTES=1000 sets the size of its data; as root)
 #   scripts/soak.sh healthy-services [SECONDS]  no takeover and no closed fence with a hanging mount, stalled disks, and SECONDS of loaded cores (default 600; as root)
 #   scripts/soak.sh move-speed [MEGABYTES]  PostgreSQL moves while a client writes: its downtime against `tar | ssh` (default 1,000; as root)
 #   scripts/soak.sh backup-speed [MEGABYTES]  PostgreSQL on XFS and ext4: the pause of a backup, and a restore against plain restic (as root)

@@ -6,6 +6,7 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { OutageProject } from './deploy/outage-project.ts'
 import { EntryCluster } from './host-loss/entry-cluster.ts'
 import { faults, loseHost, outcomeText } from './host-loss/faults.ts'
+import { ordinarySiteTests } from './host-loss/ordinary-site.ts'
 import {
   backUpAndArm,
   deploySingleServices,
@@ -66,4 +67,11 @@ describe('a replicated site under 50 visitors a second', () => {
       assert.deepEqual([project.logged('closed'), visits.filter(({ failure }) => failure !== '')], [[], []])
     })
   })
+})
+
+describe('an ordinary site with one setting', () => {
+  const cluster = new EntryCluster('gallery')
+  before(() => cluster.join())
+  after(() => cluster.stop())
+  ordinarySiteTests(cluster, Number(process.env.MEGABYTES ?? 1000))
 })

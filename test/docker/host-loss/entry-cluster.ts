@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import { spawn } from 'node:child_process'
 import { X509Certificate } from 'node:crypto'
 import { once } from 'node:events'
-import { openSync, readFileSync, writeFileSync } from 'node:fs'
+import { openSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { DeployCluster } from '../deploy/cluster.ts'
 import { Project } from '../deploy/project.ts'
@@ -23,9 +23,14 @@ process.on('SIGTERM', () => server.close(() => process.exit()))`)
 export const nginxConfiguration = `daemon off; pid /nginx.pid; error_log stderr warn; events { worker_connections 1024; }
 http { access_log off; server { listen 80; location / { proxy_pass http://web:8000; } } }`
 
+/** The hosts share this machine's files. */
+const mountOwnOpt = 'mkdir -p /var/local/opt && mount --bind /var/local/opt /opt'
+const newMember = 'host4'
+
 export class EntryCluster extends DeployCluster {
   readonly pebble: Pebble
   readonly blog = new Project(this, 'blog')
+  #replacedHost: HostName | undefined
 
   constructor(purpose: string) {
     super(new PrivateHosts(purpose))
@@ -40,9 +45,7 @@ export class EntryCluster extends DeployCluster {
     buildEntryImage(hosts)
     ProxiedSite.importNginx(this)
     await this.pebble.start(floatingAddress)
-    // The hosts share this machine's files.
-    for (const host of ['host2', 'host3'] as const)
-      this.#writeBootScript(host, 'mkdir -p /var/local/opt && mount --bind /var/local/opt /opt')
+    for (const host of ['host2', 'host3'] as const) this.#writeBootScript(host, mountOwnOpt)
     this.#writeBootScript('host1', '')
   }
 
@@ -71,6 +74,37 @@ export class EntryCluster extends DeployCluster {
     })
     await this.blog.compose('up -d')
     await this.untilServing()
+  }
+
+  /**
+   * Follows docs/guides/replace-host.md for a host that is off. The new member has an empty disk and a new name, and takes the old
+   * host's place in scripts/hosts.sh. @returns the output of `abandon`
+   */
+  async replace(host: HostName): Promise<string> {
+    const { hosts, network } = this
+    const variables = `CONSUL_HTTP_TOKEN=${network.managementToken} ${this.pebble.variables}`
+    const output = await this.type(`docker rollcall abandon --yes --restore ${host} 2>&1`)
+    await this.type(`${variables} ${this.script('host1', `leave.sh --yes ${host}`)}`)
+    rmSync(hosts.disk(host), { recursive: true })
+    this.boot(host)
+    this.#writeBootScript(host, `${mountOwnOpt} && hostname ${newMember}`)
+    this.#replacedHost = host
+    await this.type(`docker save traefik:v3 | ssh ${host} docker load`)
+    await this.type(
+      `${variables} ${this.script('host1', `join.sh --floating-ip ${floatingAddress} root@${addresses[host]}`)}`,
+    )
+    await this.untilRecovered()
+    return output
+  }
+
+  /** The name that scripts/hosts.sh has for a member. */
+  hostOf(member: string): HostName {
+    return (member === newMember ? this.#replacedHost : member) as HostName
+  }
+
+  /** A host that has power and its cable. */
+  connectedHost(): HostName {
+    return /^(\S+) \S+ running /m.exec(this.hosts.hosts('status'))?.[1] as HostName
   }
 
   /** The command for a script on that host. */
@@ -114,20 +148,31 @@ export class EntryCluster extends DeployCluster {
     for (const each of others) this.hosts.type(each, 'docker start rollcall-floating-ip')
   }
 
-  /** Waits until every proxy serves the site and stands by for the address, and status finds no problem. */
-  async untilServing(): Promise<void> {
+  /** Waits until every proxy serves the site and stands by for the address. */
+  async untilProxiesReady(): Promise<void> {
     await until('every proxy serves the site', () =>
       [floatingAddress, ...Object.values(addresses)].every((each) => this.serves(each)),
     )
+    await until('every proxy stands by', () =>
+      names.every((host) => this.hosts.type(host, 'docker top rollcall-floating-ip').includes('keepalived')),
+    )
+  }
+
+  /** Waits until the proxies are ready, and status finds no problem. */
+  async untilServing(): Promise<void> {
+    await this.untilProxiesReady()
     await until('the cluster has no problem', () => {
       const { code, output } = this.network.registry('host1', 'status')
       assert.equal(code, 0, output)
-      return names.every((host) => this.hosts.type(host, 'docker top rollcall-floating-ip').includes('keepalived'))
+      return true
     })
   }
 
-  /** Runs the work under visitors. The work can wait until the visitors have had a second without a failed or slow request. */
-  async withVisitors(work: (untilServed: () => Promise<unknown>) => Promise<void>): Promise<Visit[]> {
+  /** Runs the work under visitors. The work can wait until the visitors have had two seconds without a failed or slow request. */
+  async withVisitors(
+    work: (untilServed: () => Promise<unknown>) => Promise<void>,
+    { rate = 50, pathPrefix = '' } = {},
+  ): Promise<Visit[]> {
     const file = join(dirname(this.hosts.disk('host1')), 'visits')
     const visitor = [
       process.execPath,
@@ -135,6 +180,8 @@ export class EntryCluster extends DeployCluster {
       floatingAddress,
       siteName,
       this.pebble.rootFile,
+      `${rate}`,
+      pathPrefix,
     ]
     const child = spawn('ip', ['netns', 'exec', `${this.hosts.set}-switch`, ...visitor], {
       stdio: ['ignore', openSync(file, 'w'), 'inherit'],
@@ -145,8 +192,8 @@ export class EntryCluster extends DeployCluster {
       return until('the visitors are served', () => {
         const last = visits()
           .filter(({ at }) => at > since)
-          .slice(-100)
-        return last.length === 100 && last.every(({ failure, duration }) => failure === '' && duration < 1000)
+          .slice(-2 * rate)
+        return last.length === 2 * rate && last.every(({ failure, duration }) => failure === '' && duration < 1000)
       })
     }
     try {

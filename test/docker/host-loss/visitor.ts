@@ -1,6 +1,7 @@
 /**
- * A program that sends 50 HTTPS requests a second, each on a new connection: `visitor.ts ADDRESS SITE CA_FILE`. It prints a line of JSON
- * for each request. On SIGINT, it waits for the open requests and exits.
+ * A program that sends RATE HTTPS requests a second, each on a new connection: `visitor.ts ADDRESS SITE CA_FILE RATE [PATH_PREFIX]`.
+ * The time of the request follows the prefix. The program prints a line of JSON for each request.
+ * On SIGINT, it waits for the open requests and exits.
  */
 import { readFileSync } from 'node:fs'
 import { Agent, get } from 'node:https'
@@ -15,9 +16,8 @@ export interface Visit {
   failure: string
 }
 
-const [host = '', site = '', caFile = ''] = process.argv.slice(2)
+const [host = '', site = '', caFile = '', rate = '', pathPrefix = ''] = process.argv.slice(2)
 const agent = new Agent({ secureContext: createSecureContext({ ca: readFileSync(caFile) }) })
-const rate = 50
 /** Only the visitor can notice that the proxy has lost power after it has acknowledged the request. Browsers probe after 45 seconds. */
 const keepAliveDelay = 10_000
 
@@ -25,7 +25,8 @@ function send(): void {
   const at = Date.now()
   const report = (failure: string) =>
     console.log(JSON.stringify({ at, duration: Date.now() - at, failure } satisfies Visit))
-  const options = { host, servername: site, headers: { Host: site }, agent, signal: AbortSignal.timeout(30_000) }
+  const path = pathPrefix === '' ? '/' : `${pathPrefix}${at}`
+  const options = { host, path, servername: site, headers: { Host: site }, agent, signal: AbortSignal.timeout(30_000) }
   const request = get(options, (response) =>
     text(response).then(
       () => report(response.statusCode === 200 ? '' : `status ${response.statusCode}`),
@@ -35,5 +36,5 @@ function send(): void {
   request.on('error', ({ message }) => report(message)).setSocketKeepAlive(true, keepAliveDelay)
 }
 
-const timer = setInterval(send, 1000 / rate)
+const timer = setInterval(send, 1000 / Number(rate))
 process.on('SIGINT', () => clearInterval(timer))
