@@ -64,7 +64,7 @@ export function statelessTests(cluster: DeployCluster): void {
     const id = jobs.idOn('host3')
     await jobs.up()
     assert.equal(jobs.idOn('host3'), id)
-    await jobs.define(labels, '2').up()
+    assertMentions(await jobs.define(labels, '2').refused('up -d', 'KEY=secret'), 'no standby until host2 is back')
     assert.equal((await jobs.untilActive('host3')).text, '2 motd2 secret')
     await cluster.type('docker rollcall rollback --yes jobs')
     assert.equal((await jobs.untilActive('host3')).text, '1 motd1 secret')

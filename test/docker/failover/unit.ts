@@ -12,6 +12,7 @@ export function unitTests(cluster: DeployCluster): void {
   const untilUnit = (wanted: Partial<Ownership>) => untilOwnership(cluster, 'wiki/_data', wanted)
   const run = (host: HostName, container: string, words: string) =>
     hosts.type(host, `docker exec wiki-${container} sh -c '${words}'`)
+  cluster.serveContext()
 
   function define(version: string): void {
     const common = {
