@@ -35,7 +35,7 @@ describe('the unit with the data of a project', function () {
     assert.deepEqual([bench.stored, unpacked('host2')], ['saved saved', []])
     bench.restic.intercept = () => {}
     bench.store('second')
-    await bench.pass(50)
+    await bench.pass(20)
     assert.deepEqual(
       [await bench.roles(), (await bench.ownership(dataUnit)).reason],
       ['host2 host3 unarmed', fewHostsReason],

@@ -313,7 +313,9 @@ export class OwnershipMachine {
     const reason = ownReason || (isSilent ? `${peer} does not respond` : obstacle || shortage || this.#reply?.obstacle)
     if (!this.isInForce || peer === '')
       return current.isArmed || (!this.#isKnownUnarmed && isSilent) ? { ...current, isArmed: false } : undefined
-    if (spare && this.#isKnownUnarmed && now - Math.max(this.#repliedAt, this.#stallEndedAt) >= timing.replaceStandby)
+    // After a takeover, the former owner has had its time already.
+    const patience = facts.hasPeerFailed && this.#reply === undefined ? timing.disarm : timing.replaceStandby
+    if (spare && this.#isKnownUnarmed && now - Math.max(this.#repliedAt, this.#stallEndedAt) >= patience)
       return { ...current, standby: spare, reason: `${spare} is still preparing` }
     if (reason === undefined) return undefined
     if (reason !== '')
