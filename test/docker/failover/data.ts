@@ -70,7 +70,7 @@ export function dataTests(cluster: DeployCluster): void {
       /writes of up to \d+ seconds were lost/,
     )
     const before = shop.containers(['host1', 'host3'])
-    await shop.compose('up -d')
+    assertMentions(await shop.refused('up -d'), 'no standby until host2 is back')
     assert.deepEqual(shop.containers(['host1', 'host3']), before)
   })
 
