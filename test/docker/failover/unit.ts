@@ -19,6 +19,7 @@ export function unitTests(cluster: DeployCluster): void {
       image: 'rollcall/redis',
       user: 'root',
       init: true,
+      healthcheck: { disable: true },
       command: 'sleep 1d',
       labels: { 'rollcall.host': 'host2,host3' },
     }

@@ -90,7 +90,13 @@ export class UnpackedBackups {
       )
     this.#note(project, directory, { snapshot: '', bytes })
     if (fs.mkdirSync(target, { recursive: true, mode: 0o700 })) removeAcls(target)
-    await restic.synchronize(repository, snapshot.id, item.name, target, bytes > smallSize ? (before?.snapshot ?? '') : '')
+    await restic.synchronize(
+      repository,
+      snapshot.id,
+      item.name,
+      target,
+      bytes > smallSize ? (before?.snapshot ?? '') : '',
+    )
     await runProgram(['sync', '--file-system', target])
     this.#note(project, directory, { snapshot: snapshot.id, bytes })
   }
