@@ -103,7 +103,7 @@ export async function beginWithFailover(user: FailoverUser): Promise<void> {
   await begin(user)
 }
 
-/** The power may fail before the standby has caught up with the step. */
+/** The power cut can occur before the standby has a backup of the step's changes. */
 async function runOrdinaryStep(user: FailoverUser, step: Step): Promise<void> {
   const start = user.log.length
   await step.run(user)

@@ -143,7 +143,7 @@ export class RestoreRules {
       containers
         .flatMap(({ service, image, mounts }) => mounts.map(({ source }) => `${service} ${image} ${source}`))
         .sort()
-    // A restore can bring back an older image without a revision. The rollback then uses the revision's image, and must say so.
+    // A restore can change the image without storing a revision. A rollback then uses the revision's image, and its plan must name both images.
     const expected = limit.containers.map((each) => {
       const { service, image } = each
       const replaced = this.#model.replacedImages.get(`${service} ${image}`)

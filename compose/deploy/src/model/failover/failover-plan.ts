@@ -16,7 +16,7 @@ import type { InjectedFile } from '../revision.ts'
 export interface FailoverPlan {
   id: string
   project: string
-  /** The name of the unit: that of its only service, or `dataUnit`. */
+  /** The name of the unit: the service's name for a single service, and otherwise `dataUnit`. */
   service: string
   /** The epoch of the ownership when the plan was made. */
   epoch: number

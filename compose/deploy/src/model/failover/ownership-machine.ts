@@ -313,7 +313,7 @@ export class OwnershipMachine {
     const reason = ownReason || (isSilent ? `${peer} does not respond` : obstacle || shortage || this.#reply?.obstacle)
     if (!this.isInForce || peer === '')
       return current.isArmed || (!this.#isKnownUnarmed && isSilent) ? { ...current, isArmed: false } : undefined
-    // After a takeover, the former owner has had its time already.
+    // Do not wait again for a host that has already failed, such as the former owner after a takeover.
     const patience = facts.hasPeerFailed && this.#reply === undefined ? timing.disarm : timing.replaceStandby
     if (spare && this.#isKnownUnarmed && now - Math.max(this.#repliedAt, this.#stallEndedAt) >= patience)
       return { ...current, standby: spare, reason: `${spare} is still preparing` }

@@ -35,7 +35,7 @@ export const obstacleText = ({ subject, reason, addition }: UnitObstacle): strin
 export const hasDataIn = ({ project, directory, anonymousVolumes }: PlacementInput, name: string): boolean =>
   anonymousVolumes.includes(name) || dataMountsOf(project, directory).some(({ service }) => service === name)
 
-/** @param groups those of the members */
+/** @param groups the placement groups that contain the members */
 export function inherentObstacles(question: StandbyQuestion, groups: readonly Group[]): UnitObstacle[] {
   const { input, service, members } = question
   const ties = groups.flatMap((group) => group.ties).filter(({ isUnit }) => !isUnit)

@@ -81,7 +81,7 @@ export class StandbyBackups {
     const outer = outermost(parts)
     const restored = new RestoredData(context)
     try {
-      // After a failure, the download begins anew.
+      // If the update fails, download the whole backup instead.
       if (plan.unit) await this.#unpacked.update(project, async () => outer).catch(() => this.dropUnpacked(project))
       for (const part of outer)
         await restored.download(project, part.repository, part.snapshot, [

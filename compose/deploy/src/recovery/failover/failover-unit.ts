@@ -197,7 +197,7 @@ export class FailoverUnit {
     // An owner without an armed standby watches for hosts that return or join.
     if (wantsRead || (plan.unit && this.isInCharge && !machine.current?.isArmed))
       this.#steps.attempt('read the owner', wantsRead ? intervals.read : intervals.retry, () => this.read())
-    // A restarted owner must not rely on the promises of a former standby.
+    // Save the standby's name before arming it. Otherwise a restarted owner could renew its lease with the previous standby.
     if (write && (write.ownership.isStarting ? isSaved : isRoleSaved || !write.ownership.isArmed))
       this.#steps.attempt('change the owner', intervals.write, () => this.write(write.ownership, write.index))
     const isOpen = !plan.isExclusive || this.#fence.isOpenAt(now)
