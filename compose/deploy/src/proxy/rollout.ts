@@ -146,7 +146,10 @@ export class Rollout {
   async #replace(update: Update, policy: UpdatePolicy, onStarted: () => void): Promise<void> {
     const replacement: Replacement = {
       ...update,
-      ...{ onStarted, monitor: policy.monitor, timeout: this.#settings.timeout, signal: this.#cancellation.signal },
+      onStarted,
+      monitor: policy.monitor,
+      timeout: this.#settings.timeout,
+      signal: this.#cancellation.signal,
       beforeReinstatement: () => this.#deployment.revisions.restoreFiles(update.service, update.predecessor.host),
       stopQuery: this.view?.stopQueryOf(update.predecessor.id),
     }

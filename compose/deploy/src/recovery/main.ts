@@ -122,7 +122,9 @@ function dataContextOf(common: HostContext, files: RecoveryFiles, isWorker: bool
   const startThawGuard = async (args: readonly string[]): Promise<Helper> => {
     const own = { name: common.host, address, engine: common.engine }
     const id = await createHelper(own, {
-      ...{ name: 'rollcall-thaw', image: recoveryImage, replacesPredecessor: true },
+      name: 'rollcall-thaw',
+      image: recoveryImage,
+      replacesPredecessor: true,
       program: ['bash', '/usr/local/lib/rollcall/thaw', ...args],
       Binds: [`/sys/fs/cgroup:${root}/sys/fs/cgroup`],
     })

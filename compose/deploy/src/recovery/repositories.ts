@@ -113,9 +113,16 @@ export function furtherRepository(
     return existsSync(`${files.directory}/${path}`) ? `${files.directory}/${path}` : files.writeText(path, content)
   }
   const settings = {
-    ...{ BatchMode: 'yes', IdentitiesOnly: 'yes', ConnectTimeout: 15, ServerAliveInterval: 15, LogLevel: 'ERROR' },
-    ...{ IdentityFile: fileWith(ssh.identity), UserKnownHostsFile: knownHostsFile ?? fileWith(ssh.knownHosts) },
-    ...{ StrictHostKeyChecking: knownHostsFile ? 'accept-new' : 'yes', HashKnownHosts: 'no', UpdateHostKeys: 'no' },
+    BatchMode: 'yes',
+    IdentitiesOnly: 'yes',
+    ConnectTimeout: 15,
+    ServerAliveInterval: 15,
+    LogLevel: 'ERROR',
+    IdentityFile: fileWith(ssh.identity),
+    UserKnownHostsFile: knownHostsFile ?? fileWith(ssh.knownHosts),
+    StrictHostKeyChecking: knownHostsFile ? 'accept-new' : 'yes',
+    HashKnownHosts: 'no',
+    UpdateHostKeys: 'no',
   }
   const args = Object.entries(settings).map(([key, value]) => `-o${key}=${value}`)
   return { ...repository, options: [`--option=sftp.args=-F none ${args.join(' ')}`] }

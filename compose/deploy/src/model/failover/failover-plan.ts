@@ -99,7 +99,9 @@ export function plannedMounts({ containers }: FailoverPlan, service?: string): M
       return mounts.map((mount) => ({ ...mount, RW: mount.RW && mode !== 'ro' }))
     })
     const own = requestedMounts(request).map(({ type, source, target, read_only }) => ({
-      ...{ Type: type, Destination: target.replace(/(?<=.)\/+$/, ''), RW: !read_only },
+      Type: type,
+      Destination: target.replace(/(?<=.)\/+$/, ''),
+      RW: !read_only,
       ...(type === 'volume' ? { Name: source, Source: '' } : { Source: source }),
     }))
     return [...new Map([...inherited, ...own].map((mount) => [mount.Destination, mount])).values()]

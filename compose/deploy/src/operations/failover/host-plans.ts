@@ -109,8 +109,15 @@ export function ownerPlanOf({ state }: Deployment, unit: RunningUnit, epoch: num
     )
     .sort()
   return {
-    ...{ id: randomBytes(8).toString('hex'), project: state.name, service, epoch, isExclusive },
-    ...{ containerIds: originals.map(({ summary }) => summary.Id), containers: [], peers: [], secret: '' },
+    id: randomBytes(8).toString('hex'),
+    project: state.name,
+    service,
+    epoch,
+    isExclusive,
+    containerIds: originals.map(({ summary }) => summary.Id),
+    containers: [],
+    peers: [],
+    secret: '',
     unit: members && { members, jobs, conditions, dependencies, takeoverAfter, standby, stopped },
   }
 }

@@ -238,7 +238,13 @@ export class ProjectFailover {
     const before = state.record.failovers?.[service]
     const summaries = originals.map(({ summary }) => summary)
     const assignment: FailoverAssignment = {
-      ...{ epoch, owner: owner.name, standby: '', hosts: { ...before?.hosts }, hash: '', members, ports },
+      epoch,
+      owner: owner.name,
+      standby: '',
+      hosts: { ...before?.hosts },
+      hash: '',
+      members,
+      ports,
       mounts: summaries.flatMap(({ Labels }) => mountsInLabels(Labels)),
       volumes: union(...summaries.map(namedVolumesOf)),
       paths: union(...summaries.map((each) => dataPathsOf(each, ''))),
@@ -287,10 +293,23 @@ export class ProjectFailover {
     }
     await deployment.confirmLock()
     await this.#change(service, (former) => ({
-      ...{ serial: former?.serial ?? 0, takeovers: former?.takeovers ?? [], changedAt: 0, reason },
-      ...{ plan: base.id, epoch, owner, standby: assignment.standby, isExclusive: base.isExclusive },
-      ...{ isArmed: false, isSuspended: false, isStarting: false, isLossless: false, isReturn: false },
-      ...{ members, takeoverAfter: base.unit?.takeoverAfter, stopped: base.unit?.stopped },
+      serial: former?.serial ?? 0,
+      takeovers: former?.takeovers ?? [],
+      changedAt: 0,
+      reason,
+      plan: base.id,
+      epoch,
+      owner,
+      standby: assignment.standby,
+      isExclusive: base.isExclusive,
+      isArmed: false,
+      isSuspended: false,
+      isStarting: false,
+      isLossless: false,
+      isReturn: false,
+      members,
+      takeoverAfter: base.unit?.takeoverAfter,
+      stopped: base.unit?.stopped,
     }))
     // The owner needs its plan to start the containers after a reboot, even if another host fails now.
     const errors: unknown[] = []

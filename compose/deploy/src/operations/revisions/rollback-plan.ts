@@ -94,7 +94,10 @@ export async function planRollback(
     const wanted = stored.get(service)
     const rollback: ServiceRollback = {
       ...(running && wanted ? revisionChanges(running.revision, wanted.revision) : noChanges()),
-      ...{ service, containers: [], stored: wanted, policy: policies[service] },
+      service,
+      containers: [],
+      stored: wanted,
+      policy: policies[service],
       isRolling: [wanted, running].some(
         (each) => each?.revision.isRolling || each?.revision.definition?.deploy?.update_config?.order === 'start-first',
       ),

@@ -138,7 +138,11 @@ async function create(
   )
   if (current === undefined) return shouldRun ? startContainer(resources, successor) : undefined
   const replacement: Replacement = {
-    ...{ name, predecessor: { host, id: current.summary.Id }, successor, monitor, ignoresPorts: !isRolling },
+    name,
+    predecessor: { host, id: current.summary.Id },
+    successor,
+    monitor,
+    ignoresPorts: !isRolling,
     beforeReinstatement: () => deployment.revisions.restoreFiles(service, host),
   }
   const hasReplicas = isRolling && containers.filter((each) => each.shouldRun).length > 1

@@ -19,8 +19,13 @@ interface TcpSocket {
 
 const parseSockets = (rows: readonly number[][]): TcpSocket[] =>
   rows.map(([state, port = 0, unsent = 0, sinceSent = 0, sinceReceived = 0, segmentsIn = 0, segmentsOut = 0]) => ({
-    ...{ isListening: state === 10, isOpening: state === 3, port },
-    ...{ unsent, sinceSent, sinceReceived, hasReceivedMore: segmentsIn > segmentsOut },
+    isListening: state === 10,
+    isOpening: state === 3,
+    port,
+    unsent,
+    sinceSent,
+    sinceReceived,
+    hasReceivedMore: segmentsIn > segmentsOut,
   }))
 
 export const portsOf = (sockets: readonly TcpSocket[]): number[] => [

@@ -32,7 +32,11 @@ export async function startPlaceholder(
   const placeholder = {
     Image: request.Image,
     Entrypoint: ['/.rollcall/loader', '--library-path', '/.rollcall', '/.rollcall/sleep', 'infinity'],
-    ...{ Cmd: [], User: '65534', WorkingDir: '/', StopSignal: 'SIGKILL', Healthcheck: { Test: ['NONE'] } },
+    Cmd: [],
+    User: '65534',
+    WorkingDir: '/',
+    StopSignal: 'SIGKILL',
+    Healthcheck: { Test: ['NONE'] },
     Env: ['SERVICE_IGNORE=1', 'LD_PRELOAD='],
     // An image that Compose has built passes the labels of its project on to its containers.
     Labels: {
@@ -42,11 +46,12 @@ export async function startPlaceholder(
       'traefik.enable': 'false',
     },
     HostConfig: {
-      ...{
-        NetworkMode: request.HostConfig.NetworkMode?.replace(/^container:.*/, 'none') ?? 'none',
-        Binds: [`${placeholderDirectory}:/.rollcall:ro`],
-      },
-      ...{ ReadonlyRootfs: true, CapDrop: ['ALL'], SecurityOpt: ['label=disable'], LogConfig: { Type: 'none' } },
+      NetworkMode: request.HostConfig.NetworkMode?.replace(/^container:.*/, 'none') ?? 'none',
+      Binds: [`${placeholderDirectory}:/.rollcall:ro`],
+      ReadonlyRootfs: true,
+      CapDrop: ['ALL'],
+      SecurityOpt: ['label=disable'],
+      LogConfig: { Type: 'none' },
     },
     NetworkingConfig: {
       EndpointsConfig: Object.fromEntries(

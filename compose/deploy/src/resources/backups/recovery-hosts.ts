@@ -26,8 +26,13 @@ export type OpenRecovery = (host: Host, name: string, socket: string) => Recover
 export const openRecovery: OpenRecovery = (host, name, socket) =>
   new HelperClient(async () => {
     const id = await createHelper(host, {
-      ...{ name, image: recoveryImage, replacesPredecessor: true, NetworkMode: recoveryNetwork, Binds: ['/:/host'] },
-      ...{ program: [...recoveryProgram, 'serve', socket], capabilities: fileCapabilities },
+      name,
+      image: recoveryImage,
+      replacesPredecessor: true,
+      NetworkMode: recoveryNetwork,
+      Binds: ['/:/host'],
+      program: [...recoveryProgram, 'serve', socket],
+      capabilities: fileCapabilities,
     })
     return startHelper(host, id)
   })

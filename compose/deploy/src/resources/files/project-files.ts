@@ -187,7 +187,10 @@ export class ProjectFiles {
     const container = { name: `rollcall-files-${project}`, Binds: [`${directoryOf(project)}:/project`] }
     const report = await this.converse(host, container, (channel, version) =>
       upload(channel, 'project', mounts, root, {
-        ...{ version, origin, isPartial: true, track: this.#tracker(host) },
+        version,
+        origin,
+        isPartial: true,
+        track: this.#tracker(host),
         otherMounts: mountsInUse.map((mount) => manifestEntryOf(place, mount).path),
         checkout: { id: files.checkout, removesFiles: true, trackedPaths },
       }),

@@ -162,7 +162,11 @@ export class ClusterNetworks {
     const { Name: name, Internal: isInternal = false } = request
     const pool = await this.#registry.pool()
     const allocation: Allocation = {
-      ...{ name, isInternal, pool, newId: randomBytes(32).toString('hex'), existing: network && entryOf(network) },
+      name,
+      isInternal,
+      pool,
+      newId: randomBytes(32).toString('hex'),
+      existing: network && entryOf(network),
       hosts: hosts.map((host) => host.name),
       members: this.#cluster.hosts.all.map((host) => host.name),
       occupied: occupiedRanges(parts, announcements, pool),
