@@ -2,6 +2,7 @@
 import { isIPv6 } from 'node:net'
 import type { Client } from 'registry/client'
 import { asProgram, connect } from 'registry/connect'
+import type { Millis } from 'registry/model'
 import { readToken } from '../engine/agent-container.ts'
 import type { Engine } from '../engine/engine.ts'
 
@@ -42,3 +43,7 @@ export function sharingClient(connectClient: () => Promise<Client>): WithAgent {
     }
   }
 }
+
+const requestTimeout: Millis = 3000
+
+export const timeLimit = (): { signal: AbortSignal } => ({ signal: AbortSignal.timeout(requestTimeout) })

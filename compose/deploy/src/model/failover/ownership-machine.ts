@@ -183,8 +183,10 @@ export class OwnershipMachine {
     // Responses can overtake each other, but the restore of a snapshot also lowers the index.
     if (index < this.index && requestedAt <= this.#changeSeenAt) return
     if (index !== this.#index) this.#changeSeenAt = now
+    // The quorum has returned. The owner may have been cut off for the same reason.
     if (now - Math.max(this.#readAt, this.#heardAt + timing.stall) > timing.outage)
       this.#claimsNotBefore = now + timing.afterOutage
+    // After a start or the restore of a snapshot, an earlier write that arms the standby may be under way.
     if (index < (this.#index ?? Infinity) || ownership?.isArmed) this.#armedAtIndex = index
     this.#ownership = ownership
     this.#index = index
@@ -274,6 +276,7 @@ export class OwnershipMachine {
   #decideAsOwner(now: Millis, facts: Facts): Step {
     const { saved, current, peer } = this
     const { host, plan, isExclusive } = this.#pairing
+    // A new owner becomes active when the former owner can no longer rely on a promise.
     if (!isExclusive || now >= this.#promisedUntil) Object.assign(saved, { isActive: true, hasLongPromise: false })
     const isSilent = now - this.#repliedAt >= timing.disarm
     const step: Step = {
@@ -284,19 +287,25 @@ export class OwnershipMachine {
     }
     if (!saved.isActive) return step
     if (current === undefined && this.#ownership !== undefined) {
+      // A restored snapshot has an older epoch. Write this host's role again.
       const repair = { plan, owner: host, standby: peer, epoch: saved.epoch, isArmed: false, isStarting: false }
       step.ownership = { ...this.#ownership, ...repair }
     } else if (current?.isStarting) {
       const canReturn = !isSilent && this.#reply?.hasContainer && facts.container === 'missing'
+      // A deployment has taken charge.
       if (!this.isInForce) step.action = 'none'
+      // The start has failed, and the former owner still has its containers: return the unit.
       else if (facts.failure !== '' && canReturn)
         step.ownership = { ...withSwappedHosts(current), isReturn: true, reason: facts.failure }
+      // Publish a new failure once, and then try the start again.
       else if (facts.failure !== '' && facts.failure !== current.reason)
         step.ownership = { ...current, reason: facts.failure }
+      // Without a lease, only a write proves that no earlier write can still arm the standby.
       else if (!this.#isKnownUnarmed && isSilent) step.ownership = current
       else step.action = 'start'
     } else if (current !== undefined) step.ownership = this.#arming(current, now, facts)
     const isOpen = this.#isKnownUnarmed || this.#leaseUntil > now
+    // A restarted process leaves its predecessor's fence alone until it has a lease or knows the key.
     step.openUntil = this.#isKnownUnarmed ? Infinity : isOpen || this.#hasDecidedFence ? this.#leaseUntil : undefined
     this.#hasDecidedFence ||= isOpen
     if (isExclusive && !isOpen) step.action = 'none'
@@ -311,16 +320,21 @@ export class OwnershipMachine {
     const ownReason = { running: '', stopped: stoppedReason, missing: missingReason }[container]
     const shortage = hasFewHosts && !current.isArmed ? fewHostsReason : ''
     const reason = ownReason || (isSilent ? `${peer} does not respond` : obstacle || shortage || this.#reply?.obstacle)
+    // Without a plan in force, or without a standby, only disarm.
     if (!this.isInForce || peer === '')
       return current.isArmed || (!this.#isKnownUnarmed && isSilent) ? { ...current, isArmed: false } : undefined
     // Do not wait again for a host that has already failed, such as the former owner after a takeover.
     const patience = facts.hasPeerFailed && this.#reply === undefined ? timing.disarm : timing.replaceStandby
     if (spare && this.#isKnownUnarmed && now - Math.max(this.#repliedAt, this.#stallEndedAt) >= patience)
       return { ...current, standby: spare, reason: `${spare} is still preparing` }
+    // The standby has not replied yet.
     if (reason === undefined) return undefined
+    // Disarm for an obstacle, and keep its text current.
     if (reason !== '')
       return this.#isKnownUnarmed && reason === current.reason ? undefined : { ...current, isArmed: false, reason }
+    // Clear the obstacle that an armed standby has published.
     if (current.isArmed) return current.reason === '' ? undefined : { ...current, reason }
+    // Arm only with a lease that leaves time to disarm before the fence closes.
     if (isExclusive && this.#leaseUntil < now + timing.disarm) return undefined
     // From here on, the fence expires.
     this.#armedAtIndex = this.index
@@ -343,8 +357,10 @@ export class OwnershipMachine {
     const claimsAt = Math.max(this.#promisedUntil, this.#claimsNotBefore, this.#heardAt + takeoverAfter)
     // Without a fence, a takeover from a host that still works would leave two copies running.
     const isLost = isExclusive || facts.hasPeerFailed
+    // Only an armed standby claims the unit: after its promises have expired, and with a recent read of the key.
     if (!isStandby || !current.isArmed || now < claimsAt || now - this.#readAt > timing.stall || !isLost) return step
     if (facts.obstacle === '') step.ownership = withSwappedHosts(current)
+    // The owner cannot say why no takeover follows, so the standby publishes the reason.
     else if (facts.obstacle !== current.reason) step.ownership = { ...current, reason: facts.obstacle }
     return step
   }

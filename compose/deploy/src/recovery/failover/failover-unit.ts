@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto'
 import { type Client, textOf } from 'registry/client'
 import type { Index, Millis } from 'registry/model'
-import { lossText, type Ownership, ownershipKey, ownershipText, parseOwnership, takeoversMax } from 'registry/ownership'
+import { type Ownership, ownershipKey, ownershipText, parseOwnership } from 'registry/ownership'
 import { removePlaceholders } from '../../engine/placeholders.ts'
 import { type BackupChange, repositoryNameOf } from '../../model/backups/recovery-plan.ts'
 import { type FailoverPlan, type Peer, unitNameOf } from '../../model/failover/failover-plan.ts'
@@ -17,11 +17,13 @@ import {
 import type { StandbyBackup } from '../backups/standby-backups.ts'
 import type { FailoverContext } from '../context.ts'
 import type { WithAgent } from '../local-agent.ts'
+import { timeLimit } from '../local-agent.ts'
 import type { CallWorker } from '../worker-process.ts'
 import { BackgroundSteps } from './background-steps.ts'
 import { type HeartbeatLink, type PeerState, signed, verified } from './heartbeats.ts'
 import { missingPlaceholders, startPlaceholder } from './placeholder.ts'
 import { RoleFile, type UnitState } from './role-file.ts'
+import { Takeover } from './takeover.ts'
 import { UnitContainers } from './unit-containers.ts'
 import { UnitFence } from './unit-fence.ts'
 
@@ -36,7 +38,6 @@ export interface UnitServices {
   isShuttingDown(): boolean
 }
 
-const requestTimeout: Millis = 3000
 const aliveStatus = 1
 /** How often each step runs at most. */
 const intervals = { inspect: 1000, read: 400, write: 400, save: 1000, standby: 5000, retry: 5000, backup: 60_000 }
@@ -44,8 +45,6 @@ const intervals = { inspect: 1000, read: 400, write: 400, save: 1000, standby: 5
 const preparationTimeout: Millis = 120_000
 /** The unit gets this time to start before it is frozen for a standby that lacks a backup. */
 const backupDelay: Millis = 10_000
-/** A unit waits at most this long for the units that it depends on, in addition to their own waiting time. */
-const dependencyTimeout: Millis = 120_000
 
 export class FailoverUnit {
   readonly plan: FailoverPlan
@@ -60,12 +59,12 @@ export class FailoverUnit {
   readonly #steps: BackgroundSteps
   readonly #containers: UnitContainers
   readonly #fence: UnitFence
+  readonly #takeover: Takeover
   readonly #tickListeners = new Set<() => void>()
   #newestBackup: StandbyBackup | undefined
   #backupRole = ''
   /** When the standby is due a backup outside the schedule. */
   #backupDueAt: Millis = Infinity
-  #start = { epoch: 0, at: 0 }
   #isHandingOver = false
   #hasEnded = false
   #hasPlaceholder: boolean | undefined
@@ -90,6 +89,20 @@ export class FailoverUnit {
     this.machine = new OwnershipMachine(pairing, this.#state, context.clock())
     this.#containers = new UnitContainers(context, plan, this.#state, stored?.plan === id && 'stopped' in stored)
     this.#fence = new UnitFence(context, this.#steps, plan, this.#state)
+    this.#takeover = new Takeover(context, {
+      ...services,
+      plan,
+      machine: this.machine,
+      containers: this.#containers,
+      file: this.#file,
+      steps: this.#steps,
+      read: () => this.read(),
+      write: (ownership, index) => this.write(ownership, index),
+      isRunning: (host) => this.#runningHosts?.includes(host) === true,
+      forgetPlaceholders: () => {
+        this.#hasPlaceholder = false
+      },
+    })
   }
 
   /** Empty until the owner or the standby has changed. */
@@ -203,8 +216,9 @@ export class FailoverUnit {
     const isOpen = !plan.isExclusive || this.#fence.isOpenAt(now)
     const retry = (purpose: string): Millis => (this.#steps.failures.has(purpose) ? intervals.retry : 0)
     if (this.#isBusy) return
-    if (action === 'start' && isOpen && isSaved) this.#steps.attempt('start', retry('start'), () => this.#takeOver())
-    else if (action === 'retire') this.#steps.attempt('retire', retry('retire'), () => this.#retire())
+    if (action === 'start' && isOpen && isSaved)
+      this.#steps.attempt('start', retry('start'), () => this.#takeover.run())
+    else if (action === 'retire') this.#steps.attempt('retire', retry('retire'), () => this.#takeover.retire())
     else if (keepsPlaceholder)
       this.#steps.attempt('prepare', this.#hasPlaceholder === false ? retry('prepare') : intervals.standby, () =>
         this.#prepare(),
@@ -473,84 +487,4 @@ export class FailoverUnit {
     await removePlaceholders(this.#context, this.plan)
     this.#hasPlaceholder = false
   }
-
-  async #retire(): Promise<void> {
-    await this.#services.callWorker('retire', this.plan.project, this.#state.containerIds)
-    this.#containers.replace([])
-  }
-
-  /** Whether a unit that this unit depends on is about to start on another host. */
-  async #awaitsDependency(): Promise<boolean> {
-    const { project, unit } = this.plan
-    if (!unit?.dependencies.length || this.machine.current?.isLossless) return false
-    await this.read()
-    const waited = this.#context.clock() - this.#start.at
-    for (const name of unit.dependencies) {
-      const text = await this.#services.withAgent(({ kv }) => kv.text(ownershipKey(project, name), timeLimit()))
-      const {
-        owner = '',
-        isArmed,
-        isStarting,
-        reason,
-        takeoverAfter = timing.waitWithData,
-      } = parseOwnership(text ?? '') ?? {}
-      const isComing = isStarting || (isArmed && !this.#runningHosts?.includes(owner))
-      if (isComing && !reason && waited < takeoverAfter + dependencyTimeout) return true
-    }
-    return false
-  }
-
-  /** Is repeated until all containers have started, also after an interruption. A container that has run keeps its data, which is newer than any backup. */
-  async #takeOver(): Promise<void> {
-    const { host, now, clock, log } = this.#context
-    const [{ plan, machine }, containers] = [this, this.#containers]
-    const { epoch } = machine.saved
-    const { data } = plan
-    const isCurrent = (): boolean => machine.current?.epoch === epoch && !machine.current.isSuspended
-    const { isReturn = false, isLossless, stopped = [], outdatedCounter = -1 } = machine.current ?? {}
-    if (this.#start.epoch !== epoch) this.#start = { epoch, at: clock() }
-    // The containers of an earlier epoch have outdated data.
-    if (this.#state.containerIds.length > 0 && this.#state.createdIn !== epoch && !isReturn) await this.#retire()
-    await containers.grantPermits()
-    containers.isResuming = true
-    Object.assign(this.#state, { stopped, handoverIndex: undefined })
-    if ((await containers.find()).length === 0) {
-      if (await this.#awaitsDependency().catch(() => false)) return
-      this.#hasPlaceholder = false
-      if (data && this.#state.restoredIn !== epoch) {
-        const backupAt = await this.#services.callWorker(
-          'restoreNewest',
-          { ...plan, data },
-          isLossless ? outdatedCounter : -1,
-        )
-        Object.assign(this.#state, { backupAt, restoredIn: epoch })
-      }
-      if (!isCurrent()) return
-      await containers.create(epoch)
-    }
-    try {
-      await this.#file.save()
-      if (!(await containers.start('all'))) return
-    } catch (error) {
-      if (!isReturn) await containers.removeUnlessStarted()
-      throw error
-    }
-    this.#steps.failures.delete('start')
-    containers.replace([...this.#state.containerIds])
-    containers.isResuming = false
-    const { current, index } = machine
-    if (!current?.isStarting || current.epoch !== epoch) return
-    const { backupAt, writesEnd = now() } = this.#state
-    const loss = backupAt === 0 || current.isLossless ? 0 : Math.max(1, Math.round(writesEnd - backupAt))
-    const startDuration = Math.round(clock() - this.#start.at)
-    const takeover = { from: current.standby, to: host, at: now(), index, backupAt, loss, startDuration }
-    const takeovers = isReturn ? current.takeovers : [takeover, ...current.takeovers].slice(0, takeoversMax)
-    // A failure of this write is no failure of the start.
-    await this.write({ ...current, isStarting: false, isLossless: false, isReturn: false, takeovers }, index).then(
-      () => log('warn', `${this.#name} runs on this host. ${isReturn ? current.reason : lossText(takeover)}`),
-      (error) => this.#steps.noteFailure('change the owner', error),
-    )
-  }
 }
-
-const timeLimit = (): { signal: AbortSignal } => ({ signal: AbortSignal.timeout(requestTimeout) })
