@@ -145,6 +145,10 @@ async function untilProtected(user: FailoverUser): Promise<void> {
   for (let seconds = 0; ; seconds += 5) {
     await work(user, 5)
     const overview = await user.driver.status()
+    // `status` rightly promises nothing for a stopped service that another service needs.
+    const stopped = user.containers.flatMap(({ service, isRunning }) => (isRunning ? [] : `shop-${service}`))
+    for (const loss of overview.HostLosses)
+      loss.Effects = loss.Effects.filter(({ Subject }) => !stopped.includes(Subject))
     if (recoveryPromise(overview)) return
     assert.ok(seconds < protectionTimeout, `status promises no recovery: ${JSON.stringify(overview.HostLosses)}`)
   }
@@ -181,9 +185,12 @@ async function cutPower(user: FailoverUser, host: string): Promise<void> {
 /** @param expected the versions before the power cut */
 async function boot(user: FailoverUser, hosts: string[], expected: string[]): Promise<void> {
   user.log.push(`The power returns on ${hosts.join(' and ')}`)
+  const [bootedAt, wasDown] = [user.driver.now(), user.containers.length === 0]
   for (const host of hosts) await user.driver.boot(host)
   await untilVersions(user, expected)
   user.observe(user.driver.now())
+  // An overdue backup can run before the containers are observed.
+  if (wasDown) user.model.present.from = bootedAt
 }
 
 async function untilVersions(user: FailoverUser, expected: string[]): Promise<void> {
