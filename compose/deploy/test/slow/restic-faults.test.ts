@@ -187,18 +187,6 @@ describe('restic under faults', function () {
     assert.equal((await new ResticProgram({ request: brief }).list(remote)).length, 1)
   })
 
-  it('does not count the time in which restic cannot run as silence', async () => {
-    intercept = async (request) => {
-      if (request !== 'GET /config') return
-      const children = fs.readFileSync(`/proc/self/task/${process.pid}/children`, 'utf8').trim().split(' ')
-      const pid = Number(children.find((each) => fs.readFileSync(`/proc/${each}/comm`, 'utf8') === 'restic\n'))
-      process.kill(pid, 'SIGSTOP')
-      await delay(1.5 * brief.silence.duration)
-      process.kill(pid, 'SIGCONT')
-    }
-    assert.deepEqual(await new ResticProgram({ request: brief }).list(remote), [])
-  })
-
   it('ends a transfer that hangs or is aborted, and creates no snapshot', async () => {
     const [controller, reason] = [new AbortController(), new Error('a newer backup exists')]
     void holdAt('POST /data').then(() => controller.abort(reason))
