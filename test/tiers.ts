@@ -42,7 +42,7 @@ export const testRows: readonly TestRow[] = [
   ['compose/deploy/test/failover-histories', 'ci', 'deploy', 20],
   ['compose/deploy/test/{checkouts,drain,move,open-cluster}', 'ci', 'deploy', 15],
   ['compose/deploy/test/{backup-moments,project-protection,restore-faults}', 'ci', 'deploy', 15],
-  ['compose/deploy/test/{unit-faults,unit-settings,units}', 'ci', 'deploy', 20],
+  ['compose/deploy/test/{unit-faults,unit-settings,units,unchanged-up}', 'ci', 'deploy', 20],
   ['test/scripts/join-{docker-dns,other-hosts}', 'all', 'install', 30],
 
   // The default tier: any user, no system packages, no test near the limit of 100 seconds.
@@ -91,7 +91,7 @@ export const testRows: readonly TestRow[] = [
   ['registry/test/processes/{tls,protected-cluster,command-line,backups,stop}', 'ci', 'agents', 20],
   ['registry/test/sim/{agents,durability}', 'ci', 'consensus', 60],
   ['registry/test/sim/agent-{network-peers,suspected-hosts}', 'ci', 'agents'],
-  ['compose/deploy/test/slow/{compose-model,compose-orders,fence,nft}', 'ci', 'deploy', 20],
+  ['compose/deploy/test/slow/{compose-model,compose-orders,fence,kept-logins,nft}', 'ci', 'deploy', 20],
   ['compose/deploy/test/slow/{network-mounts,released-backups,restic}', 'ci', 'deploy', 20],
   ['compose/deploy/test/slow/reflinks', 'ci', 'deploy', 20],
   ['registrator/test/{names,traefik}', 'ci', 'registrator'],

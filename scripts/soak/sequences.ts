@@ -30,9 +30,11 @@ try {
   for (const seed of seeds) {
     const began = performance.now()
     try {
-      const { comparedCommands, refusals, usedRules } = await compareSequence(lab, seed)
+      const { comparedCommands, shortcuts, refusals, usedRules } = await compareSequence(lab, seed)
       const seconds = Math.round((performance.now() - began) / 1000)
-      console.log(`seed ${seed}: ${comparedCommands} commands agree, ${refusals.length} refused, ${seconds} s`)
+      console.log(
+        `seed ${seed}: ${comparedCommands} commands agree, ${shortcuts} without Compose, ${refusals.length} refused, ${seconds} s`,
+      )
       for (const refusal of refusals) console.log(`  refused: ${refusal}`)
       for (const rule of usedRules) console.log(`  documented: ${rule}`)
     } catch (error) {

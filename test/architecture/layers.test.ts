@@ -149,6 +149,27 @@ describe('layers of the Docker plugin', () => {
     assertNoImport(prefix, (from, to) => pluginLayerOf(to) < 0 || pluginLayerOf(to) > pluginLayerOf(from))
   })
 
+  it('have no import cycle of more than three files, counting types', () => {
+    const edges = Map.groupBy(
+      imports.filter(({ from }) => from.startsWith(prefix)),
+      ({ from }) => from,
+    )
+    const reachable = new Map([...edges.keys()].map((path) => [path, new Set([path])]))
+    for (const found of reachable.values())
+      for (const path of found) for (const { to } of edges.get(path) ?? []) found.add(to)
+    const cycles = [...reachable].map(([path, found]) => [...found].filter((each) => reachable.get(each)?.has(path)))
+    assert.ok(cycles.length > 100)
+    assert.deepEqual(
+      cycles.find(({ length }) => length > 3),
+      undefined,
+    )
+  })
+
+  it('give the whole deployment to at most 15 files', () => {
+    const users = files.filter(({ path, text }) => path.startsWith(prefix) && /\bDeployment\b/.test(text))
+    assert.ok(users.length <= 15, `Use LockedProject or another part instead: ${users.map(({ path }) => path)}`)
+  })
+
   it('keep the recovery process out of the plugin', () => {
     const importing = files.filter(
       ({ path, text }) =>

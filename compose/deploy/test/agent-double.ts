@@ -9,11 +9,14 @@ const base = 'http://agent.invalid'
 
 export class AgentDouble {
   isDown = false
+  /** Stands for the network. */
+  delay: (() => Promise<void>) | undefined
   intercept: Interceptor = () => undefined
   readonly node = new SingleNode()
   readonly client = new Client({
     base,
     fetch: async (url, { method, body = '' }) => {
+      if (this.delay) await this.delay()
       const target = url.slice(base.length)
       const fault = this.isDown ? 'unreachable' : this.intercept(`${method} ${target}`)
       if (fault === 'unreachable') throw new Error('connection refused')

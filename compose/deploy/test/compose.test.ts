@@ -8,6 +8,7 @@ import { composeRequest, ProxyBench, project } from './proxy-bench.ts'
 
 describe('docker rollcall compose', () => {
   let bench: ProxyBench
+  const { DOCKER_CONFIG = '' } = process.env
   let folder: string
   /** Further keys of each service. */
   let keys: object
@@ -46,9 +47,12 @@ describe('docker rollcall compose', () => {
       },
     )
     process.env.DOCKER_CLI_PLUGIN_ORIGINAL_CLI_COMMAND = docker
+    process.env.DOCKER_CONFIG = folder
   })
   afterEach(() => {
     delete process.env.DOCKER_CLI_PLUGIN_ORIGINAL_CLI_COMMAND
+    delete process.env.COMPOSE_REMOVE_ORPHANS
+    process.env.DOCKER_CONFIG = DOCKER_CONFIG
     rmSync(folder, { recursive: true })
     bench.close()
   })
@@ -79,9 +83,8 @@ describe('docker rollcall compose', () => {
   it('stops a service while another host is down, although COMPOSE_REMOVE_ORPHANS is set', async () => {
     await bench.up('db', { host: 'host2' })
     bench.engines[1].isDown = true
-    keys = { labels: { COMPOSE_REMOVE_ORPHANS: '1' } }
-    // The plugin reads variables from the labels of this service.
-    const services = { variables: 'host1', web: 'host1' }
+    process.env.COMPOSE_REMOVE_ORPHANS = '1'
+    const services = { web: 'host1' }
     await assert.rejects(run(services, 'up', '-d', '--no-deps', 'web'), mentioning('host2'))
     await run(services, 'stop', 'web')
   })

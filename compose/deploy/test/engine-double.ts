@@ -44,6 +44,8 @@ export class EngineDouble {
   crashes = false
   /** The requests that fail as they do on a read-only disk, matched against `METHOD /path`. */
   failing: RegExp | undefined
+  /** Stands for the network. */
+  delay: (() => Promise<void>) | undefined
   intercept: Interceptor = () => undefined
   /** Lists a stopped container as running until the next request for that container, like Docker while it saves the new state. */
   hasSlowDisk = false
@@ -52,6 +54,9 @@ export class EngineDouble {
   onChange = (): void => {}
   /** Stands for the first action of a container's program. */
   onStart = (_container: ContainerDouble): void => {}
+  /** Returns the output of `docker exec`. */
+  execute = (_command: string[]): string => ''
+  readonly #commands: string[][] = []
   /** Where Docker keeps the files of a volume. */
   volumePath = (name: string): string => `/volumes/${name}`
   /** Whether a client waits for a response of the container. */
@@ -134,6 +139,7 @@ export class EngineDouble {
   }
 
   async #open({ method, path, body }: EngineRequest): Promise<IncomingMessage> {
+    if (this.delay) await this.delay()
     const json = body instanceof Readable ? await text(body) : Buffer.isBuffer(body) ? `${body}` : JSON.stringify(body)
     const target = path.replace(/^\/v1\.\d+/, '')
     const [route = '', query] = `${method} ${target}`.split('?')
@@ -199,6 +205,7 @@ export class EngineDouble {
     const container = kind === 'containers' && this.find(reference)
     if (container === this.#unsaved) this.#unsaved = undefined
     if (container) return this.#respondFor(container, `${method} /${action}`, query, body)
+    if (kind === 'exec' && action === 'start') return [200, streamOf(this.execute(this.#commands[Number(reference)]!))]
     if (kind === 'volumes' && this.volumes.has(reference))
       return method === 'DELETE' ? this.#removeVolume(reference) : [200, this.volumes.get(reference)]
     if (method === 'GET' && kind === 'networks') return [200, this.networks[0]]
@@ -221,6 +228,8 @@ export class EngineDouble {
         const content = container.files.get(path)
         return content === undefined ? failure(404, 'no such file') : [200, streamOf(pack(basename(path), content))]
       }
+      case 'POST /exec':
+        return [201, { Id: `${this.#commands.push((body as { Cmd: string[] }).Cmd) - 1}` }]
       case 'POST /start':
         return container.isRunning ? [304] : this.#startIfPossible(container)
       case 'POST /restart':

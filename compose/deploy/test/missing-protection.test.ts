@@ -34,6 +34,17 @@ describe('an up with a fault after its last container has started', () => {
     assertMentions(bench.log, 'backups or the standby of db', 'docker rollcall compose up -d')
   })
 
+  it('succeeds without a warning if an election interrupts a write', async () => {
+    const faults = ['PUT /v1/txn', 'PUT /v1/kv/rollcall/deploy/history']
+    beforeEnd(() =>
+      bench.intercept((request) =>
+        faults[0] && decodeURIComponent(request).startsWith(faults[0]) && faults.shift() ? 'refused' : undefined,
+      ),
+    )
+    assert.equal(await bench.deploy({ db: database() }), 0, bench.report())
+    assert.deepEqual([faults, bench.log.filter((line) => line.startsWith('Warning'))], [[], []])
+  })
+
   it('fails if the host is lost before the backups are set up', async () => {
     beforeEnd(() => bench.cutPower('host2'))
     assert.equal(await bench.deploy({ db: database() }), 1, bench.report())

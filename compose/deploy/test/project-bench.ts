@@ -38,6 +38,7 @@ export const target = 's3:s3.invalid/backups'
 
 export class ProjectBench extends FailoverBench {
   override directory = this.rootOf('laptop')
+  override remembersUps = true
   file: ProjectFile = {}
   /** The value of `x-rollcall`. */
   settings: unknown
@@ -53,6 +54,7 @@ export class ProjectBench extends FailoverBench {
     Date.now = () => this.time
     process.env = {
       ...process.env,
+      DOCKER_CONFIG: this.rootOf('configuration'),
       AWS_ACCESS_KEY_ID: 'id',
       AWS_SECRET_ACCESS_KEY: 'key',
       ROLLCALL_BACKUP_PASSWORD: 'the saved password',

@@ -7,9 +7,12 @@ import type { Server } from 'node:http'
 import { containerMarks, dockerCheckId } from 'registry/container-marks'
 import { changeProject } from '../src/cli/commands/compose.ts'
 import { parseComposeArguments } from '../src/cli/commands/compose-arguments.ts'
+import type { LocalProject } from '../src/cli/commands/local-project.ts'
+import { reviewUp } from '../src/cli/commands/up-review.ts'
 import type { Engine } from '../src/engine/engine.ts'
 import { PluginError } from '../src/model/errors.ts'
 import type { ComposeProject } from '../src/model/placement/compose-project.ts'
+import type { PendingWork } from '../src/operations/projects/pending-work.ts'
 import { modelWith } from '../src/proxy/variables.ts'
 import type { ContainerDouble } from './container-double.ts'
 import type { Interceptor } from './engine-double.ts'
@@ -37,6 +40,11 @@ const getsTraffic = ({ isRunning, name }: ContainerDouble): boolean =>
   isRunning && !/\.rollcall-(starting|stopping)$/.test(name)
 
 export class RollingBench extends ProxyBench {
+  /** Whether `up` uses the cache in DOCKER_CONFIG. */
+  remembersUps = false
+  commit: string | undefined
+  pending: PendingWork | undefined
+  editsDuringUp: Partial<LocalProject> = {}
   override usesSockets = false
   directory = '/home/shop'
   isRolling = true
@@ -98,6 +106,7 @@ export class RollingBench extends ProxyBench {
       project,
       directory: this.directory,
       services: selection ?? Object.keys(project.services),
+      commit: this.commit,
       isRolling: this.isRolling,
       defaultBackup: modelWith(project, this.directory, {}).defaultBackup ?? this.defaultBackup,
       defaultFailover: this.defaultFailover,
@@ -108,10 +117,22 @@ export class RollingBench extends ProxyBench {
     const { log } = console
     this.log.length = this.timeline.length = 0
     console.log = () => {}
-    const status = await this.command((client, { deployments }, proxy) => {
+    const status = await this.command(async (client, context, proxy) => {
+      const { deployments } = context
+      const copy = structuredClone(local)
+      const readAgain = async () => ({ ...copy, ...this.editsDuringUp })
+      const review =
+        this.remembersUps && parsed.command === 'up'
+          ? await reviewUp(context, parsed, Promise.resolve(local), readAgain)
+          : undefined
+      this.pending = review?.pending
       if (parsed.command !== 'up') deployments.announcement = { ...local, hosts: {} }
-      return changeProject(proxy, parsed, local, () =>
-        compose({ project, directory: this.directory, client, server: proxy.server, clock }),
+      return changeProject(
+        proxy,
+        parsed,
+        local,
+        () => compose({ project, directory: this.directory, client, server: proxy.server, clock }),
+        review,
       )
     })
       .catch((error) => {

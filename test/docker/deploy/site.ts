@@ -57,8 +57,11 @@ export function siteTests(cluster: DeployCluster): void {
       ['host2', 'host3'].map(
         (host) => readFileSync(`${cluster.sshFolder}/${host}.log`, 'utf8').split('Accepted publickey').length,
       )
+    // Earlier commands have left their logins open.
+    await cluster.type('rm -f "$DOCKER_CONFIG"/rollcall/login-*')
     const expectedLogins = logins().map((count) => count + 1)
     const output = await site.compose('up -d 2>&1')
+    await site.compose('ps')
     assert.deepEqual(logins(), expectedLogins)
     assert.deepEqual(site.layout(), layout)
     assert.notDeepEqual(linesMentioning(output, 'nginx', 'host1', 'https://'), [], output)

@@ -13,6 +13,8 @@ import { type Containers, type MountedFiles, observeContainers, observeVolumes, 
 
 export interface SequenceResult {
   comparedCommands: number
+  /** How often the plugin has skipped Compose. */
+  shortcuts: number
   /** The plugin's messages. */
   refusals: string[]
   usedRules: string[]
@@ -25,9 +27,9 @@ export async function compareSequence(lab: SequenceLab, seed: number, commandCou
   const run = new SequenceRun(lab, name)
   try {
     for (const step of generateSequence(seed, name, commandCount)) await run.apply(step)
-    const { comparedCommands, refusals, differences } = run
+    const { comparedCommands, shortcuts, refusals, differences } = run
     assert.ok(refusals.length * 2 <= comparedCommands, 'the plugin refused more than a third of the commands')
-    return { comparedCommands, refusals, usedRules: [...differences.usedRules] }
+    return { comparedCommands, shortcuts, refusals, usedRules: [...differences.usedRules] }
   } catch (cause) {
     const summary = `seed ${seed}: ${(cause as Error).message}\nTo repeat it: scripts/soak.sh sequences ${seed}`
     throw new Error([summary, ...run.transcript, ...run.lastOutputs].join('\n'), { cause })
@@ -42,10 +44,12 @@ class SequenceRun {
   readonly transcript: string[] = []
   lastOutputs: string[] = []
   comparedCommands = 0
+  shortcuts = 0
   readonly #lab: SequenceLab
   readonly #name: string
   readonly #unusedHosts = new Set(names)
   #directory: string
+  #hasTakenShortcut = false
 
   constructor(lab: SequenceLab, name: string) {
     this.#lab = lab
@@ -62,7 +66,10 @@ class SequenceRun {
     )
     switch (step.kind) {
       case 'compose':
-        return this.#compare(step)
+        await this.#compare(step)
+        // Random steps seldom repeat an `up`.
+        if (/up -d( \w+)?$/.test(step.args) && !this.#hasTakenShortcut) await this.#compare(step)
+        return
       case 'write':
         for (const checkout of checkouts(step.users)) {
           const file = join(checkout, step.path)
@@ -101,6 +108,7 @@ class SequenceRun {
       )
       return
     }
+    await this.#checkShortcut(step, plugin)
     const cluster = plugin.after.containers
     const placement = Object.values(cluster).map(({ service, host }) => `${service} on ${host}`)
     this.transcript.push(`  status ${plugin.code}; ${placement.join(', ')}`)
@@ -123,6 +131,17 @@ class SequenceRun {
     assertSameFacts('the plugin differs from plain Compose', factsOf(plain, files), factsOf(plugin))
     this.comparedCommands++
     for (const { after } of [plain, plugin]) writeData(after.containers, `row${this.comparedCommands}`)
+  }
+
+  /** An option that the plugin does not know makes the plugin run Compose. */
+  async #checkShortcut(step: ComposeStep, { output }: CommandOutcome): Promise<void> {
+    const shortcut = /^Project \S+ is up to date/m
+    this.#hasTakenShortcut = shortcut.test(output)
+    if (!this.#hasTakenShortcut) return
+    const whole = await this.#run('plugin', { ...step, args: step.args.replace('up -d', 'up -d --no-color') })
+    assert.doesNotMatch(whole.output, shortcut)
+    assertSameFacts('the plugin has skipped work', factsOf({ ...whole, code: 0, after: whole.before }), factsOf(whole))
+    this.shortcuts++
   }
 
   async #run(sideName: 'plain' | 'plugin', { user, args }: ComposeStep): Promise<CommandOutcome> {

@@ -3,6 +3,7 @@
 import { createInterface } from 'node:readline'
 import type { Readable, Writable } from 'node:stream'
 import { printable } from 'registrator/print'
+import { lendTerminal } from '../engine/activities.ts'
 import { Refusal } from '../model/errors.ts'
 
 /** @param isConfirmed whether the command line has `--yes`. @throws Refusal unless the user agrees */
@@ -16,7 +17,7 @@ export async function confirm(
   if (!input.isTTY) throw new Refusal('cannot ask for confirmation without a terminal. To confirm, add --yes.')
   output.write(`${printable(question)} [y/N] `)
   const lines = createInterface({ input })
-  const { value: answer = '' } = await lines[Symbol.asyncIterator]().next()
+  const { value: answer = '' } = await lendTerminal('exclusive', () => lines[Symbol.asyncIterator]().next())
   lines.close()
   if (!/^y(es)?$/i.test(answer.trim())) throw new Refusal('canceled. Nothing was changed.')
 }

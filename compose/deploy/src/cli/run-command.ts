@@ -1,13 +1,17 @@
 /** Runs the commands that work with a cluster. */
 
 import { printError } from 'registrator/print'
+import { during, lendTerminal } from '../engine/activities.ts'
 import { hostTimeout } from '../engine/host-timeout.ts'
 import { Hosts } from '../engine/hosts.ts'
 import { connect, disconnect } from './access/connect.ts'
+import { accessTo } from './access/host-access.ts'
+import { endKeptLogins } from './access/kept-logins.ts'
 import { Logins } from './access/logins.ts'
 import { openCluster } from './access/open-cluster.ts'
 import { registryThrough } from './access/registry-client.ts'
 import { serve } from './access/serve.ts'
+import { pluginDirectory } from './access/settings.ts'
 import type { Command } from './command-line.ts'
 import { abandon } from './commands/abandon.ts'
 import { backup } from './commands/backup.ts'
@@ -25,13 +29,25 @@ import { restore } from './commands/restore.ts'
 import { rollback } from './commands/rollback.ts'
 import { status } from './commands/status.ts'
 import { ui } from './commands/ui.ts'
+import { showStatus } from './status-line.ts'
 
-export async function runCommand(command: Exclude<Command, 'version'>, args: string[]): Promise<number> {
+export function runCommand(command: Exclude<Command, 'version'>, args: string[]): Promise<number> {
+  const { stderr, stdout, env } = process
+  // The reader of a pipe, such as a pager, may use the terminal.
+  const hasTerminal = stderr.isTTY && stdout.isTTY && env.TERM !== 'dumb' && command !== 'serve'
+  const endStatus = hasTerminal ? showStatus(stderr, [stdout]) : undefined
+  return dispatch(command, args).finally(endStatus)
+}
+
+async function dispatch(command: Exclude<Command, 'version'>, args: string[]): Promise<number> {
   const { env } = process
   // Reports an invalid value once, instead of as a failure of each host.
   hostTimeout()
   // ssh prompts on the terminal, whatever standard input is.
-  const logins = new Logins(process.stderr.isTTY)
+  const logins = new Logins(process.stderr.isTTY, accessTo, command === 'connect' ? undefined : pluginDirectory(env))
+  // An interrupted command exits at once.
+  process.once('exit', () => logins.close())
+  if (command === 'connect') endKeptLogins(pluginDirectory(env))
   if (command === 'connect') return connect(env, logins, args)
   if (command === 'disconnect') return disconnect(env)
   if (command === 'serve') return serve(env)
@@ -40,12 +56,14 @@ export async function runCommand(command: Exclude<Command, 'version'>, args: str
     const empty = { hosts: new Hosts([]), registry: registryThrough([], {}), log: printError, close: () => {} }
     return compose(empty, args, prepared)
   }
-  const cluster = await openCluster(env, logins, ['hosts', 'abandon', 'readmit'].includes(command))
+  const cluster = await during('Connecting to the hosts', () =>
+    openCluster(env, logins, ['hosts', 'abandon', 'readmit'].includes(command)),
+  )
   try {
     if (command === 'compose') return await compose(cluster, args, prepared)
+    if (command === 'ui') return await lendTerminal('exclusive', () => ui(cluster, args))
     return await {
       status,
-      ui,
       plan,
       history,
       rollback,

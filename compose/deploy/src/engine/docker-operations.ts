@@ -6,6 +6,7 @@ import type {
   InspectedVolume,
   Volume,
 } from '../model/docker-shapes.ts'
+import { during } from './activities.ts'
 import { filterQuery } from './filters.ts'
 
 interface Transport {
@@ -42,7 +43,9 @@ export class ContainerOperations {
   }
 
   async stop(reference: string, query = ''): Promise<void> {
-    await this.#engine.call('POST', `${containerPath(reference)}/stop${query}`)
+    await during('Waiting for a container to stop', () =>
+      this.#engine.call('POST', `${containerPath(reference)}/stop${query}`),
+    )
     await this.untilSaved(reference)
   }
 

@@ -10,6 +10,7 @@ import { type Duplex, Readable } from 'node:stream'
 import { text } from 'node:stream/consumers'
 import type { EngineInfo } from '../model/docker-shapes.ts'
 import { HostUnreachable, PluginError } from '../model/errors.ts'
+import { during } from './activities.ts'
 import { ContainerOperations, VolumeOperations } from './docker-operations.ts'
 import { timeoutAdvice } from './host-timeout.ts'
 
@@ -35,11 +36,13 @@ export class Engine {
   readonly volumes = new VolumeOperations(this)
   readonly #dial: Dial
   readonly #sockets = new Set<Duplex & Partial<Pick<Socket, 'bytesRead' | 'bytesWritten'>>>()
-  readonly #agent = new http.Agent({ keepAlive: true })
+  readonly #agent: http.Agent
   #apiVersion = ''
   #apiVersionMin: string | undefined
 
-  constructor(host: string, dial: Dial) {
+  /** @param idleTimeout closes the connections that are unused for this many milliseconds */
+  constructor(host: string, dial: Dial, idleTimeout?: number) {
+    this.#agent = new http.Agent({ keepAlive: true, timeout: idleTimeout })
     this.host = host
     this.#dial = async () => {
       const socket = await dial()
@@ -119,7 +122,9 @@ export class Engine {
 
   /** Returns the JSON of the response, or undefined if the response is empty. */
   async call<T = unknown>(method: string, path: string, body?: unknown): Promise<T> {
-    const json = await this.#text(await this.stream({ method, path, body }))
+    const json = await during(`Waiting for Docker on ${this.host}`, async () =>
+      this.#text(await this.stream({ method, path, body })),
+    )
     return json === '' ? (undefined as T) : JSON.parse(json)
   }
 

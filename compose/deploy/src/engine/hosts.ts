@@ -1,6 +1,9 @@
 /** The hosts of the cluster, and which of them are reachable. */
+
+import type { IncomingHttpHeaders } from 'node:http'
 import type { ContainerDetails } from '../model/docker-shapes.ts'
 import { HostUnreachable, PluginError } from '../model/errors.ts'
+import { during } from './activities.ts'
 import type { Engine } from './engine.ts'
 import { hostTimeout } from './host-timeout.ts'
 
@@ -27,6 +30,8 @@ export class Hosts {
   readonly all: readonly Host[]
   readonly #failures = new Map<Host, HostUnreachable>()
   readonly #pings = new Map<Host, Promise<void>>()
+  /** The headers of each host's last response to a ping. */
+  readonly pingHeaders = new Map<Host, IncomingHttpHeaders>()
   #firstPings: Promise<unknown> | undefined
   #timer: NodeJS.Timeout | undefined
 
@@ -38,7 +43,9 @@ export class Hosts {
   async reachable(): Promise<Host[]> {
     const pingAll = () => Promise.all(this.all.map((host) => this.#ping(host)))
     this.#timer ??= setInterval(pingAll, pingInterval).unref()
-    this.#firstPings ??= pingAll()
+    this.#firstPings ??= Promise.all(
+      this.all.map((host) => during(`Connecting to ${host.name}`, () => this.#ping(host))),
+    )
     await this.#firstPings
     return this.all.filter((host) => !this.#failures.has(host))
   }
@@ -99,6 +106,7 @@ export class Hosts {
         signal: AbortSignal.timeout(hostTimeout()),
       })
       response.on('error', () => {}).resume()
+      this.pingHeaders.set(host, response.headers)
       this.#failures.delete(host)
     } catch (error) {
       // On a slow link, the ping waits behind the copy of an image.

@@ -16,10 +16,20 @@ const ownLabels = ['rollcall.former', 'rollcall.files', 'rollcall.settings', 'ro
 export class Inventory {
   readonly #hosts: Hosts
   /** For each host, the names of the Compose projects in which Rollcall runs. Users can choose the name. */
-  readonly #ownProjects = new Map<Host, string[]>()
+  readonly #ownProjects = new Map<Host, Promise<string[]>>()
 
   constructor(hosts: Hosts) {
     this.#hosts = hosts
+  }
+
+  /** Spares a request. @param lists all containers of some hosts */
+  noteContainers(lists: readonly Located<ContainerSummary[]>[]): void {
+    for (const { host, value } of lists) this.#ownProjects.set(host, Promise.resolve(ownProjectsIn(value)))
+  }
+
+  /** Begins to read what each list needs. */
+  async prepare(): Promise<void> {
+    for (const host of await this.#hosts.reachable()) void this.#ownProjectsOf(host)
   }
 
   /** @param query with its `?` */
@@ -54,16 +64,19 @@ export class Inventory {
     return (await Promise.all(filtered)).flat()
   }
 
-  async #ownProjectsOf(host: Host): Promise<string[]> {
-    let projects = this.#ownProjects.get(host)
-    if (projects === undefined) {
-      const agents = await host.engine.containers.list({ label: ['com.docker.compose.service=registry'] })
-      projects = agents
-        // A container lists its image by ID once the name has moved to a newer image.
-        .filter(({ Image, Labels }) => ownImage.test(Image) || Labels['rollcall.sources'] !== undefined)
-        .map(({ Labels }) => Labels[projectLabel] ?? '')
-      this.#ownProjects.set(host, projects)
-    }
+  #ownProjectsOf(host: Host): Promise<string[]> {
+    const read = async (): Promise<string[]> =>
+      ownProjectsIn(await host.engine.containers.list({ label: ['com.docker.compose.service=registry'] }))
+    const projects = this.#ownProjects.get(host) ?? read()
+    this.#ownProjects.set(host, projects)
+    projects.catch(() => this.#ownProjects.delete(host))
     return projects
   }
 }
+
+const ownProjectsIn = (containers: readonly ContainerSummary[]): string[] =>
+  containers
+    .filter(({ Labels }) => Labels['com.docker.compose.service'] === 'registry')
+    // A container lists its image by ID once the name has moved to a newer image.
+    .filter(({ Image, Labels }) => ownImage.test(Image) || Labels['rollcall.sources'] !== undefined)
+    .map(({ Labels }) => Labels[projectLabel] ?? '')

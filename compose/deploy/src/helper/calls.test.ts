@@ -35,6 +35,10 @@ describe('calls to a host', () => {
     assert.deepEqual([results, starts], [['a b c', 'de', 'no space', 'f'], 1])
   })
 
+  it('work without progress on an older host', async () => {
+    assert.equal(await client.follow(assert.fail, 'join', 'a', 'b'), 'a b')
+  })
+
   it('never receive the rest of an abandoned stream', async () => {
     for await (const _ of client.stream('spell', 'abc')) break
     assert.equal(await client.call('join', 'd'), 'd')

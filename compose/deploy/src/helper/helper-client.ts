@@ -1,5 +1,6 @@
 /** Calls the operations of the program in one helper container, which starts with the first request. Overlapping requests take turns. */
 
+import { during } from '../engine/activities.ts'
 import { PluginError } from '../model/errors.ts'
 import { exchange, type OperationTable, type Reply, type Result, resultOf } from './calls.ts'
 import type { Channel } from './channel.ts'
@@ -30,7 +31,28 @@ export class HelperClient<Operations extends OperationTable<Operations>> {
     ...args: Parameters<Operations[N]>
   ): Promise<Result<Operations, N>> {
     const endTurn = await this.#takeTurn()
-    return resultOf(name, await this.converse((channel) => exchange(channel, [name, ...args], frames)).finally(endTurn))
+    return resultOf(
+      name,
+      await during("Waiting for a host's disk", () =>
+        this.converse((channel) => exchange(channel, [name, ...args], frames)),
+      ).finally(endTurn),
+    )
+  }
+
+  /** Like `call`. A helper that has the operation `withProgress` sends texts before its reply. */
+  async follow<N extends keyof Operations>(
+    onProgress: (text: string) => void,
+    name: N,
+    ...args: Parameters<Operations[N]>
+  ): Promise<Result<Operations, N>> {
+    const endTurn = await this.#takeTurn()
+    const reply = await this.converse(async (channel) => {
+      let message: Reply | string = await exchange(channel, ['withProgress', [name, ...args]])
+      for (; typeof message === 'string'; message = await channel.receive<Reply | string>()) onProgress(message)
+      // `withProgress` never fails, so an error comes from an older helper.
+      return message.error === undefined ? (message.result as Reply) : exchange(channel, [name, ...args])
+    }).finally(endTurn)
+    return resultOf(name, reply)
   }
 
   /** Calls an operation that sends frames. Other requests wait until the reader has finished. */

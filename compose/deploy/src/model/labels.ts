@@ -16,6 +16,11 @@ export const sharesDataLabel = 'rollcall.deploy.shares-data'
 /** Marks a container that a standby has created. */
 export const takeoverLabel = 'rollcall.deploy.takeover'
 
+/** Whether Compose has created the container from one of Rollcall's own images. */
+export const isRollcallService = (labels: Labels): boolean =>
+  composeIdentity(labels) !== undefined &&
+  /^rollcall\/(registr|network)/.test(labels['org.opencontainers.image.title'] ?? '')
+
 export interface ComposeIdentity {
   project: string
   service: string

@@ -5,7 +5,7 @@ import type { ContainerSummary, Volume } from './docker-shapes.ts'
 import type { FailoverAssignment } from './failover/failover-records.ts'
 import type { FailoverSettings } from './failover/project-settings.ts'
 import type { MoveRecord } from './moves/move-record.ts'
-import type { ReplicaHosts } from './placement/placement.ts'
+import type { ReplicaHosts } from './placement/placement-shapes.ts'
 
 export interface ServiceRecord {
   replicas: ReplicaHosts

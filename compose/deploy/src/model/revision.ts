@@ -1,6 +1,6 @@
 /**
  * A revision is the desired state of a project. Hosts store a `ServiceRevision` for each service, including secrets. The registry stores a
- * `RevisionList`, which has only numbers, hashes and the names of hosts. Field names are stored; never rename them. Pure.
+ * `RevisionList`, which has only numbers, hashes, Git commits and the names of hosts. Field names are stored; never rename them. Pure.
  */
 
 import { hasJobLabel } from 'registry/container-reports'
@@ -99,6 +99,8 @@ export interface Revision {
   /** `USER@MACHINE`. Empty for the revision of containers that were deployed without a revision. */
   by: string
   at: string
+  /** The hash and the subject of the checkout's Git commit. */
+  commit?: string | undefined
   /** The revision to which a rollback has returned. */
   restores?: number | undefined
   services: Record<string, ServiceEntry>

@@ -1,20 +1,16 @@
 /** The only way in which the plugin creates a user's container: for a client's request, for a move, and from a revision. */
 
-import { posix } from 'node:path'
 import { createWithNetworks, injectFiles } from '../engine/container-creation.ts'
 import type { ContainerOnHost, Host } from '../engine/hosts.ts'
 import type { ContainerRequest, CreatedContainer } from '../model/docker-shapes.ts'
-import { pathOnHost } from '../model/host-paths.ts'
 import { serviceRecordIn } from '../model/observed-record.ts'
-import { requestedMounts } from '../model/requested-project.ts'
-import type { ContainerSpecification, KeptImage } from '../model/revision.ts'
+import type { ContainerSpecification } from '../model/revision.ts'
 import { identityOfSpecification } from '../model/revision.ts'
-import type { ProvidedImage } from '../resources/images/images.ts'
-import { redirectImages } from '../resources/images/requested-images.ts'
 import type { Predecessor } from '../resources/networks/inheritance.ts'
 import type { NewContainer } from '../resources/networks/networks.ts'
 import type { Resources } from '../resources/resources.ts'
-import type { Deployment } from './projects/deployment.ts'
+import { type ProvideImage, requestOn } from './container-request.ts'
+import type { ProjectWithFailover } from './failover/project-failover.ts'
 
 /**
  * Gives the container its networks and addresses. Creates one container at a time on each host, so that no two get the same address.
@@ -22,7 +18,7 @@ import type { Deployment } from './projects/deployment.ts'
  */
 export function createOn(
   { queues, networks }: Resources,
-  deployment: Deployment,
+  deployment: ProjectWithFailover,
   host: Host,
   path: string,
   container: NewContainer,
@@ -42,14 +38,14 @@ export interface CreationOptions {
   predecessor: Predecessor | undefined
   /** Whether the container starts while its predecessor runs. The record then keeps the predecessor's host. */
   overlapsPredecessor?: boolean
-  provideImage(image: KeptImage): Promise<ProvidedImage>
+  provideImage: ProvideImage
   edit?(request: ContainerRequest): void
 }
 
 /** The host must have the container's volumes, data and files. Does not start the container. */
 export async function createFromSpecification(
   resources: Resources,
-  deployment: Deployment,
+  deployment: ProjectWithFailover,
   specification: ContainerSpecification,
   host: Host,
   { name = specification.name, predecessor, overlapsPredecessor = false, provideImage, edit }: CreationOptions,
@@ -65,25 +61,4 @@ export async function createFromSpecification(
   const { Id: id } = await createOn(resources, deployment, host, `/containers/create?name=${name}`, container)
   await injectFiles(host.engine, id, specification.injectedFiles)
   return { host, id }
-}
-
-/** The request with the host's images and paths. */
-export async function requestOn(
-  { state }: Deployment,
-  specification: ContainerSpecification,
-  host: Host,
-  provideImage: CreationOptions['provideImage'],
-): Promise<ContainerRequest> {
-  const { request, projectMounts, images } = structuredClone(specification)
-  const { directory } = identityOfSpecification(specification)
-  await redirectImages(request, async (_name, target) => {
-    const image = images.find((each) => each.target === target) as KeptImage
-    return [image.name, await provideImage(image)]
-  })
-  const place = { project: state.name, adoptedDirectory: state.record.adoptedDirectories[host.name] }
-  for (const { type, source, redirect } of requestedMounts(request)) {
-    const mount = projectMounts.find(({ path }) => type === 'bind' && posix.resolve(directory, path) === source)
-    if (mount !== undefined) redirect(pathOnHost(place, mount))
-  }
-  return request
 }

@@ -13,6 +13,8 @@ import type { Rollout } from './rollout.ts'
 export interface ProxyContext extends Resources {
   deployments: Deployments
   containers: ContainerDirectory
+  /** The warnings that an announced command has shown. */
+  warnings: Set<string>
   /** Set while `docker rollcall compose up` runs Compose in detached mode. */
   rollout?: Rollout | undefined
 }

@@ -43,7 +43,7 @@ export class ContainerDirectory {
     }
     const query = `?${parameters}`
     const found = await this.#withoutOutdated(
-      await this.#resources.inventory.containers(await this.#withNetworkNames(query)),
+      this.#resources.inventory.containers(await this.#withNetworkNames(query)),
       ({ Labels }) => Labels,
     )
     for (const { host, value } of found) this.remember(value.Id, host, value.Labels)
@@ -123,7 +123,7 @@ export class ContainerDirectory {
   async #search(reference: string): Promise<{ owners: (Owner & { name: string })[]; hasOwn: boolean }> {
     const { hosts, inventory } = this.#resources
     const found = await this.#withoutOutdated(
-      await hosts.collect<ContainerDetails>(`/containers/${reference}/json`),
+      hosts.collect<ContainerDetails>(`/containers/${reference}/json`),
       ({ Config }) => Config.Labels,
     )
     const owners: (Owner & { name: string })[] = []
@@ -144,11 +144,13 @@ export class ContainerDirectory {
 
   /** Compose must not find an old container that a move could not remove. Without the registry, no project can change. */
   async #withoutOutdated<T extends { Id: string }>(
-    found: Located<T>[],
+    search: Promise<Located<T>[]>,
     labelsOf: (container: T) => Labels | null,
   ): Promise<Located<T>[]> {
+    const records = this.#resources.records.projects().catch(() => [])
+    const found = await search
     if (found.length === 0) return found
-    const projects = new Map(await this.#resources.records.projects().catch(() => []))
+    const projects = new Map(await records)
     return found.filter(
       ({ value }) => !projects.get(labelsOf(value)?.[projectLabel] ?? '')?.outdatedContainers?.[value.Id],
     )

@@ -11,7 +11,7 @@ import { dataOf, projectMountsOf } from '../model/placement/project-data.ts'
 import { listOf } from '../model/placement/wording.ts'
 import { requestedMounts, requestedVolume } from '../model/requested-project.ts'
 import { notesLabelOf } from '../model/service-notes.ts'
-import type { Deployment } from '../operations/projects/deployment.ts'
+import type { ProjectWithFiles } from '../operations/projects/deployed-files.ts'
 import type { MountedPath } from '../operations/projects/host-path-warnings.ts'
 import type { ProjectModel } from '../operations/projects/project-planner.ts'
 import type { ProxyContext } from './call.ts'
@@ -19,7 +19,7 @@ import type { ProxyContext } from './call.ts'
 /** Records the placement, creates the volumes, copies the files, and points the request at the copies. */
 export async function provideMounts(
   context: ProxyContext,
-  deployment: Deployment,
+  deployment: ProjectWithFiles,
   host: Host,
   { project, directory }: ProjectModel,
   service: string,
@@ -86,7 +86,7 @@ export async function provideMounts(
 /** Before a container starts. As on one host, the container sees only the files of the directory from which it was deployed. */
 export async function refreshMounts(
   { deployments }: ProxyContext,
-  deployment: Deployment,
+  deployment: ProjectWithFiles,
   host: Host,
   labels: Labels,
 ): Promise<void> {
@@ -105,7 +105,7 @@ export async function refreshMounts(
 
 /** A path such as `../data` or `${DATA}` can differ between two users of the same file. */
 export function warnOfChangedPaths(
-  deployment: Deployment,
+  deployment: ProjectWithFiles,
   service: string,
   { Mounts }: ContainerSummary,
   request: ContainerRequest,

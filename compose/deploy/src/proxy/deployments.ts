@@ -7,7 +7,8 @@ import { messageOf } from '../model/errors.ts'
 import type { ComposeIdentity } from '../model/labels.ts'
 import { SerialQueues } from '../model/serial-queues.ts'
 import type { FileSource } from '../operations/projects/deployed-files.ts'
-import { Deployment } from '../operations/projects/deployment.ts'
+import type { Deployment } from '../operations/projects/deployment.ts'
+import { beginDeployment } from '../operations/projects/deployment.ts'
 import type { ProjectModel } from '../operations/projects/project-planner.ts'
 import type { Resources } from '../resources/resources.ts'
 import { readProject } from './docker-cli.ts'
@@ -45,8 +46,12 @@ export class Deployments {
   }
 
   /** Runs a change under the project's lock. @param project '' for a container that belongs to no project */
-  async change<T>(project: string, work: (deployment: Deployment) => Promise<T>): Promise<T> {
-    const begin = (): Promise<Deployment> => Deployment.begin(this.#resources, project)
+  async change<T>(
+    project: string,
+    work: (deployment: Deployment) => Promise<T>,
+    options: { areImagesRecorded?: boolean } = {},
+  ): Promise<T> {
+    const begin = (): Promise<Deployment> => beginDeployment(this.#resources, project, options)
     if (project === '') return work(await begin())
     const open: OpenDeployment = this.#open.get(project) ?? {
       deployment: this.#queues.run(project, begin),

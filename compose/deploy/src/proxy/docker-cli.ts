@@ -64,9 +64,9 @@ export async function composeConfig(
   words: readonly string[],
   input = '',
 ): Promise<ComposeProject> {
-  const output = await composeOutput([...options, 'config', '--format=json', ...words], input)
+  const { output, warnings } = await composeOutput([...options, 'config', '--format=json', ...words], input)
   // The output is a Compose file again, so it escapes each dollar sign.
-  return { services: {}, ...JSON.parse(output.replaceAll('$$', '$')) }
+  return { services: {}, ...JSON.parse(output.replaceAll('$$', '$')), ...(warnings && { warnings }) }
 }
 
 /** The hash that Compose would write into the labels of each service's containers. */
@@ -75,11 +75,13 @@ export async function readConfigHashes(
   services: readonly string[],
   input = '',
 ): Promise<Record<string, string>> {
-  const output = await composeOutput([...options, '--profile=*', 'config', `--hash=${services}`], input).catch(() => '')
+  const { output } = await composeOutput([...options, '--profile=*', 'config', `--hash=${services}`], input).catch(
+    () => ({ output: '' }),
+  )
   return Object.fromEntries(output.split('\n').map((line) => line.split(' ')))
 }
 
-async function composeOutput(args: readonly string[], input: string): Promise<string> {
+async function composeOutput(args: readonly string[], input: string): Promise<{ output: string; warnings: string }> {
   const child = spawn(docker(), ['compose', ...args], { env: environmentFor('/dev/null') })
   child.stdin.on('error', () => {}).end(input)
   const [output, errors, [status]] = await Promise.all([
@@ -88,7 +90,7 @@ async function composeOutput(args: readonly string[], input: string): Promise<st
     once(child, 'exit').catch(cannotRun),
   ])
   if (status !== 0) throw new PluginError(400, errors.trim())
-  return output
+  return { output, warnings: errors.trim() }
 }
 
 /** `config` checks all services, whereas other commands check only the services that they select. Older releases lack the flag that helps. */

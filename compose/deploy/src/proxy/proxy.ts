@@ -27,11 +27,14 @@ const routes = [...refusedRoutes, ...containerRoutes, ...resourceRoutes, ...imag
 export function createProxy(cluster: Cluster, open = resourcesOf): DockerProxy {
   const log = (line: string): void => {
     noteMessage(line)
+    const [, warning] = /^Warning: (.*)/s.exec(line) ?? []
+    if (warning && context.deployments.announcement) context.warnings.add(warning)
     cluster.log(line)
   }
   const resources = open({ ...cluster, log })
   const context: ProxyContext = {
     ...resources,
+    warnings: new Set(),
     deployments: new Deployments(resources),
     containers: new ContainerDirectory(resources),
   }

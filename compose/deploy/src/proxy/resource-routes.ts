@@ -7,7 +7,7 @@ import { PluginError, Refusal } from '../model/errors.ts'
 import { projectLabel } from '../model/labels.ts'
 import type { ComposeService } from '../model/placement/compose-project.ts'
 import { dataOf } from '../model/placement/project-data.ts'
-import type { Deployment } from '../operations/projects/deployment.ts'
+import type { LockedProject } from '../operations/projects/locked-project.ts'
 import type { Call, ProxyContext, Route } from './call.ts'
 import { changeUnlessIntercepted } from './container-routes.ts'
 
@@ -56,11 +56,11 @@ function inProject<T>(
   { deployments }: ProxyContext,
   call: Call,
   labels: Labels | null | undefined,
-  work: (deployment?: Deployment) => Promise<T>,
+  work: (deployment?: LockedProject) => Promise<T>,
 ): Promise<T> {
   const project = labels?.[projectLabel]
   if (!project) return work()
-  const checkedWork = (deployment: Deployment): Promise<T> => {
+  const checkedWork = (deployment: LockedProject): Promise<T> => {
     // The user may have cancelled the command while it waited for the lock.
     call.signal.throwIfAborted()
     return work(deployment)
@@ -129,7 +129,7 @@ async function removeVolume(context: ProxyContext, call: Call, name = ''): Promi
 /** The records of release 0.6.0 do not tell. */
 export function isPerHostVolume(
   { deployments: { announcement } }: ProxyContext,
-  deployment: Deployment | undefined,
+  deployment: LockedProject | undefined,
   name: string,
 ): boolean {
   const item =

@@ -9,7 +9,7 @@ import { messageOf, PluginError } from '../model/errors.ts'
 import { composeIdentity, sharesDataLabel } from '../model/labels.ts'
 import type { ComposeProject } from '../model/placement/compose-project.ts'
 import { mayRollBack, type UpdatePolicy } from '../model/update-policy.ts'
-import type { Deployment } from '../operations/projects/deployment.ts'
+import type { ProjectWithRevisions } from '../operations/revisions/project-revisions.ts'
 import { faultOf, faultReport } from '../operations/updates/container-state.ts'
 import { discard, type Replacement, startFirst, stopFirst } from '../operations/updates/replacement.ts'
 import type { Resources } from '../resources/resources.ts'
@@ -34,7 +34,7 @@ export class Rollout {
   /** Undefined if Compose replaces all containers in its own way. */
   readonly view: ComposeView | undefined
   readonly #resources: Resources
-  readonly #deployment: Deployment
+  readonly #deployment: ProjectWithRevisions
   readonly #settings: RolloutSettings
   readonly #updates: Update[] = []
   /** The latest batch of each service. */
@@ -44,7 +44,7 @@ export class Rollout {
   readonly #failures: string[] = []
   readonly #cancellation = new AbortController()
 
-  constructor(resources: Resources, deployment: Deployment, settings: RolloutSettings) {
+  constructor(resources: Resources, deployment: ProjectWithRevisions, settings: RolloutSettings) {
     this.#resources = resources
     this.#deployment = deployment
     this.#settings = settings

@@ -63,7 +63,11 @@ async function oldestApiVersion({ hosts }: ProxyContext): Promise<string> {
 async function ping(context: ProxyContext, call: Call): Promise<void> {
   // Every command of Docker and Compose starts with a ping.
   context.deployments.endIdle()
-  const reply = await call.open(await context.hosts.primary())
+  const primary = await context.hosts.primary()
+  const headers = call.request.method === 'HEAD' && context.hosts.pingHeaders.get(primary)
+  if (headers)
+    return void call.response.writeHead(200, { ...headers, 'api-version': await oldestApiVersion(context) }).end()
+  const reply = await call.open(primary)
   reply.headers['api-version'] = await oldestApiVersion(context)
   await call.relay(reply)
 }

@@ -1,5 +1,5 @@
 /** Asks Compose for variables, by letting Compose interpolate them. `config --environment` is missing from older releases. */
-import { existsSync } from 'node:fs'
+import { existsSync, readFileSync, statSync } from 'node:fs'
 import { typedTruth } from 'registry/typed-values'
 import { checkedDefault } from '../model/backups/backup-policy.ts'
 import { Refusal } from '../model/errors.ts'
@@ -25,6 +25,9 @@ type Variables = Partial<Record<(typeof names)[number], string>>
 
 /** @param files the `--env-file`s */
 export async function readVariables(directory: string, files: readonly string[]): Promise<Variables> {
+  const { env } = process
+  if (!env.COMPOSE_ENV_FILES && ![...files, '.env', `${directory}/.env`].some(maySetVariables))
+    return Object.fromEntries(names.flatMap((name) => (env[name] ? [[name, env[name]]] : [])))
   const labels = Object.fromEntries(names.map((name) => [name, `\${${name}:-}`]))
   const options = [
     '--project-name=variables',
@@ -39,6 +42,16 @@ export async function readVariables(directory: string, files: readonly string[])
     JSON.stringify({ services: { variables: { image: 'none', labels } } }),
   )
   return Object.fromEntries(Object.entries(services.variables?.labels ?? {}).filter(([, value]) => value !== ''))
+}
+
+/** Only Compose knows the syntax of an env file. A named pipe must stay unread. */
+function maySetVariables(file: string): boolean {
+  try {
+    const text = statSync(file).isFile() && readFileSync(file, 'latin1')
+    return text === false || ['\0', 'COMPOSE_ENV_FILES', ...names].some((name) => text.includes(name))
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code !== 'ENOENT'
+  }
 }
 
 /** @throws Refusal for an invalid value */

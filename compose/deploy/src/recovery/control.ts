@@ -10,10 +10,13 @@ import { Channel, ChannelClosed } from '../helper/channel.ts'
 import type { BackupOutcome } from './backups/backup-runs.ts'
 import type { RecoveryContext } from './context.ts'
 import type { RecoveryFiles } from './recovery-files.ts'
-import type { RecoveryWorker } from './worker.ts'
 
-export interface ControlRequests
-  extends Pick<RecoveryWorker, 'backUpNow' | 'backUpBeforeUpdate' | 'awaitUploads' | 'dropCopies'> {
+export interface ControlRequests {
+  backUpNow(names: readonly string[], isForStandby: boolean): Promise<Record<string, BackupOutcome>>
+  backUpBeforeUpdate(project: string): Promise<string[]>
+  awaitUploads(project: string): Promise<void>
+  transferProgress(): Promise<string>
+  dropCopies(): Promise<void>
   reload(): Promise<void>
   handOver(): Promise<void>
   handOverUnit(name: string): Promise<void>

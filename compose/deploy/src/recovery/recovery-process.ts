@@ -47,6 +47,7 @@ export class RecoveryProcess {
       backUpBeforeUpdate: (project) => call('backUpBeforeUpdate', project),
       awaitUploads: (project) => call('awaitUploads', project),
       dropCopies: () => this.#callWorker('dropCopies'),
+      transferProgress: () => this.#callWorker('transferProgress'),
     }
   }
 

@@ -5,6 +5,7 @@ import { createInterface } from 'node:readline'
 import type { Millis } from 'registry/model'
 import { shownText } from 'registry/secrets'
 import { type SilenceLimit, watchSilence } from './silence.ts'
+import { trackTransfer } from './transfer-progress.ts'
 
 export interface Repository {
   /** The name of a host, or a URL. */
@@ -50,6 +51,7 @@ export function startRestic(repository: Repository, args: readonly string[], opt
   const env = { PATH, TMPDIR, TZ: 'UTC', ...environment, RESTIC_REPOSITORY: url, RESTIC_PASSWORD: password }
   // restic repeats a single stuck request before the whole transfer counts as silent.
   const child = spawn('restic', ['--stuck-request-timeout=2m', ...(repository.options ?? []), ...args], { cwd, env })
+  trackTransfer(child, args, title)
   let cause: unknown
   const giveUp = (reason: unknown): void => {
     if (cause !== undefined) return

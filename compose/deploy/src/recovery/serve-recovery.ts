@@ -5,9 +5,10 @@
 
 import { randomBytes } from 'node:crypto'
 import fs from 'node:fs'
+import { setTimeout as pause } from 'node:timers/promises'
 import { recoveryService } from 'registry/backup-reports'
 import type { Client } from 'registry/client'
-import { serveCalls } from '../helper/calls.ts'
+import { type CallRequest, dispatch, type Reply, serveCalls } from '../helper/calls.ts'
 import type { Channel } from '../helper/channel.ts'
 import { keepDownloadedMount } from '../helper/revisions/revision-directory.ts'
 import { containersFile } from '../model/backups/backed-up-containers.ts'
@@ -49,6 +50,7 @@ import {
 import type { RestServer } from './rest-server.ts'
 import { type DownloadedItem, onlyEntryOf, RestoredData } from './restored-data.ts'
 import { Stagings } from './staging.ts'
+import { transferProgress } from './transfer-progress.ts'
 
 export type RecoveryOperations = ReturnType<typeof planOperations> & ReturnType<typeof restoreOperations>
 
@@ -59,6 +61,8 @@ interface ProcessControl {
   agent(): Promise<Client>
 }
 
+const progressInterval = 1000
+
 export async function serveRecovery(
   channel: Channel,
   context: RecoveryContext,
@@ -66,8 +70,22 @@ export async function serveRecovery(
 ): Promise<void> {
   const [restored, servers] = [new RestoredData(context), [] as RestServer[]]
   const operations = { ...planOperations(context, process), ...restoreOperations(channel, context, restored, servers) }
+  const withProgress = async (request: CallRequest): Promise<Reply> => {
+    const reply = dispatch(operations, request)
+    // Downloads run in this process, and uploads in the recovery process.
+    const report = async (): Promise<string> =>
+      String(request[0]).startsWith('download')
+        ? transferProgress()
+        : askProcess(context, 'transferProgress').catch(() => '')
+    for (;;) {
+      const message = (await Promise.race([reply, pause(progressInterval)])) ?? (await Promise.race([reply, report()]))
+      if (typeof message !== 'string') return message
+      // The operation must end before the helper cleans up.
+      await channel.send(message).catch(() => {})
+    }
+  }
   try {
-    await serveCalls(channel, operations)
+    await serveCalls(channel, { ...operations, withProgress })
   } finally {
     await Promise.all([restored.discard(), ...servers.map((server) => server.stop())])
   }

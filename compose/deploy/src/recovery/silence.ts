@@ -20,7 +20,8 @@ export function watchSilence(pid: number, limit: SilenceLimit, onSilence: () => 
   let silentSamples = 0
   const timer = setInterval(() => {
     try {
-      const traffic = trafficOf(pid, limit.countsWrites)
+      const { read, written } = ioCountsOf(pid)
+      const traffic = read + (limit.countsWrites ? written : 0)
       if (traffic - progress >= limit.bytes) [progress, silentSamples] = [traffic, 0]
       else if (isAsleep(pid) && ++silentSamples >= sampleCount) onSilence()
     } catch {
@@ -30,9 +31,10 @@ export function watchSilence(pid: number, limit: SilenceLimit, onSilence: () => 
   return () => clearInterval(timer)
 }
 
-function trafficOf(pid: number, countsWrites: boolean): number {
+/** In bytes, for files and sockets. */
+export function ioCountsOf(pid: number): { read: number; written: number } {
   const [, read, written] = /rchar: (\d+)\nwchar: (\d+)/.exec(readFileSync(`/proc/${pid}/io`, 'utf8')) ?? []
-  return Number(read) + (countsWrites ? Number(written) : 0)
+  return { read: Number(read), written: Number(written) }
 }
 
 /** False if a thread runs, or waits for a CPU or a disk. */

@@ -20,6 +20,7 @@ import { retireContainers } from './old-data.ts'
 import { copyPlaceholderProgram } from './placeholder-program.ts'
 import { repeat } from './repeat.ts'
 import { Stagings } from './staging.ts'
+import { transferProgress } from './transfer-progress.ts'
 
 /** After a boot, scheduled backups wait this long for the cluster to tell whether the data is still current. */
 const clusterTimeout: Millis = 120_000
@@ -87,6 +88,10 @@ export class RecoveryWorker {
 
   awaitUploads(project: string): Promise<void> {
     return this.#scheduler.awaitUploads(project)
+  }
+
+  transferProgress(): string {
+    return transferProgress()
   }
 
   dropCopies(): Promise<void> {

@@ -5,6 +5,7 @@
  */
 
 import { type Client, type KvOperation, textOf, UnexpectedAnswer } from 'registry/client'
+import { during } from '../engine/activities.ts'
 import { messageOf, PluginError, Refusal } from '../model/errors.ts'
 import { followTakeover } from '../model/failover/failover-records.ts'
 import type { ProjectRecord, VolumeRecord } from '../model/project-record.ts'
@@ -14,7 +15,7 @@ import { readOwnerships } from './ownership-records.ts'
 import { projectSchema, volumeSchema } from './record-schemas.ts'
 import { recordedRequest } from './volume-options.ts'
 
-const prefix = 'rollcall/deploy/'
+export const prefix = 'rollcall/deploy/'
 /** The record of a project with units has this format, so that a plugin that would break the units refuses to change the project. */
 const unitRecordFormat = 2
 
@@ -23,7 +24,7 @@ export const lockKey = (project: string): string => `${prefix}locks/${project}`
 /** Runs requests to the registry, and explains their failure. */
 export async function inRegistry<T>(requests: () => Promise<T>): Promise<T> {
   try {
-    return await requests()
+    return await during('Waiting for the registry', requests)
   } catch (error) {
     if (error instanceof PluginError) throw error
     const advice =
@@ -33,6 +34,12 @@ export async function inRegistry<T>(requests: () => Promise<T>): Promise<T> {
     throw new PluginError(503, `cannot use the registry: ${messageOf(error)}. ${advice}`, { cause: error })
   }
 }
+
+/** An election leaves the result of a write unknown. @param write must have no further effect when it is repeated */
+export const repeatingOnce = <T>(write: () => Promise<T>): Promise<T> =>
+  write().catch((error) =>
+    error instanceof UnexpectedAnswer && error.status === 500 ? write() : Promise.reject(error),
+  )
 
 /** Deletes the key if all fields of the record are empty. Fails unless the session still holds the project's lock. */
 export async function writeUnderLock(
@@ -47,7 +54,7 @@ export async function writeUnderLock(
     ? { Verb: 'delete', Key }
     : { Verb: 'set', Key, Value: Buffer.from(format(record)).toString('base64') }
   const check: KvOperation = { Verb: 'check-session', Key: lockKey(project), Session: session }
-  const result = await inRegistry(() => kv.transact([check, write]))
+  const result = await inRegistry(() => repeatingOnce(() => kv.transact([check, write])))
   if ('errors' in result) {
     throw new Refusal(`cannot record project ${project}: ${result.errors[0]?.What}. Run the command again.`)
   }

@@ -13,6 +13,7 @@ const revision = z.object({
   number: z.int(),
   by: z.string(),
   at: z.string(),
+  commit: z.optional(z.string()),
   restores: z.optional(z.int()),
   services: z.record(z.string(), entry),
 })

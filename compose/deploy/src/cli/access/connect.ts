@@ -11,6 +11,7 @@ import { createContext, linkPlugin, removeContext } from './context.ts'
 import { isOwnAddress, localUrl } from './discovery.ts'
 import { enroll } from './enrollment.ts'
 import { parseSshUrl } from './host-access.ts'
+import { endKeptLogins } from './kept-logins.ts'
 import type { Logins } from './logins.ts'
 import { openCluster } from './open-cluster.ts'
 import { engineUrl, parseHosts, pluginDirectory, readSettings, type Settings } from './settings.ts'
@@ -47,6 +48,7 @@ export async function connect(variables: NodeJS.ProcessEnv, logins: Logins, args
 export async function disconnect(environment: NodeJS.ProcessEnv): Promise<number> {
   if (!existsSync(pluginDirectory(environment))) return 0
   await removeContext(environment)
+  endKeptLogins(pluginDirectory(environment))
   rmSync(pluginDirectory(environment), { recursive: true })
   print('Removed the settings and the context of "docker rollcall".')
   return 0

@@ -5,6 +5,7 @@ import { setTimeout as pause } from 'node:timers/promises'
 import type { Dial } from '../../engine/engine.ts'
 import { hostTimeout, timeoutAdvice } from '../../engine/host-timeout.ts'
 import { messageOf } from '../../model/errors.ts'
+import { withSpares } from './spare-connections.ts'
 import { PromptRequired, SshConnections } from './ssh-connections.ts'
 import type { SshLogin, SshTarget } from './ssh-login.ts'
 
@@ -78,7 +79,10 @@ function sshAccess(url: string, connections: SshConnections): HostAccess {
       if (!(error instanceof PromptRequired)) throw error
       throw new Error(`${error.message} Check that "ssh ${jump && `-J ${jump} `}${destination}" works without a prompt`)
     })
-    if (current?.login !== login) current = { login, dials: dialsThrough(login, path) }
+    if (current?.login !== login) {
+      current = { login, dials: dialsThrough(login, path) }
+      if (connection.mayStayOpen) login.disableNagle()
+    }
     return current.dials
   }
 
@@ -87,6 +91,7 @@ function sshAccess(url: string, connections: SshConnections): HostAccess {
     try {
       return await used[server]()
     } catch (error) {
+      if (current && server === 'docker') current.login.hasFailedToReachDocker = true
       // ssh closes its sockets a moment before it exits.
       await Promise.race([current?.login.ended, pause(300)])
       const renewed = await connected()
@@ -115,9 +120,11 @@ async function dialsThrough(login: SshLogin, path: string): Promise<Dials> {
     command(`bash -c 'exec 3<>/dev/tcp/127.0.0.1/${port} || exit; cat <&0 >&3 2>&- & cat <&3; kill $! 2>&-'`)
   // A restricted account may allow only the command that Docker itself sends.
   const commands = [dialCommand(path), ...(path ? [] : ['docker system dial-stdio'])]
+  const confirmed = (index: number): Dial | undefined =>
+    login.responding.has(sockets[index] as string) ? withSpares(forwarded(index)) : undefined
   return {
-    docker: firstWorking(dockerProbe, [forwarded(0), ...commands.map((each) => command(each))]),
-    agent: firstWorking(agentProbe, [forwarded(1), forwarded(2), ...agentPorts.map(relay)]),
+    docker: confirmed(0) ?? firstWorking(dockerProbe, [forwarded(0), ...commands.map((each) => command(each))]),
+    agent: confirmed(1) ?? firstWorking(agentProbe, [forwarded(1), forwarded(2), ...agentPorts.map(relay)]),
   }
 }
 

@@ -10,9 +10,10 @@ export class Logins {
   readonly #connections: SshConnections
   readonly #open: typeof accessTo
 
-  constructor(mayPrompt: boolean, open = accessTo) {
+  /** @param keptIn the directory that lists the logins that stay open between commands */
+  constructor(mayPrompt: boolean, open = accessTo, keptIn?: string) {
     this.#open = open
-    this.#connections = new SshConnections(mayPrompt)
+    this.#connections = new SshConnections(mayPrompt, keptIn)
   }
 
   /** Starts the login in the background. */

@@ -70,8 +70,10 @@ async function assemble(
   const send = sendThrough(agents)
   const registry = hasAddress ? registryAt(environment) : registryThrough(agents, credentials, send)
   const currentMembers = async (): Promise<Member[]> => {
-    const all = await readMembers(registry)
-    const abandoned = await markedHosts(registry, 'abandoned', 'stale')
+    const marks = markedHosts(registry, 'abandoned', 'stale')
+    // `readMembers` has the better message.
+    marks.catch(() => {})
+    const [all, abandoned] = [await readMembers(registry), await marks]
     return all.filter(({ name }) => keepsAbandoned || !abandoned.has(name))
   }
   const members = await currentMembers()

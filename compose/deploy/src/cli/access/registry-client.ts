@@ -25,6 +25,8 @@ export interface AgentAccess {
 
 /** How long an agent may be late before another agent is preferred. Short enough to renew a project's lock in time. */
 const preferenceTime = 3000
+/** Far below the agent's own limit, so that the agent closes no connection just when it is used again. */
+const idleTimeout = 2000
 /** How long to look for an agent with a leader after an agent without a leader has responded. */
 const leaderSearchTime = 12_000
 
@@ -50,9 +52,14 @@ export function sendThrough(hosts: readonly AgentHost[]): SendRequest {
       throw error
     }
   }
-  const agent = new Engine('the registry', () => (chosen ? dial().catch(dial) : dial()))
+  const newPool = (): Engine => new Engine('the registry', () => (chosen ? dial().catch(dial) : dial()), idleTimeout)
+  // Only a new connection shows before a write that the agent is gone.
+  const writer = newPool()
+  let pool = newPool()
   return async (request) => {
     const used = chosen
+    // The open connections lead to the former agent.
+    if (used === undefined) pool = newPool()
     // A request that still waits for a former agent says nothing about the present agent.
     const chooseAgain = (): void => {
       if (used === undefined || used === chosen) chosen = undefined
@@ -61,7 +68,9 @@ export function sendThrough(hosts: readonly AgentHost[]): SendRequest {
       if (!isChoosing && !/[?&]index=/.test(request.path)) chooseAgain()
     }, preferenceTime)
     try {
-      const response = await agent.open(onOwnConnection(request))
+      const response = await (request.method === 'GET'
+        ? pool.open(request)
+        : writer.open({ ...request, headers: { ...request.headers, connection: 'close' } }))
       if ((response.statusCode ?? 0) >= 500) chosen = undefined
       return response
     } catch (error) {
@@ -120,15 +129,9 @@ export function sendTo(environment: NodeJS.ProcessEnv): SendRequest {
       `CONSUL_HTTP_ADDR uses HTTPS. Open https://${host}/ in a browser, or unset the variable to use ssh`,
     )
   const target = socketPath ? { path: socketPath } : { host: hostname.replace(/[[\]]/g, ''), port: Number(port || 80) }
-  const agent = new Engine('the registry', () => dialSocket(target))
-  return (request) => agent.open(onOwnConnection(request))
+  const agent = new Engine('the registry', () => dialSocket(target), idleTimeout)
+  return (request) => agent.open(request)
 }
-
-/** The agent may close an idle connection just when it is used again. */
-const onOwnConnection = (request: EngineRequest): EngineRequest => ({
-  ...request,
-  headers: { ...request.headers, connection: 'close' },
-})
 
 /** A list of hosts that the token's permissions have shortened counts as a refusal. */
 const asPlugin = (fetch: Fetch): Fetch =>

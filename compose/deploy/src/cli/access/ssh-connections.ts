@@ -2,12 +2,18 @@
  * Keeps one ssh login for each destination, and renews the login when it ends. All hosts behind a jump host share the jump host's login,
  * because servers ban clients that connect or fail too often.
  */
+
+import { printError } from 'registrator/print'
+import { display, lendTerminal } from '../../engine/activities.ts'
 import { hostTimeout } from '../../engine/host-timeout.ts'
-import { hasOpenConnection, hasSecurityKey, sshConfiguration } from './ssh-configuration.ts'
-import { isSilence, SshLogin, type SshTarget } from './ssh-login.ts'
+import { keepLogin, linkOf, takeLogin } from './kept-logins.ts'
+import { hasOpenConnection, hasSecurityKey, loginConfiguration } from './ssh-configuration.ts'
+import { SshLogin, type SshTarget } from './ssh-login.ts'
+import { isSilence } from './ssh-process.ts'
 
 /** How long a failed login counts, so that the steps of one command wait only once for a dead host. */
 const failureLifetime = 3000
+const noticeDelay = 1500
 /** In seconds. Every command waits this long for a host that is down. */
 const defaultConnectTimeout = 7
 /** A ProxyJump without tokens such as %h: the earlier hosts of a chain, and the last host. */
@@ -15,10 +21,13 @@ const jumpChain = /^(?:([\w.@:[\],-]+),)?([\w.@:[\]-]+)$/
 
 export class SshConnections {
   readonly mayPrompt: boolean
+  /** The directory that lists the logins that stay open between commands. */
+  readonly keptIn: string | undefined
   readonly #connections = new Map<string, SshConnection>()
   isClosed = false
 
-  constructor(mayPrompt: boolean) {
+  constructor(mayPrompt: boolean, keptIn?: string) {
+    this.keptIn = keptIn
     this.mayPrompt = mayPrompt
   }
 
@@ -45,11 +54,18 @@ class SshConnection {
   #attempt: Promise<SshLogin> | undefined
   #login: SshLogin | undefined
   #jumpHost: SshConnection | undefined
+  #isAnnounced = false
   #hasPrompted = false
+  /** Set while the login works. Returns whether the login stays open. */
+  #keep: (() => boolean) | undefined
 
   constructor(target: SshTarget, all: SshConnections) {
     this.#target = target
     this.#all = all
+  }
+
+  get mayStayOpen(): boolean {
+    return this.#keep !== undefined
   }
 
   /** Returns the same promise until the login ends. */
@@ -66,7 +82,11 @@ class SshConnection {
   }
 
   close(): void {
-    this.#login?.close()
+    const login = this.#login
+    this.#login = undefined
+    if (this.#keep?.()) login?.detach()
+    else login?.close()
+    this.#keep = undefined
   }
 
   #start(mayPrompt: boolean): Promise<SshLogin> {
@@ -74,6 +94,7 @@ class SshConnection {
       this.#attempt = undefined
     }
     const onEnded = (message: string): void => {
+      this.#keep = undefined
       if (!isSilence(message)) return void forget()
       this.#attempt = Promise.reject(new Error(message))
       this.#attempt.catch(() => setTimeout(forget, failureLifetime).unref())
@@ -96,7 +117,7 @@ class SshConnection {
 
   async #logIn(mayPrompt: boolean): Promise<SshLogin> {
     const { destination } = this.#target
-    const configuration = await sshConfiguration(destination)
+    const [configuration, persistence] = await loginConfiguration(destination)
     const { proxyjump = '', proxycommand, connecttimeout } = configuration
     const [, earlierJumps = '', last = ''] =
       jumpChain.exec((this.#target.jump || proxyjump).replaceAll('ssh://', '')) ?? []
@@ -104,15 +125,35 @@ class SshConnection {
     const jump = /^[^:]*:\d+$|\]:\d+$/.test(last) ? `ssh://${last}` : last.replace(/[[\]]/g, '')
     this.#jumpHost = jump && !(await hasOpenConnection(jump)) ? this.#all.to(jump, earlierJumps) : undefined
     const jumpLogin = await this.#jumpHost?.login()
+    // The timeout includes the authentication of the user's own proxy.
+    const hasOwnProxy = !jump && (proxyjump || proxycommand)
+    const connectTimeout = Number(connecttimeout) || (hasOwnProxy ? hostTimeout() / 1000 : defaultConnectTimeout)
+    const route = { destination, jump, jumpLogin, connectTimeout }
+    const { keptIn } = this.#all
+    const identity = [configuration, jump, jumpLogin?.directory, hostTimeout(), process.env.SSH_AUTH_SOCK]
+    const link = keptIn && persistence > 0 ? linkOf(keptIn, identity) : undefined
+    const use = async (login: SshLogin): Promise<SshLogin> => {
+      this.#login = login
+      await login.ready
+      if (link) this.#keep = () => !login.hasFailedToReachDocker && keepLogin(link, login.directory, persistence)
+      return login
+    }
+    const directory = link && !this.#all.isClosed && takeLogin(link)
+    const kept = directory && (await use(new SshLogin(route, false, directory)).catch(() => this.close()))
+    if (kept) return kept
     // Without prompts, ssh does not ask for the touch that it waits for. A device also serves only one login at a time.
     if (this.#all.mayPrompt && !this.#hasPrompted && (await hasSecurityKey(configuration)))
       throw new PromptRequired('the security key requires a touch.')
     if (this.#all.isClosed) throw new Error('the connection is closed')
-    // The timeout includes the authentication of the user's own proxy.
-    const hasOwnProxy = !jump && (proxyjump || proxycommand)
-    const connectTimeout = Number(connecttimeout) || (hasOwnProxy ? hostTimeout() / 1000 : defaultConnectTimeout)
-    this.#login = new SshLogin({ destination, jump, jumpLogin, connectTimeout }, mayPrompt)
-    await this.#login.ready
-    return this.#login
+    // A proxy command or an agent can prompt in any login, so an ordinary line replaces the status line.
+    const notice =
+      display.onEnd && !mayPrompt && !this.#isAnnounced
+        ? setTimeout(() => printError(`Connecting to ${destination}`), noticeDelay)
+        : undefined
+    const logIn = (): Promise<SshLogin> => use(new SshLogin(route, mayPrompt)).finally(() => clearTimeout(notice))
+    // A host that is down is tried again and again.
+    const mayUseTerminal = mayPrompt || !this.#isAnnounced
+    this.#isAnnounced = true
+    return mayUseTerminal ? lendTerminal('exclusive', logIn) : logIn()
   }
 }

@@ -4,25 +4,15 @@
  * ssh stays in the terminal's process group, so that it can prompt, but ignores Ctrl-C: Compose still has to stop containers then.
  */
 import { type ChildProcess, execFile, spawn } from 'node:child_process'
-import { mkdtempSync, rmSync } from 'node:fs'
-import type { Socket } from 'node:net'
+import { hash } from 'node:crypto'
+import { existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs'
+import { connect, type Socket } from 'node:net'
+import { setTimeout as pause } from 'node:timers/promises'
 import { promisify } from 'node:util'
 import { printError } from 'registrator/print'
-import { hostTimeout, timeoutAdvice } from '../../engine/host-timeout.ts'
-
-/**
- * Becomes ssh. File descriptor 3 closes however the plugin ends, and the subshell then ends ssh, unless the plugin has reported its exit.
- * `$0` is the directory to remove, or empty.
- *
- * ssh asks to touch a security key only if its standard error is a terminal. With a terminal on descriptor 5, its log takes a named pipe.
- */
-const supervisor = `trap '' INT QUIT
-(trap '' HUP TERM; read -r _ <&3 || kill $$; [ -z "$0" ] || { true <>"$0/log"; rm -rf "$0"; }) >/dev/null 2>&1 4>&- 5>&- &
-if [ -t 5 ] && mkfifo "$0/log"; then
-  cat "$0/log" >&2 3>&- 4>&- 5>&- &
-  exec ssh -E "$0/log" "$@" <&4 >&4 2>&5
-fi
-exec ssh "$@" <&4 >&4`
+import { hostTimeout } from '../../engine/host-timeout.ts'
+import { loginPrefix } from './kept-logins.ts'
+import { commonOptions, isSilence, optionsOf, type SshProcess, startSsh, withAdvice } from './ssh-process.ts'
 
 /**
  * Runs the relay through a jump host as a child in another process group. A client of a shared login cannot ignore Ctrl-C, or the SIGHUP of
@@ -30,16 +20,11 @@ exec ssh "$@" <&4 >&4`
  */
 const withoutSignals = `/bin/sh -c 'if command -v setsid >/dev/null; then setsid "$@"; else perl -e "setpgrp; exec @ARGV" "$@"; fi; exit' relay`
 
-const optionsOf = (...settings: string[]): string[] => settings.flatMap((setting) => ['-o', setting])
-const commonOptions = [
-  '-Tax',
-  ...optionsOf('ClearAllForwardings=yes', 'RemoteCommand=none', 'ControlPersist=no', 'LogLevel=INFO'),
-]
-
 /** In seconds. */
 const keepAliveInterval = 2
 /** A login that takes longer may be waiting for the user, who then needs to see the server's messages. */
 const quietTime = 3000
+const confirmationTimeout = 1500
 
 /** Arguments for ssh. `jump` is empty, or the host that relays the connection. */
 export interface SshTarget {
@@ -71,34 +56,37 @@ function connectionOptions({ jump, jumpLogin, connectTimeout }: SshRoute, mayPro
   )
 }
 
-/** A running ssh. */
-interface SshProcess {
-  /** Standard input and output. */
-  socket: Socket
-  /** Resolves to ssh's message when it has exited. */
-  ended: Promise<string>
-  child: ChildProcess
-}
-
 export class SshLogin {
   /** Rejects with ssh's message. */
   readonly ready: Promise<void>
   readonly ended: Promise<string>
-  /** Not in TMPDIR, which on macOS is too long for the path of a socket. */
-  readonly #directory = mkdtempSync('/tmp/rollcall-login-')
+  readonly directory: string
   /** The arguments with which another ssh uses this login. */
-  readonly control: readonly string[] = ['-S', `${this.#directory}/control`]
+  readonly control: readonly string[]
+  /** The forwarded sockets on which an HTTP server has just responded. */
+  readonly responding = new Set<string>()
+  /** A new login may have other groups, or other options of the server. */
+  hasFailedToReachDocker = false
   readonly #target: SshRoute
-  readonly #child: ChildProcess
+  /** Undefined if an earlier command has logged in. */
+  readonly #child: ChildProcess | undefined
   readonly #hasTerminal: boolean
   readonly #sockets = new Set<Socket>()
-  #forwardCount = 0
   /** Why the host last failed to open a connection. ssh does not tell the relay. */
   #openFailure: { reason: string } | undefined
 
-  constructor(target: SshRoute, mayPrompt: boolean) {
+  /** @param kept the directory of an earlier command's login */
+  constructor(target: SshRoute, mayPrompt: boolean, kept?: string) {
     this.#target = target
     this.#hasTerminal = mayPrompt && process.stderr.isTTY
+    this.directory = kept ?? mkdtempSync(loginPrefix)
+    this.control = ['-S', `${this.directory}/control`]
+    if (kept) {
+      const control = this.watch(connect(`${kept}/control`)).resume()
+      this.ended = new Promise((resolve) => control.once('close', () => resolve('the connection has ended')))
+      this.ready = this.#confirm()
+      return
+    }
     // ssh runs the local command when the login has succeeded.
     const options = [
       ...optionsOf('PermitLocalCommand=yes', 'LocalCommand=echo'),
@@ -106,7 +94,7 @@ export class SshLogin {
     ]
     const { socket, ended, child } = startSsh(
       [...this.control, '-MN', ...options, '--', target.destination],
-      this.#directory,
+      this.directory,
       this.#hasTerminal,
     )
     this.#child = child
@@ -129,13 +117,23 @@ export class SshLogin {
 
   /** Returns a local socket path for each remote socket path or HOST:PORT pair. */
   async forward(remotes: readonly string[]): Promise<string[]> {
-    const paths = remotes.map(() => `${this.#directory}/${this.#forwardCount++}`)
+    const paths = remotes.map((remote) => `${this.directory}/forward-${hash('sha256', remote).slice(0, 12)}`)
     // A separate request, because ClearAllForwardings, which keeps the ports in the user's configuration closed, also clears -L.
-    const pairs = remotes.flatMap((remote, index) => ['-L', `${paths[index]}:${remote}`])
+    const pairs = paths.flatMap((path, index) => (existsSync(path) ? [] : ['-L', `${path}:${remotes[index]}`]))
+    if (pairs.length === 0) return paths
     await promisify(execFile)('ssh', ['-F', '/dev/null', ...this.control, '-O', 'forward', ...pairs, 'host']).catch(
       () => {},
     )
     return paths
+  }
+
+  /** sshd sets TCP_NODELAY only after a session with a terminal. Until then, parallel responses wait for each other's acknowledgements. */
+  disableNagle(): void {
+    if (this.#child === undefined) return
+    // The proxy command prevents a new login. The account may have a forced command that never ends.
+    const args = ['-F', '/dev/null', ...this.control, ...optionsOf('ProxyCommand=false'), '-tt', 'host', 'true']
+    const session = spawn('ssh', args, { stdio: 'ignore', detached: true, timeout: quietTime })
+    session.on('error', () => {})
   }
 
   /** Fails the socket with ssh's message if the host stops responding. */
@@ -156,10 +154,41 @@ export class SshLogin {
     return started
   }
 
+  /** Ends the streams of this command, and leaves the login open. */
+  detach(): void {
+    for (const socket of this.#sockets) socket.destroy()
+  }
+
   close(): void {
-    this.#child.kill()
+    this.detach()
+    this.#child?.kill()
     // systemd kills the supervisor when the proxy exits. With a terminal, the supervisor must first release the reader of the named pipe.
-    if (!this.#hasTerminal) rmSync(this.#directory, { recursive: true, force: true, maxRetries: 3 })
+    if (!this.#hasTerminal) rmSync(this.directory, { recursive: true, force: true, maxRetries: 3 })
+  }
+
+  /** After a change of the network or a power cut, ssh needs a minute to notice that the connection is dead. */
+  async #confirm(): Promise<void> {
+    const late = pause(confirmationTimeout, false, { ref: false })
+    const paths = readdirSync(this.directory).flatMap((name) =>
+      name.startsWith('forward-') ? `${this.directory}/${name}` : [],
+    )
+    // A login to a jump host forwards nothing. The server's refusal also proves that the connection works.
+    if (paths.length === 0) paths.push(...(await Promise.race([this.forward(['/nonexistent']), late.then(() => [])])))
+    const probes = paths.map(
+      (path) =>
+        new Promise<void>((resolve) => {
+          const socket = this.watch(connect(path)).once('close', resolve)
+          socket.write('GET /_ping HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n')
+          socket.once('data', (data) => {
+            if (`${data}`.startsWith('HTTP/')) this.responding.add(path)
+            socket.destroy()
+          })
+        }),
+    )
+    // A server that forbids forwarding closes the sockets. So does ssh, a moment before it exits.
+    const answered = Promise.all(probes).then(() => this.responding.size > 0 || pause(100, true))
+    const isAlive = await Promise.race([answered, this.ended.then(() => false), late])
+    if (!isAlive && this.responding.size === 0) throw new Error('the kept connection does not respond')
   }
 }
 
@@ -188,47 +217,6 @@ function showMessages({ stderr }: ChildProcess, destination: string, delay: numb
 /** ssh's lines about a host that is down, which the command reports itself. */
 const connectionFailure = /^(ssh: |Connection |kex_exchange_identification: |channel \d+: |Stdio forwarding )/
 
-function startSsh(args: string[], directory: string, hasTerminal = false): SshProcess {
-  const child = spawn('/bin/sh', ['-c', supervisor, directory, ...commonOptions, ...args], {
-    stdio: ['ignore', 'ignore', 'pipe', 'pipe', 'pipe', hasTerminal ? 2 : 'ignore'],
-    // A remote command never prompts, and cannot ignore Ctrl-C.
-    detached: !directory,
-  })
-  const [lifeline, socket] = child.stdio.slice(3) as [Socket, Socket]
-  for (const each of [lifeline, socket]) each.on('error', () => {})
-  socket.allowHalfOpen = true
-  let output = ''
-  child.stderr?.setEncoding('utf8').on('data', (text) => {
-    output = (output + text).slice(-2000)
-  })
-  const ended = new Promise<string>((resolve) => {
-    const report = (status: number | null) =>
-      resolve(withAdvice(lastLines(output)) || `ssh exited with status ${status}`)
-    child.once('error', (error) => resolve(error.message))
-    child.once('exit', (status) => {
-      lifeline.end('\n')
-      if (status === 127 && directory) resolve('the ssh command is not installed')
-      else if (child.stderr?.readableEnded) report(status)
-      else {
-        child.stderr?.once('end', () => report(status))
-        // A ProxyCommand can outlive ssh and keep standard error open.
-        setTimeout(report, 200, status).unref()
-      }
-    })
-  })
-  return { socket, ended, child }
-}
-
-/** Whether ssh gave up on an established connection because the host stopped responding. */
-export const isSilence = (message: string): boolean => message.includes('not responding')
-
-function withAdvice(message: string): string {
-  const sentence = message.replace(/\.?$/, '.')
-  if (message.includes('timed out during banner'))
-    return `${sentence} To wait longer, set ConnectTimeout in your SSH configuration`
-  return isSilence(message) || /port \d+ timed out/.test(message) ? `${sentence} ${timeoutAdvice}` : message
-}
-
 /** The relay's message, or ssh's own message if the relay has written to the terminal. */
 const relayFailure = /Stdio forwarding request failed|^(kex_exchange_identification: )?Connection closed/
 
@@ -238,14 +226,3 @@ function jumpFailure(reason: string): string {
     ? 'the jump host forbids forwarding. Check AllowTcpForwarding and PermitOpen in its sshd_config, and the options of your key'
     : `the jump host cannot connect to the SSH port (${reason.replace('connect failed: ', '')})`
 }
-
-const lastLines = (output: string): string =>
-  output
-    .split(/[\r\n]+/)
-    .filter((line) => line !== '' && !/^(channel \d+: open failed|Warning: Permanently added)/.test(line))
-    // These lines follow the actual message of a jump host.
-    .filter(
-      (line, index) => index === 0 || !/UNKNOWN port 65535|^kex_exchange_identification: Connection closed/.test(line),
-    )
-    .slice(-2)
-    .join(' ')

@@ -19,7 +19,7 @@ import { type MoveRecord, mayHaveStarted, moveCommand } from '../../model/moves/
 import { union } from '../../model/observed-record.ts'
 import type { ProjectRecord } from '../../model/project-record.ts'
 import { dataOnHost, dropHost, mentionsHost } from '../../model/recorded-data.ts'
-import { Deployment } from '../../operations/projects/deployment.ts'
+import { beginDeployment } from '../../operations/projects/deployment.ts'
 import { reportedBackups } from '../../resources/backups/backup-list.ts'
 import { type Resources, resourcesOf } from '../../resources/resources.ts'
 import { markedHosts, markHost, unmarkHost } from '../../store/host-records.ts'
@@ -110,7 +110,7 @@ export async function abandon(cluster: Cluster, args: string[], open = resources
   await untilKeptOut(cluster, name)
   try {
     for (const [project] of projects) {
-      const deployment = await Deployment.begin(resources, project, { resumesMove: true, resumesRestore: true })
+      const deployment = await beginDeployment(resources, project, { resumesMove: true, resumesRestore: true })
       // A move needs the records of its hosts, and drops an abandoned host when it ends.
       if (!isInMove(deployment.state.record)) dropHost(deployment.state.record, name)
       await deployment.save().finally(() => deployment.end())

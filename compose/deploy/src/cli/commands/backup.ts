@@ -11,7 +11,7 @@ import { sizeText } from '../../model/data-places.ts'
 import { messageOf, PluginError } from '../../model/errors.ts'
 import { listOf } from '../../model/placement/wording.ts'
 import type { ProjectRecord } from '../../model/project-record.ts'
-import { Deployment } from '../../operations/projects/deployment.ts'
+import { beginDeployment } from '../../operations/projects/deployment.ts'
 import type { BackupOutcome } from '../../recovery/backups/backup-runs.ts'
 import { listBackups } from '../../resources/backups/backup-list.ts'
 import { readSettings, settingsVersion } from '../../resources/backups/backup-settings.ts'
@@ -62,7 +62,7 @@ async function backUpNow(resources: Resources, recovery: RecoveryHosts, args: st
   let record = await requireProject(resources, project)
   let status = 0
   try {
-    const deployment = await Deployment.begin(resources, project)
+    const deployment = await beginDeployment(resources, project)
     deployment.backups.rewritePlans()
     await deployment.end()
     record = deployment.state.record

@@ -88,3 +88,5 @@ export function requestedScales({ command, options, operands }: ComposeArguments
     return service === undefined ? [] : [[service, Number(count)]]
   })
 }
+
+export const creatingCommands = ['up', 'create', 'run', 'scale', 'watch']

@@ -3,8 +3,8 @@ import type { Client } from 'registry/client'
 import { messageOf } from '../../model/errors.ts'
 import { type HostContainer, serviceRecordIn } from '../../model/observed-record.ts'
 import type { ProjectRecord } from '../../model/project-record.ts'
-import type { Deployment } from '../../operations/projects/deployment.ts'
 import { formerDataOf, formerDataText, recordFormerData, unusedData } from '../../operations/projects/former-data.ts'
+import type { LockedProject } from '../../operations/projects/locked-project.ts'
 import type { ProjectModel } from '../../operations/projects/project-planner.ts'
 import { observeProject } from '../../operations/projects/project-state.ts'
 import { sendersOf, uncoveredData, uncoveredDataText } from '../../operations/projects/uncovered-data.ts'
@@ -22,7 +22,7 @@ export interface DataWarning {
 /** Call when the containers have been observed. Never fails. @param before the project's containers before `up` */
 export async function warnOfFormerData(
   resources: Resources,
-  deployment: Deployment,
+  deployment: LockedProject,
   model: ProjectModel,
   before: readonly HostContainer[],
 ): Promise<void> {
@@ -34,14 +34,14 @@ export async function warnOfFormerData(
   }
 }
 
-export function warnOfUncoveredData(deployment: Deployment, model: ProjectModel): void {
+export function warnOfUncoveredData(deployment: LockedProject, model: ProjectModel): void {
   const { state } = deployment
   for (const record of Object.values(state.record.services)) delete record.uncoveredData
   for (const [service, entries] of uncoveredData(state, model)) {
     serviceRecordIn(state.record, service).uncoveredData = entries
     // The set-up of a backup names the mounts that the backup leaves out.
     if (!sendersOf(state, model).includes(service))
-      for (const entry of entries) deployment.warn(uncoveredDataText(service, entry))
+      for (const entry of entries) deployment.warnEachTime(uncoveredDataText(service, entry))
   }
 }
 

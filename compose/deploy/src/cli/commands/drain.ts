@@ -9,7 +9,7 @@ import { composeIdentity, mountsLabel } from '../../model/labels.ts'
 import { dataPathsOf } from '../../model/observed-record.ts'
 import { abandonAdvice, listOf } from '../../model/placement/wording.ts'
 import { dataOnHost } from '../../model/recorded-data.ts'
-import { Deployment } from '../../operations/projects/deployment.ts'
+import { beginDeployment } from '../../operations/projects/deployment.ts'
 import { modelOf } from '../../operations/relocation/container-model.ts'
 import { type Leftover, moveCommand, planDrain } from '../../operations/relocation/drain-plan.ts'
 import { inspectProject } from '../../operations/relocation/original.ts'
@@ -109,7 +109,7 @@ export async function drain(cluster: Cluster, args: string[], resources = resour
 }
 
 async function drainProject(resources: Resources, project: string, host: Host, outcome: Outcome): Promise<void> {
-  const deployment = await Deployment.begin(resources, project)
+  const deployment = await beginDeployment(resources, project)
   const { history, planner, state } = deployment
   try {
     const [ambiguity] = planner.ambiguities()

@@ -14,7 +14,8 @@ import { failoverLabel } from '../../model/failover/failover-policy.ts'
 import { unitsWith, unitTitle } from '../../model/failover/failover-records.ts'
 import { listOf } from '../../model/placement/wording.ts'
 import { serviceOf } from '../../operations/backups/backed-up-data.ts'
-import { Deployment } from '../../operations/projects/deployment.ts'
+import { beginDeployment } from '../../operations/projects/deployment.ts'
+import type { LockedProject } from '../../operations/projects/locked-project.ts'
 import { containersOf } from '../../operations/projects/project-state.ts'
 import { requireSilent } from '../../operations/restores/restore-obstacles.ts'
 import { untilReady } from '../../operations/updates/readiness.ts'
@@ -72,7 +73,7 @@ export async function failOver(
   service: string,
   isConfirmed: boolean,
 ): Promise<void> {
-  const deployment = await Deployment.begin(resources, project)
+  const deployment = await beginDeployment(resources, project)
   const { failovers, backups } = deployment.state.record
   const members = failovers?.[service]?.members ?? [service]
   const title = unitTitle(members)
@@ -102,7 +103,7 @@ export async function failOver(
 
 async function handOver(
   resources: Resources,
-  deployment: Deployment,
+  deployment: LockedProject,
   unit: Unit,
   isConfirmed: boolean,
 ): Promise<Ownership> {
@@ -146,7 +147,7 @@ async function handOver(
   if (owner && before.members) {
     log(`${owner.name} is handing ${title} over, and continues if you interrupt this command`)
     await deployment.confirmLock()
-    await deployment.backups.recovery.call(owner, 'handOver', { project, service }).catch(async (error) => {
+    await deployment.recovery.call(owner, 'handOver', { project, service }).catch(async (error) => {
       if ((await read()).epoch > before.epoch) return
       throw error instanceof HostUnreachable
         ? error
@@ -160,7 +161,7 @@ async function handOver(
 /** For an owner that is down, and for a service with labels, whose hosts may be too old for a handover. @param running the container, unless the owner is down */
 async function swapHosts(
   { registry, log }: Resources,
-  deployment: Deployment,
+  deployment: LockedProject,
   { project, service, title, sets, read }: Unit,
   before: Ownership,
   running: ContainerOnHost | undefined,
@@ -173,7 +174,7 @@ async function swapHosts(
       await stopped.host.engine.containers.stop(stopped.id)
       interruption.signal.throwIfAborted()
       // The service must stay stopped until its data has been copied, also after an interruption.
-      const [outcome] = Object.values(await deployment.backups.recovery.backUp(stopped.host, sets, true))
+      const [outcome] = Object.values(await deployment.recovery.backUp(stopped.host, sets, true))
       const failure = outcome?.failures[before.standby]
       if (failure !== '') throw new Refusal(`the last backup has failed: ${failure}`)
     }
@@ -234,12 +235,12 @@ async function containersOn({ engine }: Host, { project, members }: Unit): Promi
 
 async function describeLoss(
   resources: Resources,
-  { state, backups }: Deployment,
+  { state, recovery }: LockedProject,
   unit: Unit,
   standby: Host,
 ): Promise<string> {
   const { name: project, record } = state
-  const list = await listBackups(resources, backups.recovery, { project, record, skipsFurtherTargets: true })
+  const list = await listBackups(resources, recovery, { project, record, skipsFurtherTargets: true })
   const reports = (await reportedBackups(resources)).filter(
     // `status` offers this command to skip the wait of the standby, which does not look at further targets either.
     (each) => each.project === project && (unit.service !== dataUnit || !each.target.includes(':')),

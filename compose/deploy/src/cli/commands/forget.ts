@@ -9,7 +9,7 @@ import { PluginError } from '../../model/errors.ts'
 import { composeIdentity } from '../../model/labels.ts'
 import { projectPathsOn, union } from '../../model/observed-record.ts'
 import type { ProjectRecord } from '../../model/project-record.ts'
-import { Deployment } from '../../operations/projects/deployment.ts'
+import { beginDeployment } from '../../operations/projects/deployment.ts'
 import { type Resources, resourcesOf } from '../../resources/resources.ts'
 
 export async function forget(
@@ -23,7 +23,7 @@ export async function forget(
       project === '' ? 'expected the name of a project' : `there is no record of a project ${JSON.stringify(project)}`
     throw new PluginError(400, `${problem}. Recorded projects: ${[...projects.keys()].join(', ') || 'none'}`)
   }
-  const deployment = await Deployment.begin(resources, project)
+  const deployment = await beginDeployment(resources, project)
   try {
     const { record } = deployment.state
     const known = Object.keys(record.services)

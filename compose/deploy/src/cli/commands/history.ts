@@ -5,7 +5,7 @@ import type { Cluster } from '../../engine/cluster.ts'
 import { messageOf, PluginError } from '../../model/errors.ts'
 import { isProjectName } from '../../model/host-paths.ts'
 import { union } from '../../model/observed-record.ts'
-import type { Revision, RevisionList } from '../../model/revision.ts'
+import type { Revision, RevisionList, ServiceRevision } from '../../model/revision.ts'
 import { describeChanges, revisionChanges } from '../../model/service-changes.ts'
 import { revisionReader } from '../../operations/revisions/preview.ts'
 import type { Resources } from '../../resources/resources.ts'
@@ -26,7 +26,7 @@ export async function history(cluster: Cluster, args: string[], resources = reso
     for (const [at, revision] of revisions.entries()) {
       const changes = await changesOf(cluster, files, revisions[at - 1], revision)
       const origin = revision.restores === undefined ? [] : [`rollback to ${revision.restores}`]
-      const [first = '', ...others] = [...origin, ...changes]
+      const [first = '', ...others] = [...origin, ...(revision.commit ? [`commit ${revision.commit}`] : []), ...changes]
       rows.push(
         [`${revision.number}`, revision.at, revision.by || '(found running)', first],
         ...others.map((line) => ['', '', '', line]),
@@ -78,7 +78,13 @@ async function changesOf(
         from.containers.length === to.containers.length
           ? []
           : [`replicas: ${from.containers.length} -> ${to.containers.length}`]
-      const details = [...describeChanges(revisionChanges(from, to)), ...counts]
+      const changes = revisionChanges(from, to)
+      const images = changes.images.map((each) =>
+        each.from === each.to
+          ? { from: `${each.from} ${imageIdOf(from, each.from)}`, to: imageIdOf(to, each.to) }
+          : each,
+      )
+      const details = [...describeChanges({ ...changes, images }), ...counts]
       lines.push(...(details.length > 0 ? details : ['recreated']).map((line) => `${service}: ${line}`))
     } catch (error) {
       log(`Warning: ${messageOf(error)}`)
@@ -86,4 +92,11 @@ async function changesOf(
     }
   }
   return lines
+}
+
+/** As `docker images` shows the ID. A version begins with a hash of the content. */
+function imageIdOf({ containers }: ServiceRevision, name: string): string {
+  const [content = 'unknown', id = content] =
+    containers.at(-1)?.images.find((each) => each.name === name)?.version ?? []
+  return id.replace('sha256:', '').slice(0, 12)
 }

@@ -3,11 +3,13 @@ import { existsSync, realpathSync } from 'node:fs'
 import { delimiter, dirname, join, resolve } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { typedTruth } from 'registry/typed-values'
+import { lendTerminal } from '../../engine/activities.ts'
 import type { ComposeProject } from '../../model/placement/compose-project.ts'
 import { setReplicaCount } from '../../model/requested-project.ts'
 import type { ProjectModel } from '../../operations/projects/project-planner.ts'
 import { lenientConfig, readProject } from '../../proxy/docker-cli.ts'
 import { modelWith, readVariables } from '../../proxy/variables.ts'
+import { commitOf } from '../../resources/files/checkout.ts'
 import { type ComposeArguments, isSet, requestedScales } from './compose-arguments.ts'
 
 export interface LocalProject extends ProjectModel {
@@ -20,7 +22,7 @@ const fileNames = ['compose.yaml', 'compose.yml', 'docker-compose.yaml', 'docker
 
 /** The standard input if the command line has `-f -`. Compose runs more than once, and each run needs the text. */
 export const readInput = async ({ options }: ComposeArguments): Promise<string | undefined> =>
-  options.get('file')?.includes('-') ? text(process.stdin) : undefined
+  options.get('file')?.includes('-') ? lendTerminal('exclusive', () => text(process.stdin)) : undefined
 
 export async function readLocalProject(parsed: ComposeArguments, input: string | undefined): Promise<LocalProject> {
   // Like Compose, keep the symbolic links in the shell's name of the directory.
@@ -42,8 +44,9 @@ export async function readLocalProject(parsed: ComposeArguments, input: string |
   }
   const named = parsed.operands.map((word) => word.replace(/=.*/, ''))
   const located = locate()
-  const [{ directory, variables }, project] = await Promise.all([
+  const [{ directory, variables }, commit, project] = await Promise.all([
     located,
+    located.then(({ directory }) => commitOf(directory)),
     readProject(
       parsed.projectOptions,
       located.then(({ directory }) => directory),
@@ -57,6 +60,7 @@ export async function readLocalProject(parsed: ComposeArguments, input: string |
   }
   return {
     ...modelWith(project, directory, variables),
+    commit,
     services: await affectedServices(parsed, project, named, input),
     removesOrphans:
       isSet(parsed, 'remove-orphans') || typedTruth(variables.COMPOSE_REMOVE_ORPHANS ?? '0').value === true,

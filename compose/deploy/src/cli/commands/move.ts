@@ -14,7 +14,8 @@ import { listOf } from '../../model/placement/wording.ts'
 import { notesIn, obstacleToOverlap } from '../../model/service-notes.ts'
 import { planMove } from '../../operations/moves/move-plan.ts'
 import { type MoveContext, Mover } from '../../operations/moves/mover.ts'
-import { Deployment } from '../../operations/projects/deployment.ts'
+import { beginDeployment } from '../../operations/projects/deployment.ts'
+import type { ProjectState } from '../../operations/projects/project-state.ts'
 import { modelOf } from '../../operations/relocation/container-model.ts'
 import { obstacleInState } from '../../operations/relocation/drain-plan.ts'
 import { inspectProject, type Original } from '../../operations/relocation/original.ts'
@@ -38,7 +39,7 @@ export async function move(cluster: Cluster, args: string[], resources = resourc
   const [project = '', service = '', target = ''] = operands
   if (operands.length !== 3 || operands.includes(''))
     throw new UsageError('move requires a project, a service and a host')
-  const deployment = await Deployment.begin(resources, project, { resumesMove: true })
+  const deployment = await beginDeployment(resources, project, { resumesMove: true })
   const disks = new HostSessions((host) => HostDisk.of(host, `rollcall-move-${project}`, 'host'))
   const diskOf = (host: Host): HostDisk => disks.of(host)
   const interruption = deferInterruption('move', cluster.log, () => deployment.state.record.move === undefined)
@@ -78,7 +79,7 @@ export async function move(cluster: Cluster, args: string[], resources = resourc
 }
 
 /** A service with failover must keep two permitted hosts. */
-function adviceWithoutOverlap({ name, record }: Deployment['state'], service: string, target: string): string {
+function adviceWithoutOverlap({ name, record }: ProjectState, service: string, target: string): string {
   const { owner, standby } = record.failovers?.[service] ?? {}
   const failover = `docker rollcall failover ${name} ${service}`
   if (standby === target) return `Run: ${failover}`

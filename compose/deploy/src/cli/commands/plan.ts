@@ -2,7 +2,7 @@
 
 import { print } from 'registrator/print'
 import type { Cluster } from '../../engine/cluster.ts'
-import type { Placement } from '../../model/placement/placement.ts'
+import type { Placement } from '../../model/placement/placement-shapes.ts'
 import { unsupportedKeys } from '../../model/placement/unsupported.ts'
 import { describeRevision } from '../../model/revision.ts'
 import type { UpdatePolicy } from '../../model/update-policy.ts'
@@ -14,6 +14,7 @@ import {
   plannedStandbys,
   type UnitChoice,
 } from '../../operations/failover/standby-choices.ts'
+import { pendingSteps } from '../../operations/projects/pending-work.ts'
 import { ProjectPlanner } from '../../operations/projects/project-planner.ts'
 import type { ProjectState } from '../../operations/projects/project-state.ts'
 import { observeProject } from '../../operations/projects/project-state.ts'
@@ -34,6 +35,7 @@ import { failoverTables, plannedFailover } from './failover-table.ts'
 import { type LocalProject, readInput, readLocalProject } from './local-project.ts'
 import { withoutPipes } from './piped-files.ts'
 import { changeSections, planTable, updateTable } from './tables.ts'
+import { reviewUp } from './up-review.ts'
 
 /** Exits with status 1 if `up` would be refused. */
 export async function plan(cluster: Cluster, args: string[], resources = resourcesOf(cluster)): Promise<number> {
@@ -51,6 +53,8 @@ export async function plan(cluster: Cluster, args: string[], resources = resourc
     )
     return 2
   }
+  const options = new Map([...parsed.options].filter(([name]) => name !== 'format'))
+  const { pending } = await reviewUp(resources, { ...parsed, options }, Promise.resolve(local), async () => local)
   const { table, placed, policies, state, errors, standbys, ...placement } = await previewProject(resources, local)
   let hashes: Promise<Record<string, string>> | undefined
   const configHashes = () => {
@@ -72,7 +76,7 @@ export async function plan(cluster: Cluster, args: string[], resources = resourc
     const hasChanges = changeSections(changes.services).length > 0
     print(
       JSON.stringify(
-        { project: local.project.name, revision: running, hasChanges, services, warnings, errors },
+        { project: local.project.name, revision: running, hasChanges, pending, services, warnings, errors },
         undefined,
         2,
       ),
@@ -85,6 +89,7 @@ export async function plan(cluster: Cluster, args: string[], resources = resourc
         table,
         ...failoverTables(standbys),
         ...backupTables(backups),
+        `"up" would check: ${pendingSteps(pending).join(', ') || 'nothing'}`,
         ...origin,
         ...(sections.length > 0 || errors.length > 0 ? sections : ['Nothing would change.']),
       ].join('\n\n'),

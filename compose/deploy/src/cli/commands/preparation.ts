@@ -4,12 +4,13 @@
  */
 import { type FSWatcher, watch } from 'node:fs'
 import { basename, dirname, resolve } from 'node:path'
+import { during } from '../../engine/activities.ts'
 import type { Host } from '../../engine/hosts.ts'
 import type { Labels } from '../../model/docker-shapes.ts'
 import { messageOf } from '../../model/errors.ts'
 import { composeIdentity, mountsLabel } from '../../model/labels.ts'
 import { type ProjectMount, projectMountsOf } from '../../model/placement/project-data.ts'
-import type { Deployment } from '../../operations/projects/deployment.ts'
+import type { ProjectWithFiles } from '../../operations/projects/deployed-files.ts'
 import type { ProxyContext } from '../../proxy/call.ts'
 import { localStats } from '../../resources/files/checkout.ts'
 import { imagesOfService, plannedHosts } from '../../resources/images/project-images.ts'
@@ -37,7 +38,7 @@ export class Preparation {
   }
 
   /** Changes nothing. @throws Refusal */
-  async check({ files }: Deployment): Promise<void> {
+  async check({ files }: ProjectWithFiles): Promise<void> {
     const { directory, services } = this.#local
     await this.#onEachHost(services, (host, names) => files.requireCopyable(host, directory, this.#mountsOf(names)))
   }
@@ -79,7 +80,7 @@ export class Preparation {
     const { project, directory, services } = this.#local
     const readOnly = (names: string[]): ProjectMount[] => this.#mountsOf(names).filter(({ isData }) => !isData)
     const warn = (error: unknown): void => this.#context.log(`Warning: cannot copy edited files: ${messageOf(error)}`)
-    const copy = ({ files }: Deployment): Promise<void> =>
+    const copy = ({ files }: ProjectWithFiles): Promise<void> =>
       this.#onEachHost(services, (host, names) => files.copy(host, this.#local, readOnly(names), { again: true }))
     const onEdit = (): void => {
       clearTimeout(this.#timer)
@@ -107,7 +108,9 @@ export class Preparation {
     for (const image of new Set(built.flatMap((name) => imagesOfService(project, name)))) {
       const hosts = plannedHosts({ project, hosts: this.#hosts }, image)
       // Compose may use another name. That image reaches the host when its container is created.
-      await images.provide(host, image, { project: project.name, hosts }).catch((error) => {
+      await during(`Providing the image ${image} on ${host.name}`, () =>
+        images.provide(host, image, { project: project.name, hosts }),
+      ).catch((error) => {
         if (error.status !== 404) throw error
       })
     }

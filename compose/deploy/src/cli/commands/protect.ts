@@ -3,7 +3,7 @@ import { print } from 'registrator/print'
 import type { Cluster } from '../../engine/cluster.ts'
 import { messageOf } from '../../model/errors.ts'
 import { unitTitle } from '../../model/failover/failover-records.ts'
-import { Deployment } from '../../operations/projects/deployment.ts'
+import { beginDeployment } from '../../operations/projects/deployment.ts'
 import { type Resources, resourcesOf } from '../../resources/resources.ts'
 import { parseOperands, UsageError } from '../command-line.ts'
 import { requireProject } from './backup.ts'
@@ -27,7 +27,7 @@ export async function protectProjects(resources: Resources, onlyProject?: string
   for (const [project, { failovers }] of await resources.records.projects()) {
     if (failovers === undefined || (onlyProject ?? project) !== project) continue
     try {
-      const deployment = await Deployment.begin(resources, project)
+      const deployment = await beginDeployment(resources, project)
       deployment.backups.rewritePlans()
       deployment.failover.replacesUnarmedPlans = true
       await deployment.end()

@@ -8,7 +8,7 @@ import { unfinishedRestore, wholeProject } from '../../model/backups/backup-reco
 import { messageOf } from '../../model/errors.ts'
 import { isProjectName } from '../../model/host-paths.ts'
 import { listOf } from '../../model/placement/wording.ts'
-import { Deployment } from '../../operations/projects/deployment.ts'
+import { beginDeployment } from '../../operations/projects/deployment.ts'
 import { applyRestore } from '../../operations/restores/restore.ts'
 import { planRestore } from '../../operations/restores/restore-plan.ts'
 import { describeRestore, restoredHosts, restoredTimes } from '../../operations/restores/restore-text.ts'
@@ -50,7 +50,7 @@ export async function restore(cluster: Cluster, args: string[], resources = reso
     for (const fault of faults) resources.log(`Warning: ${fault}`)
     throw error
   })
-  const deployment = await Deployment.begin(resources, project, { resumesRestore: true })
+  const deployment = await beginDeployment(resources, project, { resumesRestore: true })
   const { state, backups } = deployment
   try {
     const unfinished = state.record.restore

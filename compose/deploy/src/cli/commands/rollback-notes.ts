@@ -6,12 +6,15 @@ import { isAnonymousVolume } from '../../model/observed-record.ts'
 import { listOf } from '../../model/placement/wording.ts'
 import { namesIn } from '../../model/service-changes.ts'
 import { notesIn } from '../../model/service-notes.ts'
-import type { Deployment } from '../../operations/projects/deployment.ts'
+import type { LockedProject } from '../../operations/projects/locked-project.ts'
 import { mountsOn } from '../../operations/relocation/mounted-paths.ts'
 import type { RollbackPlan, ServiceRollback } from '../../operations/revisions/rollback-plan.ts'
 
 /** The named volumes and paths that the service leaves, and those that it gets instead. */
-function mountChangesOf(deployment: Deployment, { containers }: ServiceRollback): { left: string[]; gained: string[] } {
+function mountChangesOf(
+  deployment: LockedProject,
+  { containers }: ServiceRollback,
+): { left: string[]; gained: string[] } {
   const titlesOf = (Mounts: readonly MountPoint[] | null): string[] =>
     (Mounts ?? [])
       .filter(mayHoldData)
@@ -30,7 +33,7 @@ function mountChangesOf(deployment: Deployment, { containers }: ServiceRollback)
   }
 }
 
-export const mountNotesOf = (deployment: Deployment, { services }: RollbackPlan): string[] =>
+export const mountNotesOf = (deployment: LockedProject, { services }: RollbackPlan): string[] =>
   services.flatMap((each) => {
     const { left, gained } = mountChangesOf(deployment, each)
     const parts = [
@@ -40,7 +43,7 @@ export const mountNotesOf = (deployment: Deployment, { services }: RollbackPlan)
     return parts.length > 0 ? `${each.service} ${parts.join(', and ')}.` : []
   })
 
-export function dataNotesOf(deployment: Deployment, { services }: RollbackPlan): string[] {
+export function dataNotesOf(deployment: LockedProject, { services }: RollbackPlan): string[] {
   const names = services.flatMap((each) =>
     each.policy?.hasData &&
     each.containers.some(({ action }) => action === 'recreate') &&

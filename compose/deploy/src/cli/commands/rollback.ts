@@ -7,7 +7,7 @@ import { unfinishedRestore } from '../../model/backups/backup-records.ts'
 import { messageOf, PluginError, Refusal } from '../../model/errors.ts'
 import type { Revision, RevisionList } from '../../model/revision.ts'
 import { describeRevision, isJob } from '../../model/revision.ts'
-import { Deployment } from '../../operations/projects/deployment.ts'
+import { beginDeployment } from '../../operations/projects/deployment.ts'
 import type { ProjectState } from '../../operations/projects/project-state.ts'
 import { containersOf } from '../../operations/projects/project-state.ts'
 import { planDataRollback, removeStarts } from '../../operations/restores/data-rollback.ts'
@@ -36,7 +36,7 @@ export async function rollback(cluster: Cluster, args: string[], resources = res
   const [withData, at] = [flags.has('with-data'), timeOption(values.at)]
   if (at !== undefined && !withData) throw new UsageError('--at chooses a backup, and requires --with-data')
   await requireRevisions(resources, project, 'consistent')
-  const deployment = await Deployment.begin(resources, project, { resumesRestore: withData })
+  const deployment = await beginDeployment(resources, project, { resumesRestore: withData })
   try {
     const unfinished = deployment.state.record.restore
     if (unfinished && unfinished.revision !== Number(wanted ?? unfinished.revision))

@@ -1,7 +1,7 @@
 /** Runs `up` in detached mode, with rolling updates for the services that ask for them. */
 import { messageOf } from '../../model/errors.ts'
 import { updatePolicies } from '../../model/update-policy.ts'
-import type { Deployment } from '../../operations/projects/deployment.ts'
+import type { ProjectWithRevisions } from '../../operations/revisions/project-revisions.ts'
 import type { ProxyContext } from '../../proxy/call.ts'
 import { Rollout } from '../../proxy/rollout.ts'
 import { type ComposeArguments, isSet } from './compose-arguments.ts'
@@ -10,7 +10,7 @@ import type { LocalProject } from './local-project.ts'
 /** @throws Refusal for an invalid `update_config` */
 export function rolloutOf(
   context: ProxyContext,
-  deployment: Deployment,
+  deployment: ProjectWithRevisions,
   local: LocalProject,
   parsed: ComposeArguments,
 ): Rollout {
@@ -25,7 +25,7 @@ export function rolloutOf(
 /** @returns the exit status */
 export async function runRollout(
   context: ProxyContext,
-  deployment: Deployment,
+  deployment: ProjectWithRevisions,
   rollout: Rollout,
   runCompose: () => Promise<number>,
 ): Promise<number> {

@@ -1,4 +1,6 @@
+import assert from 'node:assert/strict'
 import { matchSnapshot } from '../../../../../test/snapshot.ts'
+import { composeRequest } from '../../../test/proxy-bench.ts'
 import { runningTable } from './tables.ts'
 
 describe('the table after up', () => {
@@ -25,5 +27,14 @@ describe('the table after up', () => {
       { name: 'host2', address: 'fd00::2' },
     ]
     matchSnapshot(runningTable(containers, hosts as never))
+  })
+
+  it("shows a site's URL instead of the ports that Docker has chosen", () => {
+    const { Labels } = composeRequest('web', {
+      labels: { 'traefik.http.routers.blog.rule': 'Host(`blog.example.com`)' },
+    })
+    const Ports = [32_768, 8080].map((PublicPort) => ({ PublicPort, PrivatePort: 80, Type: 'tcp' }))
+    const text = runningTable([{ host: 'host1', container: { Labels, Ports, State: 'running' } as never }], [])
+    assert.deepEqual(text.match(/http[^,]+/g), ['http://host1:8080', 'https://blog.example.com'])
   })
 })

@@ -2,12 +2,13 @@
 
 import { isIPv6 } from 'node:net'
 import { formatDuration } from 'registry/duration'
+import { siteUrls } from 'registry/entry-point'
 import { oneLine } from 'registry/one-line'
 import type { Host } from '../../engine/hosts.ts'
 import type { ContainerSummary } from '../../model/docker-shapes.ts'
 import { composeIdentity } from '../../model/labels.ts'
 import type { HostContainer } from '../../model/observed-record.ts'
-import type { ServicePlacement } from '../../model/placement/placement.ts'
+import type { ServicePlacement } from '../../model/placement/placement-shapes.ts'
 import type { ServicePreview } from '../../model/service-changes.ts'
 import { describeChanges } from '../../model/service-changes.ts'
 import type { UpdatePolicy } from '../../model/update-policy.ts'
@@ -77,9 +78,13 @@ export function runningTable(containers: readonly HostContainer[], hosts: readon
   return table([['SERVICE', 'HOSTS', 'STATE', 'URLS'], ...rows.sort()])
 }
 
-function urlsOf({ Ports }: ContainerSummary, host: string, hostAddress: string): string[] {
-  return (Ports ?? []).flatMap(({ IP = '', PrivatePort, PublicPort, Type }) => {
-    if (!PublicPort) return []
+/** Docker chooses ports from here on. A site has such a port only for Traefik. */
+const ephemeralPortMin = 32_768
+
+function urlsOf({ Ports, Labels }: ContainerSummary, host: string, hostAddress: string): string[] {
+  const sites = siteUrls(Labels)
+  const ports = (Ports ?? []).flatMap(({ IP = '', PrivatePort, PublicPort, Type }) => {
+    if (!PublicPort || (sites.length > 0 && PublicPort >= ephemeralPortMin)) return []
     const address = ['', '0.0.0.0', '::'].includes(IP) ? hostAddress : IP
     const isTls = [PrivatePort, PublicPort].some((port) => port % 1000 === 443)
     const scheme = Type !== 'tcp' || nonHttpPorts.has(PrivatePort) ? Type : isTls ? 'https' : 'http'
@@ -87,6 +92,7 @@ function urlsOf({ Ports }: ContainerSummary, host: string, hostAddress: string):
     const note = /^(127\.|::1$)/.test(IP) ? ` (only on ${host})` : ''
     return [`${scheme}://${isIPv6(address) ? `[${address}]` : address}${port}${note}`]
   })
+  return [...sites, ...ports]
 }
 
 /** The containers that change, and then the differences of each service. Empty if nothing changes. */

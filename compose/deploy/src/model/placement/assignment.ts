@@ -1,8 +1,8 @@
 /** Chooses a host for each container among the candidates of its group. Pure. */
 import { candidatesOf, causesOf, type Obstacle, previousHostsOf } from './candidates.ts'
-import { type Anchor, anchorOf, drainObstacleOf, isDrained, usesHardware } from './drained-hosts.ts'
+import { anchorOf, drainObstacleOf, isDrained, usesHardware } from './drained-hosts.ts'
 import { type Group, replicaCountOf } from './groups.ts'
-import type { Placement, PlacementInput, ReplicaHosts } from './placement.ts'
+import type { Anchor, Placement, PlacementInput, ReplicaHosts } from './placement-shapes.ts'
 import { clashOf, fixedPortsOf, type PublishedPort } from './ports.ts'
 import { networksOf } from './project-networks.ts'
 import { listOf } from './wording.ts'

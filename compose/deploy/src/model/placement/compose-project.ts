@@ -14,8 +14,10 @@ export interface ComposeProject {
       labels?: Record<string, string>
     }
   >
-  configs?: Record<string, { file?: string; external?: boolean }>
-  secrets?: Record<string, { file?: string; external?: boolean }>
+  configs?: Record<string, { file?: string; environment?: string; external?: boolean }>
+  secrets?: Record<string, { file?: string; environment?: string; external?: boolean }>
+  /** What Compose has printed while it resolved the project. */
+  warnings?: string
   /** See `settingsOf`. */
   'x-rollcall'?: unknown
   /** Not from Compose: the services that fail over together, and so share a host. */
@@ -29,6 +31,7 @@ export interface ComposeProject {
 export interface ComposeService {
   image?: string
   build?: object
+  pull_policy?: string
   platform?: string
   container_name?: string
   profiles?: string[]

@@ -1,5 +1,5 @@
 /** The expressions of `deploy.placement.constraints`. As in Swarm, values are compared without regard to case. Pure. */
-import type { HostFacts } from './placement.ts'
+import type { HostFacts } from './placement-shapes.ts'
 
 const syntax =
   /^\s*(?:node\.(hostname|role|platform\.arch|platform\.os)|(node|engine)\.labels\.([^\s=!]+))\s*([=!])=\s*(\S.*?)\s*$/i

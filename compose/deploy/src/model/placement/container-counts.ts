@@ -2,7 +2,7 @@
 import { setReplicaCount } from '../requested-project.ts'
 import type { ComposeProject } from './compose-project.ts'
 import { replicaCountOf } from './groups.ts'
-import type { PlacementInput } from './placement.ts'
+import type { PlacementInput } from './placement-shapes.ts'
 import { requirementsOf } from './requirements.ts'
 
 /**

@@ -2,18 +2,10 @@
 import type { Obstacle } from './candidates.ts'
 import type { ComposeService } from './compose-project.ts'
 import type { Group } from './groups.ts'
-import type { PlacementInput } from './placement.ts'
+import type { Anchor, PlacementInput } from './placement-shapes.ts'
 import { fixedPortsOf } from './ports.ts'
 import { networksOf } from './project-networks.ts'
 import { describeData } from './wording.ts'
-
-/** Why a service stays on a drained host. */
-export interface Anchor {
-  /** A clause that follows "because". */
-  reason: string
-  /** What to do if `move` cannot move the service. */
-  remedy?: string
-}
 
 /** A service that mounts one of these paths works on this particular host. */
 export const hostState = /\.sock(et)?$|^\/$|^\/(proc|sys|run|var\/(run|log|lib\/docker))(\/|$)/

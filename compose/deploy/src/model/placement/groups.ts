@@ -1,6 +1,6 @@
 /** Divides a project into groups of services that must share a host. Pure. */
 import type { ComposeService } from './compose-project.ts'
-import type { PlacementInput } from './placement.ts'
+import type { PlacementInput } from './placement-shapes.ts'
 import { dataMountsOf, type Mount, sharesData } from './project-data.ts'
 import { networksOf } from './project-networks.ts'
 import {

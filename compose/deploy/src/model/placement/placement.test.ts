@@ -5,7 +5,8 @@ import { assertMentions } from '../../../../../test/mentions.ts'
 import { matchSnapshot } from '../../../../../test/snapshot.ts'
 import type { ComposeNetwork, ComposeService } from './compose-project.ts'
 import { countGlobalServices, predictContainerNumbers } from './container-counts.ts'
-import { type HostFacts, type Placement, type PlacementInput, placeProject } from './placement.ts'
+import { placeProject } from './placement.ts'
+import type { HostFacts, Placement, PlacementInput } from './placement-shapes.ts'
 
 type Services = Record<string, ComposeService>
 type Setting = Partial<PlacementInput> & { facts?: Record<string, Partial<HostFacts>>; network?: ComposeNetwork }

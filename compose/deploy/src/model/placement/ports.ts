@@ -1,6 +1,6 @@
 /** Published ports that two containers cannot have on the same host. Pure. */
 import type { ComposeService } from './compose-project.ts'
-import type { HostFacts } from './placement.ts'
+import type { HostFacts } from './placement-shapes.ts'
 
 export type PublishedPort = HostFacts['usedPorts'][number]
 

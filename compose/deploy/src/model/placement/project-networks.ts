@@ -1,7 +1,7 @@
 /** The networks that a project's services use, and whether each network can span hosts. Pure. */
 import { isolatingOptionOf } from '../network-options.ts'
 import type { ComposeNetwork } from './compose-project.ts'
-import type { PlacementInput } from './placement.ts'
+import type { PlacementInput } from './placement-shapes.ts'
 
 interface ProjectNetwork {
   /** Docker's name. */

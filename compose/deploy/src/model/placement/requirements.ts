@@ -1,7 +1,7 @@
 /** The hosts that a service can use, apart from ports and from the services that share its host. Pure. */
 import type { ComposeService } from './compose-project.ts'
 import { architectureOf, isRoleConstraint, parseConstraint } from './constraints.ts'
-import type { HostFacts, PlacementInput } from './placement.ts'
+import type { HostFacts, PlacementInput } from './placement-shapes.ts'
 import type { Mount } from './project-data.ts'
 import { networksOf } from './project-networks.ts'
 import { describeData, listOf } from './wording.ts'

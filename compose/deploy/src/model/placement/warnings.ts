@@ -1,7 +1,7 @@
 /** What a valid placement does differently from what the user may expect. Pure. */
 import { isRoleConstraint } from './constraints.ts'
 import { type Group, replicaCountOf } from './groups.ts'
-import type { Placement, PlacementInput } from './placement.ts'
+import type { Placement, PlacementInput } from './placement-shapes.ts'
 import { networksOf } from './project-networks.ts'
 import { architecturesOf, labelledHostsOf } from './requirements.ts'
 import { describeData, listOf, readOnlyAdvice } from './wording.ts'

@@ -12,13 +12,15 @@ import { inStartOrder } from '../../model/start-order.ts'
 import type { Resources } from '../../resources/resources.ts'
 import { markedHosts } from '../../store/host-records.ts'
 import { readRevisions } from '../../store/revision-records.ts'
-import type { Deployment } from '../projects/deployment.ts'
+import type { Standbys } from '../failover/project-failover.ts'
+import type { LockedProject } from '../projects/locked-project.ts'
 import { containersOf } from '../projects/project-state.ts'
 import { type BackedUpData, dataMountsIn, serviceOf } from './backed-up-data.ts'
 
 interface AssignmentFacts {
   /** The containers at the start of the deployment. */
   formerContainers: readonly HostContainer[]
+  standbys: Standbys
   restoredServices: readonly string[]
   /** Whether to ask the hosts about unchanged mounts too. */
   surveysAll: boolean
@@ -36,7 +38,7 @@ interface SurveyedData extends BackedUpData {
 /** Changes the record. @returns the data that gets backups */
 export async function assignBackups(
   resources: Resources,
-  deployment: Deployment,
+  deployment: LockedProject,
   requested: readonly BackedUpData[],
   facts: AssignmentFacts,
 ): Promise<BackedUpData[]> {
@@ -53,9 +55,11 @@ export async function assignBackups(
     if (hasData) data.push(surveyed)
     // `backup now` names these mounts with its results.
     for (const reason of facts.surveysAll && hasData ? [] : surveyed.survey.skipped)
-      deployment.warn(`${reason}, and is not in the backup of ${each.service}.`)
+      deployment.warnEachTime(`${reason}, and is not in the backup of ${each.service}.`)
     if (!hasData && (each.policy.isExplicit || surveyed.survey.skipped.length > 0))
-      deployment.warn(`${each.service} writes to no volume or directory on its host's disk, so it gets no backup.`)
+      deployment.warnEachTime(
+        `${each.service} writes to no volume or directory on its host's disk, so it gets no backup.`,
+      )
   }
   const latest = data.length > 0 ? (await readRevisions(registry, state.name)).revisions.at(-1) : undefined
   const drained = data.length > 0 ? await markedHosts(registry, 'drained', 'stale') : new Map()
@@ -72,11 +76,9 @@ export async function assignBackups(
     )
     const hash = latest?.services[service]?.hash ?? ''
     const kept = hosts.all.find((other) => other !== host && other.name === former?.receiver?.name)
-    const others = (await deployment.backups.recovery.capable()).filter(
-      (other) => other !== host && !drained.has(other.name),
-    )
+    const others = (await deployment.recovery.capable()).filter((other) => other !== host && !drained.has(other.name))
     const receiver =
-      deployment.failover.standbyOf(service) ??
+      facts.standbys.receivers.get(service) ??
       (kept && !(drained.has(kept.name) && others.length > 0)
         ? kept
         : await chooseReceiver(deployment, host, others, after))
@@ -110,7 +112,7 @@ export async function assignBackups(
 
 /** Only the host can tell what is behind a mount. After a move, the host also takes over the identities of the data. */
 async function surveyData(
-  { state, backups: { recovery } }: Deployment,
+  { state, recovery }: LockedProject,
   data: BackedUpData,
   facts: AssignmentFacts,
 ): Promise<SurveyedData> {
@@ -142,7 +144,7 @@ async function surveyData(
 
 /** A restore prefers the receiver, so the receiver should be able to run the same images, and should have all of a backup. */
 async function chooseReceiver(
-  { planner }: Deployment,
+  { planner }: LockedProject,
   sender: Host,
   others: readonly Host[],
   assigned: Record<string, BackupAssignment>,

@@ -2,7 +2,7 @@
 import { backupPolicyOf } from '../../model/backups/backup-policy.ts'
 import { readableTargets } from '../../model/backups/recovery-plan.ts'
 import { settingsOf } from '../../model/failover/project-settings.ts'
-import type { ServicePlacement } from '../../model/placement/placement.ts'
+import type { ServicePlacement } from '../../model/placement/placement-shapes.ts'
 import { dataMountsOf } from '../../model/placement/project-data.ts'
 import { readSettings, settingsVersion } from '../../resources/backups/backup-settings.ts'
 import { type RecoveryHosts, unableHost } from '../../resources/backups/recovery-hosts.ts'

@@ -9,43 +9,44 @@ import { restoredWith } from '../../model/backups/backed-up-containers.ts'
 import { backupPolicyOf } from '../../model/backups/backup-policy.ts'
 import type { BackupAssignment } from '../../model/backups/backup-records.ts'
 import { type RecoveryPlan, readableTargets, repositoryNameOf } from '../../model/backups/recovery-plan.ts'
+import type { Completed } from '../../model/completed-step.ts'
 import { messageOf, Refusal } from '../../model/errors.ts'
 import { serviceSettingsOf } from '../../model/failover/unit-members.ts'
 import { type HostContainer, union } from '../../model/observed-record.ts'
 import { highestEpochOf } from '../../model/project-record.ts'
 import { changeSettings, readSettings, settingsVersion } from '../../resources/backups/backup-settings.ts'
-import { RecoveryHosts } from '../../resources/backups/recovery-hosts.ts'
 import { imagesLabel, namedUsesOf, withVersion } from '../../resources/images/image-uses.ts'
 import { keptNameOf } from '../../resources/images/kept-images.ts'
 import { tag } from '../../resources/images/transfers.ts'
 import { digestsOf } from '../../resources/images/versions.ts'
 import type { Resources } from '../../resources/resources.ts'
 import { inRegistry } from '../../store/records.ts'
-import type { Deployment } from '../projects/deployment.ts'
+import type { Standbys } from '../failover/project-failover.ts'
 import type { ProjectModel } from '../projects/project-planner.ts'
 import { containersOf } from '../projects/project-state.ts'
+import type { ProjectWithRevisions } from '../revisions/project-revisions.ts'
 import { type BackedUpData, backedUpData, serviceOf } from './backed-up-data.ts'
 import { assignBackups } from './backup-assignments.ts'
 import { hasRecoveryProcess, planHashOf } from './host-processes.ts'
 import { UpdateMarks } from './update-marks.ts'
 
+const noStandbys: Standbys = { receivers: new Map(), spareHosts: [], awaitsHosts: false }
+
 export class ProjectBackups {
-  readonly recovery: RecoveryHosts
   /** Why the hosts may not make the backups that the project asks for. */
   readonly failures: string[] = []
   readonly updates: UpdateMarks
   /** Whether the backups fail only because the cluster has nothing but read-only targets, as in a drill. */
   hasOnlyReadOnlyTargets = false
   readonly #resources: Resources
-  readonly #deployment: Deployment
+  readonly #deployment: ProjectWithRevisions
   readonly #formerContainers: readonly HostContainer[]
   #restoredServices: readonly string[] = []
   #rewritesPlans = false
 
-  constructor(resources: Resources, deployment: Deployment) {
+  constructor(resources: Resources, deployment: ProjectWithRevisions) {
     this.#resources = resources
     this.#deployment = deployment
-    this.recovery = new RecoveryHosts(resources, deployment.state.name)
     this.updates = new UpdateMarks(resources, deployment)
     this.#formerContainers = containersOf(deployment.state)
   }
@@ -70,22 +71,23 @@ export class ProjectBackups {
     this.#rewritesPlans = true
   }
 
-  /** Call when the containers have been observed, and the revision has been stored. Never fails. */
-  async conclude(): Promise<void> {
+  /** Gives the hosts their plans, and the receivers their images. Never fails. */
+  async conclude(standbys: Standbys): Promise<Completed<'backups'>> {
     const { move, restore } = this.#deployment.state.record
-    if (move || restore) return
+    if (move || restore) return { step: 'backups' }
     this.updates.conclude()
-    const data = await this.apply()
+    const data = await this.apply(standbys)
     for (const each of data)
       await this.#sendImages(each).catch((error) =>
         this.#deployment.warn(
           `cannot copy the image of ${each.service} to the host that has its backups: ${messageOf(error)}`,
         ),
       )
+    return { step: 'backups' }
   }
 
   /** Gives the hosts their plans. Never fails. */
-  async apply(): Promise<BackedUpData[]> {
+  async apply(standbys = noStandbys): Promise<BackedUpData[]> {
     const { state } = this.#deployment
     const { record } = state
     const asksForBackups = containersOf(state).some(({ container }) =>
@@ -105,12 +107,13 @@ export class ProjectBackups {
         {
           formerContainers: this.#formerContainers,
           restoredServices: this.#restoredServices,
+          standbys,
           surveysAll: this.#rewritesPlans,
         },
       )
       this.#restoredServices = []
       await this.#awaitLastUploads(before)
-      await this.#writePlans(data)
+      await this.#writePlans(data, standbys)
       return data
     } catch (error) {
       this.#fail(error)
@@ -134,7 +137,7 @@ export class ProjectBackups {
         continue
       }
       if (state.otherContainers.some(({ value }) => ids.includes(value.Id))) {
-        const removals = await this.recovery.call(host, 'retire', state.name, ids)
+        const removals = await this.#deployment.recovery.call(host, 'retire', state.name, ids)
         if (removals.length > 0)
           log([`When you no longer need the old data, run as root on ${name}:`, ...removals].join('\n  '))
       }
@@ -158,12 +161,14 @@ export class ProjectBackups {
     )
     for (const host of this.updates.copyingHosts.filter(({ name }) => senders.includes(name))) {
       this.#resources.log(`Waiting for the last backup of a renamed or removed service on ${host.name}`)
-      await this.recovery.call(host, 'awaitUploads', project).catch((error) => this.#deployment.warn(messageOf(error)))
+      await this.#deployment.recovery
+        .call(host, 'awaitUploads', project)
+        .catch((error) => this.#deployment.warn(messageOf(error)))
     }
   }
 
-  async #writePlans(data: readonly BackedUpData[]): Promise<void> {
-    const { recovery } = this
+  async #writePlans(data: readonly BackedUpData[], standbys: Standbys): Promise<void> {
+    const { recovery } = this.#deployment
     const resources = this.#resources
     const { state } = this.#deployment
     const assignments = Object.values(state.record.backups ?? {})
@@ -175,7 +180,7 @@ export class ProjectBackups {
         : (await settingsVersion(resources, 'consistent')) || (await changeSettings(resources, recovery)).version
     const involved = union(
       assignments.flatMap(({ host, receiver }) => [host, receiver?.name ?? host]),
-      this.#deployment.failover.spareHosts,
+      standbys.spareHosts,
     )
     for (const name of involved) hashes[name] ??= ''
     const outdated = resources.hosts.all.flatMap((host) => {
@@ -197,12 +202,12 @@ export class ProjectBackups {
     if (settings && settings.cluster === undefined) {
       // Release 0.7.0 gave the cluster no ID.
       await changeSettings(resources, recovery)
-      return this.#writePlans(data)
+      return this.#writePlans(data, standbys)
     }
     if (data.some((each) => !state.record.backups?.[repositoryNameOf(each)]?.receiver) && !settings?.targets.length) {
       this.hasOnlyReadOnlyTargets = readableTargets(settings).length > 0
       const message = 'no other host can receive the backups. Add a host, or run "docker rollcall backup target URL"'
-      if (this.#deployment.failover.awaitsHosts) this.#deployment.warn(message)
+      if (standbys.awaitsHosts) this.#deployment.warn(message)
       else this.#fail(new Refusal(message))
     }
     for (const { plan } of outdated) await this.#addCredentials(plan, data)
@@ -243,7 +248,7 @@ export class ProjectBackups {
     for (const set of plan.received) {
       const sender = data.find((each) => repositoryNameOf(each) === repositoryNameOf(set))?.host
       const epoch = this.#deployment.state.record.backups?.[repositoryNameOf(set)]?.secretEpoch ?? set.epoch
-      if (sender) set.credential = (await this.recovery.call(sender, 'credentials', [{ ...set, epoch }]))[0]
+      if (sender) set.credential = (await this.#deployment.recovery.call(sender, 'credentials', [{ ...set, epoch }]))[0]
     }
   }
 

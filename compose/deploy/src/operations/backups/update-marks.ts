@@ -11,7 +11,7 @@ import { chooseVersion } from '../../resources/images/version-choice.ts'
 import { isSameVersion } from '../../resources/images/versions.ts'
 import type { Resources } from '../../resources/resources.ts'
 import { readRevisions } from '../../store/revision-records.ts'
-import type { Deployment } from '../projects/deployment.ts'
+import type { LockedProject } from '../projects/locked-project.ts'
 import type { ProjectModel } from '../projects/project-planner.ts'
 import { containersOf } from '../projects/project-state.ts'
 import { fingerprintOf } from '../revisions/capture.ts'
@@ -22,10 +22,10 @@ export class UpdateMarks {
   /** The hosts that this deployment has asked for a backup. */
   readonly copyingHosts: Host[] = []
   readonly #resources: Resources
-  readonly #deployment: Deployment
+  readonly #deployment: LockedProject
   #marking: Promise<void> | undefined
 
-  constructor(resources: Resources, deployment: Deployment) {
+  constructor(resources: Resources, deployment: LockedProject) {
     this.#resources = resources
     this.#deployment = deployment
   }
@@ -51,10 +51,10 @@ export class UpdateMarks {
   }
 
   async #mark(model: ProjectModel | undefined): Promise<void> {
-    const { state, backups } = this.#deployment
+    const { state, recovery } = this.#deployment
     if (state.record.backups === undefined) return
     const makesBackup = model === undefined || (await this.#changesImage(model))
-    const current = await backups.recovery.current()
+    const current = await recovery.current()
     const positions: UpdateMark['positions'] = {}
     if (makesBackup) this.#resources.log(`Backing up project ${state.name} before the update`)
     const markHost = async (name: string): Promise<number | undefined> => {
@@ -63,12 +63,12 @@ export class UpdateMarks {
         if (host === undefined) throw new Error(`${name} is unreachable, or needs scripts/upgrade.sh`)
         if (!hasRecoveryProcess(state, host)) throw new Error(`the recovery process of ${name} is not running`)
         if (makesBackup) this.copyingHosts.push(host)
-        for (const failure of makesBackup ? await backups.recovery.call(host, 'backUpBeforeUpdate', state.name) : [])
+        for (const failure of makesBackup ? await recovery.call(host, 'backUpBeforeUpdate', state.name) : [])
           this.#warn(failure)
       } catch (error) {
         if (makesBackup) this.#warn(messageOf(error))
       }
-      return host && backups.recovery.call(host, 'backupCounter', state.name).catch(() => undefined)
+      return host && recovery.call(host, 'backupCounter', state.name).catch(() => undefined)
     }
     await Promise.all(
       [...Map.groupBy(Object.entries(state.record.backups), ([, { host }]) => host)].map(

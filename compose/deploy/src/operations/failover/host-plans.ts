@@ -23,12 +23,12 @@ import { keptNameOf } from '../../resources/images/kept-images.ts'
 import type { Resources } from '../../resources/resources.ts'
 import { requestFor } from '../../resources/volumes/volumes.ts'
 import { backedUpData } from '../backups/backed-up-data.ts'
-import { requestOn } from '../create-container.ts'
-import type { Deployment } from '../projects/deployment.ts'
+import { requestOn } from '../container-request.ts'
 import { requireHostPaths } from '../relocation/mounted-paths.ts'
 import type { Original } from '../relocation/original.ts'
 import { specificationOf } from '../relocation/specification.ts'
 import { keepImages, namesById } from '../revisions/capture.ts'
+import type { ProjectWithRevisions } from '../revisions/project-revisions.ts'
 import type { RunningUnit } from './running-units.ts'
 
 interface Member {
@@ -44,12 +44,12 @@ interface Member {
  */
 export async function prepareHosts(
   resources: Resources,
-  deployment: Deployment,
+  deployment: ProjectWithRevisions,
   unit: RunningUnit,
   hosts: readonly Host[],
   base: FailoverPlan,
 ): Promise<Map<Host, FailoverPlan>> {
-  const { state, revisions, backups } = deployment
+  const { state, revisions, recovery } = deployment
   const { hosts: addresses = {}, outdatedCounter } = state.record.failovers?.[unit.service] ?? {}
   for (const host of hosts) await revisions.noteHost(host)
   const members = await describeMembers(deployment, unit.originals)
@@ -61,7 +61,7 @@ export async function prepareHosts(
       const containers = await containersOn(resources, deployment, members, host, base)
       const credentials =
         jobs.length > 0
-          ? await backups.recovery.call(
+          ? await recovery.call(
               host,
               'credentials',
               jobs.map((job) => ({ ...job, epoch: job.secretEpoch ?? job.epoch })),
@@ -98,7 +98,7 @@ export async function prepareHosts(
 }
 
 /** The plan of an owner without a standby. */
-export function ownerPlanOf({ state }: Deployment, unit: RunningUnit, epoch: number): FailoverPlan {
+export function ownerPlanOf({ state }: ProjectWithRevisions, unit: RunningUnit, epoch: number): FailoverPlan {
   const { service, members, originals, conditions, dependencies, standby } = unit
   const { isExclusive, takeoverAfter = 0 } = unit.policy
   const labels = [...state.record.containers, ...originals.map(({ summary }) => summary)].map(({ Labels }) => Labels)
@@ -125,7 +125,7 @@ export function ownerPlanOf({ state }: Deployment, unit: RunningUnit, epoch: num
 /** The backups of the unit, without their receiver. */
 export function jobsOf(
   { hosts }: Resources,
-  { state }: Deployment,
+  { state }: ProjectWithRevisions,
   { service, members = [service] }: RunningUnit,
 ): BackupJob[] {
   return backedUpData(state, hosts.all).flatMap((data) => {
@@ -151,14 +151,17 @@ export function jobsOf(
 const inheritedBy = ({ Labels }: ContainerRequest): string[] => Labels[addressLabels.inherited]?.match(/[^,]+/g) ?? []
 
 /** After a failed update or a restart with edited files, no revision has what runs. */
-async function describeMembers({ revisions }: Deployment, originals: readonly Original[]): Promise<Member[]> {
+async function describeMembers(
+  { revisionFiles }: ProjectWithRevisions,
+  originals: readonly Original[],
+): Promise<Member[]> {
   await keepImages(originals)
   const members: Member[] = []
   for (const original of originals) {
     const isFirst = !members.some((each) => each.original.identity.service === original.identity.service)
     const mounts: KeptMount[] = []
     for (const mount of original.projectMounts.filter(({ isData }) => isFirst && !isData))
-      mounts.push(await revisions.files.keepMount(original.host, mount))
+      mounts.push(await revisionFiles.keepMount(original.host, mount))
     members.push({ original, mounts, specification: await specificationOf(original, namesById(originals)) })
   }
   return members
@@ -166,7 +169,7 @@ async function describeMembers({ revisions }: Deployment, originals: readonly Or
 
 async function containersOn(
   resources: Resources,
-  deployment: Deployment,
+  deployment: ProjectWithRevisions,
   members: readonly Member[],
   host: Host,
   { project, isExclusive, unit }: FailoverPlan,

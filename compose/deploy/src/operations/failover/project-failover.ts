@@ -8,6 +8,7 @@ import { dataUnit, fewHostsReason } from 'registry/ownership'
 import type { Host } from '../../engine/hosts.ts'
 import { removePlaceholders } from '../../engine/placeholders.ts'
 import { recoveryAddress } from '../../engine/recovery-address.ts'
+import type { Completed } from '../../model/completed-step.ts'
 import type { ContainerRequest, Labels } from '../../model/docker-shapes.ts'
 import { messageOf, Refusal } from '../../model/errors.ts'
 import { addPermit, type FailoverPlan, unitNameOf } from '../../model/failover/failover-plan.ts'
@@ -28,11 +29,23 @@ import { inRegistry } from '../../store/records.ts'
 import { readRevisions } from '../../store/revision-records.ts'
 import { serviceOf } from '../backups/backed-up-data.ts'
 import { hasRecoveryProcess, planHashOf } from '../backups/host-processes.ts'
-import type { Deployment } from '../projects/deployment.ts'
 import { containersOf, type ProjectState } from '../projects/project-state.ts'
 import { fingerprintOf } from '../revisions/capture.ts'
+import type { ProjectWithRevisions } from '../revisions/project-revisions.ts'
 import { jobsOf, ownerPlanOf, prepareHosts } from './host-plans.ts'
 import { type RunningUnit, runningUnits } from './running-units.ts'
+
+export type ProjectWithFailover = ProjectWithRevisions & { failover: ProjectFailover }
+
+/** What the backups must know about the standbys. */
+export interface Standbys {
+  /** For each service, the reachable host that must receive its backups. */
+  receivers: ReadonlyMap<string, Host | undefined>
+  /** The hosts that may receive backups later, and need their settings. */
+  spareHosts: string[]
+  /** Whether the cluster is still too small for the project's failover. */
+  awaitsHosts: boolean
+}
 
 export class ProjectFailover {
   /** Why a service has no standby although it asks for failover. */
@@ -40,12 +53,12 @@ export class ProjectFailover {
   /** Repairs the plans that a host has lost. */
   replacesUnarmedPlans = false
   readonly #resources: Resources
-  readonly #deployment: Deployment
+  readonly #deployment: ProjectWithRevisions
   readonly #queues = new SerialQueues()
   readonly #suspended = new Set<string>()
   #units: RunningUnit[] = []
 
-  constructor(resources: Resources, deployment: Deployment) {
+  constructor(resources: Resources, deployment: ProjectWithRevisions) {
     this.#resources = resources
     this.#deployment = deployment
   }
@@ -55,11 +68,11 @@ export class ProjectFailover {
     const { Labels } = request
     const identity = composeIdentity(Labels)
     if (identity === undefined || identity.isOneOff) return
-    const { state, backups } = this.#deployment
+    const { state, recovery } = this.#deployment
     const { failoverSettings } = state.record.services[identity.service] ?? {}
     // A rollback can bring back labels or replicas.
     if (failoverSettings && !(failoverLabel in Labels) && (failoverSettings.isMember || !(replicaLabel in Labels))) {
-      if (!(await backups.recovery.knowingUnits()).includes(host))
+      if (!(await recovery.knowingUnits()).includes(host))
         throw new Refusal(
           `${identity.service} has failover, but ${host.name} lacks the private network or this release of Rollcall. Run scripts/join.sh --network there.`,
         )
@@ -75,7 +88,7 @@ export class ProjectFailover {
     if (identity === undefined || identity.isOneOff) return
     await this.suspend(identity.service)
     if (starts && isFenced(labels))
-      await this.#queues.run(host, () => this.#deployment.backups.recovery.call(host, 'grantPermit', identity))
+      await this.#queues.run(host, () => this.#deployment.recovery.call(host, 'grantPermit', identity))
   }
 
   /** @throws Refusal if the service has changed its host since the deployment began */
@@ -116,34 +129,27 @@ export class ProjectFailover {
     })
   }
 
-  /** Chooses the standbys, which also receive the backups. Call when the revision has been stored. Never fails. */
-  async choose(): Promise<void> {
+  /** Chooses the standbys, which also receive the backups. Never fails. */
+  async choose(_after: Completed<'revision'>): Promise<Standbys> {
     const { move, restore } = this.#deployment.state.record
     try {
       if (!move && !restore) this.#units = await runningUnits(this.#resources, this.#deployment)
     } catch (error) {
       this.#fail(`cannot choose the standbys: ${messageOf(error)}`)
     }
+    const receivers = this.#units.flatMap(({ service, members = [service], standby }) =>
+      members.map((name) => [name, this.#observed([standby])[0]] as const),
+    )
+    const spares = this.#observed(this.#units.flatMap(({ hasData, spare }) => (hasData ? spare : [])))
+    return {
+      receivers: new Map(receivers),
+      spareHosts: spares.map(({ name }) => name),
+      awaitsHosts: this.#units.some(({ awaitsHosts }) => awaitsHosts),
+    }
   }
 
-  /** The host that must receive the backups of the service. */
-  standbyOf(service: string): Host | undefined {
-    const { standby = '' } = this.#unitOf(service) ?? {}
-    return this.#observed([standby])[0]
-  }
-
-  /** The hosts that may receive backups later, and need their settings. */
-  get spareHosts(): string[] {
-    return this.#observed(this.#units.flatMap(({ hasData, spare }) => (hasData ? spare : []))).map(({ name }) => name)
-  }
-
-  /** Whether the cluster is still too small for the project's failover. */
-  get awaitsHosts(): boolean {
-    return this.#units.some(({ awaitsHosts }) => awaitsHosts)
-  }
-
-  /** Call after `choose`, when the backups have been set up. Never fails. */
-  async conclude(): Promise<void> {
+  /** Gives the hosts their plans. Never fails. */
+  async conclude(_after: Completed<'backups'>): Promise<void> {
     const { record } = this.#deployment.state
     if (record.move || record.restore || this.failures.length > 0) return
     const failFor = (members: string[]) => (error: unknown) =>
@@ -233,7 +239,7 @@ export class ProjectFailover {
   /** Records the hosts before they get their plans, so that `down` finds the plans even if this process dies. */
   async #assign(unit: RunningUnit, hosts: readonly Host[], epoch: number): Promise<FailoverAssignment> {
     const { service, members, originals, ports, hasData } = unit
-    const { state, backups } = this.#deployment
+    const { state, recovery } = this.#deployment
     const [{ host: owner }] = originals
     const before = state.record.failovers?.[service]
     const summaries = originals.map(({ summary }) => summary)
@@ -255,7 +261,7 @@ export class ProjectFailover {
       const isUnchanged = before?.images === assignment.images && before.owner === owner.name
       assignment.outdatedCounter = isUnchanged
         ? before.outdatedCounter
-        : await backups.recovery.call(owner, 'backupCounter', state.name)
+        : await recovery.call(owner, 'backupCounter', state.name)
     }
     state.record.failovers = Object.assign(state.record.failovers ?? {}, { [service]: assignment })
     await this.#deployment.save()
@@ -386,7 +392,7 @@ export class ProjectFailover {
     const { hosts = {} } = record.failovers?.[service] ?? {}
     for (const name of Object.keys(hosts)) {
       if (unobservedHosts.includes(name) || involved.some((host) => host.name === name)) continue
-      const capable = await this.#deployment.backups.recovery.capable()
+      const capable = await this.#deployment.recovery.capable()
       for (const host of capable.filter((each) => each.name === name))
         await this.#call(host, { project, service }, null)
       delete hosts[name]
@@ -398,7 +404,7 @@ export class ProjectFailover {
     { project, service }: Pick<FailoverPlan, 'project' | 'service'>,
     plan: StoredPlan | null,
   ): Promise<void> {
-    return this.#deployment.backups.recovery.call(host, 'applyFailover', { project, service }, plan)
+    return this.#deployment.recovery.call(host, 'applyFailover', { project, service }, plan)
   }
 
   #change(service: string, change: (ownership: Ownership | undefined) => Ownership | undefined): Promise<unknown> {

@@ -12,7 +12,7 @@ import { listOf } from '../../model/placement/wording.ts'
 import { inStartOrder } from '../../model/start-order.ts'
 import type { Resources } from '../../resources/resources.ts'
 import { serviceOf } from '../backups/backed-up-data.ts'
-import type { Deployment } from '../projects/deployment.ts'
+import type { LockedProject } from '../projects/locked-project.ts'
 import { containersOf, type ProjectState } from '../projects/project-state.ts'
 import { modelOf } from '../relocation/container-model.ts'
 import { inspectProject, type Original } from '../relocation/original.ts'
@@ -31,8 +31,8 @@ export interface RunningUnit extends UnitChoice {
 const upAdvice = 'Run "docker rollcall compose up -d"'
 
 /** Each container with a permit is in one of the units, because only a unit's plan lets the container start after a reboot. */
-export async function runningUnits(resources: Resources, deployment: Deployment): Promise<RunningUnit[]> {
-  const { state, backups } = deployment
+export async function runningUnits(resources: Resources, deployment: LockedProject): Promise<RunningUnit[]> {
+  const { state, recovery } = deployment
   const { record } = state
   const services = askingServices(state)
   if (services.size === 0) return []
@@ -48,7 +48,7 @@ export async function runningUnits(resources: Resources, deployment: Deployment)
     inspected.toSorted((a, b) => (a.name < b.name ? -1 : 1)),
     ({ identity }) => inspected.filter((other) => conditions[identity.service]?.[other.identity.service]),
   )
-  const choices = await standbyChoices(resources, backups.recovery, state, input, services)
+  const choices = await standbyChoices(resources, recovery, state, input, services)
   const unitOf = (choice: UnitChoice, reason?: string): RunningUnit => {
     const { service, members = [service] } = choice
     const own = all.filter(({ identity }) => members.includes(identity.service))

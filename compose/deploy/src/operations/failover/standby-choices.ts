@@ -9,7 +9,7 @@ import { chooseStandbys, type StandbyChoice, type StandbyQuestion } from '../../
 import { dataMembersOf, serviceSettingsOf } from '../../model/failover/unit-members.ts'
 import { hasDataIn, obstacleText } from '../../model/failover/unit-obstacles.ts'
 import { union } from '../../model/observed-record.ts'
-import type { PlacementInput, ServicePlacement } from '../../model/placement/placement.ts'
+import type { PlacementInput, ServicePlacement } from '../../model/placement/placement-shapes.ts'
 import { fixedPortsOf } from '../../model/placement/ports.ts'
 import { listOf } from '../../model/placement/wording.ts'
 import type { ServiceRecord } from '../../model/project-record.ts'

@@ -22,7 +22,7 @@ import type { Resources } from '../../resources/resources.ts'
 import { requestFor } from '../../resources/volumes/volumes.ts'
 import { markedHosts } from '../../store/host-records.ts'
 import { inRegistry } from '../../store/records.ts'
-import type { Deployment } from '../projects/deployment.ts'
+import type { ProjectWithFailover } from '../failover/project-failover.ts'
 import { createCopy, prepareCopy } from '../relocation/container-copy.ts'
 import { listeningPorts, untilReady } from '../updates/readiness.ts'
 import { oldVolumeOf, restoreAdvice } from './data-plan.ts'
@@ -31,7 +31,7 @@ import type { MovePlan } from './move-plan.ts'
 
 export interface MoveContext {
   resources: Resources
-  deployment: Deployment
+  deployment: ProjectWithFailover
   diskOf(host: Host): HostDisk
   /** Cancels the steps before the commit point. */
   signal: AbortSignal

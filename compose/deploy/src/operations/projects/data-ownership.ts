@@ -6,7 +6,7 @@
 import { posix } from 'node:path'
 import { pathOnHost } from '../../model/host-paths.ts'
 import { composeIdentity, mountsInLabels } from '../../model/labels.ts'
-import type { Placement } from '../../model/placement/placement.ts'
+import type { Placement } from '../../model/placement/placement-shapes.ts'
 import { contains, type Mount, mountsOf } from '../../model/placement/project-data.ts'
 import { describeData, listOf } from '../../model/placement/wording.ts'
 import type { ProjectRecord, ServiceRecord, VolumeRecord } from '../../model/project-record.ts'

@@ -2,6 +2,7 @@
 
 import { posix } from 'node:path'
 import type { Host } from '../../engine/hosts.ts'
+import type { Completed } from '../../model/completed-step.ts'
 import { Refusal } from '../../model/errors.ts'
 import { pathOnHost } from '../../model/host-paths.ts'
 import { composeIdentity, mountsInLabels } from '../../model/labels.ts'
@@ -15,8 +16,8 @@ import { describeReport } from '../../resources/files/report.ts'
 import type { Resources } from '../../resources/resources.ts'
 import type { StoredRevision } from '../../resources/revisions/revision-files.ts'
 import { type DeployedCopy, findDeployedCopy } from './deployed-copies.ts'
-import type { Deployment } from './deployment.ts'
 import { HostPathWarnings } from './host-path-warnings.ts'
+import type { LockedProject } from './locked-project.ts'
 import type { ProjectModel } from './project-planner.ts'
 import { containersOf } from './project-state.ts'
 
@@ -27,15 +28,20 @@ const formerCheckoutsMax = 9
 
 const mountKey = ({ path, isData }: ProjectMount): string => `${isData} ${path}`
 
+export type ProjectWithFiles = LockedProject & { files: DeployedFiles }
+
 export class DeployedFiles {
   readonly pathWarnings: HostPathWarnings
   readonly #resources: Resources
-  readonly #deployment: Deployment
+  readonly #deployment: LockedProject
+  readonly #onEdit: (service: string) => Promise<void>
   readonly #queues = new SerialQueues()
   /** For each host, the mounts that containers had at the start or that have been copied since, with the directory of the copy. */
   readonly #known = new Map<Host, Map<string, ProjectMount & { copiedFrom?: string }>>()
 
-  constructor(resources: Resources, deployment: Deployment) {
+  /** @param onEdit is called for each service whose read-only files have changed */
+  constructor(resources: Resources, deployment: LockedProject, onEdit: (service: string) => Promise<void>) {
+    this.#onEdit = onEdit
     this.#resources = resources
     this.#deployment = deployment
     this.pathWarnings = new HostPathWarnings(resources)
@@ -61,6 +67,12 @@ export class DeployedFiles {
     )
     const facts = await this.#resources.files.examine(host, nested.map(copyOf))
     return [...same, ...nested.filter((_mount, at) => facts[at]?.exists)]
+  }
+
+  /** Spares the host the synchronization of these services' mounts. */
+  noteCurrent(host: Host, directory: string, services: readonly string[]): void {
+    for (const mount of this.mountsInUse(host, (service) => services.includes(service)))
+      this.#known.get(host)?.set(mountKey(mount), { ...mount, copiedFrom: directory })
   }
 
   noteDirectory(service: string, directory: string): void {
@@ -95,10 +107,11 @@ export class DeployedFiles {
       const isDeployed = use !== undefined && (await files.examine(use.host, [use.path]))[0]?.hasData
       const location = isDeployed ? ` Its deployed copy is ${use.path} on ${use.host.name}.` : ''
       if (localStats(source))
-        this.#deployment.warn(
+        this.#deployment.warnEachTime(
           `${source} has no visible files, so its mount on ${host.name} has none either.${location}`,
         )
-      else if (!isDeployed) this.#deployment.warn(`${source} does not exist, so its mount is an empty directory.`)
+      else if (!isDeployed)
+        this.#deployment.warnEachTime(`${source} does not exist, so its mount is an empty directory.`)
       else
         throw new Refusal(
           `${source} does not exist, so ${host.name} would get an empty directory. Restore the path.${location}`,
@@ -141,8 +154,7 @@ export class DeployedFiles {
           isData ? [] : posix.resolve(directory, path),
         )
         if (name !== host.name || !changed.some((path) => sources.some((source) => contains(source, path)))) continue
-        this.#deployment.revisions.noteChangedFiles(composeIdentity(container.Labels)?.service ?? '')
-        await this.#deployment.failover.beforeChange(host, container.Labels)
+        await this.#onEdit(composeIdentity(container.Labels)?.service ?? '')
       }
       if (changed.length > 0) await this.#deployment.save()
       for (const mount of mounts) known.set(mountKey(mount), { ...mount, copiedFrom: directory })
@@ -162,7 +174,7 @@ export class DeployedFiles {
   ): Promise<void> {
     return this.#queues.run(host, async () => {
       if (mounts.length === 0) return
-      const { state, revisions } = this.#deployment
+      const { state, revisionFiles } = this.#deployment
       const { service, project, containers } = revision
       const { directory } = identityOfSpecification(containers[0] as ContainerSpecification)
       const copies = await this.#copiesFor(host, service, mounts)
@@ -178,12 +190,12 @@ export class DeployedFiles {
           project,
           own.map(({ mount, source }) => ({ ...mount, source })),
           {
-            disk: revisions.files.diskOf(from),
+            disk: revisionFiles.diskOf(from),
             mirror: { checkout, mountsInUse },
           },
         )
       await this.#resources.files.restore(host, { project, directory, mounts, mountsInUse, checkout }, (hash, size) =>
-        revisions.files.contents(source, [[hash, size]]),
+        revisionFiles.contents(source, [[hash, size]]),
       )
       const known = this.#known.get(host)
       for (const mount of mounts)
@@ -191,8 +203,7 @@ export class DeployedFiles {
     })
   }
 
-  /** Call when the containers have been observed at the end of the deployment. */
-  async removeUnused(host: Host): Promise<void> {
+  async removeUnused(host: Host, _after: Completed<'observation'>): Promise<void> {
     const { record, name } = this.#deployment.state
     if (record.move || record.restore || !record.fileHosts.includes(host.name)) return
     const mounts = [...this.mountsInUse(host), ...this.#standbyMounts(host)]

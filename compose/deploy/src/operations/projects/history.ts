@@ -16,6 +16,7 @@ import {
 } from 'registry/deployments'
 import { messageOf } from '../../model/errors.ts'
 import type { Resources } from '../../resources/resources.ts'
+import { repeatingOnce } from '../../store/records.ts'
 import { userName } from '../../store/user-name.ts'
 import { type PlacedImage, placedImages, serviceChanges } from './history-changes.ts'
 import type { ProjectState } from './project-state.ts'
@@ -35,7 +36,6 @@ export class History {
   #writes: Promise<void> = Promise.resolve()
   /** The entries of earlier commands, newest first. Undefined until the first write. */
   #earlier: DeploymentShape[] | undefined
-  #hasWarned = false
 
   constructor(resources: Resources, state: ProjectState) {
     this.#resources = resources
@@ -79,10 +79,10 @@ export class History {
     const { name } = this.#state
     if (name === '') return this.#writes
     this.#writes = this.#writes
-      .then(() => this.#store(hasEnded))
+      .then(() => (hasEnded ? repeatingOnce(() => this.#store(true)) : this.#store(false)))
       .catch((error) => {
-        if (!this.#hasWarned) this.#resources.log(`Warning: cannot record the history of ${name}: ${messageOf(error)}`)
-        this.#hasWarned = true
+        // The last write replaces the earlier writes.
+        if (hasEnded) this.#resources.log(`Warning: cannot record the history of ${name}: ${messageOf(error)}`)
       })
     return this.#writes
   }

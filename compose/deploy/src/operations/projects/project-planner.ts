@@ -12,13 +12,8 @@ import type { ComposeProject } from '../../model/placement/compose-project.ts'
 import { architectureOf } from '../../model/placement/constraints.ts'
 import { countGlobalServices, predictContainerNumbers } from '../../model/placement/container-counts.ts'
 import { replicaCountOf } from '../../model/placement/groups.ts'
-import {
-  type HostFacts,
-  type Placement,
-  type PlacementInput,
-  placeProject,
-  type ReplicaHosts,
-} from '../../model/placement/placement.ts'
+import { placeProject } from '../../model/placement/placement.ts'
+import type { HostFacts, Placement, PlacementInput, ReplicaHosts } from '../../model/placement/placement-shapes.ts'
 import { clashOf, fixedPortsOf } from '../../model/placement/ports.ts'
 import { type DataItem, dataOf } from '../../model/placement/project-data.ts'
 import type { ProjectRecord, VolumeRecord } from '../../model/project-record.ts'
@@ -38,6 +33,8 @@ export interface ProjectModel {
   directory: string
   /** The services that the command may change, if the command is known. */
   services?: string[] | undefined
+  /** The result of `commitOf` when the project was read. */
+  commit?: string | undefined
   /** ROLLCALL_ROLLING is set. */
   isRolling?: boolean
   /** ROLLCALL_REMOVE_FILES is set. */

@@ -8,7 +8,8 @@ import { namedUsesOf, withVersion } from '../../resources/images/image-uses.ts'
 import type { Resources } from '../../resources/resources.ts'
 import type { CreationOptions } from '../create-container.ts'
 import { createFromSpecification } from '../create-container.ts'
-import type { Deployment } from '../projects/deployment.ts'
+import type { ProjectWithFailover } from '../failover/project-failover.ts'
+import type { ProjectState } from '../projects/project-state.ts'
 import { requirePaths } from './mounted-paths.ts'
 import type { Original } from './original.ts'
 import { specificationOf } from './specification.ts'
@@ -21,7 +22,7 @@ interface CopyOptions extends Pick<CreationOptions, 'name' | 'overlapsPredecesso
 /** Gives the target the image and the read-only files, while the original keeps running. */
 export async function prepareCopy(
   resources: Resources,
-  deployment: Deployment,
+  deployment: ProjectWithFailover,
   original: Original,
   target: Host,
 ): Promise<void> {
@@ -48,7 +49,7 @@ export async function prepareCopy(
 /** Call `prepareCopy` first, and give the target the original's volumes and data. Does not start the copy. */
 export async function createCopy(
   resources: Resources,
-  deployment: Deployment,
+  deployment: ProjectWithFailover,
   original: Original,
   target: Host,
   { companions, ...options }: CopyOptions = {},
@@ -62,7 +63,7 @@ export async function createCopy(
 }
 
 /** The mounted paths that are neither files of the project nor data. */
-function hostPathsOf({ containers }: Deployment['state'], { summary, projectMounts, identity }: Original): string[] {
+function hostPathsOf({ containers }: ProjectState, { summary, projectMounts, identity }: Original): string[] {
   const data = containers.flatMap(({ container }) => dataPathsOf(container, identity.directory))
   return (summary.Mounts ?? [])
     .filter(({ Type, Source }) => Type === 'bind' && !projectMounts.some(({ source }) => source === Source))

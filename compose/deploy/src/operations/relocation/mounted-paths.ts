@@ -11,10 +11,10 @@ import { requestedMounts } from '../../model/requested-project.ts'
 import type { ContainerSpecification } from '../../model/revision.ts'
 import { identityOfSpecification } from '../../model/revision.ts'
 import type { Resources } from '../../resources/resources.ts'
-import type { Deployment } from '../projects/deployment.ts'
+import type { LockedProject } from '../projects/locked-project.ts'
 
 export function mountsOn(
-  { state }: Deployment,
+  { state }: LockedProject,
   host: Host,
   specification: ContainerSpecification,
   withReadOnlyData: boolean,
@@ -37,7 +37,7 @@ export function mountsOn(
 /** Docker would replace a missing path with an empty directory. */
 export async function requireHostPaths(
   resources: Resources,
-  deployment: Deployment,
+  deployment: LockedProject,
   host: Host,
   specifications: readonly ContainerSpecification[],
 ): Promise<void> {
@@ -69,7 +69,7 @@ export async function requirePaths(...args: Parameters<typeof lackedPaths>): Pro
  */
 export async function lackedPaths(
   { files, hosts }: Resources,
-  { state }: Deployment,
+  { state }: LockedProject,
   host: Host,
   paths: readonly string[],
   origin?: Host,

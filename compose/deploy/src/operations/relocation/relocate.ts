@@ -4,7 +4,7 @@ import { nameInPhase } from 'registry/replacements'
 import type { Host } from '../../engine/hosts.ts'
 import { inspect } from '../../engine/hosts.ts'
 import type { Resources } from '../../resources/resources.ts'
-import type { Deployment } from '../projects/deployment.ts'
+import type { ProjectWithFailover } from '../failover/project-failover.ts'
 import { replaceIdle, startFirst } from '../updates/replacement.ts'
 import { createCopy, prepareCopy } from './container-copy.ts'
 import type { Original } from './original.ts'
@@ -12,7 +12,7 @@ import type { Original } from './original.ts'
 /** A running container serves until its copy is ready. The copy of a stopped container or of a finished job is not started. */
 export async function relocate(
   resources: Resources,
-  deployment: Deployment,
+  deployment: ProjectWithFailover,
   original: Original,
   target: Host,
 ): Promise<void> {

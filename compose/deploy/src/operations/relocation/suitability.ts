@@ -3,9 +3,9 @@ import { composeIdentity } from '../../model/labels.ts'
 import { obstacleOf } from '../../model/placement/assignment.ts'
 import { drainObstacleOf } from '../../model/placement/drained-hosts.ts'
 import { groupsOf } from '../../model/placement/groups.ts'
-import type { PlacementInput } from '../../model/placement/placement.ts'
+import type { PlacementInput } from '../../model/placement/placement-shapes.ts'
 import { type DataItem, dataOf } from '../../model/placement/project-data.ts'
-import type { Deployment } from '../projects/deployment.ts'
+import type { LockedProject } from '../projects/locked-project.ts'
 import type { ProjectModel } from '../projects/project-planner.ts'
 
 interface MoveCheck {
@@ -21,7 +21,7 @@ interface MoveCheck {
 
 /** Checks a move of the service's containers on one host. @param absent the containers that no reachable host has */
 export async function checkMove(
-  deployment: Deployment,
+  deployment: LockedProject,
   model: ProjectModel,
   service: string,
   from: string,
@@ -54,7 +54,7 @@ export async function checkMove(
 }
 
 /** Numbers the containers of each service from 1 without gaps, in the order of `inspectProject`. */
-export async function currentInput({ planner, state }: Deployment, model: ProjectModel): Promise<PlacementInput> {
+export async function currentInput({ planner, state }: LockedProject, model: ProjectModel): Promise<PlacementInput> {
   const containers = state.containers
     .flatMap(({ host, container }) => {
       const identity = composeIdentity(container.Labels)

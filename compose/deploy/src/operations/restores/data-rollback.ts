@@ -13,7 +13,7 @@ import { listOf } from '../../model/placement/wording.ts'
 import type { Revision, RevisionList } from '../../model/revision.ts'
 import type { Resources } from '../../resources/resources.ts'
 import { hasDataPerHost } from '../backups/backed-up-data.ts'
-import type { Deployment } from '../projects/deployment.ts'
+import type { ProjectWithFiles } from '../projects/deployed-files.ts'
 import { mountsOn } from '../relocation/mounted-paths.ts'
 import { inspectProject, type Original } from '../relocation/original.ts'
 import type { RollbackPlan } from '../revisions/rollback-plan.ts'
@@ -26,7 +26,7 @@ import { imageDifference, ownImageOf, ServiceVersions } from './service-versions
 /** @param at replaces the mark of the update @returns a plan whose notes describe all of its work with data @throws Refusal */
 export async function planDataRollback(
   resources: Resources,
-  deployment: Deployment,
+  deployment: ProjectWithFiles,
   rollback: RollbackPlan,
   { list, target, at }: { list: RevisionList; target: Revision; at: Millis | undefined },
 ): Promise<RestorePlan> {
@@ -107,7 +107,7 @@ export function removeStarts(plan: RollbackPlan): void {
 
 /** @param repositories those that had backups when the update began */
 function targetsOf(
-  deployment: Deployment,
+  deployment: ProjectWithFiles,
   rollback: RollbackPlan,
   originals: readonly Original[],
   repositories: readonly string[],

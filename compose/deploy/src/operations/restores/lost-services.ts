@@ -7,7 +7,8 @@ import { settingsVersion } from '../../resources/backups/backup-settings.ts'
 import type { Predecessor } from '../../resources/networks/inheritance.ts'
 import type { Resources } from '../../resources/resources.ts'
 import { readRevisions } from '../../store/revision-records.ts'
-import { Deployment } from '../projects/deployment.ts'
+import type { Deployment } from '../projects/deployment.ts'
+import { beginDeployment } from '../projects/deployment.ts'
 import { containersOf } from '../projects/project-state.ts'
 import { applyRollback, provideImages } from '../revisions/rollback.ts'
 import { planRollback } from '../revisions/rollback-plan.ts'
@@ -31,7 +32,7 @@ export async function recreateLostServices(
   const inDeployment = async (work: (deployment: Deployment) => Promise<void>): Promise<void> => {
     let deployment: Deployment | undefined
     try {
-      deployment = await Deployment.begin(resources, project)
+      deployment = await beginDeployment(resources, project)
       await work(deployment)
     } catch (error) {
       if (!(error instanceof PluginError)) throw error

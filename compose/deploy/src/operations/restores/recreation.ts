@@ -10,7 +10,7 @@ import type { ProvidedImage } from '../../resources/images/images.ts'
 import { networksOf, partOf, requestOf } from '../../resources/networks/parts.ts'
 import type { Resources } from '../../resources/resources.ts'
 import { requestFor } from '../../resources/volumes/volumes.ts'
-import type { Deployment } from '../projects/deployment.ts'
+import type { LockedProject } from '../projects/locked-project.ts'
 import { containersOf } from '../projects/project-state.ts'
 import { checkMove } from '../relocation/suitability.ts'
 import { modelOfRevision, servicesInStartOrder } from '../revisions/rollback-plan.ts'
@@ -45,7 +45,7 @@ export const specificationsOf = ({ services }: Recreation): ContainerSpecificati
  * @throws Refusal
  */
 export async function planRecreation(
-  deployment: Deployment,
+  deployment: LockedProject,
   versions: ReadonlyMap<string, ServiceVersion>,
   service: string,
   from: string,
@@ -170,7 +170,7 @@ export async function missingVolumes(
 /** The networks that no reachable host has. @throws NeedsDeployment */
 export async function missingNetworks(
   { networks }: Resources,
-  { state, backups: { recovery } }: Deployment,
+  { state, recovery }: LockedProject,
   recreations: readonly Recreation[],
 ): Promise<{ host: Host; request: NetworkRequest }[]> {
   const missing = new Map<string, { host: Host; request: NetworkRequest }>()

@@ -12,7 +12,7 @@ import type { Resources } from '../../resources/resources.ts'
 import { inRegistry } from '../../store/records.ts'
 import { serviceOf } from '../backups/backed-up-data.ts'
 import { originalsInStartOrder } from '../moves/move-plan.ts'
-import type { Deployment } from '../projects/deployment.ts'
+import type { ProjectWithFiles } from '../projects/deployed-files.ts'
 import { containersOf, type ProjectState } from '../projects/project-state.ts'
 import { mountsOn, requireHostPaths } from '../relocation/mounted-paths.ts'
 import type { Original } from '../relocation/original.ts'
@@ -111,10 +111,14 @@ export function requireAllData({ unobservedHosts }: ProjectState, { lacked }: Re
 }
 
 /** @throws Refusal */
-export async function requireFeasible(resources: Resources, deployment: Deployment, plan: RestorePlan): Promise<void> {
-  const { state, backups } = deployment
+export async function requireFeasible(
+  resources: Resources,
+  deployment: ProjectWithFiles,
+  plan: RestorePlan,
+): Promise<void> {
+  const { state, recovery } = deployment
   const { restored, replaced, recreations } = plan
-  const [capable, current] = await Promise.all([backups.recovery.capable(), backups.recovery.current()])
+  const [capable, current] = await Promise.all([recovery.capable(), recovery.current()])
   for (const [name, containers] of Map.groupBy(replaced, ({ host }) => host)) {
     if (state.unobservedHosts.includes(name)) await requireSilent(resources, [name], listOf(containers.map(serviceOf)))
     else if (!capable.some((host) => host.name === name)) throw new Refusal(unableHost(name))
@@ -144,7 +148,7 @@ export async function requireFeasible(resources: Resources, deployment: Deployme
 
 /** Data may start empty, but the files of the project may not. */
 async function requireFiles(
-  deployment: Deployment,
+  deployment: ProjectWithFiles,
   { lacked }: RestorePlan,
   recreation: Recreation,
   readsBackups: boolean,
@@ -190,14 +194,14 @@ export async function requireSilent({ registry }: Resources, hosts: readonly str
 
 /** @param further containers to stop besides the users of the data @throws Refusal if a container that is no service of the project uses the data */
 export async function usersToStop(
-  { state, backups }: Deployment,
+  { state, recovery }: ProjectWithFiles,
   originals: readonly Original[],
   { restored, recreations }: RestorePlan,
   further: readonly Original[] = [],
 ): Promise<Original[]> {
   const ids = further.map(({ summary }) => summary.Id)
   for (const [host, own] of Map.groupBy(restored, (each) => each.host)) {
-    const users = await backups.recovery.call(
+    const users = await recovery.call(
       host,
       'users',
       own.map(({ item }) => item),

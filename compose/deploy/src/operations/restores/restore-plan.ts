@@ -15,7 +15,7 @@ import type { Resources } from '../../resources/resources.ts'
 import { readRevisions } from '../../store/revision-records.ts'
 import { hasDataPerHost } from '../backups/backed-up-data.ts'
 import { hasRecoveryProcess } from '../backups/host-processes.ts'
-import type { Deployment } from '../projects/deployment.ts'
+import type { ProjectWithFiles } from '../projects/deployed-files.ts'
 import { containersOf } from '../projects/project-state.ts'
 import type { Original } from '../relocation/original.ts'
 import { type MissingVolume, missingVolumes, NeedsDeployment, type Recreation } from './recreation.ts'
@@ -68,11 +68,11 @@ export interface RestorePlan {
 /** Waits for the uploads of the backups that have been frozen, and warns of each place that may have a newer backup. */
 export async function findBackups(
   resources: Resources,
-  deployment: Deployment,
+  deployment: ProjectWithFiles,
   named: readonly string[],
 ): Promise<{ backups: Backup[]; isComplete: boolean }> {
   const { name: project, record, unobservedHosts } = deployment.state
-  const { recovery } = deployment.backups
+  const { recovery } = deployment
   const assignments = Object.values(record.backups ?? {})
   for (const host of await recovery.current())
     if (assignments.some((each) => each.host === host.name) && hasRecoveryProcess(deployment.state, host))
@@ -93,12 +93,12 @@ export async function findBackups(
 /** @throws Refusal, or NoBackup */
 export async function planRestore(
   resources: Resources,
-  deployment: Deployment,
+  deployment: ProjectWithFiles,
   request: RestoreRequest,
 ): Promise<RestorePlan> {
   const { state } = deployment
   const { service, at, host, isWanted = () => true } = request
-  const [anyHost] = await deployment.backups.recovery.capable()
+  const [anyHost] = await deployment.recovery.capable()
   if (anyHost === undefined) throw new Refusal(unableHost('each host'))
   if (service !== undefined && hasDataPerHost(state, service) && !(host && isInPlace(state, service, host)))
     throw new Refusal(

@@ -14,7 +14,7 @@ import { listOf } from '../../model/placement/wording.ts'
 import { requestedMounts } from '../../model/requested-project.ts'
 import { isJob } from '../../model/revision.ts'
 import { hasDataPerHost, serviceOf } from '../backups/backed-up-data.ts'
-import type { Deployment } from '../projects/deployment.ts'
+import type { ProjectWithFiles } from '../projects/deployed-files.ts'
 import { containersOf, type ProjectState } from '../projects/project-state.ts'
 import { mountsOn } from '../relocation/mounted-paths.ts'
 import { planRecreation, type Recreation } from './recreation.ts'
@@ -33,7 +33,7 @@ export interface RestoreTarget {
 }
 
 export interface TargetFacts {
-  deployment: Deployment
+  deployment: ProjectWithFiles
   /** The newest first. */
   backups: readonly Backup[]
   versions: ReadonlyMap<string, ServiceVersion>
@@ -110,7 +110,7 @@ export async function targetsOf(facts: TargetFacts, services: readonly string[])
           : Number(copies.some(({ place }) => place === host.name))
     const candidates = wanted
       ? [wanted]
-      : (await deployment.backups.recovery.capable()).toSorted((a, b) => preference(b) - preference(a))
+      : (await deployment.recovery.capable()).toSorted((a, b) => preference(b) - preference(a))
     const recreation = await planRecreation(deployment, versions, service, from, candidates)
     const { host } = recreation
     for (const [name, { revision }] of recreation.services) {
@@ -150,7 +150,7 @@ export async function withDependencies(facts: TargetFacts, planned: readonly Rec
   const { state } = deployment
   const recreations = [...planned]
   const labels = [...versions.keys()].map((name) => labelsOf(facts, name))
-  const capable = await deployment.backups.recovery.capable()
+  const capable = await deployment.recovery.capable()
   const hasData = ({ revision }: ServiceVersion): boolean =>
     revision.containers.some(
       ({ projectMounts, request }) =>

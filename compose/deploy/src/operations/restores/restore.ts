@@ -127,7 +127,7 @@ const usersOfData = ({ state }: Deployment, { restored }: RestorePlan): string[]
 
 /** Everything that can take long or fail, while the services still run. */
 async function download(resources: Resources, deployment: Deployment, plan: RestorePlan): Promise<void> {
-  const { recovery } = deployment.backups
+  const { recovery } = deployment
   for (const { host, request } of plan.volumes) await host.engine.volumes.create(request)
   const downloads = plan.restored.filter(({ isIncluded }) => !isIncluded)
   // An inner directory replaces its part of the outer directory's download, and so comes later.
@@ -154,7 +154,7 @@ async function download(resources: Resources, deployment: Deployment, plan: Rest
       if (backedUp === undefined || mounts.length === 0) continue
       await deployment.revisions.noteHost(host)
       // The contents of all mounts must be on one host.
-      if (version.text !== '') await deployment.revisions.files.write(version, host)
+      if (version.text !== '') await deployment.revisionFiles.write(version, host)
       version.host = host
       const withFiles = new Map<KeptMount, KeptMount>()
       for (const mount of mounts) {
@@ -168,9 +168,8 @@ async function download(resources: Resources, deployment: Deployment, plan: Rest
 }
 
 /** Docker refuses to remove a volume that a container mounts. */
-async function discardDownloads({ backups }: Deployment, { restored, volumes }: RestorePlan): Promise<void> {
-  for (const host of union(restored.map((each) => each.host)))
-    await backups.recovery.call(host, 'discard').catch(() => {})
+async function discardDownloads({ recovery }: Deployment, { restored, volumes }: RestorePlan): Promise<void> {
+  for (const host of union(restored.map((each) => each.host))) await recovery.call(host, 'discard').catch(() => {})
   for (const { host, request } of volumes) await host.engine.volumes.remove(request.Name).catch(() => {})
 }
 
@@ -297,7 +296,7 @@ async function swapData(
   { restored, lacked }: RestorePlan,
   canGiveUp: boolean,
 ): Promise<string | undefined> {
-  const { recovery } = deployment.backups
+  const { recovery } = deployment
   for (const [host, items] of Map.groupBy(restored, (each) => each.host)) {
     await deployment.confirmLock()
     const result = await recovery.call(host, 'swap', deployment.state.name)

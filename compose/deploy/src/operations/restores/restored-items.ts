@@ -9,7 +9,7 @@ import type { InspectedVolume } from '../../model/docker-shapes.ts'
 import { pathOnHost } from '../../model/host-paths.ts'
 import type { DataItem } from '../../recovery/data-items.ts'
 import { serviceOf } from '../backups/backed-up-data.ts'
-import type { Deployment } from '../projects/deployment.ts'
+import type { LockedProject } from '../projects/locked-project.ts'
 import type { ProjectState } from '../projects/project-state.ts'
 import { containersOf } from '../projects/project-state.ts'
 import type { RestoreTarget } from './restore-targets.ts'
@@ -28,7 +28,7 @@ export interface RestoredItem extends LocatedData {
 
 /** Includes the mounts that lie inside other mounts. @param plannedVolumes the volumes that a host does not have yet */
 export async function locateData(
-  { state, backups: { recovery } }: Deployment,
+  { state, recovery }: LockedProject,
   targets: readonly RestoreTarget[],
   plannedVolumes: (host: Host) => InspectedVolume[],
 ): Promise<LocatedData[]> {
@@ -87,7 +87,7 @@ function otherMountsOf(state: ProjectState, { key, host, item, services }: Locat
 
 /** Outer directories come first. Adds the data of other services that lies inside a restored directory. */
 export async function restoredItemsOf(
-  deployment: Deployment,
+  deployment: LockedProject,
   wanted: readonly LocatedData[],
   choices: ReadonlyMap<LocatedData, DataChoice>,
 ): Promise<RestoredItem[]> {

@@ -15,7 +15,7 @@ import { isSameVersion } from '../../resources/images/versions.ts'
 import type { Resources } from '../../resources/resources.ts'
 import type { StoredRevision } from '../../resources/revisions/revision-files.ts'
 import { serviceOf } from '../backups/backed-up-data.ts'
-import type { Deployment } from '../projects/deployment.ts'
+import type { LockedProject } from '../projects/locked-project.ts'
 import type { Original } from '../relocation/original.ts'
 import { specificationOf } from '../relocation/specification.ts'
 import { namesById } from '../revisions/capture.ts'
@@ -32,10 +32,10 @@ type Versions = Map<string, ServiceVersion>
 
 export class ServiceVersions {
   readonly #resources: Resources
-  readonly #deployment: Deployment
+  readonly #deployment: LockedProject
   readonly #read = new Map<Backup, Promise<Versions>>()
 
-  constructor(resources: Resources, deployment: Deployment) {
+  constructor(resources: Resources, deployment: LockedProject) {
     this.#resources = resources
     this.#deployment = deployment
   }
@@ -50,10 +50,10 @@ export class ServiceVersions {
     backups: readonly Backup[],
     named: string | undefined,
   ): Promise<Versions> {
-    const { state, revisions } = this.#deployment
+    const { state, revisionFiles } = this.#deployment
     const versions: Versions = new Map()
     for (const [service, entry] of Object.entries(revision?.services ?? {}))
-      await revisions.files.read(revision?.number ?? 0, service, entry, true).then(
+      await revisionFiles.read(revision?.number ?? 0, service, entry, true).then(
         (stored) =>
           versions.set(service, { ...stored, origin: `revision ${revision?.number}`, isRunning: entry.isRunning }),
         () => {},
@@ -116,10 +116,7 @@ export class ServiceVersions {
   }
 
   async #download(backup: Backup): Promise<Versions> {
-    const {
-      state,
-      backups: { recovery },
-    } = this.#deployment
+    const { state, recovery } = this.#deployment
     const hosts = await recovery.current()
     const host = hosts.find(({ name }) => backup.copies.some(({ place }) => place === name)) ?? hosts[0]
     if (backup.counter === undefined || host === undefined) return new Map()

@@ -10,9 +10,8 @@ import { definitionOf } from '../../model/service-changes.ts'
 import { composeImageLabel, namedUsesOf, withVersion } from '../../resources/images/image-uses.ts'
 import { keptHashOf, keptNameOf } from '../../resources/images/kept-images.ts'
 import { tag } from '../../resources/images/transfers.ts'
-import type { RevisionFiles } from '../../resources/revisions/revision-files.ts'
 import { hashOfText, textOfRevision } from '../../resources/revisions/revision-files.ts'
-import type { Deployment } from '../projects/deployment.ts'
+import type { LockedProject } from '../projects/locked-project.ts'
 import type { ProjectModel } from '../projects/project-planner.ts'
 import { containersOf } from '../projects/project-state.ts'
 import type { Original } from '../relocation/original.ts'
@@ -41,11 +40,10 @@ interface Capture {
 
 /** Stores the revision on the host of one container, and tags the images on all. */
 export async function captureService(
-  deployment: Deployment,
-  files: RevisionFiles,
+  deployment: LockedProject,
   { service, all, previous, model }: Capture,
 ): Promise<ServiceEntry> {
-  const { state } = deployment
+  const { state, revisionFiles: files } = deployment
   const originals = all.filter(({ identity }) => identity.service === service)
   const containers = await Promise.all(originals.map((each) => specificationOf(each, namesById(all))))
   const { host, projectMounts, summary } = originals.reduce((a, b) => (b.summary.Created > a.summary.Created ? b : a))

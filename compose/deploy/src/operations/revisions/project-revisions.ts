@@ -4,7 +4,9 @@
  */
 
 import { hostname } from 'node:os'
+import { during } from '../../engine/activities.ts'
 import type { Host } from '../../engine/hosts.ts'
+import type { Completed } from '../../model/completed-step.ts'
 import { messageOf, Refusal } from '../../model/errors.ts'
 import { composeIdentity, mountsInLabels } from '../../model/labels.ts'
 import type { HostContainer } from '../../model/observed-record.ts'
@@ -12,21 +14,22 @@ import { serviceRecordIn, union } from '../../model/observed-record.ts'
 import type { Revision, RevisionList } from '../../model/revision.ts'
 import { configHashOf, isJob, keptRevisionsMax } from '../../model/revision.ts'
 import { SerialQueues } from '../../model/serial-queues.ts'
+import { hasUncommittedChanges } from '../../resources/files/checkout.ts'
 import type { Resources } from '../../resources/resources.ts'
-import { RevisionFiles } from '../../resources/revisions/revision-files.ts'
 import { readRevisions, saveRevisions } from '../../store/revision-records.ts'
 import { userName } from '../../store/user-name.ts'
-import type { Deployment } from '../projects/deployment.ts'
+import type { ProjectWithFiles } from '../projects/deployed-files.ts'
 import type { ProjectModel } from '../projects/project-planner.ts'
 import { containersOf } from '../projects/project-state.ts'
 import { inspectProject } from '../relocation/original.ts'
 import { captureService, fingerprintOf, keepImages } from './capture.ts'
 import { copiesIn, pruneRevisions, spreadRevisions } from './revision-copies.ts'
 
+export type ProjectWithRevisions = ProjectWithFiles & { revisions: ProjectRevisions }
+
 export class ProjectRevisions {
-  readonly files: RevisionFiles
   readonly #resources: Resources
-  readonly #deployment: Deployment
+  readonly #deployment: ProjectWithFiles
   readonly #session: string | undefined
   readonly #queues = new SerialQueues()
   /** The IDs of the containers at the start. */
@@ -41,15 +44,12 @@ export class ProjectRevisions {
   #first: Promise<void> | undefined
 
   /** @param session undefined for containers that belong to no project */
-  constructor(resources: Resources, deployment: Deployment, session: string | undefined) {
+  constructor(resources: Resources, deployment: ProjectWithFiles, session: string | undefined) {
     const { state } = deployment
     this.#resources = resources
     this.#deployment = deployment
     this.#session = session
     this.#formerIds = containersOf(state).map(({ container }) => container.Id)
-    this.files = new RevisionFiles(resources, state.name, (host) =>
-      resources.openDisk(host, `rollcall-revisions-${state.name}`),
-    )
   }
 
   /** Call before the first change. Gives a project that was deployed without revisions a revision to return to. */
@@ -62,6 +62,11 @@ export class ProjectRevisions {
       if (list.revisions.length === 0) await this.#store(list, '')
     })
     return this.#first
+  }
+
+  /** Spares `storeFirst` its request. */
+  noteExisting(): void {
+    this.#first ??= Promise.resolve()
   }
 
   /** Call before a container of the service is created. */
@@ -91,9 +96,10 @@ export class ProjectRevisions {
   }
 
   /** Records a successful rollback. @returns the number of the revision that now runs */
-  async noteRollback(list: RevisionList, { number, services }: Revision): Promise<number> {
+  async noteRollback(list: RevisionList, { number, services, commit }: Revision): Promise<number> {
     const copies = copiesIn(list)
-    if (number !== list.revisions.at(-1)?.number) this.#append(list, this.#user(), structuredClone(services), number)
+    if (number !== list.revisions.at(-1)?.number)
+      this.#append(list, { by: this.#user(), services: structuredClone(services), restores: number, commit })
     for (const record of Object.values(this.#deployment.state.record.services)) delete record.hasChanged
     this.#deployed.clear()
     this.#replaced.clear()
@@ -111,7 +117,7 @@ export class ProjectRevisions {
       const former = containersOf(state, service).find((each) => each.host === host.name && isFormer(each))
       const labels = former?.container.Labels ?? {}
       if (!latest || !entry || mountsInLabels(labels).every(({ isData }) => isData)) return
-      const stored = await this.files.read(latest.number, service, entry, true)
+      const stored = await this.#deployment.revisionFiles.read(latest.number, service, entry, true)
       if (!stored.revision.containers.some(({ request }) => configHashOf(request.Labels) === configHashOf(labels)))
         return
       // Successors that have been discarded are still in the state.
@@ -134,9 +140,10 @@ export class ProjectRevisions {
     return list
   }
 
-  /** Call when the containers have been observed at the end of the deployment. */
-  async conclude(hasFailed: boolean): Promise<void> {
-    const { state } = this.#deployment
+  /** Stores, copies or removes the revisions. Never fails. */
+  async conclude(_after: Completed<'observation'>): Promise<Completed<'revision'>> {
+    const { state, history } = this.#deployment
+    const hasFailed = history.hasFailed()
     const ids = containersOf(state).map(({ container }) => container.Id)
     const isUnfinished = (service: string): boolean =>
       containersOf(state, service).some(({ container }) => this.#formerIds.includes(container.Id))
@@ -156,10 +163,7 @@ export class ProjectRevisions {
       !state.record.restore
     )
       await this.#attempt('copy the revisions', () => this.#follow())
-  }
-
-  close(): Promise<void> {
-    return this.files.close()
+    return { step: 'revision' }
   }
 
   /** After a move. */
@@ -202,7 +206,7 @@ export class ProjectRevisions {
           .sort(),
       )
     const isNew = hashesOf(services) !== hashesOf(latest?.services)
-    if (isNew) this.#append(list, by, services)
+    if (isNew) this.#append(list, { by, services, commit: await this.#commit() })
     else if (latest) latest.services = services
     await this.#save(list, copies, before)
     for (const service of outdated) delete serviceRecordIn(state.record, service).hasChanged
@@ -213,7 +217,7 @@ export class ProjectRevisions {
   async #capture(list: RevisionList, services: Revision['services'], names: readonly string[]): Promise<void> {
     const all = await inspectProject(this.#resources, this.#deployment.state)
     const hosts = union(all.flatMap(({ host, identity }) => (names.includes(identity.service) ? host : [])))
-    await this.files.requireHelpers(hosts)
+    await this.#deployment.revisionFiles.requireHelpers(hosts)
     // `down` must find the files, even if this process dies.
     if (hosts.some(({ name }) => !list.hosts.includes(name))) {
       list.hosts = union(
@@ -225,25 +229,33 @@ export class ProjectRevisions {
     for (const service of names) {
       const before = services[service]
       const stored =
-        before && (await this.files.read(list.revisions.at(-1)?.number ?? 0, service, before, false).catch(() => {}))
+        before &&
+        (await this.#deployment.revisionFiles
+          .read(list.revisions.at(-1)?.number ?? 0, service, before, false)
+          .catch(() => {}))
       const capture = { service, all, previous: stored?.revision, model: this.#deployed.get(service) }
-      const entry = await captureService(this.#deployment, this.files, capture)
+      const entry = await captureService(this.#deployment, capture)
       services[service] = { ...entry, hosts: union(entry.hosts, entry.hash === before?.hash ? before.hosts : []) }
     }
   }
 
-  #append(list: RevisionList, by: string, services: Revision['services'], restores?: number): void {
+  async #commit(): Promise<string | undefined> {
+    const { commit, directory = '' } = [...this.#deployed.values()].find(Boolean) ?? {}
+    return commit && (await hasUncommittedChanges(directory)) ? `${commit} (with uncommitted changes)` : commit
+  }
+
+  #append(list: RevisionList, revision: Omit<Revision, 'number' | 'at'>): void {
     const number = (list.revisions.at(-1)?.number ?? 0) + 1
     const at = new Date().toISOString().replace(/\.\d+/, '')
-    list.revisions = [...list.revisions, { number, by, at, restores, services }].slice(-keptRevisionsMax)
+    list.revisions = [...list.revisions, { number, at, ...revision }].slice(-keptRevisionsMax)
   }
 
   /** @param formerCopies and `stored` describe the list in the registry */
   async #save(list: RevisionList, formerCopies: readonly string[], stored: string): Promise<void> {
-    await spreadRevisions(this.#resources, this.#deployment, this.files, list)
+    await spreadRevisions(this.#resources, this.#deployment, list)
     if (JSON.stringify(list) !== stored) await this.#write(list)
     if (formerCopies.some((copy) => !copiesIn(list).includes(copy)))
-      await pruneRevisions(this.#resources, this.#deployment, this.files, list)
+      await pruneRevisions(this.#resources, this.#deployment, list)
   }
 
   async #removeAll(): Promise<void> {
@@ -255,7 +267,7 @@ export class ProjectRevisions {
     const list = { ...(await this.#list()), revisions: [] }
     if (list.hosts.length === 0) return
     await this.#write(list)
-    await pruneRevisions(this.#resources, this.#deployment, this.files, list)
+    await pruneRevisions(this.#resources, this.#deployment, list)
     await this.#write(list)
   }
 
@@ -273,6 +285,8 @@ export class ProjectRevisions {
 
   #attempt(purpose: string, work: () => Promise<void>): Promise<void> {
     if (this.#session === undefined) return Promise.resolve()
-    return this.#queues.run('', work).catch((error) => this.#deployment.warn(`cannot ${purpose}: ${messageOf(error)}`))
+    return during(`Waiting for the hosts to ${purpose}`, () => this.#queues.run('', work)).catch((error) =>
+      this.#deployment.warn(`cannot ${purpose}: ${messageOf(error)}`),
+    )
   }
 }

@@ -1,22 +1,22 @@
 /** Keeps each revision on the hosts of its containers and on one other host, and removes what no kept revision needs. */
 
+import type { Host } from '../../engine/hosts.ts'
 import { messageOf } from '../../model/errors.ts'
 import { composeIdentity } from '../../model/labels.ts'
 import { union } from '../../model/observed-record.ts'
 import type { RevisionList } from '../../model/revision.ts'
 import { releaseImages } from '../../resources/images/kept-images.ts'
 import type { Resources } from '../../resources/resources.ts'
-import type { RevisionFiles, StoredRevision } from '../../resources/revisions/revision-files.ts'
+import type { StoredRevision } from '../../resources/revisions/revision-files.ts'
 import { markedHosts } from '../../store/host-records.ts'
-import type { Deployment } from '../projects/deployment.ts'
+import type { LockedProject } from '../projects/locked-project.ts'
 import type { ProjectState } from '../projects/project-state.ts'
 import { containersOf } from '../projects/project-state.ts'
 
 /** Changes the hosts in the list, and in its entries. Call `pruneRevisions` after saving the list. Never fails. */
 export async function spreadRevisions(
   { hosts, registry }: Resources,
-  deployment: Deployment,
-  files: RevisionFiles,
+  deployment: LockedProject,
   list: RevisionList,
 ): Promise<void> {
   const drained = await markedHosts(registry, 'drained', 'stale')
@@ -39,10 +39,10 @@ export async function spreadRevisions(
     const wanted = candidates.slice(0, Math.max(2, own.length))
     const missing = reachable.filter(({ name }) => wanted.includes(name) && !entry.hosts.includes(name))
     try {
-      const stored = missing.length > 0 ? await files.read(number, service, entry, true) : undefined
+      const stored = missing.length > 0 ? await deployment.revisionFiles.read(number, service, entry, true) : undefined
       for (const host of missing) {
         list.hosts = union(list.hosts, [host.name])
-        await files.write(stored as StoredRevision, host)
+        await deployment.revisionFiles.write(stored as StoredRevision, host)
         entry.hosts = union(entry.hosts, [host.name])
       }
       if (wanted.every((name) => entry.hosts.includes(name))) entry.hosts = wanted
@@ -66,18 +66,16 @@ export const copiesIn = ({ revisions }: RevisionList): string[] =>
 /** Once the list has no revisions, drops each host from the list that has been cleared. Never fails. */
 export async function pruneRevisions(
   { hosts }: Resources,
-  deployment: Deployment,
-  files: RevisionFiles,
+  deployment: LockedProject,
   list: RevisionList,
 ): Promise<void> {
   const entries = list.revisions.flatMap(({ services }) => Object.values(services))
   const listed = hosts.all.filter(({ name }) => list.hosts.includes(name))
   const failed: string[] = []
-  files.prepare(listed.filter((host) => !hosts.failureOf(host)))
-  for (const host of listed) {
+  const prune = async (host: Host): Promise<void> => {
     try {
       if (hosts.failureOf(host)) throw hosts.failureOf(host)
-      await files.prune(
+      await deployment.revisionFiles.prune(
         host,
         entries.flatMap(({ hash, hosts }) => (hosts.includes(host.name) ? hash : [])),
       )
@@ -94,5 +92,6 @@ export async function pruneRevisions(
         )
     }
   }
-  if (entries.length === 0) list.hosts = failed
+  await Promise.all(listed.map(prune))
+  if (entries.length === 0) list.hosts = failed.sort()
 }

@@ -22,7 +22,7 @@ import type { UpdatePolicy } from '../../model/update-policy.ts'
 import { updatePolicies } from '../../model/update-policy.ts'
 import type { Resources } from '../../resources/resources.ts'
 import type { StoredRevision } from '../../resources/revisions/revision-files.ts'
-import type { Deployment } from '../projects/deployment.ts'
+import type { ProjectWithFiles } from '../projects/deployed-files.ts'
 import type { ProjectModel } from '../projects/project-planner.ts'
 import { modelOfRequests } from '../relocation/container-model.ts'
 import { lackedPaths } from '../relocation/mounted-paths.ts'
@@ -59,15 +59,15 @@ export interface RollbackPlan {
 /** @throws Refusal if the revision is unusable, or if an existing container cannot be replaced */
 export async function planRollback(
   resources: Resources,
-  deployment: Deployment,
+  deployment: ProjectWithFiles,
   target: Revision,
   latest: Revision,
 ): Promise<RollbackPlan> {
-  const { state, revisions } = deployment
+  const { state, revisionFiles } = deployment
   const originals = await inspectProject(resources, state)
   const stored = new Map<string, StoredRevision>()
   for (const [service, entry] of Object.entries(target.services))
-    stored.set(service, await revisions.files.read(target.number, service, entry, true))
+    stored.set(service, await revisionFiles.read(target.number, service, entry, true))
   const specifications = [...stored.values()].flatMap(({ revision }) => revision.containers)
   const labels = [
     ...specifications.map(({ request }) => request.Labels),
@@ -90,7 +90,7 @@ export async function planRollback(
   )) {
     if (jobs.includes(service)) continue
     const entry = latest.services[service]
-    const running = entry && (await revisions.files.read(latest.number, service, entry, false).catch(() => undefined))
+    const running = entry && (await revisionFiles.read(latest.number, service, entry, false).catch(() => undefined))
     const wanted = stored.get(service)
     const rollback: ServiceRollback = {
       ...(running && wanted ? revisionChanges(running.revision, wanted.revision) : noChanges()),
@@ -106,7 +106,7 @@ export async function planRollback(
     if (wanted && present && state.record.services[service]?.hasChanged) {
       const mounts: KeptMount[] = []
       for (const mount of present.projectMounts.filter(({ isData }) => !isData))
-        mounts.push(await revisions.files.keepMount(present.host, mount))
+        mounts.push(await revisionFiles.keepMount(present.host, mount))
       rollback.files = fileChanges(mounts, wanted.revision.mounts)
     }
     await planContainers(deployment, plan, rollback, originals, target.services[service]?.isRunning === true)
@@ -154,7 +154,7 @@ export function servicesInStartOrder({ services }: ComposeProject): string[] {
 }
 
 async function planContainers(
-  { state }: Deployment,
+  { state }: ProjectWithFiles,
   plan: RollbackPlan,
   rollback: ServiceRollback,
   all: readonly Original[],
@@ -226,7 +226,7 @@ function signatureOf({ name, request, injectedFiles }: ContainerSpecification): 
 
 /** Existing containers keep their hosts. */
 async function placeMissing(
-  deployment: Deployment,
+  deployment: ProjectWithFiles,
   plan: RollbackPlan,
   { project, directory }: ProjectModel,
 ): Promise<void> {
@@ -250,7 +250,7 @@ async function placeMissing(
 /** Docker would replace a missing volume or path with an empty one. */
 async function checkMounts(
   resources: Resources,
-  deployment: Deployment,
+  deployment: ProjectWithFiles,
   plan: RollbackPlan,
   { project, directory }: ProjectModel,
 ): Promise<void> {

@@ -14,7 +14,7 @@ import { mayRollBack } from '../../model/update-policy.ts'
 import type { ProvidedImage } from '../../resources/images/images.ts'
 import type { Resources } from '../../resources/resources.ts'
 import { createFromSpecification } from '../create-container.ts'
-import type { Deployment } from '../projects/deployment.ts'
+import type { ProjectWithFailover } from '../failover/project-failover.ts'
 import { untilReady } from '../updates/readiness.ts'
 import type { Replacement } from '../updates/replacement.ts'
 import { discard, replaceIdle, startFirst, stopFirst, withdraw } from '../updates/replacement.ts'
@@ -25,7 +25,7 @@ type ProvidedImages = Map<RollbackStep, Map<string, ProvidedImage>>
 /** Gives each host its images. Changes no container and no file. @throws Refusal if an image is gone */
 export async function provideImages(
   { images }: Resources,
-  deployment: Deployment,
+  deployment: ProjectWithFailover,
   plan: RollbackPlan,
 ): Promise<ProvidedImages> {
   const provided: ProvidedImages = new Map()
@@ -49,7 +49,7 @@ export async function provideImages(
 
 export async function applyRollback(
   resources: Resources,
-  deployment: Deployment,
+  deployment: ProjectWithFailover,
   plan: RollbackPlan,
   provided: ProvidedImages,
 ): Promise<void> {
@@ -103,7 +103,7 @@ const verbs = {
 
 async function create(
   resources: Resources,
-  deployment: Deployment,
+  deployment: ProjectWithFailover,
   { service, policy, isRolling, containers }: ServiceRollback,
   { name, current, specification, shouldRun, ...step }: RollbackStep,
   images: ReadonlyMap<string, ProvidedImage>,

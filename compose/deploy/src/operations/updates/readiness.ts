@@ -1,7 +1,9 @@
 /** Decides when a container that has just started is ready for traffic. */
 
 import type { Millis } from 'registry/model'
+import { splitPhase } from 'registry/replacements'
 import { shownText } from 'registry/secrets'
+import { during } from '../../engine/activities.ts'
 import type { ContainerOnHost } from '../../engine/hosts.ts'
 import { inspect } from '../../engine/hosts.ts'
 import { PluginError } from '../../model/errors.ts'
@@ -49,18 +51,25 @@ export async function untilReady(
   { monitor, timeout = defaultTimeout, isRegistered = false, signal }: ReadinessOptions = {},
 ): Promise<void> {
   const { clock } = resources
+  const { Name, State, Config } = await inspect(container)
+  let lastReason = 'is starting'
   /** Polls until `obstacle` returns undefined. */
-  const until = async (obstacle: (waited: Millis) => Promise<string | undefined>, limit = Infinity): Promise<void> => {
+  const until = (obstacle: (waited: Millis) => Promise<string | undefined>, limit = Infinity): Promise<void> =>
+    during(
+      () => `Waiting: ${splitPhase(Name).name} on ${container.host.name} ${lastReason}`,
+      () => poll(obstacle, limit),
+    )
+  const poll: typeof until = async (obstacle, limit = Infinity) => {
     for (const start = clock.now(); ; await clock.pause(pollInterval)) {
       if (signal?.aborted) throw new PluginError(499, 'the update was cancelled')
       await requireRunning(container)
       const reason = await obstacle(clock.now() - start)
       if (reason === undefined) return
+      lastReason = reason.replace(/\n.*/s, '')
       if (clock.now() - start > limit)
         throw new PluginError(504, await faultReport(container, reason.replace(/$/m, ` after ${limit / 1000} s`)))
     }
   }
-  const { State, Config } = await inspect(container)
   const evidence = State.Health ? 'healthCheck' : formerPorts.length > 0 ? 'port' : 'nothing'
   if (evidence === 'healthCheck')
     await until(async () => ((await inspect(container)).State.Health?.Status === 'healthy' ? undefined : 'is starting'))

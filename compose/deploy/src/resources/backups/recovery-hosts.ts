@@ -1,6 +1,7 @@
 /** The helpers through which one command works with the backups on the hosts. */
 
 import { randomBytes } from 'node:crypto'
+import { display, during } from '../../engine/activities.ts'
 import type { Host, Hosts } from '../../engine/hosts.ts'
 import { recoveryNetwork } from '../../engine/recovery-address.ts'
 import { HelperClient } from '../../helper/helper-client.ts'
@@ -39,6 +40,16 @@ export const openRecovery: OpenRecovery = (host, name, socket) =>
 
 export const unableHost = (name: string): string =>
   `backups need the private network and this release of Rollcall on ${name}. Run "scripts/join.sh --secure --network" of this release there`
+
+const longOperations: Partial<Record<keyof RecoveryOperations, string>> = {
+  backUp: 'Backing up',
+  backUpNow: 'Backing up',
+  backUpBeforeUpdate: 'Copying the data',
+  awaitUploads: 'Backing up',
+  handOver: 'Handing over',
+  download: 'Restoring the data',
+  downloadFiles: 'Restoring the files',
+}
 
 export class RecoveryHosts {
   readonly #hosts: Hosts
@@ -83,7 +94,15 @@ export class RecoveryHosts {
     ...args: Parameters<RecoveryOperations[N]>
   ): Promise<Awaited<ReturnType<RecoveryOperations[N]>>> {
     const client = await this.clientOf(host)
-    return client.call(name, ...args).catch((error) => {
+    let progress = ''
+    const onProgress = (text: string): void => {
+      progress = text && `: ${text}`
+    }
+    const title = (): string => `${longOperations[name] ?? 'Waiting for the backups'} on ${host.name}${progress}`
+    const isFollowed = display.onEnd !== undefined && name in longOperations
+    return during(title, () =>
+      isFollowed ? client.follow(onProgress, name, ...args) : client.call(name, ...args),
+    ).catch((error) => {
       if (!(error instanceof HostUnreachable) && !error.message.includes(host.name))
         error.message = `${host.name}: ${error.message}`
       throw error

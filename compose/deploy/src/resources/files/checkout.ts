@@ -7,6 +7,8 @@ import { posix } from 'node:path'
 import { type LocalMount, ownerOnHost } from '../../helper/local-files.ts'
 import { type Checkout, isWithin, type Owner, toBuffer, toBytes } from '../../helper/protocol.ts'
 
+const commitLengthMax = 100
+
 /** @param root the host's user and group that a container sees as root */
 export async function checkoutOf(directory: string, mounts: readonly LocalMount[], root: Owner): Promise<Checkout> {
   const user = { uid: process.getuid?.() ?? 0, gid: process.getgid?.() ?? 0 }
@@ -97,4 +99,14 @@ function git(directory: string, args: string[], input: string[] = []): Promise<s
     )
     stdin?.on('error', () => {}).end(toBuffer(input.join('\0')))
   })
+}
+
+/** The short hash and the subject of the current commit. Undefined outside of a repository. */
+export async function commitOf(directory: string): Promise<string | undefined> {
+  const [line] = await git(directory, ['log', '-1', '-z', '--no-show-signature', '--encoding=UTF-8', '--format=%h %s'])
+  return line && [...toBuffer(line).toString()].slice(0, commitLengthMax).join('')
+}
+
+export async function hasUncommittedChanges(directory: string): Promise<boolean> {
+  return (await git(directory, ['--no-optional-locks', 'status', '-z', '--untracked-files=no', '.'])).length > 0
 }

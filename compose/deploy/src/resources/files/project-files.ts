@@ -6,13 +6,7 @@ import type { Cluster } from '../../engine/cluster.ts'
 import { containerRootOf } from '../../engine/container-root.ts'
 import type { Host } from '../../engine/hosts.ts'
 import type { Channel } from '../../helper/channel.ts'
-import {
-  type Conversation,
-  createHelper,
-  type HelperContainer,
-  runHelper,
-  tooOld,
-} from '../../helper/helper-container.ts'
+import { type Conversation, createHelper, type HelperContainer, runHelper } from '../../helper/helper-container.ts'
 import { HostDisk } from '../../helper/host-disk.ts'
 import type { LocalMount } from '../../helper/local-files.ts'
 import { ownerOnHost, withParents } from '../../helper/local-files.ts'
@@ -26,7 +20,9 @@ import type { ProjectMount } from '../../model/placement/project-data.ts'
 import type { KeptMount } from '../../model/revision.ts'
 import { CopyProgress } from '../copy-progress.ts'
 import { checkoutOf } from './checkout.ts'
+import { FileHelpers } from './file-helpers.ts'
 import { describeReport } from './report.ts'
+import { hostStampOf } from './stamps.ts'
 import type { UploadOptions } from './upload.ts'
 import { type Origin, upload } from './upload.ts'
 
@@ -58,8 +54,6 @@ interface MountCopyOptions {
 
 const longTransfer = { files: 1000, bytes: 20e6 }
 
-const examiner: HelperContainer = { name: 'rollcall-examine', Binds: ['/:/host:ro'] }
-
 /** Where a host's manifests describe a mount. Pure. */
 export function manifestEntryOf(place: ProjectPlace, mount: ProjectMount): ManifestEntry {
   const directory = directoryOf(place.project)
@@ -75,6 +69,8 @@ const localMountOf = (place: ProjectPlace, mount: ProjectMount, source: string):
 })
 
 export class ProjectFiles {
+  readonly helpers = new FileHelpers()
+  readonly stampOf = hostStampOf
   readonly #cluster: Cluster
   readonly #progress: CopyProgress
 
@@ -86,12 +82,12 @@ export class ProjectFiles {
   /** Looks at absolute paths of the host. Changes nothing. */
   async examine(host: Host, paths: readonly string[]): Promise<PathFacts[]> {
     if (paths.length === 0) return []
-    return this.converse(host, examiner, (channel) => examine(channel, 'host', paths, paths))
+    return this.converse(host, this.#examiner, (channel) => examine(channel, 'host', paths, paths))
   }
 
   /** The paths in an adopted directory that have received files of the project. */
   adoptedPaths(host: Host, project: string): Promise<string[]> {
-    return this.converse(host, examiner, async (channel, version) => {
+    return this.converse(host, this.#examiner, async (channel, version) => {
       if (version < 2) return []
       await channel.send({ action: 'list-adopted', project } satisfies Request)
       return channel.receive<string[]>()
@@ -247,6 +243,7 @@ export class ProjectFiles {
 
   /** Removes the copies of the project's files, including its secrets. Keeps data, and the mounts that are in use. */
   async cleanUp(host: Host, project: string, mountsInUse: readonly ProjectMount[] = []): Promise<void> {
+    await this.helpers.close(host, `rollcall-files-${project}`)
     // For a project without files, this request fails and remains the only one.
     const id = await createHelper(host, {
       name: `rollcall-files-${project}`,
@@ -270,11 +267,13 @@ export class ProjectFiles {
   }
 
   /** Runs one conversation with the host's side of `helper/protocol.ts`. */
-  async converse<T>(host: Host, container: HelperContainer, conversation: Conversation<T>): Promise<T> {
-    const id = await createHelper(host, container).catch((error) => {
-      throw error.status === 404 ? tooOld(host) : error
-    })
-    return runHelper(host, id, conversation)
+  converse<T>(host: Host, container: HelperContainer, conversation: Conversation<T>): Promise<T> {
+    return this.helpers.converse(host, container, conversation)
+  }
+
+  get #examiner(): HelperContainer {
+    const [project] = this.helpers.lockedProjects
+    return { name: project ? `rollcall-examine-${project}` : 'rollcall-examine', Binds: ['/:/host:ro'] }
   }
 
   #tracker(host: Host): NonNullable<UploadOptions['track']> {

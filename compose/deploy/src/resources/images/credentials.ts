@@ -4,6 +4,7 @@ import { readFile } from 'node:fs/promises'
 import { homedir } from 'node:os'
 import { join } from 'node:path'
 import * as z from 'zod/mini'
+import { lendTerminal } from '../../engine/activities.ts'
 import { PluginError } from '../../model/errors.ts'
 
 interface DockerConfig {
@@ -63,16 +64,20 @@ function stored({ auths }: DockerConfig, address: string): object | undefined {
 
 /** A credential helper fails if it has no entry. The image may be public, so the pull goes ahead without credentials. */
 function askHelper(helper: string, address: string, env: NodeJS.ProcessEnv): Promise<object | undefined> {
-  return new Promise((resolve) => {
-    const { stdin } = execFile(`docker-credential-${helper}`, ['get'], { env }, (_error, stdout) => {
-      try {
-        const { Username, Secret } = JSON.parse(stdout)
-        if (!Secret) return resolve(undefined)
-        resolve(Username === '<token>' ? { identitytoken: Secret } : { username: Username, password: Secret })
-      } catch {
-        resolve(undefined)
-      }
-    })
-    stdin?.on('error', () => {}).end(address)
-  })
+  return lendTerminal(
+    'exclusive',
+    () =>
+      new Promise((resolve) => {
+        const { stdin } = execFile(`docker-credential-${helper}`, ['get'], { env }, (_error, stdout) => {
+          try {
+            const { Username, Secret } = JSON.parse(stdout)
+            if (!Secret) return resolve(undefined)
+            resolve(Username === '<token>' ? { identitytoken: Secret } : { username: Username, password: Secret })
+          } catch {
+            resolve(undefined)
+          }
+        })
+        stdin?.on('error', () => {}).end(address)
+      }),
+  )
 }

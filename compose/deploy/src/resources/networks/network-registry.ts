@@ -14,6 +14,7 @@ import {
   readNetworks,
   routeKey,
 } from 'registry/spanning-networks'
+import { during } from '../../engine/activities.ts'
 import { messageOf, PluginError } from '../../model/errors.ts'
 import type { Network, Part } from './parts.ts'
 import { parseTable } from './stored-table.ts'
@@ -109,7 +110,9 @@ export class NetworkRegistry {
     const deadline = performance.now() + routeTimeout
     for (let index = 0; ; ) {
       const wait = Math.ceil(deadline - performance.now())
-      const result = await this.#readAnnouncements(index === 0 ? {} : { index, wait: Math.max(wait, 1) })
+      const result = await during('Waiting for the routes between the hosts', () =>
+        this.#readAnnouncements(index === 0 ? {} : { index, wait: Math.max(wait, 1) }),
+      )
       const [pending] = networks.flatMap((network) => {
         const late = lateHosts(network, result.value)
         return late.length === 0 ? [] : { name: network.name, late }

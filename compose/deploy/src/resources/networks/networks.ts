@@ -213,12 +213,14 @@ export class Networks {
 
   /** Resolves when the container may start: each reachable host of its networks has the routes to this host. */
   async untilRouted(host: Host, container: ContainerDetails): Promise<void> {
-    await this.restoreParts(host, container)
-    await this.#untilRouted(host, Object.keys(container.NetworkSettings?.Networks ?? {}))
+    const names = Object.keys(container.NetworkSettings?.Networks ?? {})
+    const [isRestored] = await Promise.all([this.restoreParts(host, container), this.#untilRouted(host, names)])
+    if (isRestored) await this.#untilRouted(host, names)
   }
 
-  /** A prune removes a host's part while its containers are stopped, although other hosts use the network. Docker then cannot start them. */
-  async restoreParts(host: Host, { Id, Config, NetworkSettings }: ContainerDetails): Promise<void> {
+  /** A prune removes a host's part while its containers are stopped, although other hosts use the network. Docker then cannot start them. @returns whether a part was missing */
+  async restoreParts(host: Host, { Id, Config, NetworkSettings }: ContainerDetails): Promise<boolean> {
+    let isRestored = false
     for (const [name, endpoint] of Object.entries(NetworkSettings?.Networks ?? {})) {
       if (predefinedNames.includes(name) || endpoint.IPAddress) continue
       const local = await host.engine.call<NetworkDetails[]>('GET', '/networks')
@@ -229,7 +231,9 @@ export class Networks {
       // For a stopped container, this replaces the endpoint, so no interruption leaves the container disconnected.
       const EndpointConfig = { ...endpoint, NetworkID: details.Id }
       await host.engine.containers.connect(Id, name, EndpointConfig)
+      isRestored = true
     }
+    return isRestored
   }
 
   /** Resolves when each reachable host sends new connections where the current phase of this container demands. */
@@ -243,13 +247,16 @@ export class Networks {
     if (claims.length > 0) await this.#registry.untilForwarded(splitPhase(container.Name).name, new Map(claims))
   }
 
+  /** Spares `present` its own request. */
+  async readIds(): Promise<void> {
+    for (const { details, id } of await this.#networks.parts()) this.#clientIds.set(details.Id, id)
+  }
+
   /** Changes containers into what the client asked for: cluster-wide network IDs, and the client's aliases and name servers. */
   async present(containers: readonly (ContainerSummary | ContainerDetails)[]): Promise<void> {
     const endpoints: Endpoint[] = containers.flatMap((each) => Object.values(each.NetworkSettings?.Networks ?? {}))
     const unknown = endpoints.flatMap(({ NetworkID: id }) => (id && !this.#clientIds.has(id) ? id : []))
-    if (unknown.length > 0) {
-      for (const { details, id } of await this.#networks.parts()) this.#clientIds.set(details.Id, id)
-    }
+    if (unknown.length > 0) await this.readIds()
     for (const endpoint of endpoints) {
       endpoint.NetworkID &&= this.#clientIds.get(endpoint.NetworkID) ?? endpoint.NetworkID
       endpoint.Aliases &&= endpoint.Aliases.map(clientAlias)

@@ -1,0 +1,163 @@
+import { print } from 'registrator/print'
+import { composeIdentity, pathsLabel } from '../../model/labels.ts'
+import type { HostContainer } from '../../model/observed-record.ts'
+import { listOf } from '../../model/placement/wording.ts'
+import { failoverWarnings } from '../../operations/failover/standby-choices.ts'
+import type { Deployment } from '../../operations/projects/deployment.ts'
+import { type PendingWork, pendingSteps } from '../../operations/projects/pending-work.ts'
+import { containersOf, type ProjectState } from '../../operations/projects/project-state.ts'
+import type { ProxyContext } from '../../proxy/call.ts'
+import { unknownSummary } from '../../proxy/container-directory.ts'
+import { readDeployKeys } from '../../store/deploy-keys.ts'
+import { type ComposeArguments, isSet } from './compose-arguments.ts'
+import { warnOfFormerData, warnOfUncoveredData } from './data-warnings.ts'
+import type { LocalProject } from './local-project.ts'
+import { type PlacedProject, placeAndAnnounce, requireChangeable } from './project-checks.ts'
+import { rolloutOf, runRollout } from './rolling-up.ts'
+import { runningTable } from './tables.ts'
+import type { UpReview } from './up-review.ts'
+
+/** @param options more options of the command */
+export type RunCompose = (options?: readonly string[]) => Promise<number>
+
+interface UpCommand {
+  context: ProxyContext
+  parsed: ComposeArguments
+  local: LocalProject
+  runCompose: RunCompose
+  /** Without a review, all work is pending. */
+  review: UpReview | undefined
+}
+
+/** Compose has exited. */
+interface ComposeResult extends PlacedProject {
+  status: number
+}
+
+/** @returns the exit status */
+export async function up(command: UpCommand): Promise<number> {
+  const { context, local, review } = command
+  if (review && pendingSteps(review.pending).length === 0) return reportUnchanged(command, review)
+  review?.forget()
+  const { deployment, status } = await context.deployments.change(
+    local.project.name,
+    (locked) => apply(command, locked),
+    {
+      areImagesRecorded: review?.pending.revision === false,
+    },
+  )
+  // `Deployment.end` stores the revision, sets up the backups and the standbys, and releases the lock.
+  await context.deployments.close()
+  return status || reportResult(command, deployment)
+}
+
+async function apply(command: UpCommand, deployment: Deployment): Promise<{ deployment: Deployment; status: number }> {
+  const { context, parsed, local } = command
+  const before = containersOf(deployment.state)
+  await requireChangeable(context, deployment, local, parsed)
+  const [pending] = await Promise.all([skipFinishedWork(command, deployment), deployment.planner.survey()])
+  const placed = await placeAndAnnounce(context, deployment, local, parsed)
+  const result = await updateContainers(command, deployment, placed)
+  await recordContainers(command, deployment, result, pending)
+  // A service may have failed because it has lost its data.
+  await warnOfFormerData(context, deployment, local, before)
+  return { deployment, status: result.status }
+}
+
+function reportUnchanged({ context: { log, hosts }, local }: UpCommand, { snapshot, warnings }: UpReview): number {
+  const { project, services } = local
+  if (project.warnings) log(project.warnings)
+  for (const { container } of snapshot.containers) {
+    const { service = '', isOneOff } = composeIdentity(container.Labels) ?? {}
+    if (!isOneOff && services.includes(service)) log(` Container ${container.Names[0]?.slice(1)}  Running`)
+  }
+  for (const warning of warnings) log(`Warning: ${warning}`)
+  log(`Project ${project.name} is up to date.`)
+  print(`\n${runningTable(snapshot.containers, hosts.all)}`)
+  return 0
+}
+
+/** @returns undefined if all work is pending */
+async function skipFinishedWork(
+  { context, local, review }: UpCommand,
+  { files, revisions }: Deployment,
+): Promise<PendingWork | undefined> {
+  if (review === undefined) return undefined
+  const { snapshot, pending } = review
+  const keys = await readDeployKeys(context.registry)
+  // Another command may have run between the snapshot and the lock.
+  if (keys.projectVersion(local.project.name) !== snapshot.recordVersion) return undefined
+  for (const host of context.hosts.all)
+    if (host.name in snapshot.files && !pending.files.includes(host.name))
+      files.noteCurrent(host, local.directory, local.services)
+  if (!pending.revision) revisions.noteExisting()
+  return pending
+}
+
+/** The images and files reach their hosts before Compose's first change to a container, or else when Compose has succeeded. */
+async function updateContainers(
+  { context, parsed, local, runCompose }: UpCommand,
+  deployment: Deployment,
+  placed: PlacedProject,
+): Promise<ComposeResult> {
+  const run = (): Promise<number> => runCompose(placed.scales)
+  const status = isSet(parsed, 'no-start')
+    ? await run()
+    : await runRollout(context, deployment, rolloutOf(context, deployment, local, parsed), run)
+  if (status === 0) await placed.preparation.run({ withImages: false })
+  return { ...placed, status }
+}
+
+async function recordContainers(
+  { context, parsed, local, review }: UpCommand,
+  deployment: Deployment,
+  { status, standbys }: ComposeResult,
+  pending: PendingWork | undefined,
+): Promise<void> {
+  const { state, planner, lastingWarnings } = deployment
+  if (status !== 0) return void (await deployment.observe().catch(() => {}))
+  if (pending?.revision !== false || deployment.history.hasAttempts) {
+    deployment.revisions.noteSuccess(local, !isSet(parsed, 'no-recreate'))
+    await deployment.observe()
+  }
+  for (const service of local.services) deployment.backups.noteModel(service, local)
+  await context.volumes.confirmAdoption(
+    state.containers.filter(
+      ({ container: { Labels } }) =>
+        !(pathsLabel in Labels) && local.services.includes(composeIdentity(Labels)?.service ?? ''),
+    ),
+  )
+  warnOfUncoveredData(deployment, local)
+  if (review === undefined || isSet(parsed, 'no-recreate') || isSet(parsed, 'no-start')) return
+  // Otherwise the next command would record the images of the new containers.
+  const images = deployment.history.hasAttempts && context.images.versions.recordProject(state.name)
+  deployment.afterSuccess = async () => {
+    await images
+    const lasting = [
+      ...(await planner.place(local)).warnings,
+      ...failoverWarnings(state, local, standbys),
+      ...lastingWarnings,
+    ]
+    // Any other warning may be about work that the next `up` has to repeat.
+    if ([...context.warnings].every((warning) => lasting.includes(warning)))
+      await review.remember([...new Set(lasting)])
+  }
+}
+
+/** A pipeline must notice that the project runs without its backups or standbys. @returns the exit status */
+function reportResult({ context }: UpCommand, { state, unprotectedServices }: Deployment): number {
+  print(`\n${runningTable(allContainers(state), context.hosts.all)}`)
+  if (unprotectedServices.length > 0)
+    context.log(
+      `Error: cannot set up the backups or the standby of ${listOf(unprotectedServices)}. When the cluster works again, run "docker rollcall compose up -d".`,
+    )
+  return Number(context.deployments.lacksProtection)
+}
+
+/** Includes the recorded containers of unreachable hosts. */
+const allContainers = ({ containers, record, unobservedHosts }: ProjectState): HostContainer[] => [
+  ...containers,
+  ...record.containers
+    .filter(({ host }) => unobservedHosts.includes(host))
+    .map((recorded) => ({ host: recorded.host, container: unknownSummary(recorded) })),
+]
