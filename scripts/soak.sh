@@ -36,7 +36,7 @@
 #   scripts/soak.sh histories [SEEDS [--on doubles] [--steps N] [--failover]]  random histories of a project on doubles with the real restic, each restore or takeover compared with a model (default 1-200)
 #   scripts/soak.sh docker-histories [SEEDS [--steps N]]  the same on three Docker hosts (default 1-10, with 5 steps; as root)
 #   scripts/soak.sh history-bugs [SEEDS [NAME]]  the histories find each planted bug, and after how many seeds
-#   scripts/soak.sh deploy-speed [ROUNDS [--unchanged]]  `up` of ten services with the plugin over ssh, and on one engine with Docker's ssh:// (default 5; as root)
+#   scripts/soak.sh deploy-speed [ROUNDS [--only PATTERN]]  `up`, `ps`, `logs` and `exec` for ten services with the plugin over ssh, and on one engine with Docker's ssh:// (default 5; as root)
 #   scripts/soak.sh updates [PROGRAM]  ten updates, broken versions and a drain under load, behind nginx and Traefik 3, or that program (as root)
 #   scripts/soak.sh host-loss [SECONDS [REGEX]]  HTTPS visitors while each host loses power, loses its cable and reboots; failover of a worker and PostgreSQL; then SECONDS of loaded cores (default 600; as root)
 #   scripts/soak.sh host-loss 0 ordinary  only its last group: a site with `failover: true` is updated, is handed over, and loses two hosts for good (MEGABYTES=1000 sets the size of its data; as root)

@@ -4,6 +4,8 @@
  * Exits with status 1 if a request fails or a figure misses its goal.
  *
  *   node scripts/bench/backup.ts [--megabytes 1000]... [--file-system xfs]... [--rounds 3] [--restores 3] [--release 1091602b]      as root
+ *
+ * `--release none` measures only this build, which makes its first copy once.
  */
 import assert from 'node:assert/strict'
 import { parseArgs } from 'node:util'
@@ -68,6 +70,9 @@ http.createServer((_, response) => {
   db.write(packet('Q', 'update ballast set n = n where n = ' + Math.ceil(Math.random() * ${rows}) + '\\0'))
 }).listen(8000)`
 
+const isCompared = values.release !== 'none'
+/** The repositories whose data has been copied. */
+const copied = new Set<string>()
 const cluster = new DeployCluster('bench-backup')
 const { hosts } = cluster
 
@@ -168,17 +173,19 @@ async function compareBuilds(
   repository: string,
   directory: string,
   change = (): unknown => undefined,
-): Promise<Record<'release' | 'kept', Figures>> {
+): Promise<{ kept: Figures; release?: Figures }> {
   const measure = (title: string): Promise<Figures> => {
     change()
     return measureBackup(title, repository, directory)
   }
-  await measure('This build, first copy')
+  if (isCompared || !copied.has(repository)) await measure('This build, first copy')
+  copied.add(repository)
   const kept = await measure('This build, kept copy')
+  expectAtMost('the memory in MB', Math.max(...kept.memory), goals.memory)
+  if (!isCompared) return { kept }
   useBuild('release')
   const release = await measure(values.release)
   useBuild('current')
-  expectAtMost('the memory in MB', Math.max(...kept.memory), goals.memory)
   return { release, kept }
 }
 
@@ -235,17 +242,18 @@ async function measureDatabase(fileSystem: string, megabytes: number, directory:
   )
   const checkpoints = 'while sleep 1; do /usr/lib/postgresql/*/bin/psql -c checkpoint; done'
   hosts.type('host2', `docker exec -d ${database.name}-db-1 sh -c '${checkpoints}'`)
-  const results: Record<'release' | 'kept', Figures>[] = []
+  const results: { kept: Figures; release?: Figures }[] = []
   await withoutFailedRequests(cluster, [site.url], async () => {
     while (results.length < rounds) results.push(await compareBuilds(`${database.name}.db`, directory))
   })
   await database.assertNoRowLost()
   await site.compose('down')
-  const ratio = median(results.map(({ kept, release }) => kept.pause / release.pause))
-  console.log(`  The pause is ${ratio.toFixed(2)} times that of ${values.release}.`)
+  const ratio = median(results.map(({ kept, release }) => kept.pause / (release?.pause ?? Number.NaN)))
+  if (isCompared) console.log(`  The pause is ${ratio.toFixed(2)} times that of ${values.release}.`)
   if (megabytes <= 1000)
     expectAtMost('the pause', median(results.map(({ kept }) => kept.pause)), goals.pause[fileSystem])
-  if (megabytes >= 5000 && fileSystem === 'ext4') expectAtMost('the ratio of the pauses', ratio, goals.pauseRatio)
+  if (isCompared && megabytes >= 5000 && fileSystem === 'ext4')
+    expectAtMost('the ratio of the pauses', ratio, goals.pauseRatio)
   const restores: [number, number][] = []
   // The restored backup comes from a kept copy.
   if (Number(values.restores) > 0)
@@ -266,7 +274,7 @@ try {
   await cluster.startConnected()
   ProxiedSite.importNginx(cluster)
   importPostgres(hosts, 'host2')
-  buildRelease()
+  if (isCompared) buildRelease()
   for (const fileSystem of values['file-system']) {
     if (fileSystem === 'ext4') await withDisk(fileSystem, 400, (directory) => measureAddition(fileSystem, directory))
     for (const size of sizes)
