@@ -27,7 +27,7 @@ describe('the status line', () => {
     await during('Copying \x1b[2J', () => during('a part', pass))
     assert.match(written.at(-1)!, /^\r\[2 s\] Copying \\\w+\[2J/)
     output!.write('done\n')
-    mock.timers.tick(1000)
+    mock.timers.tick(500)
     assert.deepEqual(written.slice(-2), [erase, 'done\n'])
   })
 

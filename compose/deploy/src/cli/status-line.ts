@@ -3,7 +3,7 @@ import { oneLine } from 'registry/one-line'
 import { activities, display, loans } from '../engine/activities.ts'
 import type { Terminal } from '../resources/copy-progress.ts'
 
-const quietTime = 1500
+const quietTime = 1000
 const refreshInterval = 250
 
 /** @param others further streams that reach the terminal @returns the function that ends the display */
@@ -19,8 +19,9 @@ export function showStatus(terminal: Terminal, others: Terminal[]): () => void {
     const [activity] = activities
     const { title = 'Working', since = writtenAt } = activity ?? {}
     const isDue = loans.length === 0 || (!loans.includes('exclusive') && activity && Date.now() - since >= quietTime)
+    if (loans.includes('exclusive')) writtenAt = Date.now()
     if (!isDue || Date.now() - writtenAt < quietTime) return void clear()
-    const line = `[${Math.round((Date.now() - Math.min(since, writtenAt)) / 1000)} s] ${typeof title === 'string' ? title : title()}`
+    const line = `[${Math.round((Date.now() - since) / 1000)} s] ${typeof title === 'string' ? title : title()}`
     write(`\r${oneLine(line).slice(0, (terminal.columns || 80) - 1)}\x1b[K\r`)
     isShown = true
   }

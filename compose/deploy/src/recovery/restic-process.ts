@@ -51,7 +51,7 @@ export function startRestic(repository: Repository, args: readonly string[], opt
   const env = { PATH, TMPDIR, TZ: 'UTC', ...environment, RESTIC_REPOSITORY: url, RESTIC_PASSWORD: password }
   // restic repeats a single stuck request before the whole transfer counts as silent.
   const child = spawn('restic', ['--stuck-request-timeout=2m', ...(repository.options ?? []), ...args], { cwd, env })
-  trackTransfer(child, args, title)
+  trackTransfer(child, args)
   let cause: unknown
   const giveUp = (reason: unknown): void => {
     if (cause !== undefined) return

@@ -83,13 +83,14 @@ export async function plan(cluster: Cluster, args: string[], resources = resourc
     )
   } else {
     const sections = changeSections(changes.services)
+    const steps = pendingSteps(pending).join(', ')
     const origin = revision ? [`The project runs ${describeRevision(revision)}.`] : []
     print(
       [
         table,
         ...failoverTables(standbys),
         ...backupTables(backups),
-        `"up" would check: ${pendingSteps(pending).join(', ') || 'nothing'}`,
+        ...(steps ? [`"up" would check: ${steps}`] : []),
         ...origin,
         ...(sections.length > 0 || errors.length > 0 ? sections : ['Nothing would change.']),
       ].join('\n\n'),

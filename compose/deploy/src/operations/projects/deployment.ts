@@ -91,8 +91,8 @@ export class Deployment extends LockedProject {
       this.#recordStops()
       const revision = await this.revisions.conclude(observation)
       const standbys = await this.failover.choose(revision)
-      const backups = await during('Setting up the backups', () => this.backups.conclude(standbys))
-      await during('Preparing the standbys', () => this.failover.conclude(backups))
+      const backups = await during('Updating the backup schedules', () => this.backups.conclude(standbys))
+      await during('Updating the standbys', () => this.failover.conclude(backups))
       awaitsHosts = standbys.awaitsHosts
       isSetUp = true
       const observed = (await this.#resources.hosts.reachable()).filter(

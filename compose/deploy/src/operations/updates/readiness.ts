@@ -95,7 +95,9 @@ export async function untilReady(
       `fails the check ${JSON.stringify(check.Name)}\nOutput when the check began to fail: ${JSON.stringify(shownText(check.Output).slice(0, 200))}`
     )
   }, timeout)
-  await until(async (waited) => (waited < (monitor ?? defaultMonitor[evidence]) ? 'is being monitored' : undefined))
+  await until(async (waited) =>
+    waited < (monitor ?? defaultMonitor[evidence]) ? 'must keep running for a moment' : undefined,
+  )
 }
 
 /** The first port of the Linux range from which programs get a random port. */

@@ -45,7 +45,7 @@ const longOperations: Partial<Record<keyof RecoveryOperations, string>> = {
   backUp: 'Backing up',
   backUpNow: 'Backing up',
   backUpBeforeUpdate: 'Copying the data',
-  awaitUploads: 'Backing up',
+  awaitUploads: 'Waiting for running backups',
   handOver: 'Handing over',
   download: 'Restoring the data',
   downloadFiles: 'Restoring the files',
