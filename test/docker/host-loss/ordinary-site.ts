@@ -123,7 +123,8 @@ function temporaryLossTests(site: Gallery): void {
       const disruption = await site.measure(async (untilServed) => {
         pullCable(cluster, host)
         hosts.must(['scripts/hosts.sh', 'kill', host])
-        await until('the owner disarms its standby', () => !site.ownership().isArmed)
+        await until(`${host} has failed`, () => / failed /.test(cluster.network.registry(owner, 'members').stdout))
+        await until('only a lost standby is disarmed', () => site.ownership().isArmed === (role === 'third'))
         await until('a running host is the standby', () => site.roles().standby !== host)
         await untilServed()
         cluster.boot(host)
