@@ -1,3 +1,5 @@
+/** Reads all that an `up` depends on, without a lock, a write or a helper container. The number of services adds no sequential request. */
+
 import { recoveryService } from 'registry/backup-reports'
 import type { Located } from '../engine/inventory.ts'
 import type { ContainerSummary, EngineInfo, NetworkDetails, Volume } from '../model/docker-shapes.ts'

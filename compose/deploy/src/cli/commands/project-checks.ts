@@ -1,3 +1,5 @@
+/** What a Compose command checks and plans under the project's lock, before its first change. */
+
 import { Refusal } from '../../model/errors.ts'
 import { composeIdentity } from '../../model/labels.ts'
 import type { ServicePlacement } from '../../model/placement/placement-shapes.ts'

@@ -1,3 +1,5 @@
+/** The steps of a detached `up`, in their order. Each step takes the result of the step that it depends on. */
+
 import { print } from 'registrator/print'
 import { composeIdentity, pathsLabel } from '../../model/labels.ts'
 import type { HostContainer } from '../../model/observed-record.ts'

@@ -1,3 +1,5 @@
+/** The new owner's side of a takeover: restores the data, and creates and starts the containers. */
+
 import type { Index, Millis } from 'registry/model'
 import { lossText, type Ownership, ownershipKey, parseOwnership, takeoversMax } from 'registry/ownership'
 import { type FailoverPlan, unitNameOf } from '../../model/failover/failover-plan.ts'
