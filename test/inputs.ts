@@ -79,6 +79,8 @@ export const falseReferences: readonly (readonly [user: string, input: string])[
   ['test/architecture/source.ts', '**'],
   // Tests run the script with --images, or with stand-ins for the other scripts.
   ['scripts/release.sh', 'scripts/{packages,test}/**'],
+  // A message says how to repeat a seed.
+  ['test/docker/sequences/comparison.ts', 'scripts/soak.sh'],
   // Messages name the runner. Its own tests name its modules, or have a row above.
   ['{scripts/test.sh,test/{tiers,inputs}.ts}', '**'],
 ]
