@@ -74,6 +74,13 @@ describe('the data of a project', () => {
       assert.equal(rows(), 'saved')
     })
 
+    it('is named in the plan if it lies inside another mount, and has neither a backup nor a container', async () => {
+      await prepare({ web: { backup: '1d', volumes: ['./site:/app'] }, db: { volumes: ['./site/pgdata:/data'] } })
+      await bench.expect('compose down')
+      assertMentions(await bench.expect('restore --yes shop'), /Return .*pgdata/)
+      assert.equal(rows(), 'saved')
+    })
+
     it('outlasts the name of its service', async () => {
       await prepare()
       const [time] = /\S+\dZ/.exec(await bench.expect('backup ls shop'))!

@@ -166,6 +166,7 @@ export async function planData(
   )
   const restored = await restoredItemsOf(
     deployment,
+    targets,
     wanted,
     chooseBackups(wanted, { ...choice, backups, mountedKeys, now: Date.now() }),
   )

@@ -88,6 +88,7 @@ function otherMountsOf(state: ProjectState, { key, host, item, services }: Locat
 /** Outer directories come first. Adds the data of other services that lies inside a restored directory. */
 export async function restoredItemsOf(
   deployment: LockedProject,
+  targets: readonly RestoreTarget[],
   wanted: readonly LocatedData[],
   choices: ReadonlyMap<LocatedData, DataChoice>,
 ): Promise<RestoredItem[]> {
@@ -97,7 +98,15 @@ export async function restoredItemsOf(
       name === host.name ? { service: serviceOf(container), host, dataHost: '', mounts: [mountListOf(container)] } : [],
     ),
   )
-  const others = (await locateData(deployment, bystanders, () => [])).filter(
+  // A recreated service keeps its data, unless an outer directory replaces that data.
+  const recreated = targets
+    .filter(({ host, keepsPresentData }) => keepsPresentData && hostsWithPaths.has(host))
+    .map((target) => ({
+      ...target,
+      keepsPresentData: false,
+      mounts: target.mounts.map((list) => ({ ...list, mounts: list.mounts.filter(({ Type }) => Type === 'bind') })),
+    }))
+  const others = (await locateData(deployment, [...bystanders, ...recreated], () => [])).filter(
     ({ host, item }) => !wanted.some((each) => each.host === host && each.item.place.path === item.place.path),
   )
   const restored: RestoredItem[] = []
