@@ -17,7 +17,7 @@ export interface UpRequest {
   options: readonly string[]
 }
 
-/** What concerns one project. The values of type `unknown` are only compared. */
+/** The state of one project in the cluster. The values of type `unknown` are only compared. */
 export interface ProjectSnapshot {
   containers: HostContainer[]
   /** Whether all hosts have responded. */

@@ -58,7 +58,7 @@ export function sendThrough(hosts: readonly AgentHost[]): SendRequest {
   let pool = newPool()
   return async (request) => {
     const used = chosen
-    // The open connections lead to the former agent.
+    // Do not reuse the connections to the previous agent.
     if (used === undefined) pool = newPool()
     // A request that still waits for a former agent says nothing about the present agent.
     const chooseAgain = (): void => {

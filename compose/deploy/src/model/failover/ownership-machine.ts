@@ -276,7 +276,7 @@ export class OwnershipMachine {
   #decideAsOwner(now: Millis, facts: Facts): Step {
     const { saved, current, peer } = this
     const { host, plan, isExclusive } = this.#pairing
-    // A new owner becomes active when the former owner can no longer rely on a promise.
+    // A new owner becomes active when the previous owner can no longer rely on a promise.
     if (!isExclusive || now >= this.#promisedUntil) Object.assign(saved, { isActive: true, hasLongPromise: false })
     const isSilent = now - this.#repliedAt >= timing.disarm
     const step: Step = {
@@ -294,7 +294,7 @@ export class OwnershipMachine {
       const canReturn = !isSilent && this.#reply?.hasContainer && facts.container === 'missing'
       // A deployment has taken charge.
       if (!this.isInForce) step.action = 'none'
-      // The start has failed, and the former owner still has its containers: return the unit.
+      // The start has failed, and the previous owner still has its containers: return the unit.
       else if (facts.failure !== '' && canReturn)
         step.ownership = { ...withSwappedHosts(current), isReturn: true, reason: facts.failure }
       // Publish a new failure once, and then try the start again.
@@ -323,7 +323,7 @@ export class OwnershipMachine {
     // Without a plan in force, or without a standby, only disarm.
     if (!this.isInForce || peer === '')
       return current.isArmed || (!this.#isKnownUnarmed && isSilent) ? { ...current, isArmed: false } : undefined
-    // Do not wait again for a host that has already failed, such as the former owner after a takeover.
+    // Do not wait again for a host that has already failed, such as the previous owner after a takeover.
     const patience = facts.hasPeerFailed && this.#reply === undefined ? timing.disarm : timing.replaceStandby
     if (spare && this.#isKnownUnarmed && now - Math.max(this.#repliedAt, this.#stallEndedAt) >= patience)
       return { ...current, standby: spare, reason: `${spare} is still preparing` }
@@ -360,7 +360,7 @@ export class OwnershipMachine {
     // Only an armed standby claims the unit: after its promises have expired, and with a recent read of the key.
     if (!isStandby || !current.isArmed || now < claimsAt || now - this.#readAt > timing.stall || !isLost) return step
     if (facts.obstacle === '') step.ownership = withSwappedHosts(current)
-    // The owner cannot say why no takeover follows, so the standby publishes the reason.
+    // The owner is unreachable, so the standby records what prevents the takeover.
     else if (facts.obstacle !== current.reason) step.ownership = { ...current, reason: facts.obstacle }
     return step
   }

@@ -113,7 +113,7 @@ const isReplica = ({ container }: HostContainer): boolean => composeIdentity(con
 const identityOf = ({ host, container: { Id, Names, NetworkSettings } }: HostContainer): string =>
   [host, Id, Names.toSorted(), Object.keys(NetworkSettings?.Networks ?? {}).sort()].join()
 
-/** The hosts arm and disarm a standby by themselves. */
+/** Leaves out `isArmed`, which the hosts change without a deployment. */
 function rolesIn(text: string): unknown[] {
   const { plan, epoch, owner, standby, isSuspended, isStarting, isHandingOver } = parseOwnership(text) ?? {}
   return [plan, epoch, owner, standby, isSuspended, isStarting, isHandingOver]

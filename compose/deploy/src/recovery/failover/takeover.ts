@@ -114,7 +114,7 @@ export class Takeover {
     const startDuration = Math.round(clock() - this.#start.at)
     const takeover = { from: current.standby, to: host, at: now(), index, backupAt, loss, startDuration }
     const takeovers = isReturn ? current.takeovers : [takeover, ...current.takeovers].slice(0, takeoversMax)
-    // A failure of this write is no failure of the start.
+    // The containers are running, so a failed write must not count as a failed start.
     await this.#unit
       .write({ ...current, isStarting: false, isLossless: false, isReturn: false, takeovers }, index)
       .then(
