@@ -105,6 +105,7 @@ export const testRows: readonly TestRow[] = [
   ['test/docker/registrator', 'all', 'registrator', 150],
   ['test/docker/host-loss', 'all', 'deploy', 900],
   ['test/docker/backups', 'all', 'deploy', 900],
+  ['test/docker/jobs', 'all', 'deploy', 800],
   ['test/docker/failover', 'all', 'deploy', 1800],
   ['compose/deploy/test/slow/ownership', 'all', 'deploy', 60],
   ['test/docker/day-two', 'all', 'network', 800],
@@ -173,7 +174,7 @@ export const sourceRows: readonly SourceRow[] = [
   ['registry/src/api/{project*,container-reports}.ts', 'network'],
   ['registry/src/api/{spanning-networks,container-meta,meta-text,name-resolution}.ts', 'network', 'deploy'],
   [
-    'registry/src/api/{abandoned-hosts,backup-reports,deployment*,entry-point,ownership,replace*,replicas}.ts',
+    'registry/src/api/{abandoned-hosts,backup-reports,deployment*,entry-point,ownership,replace*,replicas,scheduled-jobs}.ts',
     'deploy',
   ],
   ['registry/src/api/network-{paths,peers}.ts', 'nat'],

@@ -12,6 +12,7 @@ import { drain, undrain } from '../src/cli/commands/drain.ts'
 import { failover } from '../src/cli/commands/failover.ts'
 import { forget } from '../src/cli/commands/forget.ts'
 import { history } from '../src/cli/commands/history.ts'
+import { jobs } from '../src/cli/commands/jobs.ts'
 import { move } from '../src/cli/commands/move.ts'
 import { protect } from '../src/cli/commands/protect.ts'
 import { readmit } from '../src/cli/commands/readmit.ts'
@@ -89,6 +90,7 @@ export class ProjectBench extends FailoverBench {
       failover,
       forget,
       history,
+      jobs,
       move,
       protect,
       readmit,

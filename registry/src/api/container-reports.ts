@@ -80,9 +80,11 @@ export const dataPerHostLabel = { key: 'rollcall.data', value: 'per-host' } as c
 
 /** With the value `true`, says that a service is meant to exit. */
 const jobLabel = 'rollcall.job'
+/** Has the cron expression of a scheduled job. */
+export const scheduleLabel = 'rollcall.schedule'
 
 export const hasJobLabel = (labels: Record<string, string> | undefined): boolean =>
-  labels?.[jobLabel]?.trim().toLowerCase() === 'true'
+  labels?.[jobLabel]?.trim().toLowerCase() === 'true' || labels?.[scheduleLabel] !== undefined
 
 export const reportLimits = { containers: 1_000, listItems: 64, text: 400 }
 /** A report counts for this time, unless the host repeats it. */

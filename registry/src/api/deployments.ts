@@ -7,6 +7,7 @@ import { parseRfc3339, rfc3339Time } from '../formats/go-time.ts'
 import { shownText } from './secrets.ts'
 
 export const historyPrefix = 'rollcall/deploy/history/'
+export const projectRecordsPrefix = 'rollcall/deploy/projects/'
 export const lockPrefix = 'rollcall/deploy/locks/'
 export const historyFormat = 1
 /** The number of entries that are kept for each project. */

@@ -12,6 +12,7 @@ import { syncProblemOf } from '../agent/members/sync-problems.ts'
 import { containerPhase, isUnconfirmed } from '../api/container-meta.ts'
 import type { DeviceShape, TunnelHostShape } from '../api/network-peers.ts'
 import type { Notice } from '../api/notices.ts'
+import type { JobName, JobState } from '../api/scheduled-jobs.ts'
 import { shownText, withoutSecrets } from '../api/secrets.ts'
 import type { Isolation } from '../gossip/isolation.ts'
 import { isHealthy } from '../health/worst-status.ts'
@@ -56,6 +57,7 @@ export interface ClusterApi extends SelfApi, Pick<MembersApi, 'members' | 'leade
       | 'ownerships'
       | 'parseHistory'
       | 'replacedContainers'
+      | 'scheduledJobs'
       | 'security'
     >
   readonly local: Pick<LocalApi, 'services'>
@@ -131,6 +133,7 @@ export interface ClusterState {
   hosts: readonly HostState[]
   services: ReadonlyMap<ServiceName, ServiceCounts>
   projects: readonly ProjectState[]
+  scheduledJobs: readonly (JobName & JobState)[]
   network: NetworkState
   servers: ServerCounts
   hasLeader: boolean
@@ -211,6 +214,7 @@ export function* clusterStateSteps(
     hosts,
     services,
     projects,
+    scheduledJobs: api.view.scheduledJobs(),
     network: networkState(api, hosts),
     servers: serverCounts(api, catalog, lan),
     hasLeader: leader !== '',

@@ -2,6 +2,7 @@
 
 import { type DeploymentShape, historyPrefix, lockPrefix, parseDeployment } from '../api/deployments.ts'
 import { ownershipPrefix } from '../api/ownership.ts'
+import { jobsPrefix } from '../api/scheduled-jobs.ts'
 import { parseRfc3339 } from '../formats/go-time.ts'
 import type { Steps } from '../lib/steps.ts'
 import type { ClusterEvent, Index } from '../model.ts'
@@ -19,6 +20,7 @@ export const deploymentTopics: readonly Topic[] = [
   { kind: 'prefix', prefix: historyPrefix },
   { kind: 'prefix', prefix: lockPrefix },
   { kind: 'prefix', prefix: ownershipPrefix },
+  { kind: 'prefix', prefix: jobsPrefix },
 ]
 
 /** By key. The store makes a new pair for each read, so the pair cannot identify a value. */

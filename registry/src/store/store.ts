@@ -6,6 +6,7 @@
 import type { AclView } from '../acl/model.ts'
 import type { Ownership } from '../api/ownership.ts'
 import { replacedPrefix } from '../api/replaced-containers.ts'
+import type { JobName, JobState } from '../api/scheduled-jobs.ts'
 import { assert, TooNew } from '../errors.ts'
 import { type FormatVersion, firstFormat, newestFormat } from '../format-versions.ts'
 import type { Steps } from '../lib/steps.ts'
@@ -64,6 +65,7 @@ import {
   replacementGone,
   restoredState,
 } from './replacement.ts'
+import { readScheduledJobs } from './scheduled-jobs.ts'
 import type { Sha256 } from './secrets.ts'
 import { readSnapshot, SnapshotReader, type StoreState, writeSnapshot } from './snapshot.ts'
 import { eventsOf, type StateChange } from './state-changes.ts'
@@ -419,6 +421,10 @@ export class Store implements StoreView {
 
   ownerships(): ReadonlyMap<string, Ownership> {
     return readOwnerships(this)
+  }
+
+  scheduledJobs(): (JobName & JobState)[] {
+    return readScheduledJobs(this)
   }
 
   deployments(): DeploymentRow[] {

@@ -6,6 +6,7 @@
 import type { AclPolicy, AclRole, AclToken, AclView, AuthMethod, BindingRule } from '../acl/model.ts'
 import type { NamingScheme } from '../api/container-meta.ts'
 import type { Ownership } from '../api/ownership.ts'
+import type { JobName, JobState } from '../api/scheduled-jobs.ts'
 import type { FormatVersion } from '../format-versions.ts'
 import type { Steps } from '../lib/steps.ts'
 import type {
@@ -260,6 +261,7 @@ export interface StoreView extends KeyReads, CatalogReads, SessionReads, Coordin
   replacedContainers(): ReadonlySet<string>
   /** The hosts of the services with failover, by `PROJECT/SERVICE`. Watch `deploymentTopics`. */
   ownerships(): ReadonlyMap<string, Ownership>
+  scheduledJobs(): (JobName & JobState)[]
   /** Whether registrators check the TCP ports of containers that have no check. */
   readonly hasDefaultChecks: boolean
   /** Entries by kind, then name. Answers about entries have the index of the last change of any; watch topic `configEntries`. */

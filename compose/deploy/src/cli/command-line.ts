@@ -44,6 +44,15 @@ or none if the member has no Docker.`,
     `Without a revision, undoes the last deployment. Does not need the project's directory.
 Changes data only with --with-data, and never repeats a migration.`,
   ],
+  jobs: [
+    '[COMMAND] [PROJECT]',
+    'List and run scheduled jobs, and show their output',
+    `Commands:
+  ls [PROJECT]                  List the last and next run of each job. This is the default
+  run PROJECT SERVICE           Run a job now, and wait. Exits with status 1 if the run fails
+  logs PROJECT SERVICE [RUN]    Show the output of the last ten runs, or of one run`,
+    'To schedule a service, add a label such as rollcall.schedule: "30 3 * * *", and run "docker rollcall compose up -d".',
+  ],
   backup: [
     'COMMAND',
     'Make and list backups of the data of services',
@@ -111,6 +120,12 @@ export const backupUsages: ReadonlyMap<string, string> = new Map([
   ['ls', 'PROJECT [SERVICE...]'],
   ['password', ''],
   ['target', '[--remove] [--read-only] [--identity FILE] [URL]'],
+])
+
+export const jobUsages: ReadonlyMap<string, string> = new Map([
+  ['ls', '[PROJECT]'],
+  ['run', 'PROJECT SERVICE'],
+  ['logs', 'PROJECT SERVICE [RUN]'],
 ])
 
 export type Command = keyof typeof commands

@@ -1,6 +1,6 @@
 /** Shell completion. Docker calls `__complete` with the typed words, and expects Cobra's format. The candidates come from the usage lines. */
 import { composeCompletion } from '../proxy/docker-cli.ts'
-import { backupUsages, commands } from './command-line.ts'
+import { backupUsages, commands, jobUsages } from './command-line.ts'
 import { hostNames, serviceNames } from './completion-names.ts'
 
 /** The last line of the output tells the shell what else to offer. */
@@ -27,9 +27,9 @@ async function candidates(
   environment: NodeJS.ProcessEnv,
 ): Promise<string[] | keyof typeof directives> {
   if (command === undefined) return Object.entries(commands).map(([name, [, summary]]) => `${name}\t${summary}`)
-  if (command === 'backup' && args.length === 0) return [...backupUsages.keys()]
-  const usage =
-    command === 'backup' ? backupUsages.get(args.shift() ?? '') : new Map(Object.entries(commands)).get(command)?.[0]
+  const subcommands = command === 'backup' ? backupUsages : command === 'jobs' ? jobUsages : undefined
+  if (subcommands && args.length === 0) return [...subcommands.keys()]
+  const usage = subcommands ? subcommands.get(args.shift() ?? '') : new Map(Object.entries(commands)).get(command)?.[0]
   if (usage === undefined) return []
   const optionPattern = /\[(--[\w-]+)(?: (\w+))?\]/g
   const options = new Map([...usage.matchAll(optionPattern)].map(([, name = '', value]) => [name, value]))

@@ -21,6 +21,7 @@ import { failover } from './commands/failover.ts'
 import { forget } from './commands/forget.ts'
 import { history } from './commands/history.ts'
 import { hosts } from './commands/hosts.ts'
+import { jobs } from './commands/jobs.ts'
 import { move } from './commands/move.ts'
 import { plan } from './commands/plan.ts'
 import { protect } from './commands/protect.ts'
@@ -67,6 +68,7 @@ async function dispatch(command: Exclude<Command, 'version'>, args: string[]): P
       plan,
       history,
       rollback,
+      jobs,
       backup,
       restore,
       failover,

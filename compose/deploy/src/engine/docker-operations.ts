@@ -85,6 +85,12 @@ export class ContainerOperations {
     })
   }
 
+  /** Like `discard`, but first gives the container its time to stop. */
+  async stopAndDiscard(reference: string): Promise<void> {
+    await this.stop(reference).catch(() => {})
+    await this.discard(reference)
+  }
+
   /** Keeps the container's volumes. */
   remove(reference: string, { force = false } = {}): Promise<void> {
     return this.#engine.call('DELETE', `${containerPath(reference)}${force ? '?force=1' : ''}`)

@@ -98,6 +98,7 @@ export interface ContainerDetails {
     Status: string
     Running: boolean
     StartedAt: string
+    FinishedAt?: string
     Pid?: number
     ExitCode?: number
     OOMKilled?: boolean

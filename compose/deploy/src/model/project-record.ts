@@ -4,6 +4,7 @@ import type { BackupAssignment, RestoreRecord, UpdateMark } from './backups/back
 import type { ContainerSummary, Volume } from './docker-shapes.ts'
 import type { FailoverAssignment } from './failover/failover-records.ts'
 import type { FailoverSettings } from './failover/project-settings.ts'
+import type { JobAssignment } from './jobs/job-plan.ts'
 import type { MoveRecord } from './moves/move-record.ts'
 import type { ReplicaHosts } from './placement/placement-shapes.ts'
 
@@ -80,6 +81,8 @@ export interface ProjectRecord {
   updateMarks?: UpdateMark[]
   /** By the name of the unit. */
   failovers?: Record<string, FailoverAssignment>
+  /** By the name of the service. */
+  scheduledJobs?: Record<string, JobAssignment>
   /** For each host that may have a recovery plan of the project: the hash of that plan, or '' if it is not known. */
   recoveryHosts?: Record<string, string>
   /** The hosts of the containers that a restore has replaced and that may still exist, by container ID. */

@@ -6,6 +6,7 @@
 import { hasJobLabel } from 'registry/container-reports'
 import type { ContainerRequest, Labels } from './docker-shapes.ts'
 import { projectsDirectory } from './host-paths.ts'
+import { hasSchedule } from './jobs/job-labels.ts'
 import type { ComposeIdentity } from './labels.ts'
 import { composeIdentity } from './labels.ts'
 import type { ComposeService } from './placement/compose-project.ts'
@@ -138,3 +139,7 @@ export function isJob(service: string, labels: readonly Labels[]): boolean {
       `,${each['com.docker.compose.depends_on']}`.includes(`,${service}:service_completed_successfully`),
   )
 }
+
+/** Whether the service is a job that `up` runs, such as a migration. A rollback leaves such a job alone. */
+export const isDeploymentJob = (service: string, labels: readonly Labels[]): boolean =>
+  isJob(service, labels) && !labels.some((each) => composeIdentity(each)?.service === service && hasSchedule(each))

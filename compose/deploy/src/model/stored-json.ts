@@ -38,7 +38,7 @@ export function storedFault(
   newestFormat = storedFormat,
 ): Refusal | undefined {
   const { format = storedFormat } = Object(value)
-  if (format !== storedFormat && format !== newestFormat)
+  if (!Number.isInteger(format) || format < storedFormat || format > newestFormat)
     return new NewerFormat(
       `${place} has format ${JSON.stringify(format)}, and this plugin reads format ${newestFormat}. Upgrade docker-rollcall.`,
     )

@@ -2,6 +2,7 @@
 import { text } from 'node:stream/consumers'
 import { splitPhase } from 'registry/replacements'
 import type { ContainerDetails, ContainerRequest } from '../model/docker-shapes.ts'
+import { isJobTemplate } from '../model/jobs/job-labels.ts'
 import { composeIdentity, pathsLabel } from '../model/labels.ts'
 import type { Deployment } from '../operations/projects/deployment.ts'
 import type { Call, ProxyContext, Route } from './call.ts'
@@ -76,11 +77,20 @@ async function inspect({ containers, networks, rollout }: ProxyContext, call: Ca
   const details: ContainerDetails = JSON.parse(await text(reply))
   await networks.present([details])
   if (rollout !== undefined) details.Name = `/${splitPhase(details.Name).name}`
+  // Otherwise `up --wait` would wait forever.
+  if (call.isFromCompose && isJobTemplate(details.Config.Labels ?? {}))
+    Object.assign(details.State, { Status: 'running', Health: { Status: 'healthy' } })
   call.send(200, details)
 }
 
 function start(context: ProxyContext, call: Call, reference = ''): Promise<void> {
   return changeUnlessIntercepted(context, call, reference, 'start', async ({ host, labels }, deployment) => {
+    if (deployment && isJobTemplate(labels)) {
+      const service = composeIdentity(labels)?.service ?? ''
+      deployment.stoppedServices.delete(service)
+      delete deployment.state.record.services[service]?.isStopped
+      return call.send(204)
+    }
     const details = await host.engine.call<ContainerDetails>('GET', `/containers/${reference}/json`)
     await deployment?.requireDataOf(({ Id }) => Id === details.Id)
     if (deployment && call.isFromCompose) await refreshMounts(context, deployment, host, labels)

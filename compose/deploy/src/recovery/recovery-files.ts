@@ -60,11 +60,11 @@ export class RecoveryFiles {
     return `${this.directory}/${path}`.replace(/\/$/, '')
   }
 
-  /** The projects with a plan of backups or of a failover. */
+  /** The projects with a plan of backups, of a failover or of a scheduled job. */
   projects(): string[] {
     return union(
       this.namesIn('plans'),
-      this.namesIn('failovers').map((name) => name.replace(/\..*/, '')),
+      [...this.namesIn('failovers'), ...this.namesIn('jobs')].map((name) => name.replace(/\..*/, '')),
     )
   }
 

@@ -8,6 +8,7 @@ import fs from 'node:fs'
 import { setTimeout as pause } from 'node:timers/promises'
 import { recoveryService } from 'registry/backup-reports'
 import type { Client } from 'registry/client'
+import type { JobName } from 'registry/scheduled-jobs'
 import { type CallRequest, dispatch, type Reply, serveCalls } from '../helper/calls.ts'
 import type { Channel } from '../helper/channel.ts'
 import { keepDownloadedMount } from '../helper/revisions/revision-directory.ts'
@@ -27,6 +28,7 @@ import type { DataIdentity, Snapshot } from '../model/backups/snapshots.ts'
 import type { InspectedVolume, NetworkRequest } from '../model/docker-shapes.ts'
 import { type FailoverPlan, unitNameOf } from '../model/failover/failover-plan.ts'
 import type { StoredPlan } from '../model/failover/released-plan.ts'
+import type { JobPlan } from '../model/jobs/job-plan.ts'
 import { union } from '../model/observed-record.ts'
 import { BackupCounter } from './backups/backup-counter.ts'
 import { filesDirectoryOf } from './backups/container-descriptions.ts'
@@ -36,6 +38,8 @@ import type { RecoveryContext } from './context.ts'
 import { askProcess } from './control.ts'
 import { type DataItem, dataItemsOf, usersOf } from './data-items.ts'
 import { withHostLock } from './host-lock.ts'
+import { removeJobFiles, savedOutput, saveJobPlan } from './jobs/job-files.ts'
+import { containerOutput, runContainersOf } from './jobs/run-containers.ts'
 import { retireContainers } from './old-data.ts'
 import { removePaths } from './programs.ts'
 import { htpasswdHash, readable } from './recovery-files.ts'
@@ -92,7 +96,7 @@ export async function serveRecovery(
 }
 
 function planOperations(context: RecoveryContext, process: ProcessControl) {
-  const { files, failoverFiles, restic } = context
+  const { files, failoverFiles, restic, engine } = context
   const locked =
     <A extends unknown[]>(operation: (...args: A) => Promise<void>) =>
     (...args: A): Promise<void> =>
@@ -154,6 +158,19 @@ function planOperations(context: RecoveryContext, process: ProcessControl) {
         await process.start().then(() => askProcess(context, 'reload'))
       await reconcileProcess()
     }),
+    applyJob: locked(async (plan: JobPlan) => {
+      saveJobPlan(files, plan)
+      await reconcileProcess()
+    }),
+    removeJob: locked(async (name: JobName) => {
+      for (const { Id } of await runContainersOf(engine, name)) await engine.containers.stopAndDiscard(Id)
+      removeJobFiles(files, name)
+      await reconcileProcess()
+    }),
+    /** The container may be removed during the request. */
+    jobOutput: async (name: JobName, run: string) =>
+      (await containerOutput(engine, name, run).catch(() => undefined)) ?? savedOutput(files, name, run) ?? null,
+    now: () => context.now(),
     grantPermit: (unit: Pick<FailoverPlan, 'project' | 'service'>) => failoverFiles.grantPermit(unit),
     handOver: (unit: Pick<FailoverPlan, 'project' | 'service'>) =>
       askProcess(context, 'handOverUnit', unitNameOf(unit)),

@@ -15,6 +15,7 @@ import { Scheduler } from './backups/scheduler.ts'
 import { type PlanWithData, type StandbyBackup, StandbyBackups } from './backups/standby-backups.ts'
 import type { RecoveryContext } from './context.ts'
 import { thawLeftovers } from './freezer.ts'
+import { ScheduledJobs } from './jobs/scheduled-jobs.ts'
 import { sharingClient, type WithAgent } from './local-agent.ts'
 import { retireContainers } from './old-data.ts'
 import { copyPlaceholderProgram } from './placeholder-program.ts'
@@ -33,6 +34,7 @@ export class RecoveryWorker {
   readonly #stagings: Stagings
   readonly #scheduler: Scheduler
   readonly #standby: StandbyBackups
+  readonly #jobs: ScheduledJobs
   readonly #withAgent: WithAgent
   readonly #queues = new SerialQueues()
   readonly #startedAt: Millis
@@ -45,6 +47,7 @@ export class RecoveryWorker {
     this.#scheduler = new Scheduler(context, this.#stagings)
     this.#standby = new StandbyBackups(context, (job) => this.#scheduler.damageOf(job))
     this.#withAgent = sharingClient(connect)
+    this.#jobs = new ScheduledJobs(context, this.#withAgent)
     this.#startedAt = context.now()
   }
 
@@ -62,6 +65,7 @@ export class RecoveryWorker {
       this.#scheduler.removeStaleLocks(),
       repeat(context, 'receive backups', 1000, () => this.receive()),
       repeat(context, 'start the backups', 5000, async () => void this.startDue()),
+      repeat(context, 'run the scheduled jobs', 2000, async () => this.#jobs.startSteps()),
       repeat(context, 'remove unneeded copies', 3000, () => this.#stagings.trim(this.#scheduler.projects)),
       repeat(context, 'report to the agent', 2000, () => this.report()),
       repeat(context, 'look for replaced containers', 500, async () => {
@@ -132,6 +136,10 @@ export class RecoveryWorker {
   async startDue(): Promise<void> {
     const isWaiting = this.#standing === 'unknown' && Math.abs(this.#context.now() - this.#startedAt) < clusterTimeout
     if (!isWaiting && this.#standing !== 'abandoned') await this.#scheduler.startDue()
+  }
+
+  async runJobs(): Promise<void> {
+    await Promise.all(this.#jobs.startSteps())
   }
 
   reports(): BackupReport[] {

@@ -41,10 +41,10 @@ export class DeployKeys {
     return Boolean(this.#pairs.get(`locks/${project}`)?.Session)
   }
 
-  /** Whether hosts may have plans for the project's backups or failover. */
+  /** Whether hosts may have plans for the project's backups, failover or scheduled jobs. */
   usesRecovery(project: string): boolean {
     const record = this.#pairs.get(`projects/${project}`)
-    return record !== undefined && /"(recoveryHosts|failovers)"/.test(textOf(record))
+    return record !== undefined && /"(recoveryHosts|failovers|scheduledJobs)"/.test(textOf(record))
   }
 
   ownerships(project: string): string[] {

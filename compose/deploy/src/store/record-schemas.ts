@@ -58,13 +58,15 @@ const updateMark = z.object({
   isUnfinished: z.boolean(),
 })
 
+const mounts = z.array(z.object({ path: text, isData: z.boolean() }))
+
 const failover = z.object({
   epoch: z.int(),
   owner: text,
   standby: text,
   hosts: z.record(text, privateAddress),
   hash: text,
-  mounts: z.array(z.object({ path: text, isData: z.boolean() })),
+  mounts,
   volumes: texts,
   paths: texts,
   members: z.optional(texts),
@@ -110,6 +112,9 @@ export const projectSchema = (project: string): z.ZodMiniType =>
     backupEpoch: z.optional(z.int()),
     updateMarks: z.optional(z.array(updateMark)),
     failovers: z.optional(z.record(text.check(z.regex(/^\w[\w.-]*$/)), failover)),
+    scheduledJobs: z.optional(
+      z.record(text.check(z.regex(/^[\w.-]+$/)), z.object({ hosts: texts, hash: text, mounts })),
+    ),
     recoveryHosts: z.optional(textMap),
     replacedContainers: z.optional(z.record(containerId, text)),
   })

@@ -18,6 +18,8 @@ import { recordedRequest } from './volume-options.ts'
 export const prefix = 'rollcall/deploy/'
 /** The record of a project with units has this format, so that a plugin that would break the units refuses to change the project. */
 const unitRecordFormat = 2
+/** The same for a project with scheduled jobs, which an older plugin would start. */
+const jobRecordFormat = 3
 
 export const lockKey = (project: string): string => `${prefix}locks/${project}`
 
@@ -116,7 +118,11 @@ export class Records {
       name,
       session,
       `${prefix}projects/${name}`,
-      hasUnits ? { format: unitRecordFormat, ...record } : record,
+      record.scheduledJobs
+        ? { format: jobRecordFormat, ...record }
+        : hasUnits
+          ? { format: unitRecordFormat, ...record }
+          : record,
     )
   }
 
@@ -178,7 +184,7 @@ function parse<T>(kind: RecordKind, name: string, text: string): T {
     schema,
     `the record of ${kind} ${name}`,
     advice,
-    kind === 'project' ? unitRecordFormat : storedFormat,
+    kind === 'project' ? jobRecordFormat : storedFormat,
   )
   return record as T
 }

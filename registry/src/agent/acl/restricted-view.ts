@@ -6,6 +6,7 @@
 import type { AclView } from '../../acl/model.ts'
 import { lookedUp, refusalMessage } from '../../acl/refusal-message.ts'
 import type { Ownership } from '../../api/ownership.ts'
+import type { JobName, JobState } from '../../api/scheduled-jobs.ts'
 import { PermissionDenied } from '../../errors.ts'
 import type { FormatVersion } from '../../format-versions.ts'
 import type { Steps } from '../../lib/steps.ts'
@@ -112,6 +113,10 @@ export class RestrictedView implements StoreView {
   /** A reason can name any host. */
   ownerships(): ReadonlyMap<string, Ownership> {
     return this.#rows.readsCatalog ? this.#view.ownerships() : new Map()
+  }
+
+  scheduledJobs(): (JobName & JobState)[] {
+    return this.#rows.readsCatalog ? this.#view.scheduledJobs() : []
   }
 
   containerReports(): Indexed<readonly HostReport[]> {

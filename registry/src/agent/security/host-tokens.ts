@@ -4,8 +4,10 @@
  */
 
 import type { AclPolicyDefinition, AclToken, AclView } from '../../acl/model.ts'
+import { lockPrefix, projectRecordsPrefix } from '../../api/deployments.ts'
 import { ownershipPrefix } from '../../api/ownership.ts'
 import { replacedPrefix } from '../../api/replaced-containers.ts'
+import { jobsPrefix } from '../../api/scheduled-jobs.ts'
 import type { Disk } from '../../io/io.ts'
 import type { NodeName } from '../../model.ts'
 import { writeFileAtomically } from '../storage/json-file.ts'
@@ -39,6 +41,11 @@ const registratorRules =
   'service_prefix "" { policy = "write" }\nagent_prefix "" { policy = "read" }\nnode_prefix "" { policy = "read" }\n'
 /** Rules for the recovery process, which uses the registrator's token. */
 const recoveryRules = `key_prefix "${replacedPrefix}" { policy = "read" }\nkey_prefix "${ownershipPrefix}" { policy = "write" }\n`
+/** A scheduled job waits while its project is locked, or has an unfinished move or restore. */
+const jobRules = `key_prefix "${jobsPrefix}" { policy = "write" }
+key_prefix "${lockPrefix}" { policy = "read" }
+key_prefix "${projectRecordsPrefix}" { policy = "read" }
+`
 
 /** The names are also file names, and must not change. */
 export const hostTokenPolicies: readonly HostTokenPolicy[] = [
@@ -51,8 +58,8 @@ export const hostTokenPolicies: readonly HostTokenPolicy[] = [
   {
     name: 'registrator',
     description: "Lets the registrator register a host's containers",
-    rules: registratorRules + recoveryRules,
-    formerRules: [registratorRules],
+    rules: registratorRules + recoveryRules + jobRules,
+    formerRules: [registratorRules, registratorRules + recoveryRules],
   },
   {
     name: 'distributed_app',

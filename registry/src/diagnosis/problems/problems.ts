@@ -14,6 +14,7 @@ import { failoverProblems } from './failover-problems.ts'
 import { foldedProblems } from './folded-problems.ts'
 import { silentHosts, unsyncedHosts, unwellHosts } from './host-problems.ts'
 import { instanceProblems } from './instance-problems.ts'
+import { jobProblems } from './job-problems.ts'
 import { loginProblems } from './login-problems.ts'
 import { messageProblems } from './message-problems.ts'
 import { missingNameProblems } from './missing-name-problems.ts'
@@ -61,6 +62,7 @@ export function clusterProblems(state: ClusterState, times: ChangeTimes, now: nu
     ...failoverProblems(state, now),
     ...unfinishedRestores(state),
     ...serviceBackupProblems(state, now),
+    ...jobProblems(state, now),
     ...containerProblems(state),
     ...unwellHosts(state),
     ...instances,

@@ -9,6 +9,7 @@ import { print } from 'registrator/print'
 import { during, lendTerminal } from '../../engine/activities.ts'
 import type { Cluster } from '../../engine/cluster.ts'
 import { messageOf, Refusal } from '../../model/errors.ts'
+import { hasSchedule } from '../../model/jobs/job-labels.ts'
 import type { HostContainer } from '../../model/observed-record.ts'
 import { containersOf } from '../../operations/projects/project-state.ts'
 import type { ProxyContext } from '../../proxy/call.ts'
@@ -143,11 +144,17 @@ export async function changeProject(
   const { deployments } = context
   const { command } = parsed
   if (isDetachedUp(parsed)) return up({ context, parsed, local, runCompose, review })
+  const job = local.services.find((name) => hasSchedule(local.project.services[name]?.labels))
+  if (command === 'up' && job !== undefined)
+    throw new Refusal(
+      `"up" cannot attach to ${job}, which runs only on its schedule. Add -d, or name only other services.`,
+    )
   let before: HostContainer[] = []
   const outcome = await deployments.change(local.project.name, async (deployment) => {
     before = containersOf(deployment.state)
     await requireChangeable(context, deployment, local, parsed)
     if (command === 'down' && parsed.operands.length === 0) deployment.revisions.noteRemoval()
+    if (command === 'down' || command === 'stop') await deployment.jobs.stopRuns(local.services, command === 'down')
     if (!creatingCommands.includes(command)) return runCompose()
     const placed = await placeAndAnnounce(context, deployment, local, parsed)
     // A command that stays attached to containers must not keep the lock.

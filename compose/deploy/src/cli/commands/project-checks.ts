@@ -1,6 +1,7 @@
 /** What a Compose command checks and plans under the project's lock, before its first change. */
 
 import { Refusal } from '../../model/errors.ts'
+import { hasSchedule } from '../../model/jobs/job-labels.ts'
 import { composeIdentity } from '../../model/labels.ts'
 import type { ServicePlacement } from '../../model/placement/placement-shapes.ts'
 import { backupObstacles } from '../../operations/backups/backup-obstacles.ts'
@@ -11,6 +12,7 @@ import {
   outdatedContainers,
   plannedStandbys,
 } from '../../operations/failover/standby-choices.ts'
+import { unableJobHost } from '../../operations/jobs/job-plans.ts'
 import type { LockedProject } from '../../operations/projects/locked-project.ts'
 import type { ProjectWithRevisions } from '../../operations/revisions/project-revisions.ts'
 import type { ProxyContext } from '../../proxy/call.ts'
@@ -63,6 +65,12 @@ async function checkedPlacement(
   const selected = Object.fromEntries(Object.entries<ServicePlacement>(placed).filter(([name]) => names.includes(name)))
   const standbys = await plannedStandbys(context, recovery, deployment, local, names, placed)
   obstacles.push(...(await backupObstacles(context, recovery, local, selected)), ...obstaclesIn(standbys))
+  for (const [service, { host }] of Object.entries(selected))
+    if (
+      hasSchedule(local.project.services[service]?.labels) &&
+      !(await recovery.knowingJobs()).some(({ name }) => name === host)
+    )
+      obstacles.push(unableJobHost(service, host))
   if (obstacles.length > 0) throw new Refusal(obstacles.join('\n'))
   if (command !== 'up') return { placed, standbys }
   for (const warning of failoverWarnings(state, local, standbys)) deployment.warn(warning)

@@ -1,10 +1,11 @@
-/** `docker rollcall protect [PROJECT]`: chooses and prepares the standbys again, from the running containers. Changes no container. */
+/** `docker rollcall protect [PROJECT]`: chooses and prepares the standbys and the hosts of scheduled jobs again, from the running containers. Changes no container. */
 import { print } from 'registrator/print'
 import type { Cluster } from '../../engine/cluster.ts'
 import { messageOf } from '../../model/errors.ts'
 import { unitTitle } from '../../model/failover/failover-records.ts'
 import { beginDeployment } from '../../operations/projects/deployment.ts'
 import { type Resources, resourcesOf } from '../../resources/resources.ts'
+import { listJobs } from '../../store/job-records.ts'
 import { parseOperands, UsageError } from '../command-line.ts'
 import { requireProject } from './backup.ts'
 
@@ -21,21 +22,25 @@ export async function protect(cluster: Cluster, args: string[], resources = reso
   return Number(results.includes(false))
 }
 
-/** A failure affects only its own project. @returns for each project with failover, whether it has all its standbys */
+/** A failure affects only its own project. @returns for each project with failover or scheduled jobs, whether it has all its standbys */
 export async function protectProjects(resources: Resources, onlyProject?: string): Promise<boolean[]> {
   const results: boolean[] = []
-  for (const [project, { failovers }] of await resources.records.projects()) {
-    if (failovers === undefined || (onlyProject ?? project) !== project) continue
+  for (const [project, { failovers, scheduledJobs }] of await resources.records.projects()) {
+    if (!(failovers || scheduledJobs) || (onlyProject ?? project) !== project) continue
     try {
       const deployment = await beginDeployment(resources, project)
       deployment.backups.rewritePlans()
       deployment.failover.replacesUnarmedPlans = true
+      deployment.jobs.replacesPlans = true
       await deployment.end()
       const { record, unobservedHosts } = deployment.state
       const units = Object.entries(record.failovers ?? {}).filter(([, { owner }]) => owner !== '')
       const shown = (host: string): string => (unobservedHosts.includes(host) ? `${host} (unreachable)` : host)
       for (const [name, { owner, standby, members = [name] }] of units)
         print(`${project}: ${shown(standby) || 'no host'} stands by for ${unitTitle(members)} on ${shown(owner)}.`)
+      for (const [{ project: own, service }, job] of scheduledJobs ? await listJobs(resources.registry) : [])
+        if (own === project)
+          print(`${project}: ${job?.hosts.map(shown).join(' or ') || 'no host'} runs the job ${service}.`)
       const hosts = units.flatMap(([, { owner, standby }]) => [owner, standby])
       results.push(!deployment.lacksProtection && hosts.every((host) => host !== '' && !unobservedHosts.includes(host)))
     } catch (error) {

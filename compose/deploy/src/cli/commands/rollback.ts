@@ -6,7 +6,7 @@ import { timeText } from '../../model/backups/backup-order.ts'
 import { unfinishedRestore } from '../../model/backups/backup-records.ts'
 import { messageOf, PluginError, Refusal } from '../../model/errors.ts'
 import type { Revision, RevisionList } from '../../model/revision.ts'
-import { describeRevision, isJob } from '../../model/revision.ts'
+import { describeRevision, isDeploymentJob } from '../../model/revision.ts'
 import { beginDeployment } from '../../operations/projects/deployment.ts'
 import type { ProjectState } from '../../operations/projects/project-state.ts'
 import { containersOf } from '../../operations/projects/project-state.ts'
@@ -126,7 +126,7 @@ function differsFrom(state: ProjectState, { services }: Revision): boolean {
   const labels = containersOf(state).map(({ container }) => container.Labels)
   return Object.entries({ ...state.record.services }).some(([service, { hasChanged }]) => {
     const [entry, containers] = [services[service], containersOf(state, service)]
-    if (isJob(service, labels) || (containers.length === 0 && !entry?.isRunning)) return false
+    if (isDeploymentJob(service, labels) || (containers.length === 0 && !entry?.isRunning)) return false
     return hasChanged || (entry !== undefined && entry.fingerprint !== fingerprintOf(containers))
   })
 }

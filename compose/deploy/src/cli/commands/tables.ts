@@ -6,6 +6,7 @@ import { siteUrls } from 'registry/entry-point'
 import { oneLine } from 'registry/one-line'
 import type { Host } from '../../engine/hosts.ts'
 import type { ContainerSummary } from '../../model/docker-shapes.ts'
+import { isJobTemplate } from '../../model/jobs/job-labels.ts'
 import { composeIdentity } from '../../model/labels.ts'
 import type { HostContainer } from '../../model/observed-record.ts'
 import type { ServicePlacement } from '../../model/placement/placement-shapes.ts'
@@ -64,8 +65,8 @@ export function runningTable(containers: readonly HostContainer[], hosts: readon
       urlsOf(container, host, hosts.find((each) => each.name === host)?.address ?? host),
     )
     const states = new Set(
-      members.map(({ container: { State, Status } }) =>
-        State === 'exited' ? Status.replace(/\).*/, ')').toLowerCase() : State,
+      members.map(({ container: { State, Status, Labels } }) =>
+        isJobTemplate(Labels) ? 'scheduled' : State === 'exited' ? Status.replace(/\).*/, ')').toLowerCase() : State,
       ),
     )
     return [

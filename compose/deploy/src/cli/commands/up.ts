@@ -1,6 +1,7 @@
 /** The steps of a detached `up`, in their order. Each step takes the result of the step that it depends on. */
 
 import { print } from 'registrator/print'
+import { isJobTemplate } from '../../model/jobs/job-labels.ts'
 import { composeIdentity, pathsLabel } from '../../model/labels.ts'
 import type { HostContainer } from '../../model/observed-record.ts'
 import { listOf } from '../../model/placement/wording.ts'
@@ -71,7 +72,8 @@ function reportUnchanged({ context: { log, hosts }, local }: UpCommand, { snapsh
   if (project.warnings) log(project.warnings)
   for (const { container } of snapshot.containers) {
     const { service = '', isOneOff } = composeIdentity(container.Labels) ?? {}
-    if (!isOneOff && services.includes(service)) log(` Container ${container.Names[0]?.slice(1)}  Running`)
+    if (!isOneOff && services.includes(service))
+      log(` Container ${container.Names[0]?.slice(1)}  ${isJobTemplate(container.Labels) ? 'Scheduled' : 'Running'}`)
   }
   for (const warning of warnings) log(`Warning: ${warning}`)
   log(`Project ${project.name} is up to date.`)

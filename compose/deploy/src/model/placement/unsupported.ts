@@ -6,6 +6,7 @@ import { typedTruth } from 'registry/typed-values'
 import { backupLabelFaults, meantBackupLabel } from '../backups/backup-policy.ts'
 import { failoverLabelFaults, meantFailoverLabel } from '../failover/failover-policy.ts'
 import { settingsOf } from '../failover/project-settings.ts'
+import { meantScheduleLabel, scheduleFaults } from '../jobs/schedule-faults.ts'
 import type { ComposeProject } from './compose-project.ts'
 import { parseConstraint } from './constraints.ts'
 
@@ -14,7 +15,9 @@ export function unsupportedKeys(project: ComposeProject): string[] {
   const messages = new Set(settingsOf(project).faults)
   const reject = (key: string, alternative: string) => messages.add(`${key} is not supported. ${alternative}`)
   const requireServiceLabels = (key: string, labels: Record<string, string> = {}): void => {
-    for (const label of Object.keys(labels).filter((each) => meantBackupLabel(each) ?? meantFailoverLabel(each)))
+    for (const label of Object.keys(labels).filter(
+      (each) => meantBackupLabel(each) ?? meantFailoverLabel(each) ?? meantScheduleLabel(each),
+    ))
       reject(`${key}.${label}`, 'Move the label to the labels of the service.')
   }
   if (dataUnit in project.services && settingsOf(project).failover)
@@ -33,6 +36,7 @@ export function unsupportedKeys(project: ComposeProject): string[] {
     }
     for (const faultsIn of [backupLabelFaults, failoverLabelFaults])
       for (const fault of faultsIn(`services.${name}.labels`, service.labels ?? {})) messages.add(fault)
+    for (const fault of scheduleFaults(project, name)) messages.add(fault)
     requireServiceLabels(`services.${name}.deploy.labels`, service.deploy?.labels)
     if (service.deploy?.labels?.['rollcall.host'] !== undefined)
       reject(`services.${name}.deploy.labels.rollcall.host`, `Move the label to services.${name}.labels.`)

@@ -233,9 +233,11 @@ export class DeployedFiles {
   }
 
   #standbyMounts({ name }: Host): ProjectMount[] {
-    return Object.values(this.#deployment.state.record.failovers ?? {}).flatMap(({ hosts, mounts }) =>
-      name in hosts ? mounts : [],
-    )
+    const { failovers = {}, scheduledJobs = {} } = this.#deployment.state.record
+    return [
+      ...Object.values(failovers).filter(({ hosts }) => name in hosts),
+      ...Object.values(scheduledJobs).filter(({ hosts }) => hosts.includes(name)),
+    ].flatMap(({ mounts }) => mounts)
   }
 
   /** What the target needs besides the files of the revision. */

@@ -13,6 +13,7 @@ import { requireCurrentHosts } from '../../store/host-records.ts'
 import { lockProject, type ProjectLock } from '../../store/project-lock.ts'
 import { ProjectBackups } from '../backups/project-backups.ts'
 import { ProjectFailover } from '../failover/project-failover.ts'
+import { ProjectJobs } from '../jobs/project-jobs.ts'
 import { ProjectRevisions } from '../revisions/project-revisions.ts'
 import { recoverReplacements } from '../updates/recovery.ts'
 import { DeployedFiles } from './deployed-files.ts'
@@ -60,6 +61,7 @@ export class Deployment extends LockedProject {
   readonly revisions: ProjectRevisions
   readonly failover: ProjectFailover
   readonly backups: ProjectBackups
+  readonly jobs: ProjectJobs
   /** The services of which a client has stopped a container. */
   readonly stoppedServices = new Set<string>()
   /** After `end`: the services that may lack their backups or their standby, unless a warning has said so. */
@@ -78,6 +80,7 @@ export class Deployment extends LockedProject {
     this.revisions = new ProjectRevisions(resources, this, lock?.session)
     this.failover = new ProjectFailover(resources, this)
     this.backups = new ProjectBackups(resources, this)
+    this.jobs = new ProjectJobs(resources, this)
   }
 
   /** Records the result, removes the copies that no container needs any more, and releases the lock. Never fails. */
@@ -93,6 +96,7 @@ export class Deployment extends LockedProject {
       const standbys = await this.failover.choose(revision)
       const backups = await during('Updating the backup schedules', () => this.backups.conclude(standbys))
       await during('Updating the standbys', () => this.failover.conclude(backups))
+      await during('Updating the scheduled jobs', () => this.jobs.conclude())
       awaitsHosts = standbys.awaitsHosts
       isSetUp = true
       const observed = (await this.#resources.hosts.reachable()).filter(
@@ -110,9 +114,12 @@ export class Deployment extends LockedProject {
     await this.release(isSetUp && !this.lacksProtection ? this.afterSuccess?.() : undefined)
   }
 
-  /** Whether a service lacks the backups or the standby that it asks for. Call after `end`. */
+  /** Whether a service lacks the backups, the standby or the schedule that it asks for. Call after `end`. */
   get lacksProtection(): boolean {
-    return this.backups.failures.length + this.failover.failures.length + this.unprotectedServices.length > 0
+    return (
+      [this.backups, this.failover, this.jobs].some(({ failures }) => failures.length > 0) ||
+      this.unprotectedServices.length > 0
+    )
   }
 
   /** Compose also stops the containers that it replaces, and their dependents. */

@@ -5,6 +5,7 @@
 import { hash } from 'node:crypto'
 import { parseOwnership } from 'registry/ownership'
 import type { ContainerSummary } from '../../model/docker-shapes.ts'
+import { isJobTemplate } from '../../model/jobs/job-labels.ts'
 import { composeIdentity } from '../../model/labels.ts'
 import type { HostContainer } from '../../model/observed-record.ts'
 import type { ComposeService } from '../../model/placement/compose-project.ts'
@@ -100,7 +101,7 @@ function isSettled(service: ComposeService, containers: readonly HostContainer[]
   return (
     !['provider', 'models', 'env_file'].some((key) => key in service) &&
     (service.deploy?.mode === 'global' || replicas.length === replicaCountOf(service)) &&
-    replicas.every(({ container }) => isReady(container))
+    replicas.every(({ container }) => isReady(container) || isJobTemplate(container.Labels))
   )
 }
 

@@ -5,6 +5,7 @@ import { injectedContentOf } from '../../engine/injected-files.ts'
 import { Refusal } from '../../model/errors.ts'
 import { isInUnit } from '../../model/failover/failover-policy.ts'
 import { settingsKey } from '../../model/failover/project-settings.ts'
+import { hasSchedule } from '../../model/jobs/job-labels.ts'
 import { mountsLabel } from '../../model/labels.ts'
 import { isAnonymousVolume, union } from '../../model/observed-record.ts'
 import type { ComposeProject, ComposeService } from '../../model/placement/compose-project.ts'
@@ -13,7 +14,7 @@ import { dataOf, noDirectory } from '../../model/placement/project-data.ts'
 import { describeData, listOf } from '../../model/placement/wording.ts'
 import { requestedMounts, setReplicaCount, sharedContainers } from '../../model/requested-project.ts'
 import type { ContainerSpecification, KeptMount, Revision } from '../../model/revision.ts'
-import { configHashOf, identityOfSpecification, isJob } from '../../model/revision.ts'
+import { configHashOf, identityOfSpecification, isDeploymentJob } from '../../model/revision.ts'
 import type { ContainerChange, ServicePreview } from '../../model/service-changes.ts'
 import { containerChanges, fileChanges, noChanges, revisionChanges } from '../../model/service-changes.ts'
 import { notesIn } from '../../model/service-notes.ts'
@@ -77,7 +78,7 @@ export async function planRollback(
     originals.map(({ identity }) => identity.service),
     [...stored.keys()],
   )
-  const jobs = names.filter((service) => isJob(service, labels))
+  const jobs = names.filter((service) => isDeploymentJob(service, labels))
   const model = modelOfRevision(state.name, stored)
   const anonymousVolumes = deployment.planner.servicesWithAnonymousVolumes()
   const hasUnits = originals.some(({ summary }) => isInUnit(summary.Labels))
@@ -182,7 +183,7 @@ async function planContainers(
     // Without a restart policy, a container that has exited with status 0 has done its work.
     const isFinished =
       State.Status === 'exited' && State.ExitCode === 0 && !/always|unless/.test(`${HostConfig.RestartPolicy?.Name}`)
-    const shouldRun = isActive || (mayStart && !isFinished)
+    const shouldRun = !hasSchedule(specification.request.Labels) && (isActive || (mayStart && !isFinished))
     const present = await specificationOf(current, namesById(all))
     const changes = containerChanges(present, specification)
     const replaced = plan.services.flatMap((each) => each.containers).filter(({ action }) => action.endsWith('create'))
@@ -197,7 +198,8 @@ async function planContainers(
   for (const current of unmatched) {
     // Without its container, nothing would lead to an anonymous volume.
     const hasVolume = current.summary.Mounts?.some(({ Name = '' }) => isAnonymousVolume(Name))
-    const action = !hasVolume ? 'remove' : current.details.State.Running ? 'stop' : 'keep'
+    const action =
+      !hasVolume || hasSchedule(current.summary.Labels) ? 'remove' : current.details.State.Running ? 'stop' : 'keep'
     containers.unshift({
       name: current.name,
       host: current.host.name,

@@ -109,7 +109,8 @@ async function create(
   images: ReadonlyMap<string, ProvidedImage>,
 ): Promise<void> {
   const host = deployment.reachableHost(step.host, service)
-  const { hasData, order, monitor } = policy as UpdatePolicy
+  // A scheduled job has no policy.
+  const { hasData, order, monitor = 0 } = policy ?? {}
   const overlapsPredecessor = isRolling && order === 'start-first' && current?.details.State.Status === 'running'
   const own = images.get('') as ProvidedImage
   const { isStopped } = serviceRecordIn(deployment.state.record, service)

@@ -47,6 +47,9 @@ const longOperations: Partial<Record<keyof RecoveryOperations, string>> = {
   backUpBeforeUpdate: 'Copying the data',
   awaitUploads: 'Waiting for running backups',
   handOver: 'Handing over',
+  applyJob: 'Scheduling a job',
+  removeJob: 'Removing a job',
+  jobOutput: 'Reading the output',
   download: 'Restoring the data',
   downloadFiles: 'Restoring the files',
 }
@@ -77,6 +80,11 @@ export class RecoveryHosts {
   /** The capable hosts that read the plans of `x-rollcall`. */
   async knowingUnits(): Promise<Host[]> {
     return (await this.capable()).filter((host) => (this.#versions.get(host) ?? 0) >= 3)
+  }
+
+  /** The capable hosts that run scheduled jobs, and have the operations of `prune`. */
+  async knowingJobs(): Promise<Host[]> {
+    return (await this.capable()).filter((host) => (this.#versions.get(host) ?? 0) >= 4)
   }
 
   /** Freezes the services together, unless the host is too old for that. @param isForStandby skips the further targets @returns by repository */

@@ -1,0 +1,58 @@
+/** Finds the mistakes in a Compose file that would keep a job from running on its schedule. Pure. */
+import { scheduleLabel } from 'registry/container-reports'
+import { nearestWord } from 'registry/nearest-word'
+import { messageOf } from '../errors.ts'
+import type { ComposeProject } from '../placement/compose-project.ts'
+import { replicaCountOf } from '../placement/groups.ts'
+import { hasSchedule, timezoneLabel } from './job-labels.ts'
+import { defaultTimezone, Schedule } from './schedule.ts'
+
+export function scheduleFaults({ services }: ComposeProject, name: string): string[] {
+  const service = services[name] ?? {}
+  const faults = Object.entries(service.labels ?? {}).flatMap(([label, value]) => {
+    const [meant, key] = [meantScheduleLabel(label), `services.${name}.labels.${label}`]
+    if (meant === undefined) return []
+    if (meant !== label) return `${key} is not a label of Rollcall. Use ${meant}.`
+    if (!hasSchedule(service.labels)) return `${key} has no effect without the label ${scheduleLabel}.`
+    const fault = label === scheduleLabel ? expressionFault(value) : timezoneFault(value)
+    return fault ? `${key} is ${JSON.stringify(value)}; ${fault}.` : []
+  })
+  if (!hasSchedule(service.labels)) return faults
+  if (replicaCountOf(service) > 1 || service.deploy?.mode === 'global')
+    faults.push(`${name} has a schedule, and runs once in the cluster. Remove its replicas or "mode: global".`)
+  for (const hook of ['pre_start', 'post_start', 'pre_stop'] as const)
+    if (service[hook]?.length)
+      faults.push(`${name} has a schedule, but only Compose can run ${hook}. Move the hook into the service's command.`)
+  for (const [other, { depends_on = {} }] of Object.entries(services))
+    if (Object.hasOwn(depends_on, name))
+      faults.push(`${other} depends on ${name}, which runs only on its schedule. Remove the dependency.`)
+  return faults
+}
+
+/** The label of schedules that a label is, or that its author probably meant. */
+export function meantScheduleLabel(label: string): string | undefined {
+  const letters = (text: string): string => text.toLowerCase().replace(/[^a-z]/g, '')
+  if (/^rollcall.*(tz|zone)$/i.test(label)) return timezoneLabel
+  if (/^rollcall(cron|crontab|jobschedule)$/.test(letters(label))) return scheduleLabel
+  return [scheduleLabel, timezoneLabel].find((each) => nearestWord(letters(label), [letters(each)]))
+}
+
+function expressionFault(expression: string): string | undefined {
+  const expected =
+    'expected five cron fields (minute, hour, day, month, weekday), such as "30 3 * * *", or a name such as "@daily"'
+  try {
+    return void new Schedule(expression, defaultTimezone).next(0)
+  } catch (error) {
+    const cause = messageOf(error).replace(/^CronPattern: |\.$/g, '')
+    return expression.trim().split(/\s+/).length === 5 ? `${expected} (${cause})` : expected
+  }
+}
+
+function timezoneFault(timeZone: string): string | undefined {
+  try {
+    return void new Intl.DateTimeFormat('en', { timeZone })
+  } catch {
+    const example = nearestWord(timeZone, Intl.supportedValuesOf('timeZone')) ?? 'Europe/Berlin'
+    return `expected the name of a time zone, such as ${example}`
+  }
+}

@@ -1,0 +1,97 @@
+/** Chooses the hosts of a scheduled job, and gives each host what a run needs. */
+import { scheduleLabel } from 'registry/container-reports'
+import type { Host } from '../../engine/hosts.ts'
+import type { ContainerRequest } from '../../model/docker-shapes.ts'
+import { votersMin } from '../../model/failover/failover-policy.ts'
+import { unitsWith } from '../../model/failover/failover-records.ts'
+import { chooseStandbys } from '../../model/failover/standby-choice.ts'
+import { timezoneLabel } from '../../model/jobs/job-labels.ts'
+import type { JobPlan } from '../../model/jobs/job-plan.ts'
+import { defaultTimezone } from '../../model/jobs/schedule.ts'
+import { isAnonymousVolume, union } from '../../model/observed-record.ts'
+import type { PlacementInput } from '../../model/placement/placement-shapes.ts'
+import type { ContainerSpecification, KeptMount } from '../../model/revision.ts'
+import { keptNameOf } from '../../resources/images/kept-images.ts'
+import type { Resources } from '../../resources/resources.ts'
+import { requestOn } from '../container-request.ts'
+import { requireHostPaths } from '../relocation/mounted-paths.ts'
+import type { Original } from '../relocation/original.ts'
+import type { ProjectWithRevisions } from '../revisions/project-revisions.ts'
+
+export interface JobSource {
+  template: Original
+  specification: ContainerSpecification
+  /** The read-only files. */
+  mounts: KeptMount[]
+}
+
+/** Five servers keep their quorum without two hosts. */
+const jobHostsMax = 3
+
+export const unableJobHost = (service: string, host: string): string =>
+  `${service} has a schedule, but ${host} lacks the private network or this release of Rollcall. Run scripts/join.sh --network there.`
+
+/** The usual host comes first. Includes unreachable hosts. */
+export async function jobHostsOf(
+  { state, recovery }: ProjectWithRevisions,
+  input: PlacementInput,
+  { host, identity: { service } }: Original,
+): Promise<string[]> {
+  const [unit] = unitsWith(state.record, service)
+  if (unit) return union([host.name], unit[1].preparedHosts)
+  const { hosts } = chooseStandbys({
+    // Each run gets new anonymous volumes.
+    input: { ...input, anonymousVolumes: input.anonymousVolumes.filter((name) => name !== service) },
+    service,
+    members: [service],
+    policy: { isExclusive: false, isExplicit: true, lossMax: undefined },
+    backup: undefined,
+    voters: votersMin,
+    capable: [...(await recovery.knowingJobs()).map(({ name }) => name), ...state.unobservedHosts],
+  })
+  const isDown = (name: string): number => Number(state.unobservedHosts.includes(name))
+  return [host.name, ...hosts.toSorted().sort((a, b) => isDown(a) - isDown(b))].slice(0, jobHostsMax)
+}
+
+export const scheduleOf = ({ summary: { Labels } }: Original): Pick<JobPlan, 'schedule' | 'timezone'> => ({
+  schedule: Labels[scheduleLabel] ?? '',
+  timezone: Labels[timezoneLabel] ?? defaultTimezone,
+})
+
+/** Provides the images, the files and the networks. @returns the request for the container of a run */
+export async function prepareJobHost(
+  resources: Resources,
+  deployment: ProjectWithRevisions,
+  { template, specification, mounts }: JobSource,
+  host: Host,
+): Promise<ContainerRequest> {
+  const { images, networks, queues } = resources
+  const { project, service } = template.identity
+  await deployment.revisions.noteHost(host)
+  if (host !== template.host) {
+    await requireHostPaths(resources, deployment, host, [specification])
+    const revision = { project, service, salt: '', containers: [specification], mounts }
+    await deployment.files.restore(host, { revision, host: template.host }, mounts)
+  }
+  // A pull could give the image's own name to another version.
+  const request = await requestOn(deployment, specification, host, async (image) => ({
+    ...(await images.provideKept(host, project, image)),
+    name: keptNameOf(project, image),
+  }))
+  makeOneOff(request)
+  await queues.run(host, () =>
+    networks.prepareContainer(host, { name: '', request, predecessor: undefined, hasReplicas: false }),
+  )
+  return request
+}
+
+/** Makes the same changes as `docker compose run -T`. */
+function makeOneOff(request: ContainerRequest): void {
+  const { Labels, HostConfig, NetworkingConfig } = request
+  Labels['com.docker.compose.oneoff'] = 'True'
+  delete Labels['com.docker.compose.container-number']
+  Object.assign(request, { Tty: false, OpenStdin: false })
+  Object.assign(HostConfig, { RestartPolicy: { Name: 'no' }, PortBindings: {} })
+  for (const mount of HostConfig.Mounts ?? []) if (isAnonymousVolume(mount.Source ?? '')) delete mount.Source
+  for (const endpoint of Object.values(NetworkingConfig?.EndpointsConfig ?? {})) delete endpoint?.Aliases
+}

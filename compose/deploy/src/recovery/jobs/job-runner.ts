@@ -1,0 +1,125 @@
+/**
+ * One host's part in one scheduled job. A host starts a container only right after its check-and-set has recorded the run, and never
+ * retries that start, so no time starts twice. All I/O goes through `JobHost`, which the simulation replaces.
+ */
+import type { Index, Millis } from 'registry/model'
+import { currentRun, type JobRun, type JobState } from 'registry/scheduled-jobs'
+import { messageOf } from '../../model/errors.ts'
+import type { JobPlan } from '../../model/jobs/job-plan.ts'
+import { Schedule, withUsedTime } from '../../model/jobs/schedule.ts'
+import type { StoredJob } from '../../store/job-records.ts'
+
+export type RunOutcome = Pick<JobRun, 'result' | 'reason' | 'endedAt'>
+
+export interface JobHost {
+  name: string
+  /** The wall clock. */
+  now(): Millis
+  newRunId(): string
+  /** A consistent read. */
+  read(): Promise<StoredJob>
+  /** @returns false if another write was faster */
+  write(state: JobState, index: Index): Promise<boolean>
+  /** The hosts whose agent and recovery process run. */
+  availableHosts(): Promise<string[]>
+  /** False while a command changes the project, or while another host has the job's data. */
+  mayStart(): Promise<boolean>
+  /** Runs are named by their IDs. */
+  containers: {
+    outcomes(): Promise<Map<string, RunOutcome>>
+    areDependenciesReady(): Promise<boolean>
+    create(run: string): Promise<void>
+    start(run: string): Promise<void>
+    /** Saves the output first. @param keptRuns the runs whose output stays */
+    remove(run: string, keptRuns: readonly string[]): Promise<void>
+  }
+}
+
+const keptRunsMax = 10
+/** A host is also away for a moment while its agent restarts. */
+const absenceTimeout: Millis = 30_000
+const dependencyTimeout: Millis = 120_000
+
+export const interruption = (reason: string): RunOutcome => ({ result: 'interrupted', reason, endedAt: 0 })
+
+export class JobRunner {
+  readonly plan: Pick<JobPlan, 'id' | 'schedule' | 'timezone' | 'unit'>
+  readonly #host: JobHost
+  readonly #schedule: Schedule
+  /** When each wait began. */
+  readonly #waits = new Map<string, Millis>()
+  /** Spares Docker the requests between runs. */
+  #mayHaveContainers = true
+
+  constructor(host: JobHost, plan: JobRunner['plan']) {
+    this.plan = plan
+    this.#host = host
+    this.#schedule = new Schedule(plan.schedule, plan.timezone)
+  }
+
+  /** Calls must not overlap. */
+  async step(): Promise<void> {
+    const host = this.#host
+    const { state, index } = await host.read()
+    if (state === undefined) return
+    const current = currentRun(state)
+    const outcomes = this.#mayHaveContainers ? await host.containers.outcomes() : new Map<string, RunOutcome>()
+    const runs = await Promise.all(state.runs.map((run) => this.#observed(run, outcomes.get(run.id))))
+    if (runs.some((run, at) => run !== state.runs[at])) return void (await host.write({ ...state, runs }, index))
+    const ownRuns = runs.flatMap((run) => (run.host === host.name ? run.id : []))
+    for (const [id, { result }] of outcomes) if (result !== 'running') await host.containers.remove(id, ownRuns)
+    this.#mayHaveContainers = [...outcomes.values()].some(({ result }) => result === 'running')
+    if (current || this.#mayHaveContainers || state.plan !== this.plan.id) return
+    const scheduledAt = this.#schedule.dueTime(state, host.now())
+    const isDue = scheduledAt !== undefined || state.requestedRun !== ''
+    if (!isDue || !(await this.#isResponsible(state)) || !(await host.mayStart())) return this.#waits.clear()
+    if ((await host.containers.areDependenciesReady()) || this.#hasWaited('dependencies', dependencyTimeout))
+      await this.#start(state, index, scheduledAt)
+  }
+
+  /** A host that returns corrects what the other hosts have assumed about its run. */
+  async #observed(run: JobRun, outcome: RunOutcome | undefined): Promise<JobRun> {
+    const host = this.#host
+    if (run.host === host.name && outcome)
+      return outcome.result === run.result || run.endedAt > 0 ? run : { ...run, ...outcome }
+    if (run.result !== 'running') return run
+    if (run.host === host.name) return { ...run, ...interruption('the container was removed') }
+    if ((await host.availableHosts()).includes(run.host)) this.#waits.delete(run.id)
+    else if (this.#hasWaited(run.id, absenceTimeout)) return { ...run, ...interruption('the host became unreachable') }
+    return run
+  }
+
+  /** Only the clock of one host counts at a time. */
+  async #isResponsible({ hosts }: JobState): Promise<boolean> {
+    const { name } = this.#host
+    const available = await this.#host.availableHosts()
+    return (this.plan.unit ? [name] : hosts).find((each) => available.includes(each)) === name
+  }
+
+  async #start(state: JobState, index: Index, scheduledAt = 0): Promise<void> {
+    const host = this.#host
+    const id = state.requestedRun || host.newRunId()
+    this.#mayHaveContainers = true
+    const failure = await host.containers.create(id).then(() => '', messageOf)
+    // A move that takes the project's lock after this check finds the container.
+    if (!(await host.mayStart())) return
+    const now = host.now()
+    const outcome: RunOutcome = failure
+      ? { result: 'failed', reason: `cannot create the container: ${failure}`.slice(0, 400), endedAt: now }
+      : { result: 'running', reason: '', endedAt: 0 }
+    const runs = [{ id, host: host.name, scheduledAt, startedAt: now, ...outcome }, ...state.runs].slice(0, keptRunsMax)
+    const usedTimes = scheduledAt ? withUsedTime(state.usedTimes, scheduledAt) : state.usedTimes
+    const nextAt = this.#schedule.next(scheduledAt || now, usedTimes)
+    this.#waits.clear()
+    const isRecorded = await host.write({ ...state, runs, usedTimes, nextAt, requestedRun: '' }, index)
+    if (isRecorded && !failure) await host.containers.start(id)
+  }
+
+  /** A clock that jumps only ends the wait early. */
+  #hasWaited(subject: string, duration: Millis): boolean {
+    const now = this.#host.now()
+    const start = this.#waits.get(subject) ?? now
+    this.#waits.set(subject, start)
+    return Math.abs(now - start) >= duration
+  }
+}
