@@ -15,6 +15,7 @@ import { history } from '../src/cli/commands/history.ts'
 import { jobs } from '../src/cli/commands/jobs.ts'
 import { move } from '../src/cli/commands/move.ts'
 import { protect } from '../src/cli/commands/protect.ts'
+import { prune } from '../src/cli/commands/prune.ts'
 import { readmit } from '../src/cli/commands/readmit.ts'
 import { restore } from '../src/cli/commands/restore.ts'
 import { rollback } from '../src/cli/commands/rollback.ts'
@@ -93,6 +94,7 @@ export class ProjectBench extends FailoverBench {
       jobs,
       move,
       protect,
+      prune,
       readmit,
       restore,
       rollback,

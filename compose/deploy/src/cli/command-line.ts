@@ -53,6 +53,15 @@ Changes data only with --with-data, and never repeats a migration.`,
   logs PROJECT SERVICE [RUN]    Show the output of the last ten runs, or of one run`,
     'To schedule a service, add a label such as rollcall.schedule: "30 3 * * *", and run "docker rollcall compose up -d".',
   ],
+  prune: [
+    '[--yes] [--dry-run] [--images] [PROJECT]',
+    'Delete old images, old data, and the backups of removed projects',
+    `Options:
+  --dry-run    Only list what would be deleted
+  --images     Leave data and backups alone
+  -y, --yes    Do not ask for confirmation`,
+    'Old data is what a move, a restore or a takeover has set aside. Never deletes an image that Rollcall did not bring.',
+  ],
   backup: [
     'COMMAND',
     'Make and list backups of the data of services',

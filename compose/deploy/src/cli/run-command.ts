@@ -25,6 +25,7 @@ import { jobs } from './commands/jobs.ts'
 import { move } from './commands/move.ts'
 import { plan } from './commands/plan.ts'
 import { protect } from './commands/protect.ts'
+import { prune } from './commands/prune.ts'
 import { readmit } from './commands/readmit.ts'
 import { restore } from './commands/restore.ts'
 import { rollback } from './commands/rollback.ts'
@@ -69,6 +70,7 @@ async function dispatch(command: Exclude<Command, 'version'>, args: string[]): P
       history,
       rollback,
       jobs,
+      prune,
       backup,
       restore,
       failover,

@@ -22,6 +22,8 @@ export interface HelperContainer {
   Mounts?: MountRequest[]
   /** A network, or `container:ID`. Without it, the container has no network. */
   NetworkMode?: string
+  /** Default: no logs. */
+  LogConfig?: object
   /** Replaces `registrator files`. The program must also begin by printing a line of JSON. */
   program?: string[]
   /** In addition to those for changing files. */
@@ -74,6 +76,7 @@ export async function createHelper(
     NetworkDisabled: settings.NetworkMode === undefined,
     HostConfig: {
       NetworkMode: 'none',
+      LogConfig: { Type: 'none' },
       ...settings,
       AutoRemove: true,
       UsernsMode: 'host',
@@ -81,7 +84,6 @@ export async function createHelper(
       CapDrop: ['ALL'],
       CapAdd: ['CHOWN', 'DAC_OVERRIDE', 'FOWNER', 'FSETID', ...capabilities],
       SecurityOpt: ['no-new-privileges', 'label=disable'],
-      LogConfig: { Type: 'none' },
     },
   }
   for (;;) {

@@ -42,6 +42,7 @@ export interface ContainerRequest {
     UTSMode?: string
     DeviceRequests?: unknown[] | null
     RestartPolicy?: { Name: string }
+    LogConfig?: { Type?: string; Config?: Record<string, string> | null }
   }
   NetworkingConfig?: { EndpointsConfig?: Record<string, EndpointSettings | null> | null } | null
 }
@@ -150,6 +151,7 @@ export interface EngineInfo {
   Architecture: string
   Labels: string[] | null
   DockerRootDir: string
+  LoggingDriver?: string
   DriverStatus?: string[][] | null
   SecurityOptions: string[] | null
 }

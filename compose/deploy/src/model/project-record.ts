@@ -81,6 +81,8 @@ export interface ProjectRecord {
   updateMarks?: UpdateMark[]
   /** By the name of the unit. */
   failovers?: Record<string, FailoverAssignment>
+  /** A cache: for each version of a service that has backups, the hashes of its images. */
+  backupImages?: Record<string, string[]>
   /** By the name of the service. */
   scheduledJobs?: Record<string, JobAssignment>
   /** For each host that may have a recovery plan of the project: the hash of that plan, or '' if it is not known. */

@@ -7,6 +7,7 @@ import { replicaCountOf } from '../model/placement/groups.ts'
 import { noDirectory } from '../model/placement/project-data.ts'
 import { requestedMounts, requestedProject, sharedContainers } from '../model/requested-project.ts'
 import { createOn } from '../operations/create-container.ts'
+import { addLogRotation } from '../operations/log-rotation.ts'
 import type { Deployment } from '../operations/projects/deployment.ts'
 import type { ProjectModel } from '../operations/projects/project-planner.ts'
 import { noSuchImage, type ProvidedImage } from '../resources/images/images.ts'
@@ -81,6 +82,7 @@ async function create(
   if (!isOneOff) deployment.revisions.noteCreation(service, read)
   if (!isOneOff && read) deployment.backups.noteModel(service, read)
   await provideMounts(context, deployment, host, model, service, request)
+  if (!isOneOff && identity.project !== '') await addLogRotation(deployment, host, request)
   if (predecessor !== undefined) warnOfChangedPaths(deployment, service, predecessor, request)
   const hasReplicas = !isOneOff && replicaCountOf(project.services[service]) > 1
   const finalName = predecessor === undefined ? name : name.replace(/^[0-9a-f]{12}_/, '')

@@ -10,7 +10,12 @@ import { composeIdOf, findImage } from '../resources/images/image-uses.ts'
 import { noSuchImage } from '../resources/images/images.ts'
 import { disagreementOf, plannedHosts, plannedVersion } from '../resources/images/project-images.ts'
 import { failureIn } from '../resources/images/transfers.ts'
-import { chooseVersion, type HostImage, isUsedByPlainCompose } from '../resources/images/version-choice.ts'
+import {
+  chooseVersion,
+  type HostImage,
+  hostsWithOwnImage,
+  isUsedByPlainCompose,
+} from '../resources/images/version-choice.ts'
 import { architecturesIn, type ImageDetails, idsOf } from '../resources/images/versions.ts'
 import type { Call, ProxyContext, Route } from './call.ts'
 
@@ -81,10 +86,10 @@ function settle(context: ProxyContext, name: string): boolean {
   return names.size > size
 }
 
-function assign(context: ProxyContext, name: string, hosts: Host[]): Promise<void> {
+function assign(context: ProxyContext, name: string, hosts: Host[], owners?: Host[]): Promise<void> {
   settle(context, name)
   context.images.composeLabels.forget(name)
-  return context.images.versions.assign(name, hosts, context.deployments.announcement?.project.name ?? '')
+  return context.images.versions.assign(name, hosts, context.deployments.announcement?.project.name ?? '', owners)
 }
 
 async function inspect(context: ProxyContext, call: Call, name = ''): Promise<void> {
@@ -152,13 +157,14 @@ async function pull(context: ProxyContext, call: Call): Promise<void> {
   const headers = Object.fromEntries(
     Object.entries(call.request.headers).filter(([header]) => header.startsWith('x-') || header === 'user-agent'),
   )
+  const owners = hostsWithOwnImage(await images.versions.facts(name))
   call.response.setHeader('content-type', 'application/json')
   await endStream(call, async () => {
     await images.delivery.pull(targets, name, { path: call.path, headers }, (message) => {
       call.signal.throwIfAborted()
       if (!call.response.writableEnded) call.response.write(`${JSON.stringify(message)}\n`)
     })
-    await assign(context, name, targets)
+    await assign(context, name, targets, owners)
   })
 }
 
@@ -167,7 +173,7 @@ async function forwardNaming(context: ProxyContext, call: Call, host: Host): Pro
   const name = withTag(call.parameter('repo'), call)
   const reply = await call.open(host)
   const body = await text(reply)
-  if (name !== '' && reply.statusCode === 201) await assign(context, name, [host])
+  if (name !== '' && reply.statusCode === 201) await assign(context, name, [host], [host])
   call.response.writeHead(reply.statusCode ?? 500, reply.headers).end(body)
 }
 

@@ -40,6 +40,7 @@ import { type DataItem, dataItemsOf, usersOf } from './data-items.ts'
 import { withHostLock } from './host-lock.ts'
 import { removeJobFiles, savedOutput, saveJobPlan } from './jobs/job-files.ts'
 import { containerOutput, runContainersOf } from './jobs/run-containers.ts'
+import { leftoverOperations } from './leftovers.ts'
 import { retireContainers } from './old-data.ts'
 import { removePaths } from './programs.ts'
 import { htpasswdHash, readable } from './recovery-files.ts'
@@ -56,7 +57,9 @@ import { type DownloadedItem, onlyEntryOf, RestoredData } from './restored-data.
 import { Stagings } from './staging.ts'
 import { transferProgress } from './transfer-progress.ts'
 
-export type RecoveryOperations = ReturnType<typeof planOperations> & ReturnType<typeof restoreOperations>
+export type RecoveryOperations = ReturnType<typeof planOperations> &
+  ReturnType<typeof restoreOperations> &
+  ReturnType<typeof leftoverOperations>
 
 /** Starts and stops the recovery process of this host. */
 interface ProcessControl {
@@ -73,7 +76,11 @@ export async function serveRecovery(
   process: ProcessControl,
 ): Promise<void> {
   const [restored, servers] = [new RestoredData(context), [] as RestServer[]]
-  const operations = { ...planOperations(context, process), ...restoreOperations(channel, context, restored, servers) }
+  const operations = {
+    ...planOperations(context, process),
+    ...restoreOperations(channel, context, restored, servers),
+    ...leftoverOperations(context),
+  }
   const withProgress = async (request: CallRequest): Promise<Reply> => {
     const reply = dispatch(operations, request)
     // Downloads run in this process, and uploads in the recovery process.

@@ -35,6 +35,8 @@ const recordSchema = z.looseObject({
       seen: versionSchema,
       /** The version that the plugin has given to the host. */
       provided: z.optional(versionSchema),
+      /** The provided version, unless the host had an image of its own under the name. Only this version is ever pruned. */
+      brought: z.optional(versionSchema),
       /** Whether the host has not been seen with the provided version yet. */
       isArriving: z.optional(z.boolean()),
     }),
@@ -63,6 +65,18 @@ export class ImageRecords {
       .catch(() => kv.text(key, { stale: true }))
       .catch(() => undefined)
     return parse(key, text)
+  }
+
+  /** By reference, without the unreadable records. */
+  async list(): Promise<Map<string, ImageRecord>> {
+    const records = new Map<string, ImageRecord>()
+    for (const pair of (await inRegistry(() => this.#registry.kv.list(keyOf(''), { consistent: true }))).value)
+      try {
+        records.set(pair.Key.slice(keyOf('').length), parse(pair.Key, textOf(pair)))
+      } catch (error) {
+        if (!(error instanceof Refusal)) throw error
+      }
+    return records
   }
 
   /** Uses check-and-set, because projects share names. `change` returns undefined to delete the record. */

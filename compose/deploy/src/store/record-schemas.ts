@@ -115,6 +115,7 @@ export const projectSchema = (project: string): z.ZodMiniType =>
     scheduledJobs: z.optional(
       z.record(text.check(z.regex(/^[\w.-]+$/)), z.object({ hosts: texts, hash: text, mounts })),
     ),
+    backupImages: z.optional(z.record(text, texts)),
     recoveryHosts: z.optional(textMap),
     replacedContainers: z.optional(z.record(containerId, text)),
   })

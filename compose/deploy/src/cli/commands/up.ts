@@ -121,6 +121,7 @@ async function recordContainers(
   const { state, planner, lastingWarnings } = deployment
   if (status !== 0) return void (await deployment.observe().catch(() => {}))
   if (pending?.revision !== false || deployment.history.hasAttempts) {
+    deployment.deployedProject = local.project
     deployment.revisions.noteSuccess(local, !isSet(parsed, 'no-recreate'))
     await deployment.observe()
   }

@@ -18,6 +18,8 @@ interface ProjectSettings {
   failover: FailoverSettings | undefined
   /** An interval, or `off`. Undefined leaves the choice to ROLLCALL_BACKUP. */
   backup: string | undefined
+  /** Set by `prune-images`: the bytes of build cache that `up` leaves. */
+  cleanup?: { buildCacheMax: number } | undefined
   /** A mistake would leave the project without protection. */
   faults: string[]
 }
@@ -25,7 +27,8 @@ interface ProjectSettings {
 export const defaultSettings: FailoverSettings = { takeoverAfter: 60_000, lossMax: 900_000 }
 const defaultBackup = '2m'
 const takeoverRange = [20_000, 86_400_000] as const
-const keys = ['failover', 'takeover-after', 'backup', 'max-data-loss']
+const keys = ['failover', 'takeover-after', 'backup', 'max-data-loss', 'prune-images', 'max-build-cache']
+const defaultBuildCache = 5e9
 
 export function settingsOf(project: ComposeProject): ProjectSettings {
   // Other extensions, such as `x-rollcall-labels`, can hold YAML anchors.
@@ -63,9 +66,21 @@ export function settingsOf(project: ComposeProject): ProjectSettings {
     read('max-data-loss', (text) => durationIn(text, lossRange), `expected ${lossAdvice}`) ?? defaultSettings.lossMax
   for (const key of ['takeover-after', 'max-data-loss'].filter((each) => values.has(each) && !values.has('failover')))
     faults.push(`${settingsKey}.${key} has no effect without failover. Add:\n  ${settingsKey}:\n    failover: true`)
+  const prunesImages = read('prune-images', (text) => typedTruth(text).value, 'expected true or false')
+  const buildCacheMax = read('max-build-cache', sizeIn, 'expected a size in MB or GB, such as 5GB') ?? defaultBuildCache
+  if (values.has('max-build-cache') && !values.has('prune-images'))
+    faults.push(
+      `${settingsKey}.max-build-cache has no effect without prune-images. Add:\n  ${settingsKey}:\n    prune-images: true`,
+    )
   return {
+    ...(prunesImages && { cleanup: { buildCacheMax } }),
     failover: isOn ? { takeoverAfter, lossMax } : undefined,
     backup: backup ?? (isOn ? defaultBackup : undefined),
     faults,
   }
+}
+
+function sizeIn(text: string): number | undefined {
+  const [, number, unit = ''] = /^(\d{1,6}(?:\.\d+)?) ?([mg])b?$/i.exec(text.trim()) ?? []
+  return number === undefined ? undefined : Math.round(Number(number) * (/g/i.test(unit) ? 1e9 : 1e6))
 }

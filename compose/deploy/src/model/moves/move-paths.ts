@@ -17,6 +17,10 @@ export function oldCopyPath(from: string, isMountPoint: boolean, id: string, vol
   return volume ? `${posix.dirname(from)}${aside}/_data` : `${from}${isMountPoint ? '/' : ''}${aside}`
 }
 
+/** The project whose data a volume or path holds, if `oldCopyPath` has chosen its name. */
+export const projectOfOldCopy = (name: string): string | undefined =>
+  /\.rollcall-moved-([\w-]+)-\d{8}T\d{6}$/.exec(name)?.[1]
+
 export function hasDerivedPaths(
   { from, to, staging, oldCopy, volume }: MovedItem,
   id: string,

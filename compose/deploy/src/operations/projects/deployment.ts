@@ -6,12 +6,14 @@ import { messageOf, Refusal } from '../../model/errors.ts'
 import { projectLabel } from '../../model/labels.ts'
 import { unfinishedMove } from '../../model/moves/move-record.ts'
 import { namedVolumesOf, serviceRecordIn } from '../../model/observed-record.ts'
+import type { ComposeProject } from '../../model/placement/compose-project.ts'
 import type { ProjectRecord } from '../../model/project-record.ts'
 import { emptyProjectRecord } from '../../model/project-record.ts'
 import type { Resources } from '../../resources/resources.ts'
 import { requireCurrentHosts } from '../../store/host-records.ts'
 import { lockProject, type ProjectLock } from '../../store/project-lock.ts'
 import { ProjectBackups } from '../backups/project-backups.ts'
+import { cleanUpAfterUp } from '../cleanup/after-up.ts'
 import { ProjectFailover } from '../failover/project-failover.ts'
 import { ProjectJobs } from '../jobs/project-jobs.ts'
 import { ProjectRevisions } from '../revisions/project-revisions.ts'
@@ -66,6 +68,8 @@ export class Deployment extends LockedProject {
   readonly stoppedServices = new Set<string>()
   /** After `end`: the services that may lack their backups or their standby, unless a warning has said so. */
   unprotectedServices: string[] = []
+  /** The project of a successful `up`. */
+  deployedProject: ComposeProject | undefined
   /** Runs under the lock, if `end` has set up everything. */
   afterSuccess: (() => Promise<void>) | undefined
   readonly #resources: Resources
@@ -106,6 +110,7 @@ export class Deployment extends LockedProject {
         observed.flatMap((host) => [this.adoptions.leaveMarker(host), this.files.removeUnused(host, observation)]),
       )
       await this.save()
+      if (this.deployedProject) await cleanUpAfterUp(this.#resources, this, this.deployedProject)
     } catch (error) {
       this.warn(`cannot update the record of project ${this.state.name}: ${messageOf(error)}`)
     }

@@ -47,11 +47,17 @@ const longOperations: Partial<Record<keyof RecoveryOperations, string>> = {
   backUpBeforeUpdate: 'Copying the data',
   awaitUploads: 'Waiting for running backups',
   handOver: 'Handing over',
+  download: 'Restoring the data',
+  downloadFiles: 'Restoring the files',
+}
+
+/** These operations report no progress. */
+const otherOperations: typeof longOperations = {
   applyJob: 'Scheduling a job',
   removeJob: 'Removing a job',
   jobOutput: 'Reading the output',
-  download: 'Restoring the data',
-  downloadFiles: 'Restoring the files',
+  listLeftovers: 'Measuring old data',
+  removeLeftover: 'Deleting old data',
 }
 
 export class RecoveryHosts {
@@ -106,7 +112,8 @@ export class RecoveryHosts {
     const onProgress = (text: string): void => {
       progress = text && `: ${text}`
     }
-    const title = (): string => `${longOperations[name] ?? 'Waiting for the backups'} on ${host.name}${progress}`
+    const title = (): string =>
+      `${longOperations[name] ?? otherOperations[name] ?? 'Waiting for the backups'} on ${host.name}${progress}`
     const isFollowed = display.onEnd !== undefined && name in longOperations
     return during(title, () =>
       isFollowed ? client.follow(onProgress, name, ...args) : client.call(name, ...args),

@@ -48,11 +48,16 @@ export class ImageVersions {
   /**
    * Records that a pull, build, load or tag through the plugin has given the name to an image on these hosts.
    * @param project '' if the request is not known to come from one project, and thus concerns all projects
+   * @param owners the hosts on which the image is not Rollcall's to prune. Default: the hosts that were last seen with an image of their own
    */
-  async assign(name: string, hosts: readonly Host[], project: string): Promise<void> {
+  async assign(name: string, hosts: readonly Host[], project: string, owners?: readonly Host[]): Promise<void> {
     await this.#change(name, (facts) => {
       const images = facts.tagged.filter(({ host }) => hosts.includes(host))
-      for (const { host, value } of images) expectVersion(facts.record, host, versionOf(value))
+      for (const { host, value } of images) {
+        const { seen = [], brought } = entryOf(facts.record.hosts, host.name) ?? {}
+        const isOwner = owners?.includes(host) ?? (seen.length > 0 && !isSameVersion(seen, brought))
+        expectVersion(facts.record, host, versionOf(value), isOwner)
+      }
       const record = currentRecord(facts)
       if (images[0] === undefined) return record
       const previous = chooseVersion(facts, { project }).version
@@ -131,8 +136,9 @@ export class ImageVersions {
 }
 
 /** Keeps the projects on the host from taking the arrival of the version for a user's pull. */
-export function expectVersion(record: ImageRecord, { name }: Host, provided: Version): void {
+export function expectVersion(record: ImageRecord, { name }: Host, provided: Version, isOwner: boolean): void {
+  const arrival = { provided, isArriving: true, brought: isOwner ? undefined : provided }
   const entry = entryOf(record.hosts, name)
-  if (entry === undefined) record.hosts.push({ name, seen: [], provided, isArriving: true })
-  else Object.assign(entry, { provided, isArriving: true })
+  if (entry === undefined) record.hosts.push({ name, seen: [], ...arrival })
+  else Object.assign(entry, arrival)
 }

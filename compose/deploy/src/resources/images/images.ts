@@ -20,6 +20,7 @@ import {
   chooseVersion,
   entryOf,
   type HostImage,
+  hostsWithOwnImage,
   type ImageFacts,
   type ImageScope,
   isUsedByPlainCompose,
@@ -119,7 +120,8 @@ export class Images {
         const { version, sources } = choice
         if (sources.length === 0) throw before.tagged.length > 0 ? lostVersion(name) : noSuchImage(name)
         wantedName = isUsedByPlainCompose(before, host, scope.project) ? spareNameOf(name, version) : name
-        if (wantedName === name && !hasName(host, before, choice)) expectVersion(record, host, version)
+        if (wantedName === name && !hasName(host, before, choice))
+          expectVersion(record, host, version, hostsWithOwnImage(before).includes(host))
         const entry = entryOf(record.projects, scope.project)
         const use = { isAdopted: true, hosts: union(entry?.hosts, [host.name]) }
         if (entry !== undefined) Object.assign(entry, use)

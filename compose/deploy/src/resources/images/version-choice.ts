@@ -75,10 +75,13 @@ export function currentRecord(facts: ImageFacts): ImageRecord {
     return [{ isAdopted: false, ...entry, name, version, running, hosts: union(hostsOf(facts, name), lost) }]
   })
   const hosts = reachable.map((host): ImageRecord['hosts'][number] => {
-    const { provided, isArriving, ...entry } = entryOf(record.hosts, host.name) ?? { name: host.name, seen: [] }
+    const { provided, brought, isArriving, ...entry } = entryOf(record.hosts, host.name) ?? {
+      name: host.name,
+      seen: [],
+    }
     const seen = newestOf(facts.tagged.filter((image) => image.host === host)) ?? []
-    if (isSameVersion(seen, provided)) return { ...entry, seen, provided }
-    return { ...entry, seen, ...(isArriving && { provided, isArriving }) }
+    if (isSameVersion(seen, provided)) return { ...entry, seen, provided, ...(brought && { brought }) }
+    return { ...entry, seen, ...(isArriving && { provided, isArriving, ...(brought && { brought }) }) }
   })
   hosts.push(...record.hosts.filter(({ name }) => isLost(name)))
   return {
@@ -154,6 +157,13 @@ function directChange(
 
 export const isProvided = ({ record }: ImageFacts, { host, value }: HostImage): boolean =>
   isSameVersion(entryOf(record.hosts, host.name)?.provided, versionOf(value))
+
+export const isBrought = ({ record }: ImageFacts, { host, value }: HostImage): boolean =>
+  isSameVersion(entryOf(record.hosts, host.name)?.brought, versionOf(value))
+
+/** The hosts that have the name from elsewhere. The name stays theirs, even if the plugin gives the name a newer version. */
+export const hostsWithOwnImage = (facts: ImageFacts): Host[] =>
+  facts.tagged.flatMap((image) => (isBrought(facts, image) ? [] : image.host))
 
 /** Breaks a tie in the same way for every user. */
 function newestOf(images: readonly HostImage[]): Version | undefined {

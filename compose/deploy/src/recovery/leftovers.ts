@@ -1,0 +1,98 @@
+/** The host's side of `docker rollcall prune`. The host finds the data by its names, so no record can choose another path. */
+import fs from 'node:fs'
+import { posix } from 'node:path'
+import { MountTable } from '../helper/files/mount-table.ts'
+import { isWithin } from '../helper/protocol.ts'
+import { dataSetsIn, repositoriesDirectory } from '../model/backups/recovery-plan.ts'
+import { deviceOf } from '../model/data-places.ts'
+import type { InspectedVolume } from '../model/docker-shapes.ts'
+import { directoryOf } from '../model/host-paths.ts'
+import { projectOfOldCopy } from '../model/moves/move-paths.ts'
+import { union } from '../model/observed-record.ts'
+import type { RecoveryContext } from './context.ts'
+import { diskUsage, removePaths } from './programs.ts'
+
+export interface Leftover {
+  kind: 'volume' | 'path' | 'repository'
+  /** The name of a volume, or a path on the host. */
+  name: string
+  size: number
+}
+
+export interface LeftoverSearch {
+  project: string
+  /** The places of the project's data. Old data is beside or directly inside such a path. */
+  paths: string[]
+  includesRepositories: boolean
+}
+
+type Located = Omit<Leftover, 'size'> & { path: string }
+
+export function leftoverOperations(context: RecoveryContext) {
+  const { root, engine, files } = context
+  return {
+    /** Includes the projects that the registry has forgotten. */
+    projectsWithLeftovers: async (): Promise<string[]> =>
+      union(
+        (await volumesOf(context)).flatMap(({ Name }) => projectOfOldCopy(Name) ?? []),
+        entriesOf(files.repositories).flatMap((name) => /^([a-z0-9][\w-]*)\./.exec(name)?.[1] ?? []),
+      ),
+    async listLeftovers(search: LeftoverSearch): Promise<Leftover[]> {
+      const leftovers: Leftover[] = []
+      for (const { kind, name, path } of await locate(context, search))
+        leftovers.push({ kind, name, size: await diskUsage(root + path, []) })
+      return leftovers
+    },
+    /** @returns false if the search no longer finds the data */
+    async removeLeftover(search: LeftoverSearch, name: string): Promise<boolean> {
+      const found = (await locate(context, search)).find((each) => each.name === name)
+      if (found) await (found.kind === 'volume' ? engine.volumes.remove(name) : removePaths([root + found.path]))
+      return found !== undefined
+    },
+  }
+}
+
+/** Leaves out the data that a container mounts. Touches no network mount. */
+async function locate(
+  context: RecoveryContext,
+  { project, paths, includesRepositories }: LeftoverSearch,
+): Promise<Located[]> {
+  const { root, engine, files } = context
+  const table = new MountTable(root)
+  const volumes = await volumesOf(context)
+  const mounts = (await engine.containers.list({})).flatMap(({ Mounts }) => Mounts ?? [])
+  const devices = volumes.flatMap((volume) => deviceOf(volume) ?? [])
+  const resolved = (all: string[]): string[] => all.flatMap((path) => (path.startsWith('/') ? table.resolve(path) : []))
+  const used = resolved([...mounts.map(({ Source }) => Source), ...devices])
+  const places = resolved([...paths, ...devices, `${directoryOf(project)}/files`])
+  const oldPaths = union(places, places.map(posix.dirname))
+    .filter((directory) => !table.isOnNetwork(directory))
+    .flatMap((directory) =>
+      entriesOf(root + directory).flatMap((name) =>
+        projectOfOldCopy(name) === project ? posix.join(directory, name) : [],
+      ),
+    )
+  const repositories = includesRepositories && !files.projects().includes(project) ? entriesOf(files.repositories) : []
+  const all: Located[] = [
+    ...volumes
+      .filter(({ Name }) => projectOfOldCopy(Name) === project)
+      .map(({ Name, Mountpoint }) => ({ kind: 'volume' as const, name: Name, path: table.resolve(Mountpoint) })),
+    ...oldPaths.map((path) => ({ kind: 'path' as const, name: path, path })),
+    ...repositories
+      .filter((name) => dataSetsIn(project, [name]).length > 0)
+      .map((name) => ({
+        kind: 'repository' as const,
+        name: `${repositoriesDirectory}/${name}`,
+        path: `${files.repositories.slice(root.length)}/${name}`,
+      })),
+  ]
+  return all.filter(
+    ({ name, path }) => !mounts.some(({ Name }) => Name === name) && !used.some((each) => isWithin(each, path)),
+  )
+}
+
+const volumesOf = async ({ engine }: RecoveryContext): Promise<InspectedVolume[]> =>
+  (await engine.call<{ Volumes: InspectedVolume[] | null }>('GET', '/volumes')).Volumes ?? []
+
+const entriesOf = (path: string): string[] =>
+  fs.existsSync(path) && fs.statSync(path).isDirectory() ? fs.readdirSync(path) : []
