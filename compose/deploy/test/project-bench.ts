@@ -14,6 +14,7 @@ import { forget } from '../src/cli/commands/forget.ts'
 import { history } from '../src/cli/commands/history.ts'
 import { jobs } from '../src/cli/commands/jobs.ts'
 import { move } from '../src/cli/commands/move.ts'
+import { notify } from '../src/cli/commands/notify.ts'
 import { protect } from '../src/cli/commands/protect.ts'
 import { prune } from '../src/cli/commands/prune.ts'
 import { readmit } from '../src/cli/commands/readmit.ts'
@@ -93,6 +94,7 @@ export class ProjectBench extends FailoverBench {
       history,
       jobs,
       move,
+      notify,
       protect,
       prune,
       readmit,

@@ -1,11 +1,11 @@
 /** The checked configuration of an agent. */
 import type { AgentTokenKind } from '../agent/acl/agent-tokens.ts'
 import type { Definitions, ScriptRules } from '../agent/local/definitions.ts'
+import type { WebhookFormat } from '../api/notify-settings.ts'
 import type { DnsOptions } from '../dns/dns-options.ts'
 import type { RequestRates } from '../http/request-limit.ts'
 import type { RpcTlsSettings, TlsFiles, TlsSettings } from '../io/tls-settings.ts'
 import type { Address, AutopilotConfiguration, Millis } from '../model.ts'
-import type { WebhookFormat } from '../notifications/webhook-formats.ts'
 import type { TableSettings } from './table-settings.ts'
 import type { PoolSettings } from './validation/validate-gossip.ts'
 import type { WatchDefinition } from './watch-definitions.ts'

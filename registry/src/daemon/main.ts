@@ -280,7 +280,7 @@ function openOwnServices(
     backup: () => backups.state,
     undelivered: () => notifications.undelivered,
   }
-  const notifications = new Notifications({ agent, io, facts })
+  const notifications = new Notifications({ agent, io, facts, dataDir: config.dataDir })
   closers.push(async () => {
     disk?.close()
     notifications.close()

@@ -5,14 +5,16 @@
  * with the smallest name reports that. `notifications/` decides what is news, and what is sent again.
  */
 import type { Agent } from '../agent/agent.ts'
+import type { NotifySettings, WebhookFormat } from '../api/notify-settings.ts'
 import type { NotifyConfig } from '../config/agent-config.ts'
 import type { ClusterState } from '../diagnosis/cluster-state.ts'
 import type { OwnFacts } from '../diagnosis/own-facts.ts'
 import { PermissionDenied, Refused } from '../errors.ts'
 import type { Io } from '../io/io.ts'
-import { type WebhookAnswer, WebhookSender } from '../io/node-webhook.ts'
+import { type WebhookAnswer, WebhookSender, type WebhookTarget } from '../io/node-webhook.ts'
 import { TimeSlice } from '../io/time-slice.ts'
 import type { Millis } from '../model.ts'
+import { isHeartbeatDue } from '../notifications/heartbeat.ts'
 import { messageText } from '../notifications/message-text.ts'
 import {
   agentKeysPrefix,
@@ -25,13 +27,29 @@ import { Notifier } from '../notifications/notifier.ts'
 import { leaderProblemId, withoutFalseAlarm } from '../notifications/obsolete-alarms.ts'
 import type { Turn } from '../notifications/problem-history.ts'
 import { webhookPayload } from '../notifications/webhook-formats.ts'
+import { NotifySettingsFile } from './notify-settings-file.ts'
 import { filesReadableByAll, readWebhookTarget } from './webhook-target.ts'
 
 interface NotificationsOptions {
   agent: Agent
   io: Pick<Io, 'clock' | 'random' | 'log' | 'turn'>
   facts: OwnFacts
+  dataDir: string | undefined
 }
+
+interface Receiver {
+  format: WebhookFormat
+  /** @throws BadRequest */
+  target(): WebhookTarget
+}
+
+const targetAt = (url: string): WebhookTarget => ({ url: new URL(url), headers: {} })
+
+const failureIn = ({ status, text }: WebhookAnswer): string =>
+  status < 200 || status > 299 ? `the receiver responded with ${status} ${text}`.trimEnd() : ''
+
+const failureOf = (answer: Promise<WebhookAnswer>): Promise<string> =>
+  answer.then(failureIn, (error: Error) => error.message)
 
 const lookEvery: Millis = 2_000
 /** Looking for problems takes at most 1/`lookShare` of the time: with ten thousand instances it is slow. */
@@ -41,12 +59,16 @@ const lookPauseMax: Millis = 20_000
 const sliceLength: Millis = 4
 /** This agent delays a message by this time for each agent that comes before it. */
 const takeoverAfter: Millis = 60_000
+/** As the default of `notify.pause`. */
+const defaultPause: Millis = 60_000
 const clusterKey = `${agentKeysPrefix}notify/cluster`
 
 export class Notifications {
   readonly #options: NotificationsOptions
   readonly #timer: NodeJS.Timeout
   readonly #sender = new WebhookSender()
+  readonly #file: NotifySettingsFile | undefined
+  #heartbeat = { at: -Infinity, failure: '' }
   #config: NotifyConfig | undefined
   #cluster: Notifier
   #own: Notifier
@@ -58,13 +80,21 @@ export class Notifications {
   #lookFrom: Millis = 0
   #wasRefused = false
   #undelivered: { since: Millis; reason: string } | undefined
-  #isBusy = { cluster: false, own: false }
+  #isBusy = { cluster: false, own: false, settings: false }
 
   constructor(options: NotificationsOptions) {
     this.#options = options
     this.#cluster = this.#notifier()
     this.#own = this.#notifier()
-    this.#timer = setInterval(() => void this.#look(), lookEvery).unref()
+    const { dataDir, io } = options
+    const listener = { log: io.log, onChange: () => this.#retryNow(), tryUrls: this.#tryUrls.bind(this) }
+    this.#file = dataDir === undefined ? undefined : new NotifySettingsFile(dataDir, listener)
+    const refresh = (): void => void this.#once('settings', async () => this.#file?.refresh())
+    refresh()
+    this.#timer = setInterval(() => {
+      refresh()
+      void this.#look()
+    }, lookEvery).unref()
   }
 
   /** Without a configuration nothing is sent. Unusable files do not keep the agent from starting. */
@@ -91,15 +121,26 @@ export class Notifications {
     if (config !== undefined) readWebhookTarget(config)
     return () => {
       this.#config = config
-      this.#undelivered = undefined
-      this.#cluster.retryNow()
-      this.#own.retryNow()
+      this.#retryNow()
     }
+  }
+
+  #retryNow(): void {
+    this.#undelivered = undefined
+    this.#cluster.retryNow()
+    this.#own.retryNow()
+  }
+
+  /** The URL of `docker rollcall notify` takes precedence, and never gets the headers that are meant for another receiver. */
+  get #receiver(): Receiver | undefined {
+    const [settings, config] = [this.#file?.settings, this.#config]
+    if (settings?.url) return { format: settings.webhookFormat, target: () => targetAt(settings.url) }
+    return config && { format: config.format, target: () => readWebhookTarget(config) }
   }
 
   /** See `OwnFacts.undelivered`. */
   get undelivered() {
-    return this.#config && this.#undelivered
+    return this.#receiver && this.#undelivered
   }
 
   close(): void {
@@ -107,9 +148,8 @@ export class Notifications {
   }
 
   /** Sends a message at once, and returns what the receiver answers. @throws Refused if there is no receiver, or no answer */
-  async test(): Promise<WebhookAnswer> {
-    const config = this.#config
-    if (config === undefined)
+  async test(receiver = this.#receiver): Promise<WebhookAnswer> {
+    if (receiver === undefined)
       throw new Refused('notifications are disabled on this agent, because notify.url_file is not set')
     const { clock, random } = this.#options.io
     const at = clock.wall()
@@ -117,10 +157,27 @@ export class Notifications {
     const detail = `Notifications from ${this.#self.node} will be delivered here.`
     const news = [{ id: 'test', state: 'new' as const, status: 'warning' as const, title, detail, since: at, times: 1 }]
     try {
-      return await this.#post(config, { id: random.uuid(), at, by: this.#self.node, news }, true)
+      return await this.#post(receiver, { id: random.uuid(), at, by: this.#self.node, news }, true)
     } catch (error) {
       throw new Refused((error as Error).message, { cause: error })
     }
+  }
+
+  async #tryUrls({ url, webhookFormat, heartbeatUrl }: NonNullable<NotifySettings['trial']>): Promise<string> {
+    const message = url && (await failureOf(this.test({ format: webhookFormat, target: () => targetAt(url) })))
+    if (message) return `the test notification has failed: ${message}`
+    const heartbeat = heartbeatUrl && (await this.#callHeartbeat(heartbeatUrl))
+    return heartbeat && `the heartbeat has failed: ${heartbeat}`
+  }
+
+  /** @returns why the call has failed, or '' */
+  async #callHeartbeat(url: string): Promise<string> {
+    this.#heartbeat.at = this.#moment.now
+    const failure = await failureOf(this.#sender.send(targetAt(url), { method: 'GET', headers: {}, body: '' }))
+    if (failure && failure !== this.#heartbeat.failure)
+      this.#options.io.log('warn', 'agent', `could not send the heartbeat: ${failure}`)
+    this.#heartbeat.failure = failure
+    return failure
   }
 
   get #self() {
@@ -132,14 +189,14 @@ export class Notifications {
     const { random } = this.#options.io
     return new Notifier({
       node: this.#self.node,
-      pause: () => this.#config?.pause ?? 0,
+      pause: () => this.#config?.pause ?? defaultPause,
       newId: () => random.uuid(),
     })
   }
 
-  async #post(config: NotifyConfig, message: NotificationMessage, isTest = false): Promise<WebhookAnswer> {
-    const target = readWebhookTarget(config)
-    const payload = (isShort: boolean) => webhookPayload(config.format, message, this.#self, { isTest, isShort })
+  async #post(receiver: Receiver, message: NotificationMessage, isTest = false): Promise<WebhookAnswer> {
+    const target = receiver.target()
+    const payload = (isShort: boolean) => webhookPayload(receiver.format, message, this.#self, { isTest, isShort })
     const long = payload(false)
     const answer = await this.#sender.send(target, long)
     const short = payload(true)
@@ -148,8 +205,8 @@ export class Notifications {
   }
 
   async #look(): Promise<void> {
-    const config = this.#config
-    if (config === undefined || this.#isLooking || this.#moment.now < this.#lookFrom) return
+    const [receiver, heartbeatUrl] = [this.#receiver, this.#file?.settings?.heartbeatUrl]
+    if (!(receiver || heartbeatUrl) || this.#isLooking || this.#moment.now < this.#lookFrom) return
     this.#isLooking = true
     const { agent, facts } = this.#options
     let began = this.#moment.now
@@ -159,17 +216,23 @@ export class Notifications {
       await import('../diagnosis/cluster-state.ts')
       // The one-time import does not count as time spent looking.
       began = this.#moment.now
-      const problems = reportedProblems(agent, await this.#clusterState(config), facts)
+      const problems = reportedProblems(agent, await this.#clusterState(), facts)
       const moment = this.#moment
+      const isDue = isHeartbeatDue(moment.now - this.#heartbeat.at, agent.leader() !== '', [
+        ...problems.cluster,
+        ...problems.own,
+      ])
+      if (heartbeatUrl && isDue) void this.#callHeartbeat(heartbeatUrl)
+      if (receiver === undefined) return
       this.#cluster.observe(moment, problems.cluster, problems.isCovered)
       this.#own.observe(moment, problems.own, () => false)
       const { speakers } = problems
       const [first = ''] = speakers
       const position = speakers.indexOf(agent.identity.name)
       const delay = takeoverAfter * (position === -1 ? speakers.length : position)
-      void this.#once('cluster', () => this.#reportCluster(config, { delay, first }))
+      void this.#once('cluster', () => this.#reportCluster(receiver, { delay, first }))
       void this.#once('own', () =>
-        this.#reportOwn(config, { delay: 0, mayReport: (id) => id !== leaderProblemId || position === 0 }),
+        this.#reportOwn(receiver, { delay: 0, mayReport: (id) => id !== leaderProblemId || position === 0 }),
       )
     } catch (error) {
       // A failure here must not end the agent.
@@ -181,10 +244,10 @@ export class Notifications {
   }
 
   /** Builds the cluster's state in steps, so that other work goes on meanwhile. */
-  async #clusterState({ withOutput }: NotifyConfig): Promise<ClusterState> {
+  async #clusterState(): Promise<ClusterState> {
     const { agent, io } = this.#options
     const { clusterStateSteps } = await import('../diagnosis/cluster-state.ts')
-    return new TimeSlice(io, sliceLength).run(clusterStateSteps(agent, !withOutput))
+    return new TimeSlice(io, sliceLength).run(clusterStateSteps(agent, !this.#config?.withOutput))
   }
 
   get #moment() {
@@ -193,7 +256,7 @@ export class Notifications {
   }
 
   /** Sends one message at a time. */
-  async #once(which: 'cluster' | 'own', act: () => Promise<void>): Promise<void> {
+  async #once(which: 'cluster' | 'own' | 'settings', act: () => Promise<void>): Promise<void> {
     if (this.#isBusy[which]) return
     this.#isBusy[which] = true
     try {
@@ -211,13 +274,13 @@ export class Notifications {
     }
   }
 
-  async #reportCluster(config: NotifyConfig, turn: Turn): Promise<void> {
+  async #reportCluster(receiver: Receiver, turn: Turn): Promise<void> {
     const { agent } = this.#options
     while (agent.leader() !== '') {
       const { state, index } = this.#stateIn(clusterKey)
       const next = this.#cluster.next(this.#moment, state, turn)
       if (next === undefined) {
-        if (!(await this.#sendDue(config, this.#cluster, state, turn))) return
+        if (!(await this.#sendDue(receiver, this.#cluster, state, turn))) return
         continue
       }
       const value = Buffer.from(JSON.stringify(next))
@@ -228,7 +291,7 @@ export class Notifications {
     }
   }
 
-  async #reportOwn(config: NotifyConfig, turn: Turn): Promise<void> {
+  async #reportOwn(receiver: Receiver, turn: Turn): Promise<void> {
     const { agent } = this.#options
     const before = this.#ownState
     if (before !== undefined && agent.leader() !== '') {
@@ -244,13 +307,13 @@ export class Notifications {
       const state = this.#ownState ?? this.#stateIn(this.#ownKey).state
       const next = this.#own.next(this.#moment, state, turn)
       if (next !== undefined) this.#ownState = next
-      else if (!(await this.#sendDue(config, this.#own, state, turn))) break
+      else if (!(await this.#sendDue(receiver, this.#own, state, turn))) break
     }
     void this.#saveOwn()
   }
 
   /** @returns whether a message was delivered, so that there may be another one */
-  async #sendDue(config: NotifyConfig, notifier: Notifier, state: NotificationState, turn: Turn): Promise<boolean> {
+  async #sendDue(receiver: Receiver, notifier: Notifier, state: NotificationState, turn: Turn): Promise<boolean> {
     const message = notifier.due(this.#moment, state, turn)
     if (message === undefined) return false
     const { log } = this.#options.io
@@ -262,9 +325,8 @@ export class Notifications {
       return false
     }
     try {
-      const { status, text, retryAfter } = await this.#post(config, message)
-      if (status < 200 || status > 299)
-        return failed(`the receiver responded with ${status} ${text}`.trimEnd(), retryAfter)
+      const answer = await this.#post(receiver, message)
+      if (failureIn(answer)) return failed(failureIn(answer), answer.retryAfter)
     } catch (error) {
       return failed((error as Error).message)
     }

@@ -15,15 +15,15 @@ export function tarPadding(size: number): Buffer {
 const offsets = { name: 0, mode: 100, owner: 108, group: 116, size: 124, time: 136, sum: 148, type: 156, magic: 257 }
 const longestOctal = 8 ** 11
 
-/** @param at milliseconds since 1970 */
-export function tarHeader(name: string, size: number, at: number): Buffer {
+/** @param at milliseconds since 1970 @param owner the ID of the user and of the group */
+export function tarHeader(name: string, size: number, at: number, owner = 0): Buffer {
   const header = Buffer.alloc(tarBlockBytes)
   const octal = (value: number, offset: number, digits: number) =>
     header.write(value.toString(8).padStart(digits, '0'), offset, 'latin1')
   header.write(name, offsets.name, 'latin1')
   octal(0o600, offsets.mode, 7)
-  octal(0, offsets.owner, 7)
-  octal(0, offsets.group, 7)
+  octal(owner, offsets.owner, 7)
+  octal(owner, offsets.group, 7)
   if (size < longestOctal) octal(size, offsets.size, 11)
   else {
     header[offsets.size] = 0x80

@@ -29,6 +29,8 @@ const answerBytesMax = 4_096
 const answerLengthMax = 200
 
 interface Payload {
+  /** Default: POST. */
+  method?: 'GET'
   headers: Readonly<Record<string, string>>
   body: string
 }
@@ -37,7 +39,7 @@ export class WebhookSender {
   /** The cached context with this machine's CAs: reading them for each message would block the process noticeably. */
   #secureContext: SecureContext | undefined
 
-  /** Sends a POST. Resolves with any status. @throws Error with the reason, if no answer comes */
+  /** Resolves with any status. @throws Error with the reason, if no answer comes */
   async send(target: WebhookTarget, payload: Payload, timeout = timeoutDefault): Promise<WebhookAnswer> {
     try {
       const { body, ...rest } = await this.#post(target, payload, timeout)
@@ -57,7 +59,7 @@ export class WebhookSender {
     timeout: Millis,
   ): Promise<Omit<WebhookAnswer, 'text'> & { body: string }> {
     const options: RequestOptions = {
-      method: 'POST',
+      method: payload.method ?? 'POST',
       headers: {
         ...{ 'User-Agent': 'rollcall', ...payload.headers, ...headers },
         'Content-Length': Buffer.byteLength(payload.body),

@@ -62,6 +62,15 @@ Changes data only with --with-data, and never repeats a migration.`,
   -y, --yes    Do not ask for confirmation`,
     'Old data is what a move, a restore or a takeover has set aside. Never deletes an image that Rollcall did not bring.',
   ],
+  notify: [
+    '[--format FORMAT] [--heartbeat URL] [URL]',
+    'Send the problems of the cluster to your phone or chat',
+    `Options:
+  --format FORMAT    ntfy, slack or json. Default: chosen by the URL
+  --heartbeat URL    Call a monitoring service every minute while there is no critical problem`,
+    `Sends a test, and then configures all hosts. In place of a URL, "-" reads a line from standard input, and
+"off" removes the URL. Without arguments, shows the settings, and copies them to hosts that lack them.`,
+  ],
   backup: [
     'COMMAND',
     'Make and list backups of the data of services',

@@ -23,6 +23,7 @@ import { history } from './commands/history.ts'
 import { hosts } from './commands/hosts.ts'
 import { jobs } from './commands/jobs.ts'
 import { move } from './commands/move.ts'
+import { notify } from './commands/notify.ts'
 import { plan } from './commands/plan.ts'
 import { protect } from './commands/protect.ts'
 import { prune } from './commands/prune.ts'
@@ -71,6 +72,7 @@ async function dispatch(command: Exclude<Command, 'version'>, args: string[]): P
       rollback,
       jobs,
       prune,
+      notify,
       backup,
       restore,
       failover,

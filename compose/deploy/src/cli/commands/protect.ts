@@ -4,6 +4,7 @@ import type { Cluster } from '../../engine/cluster.ts'
 import { messageOf } from '../../model/errors.ts'
 import { unitTitle } from '../../model/failover/failover-records.ts'
 import { beginDeployment } from '../../operations/projects/deployment.ts'
+import { spreadNotifySettings } from '../../resources/notify-settings.ts'
 import { type Resources, resourcesOf } from '../../resources/resources.ts'
 import { listJobs } from '../../store/job-records.ts'
 import { parseOperands, UsageError } from '../command-line.ts'
@@ -22,9 +23,12 @@ export async function protect(cluster: Cluster, args: string[], resources = reso
   return Number(results.includes(false))
 }
 
-/** A failure affects only its own project. @returns for each project with failover or scheduled jobs, whether it has all its standbys */
+/** Also gives new hosts the notification settings. A failure affects only its own project. @returns for each project with failover or scheduled jobs, whether it has all its standbys */
 export async function protectProjects(resources: Resources, onlyProject?: string): Promise<boolean[]> {
   const results: boolean[] = []
+  await spreadNotifySettings(resources).catch((error) =>
+    resources.log(`Warning: cannot copy the notification settings: ${messageOf(error)}`),
+  )
   for (const [project, { failovers, scheduledJobs }] of await resources.records.projects()) {
     if (!(failovers || scheduledJobs) || (onlyProject ?? project) !== project) continue
     try {

@@ -1,0 +1,111 @@
+/** Reads and writes the notification settings in the agents' data directories, through Docker. Needs no token and no quorum. */
+import { Readable } from 'node:stream'
+import { buffer } from 'node:stream/consumers'
+import type { Millis } from 'registry/model'
+import {
+  type NotifySettings,
+  notifyFileText,
+  notifyResultFile,
+  notifySettingsFile,
+  parseNotifyResult,
+  parseNotifySettings,
+} from 'registry/notify-settings'
+import { tarEnd, tarHeader, tarPadding } from 'registry/tar'
+import { during } from '../engine/activities.ts'
+import { findAgent } from '../engine/agent-container.ts'
+import type { Host } from '../engine/hosts.ts'
+import { messageOf, Refusal } from '../model/errors.ts'
+import { contentOf } from '../model/single-file-archive.ts'
+import type { Resources } from './resources.ts'
+
+const agentUser = 10_001
+/** Each of the two requests of a trial can take ten seconds. */
+const confirmationTimeout: Millis = 40_000
+
+export interface ClusterNotifySettings {
+  newest: NotifySettings | undefined
+  /** The hosts whose agents have confirmed the newest settings. */
+  current: Host[]
+}
+
+export async function readNotifySettings({ hosts }: Resources): Promise<ClusterNotifySettings> {
+  const copies = await Promise.all(
+    (await hosts.reachable()).map(async (host) => {
+      const settings = parseNotifySettings(await readAgentFile(host, notifySettingsFile))
+      const isConfirmed =
+        settings && parseNotifyResult(await readAgentFile(host, notifyResultFile))?.version === settings.version
+      return { host, settings, isConfirmed }
+    }),
+  )
+  const [newest] = copies.flatMap(({ settings }) => settings ?? []).sort((a, b) => b.version - a.version)
+  return {
+    newest: newest && { ...newest, trial: undefined },
+    current: copies.flatMap(({ host, settings, isConfirmed }) =>
+      isConfirmed && settings?.version === newest?.version ? host : [],
+    ),
+  }
+}
+
+/** Waits until the agent uses the settings. @returns why the trial has failed, or '' */
+export async function applyNotifySettings(
+  { clock, hosts }: Resources,
+  host: Host,
+  settings: NotifySettings,
+): Promise<string> {
+  const { engine, name } = host
+  if (hosts.failureOf(host)) throw hosts.failureOf(host)
+  const agent = await findAgent(engine)
+  if (agent === undefined)
+    throw new Refusal(`${name} has no container of Rollcall's agent. Set the agent's option notify.url_file there`)
+  const content = Buffer.from(notifyFileText(settings))
+  const body = Readable.from([
+    tarHeader(notifySettingsFile, content.length, Date.now(), agentUser),
+    content,
+    tarPadding(content.length),
+    tarEnd,
+  ])
+  const headers = { 'content-type': 'application/x-tar' }
+  await buffer(
+    await engine.stream({ method: 'PUT', path: `/containers/${agent.id}/archive?path=/data`, headers, body }),
+  )
+  return during(`Waiting for the agent on ${name}`, async () => {
+    for (const start = clock.now(); clock.now() - start < confirmationTimeout; await clock.pause(500)) {
+      const result = parseNotifyResult(await readAgentFile(host, notifyResultFile))
+      if (result?.version === settings.version) return result.failure
+    }
+    throw new Refusal(
+      `the agent on ${name} has not confirmed the settings. Check that the agent runs this release of Rollcall`,
+    )
+  })
+}
+
+/** Gives the newest settings to the other hosts, such as a host that has just joined. @returns whether all hosts have the settings */
+export async function spreadNotifySettings(resources: Resources, known?: ClusterNotifySettings): Promise<boolean> {
+  const { newest, current } = known ?? (await readNotifySettings(resources))
+  if (newest === undefined) return true
+  const results = resources.hosts.all
+    .filter((host) => !current.includes(host))
+    .map((host) =>
+      applyNotifySettings(resources, host, newest).then(
+        () => true,
+        (error) =>
+          resources.log(
+            `Warning: cannot set up the notifications on ${host.name}: ${messageOf(error).replace(/\.$/, '')}. To try again, run "docker rollcall notify".`,
+          ),
+      ),
+    )
+  return (await Promise.all(results)).every((result) => result === true)
+}
+
+/** '' for a missing file. */
+async function readAgentFile({ engine }: Host, name: string): Promise<string> {
+  const agent = await findAgent(engine)
+  if (agent === undefined) return ''
+  return engine.stream({ method: 'GET', path: `/containers/${agent.id}/archive?path=/data/${name}` }).then(
+    async (archive) =>
+      Buffer.from(contentOf(await buffer(archive)), 'latin1')
+        .toString()
+        .replace(/\0.*/s, ''),
+    (error) => (error.status === 404 ? '' : Promise.reject(error)),
+  )
+}
