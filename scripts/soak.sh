@@ -41,6 +41,7 @@
 #   scripts/soak.sh host-loss [SECONDS [REGEX]]  HTTPS visitors while each host loses power, loses its cable and reboots; failover of a worker and PostgreSQL; then SECONDS of loaded cores (default 600; as root)
 #   scripts/soak.sh host-loss 0 ordinary  only its last group: a site with `failover: true` is updated, is handed over, and loses two hosts for good (MEGABYTES=1000 sets the size of its data; as root)
 #   scripts/soak.sh healthy-services [SECONDS]  no takeover and no closed fence with a hanging mount, stalled disks, and SECONDS of loaded cores (default 600; as root)
+#   scripts/soak.sh month [DEPLOYMENTS]  new tags, scheduled jobs, a chatty container, backups and two takeovers: disks, memory and the Raft log level off (default 60, or another multiple of 6; as root)
 #   scripts/soak.sh move-speed [MEGABYTES]  PostgreSQL moves while a client writes: its downtime against `tar | ssh` (default 1,000; as root)
 #   scripts/soak.sh backup-speed [MEGABYTES]  PostgreSQL on XFS and ext4: the pause of a backup, and a restore against plain restic (as root)
 #   scripts/soak.sh failover-speed [ROUNDS]  the time from a power cut until a service runs on its standby, against Docker Swarm (as root)
@@ -195,6 +196,10 @@ soak() {
       debian_need yes mkfs.ext4:e2fsprogs nft:nftables
       BUSY_SECONDS=${count:-600} ROLLCALL_HOSTS_DISKS=own mocha --reporter spec test/docker/healthy-services-soak.ts
       ;;
+    month)
+      scripts/hosts.sh install
+      DEPLOYMENTS=${count:-60} mocha --reporter spec test/docker/month-soak.ts
+      ;;
     move-speed)
       scripts/hosts.sh install
       node scripts/bench/move.ts --megabytes "${count:-1000}"
@@ -223,7 +228,7 @@ soak() {
       ;;
     all) for each in raft sim agents gossip processes faults properties; do soak "$each"; done ;;
     *)
-      echo "scripts/soak.sh: expected raft, sim, agents, gossip, swarm, fuzz-gossip, fuzz-rpc, fuzz-http, fuzz-dns, dns-saturation, busy-cores, dns-changes, idle, clients, peer, waits, go-library, processes, slow-disk, upgrades, faults, cuts, chaos, network, nat, nat-speed, kernel-relay, real-host, names, projects, differential, sequences, histories, docker-histories, history-bugs, deploy-speed, updates, host-loss, healthy-services, move-speed, backup-speed, failover-speed, five-commands, registrator, explore, seeded, properties or all, received \"$name\"" >&2
+      echo "scripts/soak.sh: expected raft, sim, agents, gossip, swarm, fuzz-gossip, fuzz-rpc, fuzz-http, fuzz-dns, dns-saturation, busy-cores, dns-changes, idle, clients, peer, waits, go-library, processes, slow-disk, upgrades, faults, cuts, chaos, network, nat, nat-speed, kernel-relay, real-host, names, projects, differential, sequences, histories, docker-histories, history-bugs, deploy-speed, updates, host-loss, healthy-services, month, move-speed, backup-speed, failover-speed, five-commands, registrator, explore, seeded, properties or all, received \"$name\"" >&2
       exit 2
       ;;
   esac

@@ -43,6 +43,7 @@ export const testRows: readonly TestRow[] = [
   ['compose/deploy/test/{checkouts,drain,move,open-cluster}', 'ci', 'deploy', 15],
   ['compose/deploy/test/{backup-moments,project-protection,restore-faults}', 'ci', 'deploy', 15],
   ['compose/deploy/test/{unit-faults,unit-settings,units,unchanged-up}', 'ci', 'deploy', 20],
+  ['compose/deploy/test/{cleanup,jobs}', 'ci', 'deploy'],
   ['test/scripts/join-{docker-dns,other-hosts}', 'all', 'install', 30],
 
   // The default tier: any user, no system packages, no test near the limit of 100 seconds.
@@ -174,7 +175,7 @@ export const sourceRows: readonly SourceRow[] = [
   ['registry/src/api/{project*,container-reports}.ts', 'network'],
   ['registry/src/api/{spanning-networks,container-meta,meta-text,name-resolution}.ts', 'network', 'deploy'],
   [
-    'registry/src/api/{abandoned-hosts,backup-reports,deployment*,entry-point,ownership,replace*,replicas,scheduled-jobs}.ts',
+    'registry/src/api/{abandoned-hosts,backup-reports,deployment*,entry-point,ownership,notify-settings,replace*,replicas,scheduled-jobs}.ts',
     'deploy',
   ],
   ['registry/src/api/network-{paths,peers}.ts', 'nat'],

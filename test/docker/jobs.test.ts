@@ -1,11 +1,11 @@
-/** Scheduled jobs on real hosts. `job-simulation.test.ts` has the faults of the protocol. */
+/** Scheduled jobs and their notifications on real hosts. `job-simulation.test.ts` has the faults of the protocol. */
 import assert from 'node:assert/strict'
 import type { JobRun, JobState } from 'registry/scheduled-jobs'
 import { assertMentions } from '../mentions.ts'
 import { DeployCluster } from './deploy/cluster.ts'
 import { Project } from './deploy/project.ts'
 import { cutPower, untilOwnership } from './failover/worker.ts'
-import { type HostName, names, skipAfterFailure, until } from './hosts.ts'
+import { addresses, type HostName, names, skipAfterFailure, until } from './hosts.ts'
 
 const cluster = new DeployCluster('jobs')
 const shop = new Project(cluster, 'shop')
@@ -61,9 +61,31 @@ describe('scheduled jobs on Docker hosts', () => {
   const { hosts } = cluster
   const hostOf = (service: string): HostName => shop.containers().find(({ name }) => name === `shop-${service}-1`)!.host
   let owner: HostName
+  let receiver: Awaited<ReturnType<DeployCluster['background']>> | undefined
   skipAfterFailure()
   before(() => cluster.startConnected())
-  after(() => cluster.stop())
+  after(async () => {
+    await receiver?.stop()
+    cluster.stop()
+  })
+
+  it('sets up the notifications of all hosts, with a file that only the agent can read', async () => {
+    const program =
+      'http.createServer(async (request, response) => response.end(console.log(request.url, String(await request.toArray())))).listen(9980, () => console.log(`ready`))'
+    receiver = await cluster.background(`${process.execPath} -e '${program}'`)
+    await until('the receiver listens', () => receiver?.output().includes('ready'))
+    const url = `http://${addresses.host1}:9980`
+    assertMentions(
+      await cluster.refused(`docker rollcall notify http://${addresses.host1}:9981`),
+      'refused the connection',
+    )
+    await cluster.type(`echo ${url}/alerts | docker rollcall notify --heartbeat ${url}/alive -`)
+    await until('all hosts have sent a heartbeat', () => receiver!.output().split('/alive').length > 3)
+    assert.equal(receiver.output().match(/^\/alerts .*"Test":true/gm)?.length, 1)
+    const agent = '$(docker ps -q --filter label=com.docker.compose.service=registry)'
+    for (const host of names)
+      assert.equal(hosts.type(host, `docker exec ${agent} stat -c '%u %a' /data/notify.json`), '10001 600')
+  })
 
   it('refuses a mistyped schedule before any change', async () => {
     define(1, '61 * * * *')
@@ -115,6 +137,7 @@ describe('scheduled jobs on Docker hosts', () => {
     await until('the report is back', () => stateOf('report').runs[0]?.host === owner)
     assertMentions(await plugin('jobs logs shop slow'), 'interrupted', 'begun')
     assert.equal(stateOf('slow').runs.length, 1)
+    await until('the interruption is notified', () => receiver?.output().includes('failed-job/shop/slow'))
   })
 
   it('pauses with `stop`, and leaves nothing after `down` during a run', async () => {

@@ -5,6 +5,7 @@
  *   READY_AFTER    milliseconds, or `never`. Default: at once
  *   EXIT_AFTER     milliseconds. Default: never
  *   EXIT_STATUS    Default: 1
+ *   OUTPUT         its log, as a line of JSON
  */
 import { randomBytes } from 'node:crypto'
 import type { ContainerRequest, ContainerSummary } from '../src/model/docker-shapes.ts'

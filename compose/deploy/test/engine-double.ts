@@ -38,6 +38,8 @@ export class EngineDouble {
   events!: PassThrough
   readonly networks: object[] = []
   readonly listQueries: string[] = []
+  /** The daemon's `log-driver` and `log-opts`. */
+  logging: Creation['HostConfig']['LogConfig']
   apiVersion = '1.51'
   isDown = false
   /** Whether containers exit as soon as they start. */
@@ -123,6 +125,7 @@ export class EngineDouble {
       if (!this.volumes.has(Name)) this.createVolume({ Name })
       return { ...mount, Name, Source: this.volumePath(Name) }
     })
+    if (this.logging && !request.HostConfig.LogConfig?.Type) request.HostConfig.LogConfig = this.logging
     const container = new ContainerDouble(name, request, mounts)
     container.ImageID = this.images?.find(request.Image)?.Id ?? container.ImageID
     this.containers.push(container)
@@ -175,7 +178,7 @@ export class EngineDouble {
       case 'GET /version':
         return [200, { ApiVersion: this.apiVersion, MinAPIVersion: '1.24', ...(this.images && { Arch: 'amd64' }) }]
       case 'GET /info':
-        return [200, { Architecture: 'x86_64', Labels: [], DockerRootDir: '' }]
+        return [200, { Architecture: 'x86_64', Labels: [], DockerRootDir: '', LoggingDriver: this.logging?.Type }]
       case 'GET /events':
         this.events = new PassThrough()
         return [200, this.events]
@@ -220,6 +223,8 @@ export class EngineDouble {
     switch (route) {
       case 'GET /json':
         return [200, container.details()]
+      case 'GET /logs':
+        return [200, Readable.from(container.variable('OUTPUT') ? [frameOf(container.variable('OUTPUT'))] : [])]
       case 'PUT /archive':
         container.files.set(...unpack(`${body}`, query.get('path') ?? ''))
         return [200]

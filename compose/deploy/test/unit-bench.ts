@@ -21,7 +21,7 @@ export class UnitBench extends ProjectBench {
   override settings: unknown = { failover: true, 'takeover-after': '20s' }
   /** The services in the order of their starts. */
   readonly starts: string[] = []
-  override program = (service: string): void => void (service && this.starts.push(service))
+  override program: ProjectBench['program'] = (service) => void (service && this.starts.push(service))
 
   /** Ends with an armed standby, whose backup has `saved`, while the owner has `later`. */
   async protect(file = site()): Promise<void> {

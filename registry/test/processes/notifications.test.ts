@@ -139,6 +139,22 @@ describe('messages about problems', () => {
     await receiver.find('leader', 'over')
   })
 
+  it('go to the URL of `docker rollcall notify`, without the headers of the other receiver', async () => {
+    const url = readFileSync(file, 'utf8').trim()
+    const urls = { url: `${url}/new`, heartbeatUrl: `${url}/alive`, webhookFormat: 'json' }
+    const requestsTo = (end: string) => receiver.received.filter((each) => each.url.endsWith(end))
+    writeFileSync(join(one.dataDir, 'notify.json'), JSON.stringify({ format: 1, version: 1, ...urls }))
+    await until('a heartbeat', () => requestsTo('/alive').length > 0, 60_000)
+    writeFileSync(join(one.dataDir, 'notify.json'), `{"url": ${url}`)
+    await one.process?.shows(/cannot apply notify\.json/)
+    assert.equal((await run(['notify', 'test', http])).code, 0)
+    const tests = requestsTo('/new').filter(({ body }) => JSON.parse(body).Test)
+    assert.deepEqual(
+      tests.map(({ headers }) => headers.authorization),
+      [undefined],
+    )
+  })
+
   it('leave no trace of the URL in logs and in what agents tell of themselves', async () => {
     const self = await (await one.http('GET', '/v1/agent/self')).text()
     for (const text of [self, ...cluster.hosts.map(({ process }) => process?.output ?? '')]) {

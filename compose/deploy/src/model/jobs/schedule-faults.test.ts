@@ -1,0 +1,35 @@
+import assert from 'node:assert/strict'
+import { matchSnapshot } from '../../../../../test/snapshot.ts'
+import type { ComposeService } from '../placement/compose-project.ts'
+import { unsupportedKeys } from '../placement/unsupported.ts'
+
+const faultsOf = (job: ComposeService, web: ComposeService = {}): string[] =>
+  unsupportedKeys({ name: 'shop', services: { job, web } })
+const scheduled = (schedule: string, timezone = 'UTC'): ComposeService => ({
+  labels: { 'rollcall.schedule': schedule, 'rollcall.schedule.timezone': timezone },
+})
+
+describe('the labels of a scheduled job', () => {
+  it('accept the usual cron expressions', () => {
+    for (const schedule of ['30 3 * * *', ' */5\t*  * * mon-FRI\n', '@daily', '0 0 29 2 *', '0 0 * * 7'])
+      assert.deepEqual(faultsOf(scheduled(schedule, 'Asia/Kolkata')), [])
+  })
+
+  it('explain each mistake', () => {
+    const faults = [
+      ...['', '30 3 * *', '0 30 3 * * *', '3 30 * * *', '0 0 30 2 *', '@reboot', '2030-01-01T03:30:00'].map((each) =>
+        faultsOf(scheduled(each)),
+      ),
+      ...['Europe/Pariss', ''].map((each) => faultsOf(scheduled('@daily', each))),
+      ...['rollcall.shedule', 'rollcall.cron', 'rollcall.schedule.tz', 'rollcall.schedule.timezone'].map((label) =>
+        faultsOf({ labels: { [label]: 'UTC' } }),
+      ),
+      faultsOf({ deploy: { labels: { 'rollcall.schedule': '@daily' } } }),
+      faultsOf({ ...scheduled('@daily'), scale: 2 }),
+      faultsOf({ ...scheduled('@daily'), post_start: [{}] }),
+      faultsOf(scheduled('@daily'), { depends_on: { job: {} } }),
+    ]
+    assert.ok(faults.every(({ length }) => length === 1))
+    matchSnapshot(faults.flat().join('\n'))
+  })
+})

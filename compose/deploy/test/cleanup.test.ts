@@ -1,0 +1,128 @@
+/** Old images, old data and logs, on doubles. `scripts/soak.sh month` has real hosts and builds. */
+import assert from 'node:assert/strict'
+import fs from 'node:fs'
+import { text } from 'node:stream/consumers'
+import { assertMentions } from '../../../test/mentions.ts'
+import { ProjectBench } from './project-bench.ts'
+import type { ServiceEntry } from './project-file.ts'
+
+describe('cleanup', function () {
+  this.timeout(60_000)
+  let bench: ProjectBench
+  beforeEach(() => {
+    bench = new ProjectBench()
+  })
+  afterEach(() => bench.close())
+
+  const versions = (): string =>
+    [1, 2, 3, 4, 5, 6, 7, 8, 9]
+      .filter((each) => bench.engines.some(({ images }) => images?.find(`app:${each}`)))
+      .join('')
+  const pullOf = (version: number) => ({ method: 'POST', path: `/images/create?fromImage=app&tag=${version}` })
+
+  async function deploy(first: number, last: number, web: ServiceEntry = {}): Promise<void> {
+    for (let version = first; version <= last; version++)
+      await bench.apply({ web: { image: `app:${version}`, ...web } })
+  }
+
+  it('removes old images, except those of the user, of a container and of the revisions', async () => {
+    bench.settings = { 'prune-images': true }
+    const engine = bench.engineOf('host1')
+    await engine.engine(false).stream(pullOf(1)).then(text)
+    for (const version of [1, 9]) await bench.command((client) => client.stream(pullOf(version)).then(text))
+    await deploy(1, 3)
+    engine.create('mine', { Image: 'app:2', Labels: {}, HostConfig: {} })
+    await deploy(4, 8)
+    assert.equal(versions(), '12456789')
+    assert.equal(await bench.agent.client.kv.text('rollcall/deploy/images/app:3'), undefined)
+  })
+
+  it('keeps the image that has written the data of a backup, and all images while a host is down', async () => {
+    bench.settings = { 'prune-images': true }
+    await deploy(1, 1, { volumes: ['rows:/rows'], backup: '1h' })
+    bench.writeFile('web', '/rows/file', 'row')
+    await bench.expect('backup now shop')
+    await deploy(2, 6)
+    bench.cutPower('host3')
+    await deploy(7, 7)
+    assert.equal(versions(), '1234567')
+    await bench.boot('host3')
+    await deploy(8, 8)
+    assert.equal(versions(), '145678')
+  })
+
+  it('leaves images to `prune` without the setting, and keeps an image that another project has recorded', async () => {
+    await deploy(1, 7)
+    const key = 'rollcall/deploy/images/app:2'
+    const record = JSON.parse((await bench.agent.client.kv.text(key))!)
+    record.projects.push({ ...record.projects[0], name: 'staging' })
+    await bench.agent.put(key, JSON.stringify(record))
+    assertMentions(await bench.expect('prune --dry-run --yes shop'), 'app:1', 'host1', '1 MB')
+    assert.equal(versions(), '1234567')
+    await bench.expect('prune --yes shop')
+    assert.equal(versions(), '234567')
+    await bench.expect('prune --yes')
+    assert.equal(versions(), '34567')
+  })
+
+  it('deletes the data that a move has set aside, unless a container uses that data or a host is down', async () => {
+    await bench.apply({ db: { volumes: ['rows:/rows', './data/pages:/pages', '/srv/mail:/mail'] } })
+    bench.write('host1', 'row')
+    await bench.expect('move --yes shop db host2')
+    const oldCopies = (): string[] =>
+      fs
+        .readdirSync(bench.rootOf('host1'), { recursive: true, encoding: 'utf8' })
+        .filter((path) => /rollcall-moved[^/]+$/.test(path))
+    bench.cutPower('host2')
+    assertMentions(await bench.expect('prune --yes', 1), 'host2')
+    await bench.boot('host2')
+    await bench.expect('prune --yes --images')
+    assert.equal(oldCopies().length, 3)
+    const mail = oldCopies().find((path) => path.startsWith('srv/'))
+    bench
+      .engineOf('host1')
+      .create('rescue', { Image: 'app:1', Labels: {}, HostConfig: { Binds: [`/${mail}/file:/file`] } })
+    await bench.expect('prune --yes')
+    assert.deepEqual([oldCopies(), bench.contents('host2')], [[mail], ['row', 'row', 'row']])
+  })
+
+  it('deletes backups and the last image only after the project and its data have been removed', async () => {
+    await bench.apply({ db: { volumes: ['rows:/rows'], backup: '1h' } })
+    bench.write('host1', 'row')
+    await bench.expect('backup now shop')
+    await bench.expect('compose down')
+    assertMentions(await bench.expect('prune --yes'), 'nothing')
+    await bench.expect('compose down --volumes')
+    assertMentions(await bench.expect('prune --yes'), 'shop.db', 'last copy')
+    assert.deepEqual(fs.readdirSync(bench.contextOf('host2').files.repositories), [])
+    await bench.expect('prune --yes')
+    assert.equal(versions(), '')
+  })
+
+  it('rotates the logs of new containers, unless the daemon or the service has a setting', async () => {
+    const daemons = [{ Type: 'json-file' }, { Type: 'json-file', Config: { 'max-size': '1g' } }, { Type: 'journald' }]
+    await bench.apply({ old: { host: 'host1' } })
+    for (const [at, engine] of bench.engines.entries()) engine.logging = daemons[at]
+    await bench.apply({ ...bench.file, a: { host: 'host1' }, b: { host: 'host2' }, c: { host: 'host3' } })
+    await bench.up('own', {
+      host: 'host1',
+      hostConfig: { LogConfig: { Type: 'json-file' } },
+      config: { Image: 'app:1' },
+    })
+    assert.deepEqual(
+      ['old', 'a', 'b', 'c', 'own'].map((service) => bench.find(service)!.container.hostConfig.LogConfig),
+      [
+        undefined,
+        { Type: 'json-file', Config: { 'max-size': '10m', 'max-file': '3' } },
+        daemons[1],
+        daemons[2],
+        { Type: 'json-file' },
+      ],
+    )
+  })
+
+  it('explains invalid settings', async () => {
+    bench.settings = { 'prune-images': 'weekly', 'max-build-cache': 5 }
+    assertMentions(await bench.apply({ web: {} }, 1), '"weekly"', '5GB')
+  })
+})
