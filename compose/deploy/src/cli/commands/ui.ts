@@ -13,7 +13,7 @@ export async function ui(cluster: OpenedCluster, args: readonly string[]): Promi
   if (operands.length > 0) throw new UsageError(`ui takes no arguments, received ${JSON.stringify(operands[0])}`)
   if (!/^\d+$/.test(port) || Number(port) > 65_535)
     throw new UsageError(`--port is ${JSON.stringify(port)}; expected a number up to 65535`)
-  const url = await serveUi(await UiSession.open(cluster.agent()), Number(port))
+  const url = await serveUi(await UiSession.open(cluster.agent()), cluster, { port: Number(port) })
   const interrupted = Promise.race(['SIGINT', 'SIGTERM', 'SIGHUP'].map((signal) => once(process, signal)))
   print(url)
   cluster.log('The web UI is at this URL. Keep the URL private, because it gives your access. Press Ctrl-C to stop.')

@@ -8,15 +8,25 @@ import http, { type IncomingMessage, type OutgoingHttpHeaders, type ServerRespon
 import type { AddressInfo } from 'node:net'
 import { text } from 'node:stream/consumers'
 import { pipeline } from 'node:stream/promises'
+import { logStreamMeta, logStreamPath } from 'registry/container-logs'
 import { messageOf, PluginError } from '../../model/errors.ts'
+import { type LogCluster, streamLogs } from './log-stream.ts'
 import type { UiSession } from './ui-session.ts'
 
-/** Serves until the process exits. @returns the URL of the overview */
-export async function serveUi(session: UiSession, port: number): Promise<string> {
+/** Serves until the process exits or the signal is aborted. @returns the URL of the overview */
+export async function serveUi(
+  session: UiSession,
+  cluster: LogCluster,
+  options: { port: number; signal?: AbortSignal },
+): Promise<string> {
   const prefix = `/${randomBytes(16).toString('hex')}`
   const server = http.createServer((request, response) => {
     const path = agentPath(request, prefix, session.root)
     if (path === undefined) return refuse(response, 403, 'Open the whole URL that "docker rollcall ui" has printed.')
+    if (path.split('?')[0] === session.root + logStreamPath)
+      return void streamLogs(cluster, request, response).catch((error) =>
+        refuse(response, error instanceof PluginError ? error.status : 500, messageOf(error)),
+      )
     // A live stream that the browser abandons must not count as a failure of the agent.
     const body = request.method === 'POST' ? request : undefined
     session
@@ -24,8 +34,11 @@ export async function serveUi(session: UiSession, port: number): Promise<string>
       .then((reply) => relay(reply, response, prefix))
       .catch((error) => refuse(response, 502, `${messageOf(error)}\nReload the page to try again.`))
   })
-  await once(server.listen(port, '127.0.0.1'), 'listening').catch((error) => {
-    throw new PluginError(500, `cannot listen on port ${port}: ${error.code}. Choose another port, or omit --port`)
+  await once(server.listen({ ...options, host: '127.0.0.1' }), 'listening').catch((error) => {
+    throw new PluginError(
+      500,
+      `cannot listen on port ${options.port}: ${error.code}. Choose another port, or omit --port`,
+    )
   })
   return `http://127.0.0.1:${(server.address() as AddressInfo).port}${prefix}${session.root}`
 }
@@ -62,7 +75,7 @@ async function relay(reply: IncomingMessage, response: ServerResponse, prefix: s
   if (headers.location?.startsWith('/')) headers.location = prefix + headers.location
   response.writeHead(reply.statusCode ?? 502, headers)
   if (!headers['content-type']?.startsWith('text/html')) return pipeline(reply, response)
-  response.end((await text(reply)).replace('<base href="', `$&${prefix}`))
+  response.end((await text(reply)).replace('<base href="', `<meta name="${logStreamMeta}" content="1">$&${prefix}`))
 }
 
 function refuse(response: ServerResponse, status: number, message: string): void {
