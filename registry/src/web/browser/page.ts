@@ -5,6 +5,7 @@ import { listenForFilters } from './filters.ts'
 import { LiveConnection } from './live-connection.ts'
 import { hasBegunForm, LiveDocument } from './live-document.ts'
 import type { LiveMessage } from './live-source.ts'
+import { defineLogElement } from './logs/log-element.ts'
 import { listenForShortcuts } from './shortcuts.ts'
 import { listenForSnapshots } from './snapshot-download.ts'
 import { sendTimeZone, writeTimes } from './times.ts'
@@ -82,3 +83,4 @@ listenForCopies()
 listenForSnapshots()
 sendTimeZone()
 listenForShortcuts()
+defineLogElement()

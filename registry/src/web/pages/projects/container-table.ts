@@ -7,6 +7,8 @@ import { type Content, type Html, html } from '../../html.ts'
 import { type ContainerRow, containerRowId } from './container-rows.ts'
 import { statusClass, statusMark } from './status-marks.ts'
 
+type Mount = ProjectContainerShape['Mounts'][number]
+
 const containerRowsMax = 300
 const listedMax = 3
 
@@ -23,7 +25,7 @@ export function containerTableRow(row: ContainerRow, title: Content, replicas: r
   return html`<tr id="${isShared && 'replicas-'}${containerRowId(row)}" class="${statusClass(Status)}"><td>${statusMark(Status, Text)} ${Text}${(!isShared || Status === 'unknown') && stateDetail(row)}${Restarts > 0 && html`<small>${count(Restarts, 'restart')}</small>`}</td>
 <td><b>${title}</b>${kind && html` <span class="soft part">(${kind})</span>`}${isShared ? replicaList([row, ...replicas]) : html`<small>${Name}</small>`}</td>
 <td>${Image !== '' && html`<code>${Image}</code>`}${folded(Ports.map((port) => html`<small class="mono">${port.replace('->', ' → ')}</small>`))}</td>
-<td>${folded(Mounts.map(mount))}</td></tr>`
+<td>${mountList(Mounts)}</td></tr>`
 }
 
 function replicaList(rows: readonly ContainerRow[]): Html {
@@ -39,7 +41,15 @@ function stateDetail({ shape: { State, Since }, lastKnown }: ContainerRow): Html
   return html`<small>${verb} ${time(at, 'ago')}</small>`
 }
 
-function mount({ Type, Source, Target, Writable }: ProjectContainerShape['Mounts'][number]): Html {
+/** Leaves out the permit of failover, and folds the long paths of the files that the plugin has copied. */
+function mountList(all: readonly Mount[]): Html {
+  const mounts = all.filter(({ Source }) => !Source.startsWith('/run/rollcall-permits/'))
+  const copies = mounts.filter(({ Source, Writable }) => !Writable && Source.startsWith('/var/lib/rollcall-projects/'))
+  const others = mounts.filter((each) => !copies.includes(each))
+  return html`${folded(others.map(mount))}${copies.length > 0 && html`<details><summary>${count(copies.length, 'mount')} of project files</summary>${copies.map(mount)}</details>`}`
+}
+
+function mount({ Type, Source, Target, Writable }: Mount): Html {
   const source = Type === 'anonymous' ? html`<span>anonymous volume</span>` : html`<code>${Source}</code>`
   return html`<div class="mount">${source}<small>at ${Target}${!Writable && html`, <span class="part">read-only</span>`}</small></div>`
 }

@@ -1,4 +1,4 @@
-/** One multi-host Compose project: its problems, sites, containers, resources, dependencies and events. */
+/** One multi-host Compose project: its problems, sites, logs, containers, resources, dependencies and events. */
 
 import { ChangeTimes, clusterStateSteps } from '../../../diagnosis/cluster-state.ts'
 import { projectAddress } from '../../../diagnosis/links.ts'
@@ -10,6 +10,7 @@ import type { ClusterEvent } from '../../../model.ts'
 import { type Html, html } from '../../html.ts'
 import type { Page, PageContext, PageDefinition } from '../../page.ts'
 import { eventList } from '../../parts/event-list.ts'
+import { logSection } from '../../parts/log-section.ts'
 import { problemList } from '../../parts/problem-list.ts'
 import { readResources } from '../../parts/resources/read-resources.ts'
 import { containerUsageTable, volumeTable } from '../../parts/resources/usage-tables.ts'
@@ -20,6 +21,7 @@ import { failoverList } from './failover-list.ts'
 import { projectCommands } from './project-commands.ts'
 import { siteLink } from './project-table.ts'
 import { type ProjectView, projectTopics, projectViewSteps } from './project-view.ts'
+import { serviceStates } from './service-states.ts'
 import { servicesByHost } from './services-by-host.ts'
 
 export const projectPage: PageDefinition = { path: 'projects/:name', section: 'Projects', render: project }
@@ -45,14 +47,16 @@ async function project({ api, view, name, query, services, inSlices }: PageConte
   const events = eventsOf(found, view.clusterEvents().value)
   const resources = await readResources(api, [...new Set(containers.map((each) => each.shape.Host))].sort())
   const usage = containerUsageTable(resources, Name)
+  const service = query.get('service') ?? ''
   return {
     title: Name,
-    content: html`${crumb(Name)}<h1>${Name}: ${Summary}</h1>
+    content: html`<div>${crumb(Name)}<h1>${Name}: ${Summary}</h1>
 <p class="sub">${size(found)} in ${count(containers.length, 'container')} on ${count(Hosts.length, 'host')}.</p>
 ${URLs.length > 0 && html`<ul class="sites" aria-label="Sites">${URLs.map((url) => html`<li>${siteLink(url)}</li>`)}</ul>`}
 ${problemList(problems.slice(0, problemsMax), projectAddress(Name))}
 ${others.length > 0 && html`<details class="more"><summary>${count(others.length, 'more problem')}</summary>${problemList(others, projectAddress(Name))}</details>`}
-<div class="project"><section><h2>Services by host</h2>${servicesByHost(found, query.get('q') ?? '')}</section>
+${serviceStates(shape, service)}</div>${logSection(Name, service)}
+<div class="project"><section><h2>Services by host</h2>${servicesByHost(found, query.get('q') ?? '', service)}</section>
 ${diagram && html`<section><h2>Dependencies</h2>${diagram}</section>`}</div>
 ${usage && html`<h2>Resources</h2>${usage}${resources.gaps}${volumeTable(resources, Name)}`}
 ${failoverList(shape)}${backupList(shape)}

@@ -68,6 +68,27 @@ describe('page of a project', () => {
     assert.match(await htmlOf(withBlog(), 'services/blog-db'), /<a href="projects\/blog">/)
   })
 
+  it('shares the logs of a service with the page of its instances, whatever their name in the catalog', async () => {
+    const reader = withBlog()
+    const meta = { [containerMarks.container]: blog().host1[0]!.id.padEnd(64, '0') }
+    reader.register({ name: 'host1', services: [{ name: 'front', meta }, { name: 'blog-nginx' }, { name: 'other' }] })
+    for (const address of ['projects/blog?service=nginx', 'services/blog-nginx', 'services/front'])
+      assertMentions(await htmlOf(reader, address), 'data-project="blog" data-service="nginx"')
+    assert.doesNotMatch(await htmlOf(reader, 'services/other'), /rollcall-logs/)
+  })
+
+  it('leaves out the permit of failover, and folds copied files but no data', async () => {
+    const bind = (source: string, isWritable = false) => ({ type: 'bind', source, target: '/a', isWritable }) as const
+    const files = '/var/lib/rollcall-projects/blog/files'
+    const mounts = [bind('/run/rollcall-permits/blog.db'), bind(`${files}/db.conf`), bind(`${files}/data`, true)]
+    const page = await htmlOf(withBlog({ db: { mounts } }), 'projects/blog')
+    const unfolded = page.replace(/<details>.*?<\/details>/g, '')
+    assert.doesNotMatch(page, /rollcall-permits/)
+    assertMentions(page, 'db.conf')
+    assert.doesNotMatch(unfolded, /db\.conf/)
+    assertMentions(unfolded, `${files}/data`)
+  })
+
   it('has its failures on the page Events', async () => {
     assertMentions(await withBlog({ db: killed }).read('events?what=failures'), 'blog-db-1')
   })

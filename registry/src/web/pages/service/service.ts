@@ -28,6 +28,7 @@ import { checkList } from '../../parts/check-list.ts'
 import { copyButton } from '../../parts/copy.ts'
 import { eventList } from '../../parts/event-list.ts'
 import { timeScale } from '../../parts/history-bar.ts'
+import { logSection } from '../../parts/log-section.ts'
 import { tokenLinks } from '../../parts/token-names.ts'
 import { unknownServices } from '../services/unknown-services.ts'
 import { reasons, withShortCauses } from './failure-reasons.ts'
@@ -36,6 +37,7 @@ import { instanceTable } from './instance-table.ts'
 import { missingService } from './missing-service.ts'
 import { presentAnswer } from './present-answer.ts'
 import { serviceData } from './service-data.ts'
+import { serviceLogs } from './service-logs.ts'
 
 export const servicePage: PageDefinition = { path: 'services/:name', section: 'Services', render: service }
 
@@ -62,11 +64,10 @@ async function service(context: PageContext): Promise<Page> {
   const live = [{ kind: 'clusterEvents' }, { kind: 'notices' }] as const
   if (instances.length === 0) {
     const ofProjects = hasProjects(view) ? projectServices((await inSlices(clusterStateSteps(api))).projects) : []
-    const project = ofProjects.find(
-      ({ qualifiedName }) => catalogSpelling(qualifiedName) === catalogSpelling(name),
-    )?.project
-    if (project !== undefined) {
-      const content = html`${crumb}<h1>${name} is not registered in the catalog</h1><p class="sub">It is a service of the multi-host project ${link(projectAddress(project), project)}, which shows its containers.</p>`
+    const found = ofProjects.find(({ qualifiedName }) => catalogSpelling(qualifiedName) === catalogSpelling(name))
+    if (found !== undefined) {
+      const { project } = found
+      const content = html`<div>${crumb}<h1>${name} is not registered in the catalog</h1><p class="sub">It is a service of the multi-host project ${link(projectAddress(project), project)}, which shows its containers.</p></div>${logSection(project, found.name)}`
       return { title: name, content, topics: [{ kind: 'services' }, { kind: 'containerReports' }] }
     }
     const content = html`${crumb}${missingService(context, events, past)}`
@@ -80,19 +81,19 @@ async function service(context: PageContext): Promise<Page> {
   const spelling = (instances[0] as Instance).service.name
   return {
     title: spelling,
-    content: html`${crumb}
+    content: html`<div>${crumb}
 <h1>${serviceHeadline(spelling, { instances: instances.length, answering: resolved.length - lost.length, unchecked: uncheckedCount(heard), starting: startingCount(heard) })}</h1>
 <p class="sub">${leftOut.length > 0 && [leftOutSentence(leftOut, instances.length, changes), ' ']}${lost.length > 0 ? lostSentence(lost) : leftOut.length === 0 && everywhere(instances)}</p>
 ${reasons(spelling, heard, view.notices)}
 ${names(spelling, instances, facts.domain)}
 ${services.dashboard !== undefined && dashboardLink(services.dashboard, spelling, api.identity.datacenter)}
 <h2>Instances</h2>
-${instanceTable(heard, changes)}
+${instanceTable(heard, changes)}</div>${serviceLogs(view, spelling, instances)}
 ${past}
 <div class="two"><div>${hasDnsName(spelling) && !hasHidden && (await presentAnswer(spelling, instances, services.dns, facts))}
 <h2>Checks</h2>${checks([...leftOut, ...resolved], new ChangeTimes(view))}${serviceData(spelling, instances, api)}</div>
 <div>${events.length > 0 && happened(spelling, events, tokenLinks(context))}</div></div>`,
-    topics: [{ kind: 'service', service: name }, ...live],
+    topics: [{ kind: 'service', service: name }, { kind: 'containerReports' }, ...live],
     outdatedAt: scale.to,
     polled: api.leader() === '',
   }

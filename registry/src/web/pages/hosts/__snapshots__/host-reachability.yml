@@ -2,6 +2,12 @@ projects of hosts that send no report of containers have a page with their conta
   - - Projects / blog
     - "blog: 2 of 3 services are running"
     - 3 services in 3 containers on 2 hosts.
+    - All services
+    - – cron stopped
+    - ✓ db running
+    - ✓ web running
+    - Logs
+    - To follow the logs here, open the web UI with a current version of docker rollcall ui. Logs require JavaScript.
     - Services by host
     - State Service Image and ports Volumes and mounts
     - host1 limited details

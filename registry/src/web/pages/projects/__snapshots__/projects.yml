@@ -52,6 +52,14 @@ page of a project shows the sites, the containers of each host and the dependenc
     - "blog: All 4 services are healthy"
     - 4 services and 1 job in 6 containers on 3 hosts.
     - blog.example.com
+    - All services
+    - ✓ db healthy
+    - ✓ migrate finished
+    - ✓ nginx healthy
+    - ✓ redis healthy
+    - ✓ web 2 of 2 ready
+    - Logs
+    - To follow the logs here, open the web UI with a current version of docker rollcall ui. Logs require JavaScript.
     - Services by host
     - State Service Image and ports Volumes and mounts
     - host1
@@ -85,6 +93,12 @@ page of a project tells a stopped database from a finished job, and gives the co
     - blog-db is down
     - blog-db-1 on host3 was stopped (at 2026-01-31 03:00:00 UTC). web depends on db.
     - "On host3: docker start blog-db-1"
+    - All services
+    - ✕ db stopped
+    - ✓ migrate finished
+    - ✓ nginx healthy
+    - ✓ redis healthy
+    - ✓ web 2 of 2 ready
 page of a project keeps an unreachable host in its place, with the last report of its containers:
   - - Projects / blog
     - "blog: The state of db and web on host3 is unknown"
@@ -94,6 +108,14 @@ page of a project keeps an unreachable host in its place, with the last report o
     - host3 is unreachable (since 1970-01-01 00:00:00 UTC)
     - No other host runs blog-db. blog-web is still running on other hosts.
     - What to do
+    - All services
+    - "? db unknown"
+    - ✓ migrate finished
+    - ✓ nginx healthy
+    - ✓ redis healthy
+    - "? web 1 of 2 ready"
+    - Logs
+    - To follow the logs here, open the web UI with a current version of docker rollcall ui. Logs require JavaScript.
     - Services by host
     - State Service Image and ports Volumes and mounts
     - host1
