@@ -16,6 +16,7 @@ import { assertMentions } from '../../../../test/mentions.ts'
 import { until } from '../../../../test/until.ts'
 import { createDeployToken } from '../../src/cli/access/deploy-token.ts'
 import { writeSettings } from '../../src/cli/access/settings.ts'
+import { LogBench } from '../log-bench.ts'
 import { type SshBench, useSsh } from '../ssh-bench.ts'
 
 describe('the plugin on a laptop', () => {
@@ -132,6 +133,30 @@ describe('the plugin on a laptop', () => {
     assert.deepEqual(visitor.complaints, [])
     assert.equal((await command.signal('SIGINT')).code, 0)
     assert.equal(existsSync(file), false)
+  })
+
+  it('ui follows logs through ssh, and exits while a page follows them', async () => {
+    const engines = new LogBench()
+    const socket = bench.file('logs.sock')
+    await once(engines.host1.server.listen(socket), 'listening')
+    try {
+      const web = engines.host1.run('web')
+      web.print('first line')
+      const command = start('ui --no-open', {
+        ROLLCALL_ENGINES: `host1=ssh://${cluster.host(1).address}${socket},host2=none,host3=none`,
+        CONSUL_HTTP_ADDR: '',
+        CONSUL_HTTP_TOKEN: management,
+      })
+      const page = await open(`${await urlOf(command)}projects/blog`)
+      await page.getByText('first line').waitFor()
+      web.print('second line')
+      await page.getByText('second line').waitFor()
+      assert.equal((await command.signal('SIGINT')).code, 0)
+      await page.locator('.log-warnings', { hasText: 'docker rollcall ui' }).waitFor()
+      await until('the end of the request', () => web.followers.size === 0)
+    } finally {
+      engines.close()
+    }
   })
 
   it('ui refuses requests without its URL, and forms of other sites', async () => {
