@@ -43,7 +43,7 @@ export const testRows: readonly TestRow[] = [
   ['compose/deploy/test/{checkouts,drain,move,open-cluster}', 'ci', 'deploy', 15],
   ['compose/deploy/test/{backup-moments,project-protection,restore-faults}', 'ci', 'deploy', 15],
   ['compose/deploy/test/{unit-faults,unit-settings,units,unchanged-up}', 'ci', 'deploy', 20],
-  ['compose/deploy/test/{cleanup,jobs}', 'ci', 'deploy'],
+  ['compose/deploy/test/{cleanup,jobs}', 'all', 'deploy', 20],
   ['test/scripts/join-{docker-dns,other-hosts}', 'all', 'install', 30],
 
   // The default tier: any user, no system packages, no test near the limit of 100 seconds.
@@ -113,6 +113,7 @@ export const testRows: readonly TestRow[] = [
   ['test/docker/deploy{,-data}', 'all', 'deploy', 1000],
   ['test/docker/deploy-oldest', 'all', 'deploy', 200],
   ['compose/deploy/test/slow/laptop', 'all', 'deploy', 60],
+  ['compose/deploy/test/slow/log-pages', 'all', 'web', 15],
   ['compose/deploy/test/slow/{restic-faults,ssh-waits}', 'all', 'deploy', 70],
   ['test/docker/deploy-transfers', 'all', 'deploy', 120],
   ['test/docker/deploy-images', 'all', 'deploy', 300],
