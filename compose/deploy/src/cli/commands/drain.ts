@@ -51,7 +51,10 @@ export async function drain(cluster: Cluster, args: string[], resources = resour
   const owners = [...records].flatMap(([project, { failovers = {} }]) =>
     Object.values(failovers).some(({ hosts }) => name in hosts) ? project : [],
   )
-  const deployed = new Set([...senders, ...owners])
+  const withJobs = [...records].flatMap(([project, { scheduledJobs = {} }]) =>
+    Object.values(scheduledJobs).some(({ hosts }) => hosts.includes(name)) ? project : [],
+  )
+  const deployed = new Set([...senders, ...owners, ...withJobs])
   for (const { value: container } of containers) {
     const { Id, Labels, Names, State, Mounts } = container
     const { project = '', isOneOff = true } = composeIdentity(Labels) ?? {}
