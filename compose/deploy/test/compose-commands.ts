@@ -22,6 +22,7 @@ export async function performCommand(
   const selected = all.filter((each) => services.includes(serviceOf(each)))
   const orphans = all.filter((each) => flags.includes('--remove-orphans') && !(serviceOf(each) in project.services))
   const removesVolumes = flags.includes('--volumes')
+  const active = Object.entries(project.services).filter(([name, { profiles }]) => !profiles || services.includes(name))
   const remove = async (containers: ContainerSummary[]): Promise<void> => {
     for (const { Id } of containers) {
       await client.call('POST', `/containers/${Id}/stop`)
@@ -32,7 +33,7 @@ export async function performCommand(
     case 'up':
       await provideImagesAndVolumes(run, services)
       await remove(orphans)
-      return new ComposeUp('5.5', run).run()
+      return new ComposeUp('5.5', { ...run, project: { ...project, services: Object.fromEntries(active) } }).run()
     case 'run':
       await provideImagesAndVolumes(run, services)
       return new ComposeUp('5.5', run).runOnce(services[0]!)

@@ -46,7 +46,6 @@ describe('scheduled jobs', function () {
   it('run only on their schedule, on another host if necessary, and end with `down`', async () => {
     put(bench.directory, { script: 'text' })
     await bench.apply({ report: job(1, { volumes: ['./script:/script:ro', '/cache'] }) })
-    assertMentions(await bench.expect('compose up -d --remove-orphans'), 'up to date')
     await step()
     assert.deepEqual(starts, [])
     assert.deepEqual(await nextHour(), ['host1 v1'])
@@ -65,13 +64,13 @@ describe('scheduled jobs', function () {
     await bench.apply({ web: {}, report: job(1) })
     await bench.apply({ web: {}, report: job(2) })
     await bench.apply({ migrate: { exitStatus: 1 }, web: { dependencies: ['migrate'] }, report: job(3) }, 1)
-    assert.deepEqual(await nextHour(), ['host2 v2'])
+    assert.deepEqual(await nextHour(), ['host1 v2'])
     await bench.expect('rollback --yes shop 2')
-    assert.deepEqual(await nextHour(), ['host2 v1'])
+    assert.deepEqual(await nextHour(), ['host1 v1'])
     await bench.expect('rollback --yes shop 1')
     assert.deepEqual(await nextHour(), [])
     await bench.expect('rollback --yes shop 3')
-    assert.deepEqual(await nextHour(), ['host2 v2'])
+    assert.deepEqual(await nextHour(), ['host1 v2'])
   })
 
   it('wait for a deployment, and pause between `stop` and `up`', async () => {
@@ -131,6 +130,55 @@ describe('scheduled jobs', function () {
     await bench.boot('host3')
     await bench.expect('protect')
     assert.deepEqual((await readJob(bench.agent.client, name)).state?.hosts, ['host1', 'host2', 'host3'])
+  })
+
+  it('leave a drained host, also if that host only substitutes for the usual host', async () => {
+    const hosts = async () => (await readJob(bench.agent.client, name)).state?.hosts
+    await bench.apply({ report: job() })
+    await bench.expect('drain host2')
+    assert.deepEqual(await hosts(), ['host1', 'host3'])
+    await bench.expect('drain host1')
+    assert.deepEqual([await hosts(), await nextHour()], [['host3'], ['host3 v1']])
+    await bench.expect('undrain host2')
+    assert.deepEqual(await hosts(), ['host3', 'host2'])
+  })
+
+  for (const volumes of [[], ['rows:/rows']])
+    it(`continue after \`abandon --restore\` of the usual host, with ${volumes.length} volumes`, async () => {
+      await bench.apply({ db: { volumes: ['rows:/rows'], backup: '1h' }, report: job(1, { volumes }) })
+      bench.writeFile('db', '/rows/file', 'row')
+      await bench.expect('backup now shop')
+      assert.deepEqual(await nextHour(), ['host1 v1'])
+      bench.cutPower('host1')
+      await bench.expect('abandon --yes --restore host1')
+      assert.deepEqual([starts.splice(0), await nextHour()], [[], ['host2 v1']])
+    })
+
+  it('keep a move from copying the data during a run', async () => {
+    await bench.apply({ report: job(1, { volumes: ['rows:/rows'], keys: {} }) })
+    assert.equal((await nextHour()).length, 1)
+    assertMentions(await bench.expect('move --yes shop report host3', 1), 'shop-report-run-')
+  })
+
+  it('start only on their schedule after a reboot of the unit', async () => {
+    bench.settings = { failover: true, 'takeover-after': '20s' }
+    await bench.protect(site({ report: job(1, { volumes: ['rows:/rows'] }) }))
+    bench.cutPower('host1')
+    await bench.boot('host1')
+    await bench.pass(10)
+    assert.deepEqual([starts.splice(0), await nextHour()], [[], ['host1 v1']])
+  })
+
+  it('get no standby of their own', async () => {
+    const labels = { 'rollcall.schedule': '@hourly', 'rollcall.failover': 'true' }
+    assertMentions(await bench.apply({ report: job(1, { labels }) }, 1), 'report', 'job')
+  })
+
+  it('are named by `up` if an inactive profile leaves them without a schedule', async () => {
+    bench.file = { web: {}, report: job(1, { keys: { profiles: ['tools'] } }) }
+    assertMentions(await bench.expect('compose up -d web'), 'report', 'tools')
+    assert.doesNotMatch(await bench.expect('compose up -d report'), /tools/)
+    assert.doesNotMatch(await bench.expect('compose up -d web'), /tools/)
   })
 
   it('run on request, and withdraw a request that no host takes', async () => {

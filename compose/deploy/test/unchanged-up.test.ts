@@ -72,6 +72,14 @@ describe('an unchanged up', () => {
       assertMentions(await expectShortcut(), 'shop-web-1', 'up to date', ...(settings?.failover ? ['port 80'] : []))
     })
 
+  it('accepts the unstarted container of a scheduled job', async () => {
+    await bench.apply({
+      ...site(),
+      report: { labels: { 'rollcall.schedule': '@daily' }, volumes: ['./conf:/conf:ro'] },
+    })
+    assertMentions(await expectShortcut(), 'shop-report-1', 'up to date')
+  })
+
   it('runs a migration again, and nothing else', async () => {
     await bench.apply({ ...site(), migrate: { exitStatus: 0, volumes: ['./conf:/conf:ro'] } })
     const helpers = () => fs.globSync(`${bench.directory}/../*-mounts-*`).length

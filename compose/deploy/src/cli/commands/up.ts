@@ -133,6 +133,7 @@ async function recordContainers(
     ),
   )
   warnOfUncoveredData(deployment, local)
+  deployment.jobs.warnOfInactiveProfiles(local.project)
   if (review === undefined || isSet(parsed, 'no-recreate') || isSet(parsed, 'no-start')) return
   // Otherwise the next command would record the images of the new containers.
   const images = deployment.history.hasAttempts && context.images.versions.recordProject(state.name)

@@ -5,10 +5,11 @@ import type { JobState } from 'registry/scheduled-jobs'
 import type { Host } from '../../engine/hosts.ts'
 import { messageOf, Refusal } from '../../model/errors.ts'
 import { unitsWith } from '../../model/failover/failover-records.ts'
-import { isJobTemplate, runLabel } from '../../model/jobs/job-labels.ts'
+import { hasSchedule, isJobTemplate, runLabel } from '../../model/jobs/job-labels.ts'
 import type { JobPlan } from '../../model/jobs/job-plan.ts'
 import { Schedule } from '../../model/jobs/schedule.ts'
 import { union } from '../../model/observed-record.ts'
+import type { ComposeProject } from '../../model/placement/compose-project.ts'
 import type { KeptMount } from '../../model/revision.ts'
 import type { Resources } from '../../resources/resources.ts'
 import { changeJob } from '../../store/job-records.ts'
@@ -43,6 +44,18 @@ export class ProjectJobs {
       const { containers } = this.#deployment.reachableHost(host, serviceOf(container)).engine
       if (removes) await containers.stopAndDiscard(container.Id)
       else await containers.stop(container.Id).catch((error) => error.status === 404 || Promise.reject(error))
+    }
+  }
+
+  /** A service for `compose run` often has a profile, which keeps `up` from creating its container. */
+  warnOfInactiveProfiles({ services }: ComposeProject): void {
+    const { state } = this.#deployment
+    for (const [name, { labels, profiles: [profile] = [] }] of Object.entries(services)) {
+      const isDeployed = state.record.scheduledJobs?.[name] !== undefined || containersOf(state, name).length > 0
+      if (profile !== undefined && hasSchedule(labels) && !isDeployed)
+        this.#deployment.warnEachTime(
+          `the job ${name} is in the profile ${profile}, and is not deployed. To schedule the job, remove the profile, or run "docker rollcall compose up -d ${name}".`,
+        )
     }
   }
 
