@@ -2,16 +2,19 @@
  * Measures what Rollcall costs a `--secure --network` host. host2 runs a release and host3 runs this tree, both as followers in one cluster.
  * Exits with status 1 if the memory of all containers has grown by more than a tenth, or if sampling 100 containers takes 1% of a core.
  *
- *   node scripts/bench/host-cost.ts      as root
+ *   node scripts/bench/host-cost.ts [--release COMMIT] [--only-memory]      as root; COMMIT is a directory in test/released
  */
 import { setTimeout as pause } from 'node:timers/promises'
+import { parseArgs } from 'node:util'
 import { type HostName, until } from '../../test/docker/hosts.ts'
 import { PrivateHosts } from '../../test/docker/private-hosts.ts'
 import { buildReleasedImages, copyReleasedComposeFiles } from '../../test/docker/released-images.ts'
 import { resourcesOf } from '../../test/docker/resources.ts'
 import { median } from './median.ts'
 
-const release = 'f86eb943'
+const { release, 'only-memory': isOnlyMemory } = parseArgs({
+  options: { release: { type: 'string', default: 'f86eb943' }, 'only-memory': { type: 'boolean' } },
+}).values
 const images = ['registry', 'registrator', 'network']
 const network = new PrivateHosts('host-cost')
 const { hosts } = network
@@ -117,8 +120,8 @@ try {
   await startCluster()
   const growth = await compareMemory()
   console.log(`Memory has grown by ${((growth - 1) * 100).toFixed(1)}%, with a limit of 10%.`)
-  const cost = await measureSampling()
-  console.log(`Sampling 100 containers takes ${cost.toFixed(2)}% of a core, with a limit of 1%.`)
+  const cost = isOnlyMemory ? 0 : await measureSampling()
+  if (!isOnlyMemory) console.log(`Sampling 100 containers takes ${cost.toFixed(2)}% of a core, with a limit of 1%.`)
   process.exitCode = Number(!(growth <= 1.1 && cost < 1))
 } finally {
   network.down()
