@@ -46,7 +46,7 @@ function copyProject(folder: string): void {
   writeFileSync(join(folder, '.env'), `POSTGRES_PASSWORD=${password}\n`)
 }
 
-/** Follows docs/guides/monitoring.md. An override file shortens the pause. */
+/** Follows docs/reference/notifications.md. An override file shortens the pause. */
 function configureNotifications(host: HostName): void {
   const override = { services: { registry: { volumes: ['../notify/pause.json:/etc/rollcall/pause.json:ro'] } } }
   hosts.type(

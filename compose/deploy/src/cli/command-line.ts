@@ -26,7 +26,8 @@ or none if the member has no Docker.`,
     `Options:
   --no-open      Print the URL, but do not start a browser
   --port PORT    Listen on this port of 127.0.0.1. Default: any free port`,
-    'The pages have the permissions of your saved token. The URL works until you press Ctrl-C.',
+    `The pages have the permissions of your saved token. For logs, your ssh access applies instead.
+The URL works until you press Ctrl-C.`,
   ],
   plan: [
     '[--format json] [COMPOSE OPTIONS] [SERVICE...]',
