@@ -22,7 +22,7 @@ const agentUser = 10_001
 /** Each of the two requests of a trial can take ten seconds. */
 const confirmationTimeout: Millis = 40_000
 
-export interface ClusterNotifySettings {
+interface ClusterNotifySettings {
   newest: NotifySettings | undefined
   /** The hosts whose agents have confirmed the newest settings. */
   current: Host[]

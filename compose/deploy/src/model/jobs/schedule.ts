@@ -1,5 +1,6 @@
 /** The times of a cron expression, and which of these times a job has used. Pure. */
 import { Cron } from 'croner'
+import { rfc3339Time } from 'registry/go-time'
 import type { Millis } from 'registry/model'
 import type { JobState } from 'registry/scheduled-jobs'
 
@@ -24,7 +25,7 @@ export class Schedule {
 
   /** The first unused time after `now`. @throws Error if the expression matches no date */
   next(now: Millis, usedTimes: UsedTimes = []): Millis {
-    const time = this.#cron.nextRun(new Date(now))?.getTime()
+    const time = this.#cron.nextRun(rfc3339Time(now))?.getTime()
     if (time === undefined) throw new Error('no date matches')
     const range = rangeWith(usedTimes, time)
     return range ? this.next(range[1], usedTimes) : time
@@ -34,7 +35,7 @@ export class Schedule {
   dueTime({ since, usedTimes, isPaused }: JobState, now: Millis): Millis | undefined {
     if (now < this.#period[0] || now >= this.#period[1]) {
       const next = this.next(now)
-      this.#period = [this.#cron.previousRuns(1, new Date(next))[0]?.getTime() ?? 0, next]
+      this.#period = [this.#cron.previousRuns(1, rfc3339Time(next))[0]?.getTime() ?? 0, next]
     }
     const [time] = this.#period
     return isPaused || time <= since || rangeWith(usedTimes, time) ? undefined : time
