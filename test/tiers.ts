@@ -176,7 +176,7 @@ export const sourceRows: readonly SourceRow[] = [
   ['registry/src/api/{project*,container-reports}.ts', 'network'],
   ['registry/src/api/{spanning-networks,container-meta,meta-text,name-resolution}.ts', 'network', 'deploy'],
   [
-    'registry/src/api/{abandoned-hosts,backup-reports,deployment*,entry-point,ownership,notify-settings,replace*,replicas,scheduled-jobs}.ts',
+    'registry/src/api/{abandoned-hosts,backup-reports,deployment*,entry-point,ownership,plugin/*,replace*,replicas}.ts',
     'deploy',
   ],
   ['registry/src/api/network-{paths,peers}.ts', 'nat'],

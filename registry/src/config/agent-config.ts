@@ -1,7 +1,7 @@
 /** The checked configuration of an agent. */
 import type { AgentTokenKind } from '../agent/acl/agent-tokens.ts'
 import type { Definitions, ScriptRules } from '../agent/local/definitions.ts'
-import type { WebhookFormat } from '../api/notify-settings.ts'
+import type { WebhookFormat } from '../api/plugin/notify-settings.ts'
 import type { DnsOptions } from '../dns/dns-options.ts'
 import type { RequestRates } from '../http/request-limit.ts'
 import type { RpcTlsSettings, TlsFiles, TlsSettings } from '../io/tls-settings.ts'

@@ -5,7 +5,7 @@
  * with the smallest name reports that. `notifications/` decides what is news, and what is sent again.
  */
 import type { Agent } from '../agent/agent.ts'
-import type { NotifySettings, WebhookFormat } from '../api/notify-settings.ts'
+import type { NotifySettings, WebhookFormat } from '../api/plugin/notify-settings.ts'
 import type { NotifyConfig } from '../config/agent-config.ts'
 import type { ClusterState } from '../diagnosis/cluster-state.ts'
 import type { OwnFacts } from '../diagnosis/own-facts.ts'

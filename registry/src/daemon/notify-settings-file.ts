@@ -8,7 +8,7 @@ import {
   notifySettingsFile,
   parseNotifyResult,
   parseNotifySettings,
-} from '../api/notify-settings.ts'
+} from '../api/plugin/notify-settings.ts'
 import type { Io } from '../io/io.ts'
 
 interface SettingsListener {

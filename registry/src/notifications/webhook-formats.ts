@@ -1,6 +1,6 @@
 /** Messages as receivers take them: our JSON, the headers and text of ntfy, and the JSON of Slack and its relatives. */
 
-import type { WebhookFormat } from '../api/notify-settings.ts'
+import type { WebhookFormat } from '../api/plugin/notify-settings.ts'
 import { rfc3339Time } from '../formats/go-time.ts'
 import { messageStatus, messageText } from './message-text.ts'
 import type { NotificationMessage, ProblemChange } from './notification-state.ts'

@@ -2,7 +2,7 @@
 
 import { type DeploymentShape, historyPrefix, lockPrefix, parseDeployment } from '../api/deployments.ts'
 import { ownershipPrefix } from '../api/ownership.ts'
-import { jobsPrefix } from '../api/scheduled-jobs.ts'
+import { jobsPrefix } from '../api/plugin/scheduled-jobs.ts'
 import { parseRfc3339 } from '../formats/go-time.ts'
 import type { Steps } from '../lib/steps.ts'
 import type { ClusterEvent, Index } from '../model.ts'

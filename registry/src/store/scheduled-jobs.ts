@@ -1,5 +1,5 @@
 /** Reads the scheduled jobs from the keys that their hosts write. */
-import { type JobName, type JobState, jobNameIn, jobsPrefix, parseJob } from '../api/scheduled-jobs.ts'
+import { type JobName, type JobState, jobNameIn, jobsPrefix, parseJob } from '../api/plugin/scheduled-jobs.ts'
 import type { KeyReads } from './view.ts'
 
 const decoder = new TextDecoder()

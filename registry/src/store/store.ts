@@ -5,8 +5,8 @@
 
 import type { AclView } from '../acl/model.ts'
 import type { Ownership } from '../api/ownership.ts'
+import type { JobName, JobState } from '../api/plugin/scheduled-jobs.ts'
 import { replacedPrefix } from '../api/replaced-containers.ts'
-import type { JobName, JobState } from '../api/scheduled-jobs.ts'
 import { assert, TooNew } from '../errors.ts'
 import { type FormatVersion, firstFormat, newestFormat } from '../format-versions.ts'
 import type { Steps } from '../lib/steps.ts'

@@ -6,7 +6,7 @@
 import type { AclPolicy, AclRole, AclToken, AclView, AuthMethod, BindingRule } from '../acl/model.ts'
 import type { NamingScheme } from '../api/container-meta.ts'
 import type { Ownership } from '../api/ownership.ts'
-import type { JobName, JobState } from '../api/scheduled-jobs.ts'
+import type { JobName, JobState } from '../api/plugin/scheduled-jobs.ts'
 import type { FormatVersion } from '../format-versions.ts'
 import type { Steps } from '../lib/steps.ts'
 import type {

@@ -6,7 +6,7 @@
 import type { AclView } from '../../acl/model.ts'
 import { lookedUp, refusalMessage } from '../../acl/refusal-message.ts'
 import type { Ownership } from '../../api/ownership.ts'
-import type { JobName, JobState } from '../../api/scheduled-jobs.ts'
+import type { JobName, JobState } from '../../api/plugin/scheduled-jobs.ts'
 import { PermissionDenied } from '../../errors.ts'
 import type { FormatVersion } from '../../format-versions.ts'
 import type { Steps } from '../../lib/steps.ts'

@@ -1,5 +1,5 @@
 /** Messages about problems. Their files are not read here, so that a configuration can be validated on another machine. */
-import { type WebhookFormat, webhookFormats } from '../../api/notify-settings.ts'
+import { type WebhookFormat, webhookFormats } from '../../api/plugin/notify-settings.ts'
 import type { AgentConfig } from '../agent-config.ts'
 import type { OptionReader } from '../option-reader.ts'
 import type { ValidationContext } from './validation-context.ts'

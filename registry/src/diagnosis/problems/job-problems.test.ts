@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { matchSnapshot } from '../../../../test/snapshot.ts'
 import { PageReader } from '../../../test/web/page-reader.ts'
-import { type JobRun, type JobState, jobKey, jobText } from '../../api/scheduled-jobs.ts'
+import { type JobRun, type JobState, jobKey, jobText } from '../../api/plugin/scheduled-jobs.ts'
 import { clusterStatusSteps } from '../cluster-status.ts'
 
 const now = Date.UTC(2026, 11, 31)

@@ -1,6 +1,6 @@
 /** Scheduled jobs whose last run has not succeeded, or whose next run has not started in time. */
 import { qualifiedName } from '../../api/container-reports.ts'
-import { currentRun, isOverdue, type JobName, type JobState } from '../../api/scheduled-jobs.ts'
+import { currentRun, isOverdue, type JobName, type JobState } from '../../api/plugin/scheduled-jobs.ts'
 import { shownText } from '../../api/secrets.ts'
 import type { Millis } from '../../model.ts'
 import type { ClusterState } from '../cluster-state.ts'

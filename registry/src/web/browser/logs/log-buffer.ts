@@ -1,5 +1,5 @@
 /** The newest lines of several containers, in the order of their times, within a limit of lines and of characters. */
-import { type LogEntry, type LogSource, logLinesMax } from '../../../api/container-logs.ts'
+import { type LogEntry, type LogSource, logLinesMax } from '../../../api/plugin/container-logs.ts'
 import { withoutEscapes } from './terminal-text.ts'
 
 export interface LogLine {

@@ -1,5 +1,5 @@
 /** Reads the plugin's log stream into a buffer. After an interruption, each container continues after its last line. */
-import { type LogMessage, logStreamPath } from '../../../api/container-logs.ts'
+import { type LogMessage, logStreamPath } from '../../../api/plugin/container-logs.ts'
 import { LogBuffer } from './log-buffer.ts'
 
 type LogQuery = Record<'project' | 'service' | 'tail', string>

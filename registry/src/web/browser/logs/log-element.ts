@@ -1,5 +1,5 @@
 /** `<rollcall-logs>` follows a log while the element is in a visible tab. Browsers open only six connections to a server. */
-import { logStreamMeta } from '../../../api/container-logs.ts'
+import { logStreamMeta } from '../../../api/plugin/container-logs.ts'
 import { LogPanel } from './log-panel.ts'
 
 /** Without the plugin, the element keeps the agent's text. */

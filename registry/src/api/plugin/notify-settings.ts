@@ -2,7 +2,7 @@
  * The file through which `docker rollcall notify` configures an agent, and the file in which the agent responds. Both are in the data
  * directory, so the URLs reach no key and no snapshot. Field names are stored; never rename them. Pure.
  */
-import { parseJsonText } from '../formats/json-text.ts'
+import { parseJsonText } from '../../formats/json-text.ts'
 
 export const notifySettingsFile = 'notify.json'
 export const notifyResultFile = 'notify-result.json'

@@ -2,8 +2,8 @@
  * The state of a scheduled job. `docker rollcall` and the job's hosts change the key only with check-and-set, and agents only read the key.
  * Field names are stored; never rename them. Pure.
  */
-import { parseJsonText } from '../formats/json-text.ts'
-import type { Millis } from '../model.ts'
+import { parseJsonText } from '../../formats/json-text.ts'
+import type { Millis } from '../../model.ts'
 
 export const jobsPrefix = 'rollcall/deploy/jobs/'
 const jobFormat = 1
