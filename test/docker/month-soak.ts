@@ -135,7 +135,9 @@ describe('a month without attention', () => {
     imagesBefore = ownImages()
     define()
     for (let version = 1; version <= deployments; version++) {
+      const start = performance.now()
       await deploy(version)
+      console.log(`deployment ${version} took ${Math.round((performance.now() - start) / 1000)} s`)
       if (version === 1) hosts.type(hostOf('db'), "docker exec shop-db-1 sh -c 'echo stored >/rows/row'")
       if (version % (deployments / 6) !== 0) continue
       samples.push(measure())
@@ -178,7 +180,7 @@ describe('a month without attention', () => {
     const oldVolumes = (): string[] =>
       names.flatMap((host) => hosts.type(host, 'docker volume ls -q --filter name=rollcall-moved').match(/.+/g) ?? [])
     assert.equal(oldVolumes().filter((name) => name.startsWith('shop_rows')).length, 2)
-    assertMentions(await cluster.refused('docker rollcall prune'), ...oldVolumes(), '--yes')
+    assertMentions(await cluster.refused('docker rollcall prune'), '--yes', ...oldVolumes())
     console.log(await plugin('prune --yes'))
     assert.deepEqual([oldVolumes(), hosts.type(hostOf('db'), 'docker exec shop-db-1 cat /rows/row')], [[], 'stored'])
   })

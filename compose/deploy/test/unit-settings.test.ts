@@ -159,9 +159,10 @@ describe('x-rollcall', function () {
     await bench.apply(version('app:1'))
     bench.isRolling = true
     const seen: string[] = []
-    bench.program = () => void seen.push(bench.runningOn('host1'))
+    const observe = (): void => void seen.push(bench.runningOn('host1'))
+    bench.program = observe
     const { onChange } = bench.engineOf('host1')
-    bench.engineOf('host1').onChange = () => [onChange(), bench.program('')]
+    bench.engineOf('host1').onChange = () => [onChange(), observe()]
     await bench.apply(version('app:2'))
     assert.deepEqual(
       [seen.every((each) => /web/.test(each)), /web web/.test(`${seen}`), /worker worker/.test(`${seen}`)],
