@@ -35,7 +35,7 @@ const megabytesOf = (host: HostName, paths: string): number =>
 const raftLogOf = (host: HostName): number => megabytesOf(host, `${dockerRoot}/volumes/*registry-data/_data/raft`)
 
 function define(): void {
-  const common = { user: 'root', init: true, healthcheck: { disable: true }, restart: 'always' }
+  const common = { user: '0', stop_signal: 'SIGKILL', healthcheck: { disable: true }, restart: 'always' }
   const [app, redis] = [
     { ...common, image: 'shop:v$TAG', pull_policy: 'never' },
     { ...common, image: 'rollcall/redis' },
@@ -46,7 +46,10 @@ function define(): void {
   ]
   const labels = { ...movable, 'rollcall.schedule': '* * * * *' }
   const chatter = 'while :; do head -c 1500000 /dev/zero | base64 -w 4000; sleep 10; done'
-  shop.write('Dockerfile', 'FROM rollcall/redis\nCOPY content /content\n')
+  // Copying an image takes time in proportion to all its layers, so the base has only two programs.
+  shop.write('Dockerfile', 'FROM scratch\nADD base.tar /\nCOPY content /content\n')
+  const programs = '/usr/bin/head /usr/bin/sleep'
+  hosts.type('host1', `tar -chf ${shop.directory}/base.tar $(ldd ${programs} | grep -o '/[^ :]*' | sort -u)`)
   shop.write('compose.yml', {
     'x-rollcall': { failover: true, 'takeover-after': '20s', 'prune-images': true, 'max-build-cache': '30MB' },
     services: {
