@@ -13,6 +13,9 @@ the plugin's command line shows its help:
       plan        Show where each service would run, and what "up" would change
       history     List the revisions of a project
       rollback    Restore the images, settings and read-only files of a revision
+      jobs        List and run scheduled jobs, and show their output
+      prune       Delete old images, old data, and the backups of removed projects
+      notify      Send the problems of the cluster to your phone or chat
       backup      Make and list backups of the data of services
       restore     Restore the data of a project or a service, also if its host is gone
       failover    Let the standby of a project's data, or of a service, take over now
