@@ -86,6 +86,17 @@ describe('cleanup', function () {
     assert.deepEqual([oldCopies(), bench.contents('host2')], [[mail], ['row', 'row', 'row']])
   })
 
+  it('follows no link in /proc, which the helper may not read', async () => {
+    await deploy(1, 1)
+    fs.mkdirSync(`${bench.rootOf('host2')}/proc/1/ns`, { recursive: true })
+    // A loop fails even for root.
+    fs.symlinkSync('net', `${bench.rootOf('host2')}/proc/1/ns/net`)
+    bench
+      .engineOf('host2')
+      .create('fence', { Image: 'app:1', Labels: {}, HostConfig: { Binds: ['/proc/1/ns/net:/net'] } })
+    await bench.expect('prune --yes')
+  })
+
   it('deletes backups and the last image only after the project and its data have been removed', async () => {
     await bench.apply({ db: { volumes: ['rows:/rows'], backup: '1h' } })
     bench.write('host1', 'row')

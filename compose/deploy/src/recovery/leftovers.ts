@@ -62,7 +62,9 @@ async function locate(
   const volumes = await volumesOf(context)
   const mounts = (await engine.containers.list({})).flatMap(({ Mounts }) => Mounts ?? [])
   const devices = volumes.flatMap((volume) => deviceOf(volume) ?? [])
-  const resolved = (all: string[]): string[] => all.flatMap((path) => (path.startsWith('/') ? table.resolve(path) : []))
+  // The recovery container mounts a link in /proc, which the helper may not read.
+  const resolved = (all: string[]): string[] =>
+    all.flatMap((path) => (path.startsWith('/') && !isWithin(path, '/proc') ? table.resolve(path) : []))
   const used = resolved([...mounts.map(({ Source }) => Source), ...devices])
   const places = resolved([...paths, ...devices, `${directoryOf(project)}/files`])
   const oldPaths = union(places, places.map(posix.dirname))

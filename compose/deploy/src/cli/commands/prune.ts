@@ -45,7 +45,8 @@ export async function prune(cluster: Cluster, args: string[], resources = resour
     operands.length > 0 ? operands : projects,
     flags.has('images'),
   )
-  print(items.length > 0 ? describeItems(items) : 'There is nothing to delete.')
+  if (items.length > 0) print(describeItems(items))
+  else if (isComplete) print('There is nothing to delete.')
   if (items.length === 0 || flags.has('dry-run')) return Number(!isComplete)
   await confirm('Delete all of these permanently?', flags.has('yes'))
   return Number(!(await deleteItems(resources, items)) || !isComplete)
