@@ -1,7 +1,9 @@
 /** Old images, old data and logs, on doubles. `scripts/soak.sh month` has real hosts and builds. */
 import assert from 'node:assert/strict'
 import fs from 'node:fs'
+import { syncBuiltinESMExports } from 'node:module'
 import { text } from 'node:stream/consumers'
+import { mock } from 'node:test'
 import { assertMentions } from '../../../test/mentions.ts'
 import { ProjectBench } from './project-bench.ts'
 import type { ServiceEntry } from './project-file.ts'
@@ -89,12 +91,20 @@ describe('cleanup', function () {
   it('follows no link in /proc, which the helper may not read', async () => {
     await deploy(1, 1)
     fs.mkdirSync(`${bench.rootOf('host2')}/proc/1/ns`, { recursive: true })
-    // A loop fails even for root.
-    fs.symlinkSync('net', `${bench.rootOf('host2')}/proc/1/ns/net`)
+    fs.symlinkSync('net:[1]', `${bench.rootOf('host2')}/proc/1/ns/net`)
     bench
       .engineOf('host2')
       .create('fence', { Image: 'app:1', Labels: {}, HostConfig: { Binds: ['/proc/1/ns/net:/net'] } })
-    await bench.expect('prune --yes')
+    const { readlinkSync } = fs
+    const denial = mock.method(fs, 'readlinkSync', (...args: Parameters<typeof readlinkSync>) => {
+      if (`${args[0]}`.endsWith('/ns/net')) throw Object.assign(new Error('permission denied'), { code: 'EACCES' })
+      return readlinkSync(...args)
+    })
+    syncBuiltinESMExports()
+    await bench.expect('prune --yes').finally(() => {
+      denial.mock.restore()
+      syncBuiltinESMExports()
+    })
   })
 
   it('deletes backups and the last image only after the project and its data have been removed', async () => {
