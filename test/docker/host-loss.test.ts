@@ -4,6 +4,7 @@ import { connectionTests } from './host-loss/connections.ts'
 import { EntryCluster } from './host-loss/entry-cluster.ts'
 import { certificateTests, settingTests, statusTests } from './host-loss/entry-point.ts'
 import { loseHost, outcomeText } from './host-loss/faults.ts'
+import { privateSiteTests } from './host-loss/private-site.ts'
 import { type HostName, skipAfterFailure, until } from './hosts.ts'
 
 describe('a site with three entry hosts', () => {
@@ -28,6 +29,7 @@ describe('a site with three entry hosts', () => {
       if (fault === 'clean reboot') assert.deepEqual(outcome.failed.during, [])
     })
 
+  describe('a site without a published port', () => privateSiteTests(cluster))
   describe('certificates', () => certificateTests(cluster))
   describe('status', () => statusTests(cluster))
   describe('the entry hosts', () => settingTests(cluster))

@@ -21,7 +21,7 @@ import { staleRelayPlan } from './paths/relay-rules.ts'
 import { trialTableRemoval } from './paths/trial-filter.ts'
 import { handshakeLifetime } from './peer-reachability.ts'
 import { proxyArpPlan } from './spanning/proxy-arp.ts'
-import { gatewayOf, type SpanningNetwork, unusedAddresses } from './spanning/spanning-plan.ts'
+import { gatewayOf, unusedAddresses } from './spanning/spanning-plan.ts'
 
 export interface Command {
   program: 'ip' | 'wg' | 'iptables-restore' | 'nft' | 'conntrack' | 'perl'
@@ -74,7 +74,7 @@ export const keepaliveSeconds = 25
 export function networkPlan(desired: DesiredNetwork, state: KernelState & { tunnel: Tunnel }): Command[] {
   const networks = desired.containers?.spanning?.networks ?? []
   const mtus = routeMtus(desired)
-  const slices = sliceLines(networks, mtus, state)
+  const slices = sliceLines(desired, mtus, state)
   return [
     ...guardPlan(desired.guarded, state),
     // A container that has just started may still have a route into the tunnel.
@@ -202,11 +202,13 @@ function routeLines(desired: DesiredNetwork, mtus: RouteMtus, { routes }: Kernel
 
 /** With the gateway as their source, the host's ICMP errors are accepted by the other host, and reach a container in several networks. */
 function sliceLines(
-  networks: readonly SpanningNetwork[],
+  { own, containers }: DesiredNetwork,
   mtus: RouteMtus,
   { routes }: KernelState,
 ): Record<'stale' | 'missing', string[]> {
+  const { networks = [], proxySlices = [] } = containers?.spanning ?? {}
   const route = (slice: Subnet, source: string, mtu: number | undefined) => ({
+    range: subnetText(slice),
     text: `${subnetText(slice)} dev ${tunnel} src ${source}`,
     mtu,
   })
@@ -220,6 +222,7 @@ function sliceLines(
       route(range, gatewayOf(network.slice), mtus.get(subnetText(range))),
     )
   })
+  wanted.push(...proxySlices.map(({ slice }) => route(slice, addressIn(own.subnet, 1), mtus.get(subnetText(slice)))))
   const actual = routes.flatMap(({ subnet, device, source, mtu }) =>
     device === tunnel && [sliceBits, 32].includes(subnet.bits) && source !== undefined
       ? route(subnet, source, mtu)
@@ -228,7 +231,7 @@ function sliceLines(
   return {
     // Unlike `delete`, `flush` succeeds if the route has just disappeared with its bridge.
     stale: actual
-      .filter(({ text }) => !wanted.some((each) => each.text === text))
+      .filter(({ range }) => !wanted.some((each) => each.range === range))
       .map(({ text }) => `route flush exact ${text}`),
     missing: wanted
       .filter(({ text, mtu }) => !actual.some((each) => each.text === text && each.mtu === mtu))

@@ -10,6 +10,7 @@ import { hostIn, typedHost } from 'registry/typed-values'
 import { composeServiceOf } from '../docker/compose-labels.ts'
 import { type Binding, byPortAndProtocol, type Container, type ExposedPort, type Network } from '../docker/container.ts'
 import { isPrivateNetwork } from '../docker/private-address.ts'
+import { isTraefikSite } from '../docker/traefik-site.ts'
 import { portRanges, rangeReason } from './known-ports.ts'
 import { isTrue, type Metadata, metadataOf, namedPorts } from './metadata.ts'
 import type { Neighbours } from './neighbours.ts'
@@ -142,7 +143,7 @@ function bridgeEndpoints(
   const isOpen = bindings.some(({ address }) => !isLoopback(address))
   const shared = inside || isOpen ? undefined : deployedProxyNetwork(container, holder, rules)
   if (shared !== undefined && !isPrivateNetwork(shared)) {
-    const addressRule = `the container's address in the network ${shared.name}, which Traefik must share`
+    const addressRule = `the container's address in the network ${shared.name}, for Traefik`
     return { endpoints: [{ address: shared.address, reachablePort, addressRule, isIsolated: true }] }
   }
   if (!inside && bindings.length > 0) {
@@ -244,14 +245,13 @@ function proxyNetwork({ labels, networks }: Container, rules: AddressRules): str
 }
 
 /**
- * The network that a container of `docker rollcall` with Traefik's labels shares with Traefik. Without a label that names the network,
+ * The network in which Traefik reaches a container of `docker rollcall` with Traefik's labels. Without a label that names the network,
  * the guess is `rollcall`, then a network that does not belong to the project, then the container's first network.
  */
 function deployedProxyNetwork(container: Container, holder: Container, rules: AddressRules): Network | undefined {
   const { labels } = container
-  const isRouted = Object.keys(labels).some((key) => /^traefik\.(enable$|http\.|tcp\.|udp\.)/i.test(key))
-  if (!(nameserversLabel in labels && rules.labels.has('traefik') && isRouted)) return undefined
-  if (/^(false|0)$/i.test(labels['traefik.enable'] ?? '') || holder.networkMode === 'bridge') return undefined
+  if (!(nameserversLabel in labels && rules.labels.has('traefik') && isTraefikSite(labels))) return undefined
+  if (holder.networkMode === 'bridge') return undefined
   const networks = holder.networks.filter(({ address }) => address !== '')
   const project = composeServiceOf(container)?.project
   return (

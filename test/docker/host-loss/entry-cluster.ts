@@ -65,7 +65,7 @@ export class EntryCluster extends DeployCluster {
   async deployBlog(): Promise<void> {
     const nginx = {
       ...{ image: 'nginx', command: ['nginx', '-c', '/nginx.conf'], stop_signal: 'SIGQUIT', restart: 'unless-stopped' },
-      ...{ ports: ['80'], volumes: ['./nginx.conf:/nginx.conf:ro'], depends_on: ['web'], deploy: { mode: 'global' } },
+      ...{ expose: ['80'], volumes: ['./nginx.conf:/nginx.conf:ro'], depends_on: ['web'], deploy: { mode: 'global' } },
       labels: ['traefik.enable=true', `traefik.http.routers.blog.rule=Host(\`${siteName}\`)`],
     }
     this.blog.write('nginx.conf', nginxConfiguration)

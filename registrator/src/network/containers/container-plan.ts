@@ -1,4 +1,5 @@
 /** The addresses, Meta, rules and names that follow from the containers of all hosts. Pure. */
+import { proxyContainer } from 'registry/entry-point'
 import { nameFaultTexts } from 'registry/project-words'
 import { type ProjectContainer, projectMeta, publishedName, readProjects } from 'registry/projects'
 import { withReplicas } from 'registry/replicas'
@@ -11,6 +12,7 @@ import { type ListenerTarget, listenerRules } from '../firewall/listener-rules.t
 import { memberRules } from '../firewall/member-rules.ts'
 import { detourChain, detourRules, type OutageRules, outageRules } from '../firewall/outage-rules.ts'
 import { projectRules } from '../firewall/project-rules.ts'
+import { proxySources, siteRules } from '../firewall/site-rules.ts'
 import { spanningRules } from '../firewall/spanning-rules.ts'
 import type { HostEntry } from '../host-entries.ts'
 import { bridge, type Route } from '../kernel-state.ts'
@@ -84,10 +86,12 @@ export function planContainers(
   const { containers, members, bridges } = docker
   const { slots, addressed, unaddressed } = withAddresses(containers, own, previous?.slots ?? savedSlots)
   const runningFirst = addressed.toSorted((one, other) => Number(other.isRunning) - Number(one.isRunning))
+  const proxy = members.find(({ name }) => name === proxyContainer)
   const spanning =
     mtu === undefined || docker.usesNftables
       ? undefined
-      : planSpanning(docker.spanning, others, routes, previous?.spanning, forwards, stages)
+      : planSpanning(docker.spanning, others, routes, previous?.spanning, forwards, stages, proxy !== undefined)
+  const sources = proxySources(proxy, spanning?.networks ?? [])
   const nameservers = [...resolver.servers, ...resolver.fallbacks.filter((each) => !each.startsWith('127.'))].slice(
     0,
     2,
@@ -127,7 +131,8 @@ export function planContainers(
     rules: mergedRules([
       { chains: detourChain(spanning?.networks ?? []) },
       ...(spanning?.networks.map(detourRules) ?? []),
-      spanningRules(spanning?.networks ?? []),
+      spanning ? siteRules(spanning, sources, own.subnet) : {},
+      spanningRules(spanning?.networks ?? [], sources),
       ...(spanning?.networks.map(forwardRules) ?? []),
       ...(projects.length > 0 ? [projectRules(local, remote)] : []),
       memberRules(members, own.subnet, vacated),

@@ -50,12 +50,13 @@ export function assignSlots(running: readonly string[], before: Slots): Slots {
   return [...idle, ...used]
 }
 
-/** The address ranges that are routed to a host: its subnet, its block if it shares a project with this host, and its slices of shared networks. */
+/** The address ranges that are routed to a host: its subnet, its block if it shares a project with this host, and the slices that this host needs. */
 export function rangesOf(
   { host, subnet }: { host: string; subnet: Subnet },
   shared?: { blocks: ReadonlyMap<string, Subnet>; spanning?: SpanningPlan | undefined },
 ): string[] {
-  const remotes = shared?.spanning?.networks.flatMap((each) => each.remotes) ?? []
+  const { networks = [], proxySlices = [] } = shared?.spanning ?? {}
+  const remotes = [...networks.flatMap((each) => each.remotes), ...proxySlices]
   const slices = remotes.filter((each) => each.host === host).map(({ slice }) => slice)
   return [subnet, shared?.blocks.get(host) ?? [], slices].flat().map(subnetText)
 }

@@ -79,10 +79,10 @@ export function guardChain(
 }
 
 /** Whether a route to another network overlaps this range. Ignores routes that are broader than the pools. */
-function isShared(range: Subnet, kernel: Routing): boolean {
+export function isShared(range: Subnet, kernel: { routes: readonly Route[] }): boolean {
   return otherRoutes(kernel).some(({ subnet }) => subnet.bits >= projectPool.bits && overlaps(subnet, range))
 }
 
-function otherRoutes({ routes }: Routing): Route[] {
+function otherRoutes({ routes }: { routes: readonly Route[] }): Route[] {
   return routes.filter(({ subnet, device }) => device !== tunnel && device !== bridge && subnet.bits >= specificBitsMin)
 }

@@ -1,17 +1,24 @@
 /**
- * The iptables rules for networks that span hosts. Only `forward-rules.ts` translates addresses. Rules name the bridge as well as the addresses, and
- * WireGuard accepts from a host only the slices that it shares with this host, so a forged address leads into no other network. Pure.
+ * The iptables rules for networks that span hosts. These rules translate no addresses. Rules name the bridge as well as the addresses, and
+ * WireGuard accepts from a host only that host's slices, so a forged address leads into no other network. Pure.
  */
 import { contains, subnetText } from '../../subnet.ts'
 import { tunnel } from '../kernel-state.ts'
 import { gatewayOf, type SpanningNetwork, unusedAddresses } from '../spanning/spanning-plan.ts'
 import { type Chain, type ContainerRules, jump, rejection, subchain, whileLeased } from './chain.ts'
+import type { ProxySource } from './site-rules.ts'
 
-export function spanningRules(networks: readonly SpanningNetwork[]): Partial<ContainerRules> {
+export function spanningRules(
+  networks: readonly SpanningNetwork[],
+  proxySources: readonly ProxySource[],
+): Partial<ContainerRules> {
   if (networks.length === 0) return {}
   const chains = networks.map(networkChain)
   // From release 28 on, Docker drops packets for a container in this table unless they come from the container's bridge.
-  const direct = networks.map(({ slice }) => `-d ${subnetText(slice)} -i ${tunnel} -j ACCEPT`)
+  const direct = networks.flatMap(({ slice }) => [
+    `-d ${subnetText(slice)} -i ${tunnel} -j ACCEPT`,
+    ...proxySources.map(({ range, device }) => `-s ${range} -d ${subnetText(slice)} -i ${device} -j ACCEPT`),
+  ])
   return {
     chains: [...chains, { ...subchain('raw', 'DIRECT', direct), from: ['PREROUTING'] }],
     forward: networks.map(({ subnet }, at) => `-d ${subnetText(subnet)} ${jump(chains[at] as Chain)}`),

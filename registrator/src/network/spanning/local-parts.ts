@@ -14,6 +14,7 @@ import {
 import { typedTruth } from 'registry/typed-values'
 import { claimOf } from '../../address-claims.ts'
 import { composeServiceOf } from '../../docker/compose-labels.ts'
+import { isTraefikSite } from '../../docker/traefik-site.ts'
 import { parseSubnet, type Subnet, subnetText } from '../../subnet.ts'
 import {
   aliasesOf,
@@ -42,6 +43,8 @@ export interface SpanningContainer {
   claims: AddressClaim[]
   /** Undefined unless the container belongs to a Compose service. */
   replica?: Replica | undefined
+  /** Whether Rollcall's Traefik may connect to the container. */
+  isSite: boolean
   /** The names of linked containers, by alias. */
   links: Record<string, string>
   /** Who resolves the names outside the container's networks: nobody if all its networks are internal. */
@@ -114,6 +117,7 @@ export function spanningFacts(
         claims: inParts.flatMap(({ claim }) => claim ?? []),
         replica: compose && project !== '' && !compose.isOneOff ? replicaOf(container, compose.service) : undefined,
         addresses: State.Running ? attached.flatMap(({ IPAddress }) => IPAddress || []) : [],
+        isSite: isTraefikSite(Config.Labels ?? {}),
         links: Object.fromEntries(links.map(([name, alias]) => [alias ?? name, name])),
         resolver: hasOwnServer ? 'own' : attached.every(({ network }) => network.Internal) ? 'none' : 'host',
         startedAt: State.startedAt ?? 0,

@@ -13,6 +13,8 @@ import {
   subnetBits,
 } from 'registry/spanning-networks'
 import { addressIn, contains, type Subnet, subnetText, widened } from '../../subnet.ts'
+import { isInPools } from '../containers/tunnel-addresses.ts'
+import { isShared } from '../firewall/leak-guard.ts'
 import type { HostEntry } from '../host-entries.ts'
 import { bridge, type Route, tunnel } from '../kernel-state.ts'
 import { type Detour, detoursOf } from '../outages/detours.ts'
@@ -52,6 +54,8 @@ export interface SpanningNetwork extends Omit<LocalPart, 'slice'> {
 export interface SpanningPlan {
   networks: SpanningNetwork[]
   containers: readonly SpanningContainer[]
+  /** Slices of the networks that this host is not in. Only a host that runs Rollcall's Traefik has routes to them. */
+  proxySlices: Pick<RemotePart, 'host' | 'slice'>[]
   announced: Omit<HostNetworks, 'mtu' | 'nameservers'>
 }
 
@@ -81,7 +85,8 @@ export function planSpanning(
   routes: readonly Route[],
   previous: SpanningPlan | undefined,
   formerForwards: readonly Forward[],
-  stages: OutageStages = new Map(),
+  stages: OutageStages,
+  hasProxy: boolean,
 ): SpanningPlan {
   const parts = all.filter((part) => isBridgeReady(part, routes))
   const peers = others.map(({ host, subnet, meta }) => {
@@ -154,7 +159,26 @@ export function planSpanning(
     subnet.bits < 32
   const ranges = [...new Set(routes.filter(isForeign).map(({ subnet }) => subnetText(subnet)))].slice(0, rangesMax)
   const forwarded = networks.flatMap(({ claims }) => claims.map(claimKey))
-  return { networks, containers, announced: { ranges, projects, parts, routed, claims: ownClaims, forwarded } }
+  const proxySlices = hasProxy ? unsharedSlices(others, routes) : []
+  return {
+    networks,
+    containers,
+    proxySlices,
+    announced: { ranges, projects, parts, routed, claims: ownClaims, forwarded },
+  }
+}
+
+/** Leaves out a slice whose route would hide a host, or a network of this host. WireGuard gives a range to only one peer. */
+function unsharedSlices(others: readonly HostEntry[], routes: readonly Route[]): SpanningPlan['proxySlices'] {
+  const taken = new Set<number>()
+  return others.flatMap(({ host, meta }) =>
+    (readNetworks(meta)?.parts ?? []).flatMap((part) => {
+      const slice = parseSlice(part.slice)
+      if (slice === undefined || taken.has(slice.first) || isInPools(slice) || isShared(slice, { routes })) return []
+      taken.add(slice.first)
+      return others.some(({ address }) => contains(slice, address)) ? [] : { host, slice }
+    }),
+  )
 }
 
 function removedParts(before: SpanningNetwork | undefined, others: readonly HostEntry[]): RemotePart[] {

@@ -17,7 +17,7 @@ services:
     restart: unless-stopped
     command: [nginx, -c, /nginx.conf]
     stop_signal: SIGQUIT
-    ports: ["80"]
+    expose: ["80"]
     volumes: ["./nginx.conf:/nginx.conf:ro"]
     labels: [traefik.enable=true, "traefik.http.routers.gallery.rule=Host(`blog.example.com`)"]
     depends_on: [web]
