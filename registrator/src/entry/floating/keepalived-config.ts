@@ -16,6 +16,9 @@ export interface FloatingPlace {
 export function keepalivedConfig({ address, device, ownAddress }: FloatingPlace, peers: readonly string[]): string {
   // With different priorities, two backups do not take the address at the same moment.
   const rank = peers.filter((peer) => peer < ownAddress).length
+  // Without a peer, keepalived uses multicast, and a router with the same ID may give up its own address (RFC 5798, 7.1). No other machine
+  // has the floating address. With the host's own address as the peer, keepalived would log a warning every second.
+  const receivers = peers.length > 0 ? peers : [address]
   return `global_defs {
   vrrp_version 3
 }
@@ -29,7 +32,10 @@ vrrp_instance rollcall {
   garp_master_delay 1
   garp_master_refresh 10
   unicast_src_ip ${ownAddress}
-${peers.length === 0 ? '' : `  unicast_peer {\n${peers.map((peer) => `    ${peer}\n`).join('')}  }\n`}  virtual_ipaddress {
+  unicast_peer {
+    ${receivers.join('\n    ')}
+  }
+  virtual_ipaddress {
     ${address}/32 dev ${device}
   }
 }
