@@ -23,7 +23,7 @@ const retryDelay: Millis = 1_000
  * @param work returns the delay before its next run
  */
 export async function repeat(
-  { log, signal }: EntryContext,
+  { log, signal }: Pick<EntryContext, 'log' | 'signal'>,
   action: string,
   work: () => Promise<Millis>,
 ): Promise<void> {

@@ -7,6 +7,7 @@
  *   entry.mjs floating-ip ADDRESS       runs keepalived while this host's Traefik responds
  *   entry.mjs check-address ADDRESS     fails unless this host can use the floating address
  *   entry.mjs release-address ADDRESS   removes what a killed `floating-ip` has left on the host
+ *   entry.mjs hold-address ADDRESS      keeps a provider's floating IP on the interface `lo` until the process is stopped
  *
  *   CONSUL_HTTP_ADDR, CONSUL_HTTP_TOKEN_FILE   environment: the agent
  *   ENTRY_HTTPS, ENTRY_HOOK                    environment: `yes` if Traefik serves HTTPS, and the path of the hook
@@ -17,6 +18,7 @@ import { createLog } from '../log.ts'
 import { printError } from '../print.ts'
 import { runFloatingAddress } from './floating/floating-process.ts'
 import { checkAddress, releaseAddress } from './floating/host-address.ts'
+import { holdAddress } from './held-address.ts'
 import { awaitHook, tryHook } from './hook.ts'
 import { runProxyCompanion } from './proxy-process.ts'
 
@@ -34,9 +36,10 @@ async function main(): Promise<void> {
   else if (command === 'floating-ip') await runFloatingAddress(context(), address)
   else if (command === 'check-address') await checkAddress(client(), address)
   else if (command === 'release-address') await releaseAddress(address)
+  else if (command === 'hold-address') await holdAddress({ log, signal: stopped.signal }, address)
   else
     throw new Error(
-      `expected proxy, await-hook, try-hook, floating-ip, check-address or release-address, received "${command}"`,
+      `expected proxy, await-hook, try-hook, floating-ip, check-address, release-address or hold-address, received "${command}"`,
     )
 }
 
