@@ -35,7 +35,7 @@ program_requirements() {
   if ((EUID == 0)); then needed+=(iptables:iptables wget:wget); fi
   if [[ $files == *test/web/* || $files == *slow/laptop* ]]; then needed+=("${CHROMIUM:-chromium-headless-shell}:chromium-headless-shell"); fi
   if [[ $files == *slow/laptop* ]]; then needed+=(sshd:openssh-server ssh:openssh-client); fi
-  if [[ $EUID == 0 && $files =~ test/docker/|slow/(fence|nft) ]]; then needed+=(nft:nftables ip:iproute2); fi
+  if [[ $EUID == 0 && $files =~ test/docker/|slow/(fence|nft)|entry-addresses ]]; then needed+=(nft:nftables ip:iproute2); fi
   if [[ $files =~ $deployment_tests ]]; then needed+=(docker-registry:docker-registry openssl:openssl); fi
   if [[ $files == *test/examples/* ]]; then
     needed+=(haproxy:haproxy promtool:prometheus caddy:caddy pg_lsclusters:postgresql patroni:'patroni python3-consul')
