@@ -73,6 +73,7 @@ describe('the quickstart', () => {
     for (const step of steps) await typeStep(step, { type }, path)
     await until('the site responds', () => visit(1))
     assert.deepEqual(counter.layout(), { redis: 'host1', web: 'host1 host2 host3' })
+    for (const { host, name } of counter.containers()) assert.equal(hosts.type(host, `docker port ${name}`), '')
   })
 
   it("continues the count after a power cut of the database's host", async () => {

@@ -2,13 +2,15 @@
 #
 #   ACME_EMAIL=you@example.com docker-compose up -d        on the host that your sites' DNS names point to
 #
-# Traefik queries the local agent at the docker0 address.
+# Traefik queries the local agent at the docker0 address, and reaches the sites through the private network (scripts/join.sh --network).
+# Without that network, remove `networks` from both files, and publish the port of each site.
 
 services:
   traefik:
     image: traefik:v3
     restart: unless-stopped
     ports: ["80:80", "443:443"]
+    networks: [rollcall]
     command:
       - --providers.consulcatalog.endpoint.address=${AGENT:-172.17.0.1:8500}
       # In a secured cluster, set this to a token that can read services and nodes.
@@ -28,6 +30,9 @@ services:
     volumes: ["acme:/acme"]
     # Do not register Traefik as a service.
     environment: { SERVICE_IGNORE: "1" }
+
+networks:
+  rollcall: { external: true }
 
 volumes:
   acme: {}

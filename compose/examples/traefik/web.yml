@@ -3,9 +3,12 @@ services:
   web:
     image: nginx
     restart: unless-stopped
-    # Docker chooses a free host port.
-    ports: ["80"]
+    # Traefik connects through the private network, so the site publishes no port.
+    networks: [rollcall]
     labels:
       - traefik.enable=true
       - traefik.http.routers.web.rule=Host(`web.example.com`)
       - traefik.http.services.web.loadbalancer.server.port=80
+
+networks:
+  rollcall: { external: true }
