@@ -9,6 +9,7 @@ import { readFileSync } from 'node:fs'
 import { stepsOf } from '../manual/manual-page.ts'
 import { typeStep } from '../manual/type-step.ts'
 import { Project } from './deploy/project.ts'
+import { program } from './deploy/proxied-site.ts'
 import { EntryCluster, floatingAddress, siteName } from './host-loss/entry-cluster.ts'
 import { addresses, type HostName, names, root, skipAfterFailure, until } from './hosts.ts'
 import { behindSwitch } from './traefik.ts'
@@ -22,6 +23,7 @@ describe('the quickstart', () => {
   const cluster = new EntryCluster('five')
   const { hosts, pebble } = cluster
   const counter = new Project(cluster, 'counter')
+  const wiki = new Project(cluster, 'wiki')
   skipAfterFailure()
 
   before(async () => {
@@ -53,6 +55,11 @@ describe('the quickstart', () => {
     return first
   }
 
+  const untilWikiServed = (proxies: readonly HostName[]): Promise<unknown> =>
+    until('the proxies serve the second site', () =>
+      proxies.every((host) => cluster.visit('/wiki', addresses[host]).stdout === 'wiki'),
+    )
+
   async function powerOn(host: HostName): Promise<void> {
     cluster.boot(host)
     await cluster.untilRecovered()
@@ -76,6 +83,23 @@ describe('the quickstart', () => {
     for (const { host, name } of counter.containers()) assert.equal(hosts.type(host, `docker port ${name}`), '')
   })
 
+  it('serves a second site, whose web server has data on the same host', async () => {
+    const web = {
+      ...program("http.createServer((_, response) => response.end('wiki')).listen(8000)"),
+      ...{ restart: 'unless-stopped', expose: ['8000'], volumes: ['pages:/pages'] },
+      labels: ['traefik.enable=true', `traefik.http.routers.wiki.rule=Host(\`${siteName}\`) && Path(\`/wiki\`)`],
+    }
+    wiki.write('compose.yml', { 'x-rollcall': { failover: true }, services: { web }, volumes: { pages: {} } })
+    // A service goes to the host that has its data.
+    hosts.type(
+      'host1',
+      'docker volume create --label com.docker.compose.project=wiki --label com.docker.compose.volume=pages wiki_pages',
+    )
+    await wiki.compose('up -d')
+    await untilWikiServed(names)
+    assert.deepEqual(wiki.layout(), { web: 'host1' })
+  })
+
   it("continues the count after a power cut of the database's host", async () => {
     // Far more visits than the site checks could add to an empty database.
     await until('300 visits in a row succeed', () => visit(300))
@@ -95,6 +119,8 @@ describe('the quickstart', () => {
     assert.ok(first > saved, `the count went from ${saved} to ${first}`)
   })
 
+  it('serves the second site from its standby', () => untilWikiServed(['host2', 'host3']))
+
   it('keeps the newer count when that host returns', async () => {
     await until('300 visits in a row succeed', () => visit(300))
     const count = visit(1)
@@ -113,10 +139,10 @@ describe('the quickstart', () => {
   it('serves the site without HTTPS, too, and leave.sh removes Traefik', async () => {
     await cluster.type('rollcall/scripts/join.sh --https "" --floating-ip ""')
     await until('the site responds', () => visit(1, addresses.host1, 'http'))
-    await counter.compose('down --volumes')
+    for (const project of [counter, wiki]) await project.compose('down --volumes')
     await cluster.type('rollcall/scripts/leave.sh --yes --purge')
     // Only the data that host1 set aside after the takeover stays.
     const leftovers = hosts.type('host1', "docker ps -a --format '{{.Names}}'; docker volume ls -q")
-    assert.match(leftovers, /^counter_data\.rollcall-moved-counter-\w+$/)
+    assert.match(leftovers, /^counter_data\.rollcall-moved-counter-\w+\nwiki_pages\.rollcall-moved-wiki-\w+$/)
   })
 })
