@@ -84,7 +84,7 @@ LABEL org.opencontainers.image.title="rollcall/registrator" org.opencontainers.i
 COPY --from=programs /rollcall/compose/image/registrator /usr/local/bin/registrator
 COPY --from=programs /rollcall/dist/starter.mjs /rollcall/dist/entry.mjs /rollcall/dist/registrator.mjs /usr/local/lib/rollcall/
 COPY --from=programs /rollcall/dist/registrator-parts /usr/local/lib/rollcall/registrator-parts
-# scripts/host/docker-plugin.sh copies the Docker CLI plugin to the host.
+# scripts/installer/host/docker-plugin.ts copies the Docker CLI plugin to the host.
 LABEL rollcall.plugin="yes"
 COPY --from=programs /rollcall/dist/docker-rollcall.mjs /usr/local/lib/rollcall/
 COPY --from=programs /rollcall/dist/docker-rollcall-parts /usr/local/lib/rollcall/docker-rollcall-parts

@@ -1,5 +1,5 @@
 # The routes that Rollcall adds to the Traefik of scripts/join.sh (docs/reference/entry-point.md). Traefik reads this file as a Go template.
-# The priorities outrank the redirection to HTTPS, which scripts/host/traefik.sh sets to 2000000000.
+# The priorities outrank the redirection to HTTPS, which scripts/installer/join/traefik.ts sets to 2000000000.
 http:
   middlewares:
     # Traefik repeats a request only if the container has not received it. Without a pause, the next attempt goes to the next container.

@@ -73,10 +73,9 @@ patiently 'saving the images' save || fail 'could not save the images; see the e
 mv "$folder/$archive.part" "$folder/$archive"
 echo "$folder/$archive"
 
-source scripts/host/join-files.sh
 host_archive=rollcall-docker-$version.tar
 tar -cf "$folder/$host_archive" --owner=0 --group=0 --mode=a+rX,go-w --transform 's|^rollcall-images-.*|images.tar.gz|;s|^|rollcall/|' \
-  "${host_files[@]}" -C "$folder" "$archive" || fail "could not create $host_archive; see the error above"
+  -T scripts/host/files.txt -C "$folder" "$archive" || fail "could not create $host_archive; see the error above"
 echo "$folder/$host_archive"
 
 # The folder may have other files, and those of other versions.

@@ -26,7 +26,11 @@ const images = [
   '.dockerignore',
   'scripts/images.sh',
 ]
-const hostFiles = ['scripts/{join,upgrade,leave,host-dns}.sh', 'scripts/host/**', 'compose/{*.yml,.env.example}']
+const hostFiles = [
+  'scripts/{join,upgrade,leave,host-dns}.sh',
+  'scripts/{host,installer}/**',
+  'compose/{*.yml,.env.example,entry-hooks/*}',
+]
 
 /** What files use without naming it in one string. Every matching row counts. */
 export const inputRows: readonly InputRow[] = [
@@ -44,15 +48,21 @@ export const inputRows: readonly InputRow[] = [
   ['registry/src/daemon/web-page/build-assets.ts', 'registry/src/web/{browser,style}/**'],
   ['scripts/packages/parts.ts', 'scripts/packages/part-loader.ts'],
   ['scripts/{bundle,packages/{npm-package,executable,debian-package}}.ts', sources],
-  ['scripts/packages/{npm-package,executable,debian-package}.ts', 'scripts/packages/**', 'LICENSE'],
+  ['scripts/packages/{executable,debian-package}.ts', 'scripts/packages/**', 'LICENSE'],
+  ['scripts/packages/npm-package.ts', 'scripts/packages/{package-loader.ts,bin/*}', 'LICENSE'],
   ['test/packages/npm-package.test.ts', '.git{attributes,ignore}'],
 
   // Hosts run the images and the scripts.
   ['test/docker/*.test.ts', 'test/docker/hosts.ts', ...images, ...hostFiles],
   ['test/docker/build.test.ts', '.git{attributes,ignore}'],
-  ['{test/scripts/*.test.ts,scripts/host/join-files.sh}', ...hostFiles],
+  ['{test/scripts/*.test.ts,scripts/{host/files.txt,join.sh,upgrade.sh,leave.sh}}', ...hostFiles],
+  ['test/scripts/installer-process.ts', 'scripts/installer/**'],
   ['scripts/{join,upgrade}.sh', 'scripts/images.sh'],
   ['scripts/host/*.sh', 'compose/{*.yml,.env.example}'],
+  [
+    'scripts/installer/lib/scripts.ts',
+    'scripts/host/{cluster.ts,probes.ts,{examine-host,local-engine,prepare-host,requirements,write-file}.sh}',
+  ],
 ]
 
 /**
@@ -65,12 +75,14 @@ export const falseReferences: readonly (readonly [user: string, input: string])[
   // The module can bundle every program. The rows above name the programs that each user runs.
   ['scripts/packages/bundling.ts', '**/main.ts'],
   ['scripts/packages/bundling.ts', 'compose/deploy/src/helper/perl/sources.ts'],
+  ['scripts/packages/bundling.ts', 'scripts/installer/lib/scripts.ts'],
   // Its paths are those of the parts that it writes.
   ['scripts/packages/parts.ts', 'scripts/packages/**'],
   // Only `registrator files` loads the plugin's helper, and the plugin runs that command in an image.
   ['registrator/src/main.ts', 'compose/deploy/src/helper/files-command.ts'],
-  // Only joining and upgrading build images.
-  ['scripts/host/project.sh', 'scripts/{images,join}.sh'],
+  // The installer names files in its messages. The rows above name the files that it uses.
+  ['scripts/installer/**', '{scripts/{*.sh,host/**},compose/**,docs/**}'],
+  ['scripts/host/{examine-host,requirements}.sh', '**'],
   // These programs run in a container, and name scripts only in their messages.
   ['scripts/host/*.ts', 'scripts/*.sh'],
   // The module imports only the path of the repository.

@@ -1,7 +1,7 @@
 // Hands out to joining hosts the files that FOLDER/SHA256SUMS names, and the program `join`, which has the same list; nothing else.
 // `GET /address` answers with the client's address, which tells a host whether it is behind NAT.
 // With AGENT (HOST:PORT), passes connections that begin with TLS to the agent, whose HTTPS port is inside the tunnel.
-// Ends after MINUTES, which begin anew with SIGHUP. scripts/host/join-files.sh starts it.
+// Ends after MINUTES, which begin anew with SIGHUP. scripts/installer/join/hand-out.ts starts it.
 //
 //   join-files.mjs FOLDER PORT MINUTES [AGENT]
 import { createReadStream, readFileSync, statSync } from 'node:fs'

@@ -324,7 +324,7 @@ async function run(options: CommandLineOptions): Promise<void> {
     process.exit(0)
   }
   for (const signal of ['SIGTERM', 'SIGINT'] as const) process.on(signal, () => void stop())
-  // From the systemd unit of scripts/host/shutdown-unit.sh.
+  // From the systemd unit of scripts/installer/host/systemd-units.ts.
   process.on('SIGUSR2', () => {
     log('info', 'the host is shutting down')
     for (const { registrator } of registrators) registrator.expectShutdown()

@@ -16,7 +16,7 @@ find_compose() {
 copy_scripts() { # HOST
   rm -rf "${disks:?}/$1/rollcall"
   mkdir "$disks/$1/rollcall"
-  (source "$root/scripts/host/join-files.sh" && cp --parents "${host_files[@]}" "$disks/$1/rollcall")
+  tar -cC "$root" -T "$root/scripts/host/files.txt" | tar -xoC "$disks/$1/rollcall"
 }
 
 # join_on HOST ARGUMENT...: without a terminal, so that it asks nothing. All hosts have the images, so none hands them out.

@@ -1,6 +1,6 @@
 /**
  * Makes the installer's decisions about the cluster. Runs in the registry's container, where the agent may be of any release.
- * Node reads this file from standard input, so the file can import only Node's modules and types. common.sh lists the exit statuses.
+ * Node reads this file from standard input, so the file can import only Node's modules and types. The installer's programs.ts lists the exit statuses.
  */
 import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { type IncomingMessage, request } from 'node:http'

@@ -14,7 +14,7 @@ fail() {
   exit 1
 }
 
-# scripts/host/host-commands.sh replaces the next lines with the texts of these files.
+# scripts/installer/host/host-commands.ts replaces the next lines with the texts of these files.
 source write-file.sh
 source local-engine.sh
 

@@ -2,11 +2,9 @@
 # Makes this host a member of the cluster with files and images that another host hands out, or upgrades it to them. Runs on hosts
 # that have only Docker and bash.
 #
-# `scripts/join.sh --hand-out` prints the line that downloads it, checks it and runs it. scripts/host/join-files.sh prepends
+# `scripts/join.sh --hand-out` prints the line that downloads it, checks it and runs it. scripts/installer/join/hand-out.ts prepends
 # local-engine.sh and requirements.sh, and appends comments that say what is handed out: url, member, tunnel, architecture, images with their keys, and files with the
 # SHA-256 of each.
-# scripts/host/join-ssh.sh passes these lines in `join_manifest`, without a url. This script then takes the files as an archive from
-# standard input, and starts nothing; with a `question`, it answers once the host is checked, and changes nothing.
 #
 #   THE LINE [--with app|client] [other options of scripts/join.sh]
 #
@@ -22,9 +20,8 @@ fail() {
   exit 1
 }
 
-join_manifest=${join_manifest:-$(cat "$0")}
-field() { printf '%s\n' "$join_manifest" | sed -n "s/^#: $1 //p"; }
-url=$(field url) member=$(field member) architecture=$(field architecture) question=$(field question) images=$(field image) files=$(field file)
+field() { sed -n "s/^#: $1 //p" "$0"; }
+url=$(field url) member=$(field member) architecture=$(field architecture) images=$(field image) files=$(field file)
 
 # --- requirements
 
@@ -77,11 +74,6 @@ IMAGES
 
 cluster_id() { [ -z "$registry" ] || docker cp "$registry:/data/node.json" - 2>/dev/null | tar -xO 2>/dev/null | sed -n 's/.*"cluster": "\([^"]*\)".*/\1/p'; }
 
-case $question in
-  has_images) has_images; exit ;;
-  facts) printf 'fact %s\n' "folder $folder" "cluster $(cluster_id)" "runs $([ -z "$registry" ] || docker ps -q --filter "id=$registry")" && exit ;;
-esac
-
 # --- download what differs, and check it
 
 new=$folder/.new
@@ -104,16 +96,14 @@ little_space() {
 }
 hash_of() { sha256sum "$1" 2>/dev/null | cut -c1-64; }
 
-[ -n "$url" ] || tar -xoC "$new"
 while read -r hash name; do
   if [ "$name" = images.tar.gz ]; then
     ! has_images || continue
     say "downloading the images from $member"
   elif [ "$(hash_of "$folder/$name")" = "$hash" ]; then
-    rm -f "$new/$name"
     continue
   fi
-  [ -z "$url" ] || get "$name"
+  get "$name"
   [ "$(hash_of "$new/$name")" = "$hash" ] ||
     fail "the checksum of $name is wrong, so nothing was started. Either the file was changed in transit, or $member now serves other files; run $again"
 done <<FILES
@@ -127,17 +117,9 @@ if [ -e "$new/images.tar.gz" ]; then
   output=$(docker load -q -i "$new/images.tar.gz" 2>&1) || fail "Docker could not load the images: $output"
   rm "$new/images.tar.gz"
 fi
-writer=$new/scripts/host/write-file.sh
-[ -e "$writer" ] || writer=$folder/scripts/host/write-file.sh
-(cd "$new" && find . -type f) | while read -r name; do
-  mkdir -p "$folder/$(dirname "$name")"
-  case $name in *.sh) mode=755 ;; *) mode=644 ;; esac
-  bash -c 'source "$0" && write_file "$@"' "$writer" "$folder/$name" "$mode" cat "$new/$name"
-  # Older builds have these files one folder higher.
-  case $name in ./scripts/host/*) rm -f "$folder/scripts/${name##*/}" ;; esac
-done
-rm -rf "$new"
-[ -n "$url" ] || exit 0
+installer=$new/scripts/host/install-files.sh
+[ -e "$installer" ] || installer=$folder/scripts/host/install-files.sh
+bash "$installer" "$folder"
 
 secure='' token=''
 if [ "${1:-}" = --secure ]; then

@@ -1,4 +1,4 @@
-/** Tests DNS servers and ports from a container. Imports only Node's modules, and has the exit statuses that common.sh lists. */
+/** Tests DNS servers and ports from a container. Imports only Node's modules, and has the exit statuses that the installer's programs.ts lists. */
 import { createSocket, type Socket } from 'node:dgram'
 import { Resolver } from 'node:dns/promises'
 import { once } from 'node:events'

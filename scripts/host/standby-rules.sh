@@ -1,6 +1,6 @@
 #!/bin/sh
 # shellcheck disable=SC2086
-# Lists, adds and removes the iptables rules of the DNS standby. scripts/host/dns-standby.sh runs this file as root.
+# Lists, adds and removes the iptables rules of the DNS standby. scripts/installer/host/dns-standby.ts runs this file as root.
 #
 #   list|count|remove CHAIN
 #   add CHAIN PROJECTS_CHAIN SECONDS DNS_BIND PORT BRIDGE BRIDGE_PORT NETWORK_DNS_PORT

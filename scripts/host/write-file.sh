@@ -1,10 +1,10 @@
 # shellcheck shell=bash
-# Writes the files that a user may have created or changed. scripts/host/host-commands.sh copies this file into the `registry` command.
+# Writes the files that a user may have created or changed. Source this file, or run its text as `bash -c TEXT write-file ARGUMENT...`.
 #
 #   write_file FILE MODE COMMAND...    stores the output of the command in the file, and flushes the file to disk
 #
 # An existing file keeps its mode, owner and links, and also its content if the command or the write fails. A new file gets MODE.
-# MODE 600 marks a snapshot: its other hard links are older backups and keep their content, and a file that all users can read causes a warning.
+# MODE 600 marks a snapshot or a secret: its other hard links are older backups and keep their content, and a file that all users can read causes a warning.
 
 write_file() {
   local file status=0
@@ -63,3 +63,5 @@ overwrite_file() { # FILE
   rm -f -- "$previous"
   return "$status"
 }
+
+[[ $0 != write-file ]] || write_file "$@"

@@ -12,33 +12,30 @@ export interface Message {
 
 const root = join(import.meta.dirname, '../..')
 
-/** Scripts that users run on their hosts, with what these read in. */
+const installerFiles = (folder: string): string[] =>
+  readdirSync(join(root, 'scripts/installer', folder))
+    .sort()
+    .map((name) => `installer/${folder}/${name}`)
+
+/** Scripts that users run on their hosts, with their files in scripts/. */
 export const hostScripts: Readonly<Record<string, readonly string[]>> = {
   'scripts/join.sh': [
-    'join',
-    'host/common',
-    'host/requirements',
-    'host/project',
-    'host/host-addresses',
-    'host/join-reachability',
-    'host/protection',
-    'host/private-network',
-    'host/join-files',
-    'host/traefik',
-    'host/entry-point',
+    'host/run-installer.sh',
+    'host/requirements.sh',
+    ...['join', 'host', 'lib'].flatMap(installerFiles),
   ],
-  'scripts/join.sh with additional hosts': ['host/ssh-hosts', 'host/join-ssh', 'host/further-host'],
-  'The join command': ['host/join-host'],
-  'scripts/upgrade.sh': ['upgrade'],
-  'scripts/leave.sh': ['leave', 'host/leave-ssh', 'host/leave-docker-dns'],
+  'scripts/join.sh with additional hosts': installerFiles('remote'),
+  'The join command': ['host/join-host.sh'],
+  'scripts/upgrade.sh': installerFiles('upgrade'),
+  'scripts/leave.sh': installerFiles('leave'),
 }
 
 /** A failure always ends a script: each is a message, also without a remedy of its own. */
 export function scriptMessages(name: string): Message[] {
-  const file = `scripts/${name}.sh`
+  const file = `scripts/${name}`
   const source = readFileSync(join(root, file), 'utf8')
-  return [...source.matchAll(/\bfail\w* (?=['"])/g)].flatMap(({ 0: { length }, index }) => {
-    const text = shellText(source, index + length)
+  return [...source.matchAll(/\bfail\w*( |\(\s*(run,\s*)?)(?=['"`])/g)].flatMap(({ 0: { length }, index }) => {
+    const text = (name.endsWith('.sh') ? shellText : literals)(source, index + length).replaceAll(/…+/g, '…')
     return /[a-z]{3} [a-z]/.test(text) ? [{ file, ...parted(text) }] : []
   })
 }
@@ -110,7 +107,7 @@ function shellText(source: string, at: number): string {
       text += '…'
     } else text += source[at++]
   }
-  return text.replaceAll(/…+/g, '…')
+  return text
 }
 
 /** @returns the place behind the bracket that closes the one before `at` */

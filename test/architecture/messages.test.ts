@@ -19,7 +19,7 @@ describe('messages that say what to do', () => {
       .join('\n')
     const scripts = Object.values(hostScripts)
       .flat()
-      .map((name) => readFileSync(join(root, `scripts/${name}.sh`), 'utf8').replaceAll('\\"', '"'))
+      .map((name) => readFileSync(join(root, `scripts/${name}`), 'utf8').replaceAll('\\"', '"'))
     const sources = [...scripts, ...sourceFiles().map(({ text }) => text)]
     const messages = [...page.matchAll(/^\| `([^`]+ [^`]+)` \|/gm)].map(([, message]) => message as string)
     assert.ok(messages.length > 30)
@@ -37,7 +37,7 @@ describe('messages that say what to do', () => {
     }
     matchSnapshot(find(programMessages('registry/src'), '-data-dir'))
     matchSnapshot(find(answersWithAdvice(), 'No path to datacenter'))
-    matchSnapshot(find(scriptMessages('join'), 'iproute2'))
+    matchSnapshot(find(scriptMessages('installer/join/join.ts'), 'iproute2'))
   })
 })
 

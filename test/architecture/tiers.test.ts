@@ -33,7 +33,10 @@ describe('the tables in test/tiers.ts and test/inputs.ts', () => {
   })
 
   it('count the scripts from which the images are built as inputs of every Docker test', () => {
-    const scripts = tree.get('.dockerignore')?.text.match(/(?<=^!)scripts\/.*/gm) ?? assert.fail('no scripts')
+    const entries = tree.get('.dockerignore')?.text.match(/(?<=^!)scripts\/.*/gm) ?? assert.fail('no scripts')
+    const scripts = entries.flatMap((entry) =>
+      tree.has(entry) ? entry : [...tree.keys()].filter((path) => path.startsWith(`${entry}/`)),
+    )
     const missing = inputs.testPaths
       .filter((test) => test.startsWith('test/docker/'))
       .flatMap((test) => {

@@ -18,7 +18,7 @@ export const addresses: Record<HostName, string> = { host1: '10.0.77.22', host2:
 
 /** Copies to a folder what a host that has the images needs of this repository. */
 export function copyHostFiles(folder: string): void {
-  const list = `source scripts/host/join-files.sh && cp --parents "\${host_files[@]}" "$1"`
+  const list = 'xargs cp -r --parents -t "$1" <scripts/host/files.txt'
   mkdirSync(folder, { recursive: true })
   const { status, stderr } = spawnSync('bash', ['-c', list, '_', folder], { cwd: root, encoding: 'utf8' })
   assert.equal(status, 0, stderr)

@@ -118,8 +118,13 @@ function scripts(): Record<string, string[]> {
         text.slice(head.length),
         ...sourced.map((path) => readFileSync(join(root, 'scripts', path), 'utf8')),
       ].join('\n')
+      const installer = sourced.includes('host/run-installer.sh')
+        ? codeIn(`scripts/installer/${name.replace('.sh', '')}`)
+        : ''
       const isHandled = (option: string) =>
-        !userScripts.includes(name) || new RegExp(`(^\\s*|\\| ?)${option}( ?\\||\\))|== ${option} `, 'm').test(body)
+        !userScripts.includes(name) ||
+        installer.includes(`'${option}'`) ||
+        new RegExp(`(^\\s*|\\| ?)${option}( ?\\||\\))|== ${option} `, 'm').test(body)
       return [name, [...verbs, ...all(/(?<=[\s[|`])(--[a-z][\w-]*)/g, head).filter(isHandled)]]
     }),
   )
@@ -138,7 +143,7 @@ function environment(): Record<string, string[]> {
     const patterns = all(/\{([^{}]*)\}(?: = (?:process\.)?env|: Environment)/g, code).join()
     const inShell =
       folder === 'scripts'
-        ? all(new RegExp(`\\$\\{?${name}|\\b${name}=|(?:was |env_values\\[)${name}|\\b${own}\\b`, 'g'), code)
+        ? all(new RegExp(`\\$\\{?${name}|\\b${name}=|setting\\('${name}|\\b${own}\\b`, 'g'), code)
         : []
     return [...new Set([...all(use, code), ...all(new RegExp(`\\b${name}\\b`, 'g'), patterns), ...inShell])].sort()
   }

@@ -4,7 +4,6 @@ import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { Cluster, type Host, run, until } from '../../registry/test/processes/cluster.ts'
-import { joinAddresses } from '../../scripts/host/admission.ts'
 import {
   canMove,
   canSpare,
@@ -15,6 +14,7 @@ import {
   turnWithoutLock,
   votes,
 } from '../../scripts/host/cluster.ts'
+import { joinAddresses } from '../../scripts/installer/join/tunnel.ts'
 import { root } from '../architecture/source.ts'
 import { byEffort } from '../effort.ts'
 import { assertMentions } from '../mentions.ts'
@@ -22,6 +22,7 @@ import { releasedAgent } from '../released/program.ts'
 import { releases } from '../released/releases.ts'
 import { matchSnapshot } from '../snapshot.ts'
 import { agentEnvironment } from './agent/exec-server.ts'
+import { installerCall } from './installer-process.ts'
 
 const [yes, no, noAnswer] = [0, 20, 21]
 
@@ -29,17 +30,16 @@ const [yes, no, noAnswer] = [0, 20, 21]
 const servers = (letters: string) =>
   [...letters].map((each, index) => ({ Name: `host${index + 1}`, Voter: each !== 'n', Healthy: each !== 'x' }))
 
-/** Runs `cluster` of common.sh. Returns the function's status and `answer`, or the status and the output of a script that ended. */
+/** Runs `askCluster`. Returns the answer as a status and a text, or the status and the output of a failure. */
 async function ask(
   address: string,
   args: string[],
   environment: Record<string, string> = {},
 ): Promise<[number | null, string]> {
-  const script = `source "$FOLDER/scripts/host/common.sh"; docker() { "$DOCKER_EXEC" "\${@:2}"; }
-    registry=c1; cluster "$@"; status=$?; printf %s "$answer"; exit $status`
+  const question = `const { yes, no, text } = await askCluster('c1', args); process.stdout.write(text); process.exitCode = yes ? ${yes} : no ? ${no} : ${noAnswer}`
+  const script = `${installerCall('host/agent', question, environment.INSTALLER)} "$@"`
   const { code, output } = await run(['-c', script, 'test.sh', ...args], 'bash', {
-    FOLDER: root,
-    DOCKER_EXEC: join(import.meta.dirname, 'agent/docker-exec'),
+    PATH: `${dirname(join(import.meta.dirname, 'agent/docker'))}:${process.env.PATH}`,
     STAND_IN_AGENT: `${address}:8500`,
     ...environment,
   })
@@ -179,7 +179,8 @@ describe('a program of the installer', () => {
   let folder = ''
   before(() => {
     folder = mkdtempSync(join(tmpdir(), 'rollcall-program-'))
-    cpSync(join(root, 'scripts/host'), join(folder, 'scripts/host'), { recursive: true })
+    for (const each of ['scripts/host', 'scripts/installer'])
+      cpSync(join(root, each), join(folder, each), { recursive: true })
   })
   after(async () => {
     await cluster.end()
@@ -191,18 +192,16 @@ describe('a program of the installer', () => {
   })
 
   it('gives no answer if Docker fails', async () => {
-    const script =
-      'source "$0"; docker() { echo "not running" | tee /dev/stderr; return 1; }; cluster answers; echo "$?$answer"'
-    const { output } = await run(['-c', script, join(root, 'scripts/host/common.sh')], 'bash')
-    assert.equal(output, `${noAnswer}\n`)
+    writeFileSync(join(folder, 'docker'), '#!/bin/sh\necho not running; echo not running >&2; exit 1', { mode: 0o755 })
+    assert.deepEqual(await ask(address, ['answers'], { PATH: `${folder}:${process.env.PATH}` }), [noAnswer, ''])
   })
 
   it('ends the script and shows the error if the program crashes', async () => {
     writeFileSync(join(folder, 'scripts/host/cluster.ts'), 'this is not TypeScript (((')
-    const [code, output] = await ask(address, ['answers'], { FOLDER: folder })
+    const [code, output] = await ask(address, ['answers'], { INSTALLER: join(folder, 'scripts/installer') })
     assert.equal(code, 1)
     assertMentions(output, 'SyntaxError')
-    matchSnapshot(output.trim().split('\n').at(-1))
+    matchSnapshot(output.split('\n')[0])
   })
 })
 

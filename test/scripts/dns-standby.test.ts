@@ -2,12 +2,13 @@
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { dnsChains } from '../../scripts/installer/host/dns-standby.ts'
 import { root, sourceFiles } from '../architecture/source.ts'
 
-describe('scripts/host/dns-standby.sh', () => {
+describe('the DNS standby', () => {
   it('uses the chain names of the registrator', () => {
-    const script = readFileSync(join(root, 'scripts/host/dns-standby.sh'), 'utf8')
-    const names = [...script.matchAll(/\b\w+_chain=(ROLLCALL[\w-]*)/g)].map(([, name]) => name as string)
+    const script = readFileSync(join(root, 'scripts/installer/host/dns-standby.ts'), 'utf8')
+    const names = Object.values(dnsChains)
     assert.equal(names.length, 3)
     assert.deepEqual(script.match(/ROLLCALL-[\w-]*/g), names)
 

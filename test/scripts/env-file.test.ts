@@ -1,13 +1,14 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: they are the file's variables
-/** Compares scripts/host/env-file.sh with both versions of Docker Compose, which define the format of .env files. Uses no engine. */
+/** Compares the installer's reader with both versions of Docker Compose, which define the format of .env files. Uses no engine. */
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { parse } from 'yaml'
-import { composeProgram, root } from '../docker/hosts.ts'
-import { assertMentions } from '../mentions.ts'
+import { parseEnv, withValues } from '../../scripts/installer/lib/env-file.ts'
+import { composeProgram } from '../docker/hosts.ts'
+import { mentions } from '../mentions.ts'
 
 /** Lines in different notations that both versions of Compose read alike, each for its own variable. */
 const alike: [text: string, key: string, value: string][] = [
@@ -41,7 +42,7 @@ const unlike: [text: string, key: string, value: string][] = [
   ["LITERAL='${PLAIN}'", 'LITERAL', '${PLAIN}'],
 ]
 
-describe('scripts/host/env-file.sh', () => {
+describe('the .env files of the installer', () => {
   let folder = ''
   let composes: string[] = []
   before(() => {
@@ -63,15 +64,10 @@ describe('scripts/host/env-file.sh', () => {
     // A dollar sign is written twice there.
     return Object.fromEntries(Object.entries(labelled).map(([key, value]) => [key, value.replaceAll('$$', '$')]))
   }
-  const byUs = (keys: string[], before = '') => {
-    const program = `set -euo pipefail; source ${root}/scripts/host/write-file.sh; source ${root}/scripts/host/env-file.sh; env_read .env; ${before}
-      for key in ${keys.join(' ')}; do printf '%s\\0%s\\0%s\\0' "$key" "\${env_values[$key]-unset}" "\${env_unlike[$key]:-no}"; done`
-    const parts = run(['bash', '-c', program]).split('\0')
-    return keys.map((key, index) => {
-      assert.equal(parts[index * 3], key)
-      return { key, value: parts[index * 3 + 1] as string, unlike: parts[index * 3 + 2] === 'yes' }
-    })
-  }
+  const parsed = () => parseEnv(readFileSync(file()), '.env')
+  const byUs = (keys: string[]) =>
+    keys.map((key) => ({ key, value: parsed().values[key] ?? 'unset', unlike: parsed().ambiguous.has(key) }))
+  const change = (changes: Record<string, string>) => writeFileSync(file(), withValues(parsed(), changes))
   const values = (list: { key: string; value: string }[]) =>
     Object.fromEntries(list.map(({ key, value }) => [key, value]))
 
@@ -121,14 +117,14 @@ describe('scripts/host/env-file.sh', () => {
       keys.slice(1),
     )
     // Compose 1.29 has no notation for a literal text; none of our own keys needs one.
-    byUs(keys, 'env_write .env COLON "${env_values[COLON]}" VARIABLE "${env_values[VARIABLE]}"')
+    change(values(byUs(['COLON', 'VARIABLE'])))
     const { LITERAL: _, ...rest } = expected
     for (const compose of composes) assert.deepEqual(byCompose(compose, Object.keys(rest)), rest, compose)
   })
 
   it('writes only the lines of the keys that it was given', () => {
     writeFileSync(file(), '# mine\r\n\r\nexport A = "1" # a\r\nB="x\r\nA=2"\r\nC=3')
-    byUs([], 'env_write .env A 7 D 8')
+    change({ A: '7', D: '8' })
     assert.equal(readFileSync(file(), 'utf8'), '# mine\r\n\r\nA=7\r\nB="x\r\nA=2"\r\nC=3\r\nD=8\r\n')
   })
 
@@ -138,12 +134,7 @@ describe('scripts/host/env-file.sh', () => {
   ] as const) {
     it(`rejects a file ${title}, and names the cause`, () => {
       writeFileSync(file(), content)
-      const { status, stderr } = spawnSync('bash', ['-c', `source ${root}/scripts/host/env-file.sh; env_read .env`], {
-        cwd: folder,
-        encoding: 'utf8',
-      })
-      assert.equal(status, 1)
-      assertMentions(stderr, '.env', fact)
+      assert.throws(parsed, ({ message }: Error) => mentions(message, '.env') && mentions(message, fact))
     })
   }
 })

@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { assertMentions } from '../mentions.ts'
 import { matchSnapshot } from '../snapshot.ts'
+import { installerCall } from './installer-process.ts'
 
 const root = join(import.meta.dirname, '../..')
 
@@ -24,9 +25,11 @@ describe('the commands of a Docker host', () => {
     return { code: status, output: `${stdout}${stderr}`.trim() }
   }
   const install = (before = '') =>
-    type(`set -euo pipefail; say() { echo "$*"; }; source "$root/scripts/host/project.sh"; project=mine
-      source "$root/scripts/host/write-file.sh"; source "$root/scripts/host/host-commands.sh"; ${before}
-      install_commands`).output.replaceAll(folder, '/home')
+    type(`project=mine; ${before}
+      ${installerCall('host/host-commands lib/env-file', 'installCommands({ root: args[0], project: args[1], ...featuresOf(args[2]) }, args[3]?.split(":"))')} "$root" $project "$compose_file" \${folders:+"$folders"}`).output.replaceAll(
+      folder,
+      '/home',
+    )
 
   beforeEach(() => {
     folder = mkdtempSync(join(tmpdir(), 'rollcall-commands-'))
@@ -66,7 +69,7 @@ describe('the commands of a Docker host', () => {
   })
 
   it('go into the next folder where the first cannot be written, and say how it comes into PATH', () => {
-    const said = install(`command_folders() { printf '%s\\n' "$PWD/a file/bin" "$PWD/.local/bin"; }`)
+    const said = install('folders="$PWD/a file/bin:$PWD/.local/bin"')
     assertMentions(said, 'export PATH=/home/.local/bin:$PATH')
     matchSnapshot(said)
     matchSnapshot(install('ROLLCALL_BIN="$PWD/a file/bin"'))

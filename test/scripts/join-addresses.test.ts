@@ -3,9 +3,23 @@ import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 import { root } from '../docker/hosts.ts'
 import { assertMentions } from '../mentions.ts'
+import { installerCall } from './installer-process.ts'
 import { needNamespaces, systemPath } from './namespaces.ts'
 
-/** Runs `choose_addresses` on a host of its own: with these addresses, names and settings, and no Docker. */
+const program = installerCall(
+  'join/addresses join/state host/installation lib/command',
+  `const host = new Installation(args[0]), run = new Joining(host, { joinIp: args[1] })
+  chooseAddresses(run, args[2])
+  if (host.publicIp.includes(':')) {
+    new Command('ip route add default via fd77::1 dev lan0 proto ra'.split(' ')).must()
+    host.composeFile = 'compose.yml:network.yml:secure.yml'
+    useIpv6({ host, profiles: ['app'] })
+    assert.equal(host.composeFile, 'host-network.yml:on-host-network.yml:secure.yml:ipv6.yml')
+  }
+  console.error(host.publicIp, 'joins', run.joinIp || 'none')`,
+)
+
+/** Runs `chooseAddresses` on a host of its own: with these addresses, names and settings, and no Docker. */
 const choose = `
 set -euo pipefail
 folder=$(mktemp -d) devices=$1 join_ip=$2 public_ip=$3 settings=$4
@@ -23,23 +37,10 @@ for each in docker0=172.17.0.1/16 $devices; do
   ip address add "\${address#old-}" dev "$device" "\${flags[@]}"
 done
 [[ $devices != *lan1=* ]] || ip route add default dev lan1
-say() { :; }
-fail() { echo "refused: $*"; exit 0; }
-was() { sed -n "s/^$1=//p" <<<"$settings"; }
-says() { grep -q "^$1=" <<<"$settings"; }
-source scripts/host/project.sh
-source scripts/host/host-addresses.sh
-choose_addresses
-compose_file=compose.yml:network.yml:secure.yml profiles=app
-docker() { echo false; }
-if [[ $family == 6 ]]; then
-  ip route add default via fd77::1 dev lan0 proto ra
-  say() { echo "$*"; }
-  use_ipv6 >"$folder/said"
-  [[ $compose_file == host-network.yml:on-host-network.yml:secure.yml:ipv6.yml ]] || fail "$compose_file"
-  grep -q 'sysctl -w net.ipv6.conf.lan0.accept_ra=2.*{"ipv6": true, ' "$folder/said" || cat "$folder/said"
-fi
-echo "$public_ip joins \${join_ip:-none}"`
+mkdir "$folder/compose" && echo "$settings" >"$folder/compose/.env"
+printf '#!/bin/sh\\necho false' >"$folder/docker" && chmod +x "$folder/docker"
+PATH=$folder:$PATH ${program} "$folder" "$join_ip" "$public_ip" >"$folder/said"
+[[ ! -s $folder/said ]] || grep -q 'sysctl -w net.ipv6.conf.lan0.accept_ra=2.*{"ipv6": true, ' "$folder/said" || cat "$folder/said"`
 
 describe('scripts/join.sh chooses the address of this host', () => {
   const unshare = needNamespaces(['--net', '--mount'], 'ip link add lan0 type bridge')

@@ -13,9 +13,9 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { dirname } from 'node:path'
-import { root } from '../architecture/source.ts'
 import { assertMentions } from '../mentions.ts'
 import { matchSnapshot } from '../snapshot.ts'
+import { installerCall } from './installer-process.ts'
 import { type JoinOptions, JoinStandIn, linesWith, settings } from './join-stand-in.ts'
 import { needNamespaces } from './namespaces.ts'
 
@@ -23,8 +23,6 @@ describe('scripts/join.sh --docker-dns', () => {
   const unshare = needNamespaces(['--mount'], 'mount --bind /usr /etc')
   const host = new JoinStandIn()
   const daemonFile = () => host.path('etc/docker/daemon.json')
-  /** Programs of images run on this machine. */
-  const node = `*DAEMON_JSON*) until [[ $1 == -c ]]; do shift; done; PATH='${dirname(process.execPath)}':$PATH exec sh "$@" ;;`
   const launcher = () => ['unshare', ...unshare, 'sh', '-c', 'mount --bind "$0" /etc && exec "$@"', host.path('etc')]
   const restart = () => `echo nameserver 172.17.0.1 >${host.path('bin/docker.resolv')}`
   const apply = (text: string, systemctl: string, more = '') => {
@@ -37,7 +35,7 @@ describe('scripts/join.sh --docker-dns', () => {
     return host.run({
       file: settings + more,
       words: '--docker-dns',
-      answers: `*.node.consul*) ;; ${node} *"--entrypoint grep"*) cat $0.resolv ;;`,
+      answers: `*.node.consul*) ;; *"--entrypoint grep"*) cat $0.resolv ;;`,
       launcher: launcher(),
     })
   }
@@ -53,9 +51,9 @@ describe('scripts/join.sh --docker-dns', () => {
   })
 
   it('is suggested without a warning by a run that does not restart Docker', () => {
-    const script =
-      'say() { echo "$*"; }; docker() { :; }; source "$root/scripts/host/docker-dns.sh"; ! agrees_to_docker_dns'
-    const env = { PATH: process.env.PATH, root, dns_bind: '172.17.0.1' }
+    const script = installerCall('join/container-dns', "assert.ok(!agreesToDockerDns({ dnsBind: '172.17.0.1' }))")
+    host.program('bin/docker', '#!/bin/sh')
+    const env = { PATH: `${host.path('bin')}:/usr/bin:/bin` }
     const output = execFileSync('bash', ['--norc', '-c', script], { env, encoding: 'utf8' })
     assert.doesNotMatch(output, /warning/)
     matchSnapshot(output)
@@ -96,7 +94,7 @@ describe('scripts/join.sh --docker-dns', () => {
     const hasRestarted = () => existsSync(host.path('bin/docker.resolv'))
     const edit = () => writeFileSync(daemonFile(), text().replace('1400', '1300'))
     const leave = (words: string, { answers = '', ...options }: JoinOptions = {}) =>
-      host.run({ script: 'leave.sh', words, answers: node + answers, launcher: launcher(), ...options })
+      host.run({ script: 'leave.sh', words, answers, launcher: launcher(), ...options })
     beforeEach(() => {
       assert.equal(apply(original, restart()).code, 0)
       rmSync(host.path('bin/docker.resolv'))

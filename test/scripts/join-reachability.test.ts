@@ -1,9 +1,8 @@
 /** What scripts/join.sh does on a host that the cluster cannot reach, on a host that the internet can reach, and on a VPN. */
 import assert from 'node:assert/strict'
-import { execFileSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { isPublicAddress } from '../../registry/src/lib/ip.ts'
-import { root } from '../docker/hosts.ts'
+import { isInternetAddress } from '../../scripts/installer/lib/addresses.ts'
 import { assertMentions } from '../mentions.ts'
 import { matchSnapshot } from '../snapshot.ts'
 import { JoinStandIn, linesWith } from './join-stand-in.ts'
@@ -18,9 +17,7 @@ describe('a public address', () => {
       :: ::1 fd77::16 FC00::1 fe80::1 febf::1 ::ffff:10.0.0.1 localhost -`.split(/\s+/)
     const all = [...expected, ...others]
     assert.deepEqual(all.filter(isPublicAddress), expected)
-    const script = 'source "$0"; for each; do ! is_public_address "$each" || echo "$each"; done'
-    const output = execFileSync('bash', ['-c', script, `${root}/scripts/host/join-reachability.sh`, ...all])
-    assert.deepEqual(`${output}`.trim().split('\n'), expected)
+    assert.deepEqual(all.filter(isInternetAddress), expected)
   })
 })
 

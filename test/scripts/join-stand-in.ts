@@ -5,12 +5,14 @@
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 import { once } from 'node:events'
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { parseEnv } from '../../scripts/installer/lib/env-file.ts'
 import { copyHostFiles, root } from '../docker/hosts.ts'
 import { mentions } from '../mentions.ts'
+import { fastClock } from './installer-process.ts'
 
 /** Succeeds, and prints which containers to remove. From release 29 on, join.sh does not examine the machine's own Docker. */
 const docker = (answers: string) => `#!/bin/bash
@@ -59,7 +61,7 @@ export interface JoinOptions {
   /** Runs the script on a terminal, with this input. */
   typed?: string | undefined
   environment?: Record<string, string>
-  /** A command that runs the script. Use `bash --norc` and not sh, which drops the stand-in for `sleep` from the environment. */
+  /** A command that runs the script. */
   launcher?: string[]
 }
 
@@ -84,7 +86,11 @@ export class JoinStandIn {
       this.#folder = mkdtempSync(join(tmpdir(), 'rollcall-join-'))
       copyHostFiles(this.#folder)
       cpSync(join(root, 'scripts/images.sh'), this.path('scripts/images.sh'))
+      // At their own path, the sources are compiled only once.
+      rmSync(this.path('scripts/installer'), { recursive: true })
+      symlinkSync(join(root, 'scripts/installer'), this.path('scripts/installer'))
       mkdirSync(this.path('bin'))
+      symlinkSync(process.execPath, this.path('bin/node'))
       this.program('bin/ip', ip)
       this.program('bin/hostname', '#!/bin/sh\necho host1')
       for (const name of ['getent', 'ss', 'iptables-save']) this.program(`bin/${name}`, '#!/bin/sh')
@@ -130,8 +136,7 @@ export class JoinStandIn {
         TMPDIR: this.#folder,
         DOCKER_HOST: `unix://${this.path('sock')}`,
         JOIN_FILES_PORT: 'none',
-        // A pause advances the clock of the script instead.
-        'BASH_FUNC_sleep%%': '() { SECONDS=$((SECONDS + 5)); }',
+        ...fastClock(5),
         ...environment,
       },
     })
@@ -159,9 +164,5 @@ export function linesWith(output: string, fact: string | RegExp): string[] {
   return lines
 }
 
-function valuesOf(envFile: string): Record<string, string> {
-  const read = `source "$0/scripts/host/env-file.sh"; env_read "$1"
-    for key in "\${!env_values[@]}"; do printf '%s=%s\\0' "$key" "\${env_values[$key]}"; done`
-  const { stdout } = spawnSync('bash', ['-c', read, root, envFile], { encoding: 'utf8' })
-  return Object.fromEntries([...stdout.matchAll(/(\w+)=([^\0]*)\0/g)].map(([, key, value]) => [key, value]))
-}
+const valuesOf = (path: string) =>
+  (existsSync(path) ? parseEnv(readFileSync(path), path).values : {}) as Record<string, string>

@@ -73,7 +73,7 @@ describe('scripts/join.sh starts the containers', () => {
     const { code, errors } = run('*"inspect --format"*) exit 7 ;;')
     assert.equal(code, 7, errors)
     assertMentions(errors, 7)
-    matchSnapshot(errors.replace(/\b\d{2,}\b/, 'LINE'))
+    matchSnapshot(errors)
   })
 
   it('names the resolver that has port 53, and how to have it leave', () => {

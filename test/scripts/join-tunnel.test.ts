@@ -15,7 +15,7 @@ const newHost = (seen = '198.51.100.21') => `*" up --no-start"*) touch $0.starte
   *"cd /data; if"*) if [[ -e $0.admitted ]]; then echo protected; else echo new; fi ;;
   *"secure join -"*) touch $0.admitted ;; *"cat >\\"\\$0\\""*) cat >$0.mark ;; *"rollcall/registry /data/security/admission") cat $0.mark ;;
   *seen-address*) echo ${seen} ;; *"network key"*) echo KEY ;; *"network prepare"*) echo 10.210.7.1 ;;
-  *"sh /data/security/network-peers.json") echo 10.210.3.1 ;;`
+  */network-peers.json) echo '{"Hosts": [{"Name": "vps", "Endpoint": "a", "Subnet": "10.210.3.0/24"}]}' ;;`
 /** Answers for a host whose containers run. */
 const running = `"ps -aq"*service=registry*) echo c1 ;; *"{{.State.Running}} /rollcall"*|*"{{.State.Running}} c1"|*"{{.State.Running}} n1") echo true ;;
   "ps -aq"*service=network*) echo n1 ;; *config-hash*) echo true image hash ;; *"config --hash"*) echo service hash ;;

@@ -21,6 +21,7 @@ import { assertMentions } from '../mentions.ts'
 import { matchSnapshot } from '../snapshot.ts'
 import { agentEnvironment } from './agent/exec-server.ts'
 import { type Responses, scriptedAgent } from './agent/scripted-agent.ts'
+import { fastClock } from './installer-process.ts'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
 
@@ -113,8 +114,7 @@ describe('scripts/leave.sh', () => {
         ROLLCALL_BIN: `${folder}/bin`,
         DOCKER_EXEC: join(import.meta.dirname, 'agent/docker-exec'),
         ...(await agentEnvironment(agent.address)),
-        // A pause advances the clock of the script instead.
-        'BASH_FUNC_sleep%%': '() { SECONDS=$((SECONDS + 60)); }',
+        ...fastClock(60),
       },
     })
     const [stdout, stderr, [code]] = await Promise.all([

@@ -8,7 +8,7 @@ import { readFileSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
-import { withoutRegistry, withRegistry } from '../../scripts/host/daemon-json.ts'
+import { withoutRegistry, withRegistry } from '../../scripts/installer/host/daemon-json.ts'
 import { root } from '../architecture/source.ts'
 import { freePort } from '../free-port.ts'
 
@@ -74,7 +74,7 @@ describe('scripts/host/probes.ts', () => {
   })
 })
 
-describe('scripts/host/daemon-json.ts', () => {
+describe('scripts/installer/host/daemon-json.ts', () => {
   const [registry, host] = ['172.17.0.1', ['10.0.0.1', '10.0.0.2', '10.0.0.3']]
 
   it('puts the registry before the servers of the file, or else before two servers of the host', () => {

@@ -14,7 +14,6 @@ const wholeFile = `"\\$\\(<"[^"]+"\\)"${wordEnd}`
 const exceptions: Record<string, string> = {
   'compose/image/init: trap "kill -$signal': 'a handler of a POSIX shell cannot find out which signal it handles',
   'scripts/demo/docker.sh: bash -c "$words"': 'the demo shows constant commands, and then runs them',
-  "scripts/host/join-files.sh: sh -c '$program'": 'the script prints this line for the user',
 }
 
 /** The places where a script evaluates anything but a literal, a whole file, or a variable that is set once to a literal. */

@@ -22,8 +22,8 @@ const relabels = /:(\w+,)?[zZ]\b/
 const partialCommands = {
   'docs/reference/registrator.md': 'an alternative to the mount of the socket',
   'registrator/src/docker/docker.ts': 'advice for a missing socket; the advice for a denied socket names the option',
-  'scripts/host/entry-point.sh': 'an argument of a command that has the option',
-  'scripts/host/private-network.sh': 'an argument of a command that has the option',
+  'scripts/installer/host/network-container.ts': 'an argument of a command that has the option',
+  'scripts/installer/join/entry-point.ts': 'an argument of a command that has the option',
 }
 
 describe('containers that mount a path of the host', () => {
@@ -62,11 +62,13 @@ describe('containers that mount a path of the host', () => {
     // Tests, benchmarks and the demo start Docker daemons without SELinux.
     const files = allFiles().filter(
       (path) =>
-        /^(README|docs\/|compose\/|scripts\/(host\/|[\w-]+\.sh)|(registry|registrator)\/src\/)/.test(path) &&
-        !/\.test\.ts$|__snapshots__|\.(png|svg)$/.test(path),
+        /^(README|docs\/|compose\/|scripts\/(host\/|installer\/|[\w-]+\.sh)|(registry|registrator)\/src\/)/.test(
+          path,
+        ) && !/\.test\.ts$|__snapshots__|\.(png|svg)$/.test(path),
     )
     // A source in a variable is a named volume if the project's name is part of it.
-    const hostMount = /(-v|--volume)[ =]"?(\/[\w./]*|[.~$](?!\{project|volume)\S*):[/$]|type=bind/
+    const hostMount =
+      /(-v|--volume)([ =]"?|', `)(\/[\w./]*|[.~$](?!\{?(host\.)?(project|volume))(\S|, ')*):[/$]|type=bind/
     const commands = files
       .flatMap((path) =>
         read(path)
@@ -75,7 +77,7 @@ describe('containers that mount a path of the host', () => {
           .map((line) => `${path}: ${line}`),
       )
       .filter((line) => hostMount.test(line))
-    assert.ok(commands.some((line) => line.startsWith('scripts/host/dns-standby.sh')))
+    assert.ok(commands.some((line) => line.startsWith('scripts/installer/host/dns-standby.ts')))
     const denied = commands.filter((line) => !line.includes('label=disable') || relabels.test(line))
     assert.deepEqual(
       denied.map((line) => line.split(':')[0]),

@@ -8,61 +8,68 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { root } from '../architecture/source.ts'
+import { installerCall } from './installer-process.ts'
 import { needNamespaces } from './namespaces.ts'
 
-const libraries = `for each in common env-file progress project host-commands docker-plugin boot-routes docker-dns; do
-  source "$ROOT/scripts/host/$each.sh"; done`
+const libraries = 'source "$ROOT/scripts/host/write-file.sh"'
+const installCommands = installerCall(
+  'host/host-commands',
+  "installCommands({ root: process.env.ROOT, project: 'rollcall' })",
+)
+const withOwnEtc =
+  'mount --rbind etc /etc; mount -t tmpfs none /run; mkdir -p /run/systemd/system; cp ../docker ../systemctl'
+const installUnits = `${withOwnEtc}; ${installerCall('host/systemd-units', "installUnits({ hasNetwork: true, containerName: () => 'c1' })")}`
 const hostDns = (resolver: string) =>
   `"$ROOT/scripts/host-dns.sh" ${resolver} --address 127.0.0.1:8600 --root . --apply`
 
 /** The script that calls `write_file`, the file, its previous content, and a command that changes it. */
 const writers: [script: string, file: string, content: string, command: string][] = [
-  ['host/env-file.sh', '.env', 'AGENT_TOKEN=secret', 'env_read .env; env_write .env A 1'],
   [
-    'host/daemon-file.sh',
-    'daemon.json',
+    'installer/host/installation.ts',
+    'compose/.env',
+    'AGENT_TOKEN=secret',
+    installerCall('host/installation', "new Installation('.').write({ A: '1' })"),
+  ],
+  [
+    'installer/host/daemon-file.ts',
+    'etc/docker/daemon.json',
     '{}',
-    `daemon_file=$PWD/daemon.json daemon_backup=$TMPDIR/backup dns_bind=172.17.0.1; restart_engine() { :; }; docker_asks_registry() { :; }
-     docker() { [[ $1 != run ]] || echo '1 {"dns":[]}'; }; use_docker_dns`,
+    `${withOwnEtc}; ${installerCall('host/daemon-file', "await changeDaemonFile('{ }')")}`,
   ],
   ['host-dns.sh', 'etc/systemd/resolved.conf.d/consul.conf', '# mine', hostDns('systemd-resolved')],
   ['host-dns.sh', 'etc/bind/named.conf.options', 'options { };', hostDns('bind')],
+  ['installer/host/systemd-units.ts', 'etc/systemd/system/rollcall-routes.service', '# mine', installUnits],
+  ['installer/host/systemd-units.ts', 'etc/systemd/system/rollcall-shutdown.service', '# mine', installUnits],
   [
-    'host/boot-routes.sh',
-    'routes.service',
-    '# mine',
-    `routes_unit=$PWD/routes.service; can_manage_units() { :; }; network_volume() { :; }; xargs() { echo /data; }; systemctl() { :; }
-     install_boot_routes`,
-  ],
-  [
-    'host/shutdown-unit.sh',
-    'shutdown.service',
-    '# mine',
-    `source "$ROOT/scripts/host/shutdown-unit.sh"; shutdown_unit=$PWD/shutdown.service
-     can_manage_units() { :; }; container_name() { echo c1; }; systemctl() { :; }; install_shutdown_unit`,
-  ],
-  [
-    'host/entry-point.sh',
+    'installer/join/entry-point.ts',
     'compose/entry-hook',
     '# mine',
-    `root=$PWD; source "$ROOT/scripts/host/entry-point.sh"; entry_hook=$TMPDIR/node acme_email=
-     outer_address() { :; }; describe_entry_program() { :; }; runs_with() { :; }; start_proxy_companion agent`,
+    installerCall('join/entry-point', "saveEntryFiles({ root: '.' }, { hook: 'new' })"),
   ],
-  ['host/host-commands.sh', 'registry', "# Rollcall's command of a Docker host", 'ROLLCALL_BIN=$PWD install_commands'],
-  ['host/docker-plugin.sh', 'docker-rollcall', '# mine', 'write_plugin_launcher "$TMPDIR" docker-rollcall'],
+  [
+    'installer/host/host-commands.ts',
+    'registry',
+    "# Rollcall's command of a Docker host",
+    `ROLLCALL_BIN=$PWD ${installCommands}`,
+  ],
+  [
+    'installer/host/docker-plugin.ts',
+    'docker-rollcall',
+    '# mine',
+    installerCall('host/docker-plugin', "writeLauncher('..', 'docker-rollcall')"),
+  ],
   [
     'host/in-container.sh',
     'backup.snap',
     'old',
-    'ROLLCALL_BIN=$TMPDIR install_commands; "$TMPDIR/registry" snapshot save backup.snap',
+    `ROLLCALL_BIN=$TMPDIR ${installCommands}; "$TMPDIR/registry" snapshot save backup.snap`,
   ],
   [
-    'host/join-host.sh',
+    'host/install-files.sh',
     'compose/compose.yml',
     '# mine',
-    `files=(compose/compose.yml scripts/host/write-file.sh); export ROLLCALL_FOLDER=$PWD
-     join_manifest=$(cd "$ROOT"; echo '#: architecture c1'; sha256sum "\${files[@]}" | sed 's/^/#: file /'); export join_manifest
-     tar -cC "$ROOT" "\${files[@]}" | sh "$ROOT/scripts/host/join-host.sh"`,
+    `mkdir .new; tar -cC "$ROOT" compose/compose.yml scripts/host/write-file.sh | tar -xoC .new
+     "$ROOT/scripts/host/install-files.sh" .`,
   ],
 ]
 
@@ -145,11 +152,11 @@ describe("the scripts that write a user's file", () => {
   })
 
   it('are all listed above', () => {
-    const callers = ['', 'host/']
-      .flatMap((prefix) => readdirSync(join(root, 'scripts', prefix)).map((name) => prefix + name))
-      .filter(
-        (name) => name.endsWith('.sh') && /\bwrite_file "/.test(readFileSync(join(root, 'scripts', name), 'utf8')),
-      )
+    const callers = readdirSync(join(root, 'scripts'), { recursive: true, encoding: 'utf8' }).filter(
+      (name) =>
+        /\.(sh|ts)$/.test(name) &&
+        /\bwrite_file "(?!\$@)|\bwriteUserFile\(/.test(readFileSync(join(root, 'scripts', name), 'utf8')),
+    )
     assert.deepEqual(callers.sort(), [...new Set(writers.map(([script]) => script))].sort())
   })
 })

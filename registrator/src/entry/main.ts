@@ -1,5 +1,5 @@
 /**
- * Traefik's sidecars, which `scripts/host/entry-point.sh` starts (docs/reference/entry-point.md). Only the images include this program.
+ * Traefik's sidecars, which `scripts/installer/join/entry-point.ts` starts (docs/reference/entry-point.md). Only the images include this program.
  *
  *   entry.mjs proxy                     relays ACME challenges, checks the sites, and runs the entry hook
  *   entry.mjs await-hook                in the container of `proxy`: fails if the first run of the hook fails

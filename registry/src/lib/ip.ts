@@ -93,7 +93,7 @@ export const isWildcard = (address: string): boolean => address === '0.0.0.0' ||
 
 /**
  * Whether the internet may route to the address: it is not private (RFC 1918, RFC 4193), shared by carrier-grade NAT and Tailscale
- * (RFC 6598), link-local, loopback or unspecified. `is_public_address` in scripts/host/join-reachability.sh is the same for the shell.
+ * (RFC 6598), link-local, loopback or unspecified. The installer's `isInternetAddress` is the same.
  */
 export function isPublicAddress(address: string): boolean {
   const octets = parseIp(address)

@@ -4,6 +4,7 @@ import { execFile } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 import { assertMentions } from '../../../test/mentions.ts'
+import { installerCall } from '../../../test/scripts/installer-process.ts'
 import { matchSnapshot } from '../../../test/snapshot.ts'
 import { maintOn } from '../../src/cli/commands/maint.ts'
 import { whatIf } from '../../src/cli/commands/what-if.ts'
@@ -85,10 +86,16 @@ describe('what-if', () => {
     const root = fileURLToPath(new URL('../../..', import.meta.url))
     // Runs the program of the scripts with the agent of this test. With another path, the agent lacks the route.
     const said = async (path: string) => {
-      const script = `source scripts/host/common.sh; source scripts/host/project.sh; say() { echo "$*"; }
-        docker() { sed s,rollcall/what-if,rollcall/${path}, | "$PWD/test/scripts/agent/docker-exec" "\${@:2}"; }
-        say_what_if host1 'services locks' without: || echo older`
-      const env = { ...process.env, STAND_IN_AGENT: `${host.address}:8500` }
+      const script = installerCall(
+        'host/agent',
+        "await sayWhatIf('c1', 'host1', 'services locks', 'without:') || console.log('older')",
+      )
+      const env = {
+        ...process.env,
+        PATH: `${root}/test/scripts/agent:${process.env.PATH}`,
+        STAND_IN_AGENT: `${host.address}:8500`,
+        STAND_IN_EDIT: `s,rollcall/what-if,rollcall/${path},`,
+      }
       return (await promisify(execFile)('bash', ['-euc', script], { cwd: root, env })).stdout
     }
     const { services, lock } = await effects()

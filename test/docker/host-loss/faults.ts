@@ -32,7 +32,7 @@ export async function loseHost(
     // A power cut also begins with the cable, so this is the moment of the fault.
     if (fault !== 'clean reboot') hosts.must(['ip', '-n', `${hosts.set}-switch`, 'link', 'set', host, 'down'])
     lostAt = Date.now()
-    // These hosts have no systemd. This is the command of scripts/host/shutdown-unit.sh.
+    // These hosts have no systemd. This is the command of scripts/installer/host/systemd-units.ts.
     if (fault === 'clean reboot') hosts.type(host, "docker exec rollcall-registrator-1 sh -c 'kill -USR2 -1; sleep 2'")
     if (fault !== 'pulled cable') hosts.must(['scripts/hosts.sh', fault === 'power cut' ? 'kill' : 'shut-down', host])
     const witness = host === 'host1' ? 'host2' : 'host1'

@@ -57,7 +57,7 @@ function plannedChangeTests(site: Gallery): void {
     await site.untilArmed()
     const { owner, standby } = site.roles()
     const disruption = await site.measure(async () => {
-      // These hosts have no systemd. These are the commands of scripts/host/shutdown-unit.sh.
+      // These hosts have no systemd. These are the commands of scripts/installer/host/systemd-units.ts.
       cluster.hosts.type(
         owner,
         'timeout 300 docker exec rollcall-recovery node /usr/local/lib/rollcall/recovery.mjs shutdown',

@@ -31,4 +31,4 @@ the decisions of the installer says why a host has no vote:
     host3 has no vote yet, because it has not caught up with the leader, or responds too slowly
     host4 has no vote yet, because the leader has not added it as a server. Check that the leader can reach it on TCP port 8300, and that it does not run an older release
 a program of the installer ends the script and shows the error if the program crashes:
-  - "scripts/test.sh: scripts/host/cluster.ts crashed (see above); this is a bug, so please report it and include the output"
+  - "refused: scripts/host/cluster.ts crashed; this is a bug, so please report it and include this output:"

@@ -25,7 +25,7 @@ scripts/join.sh --docker-dns is undone by scripts/leave.sh unless Docker does no
     scripts/leave.sh: restored the previous /etc/docker/daemon.json. Docker did not start with the new setting. Fix the cause, then run this script again
 scripts/join.sh --docker-dns is undone by scripts/leave.sh unless the user has made the setting:
   - |
-    scripts/leave.sh: cannot undo the setting, because this requires /etc/docker/daemon.json.before-rollcall, valid JSON and the image rollcall/registrator. Docker still uses the agent as the DNS server for containers. Remove 172.17.0.1 from "dns" in /etc/docker/daemon.json, then restart Docker
+    scripts/leave.sh: cannot undo the setting, because this requires /etc/docker/daemon.json.before-rollcall and valid JSON. Docker still uses the agent as the DNS server for containers. Remove 172.17.0.1 from "dns" in /etc/docker/daemon.json, then restart Docker
 scripts/join.sh --docker-dns is undone by scripts/leave.sh unless the restart would remove a container:
   - |
     scripts/leave.sh: restarting Docker would remove job. Nothing was changed; add --yes to continue anyway

@@ -56,7 +56,7 @@ scripts/join.sh starts the containers a host that the cluster refuses is told wh
     scripts/join.sh: the cluster rejected this host: Failed to join 10.0.78.9:8301: the name "host1" is taken: 10.0.78.9:8301 has it. Choose another name with scripts/join.sh --name NAME
 scripts/join.sh starts the containers names a command that fails where nobody thought of it:
   - |
-    scripts/join.sh: exited with status 7 at line LINE, registry=$(container_name registry)
+    scripts/join.sh: "docker inspect --format {{.Name}} c1" exited with status 7
 scripts/join.sh starts the containers names the resolver that has port 53, and how to have it leave:
   - - 'scripts/join.sh: dnsmasq (process 12) is using 172.17.0.1:53, which the agent needs for DNS. Run "scripts/host-dns.sh dnsmasq --apply" to free that address and forward .consul queries to the agent, then run this script again'
 scripts/join.sh starts the containers shows the end of what Compose said when it fails, and names the file with all:

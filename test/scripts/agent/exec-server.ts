@@ -13,7 +13,7 @@ import { compileFunction } from 'node:vm'
 
 type Program = ReturnType<typeof compileFunction>
 
-/** `status_crashed` of scripts/host/common.sh. */
+/** The status of a crash in scripts/installer/lib/programs.ts. */
 const crashed = 22
 let port: Promise<number> | undefined
 

@@ -9,6 +9,7 @@ import { dirname, join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { SingleNode } from '../../../registry/test/api/single-node.ts'
 import { agentEnvironment } from '../agent/exec-server.ts'
+import { fastClock } from '../installer-process.ts'
 
 const lockPath = '/v1/kv/rollcall/upgrade'
 
@@ -42,11 +43,6 @@ export class Host {
       this.write(`containers/${service}`, `${service}-old`)
       this.write(`tags/${service}`, `${service}-new`)
     }
-    // Each pause takes five minutes on the script's clock, and no real time. The DNS standby's last pause is no wait for a state.
-    this.write(
-      'clock.sh',
-      'sleep() { [[ $1 != 2 ]] || return 0; SECONDS=$((SECONDS + 300)); echo wait >>"$STAND_IN_STATE/events"; }',
-    )
   }
 
   /** Writes a file of the host; the stand-in for docker describes those of its state. */
@@ -93,7 +89,8 @@ export class Host {
     const env = {
       PATH: [import.meta.dirname, dirname(process.execPath), process.env.PATH].join(':'),
       TMPDIR: this.#folder,
-      BASH_ENV: join(this.#folder, 'clock.sh'),
+      ...fastClock(300),
+      STAND_IN_PAUSE_LOG: join(this.#folder, 'events'),
       STAND_IN_STATE: this.#folder,
       ...(await agentEnvironment(`127.0.0.1:${(this.#server.address() as AddressInfo).port}`)),
     }

@@ -64,7 +64,7 @@ export function listenerRules(
     ...(target.servesAll ? everyBridge : []).map((condition) => ({ condition, to: listener })),
     ...servers.map((server) => ({ condition: `-d ${server}/32`, to: askers })),
   ]
-  // scripts/host/dns-standby.sh knows this name.
+  // scripts/installer/host/dns-standby.ts knows this name.
   const queries = subchain(
     'nat',
     'NAMES',

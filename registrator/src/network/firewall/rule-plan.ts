@@ -4,7 +4,7 @@ import type { Command } from '../network-plan.ts'
 import type { Chain } from './chain.ts'
 import { dnsChain, isOwnChain } from './main-chains.ts'
 
-/** The chain of scripts/host/dns-standby.sh, which answers while the agent is replaced: its rules come before ours. */
+/** The chain of scripts/installer/host/dns-standby.ts, which answers while the agent is replaced: its rules come before ours. */
 const standbyChain = 'ROLLCALL-DNS'
 
 /** Also removes the chains of ours that are not desired. */

@@ -51,7 +51,7 @@ const problems: Readonly<Record<string, ProblemText>> = {
         hasNetwork && ' The private network also needs its DNS ports, by default 8654 and 8656 (TCP and UDP).'
       } If you use ufw, replace the iptables command with ${code('ufw allow in on $each')}. If you use firewalld, run ${code(firewalld)} instead. If you use nftables, run ${code(nftables)} with the name of your input chain. A rule that you add with iptables or nft lasts only until the next reboot.`
     },
-    // The interfaces of Docker's networks, and of the private one. `scripts/host/firewall-advice.sh` prints the same.
+    // The interfaces of Docker's networks, and of the private one. `scripts/installer/join/firewall-advice.ts` prints the same.
     command: 'for each in docker0 br-+ rollcall+; do iptables -I INPUT -i $each -j ACCEPT; done',
   },
   'engine-unusable': {

@@ -15,7 +15,7 @@ import type { HeartbeatLink } from './heartbeats.ts'
 const watchWait: Millis = 30_000
 const stopTimeout: Millis = 3000
 const swapTimeout: Millis = 8000
-/** The unit of scripts/host/shutdown-unit.sh waits five minutes. The last minute is for the last backup and the start. */
+/** The unit of scripts/installer/host/systemd-units.ts waits five minutes. The last minute is for the last backup and the start. */
 const shutdownTimeouts = { copy: 230_000, total: 290_000 }
 
 type SharedServices = Omit<UnitServices, 'link' | 'wake' | 'isShuttingDown'>

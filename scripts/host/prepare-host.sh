@@ -1,0 +1,73 @@
+#!/usr/bin/env bash
+# Changes a host's system for "docker rollcall init" and "docker rollcall host". Runs as root.
+#
+#   docker | compose           installs Docker with Compose, or only Compose, on Debian or Ubuntu
+#   ufw [PORT...]              lets containers reach this host, and opens the ports to everyone
+#   allow|delete PORT PEER...  adds or deletes the rules of ufw for other hosts. PORT is the port of WireGuard
+#   vrrp PEER...               lets other entry hosts send VRRP packets
+#   switch-over CONTAINERS PROCESSES traefik|https bash JOIN_SCRIPT ARGUMENT...
+#                              stops a site, and adds Traefik or HTTPS. After a failure, removes that part and starts the site again
+set -euo pipefail
+export DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=yes LC_ALL=C
+apt() { apt-get -qy -o DPkg::Lock::Timeout=300 "$@" </dev/null; }
+is_available() { [[ $(apt-cache policy "^$1\$") == *'Candidate: '[0-9]* ]]; }
+
+case $1 in
+  docker | compose)
+    # An interrupted installation would block the next one. On a new server, the first automatic update may hold the lock of the lists.
+    dpkg --configure -a </dev/null || true
+    apt update || { sleep 30 && apt update; }
+    packages=(iproute2)
+    [[ $1 == compose ]] || for each in docker.io docker-cli apparmor ca-certificates; do ! is_available $each || packages+=("$each"); done
+    for each in docker-compose-plugin docker-compose-v2 docker-compose; do ! is_available $each || break; done
+    apt install --no-install-recommends --no-remove --no-upgrade "${packages[@]}" "$each"
+    [[ $1 == compose ]] || systemctl enable --now docker
+    ;;
+  ufw)
+    for each in docker0 br-+ rollcall+; do ufw allow in on $each comment Rollcall; done
+    for each in "${@:2}"; do ufw allow "$each" comment Rollcall; done
+    ;;
+  allow | delete)
+    for peer in "${@:3}"; do
+      for each in 8300:8302,8500,8501/tcp "8301,8302,$2/udp"; do
+        # shellcheck disable=SC2086
+        ufw ${1#allow} allow proto "${each#*/}" from "$peer" to any port "${each%/*}" comment Rollcall
+      done
+      [[ $1 == allow ]] || { sed -i "/^-A ufw-before-input -p 112 -s $peer -j ACCEPT\$/d" /etc/ufw/before.rules && iptables -D ufw-before-input -p 112 -s "$peer" -j ACCEPT; } || true
+    done
+    ;;
+  vrrp)
+    # Before 0.36.2, the ufw command does not know this protocol.
+    for peer in "${@:2}"; do
+      rule=(ufw-before-input -p 112 -s "$peer" -j ACCEPT)
+      grep -qxFe "-A ${rule[*]}" /etc/ufw/before.rules || sed -i "0,/^-A ufw-before-input /s//-A ${rule[*]}\n&/" /etc/ufw/before.rules
+      iptables -C "${rule[@]}" 2>/dev/null || iptables -I "${rule[@]}"
+    done
+    ;;
+  switch-over)
+    read -ra containers <<<"$2"
+    for each in "${containers[@]}"; do
+      [[ $(docker inspect --format '{{.HostConfig.AutoRemove}}' "$each") == false ]] ||
+        { echo "stopping $each would delete the container, because it was started with --rm; save its data, and stop the container yourself" && exit 1; }
+    done
+    units=()
+    for each in $3; do
+      unit=$(sed -n 's|.*:/system.slice/\([^/]*\.service\)$|\1|p' "/proc/$each/cgroup" | head -n 1)
+      # A process that another service has merely started, such as cron, must not take that service down.
+      main=$(systemctl show --value -p MainPID "$unit" 2>/dev/null) || true
+      [[ /proc/$each/exe -ef /proc/$main/exe ]] || { echo "process $each is not a service of systemd; stop the process yourself" && exit 1; }
+      units+=("$unit")
+    done
+    on_site() { for each in "${containers[@]}"; do docker "$1" "$each"; done; for each in "${units[@]}"; do systemctl "$1" "$each"; done; } &>/dev/null
+    # A lost connection must not leave the site down, so all output waits until the end.
+    trap '' HUP PIPE
+    on_site stop || true
+    if ! output=$("${@:5}" 2>&1); then
+      if [[ $4 == https ]]; then "${@:5:2}" --https '' || true; else "${@:5:2}" --no-traefik || docker rm -f rollcall-traefik || true; fi &>/dev/null
+      if on_site start; then echo "$output"$'\nthe previous site runs again'; else echo "$output"$'\nthe previous site could not be started again'; fi
+      exit 1
+    fi
+    { for each in "${containers[@]}"; do docker update --restart=no "$each"; done; for each in "${units[@]}"; do systemctl disable "$each"; done; } &>/dev/null || true
+    echo "$output"
+    ;;
+esac

@@ -1,0 +1,41 @@
+/** Questions to this host's agent, which may be of any release, and probes of the network. */
+import { closeSync, openSync } from 'node:fs'
+import { type Command, docker } from '../lib/command.ts'
+import { type Answer, answerOf, clusterCommand, type ProgramArguments, probeCommand } from '../lib/programs.ts'
+import { hostTexts } from '../lib/scripts.ts'
+import { linesOf } from '../lib/text.ts'
+import { say } from './terminal.ts'
+
+/** Runs a command of `cluster.ts`. @param token replaces the agent's own token */
+export async function askCluster(agent: string, args: ProgramArguments, token = ''): Promise<Answer> {
+  const input = openSync(new URL('../../host/cluster.ts', import.meta.url), 'r')
+  const outcome = clusterCommand(agent, args).start({ input, env: { CONSUL_HTTP_TOKEN: token } })
+  return answerOf('cluster', await outcome.finally(() => closeSync(input)))
+}
+
+/** Runs a command of `probes.ts` in a new container. */
+export const probe = async (image: string, network: string, ...args: ProgramArguments): Promise<Answer> =>
+  answerOf('probes', await probeCommand(image, network, args).start({ input: hostTexts.probes }))
+
+/** The `registry` command, with the agent's token if there is one. */
+export const registryCommand = (agent: string, ...args: string[]): Command =>
+  docker`exec -u 10001 ${agent} sh -c 'file=/data/security/tokens/agent; [ ! -e $file ] || export CONSUL_HTTP_TOKEN_FILE=$file; exec "$@"' _ registry ${args}`
+
+/** Also works while the agent is stopped. `cluster` is empty until the agent belongs to a cluster. */
+export function savedState(agent: string): { cluster: string; hasLeft: boolean } {
+  const archive = agent && docker`cp ${agent}:/data/node.json -`.text()
+  return { cluster: /"cluster": *"([^"]*)"/.exec(archive)?.[1] ?? '', hasLeft: /"left": *true/.test(archive) }
+}
+
+/** @returns false if the agent is too old for `registry what-if` */
+export async function sayWhatIf(
+  agent: string,
+  host: string,
+  topics: string,
+  heading: string,
+  token = '',
+): Promise<boolean> {
+  const { yes, text } = await askCluster(agent, ['what-if', host, topics], token)
+  if (yes) for (const line of [heading, ...linesOf(text).map((each) => `  ${each}`)]) say(line)
+  return yes
+}

@@ -1,0 +1,170 @@
+/** Adds or upgrades other hosts over SSH. Each host gets this host's files and images, and runs its own join.sh. */
+import { savedState } from '../host/agent.ts'
+import { isRunning } from '../host/engine.ts'
+import { hasTunnel } from '../host/network-container.ts'
+import { patiently, say } from '../host/terminal.ts'
+import { isNodeName, routeField, withoutBrackets } from '../lib/addresses.ts'
+import { command, docker, pipeFrom, when } from '../lib/command.ts'
+import type { EntrySettings } from '../lib/entry-settings.ts'
+import { fail } from '../lib/errors.ts'
+import { inParallel } from '../lib/waiting.ts'
+import { copyFiles, imageKeys, packImages, sendEntrySettings } from '../remote/delivery.ts'
+import { checkRequirementsOn, type ExaminedHost, examine, examineAll } from '../remote/facts.ts'
+import { Machine } from '../remote/machine.ts'
+import { testPorts } from '../remote/port-test.ts'
+import { createJoinToken, failWithoutToken, requireManagementToken } from './management-token.ts'
+import type { Joining } from './state.ts'
+
+type OtherHost = Joining['others'][number]
+const here = new Machine('')
+
+/** A new host is like this host. A member stays in or out unless an option says otherwise. */
+const getsNetwork = ({ host, options }: Joining, { cluster }: { cluster: string }): boolean =>
+  options.network ?? (!cluster && host.hasNetwork)
+
+/** Fails with the obstacles of all hosts, and changes nothing. */
+export async function examineOtherHosts(run: Joining): Promise<void> {
+  const [{ host, options }, { cluster }] = [run, savedState(run.agent)]
+  run.others = await examineAll(
+    options.targets.map((target) => new Machine(target)),
+    { rootOption: options.dockerDns ? '--docker-dns' : '' },
+    (machine) => check(run, machine),
+    (other, earlier) => compare(run, cluster, other, earlier),
+  )
+  // A cluster that is secured in this run creates its management token.
+  if (
+    !options.isDryRun &&
+    run.others.some((other) => !other.cluster) &&
+    (options.joinToken || (host.isSecure && cluster))
+  )
+    await requireManagementToken(run)
+  say(`connected over SSH to ${run.others.map(({ name, address }) => `${name} (${address})`).join(', ')}`)
+}
+
+async function check(run: Joining, machine: Machine): Promise<OtherHost> {
+  const [other, { publicIp }] = [await examine(machine), run.host]
+  await checkRequirementsOn(machine, getsNetwork(run, other))
+  if (!other.hasDocker)
+    fail(
+      'the docker command is not installed; on Debian, run: apt-get install -y docker.io docker-compose (add docker-cli on Debian 13 or later). On Alpine, run: apk add docker docker-cli-compose',
+    )
+  if (other.dockerError)
+    fail(
+      `cannot use Docker: ${other.dockerError}. Check that Docker is running, and that you are root or a member of the docker group`,
+    )
+  const architecture = docker`version --format {{.Server.Arch}}`.must()
+  if (other.architecture !== architecture)
+    fail(
+      `the images are built for ${architecture}, but Docker on this host runs on ${other.architecture}. Build the images from a clone of the repository on this host`,
+    )
+  if (!other.hasCompose)
+    fail(
+      'Docker Compose is not installed; on Debian, run: apt-get install -y docker-compose (or docker-compose-plugin if you use the Docker apt repository). On Alpine, run: apk add docker-cli-compose',
+    )
+  if (other.isClone)
+    fail(
+      `this host was installed from the sources in ${other.folder}; to upgrade it, run: cd ${other.folder} && git pull && scripts/join.sh`,
+    )
+  if (!other.isFolderWritable)
+    fail(`cannot write to ${other.folder}; run this command as root, or set ROLLCALL_FOLDER to another directory`)
+  const route = await machine.run(command`ip -o route get ${publicIp}`)
+  if (route.status === 127) fail('the ip command is not installed; on Debian, run: apt-get install -y iproute2')
+  const address =
+    other.settings.PUBLIC_IP ||
+    routeField(route.text, 'src') ||
+    fail(
+      `the host has no route to ${publicIp}; use --public-ip to choose another address of the host on which you run scripts/join.sh`,
+    )
+  return { ...other, address: withoutBrackets(address) }
+}
+
+function compare({ host, joinIp, tunnel }: Joining, cluster: string, other: OtherHost, earlier: OtherHost[]): void {
+  if (other.cluster && !cluster && joinIp)
+    fail(
+      'the host already belongs to a cluster, which might not be the cluster that this host is about to join. Run this script without that host first',
+    )
+  if (other.cluster && other.cluster !== cluster)
+    fail(
+      'the host belongs to another cluster. To add this host to that cluster, run scripts/join.sh there with this host as an argument. To remove that host from its cluster, run scripts/leave.sh --purge there',
+    )
+  if (!isNodeName(other.name))
+    fail(
+      `"${other.name}" is not a valid node name (use only letters, digits and dashes); rename the host with: hostnamectl set-hostname NAME`,
+    )
+  for (const { machine, name, address } of [{ machine: here, name: host.name, address: host.publicIp }, ...earlier]) {
+    if (address === other.address)
+      fail(
+        `the host has the same address as ${machine.label} (${address}); list each host only once, and do not list this host`,
+      )
+    if (name.toLowerCase() === other.name.toLowerCase())
+      fail(
+        `the host has the same name as ${machine.label} (${other.name}); rename it with: hostnamectl set-hostname NAME`,
+      )
+  }
+  if (tunnel && !other.cluster)
+    fail(
+      'a new host cannot join the tunnel over SSH. Run scripts/join.sh --hand-out on a reachable member, and run the join command that it prints on that host',
+    )
+}
+
+async function sendImages({ machine, name }: ExaminedHost): Promise<void> {
+  const [own, present] = await Promise.all([imageKeys(here), imageKeys(machine)])
+  if ([...own].every(([image, key]) => present.get(image) === key)) return
+  say(`${name}: copying the images`)
+  const copy = pipeFrom(packImages(here, own.keys()), (input) => machine.run(docker`load -q`, { input }))
+  machine.check('load the images', await patiently('copying the images', copy))
+}
+
+export async function testPortsOfAllHosts(run: Joining): Promise<void> {
+  const { host, others } = run
+  await inParallel(
+    others.filter((other) => !other.isAgentRunning),
+    sendImages,
+  )
+  const isAgentRunning = isRunning(run.agent)
+  const own = {
+    machine: here,
+    name: host.name,
+    address: host.publicIp,
+    settings: host.file.values,
+    isAgentRunning,
+    hasTunnel: hasTunnel(),
+    ...savedState(run.agent),
+  }
+  // An unsecured agent does not accept join tokens yet.
+  const admits = run.isSecured && (host.isSecure || !isAgentRunning)
+  const hosts = [own, ...others].map((each) => ({
+    ...each,
+    getsNetwork: getsNetwork(run, each),
+    admits: admits && each === own,
+  }))
+  if (await testPorts(hosts)) say('the ports between the hosts are open')
+}
+
+export async function setUpOtherHost(run: Joining, other: OtherHost, entry: EntrySettings | undefined): Promise<void> {
+  const [{ host, options, isSecured }, { name }] = [run, other]
+  const token =
+    other.cluster || !isSecured
+      ? ''
+      : (createJoinToken(run) ??
+        failWithoutToken(
+          run,
+          `could not create a join token for ${name} (see above); set CONSUL_HTTP_TOKEN to the management token, then run this script again`,
+        ))
+  await sendImages(other)
+  await copyFiles({ machine: here, folder: host.root }, other)
+  const shared = entry && (await sendEntrySettings(other, entry))
+  const script = command`env JOIN_OVER_SSH=yes ${shared?.variables ?? []} bash ${other.folder}/scripts/join.sh ${when(isSecured, '--secure')}
+    ${when(!other.cluster, host.publicIp, when(isSecured, '-'))} ${when(getsNetwork(run, other), '--network', when(!isSecured, '--insecure'))}
+    ${when(options.network === false, '--no-network')} ${shared?.options ?? []} ${when(options.dockerDns, '--docker-dns')} ${when(options.insecure, '--insecure')}
+    ${when(options.othersVote !== undefined, options.othersVote ? '--vote' : '--no-vote')} ${when(options.projects !== undefined, '--projects', run.projects)}`
+  const onLine = (line: string): void => {
+    // This host has printed the same settings.
+    if (!/^join: (the DNS address for|containers .* can reach each other|wrote compose\/)/.test(line))
+      say(`${name}: ${line.replace(/^join: /, '')}`)
+  }
+  if (!(await other.machine.run(script, { input: `${token}\n`, onLine })).ok)
+    fail(
+      `setting up ${name} failed (see above), and the hosts after it were skipped. Run this script again to continue from ${name}`,
+    )
+}

@@ -1,0 +1,154 @@
+/** Finds out that the cluster cannot reach this host, or that the internet can. */
+import { rmSync, writeFileSync } from 'node:fs'
+import { askCluster, probe } from '../host/agent.ts'
+import { removePlugin } from '../host/docker-plugin.ts'
+import { removeCommands } from '../host/host-commands.ts'
+import { hasDockerNetwork } from '../host/network-container.ts'
+import { endNetwork } from '../host/network-removal.ts'
+import { say } from '../host/terminal.ts'
+import { isInternetAddress, urlHost, withoutBrackets } from '../lib/addresses.ts'
+import { command, docker, showErrors } from '../lib/command.ts'
+import { fail } from '../lib/errors.ts'
+import { linesOf, wordsOf } from '../lib/text.ts'
+import { filesPort } from './hand-out.ts'
+import type { Joining } from './state.ts'
+
+export const natRemedies =
+  'To connect hosts through NAT, run scripts/join.sh --tunnel on the members, then add --tunnel to the join command on this host (docs/guides/nat.md). Alternatively, run the cluster over a VPN such as Tailscale (docs/guides/vpn.md)'
+
+export const seemsBehindNat = ({ host, members: [member = ''] }: Joining): boolean =>
+  !isInternetAddress(host.publicIp) && isInternetAddress(member)
+
+/**
+ * Only a member that serves the installation files reports a client's address. The members may have another route to a private
+ * address, so the join itself tests an address that the user has chosen.
+ */
+export async function refuseBehindNat(run: Joining): Promise<void> {
+  const {
+    host,
+    options,
+    members: [member = ''],
+  } = run
+  if (options.publicIp || host.setting('PUBLIC_IP') || run.hasData || !seemsBehindNat(run)) return
+  const url = `http://${urlHost(member)}`
+  const [seen = '', leader = ''] = wordsOf(
+    (await probe('registry', 'host', 'translated-address', `${url}:${filesPort(host)}`, `${url}:8500`)).text,
+  )
+  // A leader with a private address may be in this host's network.
+  if (isInternetAddress(seen) && (leader === '-' || isInternetAddress(leader)))
+    fail(
+      `this host is behind NAT: its address is ${host.publicIp}, but ${member} sees it as ${seen}, so the cluster cannot connect to it. Nothing was started${options.joinToken && ', and the join token was not used'}. ${natRemedies}. If the members do have a route to ${host.publicIp}, add --public-ip ${host.publicIp}`,
+    )
+}
+
+/** A closed port is no failure, because hosts may start in any order. */
+export async function sayClosedMemberPorts({ agent, joinIp, members, isSecured }: Joining): Promise<void> {
+  // A member with one unusual port has others, too.
+  if (agent || /(\]|\.\d+):/.test(joinIp)) return
+  const targets = members.flatMap((member) =>
+    [8300, 8301, ...(isSecured ? [8501] : [])].map((port) => `${member}/${port}/tcp`),
+  )
+  const { text } = await probe('registry', 'host', 'closed-ports', ...targets)
+  if (!text) return
+  say(
+    `this host cannot reach ${linesOf(text)
+      .map((line) => line.replace('/', ' on port '))
+      .join(', ')}`,
+  )
+  say(
+    'if a member is running at that address, allow these ports and 8301/udp through the firewalls in both directions. If that cluster runs in the tunnel, add --tunnel. This host will keep trying to join',
+  )
+}
+
+/** A running cluster has not contacted this host. */
+export async function failUnreached(run: Joining, seconds: number): Promise<never> {
+  const { name, publicIp } = run.host
+  const fact = `the cluster at ${run.joinIp} is running, but has not connected to ${name} at ${publicIp} within ${seconds} s`
+  const isBehindNat = !run.tunnel && seemsBehindNat(run)
+  const outcome =
+    (isBehindNat && !run.hasData && (await undoInstallation(run))) ||
+    'The agent keeps waiting; to remove it, run scripts/leave.sh'
+  if (run.tunnel)
+    fail(
+      `${fact}. ${outcome}. Check the log of the network container on this host, and run "registry network" and "registry status" on a member`,
+    )
+  if (isBehindNat)
+    fail(
+      `${fact}. This host is probably behind NAT, because ${publicIp} is a private address and ${run.members[0]} is a public address. ${outcome}.\n${natRemedies}`,
+    )
+  fail(`${fact}. ${outcome}. Check the following:
+  - Firewalls allow the members to reach ${publicIp} on ports 8300 (TCP) and 8301 (TCP and UDP).
+  - The members have a route to ${publicIp}. To choose another address of this host, use --public-ip ADDRESS.
+  - "registry status" on a member shows a leader.
+  - There is no NAT between the hosts. ${natRemedies}`)
+}
+
+/** The agent has received nothing from the cluster, so its volumes hold only what this run has created. @returns the outcome, or nothing after a failure */
+async function undoInstallation({ host, agent, options, formerSettings }: Joining): Promise<string> {
+  // The agent exits after it has left, and would join again if Docker restarted it.
+  docker`update --restart=no ${agent}`.run(showErrors)
+  // A secured agent without the log cannot check the token of this request.
+  const hasLeft = !(await askCluster(agent, ['leave'])).text && command`timeout 30 docker wait ${agent}`.succeeds()
+  if (host.hasNetwork) await endNetwork(host, 'down')
+  if (!command`${host.inProject} down --volumes`.succeeds()) return ''
+  // Compose keeps the volumes of disabled profiles.
+  for (const volume of docker`volume ls -q --filter label=com.docker.compose.project=${host.project}`.lines())
+    if (volume.endsWith('-credentials')) docker`volume rm ${volume}`.run(showErrors)
+  removeCommands()
+  removePlugin()
+  if (formerSettings) writeFileSync(host.envPath, formerSettings, { flush: true })
+  else rmSync(host.envPath, { force: true })
+  const rest = hasLeft
+    ? ''
+    : `. The cluster still lists ${host.name}; to remove it, run "registry force-leave -prune ${host.name}" on a member`
+  return `The installation was undone${options.joinToken && ', but it has consumed one use of the join token'}${rest}`
+}
+
+/** WireGuard, Tailscale and OpenVPN have a point-to-point interface with a private address. 0 for another interface. */
+function vpnMtu({ host: { publicIp }, candidates }: Joining): number {
+  const device = !isInternetAddress(publicIp) && candidates.find(({ address }) => address === publicIp)?.device
+  return device ? Number(/POINTOPOINT.* mtu (\d+) /.exec(command`ip -o link show dev ${device}`.text())?.[1] ?? 0) : 0
+}
+
+/** A host that is in the private network keeps its MTU, because a change would affect its running containers. */
+export function fitMtuToVpn(run: Joining): void {
+  const [{ host }, mtu, wireGuardOverhead] = [run, vpnMtu(run), 80]
+  if (mtu === 0 || mtu >= 1500 || !host.hasNetwork || run.tunnel || host.setting('NETWORK_MTU') || hasDockerNetwork())
+    return
+  host.write({ NETWORK_MTU: `${mtu - wireGuardOverhead}` })
+  say(
+    `wrote compose/.env: NETWORK_MTU=${mtu - wireGuardOverhead}, because ${host.publicIp} is on a VPN interface with an MTU of ${mtu}`,
+  )
+}
+
+/** @param state `open` is secured, but allows requests without a token */
+export function warnAboutExposure(run: Joining, state: 'unsecured' | 'open' | 'secured'): void {
+  const {
+    host,
+    host: { publicIp },
+  } = run
+  const bind = withoutBrackets(host.setting('HTTP_BIND'))
+  const http = (
+    ['', '0.0.0.0', '::'].includes(bind) ? [publicIp, ...run.candidates.map(({ address }) => address)] : [bind]
+  ).find(isInternetAddress)
+  const [address, ports] =
+    state === 'unsecured' && isInternetAddress(publicIp)
+      ? [publicIp, `ports 8300 to 8302${http === publicIp ? ' and 8500' : ''}`]
+      : [http, 'port 8500']
+  if (run.tunnel || !address || (state === 'secured' && vpnMtu(run) === 0)) return
+  const firewall = host.usesHostNetwork
+    ? "The agent uses the host's network, so a firewall on this host, such as ufw, can block its ports"
+    : "Docker's published ports bypass ufw, so only your provider's firewall or the DOCKER-USER chain can block them"
+  if (state === 'secured')
+    say(
+      `warning: the cluster runs over a VPN, but the HTTP API also listens on the public address ${address} (ports 8500 and 8501). ${firewall}`,
+    )
+  else
+    say(
+      `warning: the agent listens on the public address ${address} (${ports}), so anyone on the internet can read and change the cluster's data. ${firewall}`,
+    )
+  if (!isInternetAddress(publicIp))
+    say(
+      `to keep the HTTP API off ${address}, set HTTP_BIND=${urlHost(publicIp)} in compose/.env, then run this script again`,
+    )
+}

@@ -1,0 +1,123 @@
+/** The last lines of join.sh: the state of the cluster, and what to do next. */
+import { probe, registryCommand } from '../host/agent.ts'
+import { commandFor } from '../host/host-commands.ts'
+import { print, printError, say } from '../host/terminal.ts'
+import { familyOf, urlHost } from '../lib/addresses.ts'
+import { linesOf, wordsOf } from '../lib/text.ts'
+import { sayFirewallRules } from './firewall-advice.ts'
+import { handOut, handsOutUnasked, isHandingOut, sayNextHost } from './hand-out.ts'
+import { sayTokenUse } from './management-token.ts'
+import { natRemedies, seemsBehindNat, warnAboutExposure } from './reachability.ts'
+import type { Joining } from './state.ts'
+import { awaitVotes, sayVotes, withAgentToken } from './votes.ts'
+
+export async function report(run: Joining, isAgentNew: boolean): Promise<void> {
+  const { host } = run
+  const votes = await awaitVotes(run)
+  sayMembership(run)
+  sayVotes(run, votes)
+  if ((await isHandingOut(host)) || (!run.joinIp && run.others.length === 0 && isAgentNew && handsOutUnasked(host)))
+    await handOut(host).catch(({ message }: Error) => {
+      printError(`scripts/join.sh: ${message}`)
+      say('other hosts cannot download the installation files from this host; see the error above')
+    })
+  if (run.others.length === 0) await sayNextHost(run)
+  sayCommands(run)
+  await testDns(run)
+  saySecurity(run)
+  if (run.isFirewalled) {
+    say(
+      `a firewall blocks the containers on this host from reaching ${host.dnsBind}:53, so they cannot resolve names through the agent, and health checks of published ports might fail`,
+    )
+    sayFirewallRules(host)
+    if (host.hasNetwork)
+      say('then run this script again, which checks whether containers in the private network resolve names')
+  }
+  if (host.isSecure) sayTokenUse(run)
+}
+
+/** The machine on which the user types reports the votes and the next steps. */
+export async function reportOverSsh(run: Joining): Promise<void> {
+  await testDns(run)
+  if (!run.isFirewalled) return
+  say(
+    `${run.isForPlugin ? 'warning: ' : ''}a firewall blocks the containers on this host from reaching ${run.host.dnsBind}:53, so they cannot resolve names`,
+  )
+  sayFirewallRules(run.host)
+}
+
+function sayMembership(run: Joining): void {
+  const { name, publicIp } = run.host
+  say(run.hasLeader ? `${name} is a member of the cluster:` : `${name} is ready, but the cluster has no leader yet:`)
+  print(run.memberTable.replaceAll(/^/gm, '  '))
+  if (run.hasLeader) return
+  if (run.joinIp)
+    say(
+      `servers so far: ${run.serverCount}. A new cluster starts when it has as many servers as its first host expects (SERVERS in that host's compose/.env)`,
+    )
+  else
+    say(
+      `${run.serverCount} of ${run.expectedServers} servers have joined; the cluster will start when all of them have joined`,
+    )
+  say('until then, service names do not resolve and writes fail')
+  if (!run.tunnel && seemsBehindNat(run))
+    say(
+      `warning: ${publicIp} is a private address and ${run.members[0]} is a public address. If this host is behind NAT, the cluster will not be able to connect to it. ${natRemedies}`,
+    )
+}
+
+function sayCommands({ host, hasLeader, profiles }: Joining): void {
+  const page = urlHost(host.setting('HTTP_BIND').replace(/^(0\.0\.0\.0)?$/, host.publicIp))
+  say(`commands to try on this host${hasLeader ? '' : ', after the cluster has started'}:`)
+  print(`  dig @${host.dnsBind} consul.service.consul`)
+  print(`  ${withAgentToken(host, 'members')}`)
+  if (!host.isSecure) print(`  http://${page}:8500/ui/            (web UI: services, problems and recent events)`)
+  print(
+    `  ${commandFor(host, 'registrator')} explain ${host.containerName('registry')}            (shows why a container is or is not registered)`,
+  )
+  if (profiles.includes('client')) print(`  docker logs -f ${host.containerName('distributed_client')}`)
+  if (host.isInTunnel)
+    say(
+      `${host.publicIp} is reachable only from the cluster's hosts. To open the web UI on another machine, run "docker rollcall ui" there, or add that machine with "registry network add-device NAME"`,
+    )
+}
+
+async function testDns({
+  host: { name, dnsBind, publicIp },
+  memberTable,
+  hasLeader,
+  isFirewalled,
+}: Joining): Promise<void> {
+  const [other] =
+    linesOf(memberTable)
+      .map(wordsOf)
+      .find(([member, , status]) => status === 'alive' && member !== name) ?? []
+  if (!other || !hasLeader || isFirewalled) return
+  const { yes, text } = await probe(
+    'registrator',
+    'bridge',
+    'resolve',
+    dnsBind,
+    `${other}.node.consul`,
+    familyOf(publicIp),
+  )
+  if (yes) say(`DNS works: a container on ${name} resolved ${other}.node.consul to ${text}`)
+  else
+    say(
+      `DNS test failed: a container on ${name} could not resolve ${other}.node.consul through ${dnsBind}; run "registry doctor" to find the cause`,
+    )
+}
+
+function saySecurity(run: Joining): void {
+  if (!run.host.isSecure) {
+    say(
+      `warning: this cluster is unsecured, so anyone who can reach ${run.host.publicIp} can read and change all of its data. Run scripts/join.sh --secure to secure it without downtime`,
+    )
+    warnAboutExposure(run, 'unsecured')
+  } else if (registryCommand(run.agent, 'status', '-format=json').text().includes('"still-open"')) {
+    say(
+      'warning: requests without an ACL token are still allowed. To reject them, run "registry secure -require-tokens" with the management token',
+    )
+    warnAboutExposure(run, 'open')
+  } else warnAboutExposure(run, 'secured')
+}

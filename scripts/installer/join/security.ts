@@ -1,0 +1,185 @@
+/**
+ * Makes this host a member of a secured cluster, and gives each program its token. Secrets travel over standard input: they are in no
+ * file outside Docker's volumes, in no argument, and not in the output of `docker inspect`.
+ */
+
+import { existsSync } from 'node:fs'
+import { resolve } from 'node:path'
+import { isatty } from 'node:tty'
+import { probe } from '../host/agent.ts'
+import { hostNetworkOptions, inspect, showLog } from '../host/engine.ts'
+import type { Installation } from '../host/installation.ts'
+import { ask, canAsk, print, printError, say, sayDetail } from '../host/terminal.ts'
+import { type Command, command, docker, showErrors, when } from '../lib/command.ts'
+import { fail } from '../lib/errors.ts'
+import { readLine, readSecretFile } from '../lib/prompt.ts'
+import { wordsOf } from '../lib/text.ts'
+import { inParallel, within } from '../lib/waiting.ts'
+import { startContainers } from './containers.ts'
+import { savingToken, secureRunningCluster } from './management-token.ts'
+import type { Joining } from './state.ts'
+
+/** Runs a program with the agent's data directory, also while the agent is stopped. */
+export const inData = (
+  { agent }: Joining,
+  { words: [program = '', ...args] }: Command,
+  network: 'none' | 'host' = 'none',
+): Command =>
+  docker`run --rm -i ${network === 'host' ? hostNetworkOptions() : '--network=none'} --volumes-from ${agent} --entrypoint ${program} rollcall/registry ${args}`
+
+/** `protected`, `open` or `new`. */
+export const dataState = (run: Joining): string =>
+  inData(
+    run,
+    command`sh -c 'cd /data; if [ -e security/identity.json ]; then echo protected; elif grep -qs "$0" node.json; then echo open; else echo new; fi' '"cluster": "[^"]'`,
+  ).run(showErrors).text
+
+/** Also asks with --yes, which must not result in an unsecured cluster. */
+export function offerSecurity({ options }: Joining): void {
+  if (!canAsk()) return
+  say(
+    'this host will create a new cluster. If the cluster is unsecured, anyone who can reach a host can read and change all of its data.',
+  )
+  say(
+    'If it is secured, new hosts and API requests need tokens, but DNS queries do not. To skip this prompt, pass --secure or --insecure',
+  )
+  options.secure = ask('secure the cluster?') === 'yes'
+}
+
+/** Says what --secure changes on a host of an unsecured cluster, and asks. */
+export function confirmSecurity(run: Joining): void {
+  if (!run.isSecured || run.host.isSecure || run.options.joinToken || run.tunnel || !run.agent) return
+  const state = dataState(run)
+  if (state === 'protected')
+    say(
+      "the cluster is already secured. Rollcall's other containers on this host will be recreated with ACL tokens; your own containers keep running",
+    )
+  if (state !== 'open') return
+  say('--secure will make these changes, without downtime:')
+  say('  all hosts get certificates and encrypt the traffic between their agents; new hosts need a join token')
+  say('  the management token is created and shown only once')
+  say("  Rollcall's other containers on this host are recreated with ACL tokens; your own containers keep running")
+  say('  requests without a token are still allowed until you run "registry secure -require-tokens"')
+  say('  you cannot undo this: a secured cluster cannot become unsecured again')
+  if (!run.agrees('continue?', 30)) fail('cancelled; the cluster remains unsecured')
+  run.options.isConfirmed = true
+}
+
+export async function startSecuredAgent(run: Joining): Promise<void> {
+  const { host, options } = run
+  if (!run.agent && (await host.up('--no-start', 'registry')) !== undefined)
+    fail('could not create the agent container; see the error above')
+  const state = dataState(run)
+  if (state === 'new') {
+    if (!options.secure && !run.joinIp)
+      fail(
+        `according to compose/.env this host belongs to a secured cluster, but its data is missing. To rejoin, create a token on a member with "registry secure join-token", then run scripts/join.sh --secure ADDRESS TOKEN with that member's address. To create a new cluster instead, run scripts/join.sh --secure`,
+      )
+    // The agent may be waiting for a cluster that does not accept it.
+    docker`stop ${run.agent}`.must()
+    await (run.joinIp ? presentJoinToken : createCluster)(run)
+    useCredentials(host)
+  } else if (state !== 'open' && state !== 'protected') fail(`cannot read the agent's data directory: ${state}`)
+  else if (options.joinToken) {
+    if (state === 'open')
+      fail(
+        "this host already belongs to an unsecured cluster. To secure that cluster, run scripts/join.sh --secure without an address. To join another cluster, delete the agent's data volume first",
+      )
+    // With a new token, a host returns after its certificate has expired.
+    if (inspect(run.agent, '{{.State.Running}}') === 'false') await presentJoinToken(run)
+    else say('this host already belongs to a secured cluster, so the join token was not used')
+  }
+  await startContainers(host, 'registry')
+  if (state === 'open') await secureRunningCluster(run)
+  await giveTokens(run)
+  useCredentials(host)
+}
+
+async function createCluster(run: Joining): Promise<void> {
+  const { ok, text, all } = await inData(
+    run,
+    command`${when(run.isForPlugin, savingToken)} registry secure init -data-dir=/data -node=${run.host.name}`,
+  ).start()
+  if (!ok) fail(all)
+  run.managementToken = wordsOf(text).at(-1) ?? ''
+  run.isTokenNew = true
+  if (!run.isForPlugin) print(`\n${all}\n`)
+}
+
+async function presentJoinToken(run: Joining): Promise<void> {
+  const {
+    host,
+    members: [member = ''],
+  } = run
+  if (!run.options.joinToken)
+    fail(
+      `joining a secured cluster requires a join token; to create a token, run "registry secure join-token" on ${member} with the management token`,
+    )
+  const { ok, all } = await inData(
+    run,
+    command`registry secure join -data-dir=/data -node=${host.name} ${member} -`,
+    'host',
+  ).start({ input: `${readJoinToken(run)}\n` })
+  if (ok) return sayDetail(`${member} accepted the join token for ${host.name}`)
+  const { text: closed } = await probe('registry', 'host', 'closed-ports', `${member}/8501/tcp`)
+  fail(all + (closed && '\nIf that cluster runs in the tunnel, add --tunnel to this command'))
+}
+
+export function readJoinToken({ host, options: { joinToken } }: Joining): string {
+  if (joinToken.startsWith('@')) {
+    const paths = [resolve(host.root, 'compose', joinToken.slice(1)), joinToken.slice(1)]
+    return readSecretFile(paths.find(existsSync) ?? '') || fail(`cannot read the join token from ${joinToken}`)
+  }
+  if (joinToken !== '-') return joinToken
+  if (isatty(0))
+    printError(
+      'Enter the join token (to create a token, run "registry secure join-token -token-only" on a member with the management token):',
+    )
+  return readLine('').line
+}
+
+async function giveTokens({ host, agent }: Joining): Promise<void> {
+  const [inAgent, timeout] = [(program: Command): Command => docker`exec -u 10001 ${agent} ${program}`, 90]
+  // The command ends early if the container exits, which Docker then starts again.
+  const wait = inAgent(
+    command`timeout 10 sh -c 'until [ -e /data/security/tokens/distributed_client ]; do sleep 0.3; done'`,
+  )
+  if (!(await within(timeout, async () => (await wait.start()).ok))) {
+    showLog(agent)
+    fail(`this host did not receive its ACL tokens within ${timeout} s; see the agent's log above`)
+  }
+  await inParallel(
+    ['registrator', 'distributed_app', 'distributed_client', ...(host.hasNetwork ? ['agent'] : [])],
+    (name) => storeToken(host, name, inAgent),
+  )
+}
+
+/** Copies a token to the volume of its program. Only the host itself may say where it is in the private network, so that program gets the agent's token. */
+export async function storeToken(
+  { project }: Installation,
+  name: string,
+  withData: (program: Command) => Command,
+): Promise<void> {
+  const [volume, owner] =
+    name === 'agent' ? ['network-credentials', 0] : [`${name.replace('distributed_', '')}-credentials`, 10001]
+  if (
+    !docker`volume create --label com.docker.compose.project=${project} --label com.docker.compose.volume=${volume} ${project}_${volume}`.run(
+      showErrors,
+    ).ok
+  )
+    fail(`could not create the volume ${volume}`)
+  const { ok, text } = await withData(command`cat /data/security/tokens/${name}`).start(showErrors)
+  // As in the Compose files, the programs with Docker's socket have the users of the host.
+  const store = docker`run --rm -i --network none ${when(!name.startsWith('distributed_'), '--userns=host')} --user 0 -v ${project}_${volume}:/credentials
+    --entrypoint sh rollcall/registry -c 'umask 077 && cat >/credentials/new && [ -s /credentials/new ] && chown -R "$1:$1" /credentials &&
+    sync /credentials/new && mv /credentials/new /credentials/token && sync /credentials' sh ${owner}`
+  if (!ok || !(await store.start({ ...showErrors, input: text && `${text}\n` })).ok)
+    fail(`could not store the ACL token for ${name}`)
+}
+
+function useCredentials(host: Installation): void {
+  if (host.isSecure) return
+  host.composeFile = `${host.composeFile || 'compose.yml'}:secure.yml`
+  host.write({ COMPOSE_FILE: host.composeFile })
+  sayDetail(`wrote compose/.env: COMPOSE_FILE=${host.composeFile}`)
+}

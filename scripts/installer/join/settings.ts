@@ -1,0 +1,132 @@
+/** Derives this host's settings from the options, compose/.env and the host, and writes the settings. */
+import { readdirSync, statSync } from 'node:fs'
+import { daemonFile } from '../host/daemon-file.ts'
+import { remapsUsers } from '../host/engine.ts'
+import { textOf } from '../host/files.ts'
+import { say, sayDetail } from '../host/terminal.ts'
+import { familyOf, isNodeName, urlHost } from '../lib/addresses.ts'
+import { command, docker } from '../lib/command.ts'
+import { parseProfiles } from '../lib/env-file.ts'
+import { fail } from '../lib/errors.ts'
+import { chooseAddresses, chooseDnsAddress, useIpv6 } from './addresses.ts'
+import type { Joining } from './state.ts'
+import { chooseTunnelAddresses, chooseTunnelRole } from './tunnel-settings.ts'
+
+export async function describeHost(run: Joining): Promise<void> {
+  const { host, options } = run
+  host.name = options.name || host.name || command`hostname -s`.text() || command`hostname`.text()
+  if (!isNodeName(host.name))
+    fail(
+      `"${host.name}" is not a valid node name; use --name to choose a name that contains only letters, digits and dashes`,
+    )
+  run.tunnel = await chooseTunnelRole(run)
+  if (run.tunnel) chooseTunnelAddresses(run)
+  else {
+    sayDetail(chooseAddresses(run, options.publicIp))
+    chooseDnsAddress(host)
+  }
+  sayDetail(`the DNS address for containers is ${host.dnsBind}`)
+
+  // With /dev/null, only the socket proxy has the socket (see .env.example).
+  const socket =
+    host.setting('DOCKER_SOCKET') === '/dev/null' ? host.setting('PROXIED_SOCKET') : host.setting('DOCKER_SOCKET')
+  run.socket = socket || /^unix:\/\/(.*)/.exec(process.env.DOCKER_HOST ?? '')?.[1] || '/var/run/docker.sock'
+  if (!statSync(run.socket, { throwIfNoEntry: false })?.isSocket())
+    fail(
+      `the registrator needs the Docker socket, but there is no socket at ${run.socket}; set DOCKER_SOCKET=PATH in compose/.env`,
+    )
+  run.profiles = parseProfiles(host.setting('COMPOSE_PROFILES'))
+  if (options.demos.length > 0)
+    run.profiles = [
+      ...new Set([...run.profiles.filter((name) => !/^(app|client)$/.test(name)), ...options.demos]),
+    ].sort()
+  run.servers = options.servers || host.setting('SERVERS')
+  if (!/^([1-9]\d{0,3})?$/.test(run.servers))
+    fail(`SERVERS in compose/.env: expected a number of at least 1, received "${run.servers}"`)
+  chooseProject(run)
+  chooseAgentNetwork(run)
+}
+
+/** A host that has Rollcall's data keeps the Compose project of that data. */
+function chooseProject(run: Joining): void {
+  const { host } = run
+  const projects = host.projectsWithData()
+  run.hasData = projects.length > 0
+  if (projects.includes(host.project)) return
+  host.project = projects[0] || host.setting('COMPOSE_PROJECT_NAME') || 'rollcall'
+  if (run.hasData)
+    say(`keeping the Compose project name "${host.project}", because this host's agent and data belong to that project`)
+}
+
+/** Before Docker 29, a container needs the userland proxy to reach the ports that are published from another network. */
+export function lacksUserlandProxy(): boolean {
+  const hasFlag = (id: string): boolean =>
+    textOf(`/proc/${id}/comm`) === 'dockerd\n' &&
+    textOf(`/proc/${id}/cmdline`).split('\0').includes('--userland-proxy=false')
+  const isOff = /"userland-proxy"\s*:\s*false/.test(textOf(daemonFile)) || readdirSync('/proc').some(hasFlag)
+  return isOff && (Number.parseInt(docker`version --format {{.Server.Version}}`.text(), 10) || 0) < 29
+}
+
+function chooseAgentNetwork(run: Joining): void {
+  const { host } = run
+  if (familyOf(host.publicIp) === 6) useIpv6(run)
+  if (!host.composeFile && lacksUserlandProxy()) {
+    if (host.hasSettings)
+      say(
+        "warning: Docker's userland proxy is disabled, so health checks of containers on this host will fail, and containers in user-defined networks cannot resolve names. To fix this, set COMPOSE_FILE=host-network.yml in compose/.env, and allow ports 8300 to 8302 and 8500 in your firewall",
+      )
+    else {
+      host.composeFile = 'host-network.yml'
+      say("Docker's userland proxy is disabled, so the agent will use the host network (compose/host-network.yml)")
+    }
+  }
+  if (host.usesHostNetwork && remapsUsers())
+    fail(
+      "the agent must use the host network here (compose/host-network.yml), which is not possible with userns-remap. Either remove userns-remap from /etc/docker/daemon.json, or give the host an IPv4 address and enable Docker's userland proxy",
+    )
+}
+
+const settingsOf = ({
+  host,
+  joinIp,
+  servers,
+  readReplica,
+  socket,
+  profiles,
+  projects,
+}: Joining): [key: string, value: string][] =>
+  Object.entries({
+    NODE_NAME: host.name,
+    PUBLIC_IP: urlHost(host.publicIp),
+    JOIN_IP: joinIp,
+    SERVERS: servers,
+    READ_REPLICA: readReplica,
+    DNS_BIND: host.dnsBind,
+    RECURSOR: host.setting('RECURSOR'),
+    HTTP_BIND: host.setting('HTTP_BIND'),
+    DOCKER_GID: host.setting('DOCKER_GID') || `${statSync(socket).gid}`,
+    DOCKER_SOCKET: host.file.values.DOCKER_SOCKET ?? (/^(\/var)?\/run\/docker\.sock$/.test(socket) ? '' : socket),
+    COMPOSE_PROFILES: profiles.join(),
+    COMPOSE_PROJECT_NAME: host.project === 'compose' && !host.setting('COMPOSE_PROJECT_NAME') ? '' : host.project,
+    COMPOSE_FILE: host.composeFile,
+    NETWORK_PROJECTS: projects,
+  })
+
+export const describeSettings = (run: Joining): string =>
+  settingsOf(run)
+    .map(([key, value]) => value && `${key}=${value} `)
+    .join('')
+
+export function writeSettings(run: Joining): void {
+  const { host } = run
+  // A new file gets an empty JOIN_IP, because users look for that line.
+  const changes = settingsOf(run).filter(
+    ([key, value]) =>
+      host.setting(key) !== value || host.file.ambiguous.has(key) || (key === 'JOIN_IP' && !host.hasSettings),
+  )
+  // Existing hosts keep the tags of their services (decision 30).
+  if (!host.hasSettings || (run.isForPlugin && !run.hasData && host.file.values.REGISTRATOR_LABELS === undefined))
+    changes.push(['REGISTRATOR_LABELS', 'traefik,prometheus'])
+  if (changes.length > 0) host.write(Object.fromEntries(changes))
+  sayDetail(changes.length > 0 ? `wrote compose/.env: ${describeSettings(run)}` : 'compose/.env is unchanged')
+}

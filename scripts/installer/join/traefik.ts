@@ -1,0 +1,204 @@
+/**
+ * Starts a Traefik for the containers of all hosts (docs/guides/traefik.md). Traefik is no service of the Compose project, because one
+ * of those services creates the private network. In a secured cluster, Traefik has this host's read-only token.
+ */
+import { hasImage, inspect, removeContainer, showLog } from '../host/engine.ts'
+import {
+  changedSettings,
+  entryPath,
+  proxyNetwork,
+  removeEntryPoint,
+  removeTraefik,
+  sayKeptSecrets,
+  stopFloatingAddress,
+  traefikContainer,
+} from '../host/entry-containers.ts'
+import { textOf } from '../host/files.ts'
+import type { Installation } from '../host/installation.ts'
+import { awaitNetwork } from '../host/network-container.ts'
+import { patiently, say } from '../host/terminal.ts'
+import { urlHost } from '../lib/addresses.ts'
+import { type Command, command, docker, when } from '../lib/command.ts'
+import { fail } from '../lib/errors.ts'
+import { lastLine, wordsOf } from '../lib/text.ts'
+import { pause, stopwatch } from '../lib/waiting.ts'
+import { awaitHook, holdProviderAddress, saveEntryFiles, startCompanion, startFloatingAddress } from './entry-point.ts'
+import { type EntryPlan, hasOwnRoutes } from './entry-settings.ts'
+import type { Joining } from './state.ts'
+
+export async function startTraefik(run: Joining, entry: EntryPlan): Promise<void> {
+  const { host } = run
+  saveEntryFiles(host, entry)
+  host.update({
+    TRAEFIK: 'yes',
+    ACME_EMAIL: entry.email,
+    ACME_SERVER: entry.acmeServer,
+    ACME_CA_FILE: entry.acmeCaFile,
+    ACME_DNS_PROVIDER: entry.dnsProvider,
+    ACME_DNS_CREDENTIALS: entry.dnsCredentials && 'yes',
+    FLOATING_IP: entry.floatingIp,
+    ENTRY_HOOK: entry.hook && 'yes',
+    ENTRY_HOOK_SETTINGS: entry.hookSettings && 'yes',
+  })
+  const [image, bind] = [host.setting('TRAEFIK_IMAGE') || 'traefik:v3', host.setting('HTTP_BIND')]
+  const pull = !hasImage(image) && (await patiently(`pulling ${image}`, docker`pull -q ${image}`.start()))
+  if (pull && !pull.ok)
+    fail(
+      `could not pull the image ${image}: ${lastLine(pull.all)}. To use another image, set TRAEFIK_IMAGE in compose/.env`,
+    )
+  const agent = `${urlHost(!bind || bind === '0.0.0.0' || host.isInTunnel ? host.dnsBind : bind)}:8500`
+  holdProviderAddress(host, entry)
+  if (hasOwnRoutes(host)) startCompanion(host, entry, agent)
+  else {
+    removeEntryPoint(host)
+    say(
+      'warning: TRAEFIK_OPTIONS uses the file provider, so Rollcall neither checks the sites nor relays challenges for other hosts',
+    )
+  }
+  await replaceIfChanged(
+    host,
+    entry,
+    image,
+    command`${containerOptions(host, entry)} ${image} ${flagsOf(host, entry, agent)}`,
+  )
+  await awaitTraefik()
+  startFloatingAddress(run, entry.floatingIp)
+  if (entry.hook) await awaitHook(entry)
+  sayKeptSecrets(host, entry)
+  sayAddress(host, entry)
+}
+
+export function stopTraefik(host: Installation): void {
+  host.update({
+    TRAEFIK: '',
+    FLOATING_IP: '',
+    ENTRY_HOOK: '',
+    ENTRY_HOOK_SETTINGS: '',
+    ACME_DNS_PROVIDER: '',
+    ACME_DNS_CREDENTIALS: '',
+  })
+  removeTraefik(host)
+  sayKeptSecrets(host)
+  say('Traefik has been removed from this host')
+}
+
+const containerOptions = (host: Installation, { email, acmeCaFile, dnsProvider, dnsCredentials }: EntryPlan): Command =>
+  command`--restart unless-stopped -p 80:80 -e SERVICE_IGNORE=1 --security-opt no-new-privileges:true --log-driver json-file --log-opt max-size=10m
+    ${when(host.isSecure, command`-v ${host.project}_client-credentials:/credentials:ro -e CONSUL_HTTP_TOKEN_FILE=/credentials/token`)}
+    ${when(email, command`-p 443:443 -v ${host.project}_traefik-acme:/acme`, when(hasOwnRoutes(host) && !dnsProvider, '-e', 'ENTRY_HTTPS=yes'))}
+    ${when(email && acmeCaFile, command`--security-opt label=disable -v ${acmeCaFile}:/acme-ca.pem:ro -e LEGO_CA_CERTIFICATES=/acme-ca.pem`)}
+    ${when(dnsCredentials, '--env-file', entryPath(host, 'dnsCredentials'))}`
+
+function flagsOf(host: Installation, { email, acmeServer, dnsProvider }: EntryPlan, agent: string): string[] {
+  const [flags, hasRoutes]: [string[], boolean] = [[], hasOwnRoutes(host)]
+  const set = (section: string, ...settings: (string | false)[]): unknown =>
+    flags.push(...settings.flatMap((each) => (each ? `--${section}.${each}` : [])))
+  // Traefik accepts connections until a floating address has left. By default, Traefik cuts an upload off after a minute.
+  const shared = [
+    'transport.lifecycle.requestacceptgracetimeout=1s',
+    'transport.respondingtimeouts.readtimeout=1h',
+    hasRoutes && 'http.middlewares=rollcall-retry@file',
+  ]
+  set('entrypoints.web', 'address=:80', ...shared)
+  // By default, each service would get a route, databases included. Traefik must start without a quorum, and drop a failed host soon.
+  set('providers.consulcatalog', `endpoint.address=${agent}`, 'watch=true', 'exposedbydefault=false', 'stale=true')
+  set('providers', 'providersthrottleduration=200ms')
+  set('serverstransport', 'forwardingtimeouts.dialtimeout=2s')
+  if (hasRoutes) set('providers.file', 'filename=/rollcall-routes.yml', 'watch=false')
+  if (email) {
+    // On the published entry point, Traefik's own router for challenges would outrank the relay.
+    if (hasRoutes) set('entrypoints.acme', 'address=127.0.0.1:8099')
+    set('entrypoints.web.http.redirections.entrypoint', 'to=websecure', hasRoutes && 'priority=2000000000')
+    set('entrypoints.websecure', 'address=:443', 'asdefault=true', 'http.tls.certresolver=letsencrypt', ...shared)
+    const challenge = dnsProvider
+      ? `dnschallenge.provider=${dnsProvider}`
+      : `httpchallenge.entrypoint=${hasRoutes ? 'acme' : 'web'}`
+    set(
+      'certificatesresolvers.letsencrypt.acme',
+      `email=${email}`,
+      `storage=${certificateFile(acmeServer)}`,
+      challenge,
+      acmeServer && `caserver=${acmeServer}`,
+    )
+  }
+  return [...flags, ...wordsOf(host.setting('TRAEFIK_OPTIONS'))]
+}
+
+/** With one file for all ACME servers, Traefik would keep the certificates of a staging server. */
+function certificateFile(url: string): string {
+  const server = URL.parse(url)?.hostname
+  return !server || server === 'acme-v02.api.letsencrypt.org' ? '/acme/acme.json' : `/acme/acme-${server}.json`
+}
+
+/** Releases up to 0.7.0 store the certificates of any server in the default file. Its account names the server. */
+function prepareCertificateVolume({ project }: Installation): void {
+  docker`volume create --label com.docker.compose.project=${project} --label com.docker.compose.volume=traefik-acme ${project}_traefik-acme`.must()
+  const inVolume = docker`run --rm --network none --user 0 --no-healthcheck -v ${project}_traefik-acme:/acme --entrypoint env rollcall/registrator`
+  const file = certificateFile(
+    command`${inVolume} grep -o '"uri": *"[^"]*"' ${certificateFile('')}`.text().split('"')[3] ?? '',
+  )
+  if (file !== certificateFile('')) command`${inVolume} mv --backup ${certificateFile('')} ${file}`.must()
+}
+
+async function replaceIfChanged(host: Installation, entry: EntryPlan, image: string, args: Command): Promise<void> {
+  const routes = `${host.root}/compose/traefik-routes.yml`
+  // Traefik reads its token once, and a restored cluster issues a new token.
+  const token = docker`exec -u 10001 ${host.container('registry')} cat /data/security/tokens/distributed_client`.text()
+  const label = changedSettings(
+    traefikContainer,
+    image,
+    args,
+    host.hasNetwork,
+    token,
+    textOf(routes),
+    entry.dnsCredentials,
+  )
+  if (!label) return
+  if (host.hasNetwork && !(await awaitNetwork(host)))
+    fail('Traefik needs the private network, which is not ready; run this script again when it is ready')
+  if (entry.email) prepareCertificateVolume(host)
+  stopFloatingAddress(host)
+  removeContainer(traefikContainer)
+  const steps = [
+    docker`create --name ${traefikContainer} --label ${label} ${args}`,
+    docker`cp ${routes} ${traefikContainer}:/rollcall-routes.yml`,
+    ...[...when(hasOwnRoutes(host), proxyNetwork), ...when(host.hasNetwork, 'rollcall')].map(
+      (network) => docker`network connect ${network} ${traefikContainer}`,
+    ),
+    docker`start ${traefikContainer}`,
+  ]
+  for (const step of steps) {
+    const { ok, errors } = step.run()
+    if (!ok) fail(`Traefik did not start: ${errors}`)
+  }
+}
+
+/** Traefik exits at once if it gets an unknown option. */
+async function awaitTraefik(): Promise<void> {
+  const connect = docker`run --rm --network container:${traefikContainer} --no-healthcheck --entrypoint bash rollcall/registrator -c ': </dev/tcp/127.0.0.1/80'`
+  for (const elapsed = stopwatch(); !connect.succeeds(); await pause(0.3)) {
+    if (elapsed() < 60 && inspect(traefikContainer, '{{.State.Restarting}}') !== 'true') continue
+    showLog(traefikContainer, 3)
+    fail('Traefik is not listening on port 80; see its log above')
+  }
+}
+
+function sayAddress(host: Installation, { floatingIp, hook, email }: EntryPlan): void {
+  if (floatingIp)
+    say(
+      `Traefik serves the websites of all hosts at ${floatingIp}, which moves to a healthy entry host; their domain names must lead to that address`,
+    )
+  else if (hook) say('Traefik serves the websites of all hosts, and one healthy entry host runs the entry hook')
+  else if (email)
+    say(
+      'Traefik serves the websites of all hosts over HTTPS; their domain names must resolve to this host, and ports 80 and 443 must be reachable',
+    )
+  else
+    say(
+      `Traefik serves the websites of all hosts at http://${urlHost(host.outerAddress)}; to enable HTTPS, add "--https you@example.com"`,
+    )
+  if (!host.setting('REGISTRATOR_LABELS').split(',').includes('traefik'))
+    say(
+      'Traefik labels of containers on this host are ignored; set REGISTRATOR_LABELS=traefik,prometheus in compose/.env, then run this script again',
+    )
+}
