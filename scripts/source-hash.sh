@@ -4,6 +4,6 @@
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 find registry registrator distributed_app distributed_client compose/Dockerfile compose/deploy compose/image package-lock.json \
-  scripts/bundle.ts scripts/packages/{bundling,parts,part-loader}.ts \
+  scripts/bundle.ts scripts/packages/{bundling,parts,part-loader}.ts scripts/host scripts/installer/{lib,remote} \
   \( -name node_modules -o -name test -o -name __snapshots__ -o -name '*.test.ts' -o -name .env -o -name '*.log' \) -prune -o -type f -print0 |
   LC_ALL=C sort -z | xargs -0 sha256sum | sha256sum | cut -c1-12

@@ -11,6 +11,7 @@ import { fileURLToPath } from 'node:url'
 import { type BuildOptions, type BuildResult, build, type Metafile, type Plugin, transform } from 'esbuild'
 import { perlSources } from '../../compose/deploy/src/helper/perl/sources.ts'
 import { buildAssets } from '../../registry/src/daemon/web-page/build-assets.ts'
+import { hostTexts } from '../installer/lib/scripts.ts'
 
 export const root = dirname(dirname(dirname(fileURLToPath(import.meta.url))))
 
@@ -76,12 +77,15 @@ const webPage: Plugin = {
   },
 }
 
-/** Puts the plugin's Perl files into the bundle, in place of the module that reads them. */
-const perlFiles: Plugin = {
-  name: 'Perl files',
+/** Puts the scripts that the plugin sends to hosts into the bundle, in place of the modules that read them. */
+const scriptFiles: Plugin = {
+  name: 'script files',
   setup({ onLoad }) {
     onLoad({ filter: /helper\/perl\/sources\.ts$/ }, () => ({
       contents: `export const perlSources = ${JSON.stringify(perlSources)}`,
+    }))
+    onLoad({ filter: /installer\/lib\/scripts\.ts$/ }, () => ({
+      contents: `export const hostTexts = ${JSON.stringify(hostTexts)}`,
     }))
   },
 }
@@ -133,7 +137,7 @@ export function bundle(options: BuildOptions): Promise<BuildResult<{ metafile: t
     define: { ROLLCALL_SOURCE_HASH: JSON.stringify(sourceHash()) },
     // Optional native modules: not installed, and the packages work without them.
     external: ['*.node', 'cpu-features', 'supports-color'],
-    plugins: [lean, webPage, perlFiles, ...(options.minifySyntax === true ? [shortLocals] : [])],
+    plugins: [lean, webPage, scriptFiles, ...(options.minifySyntax === true ? [shortLocals] : [])],
     logLevel: 'warning',
     ...options,
     metafile: true,

@@ -12,6 +12,7 @@ import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, 
 import { tmpdir } from 'node:os'
 import { basename, dirname, join, resolve } from 'node:path'
 import { bundle, programs, root } from './bundling.ts'
+import { writeHostFiles } from './host-files.ts'
 import { bundleParts } from './parts.ts'
 import { thirdPartyLicenses } from './third-party-licenses.ts'
 
@@ -46,6 +47,7 @@ async function build(folder: string): Promise<void> {
   // Readable, since people debug their programs with it. It contains no other package.
   await bundle({ entryPoints: { client: library }, outdir: folder })
   writeTypes(folder)
+  writeHostFiles(join(folder, 'hosts'))
   const put = (name: string, text: string) => writeFileSync(join(folder, name), text)
   put('package.json', `${JSON.stringify(manifest(commands), null, 2)}\n`)
   put('programs/package.json', '{ "type": "commonjs" }\n')

@@ -29,6 +29,8 @@ describe('scripts/images.sh', () => {
       'scripts/packages',
       'compose/deploy',
       'scripts/host',
+      'scripts/installer/lib',
+      'scripts/installer/remote',
     ]
     for (const each of [...sources, 'node_modules/esbuild']) mkdirSync(join(folder, each), { recursive: true })
     for (const each of [

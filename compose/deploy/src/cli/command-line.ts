@@ -3,8 +3,33 @@ import { PluginError } from '../model/errors.ts'
 
 export const summary = 'Run Compose projects across the hosts of a Rollcall cluster'
 
+/** What `[OPTIONS]` stands for in a usage line. */
+export const setupOptions = `[--yes] [--dry-run] [--https EMAIL] [--with PROGRAM] [--floating-ip ADDRESS] [--entry-hook FILE] [--hook-settings FILE]
+  [--dns-challenge PROVIDER] [--dns-credentials FILE] [--switch-over] [--subnet NETWORK] [--archive FILE] [--token-file FILE]`
+
 /** The usage line, the summary and further paragraphs. `completion.ts` reads the options and operands from the usage line. */
 export const commands = {
+  init: [
+    '[OPTIONS] [NAME=]USER@HOST...',
+    'Set up a cluster on one or more hosts, and connect to it',
+    `Needs only SSH access to each host, as root or with sudo. Shows its plan, and asks for confirmation.
+Run the command again to continue after an interruption, or to change the options.`,
+    `Options:
+  --https EMAIL             Run Traefik with certificates from Let's Encrypt, whose terms you accept
+  --with traefik            Run Traefik without certificates
+  --floating-ip ADDRESS     Run Traefik on up to three hosts, which share this unused address
+  --entry-hook HOOK         Instead, move the address with "hetzner", "cloudflare" or your own script
+  --hook-settings FILE      Pass the NAME=VALUE lines of this file to the hook
+  --dns-challenge PROVIDER  Get certificates with DNS challenges, through this provider of Traefik
+  --dns-credentials FILE    Pass the NAME=VALUE lines of this file to that provider
+  --switch-over             As the last step, stop whatever uses ports 80 and 443, and start Traefik
+  --subnet NETWORK          Connect the hosts through their addresses in this network, such as
+                            10.0.0.0/24. Default: the addresses at which you log in
+  --archive FILE            Install rollcall-docker-VERSION.tar, for hosts without internet access
+  --token-file FILE         Read the management token from this file, or from standard input with "-"
+  --dry-run                 Only show the plan
+  -y, --yes                 Do not ask for confirmation`,
+  ],
   connect: [
     '[--no-context] [[USER@]HOST] [NAME=URL...]',
     'Connect to a cluster through any of its hosts',
@@ -112,6 +137,27 @@ To give a project standbys, add "x-rollcall: {failover: true}" to its Compose fi
     'Needs no Compose file, and changes no container. Exits with status 1 if a standby is missing.',
   ],
   move: ['[--yes] PROJECT SERVICE HOST', 'Move a service and its data to another host'],
+  host: [
+    'COMMAND',
+    'Add, remove, replace, reboot and upgrade hosts',
+    `Commands:
+  add [NAME=]USER@HOST...       Add hosts. Takes the options of "init"
+  remove HOST                   Move the services, data and backups off a host, and uninstall Rollcall.
+                                If the host is lost, restore its backups on other hosts instead
+  replace HOST [NAME=]USER@NEW  Do both. Takes the options of "init". Exits with status 3 if the services
+                                would not survive the loss of any host afterwards
+  reboot --all | HOST...        Reboot the hosts in turn, and stop at a host that does not return
+  upgrade [HOST...]             Upgrade the hosts to the release of this plugin. Also takes USER@HOST`,
+    `Options:
+  --token-file FILE   Read the management token from this file, or from standard input with "-".
+                      "add" and "replace" need the token, and so does "remove" for a lost host
+  --purge             With "remove" or "replace", also delete the old agent's data and images
+  --recover           With "remove" or "replace", continue after the loss of one of two hosts
+  --timeout SECONDS   With "reboot", wait this long for each host. Default: 600
+  --archive FILE      With "upgrade", install rollcall-docker-VERSION.tar
+  --dry-run           Only show the plan
+  -y, --yes           Do not ask for confirmation`,
+  ],
   hosts: ['', 'List the hosts, and show which are drained or abandoned'],
   drain: [
     'HOST',
@@ -145,6 +191,14 @@ export const jobUsages: ReadonlyMap<string, string> = new Map([
   ['ls', '[PROJECT]'],
   ['run', 'PROJECT SERVICE'],
   ['logs', 'PROJECT SERVICE [RUN]'],
+])
+
+export const hostUsages: ReadonlyMap<string, string> = new Map([
+  ['add', '[OPTIONS]'],
+  ['remove', '[--yes] [--dry-run] [--purge] [--recover] [--token-file FILE] HOST'],
+  ['replace', '[OPTIONS] [--purge] [--recover] HOST'],
+  ['reboot', '[--yes] [--dry-run] [--all] [--timeout SECONDS] [HOST...]'],
+  ['upgrade', '[--yes] [--dry-run] [--archive FILE] [HOST...]'],
 ])
 
 export type Command = keyof typeof commands

@@ -1,6 +1,6 @@
 /** Shell completion. Docker calls `__complete` with the typed words, and expects Cobra's format. The candidates come from the usage lines. */
 import { composeCompletion } from '../proxy/docker-cli.ts'
-import { backupUsages, commands, jobUsages } from './command-line.ts'
+import { backupUsages, commands, hostUsages, jobUsages, setupOptions } from './command-line.ts'
 import { hostNames, serviceNames } from './completion-names.ts'
 
 /** The last line of the output tells the shell what else to offer. */
@@ -27,9 +27,10 @@ async function candidates(
   environment: NodeJS.ProcessEnv,
 ): Promise<string[] | keyof typeof directives> {
   if (command === undefined) return Object.entries(commands).map(([name, [, summary]]) => `${name}\t${summary}`)
-  const subcommands = command === 'backup' ? backupUsages : command === 'jobs' ? jobUsages : undefined
-  if (subcommands && args.length === 0) return [...subcommands.keys()]
-  const usage = subcommands ? subcommands.get(args.shift() ?? '') : new Map(Object.entries(commands)).get(command)?.[0]
+  const actions = new Map(Object.entries({ backup: backupUsages, host: hostUsages, jobs: jobUsages })).get(command)
+  if (actions && args.length === 0) return [...actions.keys()]
+  const line = actions ? actions.get(args.shift() ?? '') : new Map(Object.entries(commands)).get(command)?.[0]
+  const usage = command === 'init' ? setupOptions : line?.replace('[OPTIONS]', setupOptions)
   if (usage === undefined) return []
   const optionPattern = /\[(--[\w-]+)(?: (\w+))?\]/g
   const options = new Map([...usage.matchAll(optionPattern)].map(([, name = '', value]) => [name, value]))

@@ -46,6 +46,8 @@ async function dispatch(command: Exclude<Command, 'version'>, args: string[]): P
   const { env } = process
   // Reports an invalid value once, instead of as a failure of each host.
   hostTimeout()
+  if (command === 'init' || command === 'host')
+    return (await import('./installation/host-command.ts')).runHostCommand(command, args)
   // ssh prompts on the terminal, whatever standard input is.
   const logins = new Logins(process.stderr.isTTY, accessTo, command === 'connect' ? undefined : pluginDirectory(env))
   // An interrupted command exits at once.

@@ -5,6 +5,7 @@ the plugin's command line shows its help:
     Run Compose projects across the hosts of a Rollcall cluster
 
     Commands:
+      init        Set up a cluster on one or more hosts, and connect to it
       connect     Connect to a cluster through any of its hosts
       disconnect  Remove the saved settings and the context
       compose     Run Docker Compose on all hosts
@@ -21,6 +22,7 @@ the plugin's command line shows its help:
       failover    Let the standby of a project's data, or of a service, take over now
       protect     Prepare the standbys again, such as after a host has joined
       move        Move a service and its data to another host
+      host        Add, remove, replace, reboot and upgrade hosts
       hosts       List the hosts, and show which are drained or abandoned
       drain       Move stateless services off a host, and place nothing new there
       undrain     Place new containers on a drained host again

@@ -33,8 +33,8 @@ import { table } from './tables.ts'
 const alive = 1
 const leaderTimeout = 10_000
 
-/** @param cluster includes the abandoned hosts */
-export async function abandon(cluster: Cluster, args: string[], open = resourcesOf): Promise<number> {
+/** @param cluster includes the abandoned hosts. @param advises false within `host remove` and `host replace`, which take the next steps */
+export async function abandon(cluster: Cluster, args: string[], open = resourcesOf, advises = true): Promise<number> {
   const { name, isConfirmed } = parseHostArguments('abandon', args, ['yes', 'restore'])
   const { registry, log } = cluster
   const abandoned = await markedHosts(registry, 'abandoned')
@@ -97,7 +97,7 @@ export async function abandon(cluster: Cluster, args: string[], open = resources
   )
   if (services.length > 0) log('The same applies to the anonymous volumes of these services.')
   const { value: proxies } = await inRegistry(() => registry.catalog.service(entryService))
-  if (proxies.length > 0 && proxies.every(({ Node }) => Node === name))
+  if (advises && proxies.length > 0 && proxies.every(({ Node }) => Node === name))
     log(
       `Only ${name} runs Traefik. Run "scripts/join.sh --with traefik --https EMAIL" on another host, and point your domains there.`,
     )
@@ -142,7 +142,7 @@ export async function abandon(cluster: Cluster, args: string[], open = resources
     print(`To restore the backups before "up" starts with empty data, run "docker rollcall abandon --restore ${name}".`)
   hosts.close()
   await adviseDeployment(resources, affected)
-  if (isMember) print(`To remove its vote from the cluster, run "scripts/leave.sh ${name}" on another host.`)
+  if (advises && isMember) print(`To remove its vote from the cluster, run "scripts/leave.sh ${name}" on another host.`)
   return Number(recreates && affected.length > 0)
 }
 

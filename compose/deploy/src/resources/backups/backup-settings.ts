@@ -38,6 +38,7 @@ export async function changeSettings(
   cluster: Cluster,
   recovery: RecoveryHosts,
   change: (settings: BackupSettings) => Promise<void> | void = () => {},
+  announcesPassword = true,
 ): Promise<BackupSettings> {
   const { registry, log } = cluster
   const lock = await lockProject(cluster, lockName)
@@ -61,7 +62,7 @@ export async function changeSettings(
     for (const failure of failures) log(`Warning: cannot store the backup password: ${failure}`)
     await lock.confirm()
     await inRegistry(() => registry.kv.put(versionKey, `${settings.version}`))
-    if (present === undefined && given === undefined)
+    if (announcesPassword && present === undefined && given === undefined)
       // The log of a pipeline must not have the password.
       log(
         `Save the backup password outside the cluster. After the loss of all hosts, no backup can be read without it${

@@ -1,0 +1,17 @@
+the plan of an installation says what each size survives:
+  - - With one host, the loss of that host stops everything. Send backups elsewhere with "docker rollcall backup target", or add hosts with "docker rollcall host add".
+    - Point your domain names to host1. The loss of that host takes your sites down.
+  - - With two hosts, each can keep the backups of the other, but nothing fails over. After the loss of either, run "docker rollcall host remove --recover HOST".
+    - Point your domain names to host1. The loss of that host takes your sites down; to prevent that, pass --floating-ip or --entry-hook to "init".
+  - - With 3 hosts, the cluster keeps working after the loss of any host.
+    - Point your domain names to host1. The loss of that host takes your sites down; to prevent that, pass --floating-ip or --entry-hook to "init".
+the plan of an installation names the obstacles of all hosts:
+  - |-
+    no host was changed, because some hosts are not ready:
+      root@host2: the host has the same name as root@host1 (HOST1); choose a name with NAME=root@host2
+      root@host3: "a_b" is not a valid name (use only letters, digits and dashes); choose a name with NAME=root@host3
+      root@host4: the host belongs to another cluster than host1; to remove the host from its cluster, run /opt/rollcall/scripts/leave.sh --purge there
+      root@host5: Docker is missing, and Rollcall installs it only on Debian and Ubuntu; see https://docs.docker.com/engine/install/
+      root@host6: the disk has 12 MB free, but the installation needs 1500 MB for /opt/rollcall and Docker's data; free some space
+      root@host7: another process is using port 51820/udp, which Rollcall needs; stop it, or set NETWORK_PORT to a free port in /opt/rollcall/compose/.env
+      root@host8: the host runs an older release; run "docker rollcall host upgrade root@host8" first

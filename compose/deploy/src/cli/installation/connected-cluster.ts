@@ -1,0 +1,144 @@
+/** The cluster of the saved settings, whose list of hosts these commands change. */
+import { print } from 'registrator/print'
+import { type OverviewShape, survivalAdvice, survivalAnswer } from 'registry/overview'
+import type { Ownership } from 'registry/ownership'
+import { fail } from 'rollcall-installer/lib/errors'
+import { within } from 'rollcall-installer/lib/waiting'
+import { Engine } from '../../engine/engine.ts'
+import { Hosts } from '../../engine/hosts.ts'
+import { messageOf } from '../../model/errors.ts'
+import { unitTitle } from '../../model/failover/failover-records.ts'
+import { beginDeployment } from '../../operations/projects/deployment.ts'
+import { type Resources, resourcesOf } from '../../resources/resources.ts'
+import { readOwnerships } from '../../store/ownership-records.ts'
+import { inRegistry } from '../../store/records.ts'
+import { publicAddressOf } from '../access/discovery.ts'
+import { endKeptLogins } from '../access/kept-logins.ts'
+import { Logins } from '../access/logins.ts'
+import { openCluster } from '../access/open-cluster.ts'
+import { type KnownHost, pluginDirectory, readSettings, writeSettings } from '../access/settings.ts'
+import { protectProjects } from '../commands/protect.ts'
+import { examineServers, type Server } from './servers.ts'
+
+/** @param lostHost counts as unreachable, because a wiped machine may respond at its address */
+export async function withCluster<T>(
+  work: (cluster: Resources) => Promise<T>,
+  { lostHost = '', keepsAbandoned = false } = {},
+): Promise<T> {
+  const cluster = await openCluster(process.env, new Logins(process.stderr.isTTY), keepsAbandoned)
+  const engine = new Engine(lostHost, () => Promise.reject(new Error('the host is lost')))
+  const hosts = new Hosts(cluster.hosts.all.map((host) => (host.name === lostHost ? { ...host, engine } : host)))
+  try {
+    return await work(resourcesOf({ ...cluster, hosts }))
+  } finally {
+    hosts.close()
+    cluster.close()
+  }
+}
+
+/** Fails unless each of the chosen hosts is reachable, and has an agent. */
+export async function examineMembers(
+  { hosts }: Resources,
+  isChosen: (name: string) => boolean,
+  rootOption = '',
+): Promise<Server[]> {
+  // Saves the URLs of hosts that have joined since the last command.
+  await hosts.reachable()
+  const saved = readSettings(process.env)?.hosts ?? []
+  const addresses = hosts.all
+    .filter(({ name }) => isChosen(name))
+    .map((host) => {
+      const [url, failure] = [saved.find(({ name }) => name === host.name)?.url, hosts.failureOf(host)]
+      if (failure)
+        fail(
+          `${failure.message}\nNo host was changed. If ${host.name} is gone, run "docker rollcall host replace ${host.name} USER@NEW" or "docker rollcall host remove ${host.name}".`,
+        )
+      return {
+        url: url ?? fail(`the settings lack ${host.name}; run "docker rollcall connect"`),
+        chosenName: host.name,
+      }
+    })
+  const members = await examineServers(addresses, rootOption)
+  for (const { name, chosenName, cluster, installation, machine } of members)
+    if (name !== chosenName || !cluster || !installation)
+      fail(
+        `${machine.label} lacks Rollcall's installation for ${chosenName}. If the host was wiped, run "docker rollcall host replace ${chosenName} ${machine.target}".`,
+      )
+  return members
+}
+
+export async function saveHostList(added: readonly KnownHost[], removed = ''): Promise<void> {
+  const settings =
+    readSettings(process.env) ?? fail('not connected to a cluster; run "docker rollcall connect USER@HOST"')
+  const hosts = settings.hosts.filter(({ name }) => name !== removed && !added.some((each) => each.name === name))
+  for (const { name, url } of added) {
+    const publicAddress = await publicAddressOf(url)
+    hosts.push({ name, url, ...(publicAddress && { publicAddress }) })
+  }
+  endKeptLogins(pluginDirectory(process.env))
+  await writeSettings(process.env, {
+    ...settings,
+    hosts,
+    entry: hosts.find(({ url }) => url !== 'none')?.url ?? settings.entry,
+  })
+}
+
+export type OwnedUnit = Ownership & { project: string; unit: string; title: string }
+
+export async function unitsOf({ records, registry }: Resources): Promise<OwnedUnit[]> {
+  const units: OwnedUnit[] = []
+  for (const [project, { failovers }] of await records.projects())
+    for (const [unit, ownership] of failovers ? await inRegistry(() => readOwnerships(registry, project, 'stale')) : [])
+      if (ownership && !ownership.isSuspended)
+        units.push({
+          ...ownership,
+          project,
+          unit,
+          title: `${unitTitle(ownership.members ?? [unit])} of project ${project}`,
+        })
+  return units
+}
+
+export const overviewOf = async ({ registry }: Resources): Promise<OverviewShape | undefined> =>
+  (await inRegistry(() => registry.operator.status())).Overview
+
+/** @returns the last obstacle, or nothing if the obstacles have gone in time */
+export async function awaitNoObstacle(
+  seconds: number,
+  findObstacle: () => Promise<string | undefined>,
+): Promise<string | undefined> {
+  let obstacle: string | undefined
+  await within(
+    seconds,
+    async () => {
+      obstacle = await findObstacle().catch(messageOf)
+      return !obstacle
+    },
+    1,
+  )
+  return obstacle
+}
+
+export function unreadyStandby(units: readonly OwnedUnit[]): string | undefined {
+  const unit = units.find(({ standby, isArmed, isStarting }) => isStarting || (standby !== '' && !isArmed))
+  return unit && `the standby for ${unit.title} is not ready${unit.reason && `: ${unit.reason}`}`
+}
+
+/** Chooses standbys and the receivers of backups again. @returns whether the services survive the loss of any host */
+export async function restoreProtection(cluster: Resources): Promise<boolean> {
+  await protectProjects(cluster)
+  for (const [project, { backups = {} }] of await cluster.records.projects())
+    if (Object.values(backups).some(({ receiver }) => !receiver)) await (await beginDeployment(cluster, project)).end()
+  // Without a third vote, no standby becomes ready.
+  const canSurvive = (await inRegistry(() => cluster.registry.status.peers())).value.length >= 3
+  const obstacle = canSurvive && (await awaitNoObstacle(600, async () => unreadyStandby(await unitsOf(cluster))))
+  if (obstacle) cluster.log(`Warning: ${obstacle}. The hosts keep trying; see "docker rollcall status".`)
+  let overview: OverviewShape | undefined
+  const risk = await awaitNoObstacle(canSurvive ? 45 : 0, async () => {
+    overview = await overviewOf(cluster)
+    const { Status = '', Text } = overview ? survivalAnswer(overview) : {}
+    return overview?.Uncertainty || (Status === '' || Status === 'passing' ? undefined : Text)
+  })
+  if (overview) print([`${survivalAnswer(overview).Text}.`, ...survivalAdvice(overview)].join('\n  '))
+  return !risk
+}

@@ -1,0 +1,62 @@
+/** The settings of Traefik and the entry point: the options, and otherwise the settings of an existing entry host. */
+import { statSync } from 'node:fs'
+import { command } from 'rollcall-installer/lib/command'
+import {
+  checkEntrySettings,
+  checkOneMover,
+  checkShippedHook,
+  type EntrySettings,
+  entryFiles,
+  readHook,
+  readOptionFile,
+  readVariables,
+  shippedHooks,
+} from 'rollcall-installer/lib/entry-settings'
+import type { ExaminedHost } from 'rollcall-installer/remote/facts'
+import { UsageError } from '../command-line.ts'
+import type { HostOptions } from './host-options.ts'
+
+export const hasEntryOptions = ({ values }: HostOptions): boolean =>
+  ['with', 'https', 'floating-ip', 'entry-hook', 'hook-settings', 'dns-challenge', 'dns-credentials'].some(
+    (name) => name in values,
+  )
+
+export async function chooseEntrySettings(
+  { values }: HostOptions,
+  model: ExaminedHost | undefined,
+): Promise<EntrySettings> {
+  const { 'entry-hook': hookName, 'floating-ip': floatingIp, with: program = 'traefik' } = values
+  if (program !== 'traefik') throw new UsageError(`--with: expected traefik, received "${program}"`)
+  checkOneMover(floatingIp, hookName)
+  const setting = (key: string): string => model?.settings[key] ?? ''
+  const read = async (path: string): Promise<string> =>
+    model && path
+      ? Buffer.from(await model.machine.must(`read ${path}`, command`base64 ${path}`), 'base64').toString()
+      : ''
+  const saved = (file: keyof typeof entryFiles, key: string, isUsed: unknown): Promise<string> =>
+    read(isUsed && setting(key) === 'yes' ? `${model?.folder}/compose/${entryFiles[file]}` : '')
+  const variables = (name: string): string | undefined => values[name] && readVariables(`--${name}`, values[name])
+
+  const isShipped = hookName && shippedHooks.has(hookName) && !statSync(hookName, { throwIfNoEntry: false })?.isFile()
+  const hook =
+    (isShipped ? hookName : hookName && readHook(hookName)) ?? (await saved('hook', 'ENTRY_HOOK', !floatingIp))
+  const email = values.https ?? setting('ACME_EMAIL')
+  const dnsProvider = values['dns-challenge'] ?? (email && setting('ACME_DNS_PROVIDER'))
+  const { ACME_SERVER, ACME_CA_FILE } = process.env
+  const settings: EntrySettings = {
+    email,
+    acmeServer: ACME_SERVER || setting('ACME_SERVER'),
+    acmeCa: ACME_CA_FILE
+      ? readOptionFile('ACME_CA_FILE', ACME_CA_FILE, 'a certificate file').toString()
+      : await read(setting('ACME_CA_FILE')),
+    dnsProvider,
+    dnsCredentials:
+      variables('dns-credentials') ?? (await saved('dnsCredentials', 'ACME_DNS_CREDENTIALS', dnsProvider)),
+    floatingIp: floatingIp ?? (hookName ? '' : setting('FLOATING_IP')),
+    hook,
+    hookSettings: variables('hook-settings') ?? (await saved('hookSettings', 'ENTRY_HOOK_SETTINGS', hook)),
+  }
+  checkShippedHook(hook, settings.hookSettings)
+  checkEntrySettings(settings)
+  return settings
+}

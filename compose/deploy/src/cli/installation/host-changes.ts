@@ -1,0 +1,177 @@
+/** `docker rollcall host add`, `remove` and `replace`. */
+import { print } from 'registrator/print'
+import { recreateProjects } from '../commands/abandon-recreation.ts'
+import { fail } from 'rollcall-installer/lib/errors'
+import { type Phase, phase } from 'rollcall-installer/lib/phases'
+import { markedHosts, unmarkHost } from '../../store/host-records.ts'
+import { UsageError } from '../command-line.ts'
+import { confirm } from '../confirmation.ts'
+import { examineMembers, restoreProtection, saveHostList, withCluster } from './connected-cluster.ts'
+import { type Departure, examineDeparture, leavingPhases, lossPhases } from './departure.ts'
+import { chooseEntrySettings, hasEntryOptions } from './entry-choice.ts'
+import { evacuationPhases } from './evacuation.ts'
+import type { HostOptions } from './host-options.ts'
+import { managementToken } from './operator-token.ts'
+import { reviewAndApply } from './plan-review.ts'
+import { namesOf, type Server } from './servers.ts'
+import { examineNewHosts, Setup } from './setup-phases.ts'
+import { planSetup, runsTraefik, sizeNote } from './setup-plan.ts'
+
+const protectionTitle = 'Choose standbys and the receivers of backups, and wait until the standbys are ready'
+
+/** @param leaving a member that still runs, and hands its role to the new host */
+async function planAddition(options: HostOptions, listed: Server[], all: Server[], leaving?: Server) {
+  const stranger = listed.find(({ cluster }) => cluster && cluster !== all[0]?.cluster)
+  if (stranger)
+    fail(
+      `${stranger.machine.label} belongs to another cluster; to remove the host from that cluster, run ${stranger.folder}/scripts/leave.sh --purge there`,
+    )
+  const members = all.filter(({ name }) => !listed.some((host) => host.cluster && host.name === name))
+  const entry = await chooseEntrySettings(options, [leaving ?? [], all].flat().find(runsTraefik))
+  const wantsTraefik = hasEntryOptions(options) || (leaving !== undefined && runsTraefik(leaving))
+  const plan = planSetup({
+    listed,
+    members,
+    leaving: leaving?.name,
+    subnet: options.values.subnet,
+    entry,
+    wantsTraefik,
+  })
+  const setup = new Setup(plan, options)
+  const joining: Phase[] = [
+    ...setup.joining(),
+    ...phase(`Connect this machine to ${namesOf(plan.hosts)}`, () => saveHostList(plan.hosts)),
+    ...setup.completion(),
+  ]
+  return { ...plan, setup, joining }
+}
+
+export async function addHosts(options: HostOptions): Promise<number> {
+  if (options.operands.length === 0) throw new UsageError('host add requires a host, such as root@203.0.113.10')
+  const [members, abandoned] = await withCluster(
+    async (cluster) =>
+      [await examineMembers(cluster, () => true), await markedHosts(cluster.registry, 'abandoned')] as const,
+  )
+  const { setup, joining, seed, hosts } = await planAddition(options, await examineNewHosts(options.operands), members)
+  for (const host of hosts) refuseAbandonedName(host, abandoned.has(host.name))
+  if (setup.newHosts.length > 0) setup.token = await managementToken(seed, options, 'adding a host')
+  const phases = [...setup.preparation(), ...joining, ...phase(protectionTitle, () => withCluster(restoreProtection))]
+  if (await reviewAndApply(options, phases, setup.notes))
+    print(`Added ${namesOf(hosts)}. Existing containers stay where they are.`)
+  return 0
+}
+
+function requireRestored({ name, lacksServices }: Departure): void {
+  if (lacksServices)
+    fail(
+      `${name} has left the cluster, but not all of its services are restored (see above); fix the cause and run this command again, because "up" would start these services with empty data`,
+    )
+}
+
+function refuseAbandonedName({ name, machine }: Server, isAbandoned: boolean): void {
+  if (isAbandoned)
+    fail(`the name ${name} belongs to a lost host, which might return; choose another name with NAME=${machine.label}`)
+}
+
+export async function removeHost(options: HostOptions): Promise<number> {
+  const [name] = options.operands
+  if (name === undefined || options.operands.length > 1)
+    throw new UsageError('host remove requires the name of one host')
+  const departure = await examineDeparture(name, options)
+  const { server, remaining } = departure
+  const [first = fail(`${name} is the last host; to end the cluster, run scripts/leave.sh on that host`)] = remaining
+  const token = departure.isLost ? await managementToken(first, options, 'removing a lost host') : ''
+  const notes = [...departure.notes, sizeNote(remaining.length)]
+  if (departure.isOnlyProxy)
+    notes.push(
+      `Warning: only ${name} runs Traefik, so your sites are down until you run "docker rollcall init --https EMAIL" with the remaining hosts.`,
+    )
+  const phases = [
+    server ? evacuationPhases(server, remaining) : lossPhases(departure, token),
+    leavingPhases(departure, options),
+    phase(protectionTitle, () => withCluster(restoreProtection)),
+  ]
+  if (!(await reviewAndApply(options, phases.flat(), notes))) return 0
+  requireRestored(departure)
+  print(`Removed ${name}. In your Compose files, change any label or constraint that names ${name}.`)
+  return 0
+}
+
+/** Exits with status 3 if the services would not survive the loss of any host afterwards. */
+export async function replaceHost(options: HostOptions): Promise<number> {
+  const [name = '', target] = options.operands
+  if (target === undefined || options.operands.length > 2)
+    throw new UsageError('host replace requires the name of the old host, and the new host as USER@HOST')
+  const [successor] = (await examineNewHosts([target])) as [Server]
+  const departure = await examineDeparture(name, options, successor)
+  const { server, remaining, isLost, isOnlyProxy } = departure
+  if (isLost && isOnlyProxy && !hasEntryOptions(options))
+    fail(
+      `only ${name} had the settings of Traefik; pass them again with --https EMAIL or --with traefik. No host was changed`,
+    )
+  const { setup, joining, seed, hosts } = await planAddition(
+    options,
+    [successor],
+    [...remaining, ...(server ? [server] : [])],
+    server,
+  )
+  const [added = seed] = hosts
+  if (setup.defersTraefik)
+    fail(`another site uses Traefik's ports on ${added.name}; stop that site, or pass --switch-over`)
+  const isSameMachine = added.name === name && (!departure.address || departure.isAt(added))
+  refuseAbandonedName(added, !isSameMachine && (added.name === name || departure.abandoned.includes(added.name)))
+  if (isLost || setup.newHosts.length > 0) setup.token = await managementToken(seed, options, 'replacing a host')
+  const pointNames = async (): Promise<void> =>
+    confirm(`Do your domain names point to ${added.name} now?`, options.flags.has('yes')).catch(() =>
+      fail(`${name} stays in the cluster, and keeps serving your sites`),
+    )
+  let survives = false
+  const phases = server
+    ? [
+        setup.preparation(),
+        joining,
+        evacuationPhases(server, hosts),
+        phase(
+          `Wait until you have pointed your domain names to ${added.name}`,
+          pointNames,
+          isOnlyProxy && !options.flags.has('yes'),
+        ),
+        leavingPhases(departure, options),
+      ]
+    : [
+        lossPhases(departure, setup.token),
+        added.cluster && isSameMachine ? [] : leavingPhases(departure, options),
+        setup.preparation(),
+        phase(
+          `Let the new host use the name ${name}`,
+          () => withCluster(({ registry }) => unmarkHost(registry, name, 'abandoned')),
+          isSameMachine && !added.cluster,
+        ),
+        joining,
+      ]
+  phases.push(
+    phase(
+      `Restore what only ${added.name} can run`,
+      () =>
+        withCluster(async (cluster) => {
+          const incomplete = await recreateProjects(
+            cluster,
+            [],
+            [...(await cluster.records.projects()).keys()],
+            new Map(),
+          )
+          departure.lacksServices = incomplete.length > 0
+        }),
+      !server,
+    ),
+    phase(protectionTitle, async () => {
+      survives = await withCluster(restoreProtection)
+    }),
+  )
+  if (!(await reviewAndApply(options, phases.flat(), [...departure.notes, ...setup.notes]))) return 0
+  requireRestored(departure)
+  print(
+    `Replaced ${name}.${isSameMachine ? '' : ` In your Compose files, change any label or constraint that names ${name}.`}`,
+  )
+  return survives ? 0 : 3
+}

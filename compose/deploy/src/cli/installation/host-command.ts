@@ -1,0 +1,33 @@
+/** `docker rollcall init` and `docker rollcall host`: the commands that log in to hosts, and run the installer there (decision 44). */
+import { Failure } from 'rollcall-installer/lib/errors'
+import { Refusal } from '../../model/errors.ts'
+import { hostUsages, UsageError } from '../command-line.ts'
+import { addHosts, removeHost, replaceHost } from './host-changes.ts'
+import { parseHostOptions } from './host-options.ts'
+import { rebootHosts } from './host-reboot.ts'
+import { upgradeHosts } from './host-upgrade.ts'
+import { init } from './init.ts'
+
+const actions = {
+  init,
+  add: addHosts,
+  remove: removeHost,
+  replace: replaceHost,
+  reboot: rebootHosts,
+  upgrade: upgradeHosts,
+}
+
+export async function runHostCommand(command: 'init' | 'host', args: string[]): Promise<number> {
+  const [action = '', ...rest] = command === 'init' ? [command, ...args] : args
+  if (command === 'host' && !hostUsages.has(action))
+    throw new UsageError(
+      `host requires add, remove, replace, reboot or upgrade${action && `, and received "${action}"`}`,
+    )
+  if (process.env.ROLLCALL_ENGINES)
+    throw new Refusal(`${command} uses the settings of "docker rollcall connect"; unset ROLLCALL_ENGINES`)
+  try {
+    return await actions[action as keyof typeof actions](parseHostOptions(action, rest))
+  } catch (error) {
+    throw error instanceof Failure ? new Refusal(error.message || 'interrupted') : error
+  }
+}

@@ -1,0 +1,29 @@
+/** The options of `init` and `host`. The usage lines say which command has which options. */
+import { commands, hostUsages, setupOptions, UsageError } from '../command-line.ts'
+
+export interface HostOptions {
+  operands: string[]
+  flags: Set<string>
+  /** An empty value ends the use of an option. */
+  values: Partial<Record<string, string>>
+}
+
+export function parseHostOptions(action: string, args: readonly string[]): HostOptions {
+  const usage = (hostUsages.get(action) ?? commands.init[0] ?? '').replace('[OPTIONS]', setupOptions)
+  const placeholders = new Map(
+    [...usage.matchAll(/\[--([\w-]+) ?(\w*)\]/g)].map(([, name, placeholder]) => [name, placeholder]),
+  )
+  const options: HostOptions = { operands: [], flags: new Set(), values: {} }
+  const rest = [...args]
+  for (let word = rest.shift(); word !== undefined; word = rest.shift()) {
+    const [, name = '', inline] = /^--([^=]+)(?:=(.*))?$/s.exec(word === '-y' ? '--yes' : word) ?? []
+    if (!word.startsWith('-')) options.operands.push(word)
+    else if (placeholders.get(name) === '' && inline === undefined) options.flags.add(name)
+    else if (!placeholders.get(name)) throw new UsageError(`${action} has no option "${word}"`)
+    else {
+      options.values[name] = inline ?? rest.shift()
+      if (options.values[name]?.startsWith('--') ?? true) throw new UsageError(`the option --${name} requires a value`)
+    }
+  }
+  return options
+}

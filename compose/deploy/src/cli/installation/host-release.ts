@@ -1,0 +1,119 @@
+/** The files and images for hosts: from the npm package, whose images a host builds, or from a release archive. */
+import { existsSync, mkdtempSync, readFileSync, realpathSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join, resolve } from 'node:path'
+import type { Readable } from 'node:stream'
+import { rollcallVersion } from 'registry/versions'
+import { command, docker, type Outcome, pipeFrom } from 'rollcall-installer/lib/command'
+import { fail } from 'rollcall-installer/lib/errors'
+import { inParallel } from 'rollcall-installer/lib/waiting'
+import { allImages, receiveFiles } from 'rollcall-installer/remote/delivery'
+import type { ExaminedHost } from 'rollcall-installer/remote/facts'
+
+export interface HostRelease {
+  /** The hash of the sources. Unknown for an archive. */
+  sources?: string
+  installFiles(host: ExaminedHost): Promise<unknown>
+  installImages(host: ExaminedHost, names: readonly string[]): Promise<unknown>
+}
+
+export const baseImage = (): string => process.env.NODE_IMAGE || 'node:24-bookworm-slim'
+
+export const imageLabel = async ({ machine }: ExaminedHost, name: string, label: string): Promise<string> =>
+  (await machine.run(docker`image inspect --format '{{index .Config.Labels "${label}"}}' rollcall/${name}`)).text
+
+/** The variable and the format keep the metadata of macOS out. */
+const sendFolder = (
+  folder: string,
+  mode: '-cf' | '-czf',
+  consume: (input: Readable) => Promise<Outcome>,
+): Promise<Outcome> =>
+  pipeFrom(
+    command`tar --format ${process.platform === 'darwin' ? 'gnutar' : 'gnu'} ${mode} - -C ${folder} .`.spawn({
+      env: { COPYFILE_DISABLE: '1' },
+    }),
+    consume,
+  )
+
+const filesIn =
+  (folder: string): HostRelease['installFiles'] =>
+  async (host) =>
+    host.machine.check(
+      "install Rollcall's files",
+      await sendFolder(folder, '-cf', (input) => receiveFiles(host, input)),
+    )
+
+export const findRelease = (archive: string | undefined): HostRelease =>
+  archive ? archivedRelease(resolve(archive)) : packagedRelease()
+
+function packagedRelease(): HostRelease {
+  const folder = join(realpathSync(process.argv[1] ?? ''), '../../hosts')
+  if (!existsSync(`${folder}/context/dist/sources`))
+    fail(
+      'this copy of the plugin has no files for hosts; install the npm package rollcall-VERSION.tgz, or pass --archive rollcall-docker-VERSION.tar',
+    )
+  const sources = readFileSync(`${folder}/context/dist/sources`, 'utf8').trim()
+
+  async function build(host: ExaminedHost, name: string): Promise<void> {
+    if ((await imageLabel(host, name, 'rollcall.sources')) === sources) return
+    const attempt = (buildKit: number): Promise<Outcome> =>
+      sendFolder(`${folder}/context`, '-czf', (input) =>
+        host.machine.run(
+          command`env DOCKER_BUILDKIT=${buildKit} BUILDX_NO_DEFAULT_ATTESTATIONS=1 docker build --force-rm -f ${name}.Dockerfile -t rollcall/${name}
+        --label rollcall.sources=${sources} --build-arg NODE_IMAGE=${baseImage()} --build-arg VERSION=${rollcallVersion} -`,
+          { input },
+        ),
+      )
+    // BuildKit is faster, but requires a plugin from Docker 23 on.
+    if ((await attempt(1)).ok) return
+    const outcome = await attempt(0)
+    const advice =
+      'The build needs free disk space, and downloads its base image and Debian packages. For hosts without internet access, pass --archive.'
+    host.machine.check(
+      `build the image rollcall/${name}`,
+      outcome.status === 255 ? outcome : { ...outcome, all: `${outcome.all}\n${advice}` },
+    )
+  }
+
+  return {
+    sources,
+    installFiles: filesIn(`${folder}/files`),
+    async installImages(host, names) {
+      // The first build makes the stages that the other builds share.
+      await inParallel(names.slice(0, 1), (name) => build(host, name))
+      await inParallel(names.slice(1), (name) => build(host, name))
+    },
+  }
+}
+
+function archivedRelease(path: string): HostRelease {
+  const folder = mkdtempSync(join(tmpdir(), 'rollcall-release-'))
+  process.once('exit', () => rmSync(folder, { recursive: true, force: true }))
+  const { ok, errors } = command`tar -xf ${path} -C ${folder} rollcall/compose rollcall/scripts`.run()
+  if (!ok || !existsSync(`${folder}/rollcall/scripts/installer`))
+    fail(
+      `--archive: expected the file rollcall-docker-VERSION.tar of release 0.8.0 or later, received "${path}"${errors && ` (${errors.split('\n')[0]})`}`,
+    )
+  return {
+    installFiles: filesIn(`${folder}/rollcall`),
+    async installImages({ machine, name, architecture }) {
+      const forEachImage = (script: string): Promise<Outcome> =>
+        machine.run(command`sh -c 'for each; do ${script}; done' sh ${allImages.map((image) => `rollcall/${image}`)}`)
+      await forEachImage('docker tag $each $each:before-load')
+      const load = pipeFrom(command`tar -xOf ${path} rollcall/images.tar.gz`.spawn(), (input) =>
+        machine.run(docker`load -q`, { input }),
+      )
+      machine.check('load the images', await load)
+      const built = await machine.must(
+        'inspect the images',
+        docker`image inspect --format {{.Architecture}} rollcall/registry`,
+      )
+      if (built !== architecture) await forEachImage('docker rmi $each; docker tag $each:before-load $each')
+      await forEachImage('docker rmi $each:before-load')
+      if (built !== architecture)
+        fail(
+          `the images of the archive are built for ${built}, but ${name} runs on ${architecture}; omit --archive, or use an archive for ${architecture}`,
+        )
+    },
+  }
+}

@@ -1,0 +1,103 @@
+/** `docker rollcall init`: creates a cluster on hosts that this machine reaches with SSH, and connects the plugin. A second run continues the first. */
+import { print } from 'registrator/print'
+import { wordsOf } from 'rollcall-installer/lib/text'
+import { docker } from 'rollcall-installer/lib/command'
+import { fail } from 'rollcall-installer/lib/errors'
+import { phase } from 'rollcall-installer/lib/phases'
+import { savedTokenFile } from 'rollcall-installer/lib/programs'
+import { askAgent } from 'rollcall-installer/remote/facts'
+import { changeSettings } from '../../resources/backups/backup-settings.ts'
+import { RecoveryHosts } from '../../resources/backups/recovery-hosts.ts'
+import type { Resources } from '../../resources/resources.ts'
+import { connect } from '../access/connect.ts'
+import { endKeptLogins } from '../access/kept-logins.ts'
+import { Logins } from '../access/logins.ts'
+import { pluginDirectory, readSettings } from '../access/settings.ts'
+import { UsageError } from '../command-line.ts'
+import { restoreProtection, withCluster } from './connected-cluster.ts'
+import { chooseEntrySettings, hasEntryOptions } from './entry-choice.ts'
+import type { HostOptions } from './host-options.ts'
+import { managementToken, unshownToken } from './operator-token.ts'
+import { reviewAndApply } from './plan-review.ts'
+import type { Server } from './servers.ts'
+import { examineNewHosts, Setup } from './setup-phases.ts'
+import { planSetup, runsTraefik } from './setup-plan.ts'
+
+export async function init(options: HostOptions): Promise<number> {
+  if (options.operands.length === 0) throw new UsageError('init requires at least one host, such as root@203.0.113.10')
+  const listed = await examineNewHosts(options.operands)
+  const entry = await chooseEntrySettings(options, listed.find(runsTraefik))
+  const plan = planSetup({
+    listed,
+    members: [],
+    subnet: options.values.subnet,
+    entry,
+    wantsTraefik: hasEntryOptions(options),
+  })
+  const [{ seed, hosts }, setup] = [plan, new Setup(plan, options)]
+  if (!plan.isSecure || !plan.hasNetwork)
+    fail(
+      `${seed.name} belongs to a cluster that is unsecured or has no private network; run "${seed.folder}/scripts/join.sh --secure --network" on each of its hosts first`,
+    )
+  if (seed.cluster && setup.newHosts.length > 0) {
+    const [, voters = ''] = wordsOf((await askAgent(seed, ['await-member', seed.name, '', 1, ''])).text)
+    if (Number(voters) > listed.filter(({ agent }) => agent).length)
+      fail(`the cluster of ${seed.name} has further members; list them too, or run "docker rollcall host add"`)
+  }
+  if (seed.cluster) setup.token = await unshownToken(seed)
+  const showsSecrets = !seed.cluster || setup.token !== ''
+  if (!showsSecrets && (setup.newHosts.length > 0 || options.values['token-file']))
+    setup.token = await managementToken(seed, options, 'adding a host')
+  let password = ''
+  const former = readSettings(process.env)
+  const isOtherCluster = former && !former.hosts.some(({ url }) => hosts.some((host) => host.url === url))
+  const phases = [
+    setup.preparation(),
+    setup.joining(),
+    phase(
+      `Connect this machine to the cluster${isOtherCluster ? `, in place of the connection to ${former.entry}` : ''}`,
+      async () => {
+        if (showsSecrets) await askAgent(seed, ['save-deploy-token', seed.name], setup.token)
+        await connectTo(hosts, setup.token)
+        if (showsSecrets) password = await withCluster(backupPassword)
+      },
+    ),
+    setup.completion(),
+    phase(
+      'Choose standbys and the receivers of backups',
+      () => withCluster(restoreProtection),
+      !showsSecrets && setup.newHosts.length > 0,
+    ),
+  ]
+  if (!(await reviewAndApply(options, phases.flat(), setup.notes))) return 0
+  print(`\nThe cluster is ready.\n${setup.notes.join('\n')}`)
+  if (!showsSecrets) return 0
+  print(`\nSave these secrets outside the cluster. The token is not shown again.
+  Management token, to add and replace hosts:     ${setup.token}
+  Backup password, to restore in another cluster: ${password}`)
+  await seed.machine.must(
+    'delete the copy of the management token',
+    docker`exec -u 10001 ${seed.agent} rm -f ${savedTokenFile}`,
+  )
+  return 0
+}
+
+async function connectTo(hosts: readonly Server[], token: string): Promise<void> {
+  const { env } = process
+  // The variables may have the token of another cluster.
+  if (token) for (const key of ['CONSUL_HTTP_TOKEN', 'CONSUL_HTTP_TOKEN_FILE']) delete env[key]
+  // A login from before has the user's former groups.
+  endKeptLogins(pluginDirectory(env))
+  const [first = ''] = hosts.map(({ url }) => url)
+  const words = [...(first.includes('=') ? [] : [first]), ...hosts.map(({ name, url }) => `${name}=${url}`)]
+  if (
+    (await connect(token ? { ...env, CONSUL_HTTP_TOKEN: token } : env, new Logins(process.stderr.isTTY), words)) !== 0
+  )
+    fail('not all hosts are reachable; see above')
+}
+
+async function backupPassword(cluster: Resources): Promise<string> {
+  const recovery = new RecoveryHosts(cluster)
+  const { password } = await changeSettings(cluster, recovery, undefined, false).finally(() => recovery.close())
+  return password
+}

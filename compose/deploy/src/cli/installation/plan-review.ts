@@ -1,0 +1,29 @@
+/** Shows a plan, asks, and applies its phases with progress. */
+import { print, printError } from 'registrator/print'
+import { Failure } from 'rollcall-installer/lib/errors'
+import { listPhases, type Phase } from 'rollcall-installer/lib/phases'
+import { during } from '../../engine/activities.ts'
+import { PluginError, Refusal } from '../../model/errors.ts'
+import { confirm } from '../confirmation.ts'
+import type { HostOptions } from './host-options.ts'
+
+/** @returns false for --dry-run */
+export async function reviewAndApply(
+  { flags }: HostOptions,
+  phases: readonly Phase[],
+  notes: readonly string[],
+): Promise<boolean> {
+  print(`Plan:\n${listPhases(phases)}\n${notes.map((note) => `\n${note}`).join('')}${notes.length > 0 ? '\n' : ''}`)
+  if (flags.has('dry-run')) return false
+  await confirm('Continue?', flags.has('yes'))
+  for (const [index, { title, apply }] of phases.entries()) {
+    printError(`[${index + 1}/${phases.length}] ${title}`)
+    await during(`Step ${index + 1} of ${phases.length}`, async () => apply()).catch((error) => {
+      if (!(error instanceof Failure || error instanceof PluginError)) throw error
+      throw new Refusal(
+        `${error.message}\nStep ${index + 1} of ${phases.length} did not finish. Fix the cause, then run the same command again.`,
+      )
+    })
+  }
+  return true
+}

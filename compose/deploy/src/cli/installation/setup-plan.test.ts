@@ -1,0 +1,194 @@
+import assert from 'node:assert/strict'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { readSecretFile } from 'rollcall-installer/lib/prompt'
+import { assertMentions } from '../../../../../test/mentions.ts'
+import { matchSnapshot } from '../../../../../test/snapshot.ts'
+import { chooseEntrySettings } from './entry-choice.ts'
+import { parseHostOptions } from './host-options.ts'
+import { needlessLayerFiles } from './image-copies.ts'
+import { parseServerAddress, type Server } from './servers.ts'
+import { planSetup, type SetupRequest } from './setup-plan.ts'
+
+const bare = (number: number, changes: Partial<Server> = {}) =>
+  ({
+    ...{
+      name: `host${number}`,
+      chosenName: '',
+      machine: { label: `root@host${number}` },
+      user: 'root',
+      system: 'ubuntu',
+      folder: '/opt/rollcall',
+    },
+    ...{
+      hasDocker: true,
+      hasCompose: true,
+      freeMegabytes: 9000,
+      agent: '',
+      cluster: '',
+      settings: {},
+      listeners: [],
+      containers: [],
+    },
+    ...{ sshAddress: `203.0.113.${number}`, defaultDevice: 'eth0' },
+    addresses: [
+      { address: `10.0.0.${number}`, prefixLength: 32, device: 'eth1' },
+      { address: `203.0.113.${number}`, prefixLength: 32, device: 'eth0' },
+    ],
+    ...changes,
+  }) as Server
+const member = (number: number, settings = {}) =>
+  bare(number, {
+    agent: 'c1',
+    cluster: 'one',
+    leaveOptions: ['--dry-run'],
+    settings: { PUBLIC_IP: `10.0.0.${number}`, COMPOSE_FILE: 'network.yml:secure.yml', ...settings },
+  })
+const entryOf = (words: string, model?: Server) =>
+  chooseEntrySettings(parseHostOptions('init', words.split(' ')), model)
+const plan = async (listed: Server[], words = '', request: Partial<SetupRequest<Server>> = {}) =>
+  planSetup({ listed, members: [], entry: await entryOf(words), wantsTraefik: words !== '', ...request })
+const refusal = (work: Promise<unknown>) =>
+  work.then(
+    () => assert.fail('expected a refusal'),
+    ({ message }) => message,
+  )
+
+describe('the plan of an installation', () => {
+  it('uses the address of the login, of --subnet, or of the kind that the members use', async () => {
+    const address = async (request = {}, changes = {}) =>
+      (await plan([bare(2, changes)], '', request)).hosts[0]?.address
+    assert.equal(await address(), '203.0.113.2')
+    assert.equal(await address({}, { sshAddress: '10.0.0.2' }), '10.0.0.2')
+    assert.equal(await address({}, { sshAddress: '2001:db8::2' }), '203.0.113.2')
+    assert.equal(await address({ subnet: '10.0.0.0/24' }), '10.0.0.2')
+    assert.equal(await address({ members: [member(1)] }), '10.0.0.2')
+    for (const subnet of ['10.0.0.0', '10.0.0.0/33', '10.9.0.0/16'])
+      assertMentions(await refusal(address({ subnet })), subnet)
+  })
+
+  it('installs only what is missing', async () => {
+    const { hosts } = await plan([
+      bare(1),
+      bare(2, { hasDocker: false, user: 'ubuntu' }),
+      bare(3, { hasCompose: false }),
+    ])
+    assert.deepEqual(
+      hosts.map(({ installs, joinsGroup }) => `${installs} ${joinsGroup}`),
+      ['undefined false', 'docker true', 'compose false'],
+    )
+  })
+
+  it('runs Traefik on one host, or on three hosts that share an address', async () => {
+    const entries = async (...args: Parameters<typeof plan>) =>
+      (await plan(...args)).hosts.flatMap(({ name, isEntry }) => (isEntry ? name : [])).join()
+    const [four, shared] = [[1, 2, 3, 4].map((number) => bare(number)), '--floating-ip 10.0.0.50']
+    assert.equal(await entries(four), '')
+    assert.equal(await entries(four, '--with traefik'), 'host1')
+    assert.equal(await entries(four, shared), 'host1,host2,host3')
+    const request = { members: [1, 2, 3].map((number) => member(number, { TRAEFIK: 'yes' })), wantsTraefik: false }
+    assert.equal(await entries([bare(4)], shared, request), '')
+    assert.equal(await entries([bare(4)], shared, { ...request, leaving: 'host2' }), 'host4')
+  })
+
+  it('says what each size survives', async () => {
+    for (const size of [[1], [1, 2], [1, 2, 3]])
+      matchSnapshot(
+        (
+          await plan(
+            size.map((number) => bare(number)),
+            '--with traefik',
+          )
+        ).notes,
+      )
+  })
+
+  it('continues the cluster of an interrupted run, in whatever order the hosts are listed', async () => {
+    assert.equal((await plan([bare(1), bare(2, { agent: 'c1' })])).seed.name, 'host2')
+    assert.equal((await plan([bare(1, { agent: 'c1' }), member(2)])).seed.name, 'host2')
+  })
+
+  it("finds the site that has Traefik's ports", async () => {
+    const host = bare(1, {
+      containers: ['blog 0.0.0.0:80->8080/tcp', 'other 0.0.0.0:8080->80/tcp'],
+      listeners: [
+        'tcp LISTEN 0 1 0.0.0.0:80 *:* users:(("docker-proxy",pid=6,fd=4))',
+        'tcp LISTEN 0 1 *:443 *:* users:(("nginx",pid=7,fd=4))',
+      ],
+    })
+    assert.deepEqual((await plan([host], '--https a@example.com')).seed.site, {
+      containers: ['blog'],
+      programs: ['nginx (process 7)'],
+    })
+  })
+
+  it('names the obstacles of all hosts', async () => {
+    const changes = [
+      { name: 'HOST1' },
+      { chosenName: 'a_b' },
+      { cluster: 'other' },
+      { hasDocker: false, system: 'alpine' },
+      { freeMegabytes: 12 },
+      { listeners: ['udp UNCONN 0 0 0.0.0.0:51820 *:*'] },
+      { ...member(8), leaveOptions: [] },
+    ]
+    matchSnapshot(await refusal(plan([member(1), ...changes.map((each, index) => bare(index + 2, each))])))
+  })
+
+  it('copies each layer that a host lacks, or has above other layers', () => {
+    const images = [
+      { layers: ['base', 'tools', 'init'], files: ['1', '2', '3'] },
+      { layers: ['base', 'init'], files: ['1', '3'] },
+    ]
+    assert.deepEqual(needlessLayerFiles(images, [['base', 'init'], ['tools']]), ['1'])
+  })
+})
+
+describe('the options of init', () => {
+  let folder = ''
+  const file = (content: string | Buffer) => {
+    writeFileSync(`${folder}/file`, content)
+    return `${folder}/file`
+  }
+  before(() => {
+    folder = mkdtempSync(`${tmpdir()}/rollcall-init-`)
+  })
+  after(() => rmSync(folder, { recursive: true }))
+
+  it('keep the settings of an entry host, unless a value is empty', async () => {
+    const model = member(1, { ACME_EMAIL: 'a@example.com' })
+    assert.equal((await entryOf('--floating-ip 10.0.0.50', model)).email, 'a@example.com')
+    assert.equal((await entryOf('--https=', model)).email, '')
+  })
+
+  it('read settings and tokens as Windows and shells write them', async () => {
+    const path = file('\ufeff# mine\r\nexport HCLOUD_TOKEN="secret"\r\nFLOATING_IP = 203.0.113.9')
+    assert.equal(
+      (await entryOf(`--entry-hook hetzner --hook-settings ${path}`)).hookSettings,
+      'HCLOUD_TOKEN=secret\nFLOATING_IP=203.0.113.9\n',
+    )
+    for (const encoding of ['utf8', 'utf16le'] as const)
+      assert.equal(readSecretFile(file(Buffer.from('\ufeffsecret\r\n', encoding))), 'secret')
+  })
+
+  it('name the fault of a file without showing its secrets', async () => {
+    for (const [content, fact] of [
+      ['HCLOUD_TOKEN=secret', 'FLOATING_IP'],
+      ['secret', 'line 1'],
+      ['A=secret$b', 'single quotes'],
+      [Buffer.from('A=secret', 'utf16le'), 'UTF-8'],
+    ] as const) {
+      const message = await refusal(entryOf(`--entry-hook hetzner --hook-settings ${file(content)}`))
+      assertMentions(message, fact)
+      assert.doesNotMatch(message, /secret/)
+    }
+  })
+
+  it('reject what ssh could take for an option, and the options of other commands', () => {
+    assert.deepEqual(parseServerAddress('web=me@host:2222'), { url: 'ssh://me@host:2222', chosenName: 'web' })
+    for (const word of ['a=-oProxyCommand', 'root@', 'none', 'a b'])
+      assert.throws(() => parseServerAddress(word), /expected a host/)
+    assert.throws(() => parseHostOptions('reboot', ['--purge']), /--purge/)
+    assert.throws(() => parseHostOptions('init', ['--https', '--yes']), /requires a value/)
+  })
+})

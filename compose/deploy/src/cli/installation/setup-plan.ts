@@ -1,0 +1,255 @@
+/** Decides what each host needs to become a member. Pure. */
+import { BlockList, isIP } from 'node:net'
+import {
+  familyOf,
+  isInternetAddress,
+  isNodeName,
+  parseListener,
+  publishersOf,
+  withoutBrackets,
+} from 'rollcall-installer/lib/addresses'
+import { type EntrySettings, entryHostsMax, movesAddress } from 'rollcall-installer/lib/entry-settings'
+import { featuresOf } from 'rollcall-installer/lib/env-file'
+import { fail } from 'rollcall-installer/lib/errors'
+import { failForObstacles, type HostFacts } from 'rollcall-installer/remote/facts'
+
+type Candidate = HostFacts & { chosenName: string; machine: { label: string } }
+
+export interface SetupRequest<Host> {
+  /** The hosts to set up, which may be members already. */
+  listed: readonly Host[]
+  /** The other members. */
+  members: readonly Host[]
+  /** The name of a member that will leave afterwards. */
+  leaving?: string | undefined
+  subnet?: string | undefined
+  entry: EntrySettings
+  /** Whether a listed host is to run Traefik even if no address moves between hosts. */
+  wantsTraefik: boolean
+}
+
+interface Role {
+  address: string
+  installs: 'docker' | 'compose' | undefined
+  joinsGroup: boolean
+  isEntry: boolean
+  /** What uses Traefik's ports. */
+  site: { containers: string[]; programs: string[] }
+}
+
+export interface SetupPlan<Host> {
+  hosts: (Host & Role)[]
+  others: (Host & Role)[]
+  /** Creates the cluster, or admits the new hosts. */
+  seed: Host & Role
+  entry: EntrySettings
+  isSecure: boolean
+  hasNetwork: boolean
+  isInTunnel: boolean
+  /** The member whose role the new host takes. */
+  predecessor: Host | undefined
+  /** What the cluster will survive. */
+  notes: string[]
+}
+
+export const runsTraefik = ({ settings, cluster }: HostFacts): boolean => settings.TRAEFIK === 'yes' && cluster !== ''
+export const memberAddress = ({ settings }: HostFacts): string => withoutBrackets(settings.PUBLIC_IP ?? '')
+
+/** Fails with the obstacles of all hosts. */
+export function planSetup<Host extends Candidate>(request: SetupRequest<Host>): SetupPlan<Host> {
+  const { listed, members, entry } = request
+  const entryHosts = chooseEntryHosts(request)
+  const all = [...members, ...listed].map((host): Host & Role => ({
+    ...host,
+    name: host.cluster ? host.name : host.chosenName || host.name,
+    address: host.cluster ? memberAddress(host) : chooseAddress(host, request),
+    installs: host.hasDocker ? (host.hasCompose ? undefined : 'compose') : 'docker',
+    joinsGroup: host.user !== 'root' && !host.isInDockerGroup,
+    isEntry: entryHosts.includes(host),
+    site: holdersOf(host, 'tcp', entryHosts.includes(host) ? [80, ...(entry.email ? [443] : [])] : []),
+  }))
+  const isBehindNat = ({ settings }: Host): boolean => settings.NETWORK_TUNNEL === 'yes' && !settings.NETWORK_ENDPOINT
+  // After an interruption, the first host has an agent that may not have started.
+  const rank = (host: Host & Role): string =>
+    [
+      !host.cluster,
+      isBehindNat(host),
+      host.name === request.leaving,
+      !host.agent,
+      Boolean(host.agent && host.settings.JOIN_IP),
+    ]
+      .map(Number)
+      .join('')
+  const seed = all.reduce((best, host) => (rank(host) < rank(best) ? host : best))
+  const [others, hosts] = [all.slice(0, members.length), all.slice(members.length)]
+  failForObstacles(
+    all.flatMap((host, index) => {
+      const obstacle =
+        clusterObstacle(host, seed, all.slice(0, index)) ??
+        (host.cluster ? undefined : systemObstacle(host, request.subnet))
+      return obstacle ? `${host.machine.label}: ${obstacle}` : []
+    }),
+  )
+  const { isSecure = true, hasNetwork = true } = seed.cluster ? featuresOf(seed.settings.COMPOSE_FILE) : {}
+  const notes = survivalNotes(
+    all.filter(({ name }) => name !== request.leaving),
+    entry,
+  )
+  const predecessor = members.find(({ name }) => name === request.leaving)
+  return {
+    hosts,
+    others,
+    predecessor,
+    seed,
+    entry,
+    isSecure,
+    hasNetwork,
+    isInTunnel: seed.settings.NETWORK_TUNNEL === 'yes',
+    notes,
+  }
+}
+
+function chooseEntryHosts<Host extends Candidate>({
+  listed,
+  members,
+  leaving,
+  entry,
+  wantsTraefik,
+}: SetupRequest<Host>): Host[] {
+  const present = listed.filter(runsTraefik)
+  const moving = entryHostsMax - members.filter((host) => runsTraefik(host) && host.name !== leaving).length
+  const count = Math.max(Number(wantsTraefik), movesAddress(entry) ? moving : 0) - present.length
+  // Without options, a member keeps its own settings.
+  const added = listed.filter((host) => !runsTraefik(host) && (wantsTraefik || !host.cluster || members.length > 0))
+  return [...(wantsTraefik ? present : []), ...added.slice(0, Math.max(0, count))]
+}
+
+function isWithin(address: string, network: string, prefixLength: number): boolean {
+  const list = new BlockList()
+  list.addSubnet(network, prefixLength, `ipv${familyOf(network)}`)
+  return list.check(address, `ipv${familyOf(address)}`)
+}
+
+/** Prefers the members' network, then the address of the SSH login, then the interface of the default route. Empty if no address suits. */
+function chooseAddress(host: Candidate, { listed, members, subnet }: SetupRequest<Candidate>): string {
+  if (subnet) {
+    const [, network = '', length = ''] = /^(.*)\/(\d+)$/.exec(subnet) ?? []
+    if (!isIP(network) || Number(length) > (familyOf(network) === 4 ? 32 : 128))
+      fail(`--subnet: expected a network such as 10.0.0.0/24, received "${subnet}"`)
+    return host.addresses.find(({ address }) => isWithin(address, network, Number(length)))?.address ?? ''
+  }
+  const [member] = [...members, ...listed].filter(({ cluster }) => cluster).map(memberAddress)
+  const family = member
+    ? familyOf(member)
+    : listed.every(({ addresses }) => addresses.some(({ address }) => familyOf(address) === 4))
+      ? 4
+      : 6
+  const rank = ({ address, prefixLength, device }: HostFacts['addresses'][number]): string =>
+    [
+      member && isWithin(member, address, prefixLength),
+      member && isInternetAddress(member) === isInternetAddress(address),
+      address === host.sshAddress,
+      device === host.defaultDevice,
+    ]
+      .map((holds) => (holds ? 0 : 1))
+      .join('')
+  return (
+    host.addresses
+      .filter(({ address }) => familyOf(address) === family)
+      .sort((a, b) => rank(a).localeCompare(rank(b)))[0]?.address ?? ''
+  )
+}
+
+function holdersOf(host: HostFacts, protocol: string, ports: number[]): Role['site'] {
+  const containers = ports
+    .flatMap((port) => publishersOf(host.containers, port))
+    .filter((name) => name !== 'rollcall-traefik')
+  const unpublished = ports.filter((port) => publishersOf(host.containers, port).length === 0)
+  const listeners = host.listeners
+    .map(parseListener)
+    .filter((each) => each.protocol === protocol && unpublished.includes(Number(each.port)))
+  return {
+    containers: [...new Set(containers)],
+    programs: [...new Set(listeners.map(({ program }) => program || 'another process'))],
+  }
+}
+
+export const describeHolders = ({ containers, programs }: Role['site']): string =>
+  [...containers.map((name) => `the container ${name}`), ...programs].join(' and ')
+
+function clusterObstacle(host: Candidate & Role, seed: Candidate, earlier: (Candidate & Role)[]): string | undefined {
+  const { name, address, cluster, settings } = host
+  const [purge, rename] = [
+    `run ${host.folder}/scripts/leave.sh --purge there`,
+    `choose a name with NAME=${host.machine.label}`,
+  ]
+  if (cluster && cluster !== seed.cluster)
+    return `the host belongs to another cluster than ${seed.name}; to remove the host from its cluster, ${purge}`
+  if (!seed.cluster && (settings.JOIN_IP || (!host.agent && featuresOf(settings.COMPOSE_FILE).isSecure)))
+    return `the host has the settings of an earlier cluster; to delete these settings and the agent's data, ${purge}`
+  // This option came with the installer whose other options the plugin uses.
+  if (cluster && !host.leaveOptions.includes('--dry-run'))
+    return `the host runs an older release; run "docker rollcall host upgrade ${host.machine.label}" first`
+  if (host.chosenName && host.chosenName !== name)
+    return `the host is a member under the name ${name}; omit "${host.chosenName}="`
+  if (!isNodeName(name)) return `"${name}" is not a valid name (use only letters, digits and dashes); ${rename}`
+  for (const other of earlier) {
+    if (address && other.address === address)
+      return `the host has the same address as ${other.machine.label} (${address}); list each host once, or choose a network with --subnet`
+    if (other.name.toLowerCase() === name.toLowerCase())
+      return `the host has the same name as ${other.machine.label} (${name}); ${rename}`
+  }
+  return undefined
+}
+
+function systemObstacle(host: Candidate & Role, subnet: string | undefined): string | undefined {
+  const { installs, freeMegabytes } = host
+  const addresses = host.addresses.map(({ address }) => address).join(', ') || 'none that the ip command lists'
+  if (!host.address)
+    return `the host has no address ${subnet ? `in ${subnet}` : "of the other hosts' IP version"}. Its addresses are: ${addresses}`
+  if (installs && !/debian|ubuntu/.test(host.system))
+    return `${installs === 'docker' ? 'Docker' : 'Docker Compose'} is missing, and Rollcall installs it only on Debian and Ubuntu; see https://docs.docker.com/engine/install/`
+  if (host.hasDocker && host.dockerError)
+    return `cannot use Docker: ${host.dockerError}. Start Docker with "systemctl start docker"`
+  if (host.isClone)
+    return `${host.folder} has a clone of the repository, whose files would be overwritten; move the clone, or run its scripts/join.sh`
+  const needed = installs ? 2500 : 1500
+  if (freeMegabytes < needed)
+    return `the disk has ${freeMegabytes} MB free, but the installation needs ${needed} MB for ${host.folder} and Docker's data; free some space`
+  // The containers of an interrupted run hold the ports themselves.
+  if (host.agent || host.containers.some((line) => line.startsWith('rollcall-ports-'))) return undefined
+  const ports = [
+    ...[8300, 8301, 8302, 8400, 8500, 8501].map((port) => ['tcp', '', port] as const),
+    ['udp', 'NETWORK_PORT', Number(host.settings.NETWORK_PORT || 51820)] as const,
+  ]
+  for (const [protocol, key, port] of ports) {
+    const holder = describeHolders(holdersOf(host, protocol, [port]))
+    if (holder)
+      return `${holder} is using port ${port}/${protocol}, which Rollcall needs; stop it, or ${key ? `set ${key} to a free port in ${host.folder}/compose/.env` : 'move it to another port'}`
+  }
+  return undefined
+}
+
+export function sizeNote(voters: number): string {
+  if (voters >= 3) return `With ${voters} hosts, the cluster keeps working after the loss of any host.`
+  if (voters === 2)
+    return 'With two hosts, each can keep the backups of the other, but nothing fails over. After the loss of either, run "docker rollcall host remove --recover HOST".'
+  return 'With one host, the loss of that host stops everything. Send backups elsewhere with "docker rollcall backup target", or add hosts with "docker rollcall host add".'
+}
+
+function survivalNotes(hosts: (Candidate & Role)[], entry: EntrySettings): string[] {
+  const notes = [sizeNote(hosts.filter(({ settings }) => settings.READ_REPLICA !== 'yes').length)]
+  const proxies = hosts
+    .filter((host) => host.isEntry || runsTraefik(host))
+    .map(({ name }) => name)
+    .join(' or ')
+  if (!proxies)
+    notes.push(
+      'No host runs Traefik, so a site is down whenever the host of its published port is down. To add Traefik, pass --https EMAIL or --with traefik.',
+    )
+  else if (!movesAddress(entry))
+    notes.push(
+      `Point your domain names to ${proxies}. The loss of that host takes your sites down${hosts.length > 1 ? '; to prevent that, pass --floating-ip or --entry-hook to "init"' : ''}.`,
+    )
+  return notes
+}
