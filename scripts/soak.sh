@@ -154,7 +154,7 @@ soak() {
       scripts/hosts.sh install
       debian_need yes qemu-system-x86_64:qemu-system-x86 mke2fs:e2fsprogs python3:python3
       scripts/soak/real-host/system.sh >/dev/null
-      mocha --bail --fail-zero --grep "${count:-.}" scripts/soak/real-host.ts
+      mocha --bail --fail-zero --grep "${count:-.}" scripts/soak/{rented-server,real-host}.ts
       ;;
     names)
       scripts/hosts.sh install

@@ -103,6 +103,7 @@ export const testRows: readonly TestRow[] = [
 
   // The rest: with --all, and with their suite.
   ['test/docker/upgrade', 'all', 'install', 200],
+  ['test/docker/laptop{,-growth}', 'all', 'install', 900],
   ['test/docker/registrator', 'all', 'registrator', 150],
   ['test/docker/host-loss', 'all', 'deploy', 900],
   ['registrator/test/entry-addresses', 'all', 'deploy', 30],

@@ -14,17 +14,20 @@ export function importTraefik(hosts: Hosts, names: readonly HostName[]): void {
   for (const host of names) hosts.type(host, `DOCKER_BUILDKIT=0 docker build -q -t traefik:v3 ${context}`)
 }
 
-/** Gives all hosts the image rollcall/entry. The Dockerfile installs its packages with apt, which the hosts cannot reach. */
+/** Gives all hosts the image rollcall/entry. */
 export function buildEntryImage(hosts: Hosts): void {
+  buildEntryBase(hosts, 'node:keepalived')
+  hosts.type('host1', 'NODE_IMAGE=node:keepalived scripts/images.sh entry')
+  hosts.copyImages('entry')
+}
+
+/** Gives host1 a base image for rollcall/entry. The Dockerfile would install these packages with apt, which the hosts cannot reach. */
+export function buildEntryBase(hosts: Hosts, tag: string): void {
   const context = join(dirname(hosts.disk('host1')), 'entry-image')
   mkdirSync(context, { recursive: true })
   hosts.must(['cp', hosts.must(['test/docker/debian-image.sh', 'keepalived', 'curl']).trim(), `${context}/files.tar`])
   writeFileSync(`${context}/Dockerfile`, 'FROM node:24-bookworm-slim\nADD files.tar /\n')
-  hosts.type(
-    'host1',
-    `DOCKER_BUILDKIT=0 docker build -q -t node:keepalived ${context} && NODE_IMAGE=node:keepalived scripts/images.sh entry`,
-  )
-  hosts.copyImages('entry')
+  hosts.type('host1', `DOCKER_BUILDKIT=0 docker build -q -t ${tag} ${context}`)
 }
 
 const address = '10.0.77.1'

@@ -1,13 +1,13 @@
 #!/usr/bin/env bash
 # Writes DIRECTORY/disk.img and DIRECTORY/kernel for the virtual host3. Run it with `unshare --mount --net`.
 #
-#   disk.sh DIRECTORY DOCKER_DATA SSH_DIRECTORY
+#   disk.sh DIRECTORY DOCKER_DATA SSH_DIRECTORY [bare]
 #
 # DOCKER_DATA is the data directory of a stopped engine, whose images the machine gets. SSH_DIRECTORY comes from test/docker/ssh-servers.ts.
 set -euo pipefail
 umask 022
 directory=$1 docker_data=$2 keys=$3
-system=$("$(dirname "${BASH_SOURCE[0]}")/system.sh")
+system=$("$(dirname "${BASH_SOURCE[0]}")/system.sh" "${4:-}")
 
 mkdir -p "$directory"/{root,changes,work}
 mount -t overlay overlay -o "lowerdir=$system,upperdir=$directory/changes,workdir=$directory/work" "$directory/root"
@@ -21,18 +21,25 @@ printf '%s\n' '[Match]' 'Name=en*' '[Network]' Address=10.0.77.17/24 Gateway=10.
 ln -sf ../run/systemd/resolve/stub-resolv.conf etc/resolv.conf
 chroot . systemctl --quiet enable systemd-networkd
 
-# The rules of docs/reference/ports.md.
 ufw() { chroot . ufw "$@" >/dev/null; }
 ufw allow 22/tcp
-for host in 10.0.77.22 10.0.77.16; do
-  ufw allow proto tcp from "$host" to any port 8300:8302,8501,8510
-  ufw allow proto udp from "$host" to any port 8301,8302,51820
-  ufw allow proto vrrp from "$host"
-done
-for each in docker0 br-+ rollcall+; do ufw allow in on "$each"; done
+if [[ ${4:-} == bare ]]; then
+  echo 'deb [trusted=yes] file:/srv/apt ./' >etc/apt/sources.list
+  chroot . useradd --create-home --shell /bin/bash admin
+  install -D -m 644 "$keys/user.pub" home/admin/.ssh/authorized_keys
+  echo 'admin ALL=(ALL) NOPASSWD:ALL' >etc/sudoers.d/admin
+else
+  # The rules of docs/reference/ports.md.
+  for host in 10.0.77.22 10.0.77.16; do
+    ufw allow proto tcp from "$host" to any port 8300:8302,8501,8510
+    ufw allow proto udp from "$host" to any port 8301,8302,51820
+    ufw allow proto vrrp from "$host"
+  done
+  for each in docker0 br-+ rollcall+; do ufw allow in on "$each"; done
+  # A ban lasts through the later suites, and never hits the test's own connections.
+  printf '%s\n' '[DEFAULT]' 'bantime = -1' 'ignoreip = 10.0.77.0/24' >etc/fail2ban/jail.local
+fi
 sed -i 's/^ENABLED=no/ENABLED=yes/' etc/ufw/ufw.conf
-# A ban lasts through the later suites, and never hits the test's own connections.
-printf '%s\n' '[DEFAULT]' 'bantime = -1' 'ignoreip = 10.0.77.0/24' >etc/fail2ban/jail.local
 
 # Emulation is slow. Skip daily jobs, consoles, the work of a first boot, and the AppArmor profiles of desktop programs.
 rm -r etc/systemd/system/timers.target.wants

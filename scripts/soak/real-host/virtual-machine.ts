@@ -36,7 +36,7 @@ export class VirtualMachine {
   }
 
   /** Powers off the simulated host3, and takes over its images and its port on the switch. */
-  create(): void {
+  create(system: 'bare' | 'docker' = 'docker'): void {
     const hosts = this.#hosts
     hosts.must(['scripts/hosts.sh', 'kill', 'host3'])
     const dockerData = join(hosts.disk('host3'), 'data')
@@ -48,6 +48,7 @@ export class VirtualMachine {
       this.#path(''),
       dockerData,
       this.#sshFolder,
+      system,
     ])
     hosts.must([...this.#inSwitch, 'sh', '-c', 'ip tuntap add host3 mode tap && ip link set host3 master br0 up'])
   }

@@ -87,10 +87,15 @@ export class DeployCluster {
     this.hosts.untilVotingAndSaved()
   }
 
+  /** The program and arguments that run a shell command of the user. */
+  protected shell(words: string): [string, string[]] {
+    const setup = `unset DOCKER_HOST; export DOCKER_CONFIG=${dockerConfig} PATH=${this.sshFolder}/bin:$PATH ${this.variables}; cd /var/local`
+    return ['scripts/hosts.sh', ['run', 'host1', '--', 'bash', '-c', `${setup}\n${words}`]]
+  }
+
   /** Starts a shell command of the user. */
   start(words: string): RunningCommand {
-    const setup = `unset DOCKER_HOST; export DOCKER_CONFIG=${dockerConfig} PATH=${this.sshFolder}/bin:$PATH ${this.variables}; cd /var/local`
-    const child = spawn('scripts/hosts.sh', ['run', 'host1', '--', 'bash', '-c', `${setup}\n${words}`], {
+    const child = spawn(...this.shell(words), {
       cwd: root,
       env: this.hosts.environment,
       stdio: ['ignore', 'pipe', 'pipe'],

@@ -8,7 +8,7 @@ import { dirname, join } from 'node:path'
 import { DeployCluster } from '../deploy/cluster.ts'
 import { Project } from '../deploy/project.ts'
 import { ProxiedSite, program } from '../deploy/proxied-site.ts'
-import { addresses, type CommandResult, type HostName, names, root, until } from '../hosts.ts'
+import { addresses, type CommandResult, type EngineKind, type HostName, names, root, until } from '../hosts.ts'
 import { PrivateHosts } from '../private-hosts.ts'
 import { behindSwitch, buildEntryImage, importTraefik, Pebble } from '../traefik.ts'
 import type { Visit } from './visitor.ts'
@@ -24,7 +24,7 @@ export const nginxConfiguration = `daemon off; pid /nginx.pid; error_log stderr 
 http { access_log off; server { listen 80; location / { proxy_pass http://web:8000; } } }`
 
 /** The hosts share this machine's files. */
-const mountOwnOpt = 'mkdir -p /var/local/opt && mount --bind /var/local/opt /opt'
+export const mountOwnOpt = 'mkdir -p /var/local/opt && mount --bind /var/local/opt /opt'
 const newMember = 'host4'
 
 export class EntryCluster extends DeployCluster {
@@ -32,8 +32,8 @@ export class EntryCluster extends DeployCluster {
   readonly blog = new Project(this, 'blog')
   #replacedHost: HostName | undefined
 
-  constructor(purpose: string) {
-    super(new PrivateHosts(purpose))
+  constructor(purpose: string, engine?: EngineKind) {
+    super(new PrivateHosts(purpose, engine))
     this.pebble = new Pebble(this.hosts)
   }
 
@@ -45,8 +45,8 @@ export class EntryCluster extends DeployCluster {
     buildEntryImage(hosts)
     ProxiedSite.importNginx(this)
     await this.pebble.start(floatingAddress)
-    for (const host of ['host2', 'host3'] as const) this.#writeBootScript(host, mountOwnOpt)
-    this.#writeBootScript('host1', '')
+    for (const host of ['host2', 'host3'] as const) this.writeBootScript(host, mountOwnOpt)
+    this.writeBootScript('host1', '')
   }
 
   /** Sets up all hosts with one command. @returns its output */
@@ -77,7 +77,7 @@ export class EntryCluster extends DeployCluster {
   }
 
   /**
-   * Follows docs/guides/replace-host.md for a host that is off. The new member has an empty disk and a new name, and takes the old
+   * Replaces a host that is off, with `abandon` and the scripts. The new member has an empty disk and a new name, and takes the old
    * host's place in scripts/hosts.sh. @returns the output of `abandon`
    */
   async replace(host: HostName): Promise<string> {
@@ -87,7 +87,7 @@ export class EntryCluster extends DeployCluster {
     await this.type(`${variables} ${this.script('host1', `leave.sh --yes ${host}`)}`)
     rmSync(hosts.disk(host), { recursive: true })
     this.boot(host)
-    this.#writeBootScript(host, `${mountOwnOpt} && hostname ${newMember}`)
+    this.writeBootScript(host, `${mountOwnOpt} && hostname ${newMember}`)
     this.#replacedHost = host
     await this.type(`docker save traefik:v3 | ssh ${host} docker load`)
     await this.type(
@@ -206,8 +206,8 @@ export class EntryCluster extends DeployCluster {
     return visits()
   }
 
-  /** These hosts have no systemd, so a script stands in for the unit of `scripts/host/boot-routes.sh`. */
-  #writeBootScript(host: HostName, first: string): void {
+  /** These hosts have no systemd, so a script stands in for the unit of `scripts/installer/host/systemd-units.ts`. */
+  protected writeBootScript(host: HostName, first: string): void {
     const files = `${this.hosts.disk(host)}/data/volumes/rollcall_network-data/_data/network/private-key`
     writeFileSync(
       `${this.hosts.disk(host)}/before-docker`,
