@@ -1,8 +1,8 @@
 /** Tests the cluster's ports between hosts, with containers of the image rollcall/registry. */
 import { familyOf } from '../lib/addresses.ts'
-import { shielded } from '../lib/interruption.ts'
 import { command, docker } from '../lib/command.ts'
 import { fail } from '../lib/errors.ts'
+import { shielded } from '../lib/interruption.ts'
 import { probeCommand } from '../lib/programs.ts'
 import { hostTexts } from '../lib/scripts.ts'
 import { linesOf } from '../lib/text.ts'

@@ -1,6 +1,5 @@
 /** Takes a host out of the cluster. A running host hands its work over, and a lost host is abandoned. */
 import { entryService } from 'registry/entry-point'
-import { memberAddress } from './setup-plan.ts'
 import { nameserversLabel } from 'registry/spanning-networks'
 import { command, when } from 'rollcall-installer/lib/command'
 import { fail } from 'rollcall-installer/lib/errors'
@@ -20,6 +19,7 @@ import { awaitNoObstacle, examineMembers, saveHostList, unitsOf, withCluster } f
 import type { HostOptions } from './host-options.ts'
 import { examineServers, namesOf, runScript, type Server } from './servers.ts'
 import { changeUfw } from './setup-phases.ts'
+import { memberAddress } from './setup-plan.ts'
 
 export interface Departure {
   name: string

@@ -1,10 +1,10 @@
 /** `docker rollcall host add`, `remove` and `replace`. */
 import { print } from 'registrator/print'
-import { recreateProjects } from '../commands/abandon-recreation.ts'
 import { fail } from 'rollcall-installer/lib/errors'
 import { type Phase, phase } from 'rollcall-installer/lib/phases'
 import { markedHosts, unmarkHost } from '../../store/host-records.ts'
 import { UsageError } from '../command-line.ts'
+import { recreateProjects } from '../commands/abandon-recreation.ts'
 import { confirm } from '../confirmation.ts'
 import { examineMembers, restoreProtection, saveHostList, withCluster } from './connected-cluster.ts'
 import { type Departure, examineDeparture, leavingPhases, lossPhases } from './departure.ts'

@@ -1,10 +1,10 @@
 /** `docker rollcall init`: creates a cluster on hosts that this machine reaches with SSH, and connects the plugin. A second run continues the first. */
 import { print } from 'registrator/print'
-import { wordsOf } from 'rollcall-installer/lib/text'
 import { docker } from 'rollcall-installer/lib/command'
 import { fail } from 'rollcall-installer/lib/errors'
 import { phase } from 'rollcall-installer/lib/phases'
 import { savedTokenFile } from 'rollcall-installer/lib/programs'
+import { wordsOf } from 'rollcall-installer/lib/text'
 import { askAgent } from 'rollcall-installer/remote/facts'
 import { changeSettings } from '../../resources/backups/backup-settings.ts'
 import { RecoveryHosts } from '../../resources/backups/recovery-hosts.ts'
