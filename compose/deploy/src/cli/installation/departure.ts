@@ -113,9 +113,12 @@ async function requireLost({ hosts }: Resources, name: string): Promise<void> {
 
 async function dataNotes({ records }: Resources, name: string, isLost: boolean, isAlive: boolean): Promise<string[]> {
   const projects = await records.projects()
-  const lines = dataOnHost(projects, await records.volumes('stale'), name).map(({ data, project, service }) => {
-    const hasBackup = Object.values(projects.get(project)?.backups ?? {}).some((each) => each.service === service)
-    return `\n  ${data}${service ? ` of ${project}/${service}` : ''}${isLost && !hasBackup ? ' (has no backups of its own)' : ''}`
+  const mounts = Map.groupBy(dataOnHost(projects, await records.volumes('stale'), name), ({ data }) => data)
+  const lines = [...mounts].map(([data, users]) => {
+    const hasBackup = users.some(({ project, service }) =>
+      Object.values(projects.get(project)?.backups ?? {}).some((each) => each.service === service),
+    )
+    return `\n  ${data}${isLost && !hasBackup ? ' (NO BACKUP)' : ''}`
   })
   if (lines.length === 0 || !(isLost || isAlive)) return []
   const heading = isLost
