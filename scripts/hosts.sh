@@ -262,6 +262,8 @@ power_off() { # HOST
     # Cut the cable first: a machine without power sends nothing, not even connection resets.
     ip -n "$(switch_of "$1")" link set "$1" down 2>/dev/null || true
     kill -KILL "$pid"
+    # With cgroup v1, a container that a backup has frozen ends only after a thaw.
+    tee /sys/fs/cgroup/freezer/"$net"/*/freezer.state <<<THAWED &>/dev/null || true
     wait_until 60 "the end of $1's processes" no_process_left "$1" "$pid"
   fi
   rm -f "$folder/$1/init"
