@@ -95,6 +95,11 @@ export function projectTests(cluster: TunnelCluster): void {
     await type('docker --context rollcall compose up -d --wait')
     const running = (machine: DockerMachine) =>
       cluster.type(machine, `docker ps --filter name=${project} --format '{{.Names}}' | sort | xargs`)
+    // The context keeps its helper containers for a few seconds.
+    await until(
+      'the helpers have ended',
+      async () => !`${await running('vps')}${await running('nas')}`.includes('rollcall-files'),
+    )
     assert.deepEqual(await Promise.all((['vps', 'nas', 'pi'] as const).map(running)), [
       `${project}-proxy-1`,
       `${project}-app-1 ${project}-client-1`,
