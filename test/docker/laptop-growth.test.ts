@@ -79,7 +79,6 @@ describe('a server with a site that a laptop turns into a cluster', () => {
       'traefik.enable': 'true',
       'traefik.http.routers.notes.rule': 'PathPrefix(`/`)',
       'traefik.http.services.notes.loadbalancer.server.port': '80',
-      'rollcall.backup': '1h',
     }
     const command = ['node', '-e', server('fs.existsSync("/data/note") ? fs.readFileSync("/data/note") : ""')]
     notes.write('compose.yml', {
@@ -100,6 +99,8 @@ describe('a server with a site that a laptop turns into a cluster', () => {
     for (const step of ['Take', 'Test', 'Add', 'Wait'])
       await interrupt('docker rollcall host add --yes --token-file token root@host2', step)
     assertMentions(await host('add root@host2'), 'With two hosts')
+    notes.write('compose.override.yml', { services: { web: { labels: { 'rollcall.backup': '1h' } } } })
+    await notes.compose('up -d')
     assertMentions(await cluster.operate('docker rollcall backup now notes'), 'host2')
     assert.deepEqual(voters('host1'), ['host1', 'host2'])
   })

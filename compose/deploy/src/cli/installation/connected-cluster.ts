@@ -124,11 +124,19 @@ export function unreadyStandby(units: readonly OwnedUnit[]): string | undefined 
   return unit && `the standby for ${unit.title} is not ready${unit.reason && `: ${unit.reason}`}`
 }
 
+/** Gives each project's revisions two hosts that are not drained. The end of a deployment also chooses missing receivers of backups. */
+export async function spreadCopies(cluster: Resources): Promise<void> {
+  for (const [project, { move, restore }] of await cluster.records.projects()) {
+    if (move || restore) continue
+    const deployment = await beginDeployment(cluster, project)
+    await deployment.revisions.follow().finally(() => deployment.end())
+  }
+}
+
 /** Chooses standbys and the receivers of backups again. @returns whether the services survive the loss of any host */
 export async function restoreProtection(cluster: Resources): Promise<boolean> {
   await protectProjects(cluster)
-  for (const [project, { backups = {} }] of await cluster.records.projects())
-    if (Object.values(backups).some(({ receiver }) => !receiver)) await (await beginDeployment(cluster, project)).end()
+  await spreadCopies(cluster)
   // Without a third vote, no standby becomes ready.
   const canSurvive = (await inRegistry(() => cluster.registry.status.peers())).value.length >= 3
   const obstacle = canSurvive && (await awaitNoObstacle(600, async () => unreadyStandby(await unitsOf(cluster))))

@@ -14,7 +14,7 @@ import { drain } from '../commands/drain.ts'
 import { failOver } from '../commands/failover.ts'
 import { hostNamed } from '../commands/hosts.ts'
 import { move } from '../commands/move.ts'
-import { unitsOf, withCluster } from './connected-cluster.ts'
+import { spreadCopies, unitsOf, withCluster } from './connected-cluster.ts'
 import { namesOf, type Server } from './servers.ts'
 
 /** @param targets get the backups, and the services that a drain does not move */
@@ -23,8 +23,8 @@ export const evacuationPhases = (host: Server, targets: readonly Server[]): Phas
     phase(`Copy the backups that ${host.name} has received to ${namesOf(targets).replaceAll(',', ' or')}`, () =>
       copyBackups(host, targets),
     ),
-    phase(`Drain ${host.name}, and move its services with their data`, () =>
-      withCluster((cluster) => evacuate(cluster, host.name, targets)),
+    phase(`Drain ${host.name}, and move its services with their data and revisions`, () =>
+      withCluster((cluster) => evacuate(cluster, host.name, targets).then(() => spreadCopies(cluster))),
     ),
   ].flat()
 

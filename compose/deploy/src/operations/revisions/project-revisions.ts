@@ -162,12 +162,12 @@ export class ProjectRevisions {
       !state.record.move &&
       !state.record.restore
     )
-      await this.#attempt('copy the revisions', () => this.#follow())
+      await this.#attempt('copy the revisions', () => this.follow())
     return { step: 'revision' }
   }
 
-  /** After a move. */
-  async #follow(): Promise<void> {
+  /** Copies the revisions after a move, or after a change of the hosts. */
+  async follow(): Promise<void> {
     const list = await this.#list()
     if (list.revisions.length === 0) return
     const originals = await inspectProject(this.#resources, this.#deployment.state)
