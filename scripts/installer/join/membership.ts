@@ -26,6 +26,9 @@ export async function awaitMembership(run: Joining): Promise<void> {
     ])
     const [state, count = 0, size = run.expectedServers] = wordsOf(text)
     Object.assign(run, { hasLeader: state === 'member', serverCount: Number(count), expectedServers: Number(size) })
+    // The last member of a cluster may still have the address of a removed host in JOIN_IP.
+    if (state === 'alone' && run.hasData && !run.options.joinIp)
+      run.hasLeader = (await askCluster(agent, ['has-leader'])).yes
     if (run.hasLeader) break
     if (state === 'connected' || state === 'unreached') sinceContact ??= stopwatch()
     if (keepsRestarting(agent)) {
