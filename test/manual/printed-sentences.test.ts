@@ -35,7 +35,7 @@ function unknownPhrases(output: string[], known: ReadonlySet<string>): string[] 
 describe('the output in the manual', () => {
   it('has only sentences that are in the sources', () => {
     const scripts = allFiles('scripts')
-      .filter((path) => /^scripts\/(host\/[^/]+|[^/]+\.sh)$/.test(path))
+      .filter((path) => /^scripts\/((host|installer)\/.+|[^/]+\.sh)$/.test(path))
       .map((path) => readFileSync(join(root, path), 'utf8'))
     const sources = [...scripts, ...sourceFiles().map(({ text }) => text)].join('\n')
     const known = new Set(phrasesOf(sources.replaceAll(/^ *(\/\/|\/?\*|#).*/gm, '')))
