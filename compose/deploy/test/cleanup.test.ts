@@ -53,6 +53,17 @@ describe('cleanup', function () {
     assert.equal(versions(), '145678')
   })
 
+  it('keeps the image of each service that shares the data of a backup', async () => {
+    bench.settings = { 'prune-images': true, backup: '1h' }
+    const shared = { volumes: ['rows:/rows'] }
+    await bench.apply({ front: { image: 'app:9', ...shared }, web: { image: 'app:1', ...shared } })
+    bench.writeFile('web', '/rows/file', 'row')
+    await bench.expect('backup now shop')
+    for (let version = 2; version <= 7; version++)
+      await bench.apply({ ...bench.file, web: { image: `app:${version}`, ...shared } })
+    assert.match(versions(), /^1/)
+  })
+
   it('leaves images to `prune` without the setting, and keeps an image that another project has recorded', async () => {
     await deploy(1, 7)
     const key = 'rollcall/deploy/images/app:2'

@@ -103,12 +103,16 @@ async function backedUpImages(resources: Resources, deployment: LockedProject): 
   )) {
     // The newest backup may date from the middle of the next update.
     const oldest = group.at(-1) as Backup
-    const hashes =
-      record.backupImages?.[key] ??
-      (await versions.inBackup(oldest))
-        .get(oldest.service)
-        ?.revision.containers.flatMap(({ images }) => images.map(keptHashOf))
-    if (hashes === undefined) throw new Refusal(`cannot tell which image the backups of ${oldest.service} need`)
+    const read = async (): Promise<string[]> => {
+      const services = await versions.inBackup(oldest)
+      if (!services.has(oldest.service))
+        throw new Refusal(`cannot tell which image the backups of ${oldest.service} need`)
+      // Services that share data have one repository.
+      return [...services.values()].flatMap(({ revision }) =>
+        revision.containers.flatMap(({ images }) => images.map(keptHashOf)),
+      )
+    }
+    const hashes = record.backupImages?.[key] ?? (await read())
     known[key] = union(hashes)
   }
   state.record.backupImages = known
