@@ -154,6 +154,15 @@ describe('scheduled jobs', function () {
       assert.deepEqual([starts.splice(0), await nextHour()], [[], ['host2 v1']])
     })
 
+  it('keep their runs on another host when the usual host is abandoned', async () => {
+    await bench.apply({ report: job(1, { keys: {} }) })
+    bench.cutPower('host1')
+    assert.equal((await nextHour()).length, 1)
+    await bench.expect('abandon --yes --restore host1')
+    await step()
+    assertMentions(await bench.expect('jobs shop'), 'running')
+  })
+
   it('keep a move from copying the data during a run', async () => {
     await bench.apply({ report: job(1, { volumes: ['rows:/rows'], keys: {} }) })
     assert.equal((await nextHour()).length, 1)

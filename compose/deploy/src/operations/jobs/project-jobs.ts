@@ -167,6 +167,10 @@ export class ProjectJobs {
     const mayExist =
       containers.some((each) => serviceOf(each) === service) || unitsWith(state.record, service).length > 0
     if (mayExist && containersOf(state, service).length === 0) return
+    // The usual host was abandoned. The other hosts go on until the container is recreated.
+    const isLost = state.record.services[service] && Object.keys(state.record.services[service].replicas).length === 0
+    if (isLost && (await readRevisions(this.#resources.registry, state.name)).revisions.at(-1)?.services[service])
+      return
     await this.#change(service, (former) => {
       if (former && containers.length > 0)
         this.#deployment.warn(
