@@ -8,6 +8,7 @@ import { Engine } from '../../engine/engine.ts'
 import { Hosts } from '../../engine/hosts.ts'
 import { messageOf } from '../../model/errors.ts'
 import { unitTitle } from '../../model/failover/failover-records.ts'
+import { runLabel } from '../../model/jobs/job-labels.ts'
 import { beginDeployment } from '../../operations/projects/deployment.ts'
 import { type Resources, resourcesOf } from '../../resources/resources.ts'
 import { readOwnerships } from '../../store/ownership-records.ts'
@@ -17,6 +18,7 @@ import { endKeptLogins } from '../access/kept-logins.ts'
 import { Logins } from '../access/logins.ts'
 import { openCluster } from '../access/open-cluster.ts'
 import { type KnownHost, pluginDirectory, readSettings, writeSettings } from '../access/settings.ts'
+import { hostNamed } from '../commands/hosts.ts'
 import { protectProjects } from '../commands/protect.ts'
 import { examineServers, type Server } from './servers.ts'
 
@@ -117,6 +119,20 @@ export async function awaitNoObstacle(
     1,
   )
   return obstacle
+}
+
+/** An interrupted run is not repeated. */
+export async function awaitScheduledJobs(cluster: Resources, name: string, seconds: number): Promise<void> {
+  const obstacle = await awaitNoObstacle(seconds, async () => {
+    const run = (await hostNamed(cluster, name).engine.containers.list({ label: [runLabel] })).find(
+      ({ State }) => State === 'running',
+    )
+    return (
+      run &&
+      `the scheduled job ${run.Names[0]?.slice(1)} is still running on ${name}; wait for the job, or stop its container`
+    )
+  })
+  if (obstacle) fail(obstacle)
 }
 
 export function unreadyStandby(units: readonly OwnedUnit[]): string | undefined {

@@ -9,12 +9,13 @@ import { repositoriesDirectory } from '../../model/backups/recovery-plan.ts'
 import { Refusal } from '../../model/errors.ts'
 import { composeIdentity } from '../../model/labels.ts'
 import { dataOnHost } from '../../model/recorded-data.ts'
+import { spreadNotifySettings } from '../../resources/notify-settings.ts'
 import type { Resources } from '../../resources/resources.ts'
 import { drain } from '../commands/drain.ts'
 import { failOver } from '../commands/failover.ts'
 import { hostNamed } from '../commands/hosts.ts'
 import { move } from '../commands/move.ts'
-import { spreadCopies, unitsOf, withCluster } from './connected-cluster.ts'
+import { awaitScheduledJobs, spreadCopies, unitsOf, withCluster } from './connected-cluster.ts'
 import { namesOf, type Server } from './servers.ts'
 
 /** @param targets get the backups, and the services that a drain does not move */
@@ -24,7 +25,12 @@ export const evacuationPhases = (host: Server, targets: readonly Server[]): Phas
       copyBackups(host, targets),
     ),
     phase(`Drain ${host.name}, and move its services with their data and revisions`, () =>
-      withCluster((cluster) => evacuate(cluster, host.name, targets).then(() => spreadCopies(cluster))),
+      withCluster(async (cluster) => {
+        await spreadNotifySettings(cluster)
+        await evacuate(cluster, host.name, targets)
+        await awaitScheduledJobs(cluster, host.name, 600)
+        await spreadCopies(cluster)
+      }),
     ),
   ].flat()
 

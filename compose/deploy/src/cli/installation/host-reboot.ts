@@ -14,6 +14,7 @@ import { failOver } from '../commands/failover.ts'
 import { hostNamed } from '../commands/hosts.ts'
 import {
   awaitNoObstacle,
+  awaitScheduledJobs,
   examineMembers,
   type OwnedUnit,
   overviewOf,
@@ -79,6 +80,7 @@ export async function rebootHosts(options: HostOptions): Promise<number> {
         const { yes, text } = await askAgent(host, ['await-turn', host.name])
         if (!yes) fail(`${host.name} was not rebooted: ${text || 'its agent does not respond'}`)
         await withCluster(async (cluster) => {
+          await awaitScheduledJobs(cluster, host.name, Number(timeout))
           for (const { project, unit, owner, isArmed } of await unitsOf(cluster))
             if (owner === host.name && isArmed) await failOver(cluster, project, unit, true)
         })
