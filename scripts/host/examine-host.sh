@@ -26,7 +26,7 @@ fact listeners ss -Hlntup
 holds tunnel ip link show dev rollcall
 holds ufw grep ^ENABLED=yes /etc/ufw/ufw.conf
 # After an interrupted installation, the package is only unpacked.
-[[ $(dpkg --audit 2>/dev/null) == *' docker.io '* ]] && ! docker version &>/dev/null || holds docker command -v docker
+if [[ $(dpkg --audit 2>/dev/null) != *' docker.io '* ]] || docker version &>/dev/null; then holds docker command -v docker; fi
 if output=$(docker version --format '{{.Server.Arch}}' 2>&1); then fact architecture tail -n 1 <<<"$output"; else fact docker-error echo "$output"; fi
 if ${COMPOSE:-docker compose} version || docker-compose version; then output=yes; else output=''; fi &>/dev/null
 fact compose echo "$output"

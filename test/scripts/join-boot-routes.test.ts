@@ -23,7 +23,7 @@ describe('scripts/join.sh blocks the ranges of the private network at boot', () 
     const { code, output } = host.run({
       file: `${settings}COMPOSE_FILE=compose.yml:network.yml\n`,
       words,
-      answers: `"volume ls -q"*network-data) echo data ;; *Mountpoint*data) echo '/srv/100% docker/volumes/data/_data' ;;`,
+      answers: `*service=registrator*) echo c2 ;; "volume ls -q"*network-data) echo data ;; *Mountpoint*data) echo '/srv/100% docker/volumes/data/_data' ;;`,
       launcher: ['unshare', ...unshare, 'bash', '--norc', '-c', mounts, host.path('etc'), host.path(runFolder)],
     })
     assert.equal(code, 0, output)

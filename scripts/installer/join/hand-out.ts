@@ -84,7 +84,7 @@ async function fillVolume(host: Installation, stage: string): Promise<void> {
   const store = docker`run --rm -i --network none --user 0 --volumes-from ${filesContainer} --entrypoint sh rollcall/registry
     -c 'cat >/files/images.tar.gz && sha256sum /files/images.tar.gz'`
   const { ok, text, errors } = await pipeFrom(packImages(here, images.keys()), (input) => store.start({ input }))
-  if (!ok) printError(errors)
+  if (!ok && errors) printError(errors)
   if (!ok) fail('could not pack the images (see above); Docker temporarily needs twice their size in free disk space')
   const files = [...checksums(host), `${text.slice(0, 64)}  images.tar.gz`]
   const manifest = [
