@@ -8,7 +8,7 @@ import type { LockedProject } from './projects/locked-project.ts'
 const unlimitedDriver = 'json-file'
 const daemonDefaults = new WeakMap<LockedProject, Map<Host, Promise<boolean>>>()
 
-/** Changes the request, unless the service or the daemon has a driver or an option of its own. */
+/** Changes the request, unless the service or the daemon sets a logging driver or a logging option. */
 export async function addLogRotation(
   deployment: LockedProject,
   host: Host,

@@ -31,7 +31,7 @@ export async function notify(cluster: Cluster, args: string[], resources = resou
   return Number(!isComplete)
 }
 
-/** The former URLs stay in use during the trial, so neither a failure nor an interruption ends the notifications. */
+/** The previous URLs stay in use during the test, so neither a failure nor an interruption ends the notifications. */
 async function tryUrls(
   resources: Resources,
   former: NotifySettings,

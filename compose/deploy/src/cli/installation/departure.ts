@@ -177,7 +177,7 @@ async function finishTakeovers(cluster: Resources, name: string): Promise<void> 
   for (const { project, unit } of await waiting()) {
     const isWaiting = async (): Promise<boolean> =>
       (await waiting()).some((each) => each.project === project && each.unit === unit)
-    // The standby may take over by itself at any moment.
+    // The standby may take over automatically at any moment.
     await failOver(cluster, project, unit, true).catch(async (error) => (await isWaiting()) && Promise.reject(error))
   }
   const obstacle = await awaitNoObstacle(

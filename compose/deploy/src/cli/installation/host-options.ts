@@ -1,4 +1,4 @@
-/** The options of `init` and `host`. The usage lines say which command has which options. */
+/** The options of `init` and `host`. The usage lines define the options of each command. */
 import { commands, hostUsages, setupOptions, UsageError } from '../command-line.ts'
 
 export interface HostOptions {

@@ -87,7 +87,7 @@ export class ProjectJobs {
     const job = await this.#change(service, (former) => (former && isStopped ? { ...former, isPaused: true } : former))
     const entry = (await readRevisions(this.#resources.registry, state.name)).revisions.at(-1)?.services[service]
     const isUndeployed = hasChanged && entry?.fingerprint !== fingerprintOf(containersOf(state, service))
-    // A job that has moved must not run on its former host.
+    // A job that has moved must not run on its previous host.
     if (isUndeployed && (job?.hosts.includes(template.host.name) ?? true))
       return deployment.warn(
         `the job ${service} ${job ? 'keeps its previous version' : 'has no schedule'} until "up" succeeds.`,
@@ -167,7 +167,7 @@ export class ProjectJobs {
     const mayExist =
       containers.some((each) => serviceOf(each) === service) || unitsWith(state.record, service).length > 0
     if (mayExist && containersOf(state, service).length === 0) return
-    // The usual host was abandoned. The other hosts go on until the container is recreated.
+    // The usual host was abandoned. The other hosts keep running the job until the container is recreated.
     const isLost = state.record.services[service] && Object.keys(state.record.services[service].replicas).length === 0
     if (isLost && (await readRevisions(this.#resources.registry, state.name)).revisions.at(-1)?.services[service])
       return
