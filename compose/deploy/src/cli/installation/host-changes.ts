@@ -81,7 +81,7 @@ export async function removeHost(options: HostOptions): Promise<number> {
   const { server, remaining } = departure
   const [first = fail(`${name} is the last host; to end the cluster, run scripts/leave.sh on that host`)] = remaining
   const token = departure.isLost ? await managementToken(first, options, 'removing a lost host') : ''
-  const notes = [...departure.notes, sizeNote(remaining.length)]
+  const notes = [...departure.notes, sizeNote(remaining)]
   if (departure.isOnlyProxy)
     notes.push(
       `Warning: only ${name} runs Traefik, so your sites are down until you run "docker rollcall init --https EMAIL" with the remaining hosts.`,

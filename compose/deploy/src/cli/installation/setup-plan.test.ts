@@ -8,7 +8,7 @@ import { chooseEntrySettings } from './entry-choice.ts'
 import { parseHostOptions } from './host-options.ts'
 import { needlessLayerFiles } from './image-copies.ts'
 import { parseServerAddress, type Server } from './servers.ts'
-import { planSetup, type SetupRequest } from './setup-plan.ts'
+import { planSetup, type SetupRequest, sizeNote } from './setup-plan.ts'
 
 const bare = (number: number, changes: Partial<Server> = {}) =>
   ({
@@ -101,6 +101,10 @@ describe('the plan of an installation', () => {
           )
         ).notes,
       )
+  })
+
+  it('does not count non-voting servers towards survival', () => {
+    assertMentions(sizeNote([member(1), member(2), member(3, { READ_REPLICA: 'yes' })]), '2 of 3', 'stops writes')
   })
 
   it('continues the cluster of an interrupted run, in whatever order the hosts are listed', async () => {

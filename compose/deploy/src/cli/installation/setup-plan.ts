@@ -230,15 +230,18 @@ function systemObstacle(host: Candidate & Role, subnet: string | undefined): str
   return undefined
 }
 
-export function sizeNote(voters: number): string {
-  if (voters >= 3) return `With ${voters} hosts, the cluster keeps working after the loss of any host.`
+export function sizeNote(hosts: readonly HostFacts[]): string {
+  const voters = hosts.filter(({ settings }) => settings.READ_REPLICA !== 'yes').length
+  if (voters < Math.min(3, hosts.length))
+    return `Voters: ${voters} of ${hosts.length} hosts. The loss of a voter stops writes, and nothing fails over.`
+  if (voters >= 3) return `With ${hosts.length} hosts, the cluster keeps working after the loss of any host.`
   if (voters === 2)
     return 'With two hosts, each can keep the backups of the other, but nothing fails over. After the loss of either, run "docker rollcall host remove --recover HOST".'
   return 'With one host, the loss of that host stops everything. Send backups elsewhere with "docker rollcall backup target", or add hosts with "docker rollcall host add".'
 }
 
 function survivalNotes(hosts: (Candidate & Role)[], entry: EntrySettings): string[] {
-  const notes = [sizeNote(hosts.filter(({ settings }) => settings.READ_REPLICA !== 'yes').length)]
+  const notes = [sizeNote(hosts)]
   const proxies = hosts
     .filter((host) => host.isEntry || runsTraefik(host))
     .map(({ name }) => name)
