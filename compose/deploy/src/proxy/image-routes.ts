@@ -7,6 +7,7 @@ import { BuildResults } from '../resources/images/build-results.ts'
 import { listsFirst } from '../resources/images/compose-labels.ts'
 import { isIdOf, parseImageName } from '../resources/images/image-name.ts'
 import { composeIdOf, findImage } from '../resources/images/image-uses.ts'
+import type { Origin } from '../resources/images/image-versions.ts'
 import { noSuchImage } from '../resources/images/images.ts'
 import { disagreementOf, plannedHosts, plannedVersion } from '../resources/images/project-images.ts'
 import { failureIn } from '../resources/images/transfers.ts'
@@ -55,10 +56,12 @@ export const imageRoutes: Route[] = [
 /** Passes on what the host sends on a connection to `/grpc`, and records the images that BuildKit builds. */
 export function watchBuilds(context: ProxyContext, host: Host): Transform {
   const results = new BuildResults()
+  const originOf = watchOrigins(host)
   const record = async (chunk: Buffer): Promise<void> => {
     for (const { names, digests } of results.read(chunk)) {
       for (const name of names.length > 0 ? names : ((await findImage(host, digests[0] ?? ''))?.RepoTags ?? []))
-        if (digests.includes((await findImage(host, name))?.Id ?? '')) await assign(context, name, [host])
+        if (digests.includes((await findImage(host, name))?.Id ?? ''))
+          await assign(context, name, [host], await originOf(name))
     }
   }
   return new Transform({
@@ -75,6 +78,16 @@ export function watchBuilds(context: ProxyContext, host: Host): Transform {
   })
 }
 
+/** Call before a build or a load. If the host's list is late or fails, the image counts as the user's, and stays. */
+function watchOrigins(host: Host): (name: string) => Promise<Origin> {
+  const listing = host.engine.call<ImageDetails[]>('GET', '/images/json').catch(() => undefined)
+  return async (name) => {
+    const [images, { reference }] = [await listing, parseImageName(name)]
+    const hasName = ({ RepoTags }: ImageDetails): boolean => RepoTags?.includes(reference) ?? false
+    return images ? { formerId: images.find(hasName)?.Id } : { owners: [host] }
+  }
+}
+
 /** The references whose version an announced command has already shown or set. */
 const settledNames = new WeakMap<ProxyContext, Set<string>>()
 
@@ -86,10 +99,10 @@ function settle(context: ProxyContext, name: string): boolean {
   return names.size > size
 }
 
-function assign(context: ProxyContext, name: string, hosts: Host[], owners?: Host[]): Promise<void> {
+function assign(context: ProxyContext, name: string, hosts: Host[], origin: Origin): Promise<void> {
   settle(context, name)
   context.images.composeLabels.forget(name)
-  return context.images.versions.assign(name, hosts, context.deployments.announcement?.project.name ?? '', owners)
+  return context.images.versions.assign(name, hosts, context.deployments.announcement?.project.name ?? '', origin)
 }
 
 async function inspect(context: ProxyContext, call: Call, name = ''): Promise<void> {
@@ -164,7 +177,7 @@ async function pull(context: ProxyContext, call: Call): Promise<void> {
       call.signal.throwIfAborted()
       if (!call.response.writableEnded) call.response.write(`${JSON.stringify(message)}\n`)
     })
-    await assign(context, name, targets, owners)
+    await assign(context, name, targets, { owners })
   })
 }
 
@@ -173,13 +186,14 @@ async function forwardNaming(context: ProxyContext, call: Call, host: Host): Pro
   const name = withTag(call.parameter('repo'), call)
   const reply = await call.open(host)
   const body = await text(reply)
-  if (name !== '' && reply.statusCode === 201) await assign(context, name, [host], [host])
+  if (name !== '' && reply.statusCode === 201) await assign(context, name, [host], { owners: [host] })
   call.response.writeHead(reply.statusCode ?? 500, reply.headers).end(body)
 }
 
 /** Forwards a build, a load or an import. @param names the names in the request; a load has them in its output */
 async function forwardStream(context: ProxyContext, call: Call, names: string[]): Promise<void> {
   const host = await context.hosts.primary()
+  const originOf = watchOrigins(host)
   const reply = await call.open(host)
   if (reply.statusCode !== 200) return call.relay(reply)
   const { 'content-length': _length, ...headers } = reply.headers
@@ -198,7 +212,7 @@ async function forwardStream(context: ProxyContext, call: Call, names: string[])
         else hasFailed ||= failureIn(message) !== undefined
       }
     }
-    for (const name of hasFailed ? [] : names.filter(Boolean)) await assign(context, name, [host])
+    for (const name of hasFailed ? [] : names.filter(Boolean)) await assign(context, name, [host], await originOf(name))
   })
 }
 

@@ -13,6 +13,14 @@ import { findImage, type NamedUse, namedUsesOf, withVersion } from './image-uses
 import { chooseVersion, currentRecord, entryOf, type HostImage, type ImageFacts } from './version-choice.ts'
 import { type ImageDetails, isSameVersion, spareNameOf, type Version, versionOf } from './versions.ts'
 
+/** Tells an image of the user from an image that Rollcall may prune. */
+export interface Origin {
+  /** The hosts on which the image is the user's. Default: the hosts that were last seen with an image of their own. */
+  owners?: readonly Host[]
+  /** The image that had the name before a build or a load, which can have that same image as its result. */
+  formerId?: string | undefined
+}
+
 export class ImageVersions {
   /** Grows with each pull, build, load and tag of this process. */
   assignmentCount = 0
@@ -48,14 +56,19 @@ export class ImageVersions {
   /**
    * Records that a pull, build, load or tag through the plugin has given the name to an image on these hosts.
    * @param project '' if the request is not known to come from one project, and thus concerns all projects
-   * @param owners the hosts on which the image is not Rollcall's to prune. Default: the hosts that were last seen with an image of their own
    */
-  async assign(name: string, hosts: readonly Host[], project: string, owners?: readonly Host[]): Promise<void> {
+  async assign(
+    name: string,
+    hosts: readonly Host[],
+    project: string,
+    { owners, formerId }: Origin = {},
+  ): Promise<void> {
     await this.#change(name, (facts) => {
       const images = facts.tagged.filter(({ host }) => hosts.includes(host))
       for (const { host, value } of images) {
         const { seen = [], brought } = entryOf(facts.record.hosts, host.name) ?? {}
-        const isOwner = owners?.includes(host) ?? (seen.length > 0 && !isSameVersion(seen, brought))
+        const former = formerId === value.Id ? versionOf(value) : seen
+        const isOwner = owners?.includes(host) ?? (former.length > 0 && !isSameVersion(former, brought))
         expectVersion(facts.record, host, versionOf(value), isOwner)
       }
       const record = currentRecord(facts)

@@ -12,6 +12,7 @@ import { CopyProgress } from '../copy-progress.ts'
 import { composeImageLabel, type ImageUse } from './image-uses.ts'
 import { Images } from './images.ts'
 import { disagreementOf, plannedVersion } from './project-images.ts'
+import { hostsWithOwnImage } from './version-choice.ts'
 import type { ImageDetails } from './versions.ts'
 
 describe('images of a cluster', () => {
@@ -129,6 +130,16 @@ describe('images of a cluster', () => {
       assert.equal(await up(host2), 1)
     })
   }
+
+  for (const path of ['/build?t=app', '/images/load'])
+    for (const isOwn of [true, false])
+      it(`${isOwn ? 'stay with the user who had made them before' : 'count as brought after'} ${path}`, async () => {
+        if (isOwn) host1.store(image(1))
+        for (const _ of ['first', 'unchanged']) {
+          await post(path, image(1, { RepoTags: ['app:latest'] }))
+          assert.equal(hostsWithOwnImage(await images.versions.facts('app')).includes(host1), isOwn)
+        }
+      })
 
   it('keep their version after a failed build', async () => {
     host1.store(image(1))
