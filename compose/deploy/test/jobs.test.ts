@@ -1,5 +1,6 @@
 /** Scheduled jobs with the plugin's commands, on doubles. */
 import assert from 'node:assert/strict'
+import { rmSync } from 'node:fs'
 import { jobKey } from 'registry/scheduled-jobs'
 import { assertMentions } from '../../../test/mentions.ts'
 import { readJob } from '../src/store/job-records.ts'
@@ -110,7 +111,7 @@ describe('scheduled jobs', function () {
 
   it('follow a takeover', async () => {
     bench.settings = { failover: true, 'takeover-after': '20s' }
-    await bench.protect(site({ report: job(1, { volumes: ['rows:/rows'] }) }))
+    await bench.protect(site({ report: job(1, { volumes: ['rows:/rows', './reports:/reports'] }) }))
     bench.cutPower('host1')
     await bench.untilRoles('host2 host1 unarmed')
     await bench.boot('host1')
@@ -123,6 +124,18 @@ describe('scheduled jobs', function () {
     assert.deepEqual(await nextHour(), [])
     assertMentions(await bench.expect('jobs logs shop report'), 'failed', 'shop_rows')
   })
+
+  for (const source of ['./rows', '/srv/rows'])
+    it(`count ${source} as data before the first run, and never replace that directory`, async () => {
+      await bench.apply({ report: job(1, { volumes: [`${source}:/rows`] }) })
+      const { paths } = JSON.parse((await bench.agent.client.kv.text('rollcall/deploy/projects/shop'))!).services.report
+      assert.deepEqual(Object.values(paths), [['host1']])
+      await bench.apply({ report: job(2, { volumes: [`${source}:/rows`] }) })
+      rmSync(bench.rootOf('host1') + bench.find('report')!.container.Mounts![0]!.Source, { recursive: true })
+      await bench.expect('protect')
+      assert.deepEqual(await nextHour(), [])
+      assertMentions(await bench.expect('jobs logs shop report'), 'rows is missing')
+    })
 
   it('reach a returning host through `protect`', async () => {
     bench.cutPower('host3')

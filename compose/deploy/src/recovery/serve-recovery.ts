@@ -43,7 +43,7 @@ import { containerOutput, runContainersOf } from './jobs/run-containers.ts'
 import { leftoverOperations } from './leftovers.ts'
 import { retireContainers } from './old-data.ts'
 import { removePaths } from './programs.ts'
-import { htpasswdHash, readable } from './recovery-files.ts'
+import { htpasswdHash, pathBelow, readable } from './recovery-files.ts'
 import {
   furtherRepository,
   indexedNames,
@@ -165,6 +165,10 @@ function planOperations(context: RecoveryContext, process: ProcessControl) {
         await process.start().then(() => askProcess(context, 'reload'))
       await reconcileProcess()
     }),
+    createDirectory: (path: string) => {
+      const target = pathBelow(context.root, path)
+      if (!fs.existsSync(target)) fs.mkdirSync(target, { recursive: true, mode: 0o755 })
+    },
     applyJob: locked(async (plan: JobPlan) => {
       saveJobPlan(files, plan)
       await reconcileProcess()

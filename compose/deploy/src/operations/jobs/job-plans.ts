@@ -5,10 +5,11 @@ import type { ContainerRequest } from '../../model/docker-shapes.ts'
 import { votersMin } from '../../model/failover/failover-policy.ts'
 import { unitsWith } from '../../model/failover/failover-records.ts'
 import { chooseStandbys } from '../../model/failover/standby-choice.ts'
+import { pathOnHost } from '../../model/host-paths.ts'
 import { timezoneLabel } from '../../model/jobs/job-labels.ts'
 import type { JobPlan } from '../../model/jobs/job-plan.ts'
 import { defaultTimezone } from '../../model/jobs/schedule.ts'
-import { isAnonymousVolume, union } from '../../model/observed-record.ts'
+import { dataPathsOf, isAnonymousVolume, serviceRecordIn, union } from '../../model/observed-record.ts'
 import type { PlacementInput } from '../../model/placement/placement-shapes.ts'
 import type { ContainerSpecification, KeptMount } from '../../model/revision.ts'
 import { keptNameOf } from '../../resources/images/kept-images.ts'
@@ -72,7 +73,7 @@ export async function prepareJobHost(
     await requireHostPaths(resources, deployment, host, [specification])
     const revision = { project, service, salt: '', containers: [specification], mounts }
     await deployment.files.restore(host, { revision, host: template.host }, mounts)
-  }
+  } else await recordDataPaths(deployment, template)
   // A pull could give the image's own name to another version.
   const request = await requestOn(deployment, specification, host, async (image) => ({
     ...(await images.provideKept(host, project, image)),
@@ -83,6 +84,24 @@ export async function prepareJobHost(
     networks.prepareContainer(host, { name: '', request, predecessor: undefined, hasReplicas: false }),
   )
   return request
+}
+
+/** Other containers get their directories from Docker when they start. The record must know a job's data before any run writes there. */
+async function recordDataPaths(
+  { state: { record }, recovery }: ProjectWithRevisions,
+  { host, summary, identity: { project, service, directory } }: Original,
+): Promise<void> {
+  const place = { project, adoptedDirectory: record.adoptedDirectories[host.name] }
+  const { paths } = serviceRecordIn(record, service)
+  for (const key of dataPathsOf(summary, directory)) {
+    const [kind, path = ''] = key.split(/:(.*)/s)
+    const source = kind === 'project' ? pathOnHost(place, { path, isData: true }) : path
+    const isRecorded = Object.values(record.services).some((each) => each.paths[key]?.includes(host.name))
+    // Docker does not create the device of a volume.
+    if (!isRecorded && summary.Mounts?.some(({ Type, Source }) => Type === 'bind' && Source === source))
+      await recovery.call(host, 'createDirectory', source)
+    paths[key] = union(paths[key], [host.name])
+  }
 }
 
 /** Makes the same changes as `docker compose run -T`. */

@@ -1,6 +1,7 @@
 /** The containers of one job's runs on this host. */
 import fs from 'node:fs'
 import { PassThrough } from 'node:stream'
+import { isNeverData } from 'registry/data-paths'
 import type { JobName } from 'registry/scheduled-jobs'
 import { createWithNetworks, injectFiles } from '../../engine/container-creation.ts'
 import type { Engine } from '../../engine/engine.ts'
@@ -88,10 +89,12 @@ export class RunContainers {
   /** Docker would create an empty replacement. */
   async #requireMounts(): Promise<void> {
     const { engine, root } = this.#context
+    const isPerHost = this.#plan.request.Labels['rollcall.data'] === 'per-host'
     for (const { type, source, read_only } of requestedMounts(this.#plan.request)) {
       if (type === 'volume' && source && !(await engine.volumes.find(source)))
         throw new Error(`the volume ${source} is missing`)
-      if (read_only && source.startsWith(`${projectsDirectory}/`) && !fs.existsSync(pathBelow(root, source)))
+      const mustExist = read_only ? source.startsWith(`${projectsDirectory}/`) : !isPerHost && !isNeverData(source)
+      if (type === 'bind' && mustExist && !fs.existsSync(pathBelow(root, source)))
         throw new Error(`${source} is missing`)
     }
   }
