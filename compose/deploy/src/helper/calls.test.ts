@@ -53,7 +53,7 @@ describe('calls to a host', () => {
     const released = await dispatch({ any: () => Reflect.apply(undefined as never, undefined, []) }, ['any'])
     for (const reply of [released, await dispatch({}, ['fly']), await dispatch({}, ['constructor'])]) {
       assert.throws(() => resultOf('fly', reply), UnknownOperation)
-      assert.throws(() => resultOf('fly', reply), mentioning('fly', 'scripts/upgrade.sh'))
+      assert.throws(() => resultOf('fly', reply), mentioning('fly', 'host upgrade'))
     }
   })
 

@@ -23,7 +23,7 @@ export interface Reply {
 /** The other side is of an older release. */
 export class UnknownOperation extends PluginError {
   constructor(name: PropertyKey) {
-    const advice = 'Run scripts/upgrade.sh on the host'
+    const advice = 'Run "docker rollcall host upgrade"'
     super(501, `the host's release of Rollcall does not have the operation "${String(name)}". ${advice}`)
   }
 }

@@ -164,7 +164,7 @@ export async function startHelper(host: Host, id: string): Promise<Helper> {
 
 export const tooOld = ({ name }: Host): Refusal =>
   new Refusal(
-    `${name} needs a current image ${registratorImage} for the mounted files of a project; run scripts/upgrade.sh on ${name}`,
+    `${name} needs a current image ${registratorImage} for the mounted files of a project; run "docker rollcall host upgrade"`,
   )
 
 /** Writes an empty line to `stdout` once attached, and then the container's output. `signal` tells that nobody reads `stdout` any more. @returns the error output */

@@ -53,7 +53,7 @@ the plugin's commands for hosts abandon names the data, and changes nothing with
 the plugin's commands for hosts abandon lets the service start elsewhere before the host has left the cluster:
   - - host2 is abandoned. If it returns, its services stay out of DNS and the private network.
     - 'Run "docker rollcall compose up -d" for: web-shop_2'
-    - To remove its vote from the cluster, run "scripts/leave.sh host2" on another host.
+    - To remove its vote from the cluster, run "docker rollcall host remove host2".
 the plugin's commands for hosts abandon lets the service start elsewhere after the host has left the cluster:
   - - host2 is abandoned. If it returns, its services stay out of DNS and the private network.
     - 'Run "docker rollcall compose up -d" for: web-shop_2'

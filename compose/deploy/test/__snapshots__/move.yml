@@ -20,7 +20,7 @@ move ends on the target after the source is abandoned, whose other services star
     host2 is abandoned. If it returns, its services stay out of DNS and the private network.
     To end the unfinished move, run "docker rollcall move web-shop_2 db host3".
     Run "docker rollcall compose up -d" for: web-shop_2
-    To remove its vote from the cluster, run "scripts/leave.sh host2" on another host.
+    To remove its vote from the cluster, run "docker rollcall host remove host2".
 move its plan says that a pinned service without data moves back, and where clients reach its port:
   - |-
     Moving web of project web-shop_2 to host3:

@@ -99,7 +99,7 @@ export async function abandon(cluster: Cluster, args: string[], open = resources
   const { value: proxies } = await inRegistry(() => registry.catalog.service(entryService))
   if (advises && proxies.length > 0 && proxies.every(({ Node }) => Node === name))
     log(
-      `Only ${name} runs Traefik. Run "scripts/join.sh --with traefik --https EMAIL" on another host, and point your domains there.`,
+      `Only ${name} runs Traefik. Run "docker rollcall init --https EMAIL USER@HOST" for another host, and point your domains there.`,
     )
   await confirm(`Abandon ${name}?`, isConfirmed)
 
@@ -142,7 +142,7 @@ export async function abandon(cluster: Cluster, args: string[], open = resources
     print(`To restore the backups before "up" starts with empty data, run "docker rollcall abandon --restore ${name}".`)
   hosts.close()
   await adviseDeployment(resources, affected)
-  if (advises && isMember) print(`To remove its vote from the cluster, run "scripts/leave.sh ${name}" on another host.`)
+  if (advises && isMember) print(`To remove its vote from the cluster, run "docker rollcall host remove ${name}".`)
   return Number(recreates && affected.length > 0)
 }
 

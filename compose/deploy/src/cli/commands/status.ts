@@ -52,7 +52,7 @@ export async function status(
     const paragraphs = [
       [report.Headline],
       report.Projects.length > 0 && report.Overview === undefined
-        ? ['To see the sites, the effect of a lost host and the backups, run scripts/upgrade.sh on the hosts.']
+        ? ['To see the sites, the effect of a lost host and the backups, run "docker rollcall host upgrade".']
         : overviewLines(cluster, { project: name }),
       (project ? serviceTable(project) : projectTable(report.Projects)).split('\n'),
       DataWarnings.map(({ Project, Text }) => `Warning: in ${Project}, ${Text}`),

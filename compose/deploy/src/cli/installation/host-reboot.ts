@@ -73,7 +73,12 @@ export async function rebootHosts(options: HostOptions): Promise<number> {
     )
   }
 
-  const phases = hosts.flatMap((host, index) =>
+  const remaining = hosts.map(({ name }) => name)
+  const advice = (): string =>
+    remaining.length > 0
+      ? `No further host was rebooted. Fix the cause, then run "docker rollcall host reboot ${remaining.join(' ')}".`
+      : 'For the cause, run "docker rollcall status".'
+  const phases = hosts.flatMap((host) =>
     phase(
       `Hand the work of ${host.name} over, reboot the host, and ${host.machine.target ? 'wait until it is back' : 'end, because it is this machine'}`,
       async () => {
@@ -84,22 +89,16 @@ export async function rebootHosts(options: HostOptions): Promise<number> {
           for (const { project, unit, owner, isArmed } of await unitsOf(cluster))
             if (owner === host.name && isArmed) await failOver(cluster, project, unit, true)
         })
+        const bootObstacle = await reboot(host, Number(timeout))
+        remaining.shift()
         const obstacle =
-          (await reboot(host, Number(timeout))) ||
-          (await withCluster((cluster) => awaitNoObstacle(Number(timeout), () => newRisk(cluster))))
-        const rest = hosts
-          .slice(index + 1)
-          .map(({ name }) => name)
-          .join(' ')
-        if (obstacle)
-          fail(
-            `${host.name} is not ready ${timeout} seconds after its reboot: ${obstacle}.${rest && ` No further host was rebooted. To reboot only the rest, run "docker rollcall host reboot ${rest}".`}`,
-          )
+          bootObstacle || (await withCluster((cluster) => awaitNoObstacle(Number(timeout), () => newRisk(cluster))))
+        if (obstacle) fail(`${host.name} is not ready ${timeout} seconds after its reboot: ${obstacle}.`)
       },
     ),
   )
   const notes = outagesIn(overview, hosts).map(({ Host, Text }) => `Warning: while ${Host} reboots: ${Text}`)
-  if (await reviewAndApply(options, phases, notes)) print(`Rebooted ${namesOf(hosts)}.`)
+  if (await reviewAndApply(options, phases, notes, advice)) print(`Rebooted ${namesOf(hosts)}.`)
   return 0
 }
 

@@ -39,10 +39,12 @@ export async function init(options: HostOptions): Promise<number> {
     fail(
       `${seed.name} belongs to a cluster that is unsecured or has no private network; run "${seed.folder}/scripts/join.sh --secure --network" on each of its hosts first`,
     )
-  if (seed.cluster && setup.newHosts.length > 0) {
-    const [, voters = ''] = wordsOf((await askAgent(seed, ['await-member', seed.name, '', 1, ''])).text)
-    if (Number(voters) > listed.filter(({ agent }) => agent).length)
+  if (await hasUnlistedMembers(seed, listed)) {
+    if (setup.newHosts.length > 0)
       fail(`the cluster of ${seed.name} has further members; list them too, or run "docker rollcall host add"`)
+    plan.notes = [
+      'The cluster has further hosts. To see which losses your sites survive, run "docker rollcall status".',
+    ]
   }
   if (seed.cluster) setup.token = await unshownToken(seed)
   const showsSecrets = !seed.cluster || setup.token !== ''
@@ -80,6 +82,12 @@ export async function init(options: HostOptions): Promise<number> {
     docker`exec -u 10001 ${seed.agent} rm -f ${savedTokenFile}`,
   )
   return 0
+}
+
+async function hasUnlistedMembers(seed: Server, listed: readonly Server[]): Promise<boolean> {
+  if (!seed.cluster) return false
+  const [, servers = ''] = wordsOf((await askAgent(seed, ['await-member', seed.name, '', 1, ''])).text)
+  return Number(servers) > listed.filter(({ agent }) => agent).length
 }
 
 async function connectTo(hosts: readonly Server[], token: string): Promise<void> {

@@ -12,6 +12,7 @@ export async function reviewAndApply(
   { flags }: HostOptions,
   phases: readonly Phase[],
   notes: readonly string[],
+  advice = (): string => 'Fix the cause, then run the same command again.',
 ): Promise<boolean> {
   print(`Plan:\n${listPhases(phases)}\n${notes.map((note) => `\n${note}`).join('')}${notes.length > 0 ? '\n' : ''}`)
   if (flags.has('dry-run')) return false
@@ -20,9 +21,7 @@ export async function reviewAndApply(
     printError(`[${index + 1}/${phases.length}] ${title}`)
     await during(`Step ${index + 1} of ${phases.length}`, async () => apply()).catch((error) => {
       if (!(error instanceof Failure || error instanceof PluginError)) throw error
-      throw new Refusal(
-        `${error.message}\nStep ${index + 1} of ${phases.length} did not finish. Fix the cause, then run the same command again.`,
-      )
+      throw new Refusal(`${error.message}\nStep ${index + 1} of ${phases.length} did not finish. ${advice()}`)
     })
   }
   return true

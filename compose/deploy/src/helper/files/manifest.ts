@@ -70,7 +70,7 @@ export class Manifest {
     } catch (cause) {
       const fault =
         Number(stored?.format) > format
-          ? `has format ${stored?.format}, and this host reads format ${format}; run scripts/upgrade.sh on the host`
+          ? `has format ${stored?.format}, and this host reads format ${format}; run "docker rollcall host upgrade"`
           : 'is damaged; remove the file and try again'
       throw new Error(`${basename(file)} in the project's directory below ${projectsDirectory} ${fault}`, { cause })
     }

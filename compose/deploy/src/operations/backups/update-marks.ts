@@ -60,7 +60,7 @@ export class UpdateMarks {
     const markHost = async (name: string): Promise<number | undefined> => {
       const host = current.find((each) => each.name === name)
       try {
-        if (host === undefined) throw new Error(`${name} is unreachable, or needs scripts/upgrade.sh`)
+        if (host === undefined) throw new Error(`${name} is unreachable, or needs "docker rollcall host upgrade"`)
         if (!hasRecoveryProcess(state, host)) throw new Error(`the recovery process of ${name} is not running`)
         if (makesBackup) this.copyingHosts.push(host)
         for (const failure of makesBackup ? await recovery.call(host, 'backUpBeforeUpdate', state.name) : [])

@@ -130,7 +130,7 @@ export async function requireFeasible(
     )
     if (!isIncluded && (isNested || choice.subpath !== '') && !current.includes(host))
       throw new Refusal(
-        `${host.name} is too old to restore ${title}, which lies inside another mount. Run scripts/upgrade.sh on ${host.name}.`,
+        `${host.name} is too old to restore ${title}, which lies inside another mount. Run "docker rollcall host upgrade".`,
       )
     const isOnNewHost = recreations.some(
       (moved) => moved.from !== host.name && services.some((name) => moved.services.has(name)),

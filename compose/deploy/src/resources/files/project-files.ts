@@ -140,7 +140,7 @@ export class ProjectFiles {
       }
       if (version < 2)
         show([
-          `Warning: ${host.name} runs an older Rollcall, so changed files are not listed, get their local owner, and are never removed. Run scripts/upgrade.sh on ${host.name}.`,
+          `Warning: ${host.name} runs an older Rollcall, so changed files are not listed, get their local owner, and are never removed. Run "docker rollcall host upgrade".`,
         ])
       await refresh('project')
       if (adopted.length === 0) return
