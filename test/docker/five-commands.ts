@@ -1,8 +1,8 @@
 /**
- * Types docs/tutorials/quickstart.md on three hosts that have Docker and ssh, cuts their power, and judges by the pages that a visitor gets.
+ * Types docs/tutorials/quickstart.md on a laptop, cuts the power of its three hosts, and judges by the pages that a visitor gets.
  * `scripts/soak.sh five-commands` runs it, with a real Traefik and Debian's Pebble as the ACME server.
  *
- * These hosts cannot pull or build from the internet, so all have the public images beforehand, and host1 has Rollcall's images.
+ * These machines cannot reach the internet, so the hosts have the public images beforehand, and the laptop has the npm package.
  */
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
@@ -10,8 +10,9 @@ import { stepsOf } from '../manual/manual-page.ts'
 import { typeStep } from '../manual/type-step.ts'
 import { Project } from './deploy/project.ts'
 import { program } from './deploy/proxied-site.ts'
-import { EntryCluster, floatingAddress, siteName } from './host-loss/entry-cluster.ts'
+import { floatingAddress, siteName } from './host-loss/entry-cluster.ts'
 import { addresses, type HostName, names, root, skipAfterFailure, until } from './hosts.ts'
+import { LaptopCluster } from './laptop-cluster.ts'
 import { behindSwitch } from './traefik.ts'
 
 const path = 'docs/tutorials/quickstart.md'
@@ -20,18 +21,19 @@ const blockOf = (language: string): string =>
   page.split(`\`\`\`${language}\n`)[1]?.split('```')[0] ?? assert.fail(`${path} has no ${language} block`)
 
 describe('the quickstart', () => {
-  const cluster = new EntryCluster('five')
+  const cluster = new LaptopCluster('five')
   const { hosts, pebble } = cluster
   const counter = new Project(cluster, 'counter')
   const wiki = new Project(cluster, 'wiki')
   skipAfterFailure()
 
   before(async () => {
-    await cluster.prepare()
+    if (cluster.setUp()) await pebble.start(floatingAddress)
     cluster.variables = pebble.variables
-    for (const host of names) hosts.type(host, 'docker tag rollcall/redis redis')
-    for (const host of ['host2', 'host3'] as const)
-      hosts.type(host, `docker rmi $(docker images --format '{{.Repository}}:{{.Tag}}' 'rollcall/*')`)
+    const context = 'tar -cC compose/redis Dockerfile -C "$(scripts/base-image.sh --files)" redis.tar.gz'
+    const archive = `${cluster.folder}/redis.tar`
+    hosts.type('host1', `${context} | DOCKER_BUILDKIT=0 docker build -q -t redis - && docker save -o ${archive} redis`)
+    for (const host of names) hosts.type(host, `docker load -q -i ${archive}`)
   })
   after(() => (process.env.KEEP ? console.log(hosts.set) : cluster.stop()))
 
@@ -67,13 +69,13 @@ describe('the quickstart', () => {
   }
 
   it('serves the site with HTTPS after one override file and three commands', async () => {
-    await cluster.type(`set -e\n${blockOf('sh').replace('URL-OF-THIS-REPOSITORY', root)}`)
+    const preparation = blockOf('sh').replace(/^.* npm pack .*\n/m, '')
+    await cluster.type(`set -e\n${preparation.replace('URL-OF-THIS-REPOSITORY', root)}`)
     counter.write('compose.override.yaml', blockOf('yaml'))
     const type = async (command: string) => {
-      const { code, output } = await cluster.start(`cd ${counter.directory} && ${command}`).result
-      console.log(`$ ${command}\n${output}`)
-      cluster.network.managementToken ||= /Management token.*: (\S+)/.exec(output)?.[1] ?? ''
-      return { code: code ?? 1, output }
+      // Without a terminal, init cannot ask for confirmation.
+      const output = await cluster.operate(`cd ${counter.directory} && ${command.replace(' init ', ' init --yes ')}`)
+      return { code: 0, output }
     }
     const steps = stepsOf(page)
     assert.equal(steps.length, 3)
@@ -137,10 +139,10 @@ describe('the quickstart', () => {
   })
 
   it('serves the site without HTTPS, too, and leave.sh removes Traefik', async () => {
-    await cluster.type('rollcall/scripts/join.sh --https "" --floating-ip ""')
+    await cluster.type('docker-rollcall init --yes --https "" --floating-ip "" root@host1 root@host2 root@host3')
     await until('the site responds', () => visit(1, addresses.host1, 'http'))
     for (const project of [counter, wiki]) await project.compose('down --volumes')
-    await cluster.type('rollcall/scripts/leave.sh --yes --purge')
+    await cluster.type('ssh root@host1 /opt/rollcall/scripts/leave.sh --yes --purge')
     // Only the data that host1 set aside after the takeover stays.
     const leftovers = hosts.type('host1', "docker ps -a --format '{{.Names}}'; docker volume ls -q")
     assert.match(leftovers, /^counter_data\.rollcall-moved-counter-\w+\nwiki_pages\.rollcall-moved-wiki-\w+$/)
