@@ -1,5 +1,5 @@
 /**
- * Makes the pages of docs/reference/ from the code: options of the agent, commands, the HTTP API, and messages that say what to do.
+ * Makes the pages of docs/reference/ from the code: options of the agent, commands and the HTTP API.
  *
  *   npm run reference       writes them
  */
@@ -7,7 +7,6 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { commandsPage } from './commands-page.ts'
 import { httpApiPage } from './http-api-page.ts'
-import { messagesPage } from './messages-page.ts'
 import { optionsPage } from './options-page.ts'
 
 /** The generated pages, by their names in docs/reference/. */
@@ -15,7 +14,6 @@ export const referencePages: Readonly<Record<string, () => string | Promise<stri
   'options.md': optionsPage,
   'commands.md': commandsPage,
   'http-api.md': httpApiPage,
-  'messages.md': messagesPage,
 }
 
 if (import.meta.main) {
