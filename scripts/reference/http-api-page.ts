@@ -66,6 +66,10 @@ async function section(agent: ReferenceAgent, { title, text, endpoints }: Endpoi
       waitsWith === undefined ? '' : `\`?${waitsWith}\``,
     ])
   }
+  const mergedRows = [...Map.groupBy(rows, (row) => row.slice(1).join('|')).values()].map((same) => [
+    same.map(([request]) => request).join(', '),
+    ...(same[0] ?? []).slice(1),
+  ])
   const above = text === undefined ? [] : [text, '']
-  return ['', `## ${title}`, '', ...above, ...table(['Request', 'Description', 'Permission', 'Blocking'], rows)]
+  return ['', `## ${title}`, '', ...above, ...table(['Request', 'Description', 'Permission', 'Blocking'], mergedRows)]
 }

@@ -127,7 +127,7 @@ export function optionsPage(): string {
       ['Flag', 'Description'],
       specialFlags.map((flag) => [`\`${typedFlag(flag)}\``, plain(flag.help)]),
     ),
-    ...groups.flatMap(({ title, options }) => ['', `## ${title}`, '', ...optionRows(options)]),
+    ...groups.flatMap(({ title, options }) => ['', `## ${title}`, '', ...optionTables(options)]),
     '',
     watches,
     '',
@@ -136,16 +136,40 @@ export function optionsPage(): string {
     'The agent still accepts these names from older Consul versions.',
     '',
     ...table(
-      ['Key', 'Description'],
+      ['Legacy name', 'Current name'],
       [
-        ...(last?.options ?? []).map(({ key, help }) => [`\`${key}\``, plain(help)]),
-        ...Object.entries(formerKeys).map(([former, key]) => [`\`${former}\``, `Legacy name for \`${key}\`.`]),
+        ...(last?.options ?? []).map(({ key, help }) => [
+          `\`${key}\``,
+          plain(help).replace(/^Legacy name for |\.$/g, ''),
+        ]),
+        ...Object.entries(formerKeys).map(([former, key]) => [`\`${former}\``, `\`${key}\``]),
       ],
     ),
     '',
     ...withoutEffect(),
     '',
   ].join('\n')
+}
+
+/** The blocks below `tls` repeat the top-level keys, so their table only names the keys. */
+function optionTables(options: readonly AgentOption[]): string[] {
+  const nested = options.filter(({ key }) => key.startsWith('tls.'))
+  const rows = optionRows(options.filter((option) => !nested.includes(option)))
+  if (nested.length === 0) return rows
+  const blocks = Map.groupBy(nested, ({ key }) => key.slice(0, key.lastIndexOf('.')))
+  return [
+    ...rows,
+    '',
+    'These keys also work in the following blocks, where the TLS versions are `TLSv1_0` to `TLSv1_3`. `tls.defaults` overrides the top-level keys, and sets the defaults for `tls.https` (HTTPS) and `tls.internal_rpc` (connections between agents).',
+    '',
+    ...table(
+      ['Block', 'Keys'],
+      [...blocks].map(([block, keys]) => [
+        `\`${block}\``,
+        keys.map(({ key }) => `\`${key.slice(block.length + 1)}\``).join(', '),
+      ]),
+    ),
+  ]
 }
 
 const optionRows = (options: readonly AgentOption[]) =>

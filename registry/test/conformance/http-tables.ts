@@ -50,27 +50,8 @@ const endpoints: readonly string[] = [
   '/v1/config/:kind',
 ]
 
-const areas: readonly [title: string, path: RegExp][] = [
-  ['Key/value store', /^\/v1\/kv/],
-  ['Catalog', /^\/v1\/catalog/],
-  ['Health', /^\/v1\/health/],
-  ['Agent', /^\/v1\/agent/],
-  ['Sessions', /^\/v1\/session/],
-  ['Transactions, events, prepared queries', /^\/v1\/(txn|event|query)/],
-  ['Status, operators, coordinates, snapshots', /^\/v1\/(status|operator|coordinate|snapshot)/],
-  ['Everything else', /^/],
-]
-
-/** The row of requests that are for no endpoint. */
-const none = 'An unsupported method, `OPTIONS` or an unknown path'
-
-interface Row {
-  endpoint: string
-  path: string
-  answers: number
-  parameters: Set<string>
-  differing: Difference[]
-}
+/** The name for requests that are for no endpoint. */
+const none = 'an unsupported method, `OPTIONS` or an unknown path'
 
 /** The page with the new tables of `npm run conformance -- KIND --write`. @throws Error when it has no marks for them */
 export function pageWith(page: string, kind: string, made: string): string {
@@ -82,42 +63,34 @@ export function pageWith(page: string, kind: string, made: string): string {
 }
 
 export function httpTables(): string {
-  const rows = new Map<string, Row>()
-  const all = profiles.flatMap((profile) => recordings(profile).map((recording) => ({ profile, recording })))
-  for (const { profile, recording } of all) add(rows, recording, `${profile}/${recording.id}`)
-  const left = new Set(rows.values())
-  const lines = areas.flatMap(([title, path], at) => {
-    const isHere = (row: Row) => (row.endpoint === none ? at === areas.length - 1 : path.test(row.path))
-    const here = [...left].filter(isHere).sort((one, other) => (one.path < other.path ? -1 : 1))
-    for (const row of here) left.delete(row)
-    return [
-      '',
-      `**${title}**`,
-      '',
-      '| Endpoint | Parameters | Responses | Rollcall |',
-      '|---|---|---|---|',
-      ...here.map(line),
-    ]
-  })
+  const all = profiles.flatMap((profile) =>
+    recordings(profile).map((recording) => ({
+      endpoint: endpointOf(recording),
+      reason: differences.find(({ id }) => id === `${profile}/${recording.id}`)?.reason,
+    })),
+  )
+  const differing = all.filter(({ reason }) => reason !== undefined)
+  const matching = all.filter(({ endpoint }) => !differing.some((each) => each.endpoint === endpoint))
+  const namesOf = (responses: typeof all) => [...new Set(responses.map(({ endpoint }) => endpoint))].sort().join(', ')
   const absent = differences.filter(isAbsence).length
-  const counted =
+  return [
     `Of ${all.length} recorded responses, ${all.length - differences.length} are the same in Rollcall. ` +
-    `Intentional differences account for ${differences.length - absent}, and unsupported endpoints for ${absent}.`
-  return [counted, ...lines].join('\n')
+      `Intentional differences account for ${differences.length - absent}, and unsupported endpoints for ${absent}.`,
+    '',
+    '| Endpoints | Difference |',
+    '|---|---|',
+    ...[...Map.groupBy(differing, ({ reason }) => reason)].map(([reason, same]) => `| ${namesOf(same)} | ${reason} |`),
+    '',
+    `All recorded responses of these endpoints match: ${namesOf(matching)}.`,
+  ].join('\n')
 }
 
-function add(rows: Map<string, Row>, { request, response }: Recording, id: string): void {
-  const [path = '', query = ''] = request.path.split('?')
+function endpointOf({ request, response }: Recording): string {
+  const [path = ''] = request.path.split('?')
   const name = nameOf(path)
   const status = 'status' in response ? response.status : 0
   const isNone = request.method === 'OPTIONS' || status === 405 || (status === 404 && name === path)
-  const endpoint = isNone || !/^\/(v1\/\w|ui|$|debug)/.test(path) ? none : `\`${request.method} ${name}\``
-  const row = rows.get(endpoint) ?? { endpoint, path: name, answers: 0, parameters: new Set(), differing: [] }
-  rows.set(endpoint, row)
-  row.answers++
-  for (const parameter of new URLSearchParams(query).keys()) row.parameters.add(parameter)
-  const difference = differences.find((each) => each.id === id)
-  if (difference !== undefined) row.differing.push(difference)
+  return isNone || !/^\/(v1\/\w|ui|$|debug)/.test(path) ? none : `\`${request.method} ${name}\``
 }
 
 function nameOf(path: string): string {
@@ -129,12 +102,3 @@ function nameOf(path: string): string {
 }
 
 const isAbsence = ({ answer, later }: Difference) => answer === '404 ' && !later
-
-function line({ endpoint, parameters, answers, differing }: Row): string {
-  const reasons = [...new Set(differing.map(({ reason }) => reason))].join('; ')
-  const absent = differing.length > 0 && differing.every(isAbsence)
-  const verdict = absent ? 'Not supported' : differing.length < answers ? 'Same, except' : 'Differs'
-  const here = differing.length === 0 ? 'Same.' : `${verdict}: ${reasons}.`
-  const named = [...parameters].sort().map((name) => `\`${name}\` `)
-  return `| ${endpoint} | ${named.join('')}| ${answers} | ${here} |`
-}
