@@ -48,8 +48,7 @@ describe('documents', () => {
   it('tests that the tables of compatibility name exist', () => {
     const known = new Set(allFiles().flatMap(endings))
     const named = allFiles('docs/compatibility')
-      .flatMap((page) => [...proseOf(page).matchAll(/^\| (?:Consul|registrator).* tests \|\n.*\n((?:\|.*\n)+)/gm)])
-      .flatMap(([, rows = '']) => [...rows.matchAll(/\| ([^|–]+) \|$/gm)])
+      .flatMap((page) => [...proseOf(page).matchAll(/^Tests: (.*)\.$/gm)])
       .flatMap(([, names = '']) => names.split(', '))
     assert.ok(named.includes('api/agent'))
     assert.deepEqual(
