@@ -24,7 +24,7 @@ export function dnsTable(): string {
     form,
     types: new Set<string>(),
     answers: 0,
-    reasons: new Set<string>(),
+    differing: 0,
   }))
   let all = 0
   for (const profile of dnsProfiles) {
@@ -38,19 +38,17 @@ export function dnsTable(): string {
       row.types.add(type)
       row.answers++
       all++
-      const difference = dnsDifferences.find((each) => each.id === `${profile}/${id}`)
-      if (difference !== undefined) row.reasons.add(difference.reason)
+      if (dnsDifferences.some((each) => each.id === `${profile}/${id}`)) row.differing++
     }
   }
-  const lines = rows.map(({ form, types, answers, reasons }) => {
-    const here = reasons.size === 0 ? 'Same.' : `Same, except: ${[...reasons].join('; ')}.`
-    return `| ${form} | ${[...types].sort().join(' ')} | ${answers} | ${here} |`
-  })
+  const lines = rows.map(
+    ({ form, types, answers, differing }) => `| ${form} | ${[...types].sort().join(' ')} | ${answers} | ${differing} |`,
+  )
   return [
     `Of ${all} recorded responses, ${all - dnsDifferences.length} are the same in Rollcall, and ${dnsDifferences.length} differ intentionally.`,
     'The comparison covers the response code, flags, records, TTLs and size, over both UDP and TCP.',
     '',
-    '| Query | Types | Responses | Rollcall |',
+    '| Query | Types | Responses | Differing |',
     '|---|---|---|---|',
     ...lines,
   ].join('\n')
