@@ -99,6 +99,13 @@ describe('cleanup', function () {
     assert.deepEqual([oldCopies(), bench.contents('host2')], [[mail], ['row', 'row', 'row']])
   })
 
+  it('names a volume that its service no longer mounts in a drain', async () => {
+    await bench.apply({ db: { volumes: ['rows:/rows'] } })
+    await bench.apply({ db: {} })
+    for (const _ of ['moves the container', 'finds no container'])
+      assertMentions(await bench.expect('drain host1', 3), 'volume rm shop_rows')
+  })
+
   it('follows no link in /proc, which the helper may not read', async () => {
     await deploy(1, 1)
     fs.mkdirSync(`${bench.rootOf('host2')}/proc/1/ns`, { recursive: true })
