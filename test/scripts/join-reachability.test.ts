@@ -104,6 +104,12 @@ describe('scripts/join.sh and the addresses of the host', () => {
     })
   })
 
+  it("fits the MTU to a provider's private network", () => {
+    addIpCase(`"-o link show dev lan1") echo '4: lan1: <BROADCAST,MULTICAST,UP> mtu 1450 qdisc fq_codel' ;;`)
+    addIpCase('"link show up dev rollcall") echo rollcall ;;')
+    assert.equal(host.run({ words: '--insecure --network' }).values.NETWORK_MTU, '1370')
+  })
+
   it('fits the MTU of a new private network to a VPN, unless the MTU is set', () => {
     addIpCase(`"-o link show dev lan1") echo '4: lan1: <POINTOPOINT,NOARP,UP> mtu 1380 qdisc noqueue' ;;`)
     addIpCase('"link show up dev rollcall") echo rollcall ;;')

@@ -26,7 +26,7 @@ import { awaitMembership } from './membership.ts'
 import { chooseNetwork, chooseProjects } from './network-settings.ts'
 import { parseJoinOptions } from './options.ts'
 import { examineOtherHosts, setUpOtherHost, testPortsOfAllHosts } from './other-hosts.ts'
-import { fitMtuToVpn, refuseBehindNat, sayClosedMemberPorts } from './reachability.ts'
+import { fitMtu, refuseBehindNat, sayClosedMemberPorts } from './reachability.ts'
 import { report, reportOverSsh } from './report.ts'
 import { confirmSecurity, offerSecurity, startSecuredAgent } from './security.ts'
 import { describeHost, describeSettings, writeSettings } from './settings.ts'
@@ -111,7 +111,7 @@ function ownPhases(run: Joining, entry: EntryPlan | undefined): Phase[] {
     phase(`Write compose/.env: ${describeSettings(run).trimEnd()}`, () => {
       confirmSecurity(run)
       writeSettings(run)
-      fitMtuToVpn(run)
+      fitMtu(run)
     }),
     phase('Connect to the tunnel', () => enterTunnel(run), run.tunnel !== undefined),
     phase("Upgrade Rollcall's containers if they are outdated", async () => {

@@ -104,20 +104,23 @@ async function undoInstallation({ host, agent, options, formerSettings }: Joinin
   return `The installation was undone${options.joinToken && ', but it has consumed one use of the join token'}${rest}`
 }
 
-/** WireGuard, Tailscale and OpenVPN have a point-to-point interface with a private address. 0 for another interface. */
-function vpnMtu({ host: { publicIp }, candidates }: Joining): number {
-  const device = !isInternetAddress(publicIp) && candidates.find(({ address }) => address === publicIp)?.device
-  return device ? Number(/POINTOPOINT.* mtu (\d+) /.exec(command`ip -o link show dev ${device}`.text())?.[1] ?? 0) : 0
+/** The flags and the MTU of the interface that has the host's address. */
+function linkOf({ host, candidates }: Joining): string {
+  const device = candidates.find(({ address }) => address === host.publicIp)?.device
+  return device ? command`ip -o link show dev ${device}`.text() : ''
 }
 
+/** WireGuard, Tailscale and OpenVPN have a point-to-point interface with a private address. */
+const isInVpn = (run: Joining): boolean => !isInternetAddress(run.host.publicIp) && linkOf(run).includes('POINTOPOINT')
+
 /** A host that is in the private network keeps its MTU, because a change would affect its running containers. */
-export function fitMtuToVpn(run: Joining): void {
-  const [{ host }, mtu, wireGuardOverhead] = [run, vpnMtu(run), 80]
+export function fitMtu(run: Joining): void {
+  const [{ host }, mtu, wireGuardOverhead] = [run, Number(/ mtu (\d+) /.exec(linkOf(run))?.[1] ?? 0), 80]
   if (mtu === 0 || mtu >= 1500 || !host.hasNetwork || run.tunnel || host.setting('NETWORK_MTU') || hasDockerNetwork())
     return
   host.write({ NETWORK_MTU: `${mtu - wireGuardOverhead}` })
   say(
-    `wrote compose/.env: NETWORK_MTU=${mtu - wireGuardOverhead}, because ${host.publicIp} is on a VPN interface with an MTU of ${mtu}`,
+    `wrote compose/.env: NETWORK_MTU=${mtu - wireGuardOverhead}, because ${host.publicIp} is on an interface with an MTU of ${mtu}`,
   )
 }
 
@@ -135,7 +138,7 @@ export function warnAboutExposure(run: Joining, state: 'unsecured' | 'open' | 's
     state === 'unsecured' && isInternetAddress(publicIp)
       ? [publicIp, `ports 8300 to 8302${http === publicIp ? ' and 8500' : ''}`]
       : [http, 'port 8500']
-  if (run.tunnel || !address || (state === 'secured' && vpnMtu(run) === 0)) return
+  if (run.tunnel || !address || (state === 'secured' && !isInVpn(run))) return
   const firewall = host.usesHostNetwork
     ? "The agent uses the host's network, so a firewall on this host, such as ufw, can block its ports"
     : "Docker's published ports bypass ufw, so only your provider's firewall or the DOCKER-USER chain can block them"
