@@ -1,6 +1,6 @@
 /**
  * TLS between agents: on the port of servers, which take both kinds of connections until `verify_incoming` refuses plain ones.
- * Gossip is not covered, over UDP or TCP: its key seals both (docs/development/decisions/0025-tls-between-agents.md).
+ * Gossip is not covered, over UDP or TCP: its key seals both (decision 25).
  */
 import { X509Certificate } from 'node:crypto'
 import type { Socket } from 'node:net'

@@ -3,7 +3,7 @@
  * follows the log in memory, and votes with the space that the log has reserved. It saves again as soon as there is
  * room; to the other servers it looks like one with a slow disk. Only a leader takes no writes, because it could not
  * save them. It asks the other voters to lead, one after the other, if they can commit without this server. When none
- * is left to ask, writes are refused with the reason (docs/development/decisions/0022-a-full-disk.md).
+ * is left to ask, writes are refused with the reason (decision 22).
  */
 import { NotLeader, Refused } from '../errors.ts'
 import type { Log } from '../io/io.ts'

@@ -80,7 +80,7 @@ export interface Observer<Machine extends StateMachine> {
 
 export interface Member<Machine extends StateMachine = List> {
   name: string
-  /** The node's name, with a number after it since it lost its log and became another server (docs/development/decisions/0011). */
+  /** The node's name, with a number after it since it lost its log and became another server (decision 11). */
   id: string
   address: string
   list: Machine
