@@ -5,7 +5,7 @@ export const summary = 'Run Compose projects across the hosts of a Rollcall clus
 
 /** What `[OPTIONS]` stands for in a usage line. */
 export const setupOptions = `[--yes] [--dry-run] [--https EMAIL] [--with PROGRAM] [--floating-ip ADDRESS] [--entry-hook FILE] [--hook-settings FILE]
-  [--dns-challenge PROVIDER] [--dns-credentials FILE] [--switch-over] [--subnet NETWORK] [--archive FILE] [--token-file FILE]`
+  [--load-balancer] [--dns-challenge PROVIDER] [--dns-credentials FILE] [--switch-over] [--subnet NETWORK] [--archive FILE] [--token-file FILE]`
 
 /** The usage line, the summary and further paragraphs. `completion.ts` reads the options and operands from the usage line. */
 export const commands = {
@@ -20,6 +20,7 @@ Run the command again to continue after an interruption, or to change the option
   --floating-ip ADDRESS     Run Traefik on up to three hosts, which share this unused address
   --entry-hook HOOK         Instead, move the address with "hetzner", "cloudflare" or your own script
   --hook-settings FILE      Pass the NAME=VALUE lines of this file to the hook
+  --load-balancer           Run Traefik on up to three hosts, for a load balancer of your own
   --dns-challenge PROVIDER  Get certificates with DNS challenges, through this provider of Traefik
   --dns-credentials FILE    Pass the NAME=VALUE lines of this file to that provider
   --switch-over             As the last step, stop whatever uses ports 80 and 443, and start Traefik

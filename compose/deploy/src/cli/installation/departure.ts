@@ -107,7 +107,7 @@ async function requireLost({ hosts }: Resources, name: string): Promise<void> {
   const containers = await engine.containers.list({})
   if (containers.some(({ Labels, Image }) => nameserversLabel in Labels || Image.startsWith('rollcall/')))
     fail(
-      `the agent of ${name} is down, but the host is reachable and may have data; run scripts/join.sh there to start the agent, or shut the host down to give up its data`,
+      `the agent of ${name} is down, but the host is reachable and may have data; run scripts/join.sh in /opt/rollcall or in the clone on that host to start the agent, or shut the host down to give up its data`,
     )
 }
 
@@ -123,7 +123,7 @@ async function dataNotes({ records }: Resources, name: string, isLost: boolean, 
   if (lines.length === 0 || !(isLost || isAlive)) return []
   const heading = isLost
     ? `Warning: ${name} is down. This data comes from its last backup, unless a standby has taken over. Data without a backup is lost:`
-    : 'This data moves, and its services stop during the copy:'
+    : 'This data moves, and its services stop during the copy. Data that no container mounts does not move, and stops the removal:'
   return [heading + lines.join('')]
 }
 

@@ -16,7 +16,8 @@ import type { ExaminedHost } from 'rollcall-installer/remote/facts'
 import { UsageError } from '../command-line.ts'
 import type { HostOptions } from './host-options.ts'
 
-export const hasEntryOptions = ({ values }: HostOptions): boolean =>
+export const hasEntryOptions = ({ values, flags }: HostOptions): boolean =>
+  flags.has('load-balancer') ||
   ['with', 'https', 'floating-ip', 'entry-hook', 'hook-settings', 'dns-challenge', 'dns-credentials'].some(
     (name) => name in values,
   )

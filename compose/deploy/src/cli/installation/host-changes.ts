@@ -36,6 +36,7 @@ async function planAddition(options: HostOptions, listed: Server[], all: Server[
     subnet: options.values.subnet,
     entry,
     wantsTraefik,
+    hasLoadBalancer: options.flags.has('load-balancer'),
   })
   const setup = new Setup(plan, options)
   const joining: Phase[] = [
@@ -79,7 +80,9 @@ export async function removeHost(options: HostOptions): Promise<number> {
     throw new UsageError('host remove requires the name of one host')
   const departure = await examineDeparture(name, options)
   const { server, remaining } = departure
-  const [first = fail(`${name} is the last host; to end the cluster, run scripts/leave.sh on that host`)] = remaining
+  const [
+    first = fail(`${name} is the last host; to end the cluster, run ${server?.folder}/scripts/leave.sh on that host`),
+  ] = remaining
   const token = departure.isLost ? await managementToken(first, options, 'removing a lost host') : ''
   const notes = [...departure.notes, sizeNote(remaining)]
   if (departure.isOnlyProxy)

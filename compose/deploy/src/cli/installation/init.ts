@@ -12,7 +12,7 @@ import type { Resources } from '../../resources/resources.ts'
 import { connect } from '../access/connect.ts'
 import { endKeptLogins } from '../access/kept-logins.ts'
 import { Logins } from '../access/logins.ts'
-import { pluginDirectory, readSettings } from '../access/settings.ts'
+import { pluginDirectory, readSettings, type Settings } from '../access/settings.ts'
 import { UsageError } from '../command-line.ts'
 import { restoreProtection, withCluster } from './connected-cluster.ts'
 import { chooseEntrySettings, hasEntryOptions } from './entry-choice.ts'
@@ -33,13 +33,15 @@ export async function init(options: HostOptions): Promise<number> {
     subnet: options.values.subnet,
     entry,
     wantsTraefik: hasEntryOptions(options),
+    hasLoadBalancer: options.flags.has('load-balancer'),
   })
   const [{ seed, hosts }, setup] = [plan, new Setup(plan, options)]
   if (!plan.isSecure || !plan.hasNetwork)
     fail(
       `${seed.name} belongs to a cluster that is unsecured or has no private network; run "${seed.folder}/scripts/join.sh --secure --network" on each of its hosts first`,
     )
-  if (await hasUnlistedMembers(seed, listed)) {
+  const isPartial = await hasUnlistedMembers(seed, listed)
+  if (isPartial) {
     if (setup.newHosts.length > 0)
       fail(`the cluster of ${seed.name} has further members; list them too, or run "docker rollcall host add"`)
     plan.notes = [
@@ -60,7 +62,7 @@ export async function init(options: HostOptions): Promise<number> {
       `Connect this machine to the cluster${isOtherCluster ? `, in place of the connection to ${former.entry}` : ''}`,
       async () => {
         if (showsSecrets) await askAgent(seed, ['save-deploy-token', seed.name], setup.token)
-        await connectTo(hosts, setup.token)
+        await connectTo(hosts, setup.token, isPartial && !isOtherCluster ? former?.hosts : [])
         if (showsSecrets) password = await withCluster(backupPassword)
       },
     ),
@@ -90,14 +92,21 @@ async function hasUnlistedMembers(seed: Server, listed: readonly Server[]): Prom
   return Number(servers) > listed.filter(({ agent }) => agent).length
 }
 
-async function connectTo(hosts: readonly Server[], token: string): Promise<void> {
+/** @param saved has the logins of the members that the command does not list */
+async function connectTo(hosts: readonly Server[], token: string, saved: Settings['hosts'] = []): Promise<void> {
   const { env } = process
   // The variables may have the token of another cluster.
   if (token) for (const key of ['CONSUL_HTTP_TOKEN', 'CONSUL_HTTP_TOKEN_FILE']) delete env[key]
   // A login from before has the user's former groups.
   endKeptLogins(pluginDirectory(env))
   const [first = ''] = hosts.map(({ url }) => url)
-  const words = [...(first.includes('=') ? [] : [first]), ...hosts.map(({ name, url }) => `${name}=${url}`)]
+  const unlisted = saved.filter(
+    ({ name, memberAddress }) => !memberAddress && !hosts.some((host) => host.name === name),
+  )
+  const words = [
+    ...(first.includes('=') ? [] : [first]),
+    ...[...hosts, ...unlisted].map(({ name, url }) => `${name}=${url}`),
+  ]
   if (
     (await connect(token ? { ...env, CONSUL_HTTP_TOKEN: token } : env, new Logins(process.stderr.isTTY), words)) !== 0
   )

@@ -86,6 +86,7 @@ describe('the plan of an installation', () => {
     assert.equal(await entries(four), '')
     assert.equal(await entries(four, '--with traefik'), 'host1')
     assert.equal(await entries(four, shared), 'host1,host2,host3')
+    assert.equal(await entries(four, '--load-balancer', { hasLoadBalancer: true }), 'host1,host2,host3')
     const request = { members: [1, 2, 3].map((number) => member(number, { TRAEFIK: 'yes' })), wantsTraefik: false }
     assert.equal(await entries([bare(4)], shared, request), '')
     assert.equal(await entries([bare(4)], shared, { ...request, leaving: 'host2' }), 'host4')

@@ -26,6 +26,8 @@ export interface SetupRequest<Host> {
   entry: EntrySettings
   /** Whether a listed host is to run Traefik even if no address moves between hosts. */
   wantsTraefik: boolean
+  /** Several hosts are to run Traefik, although no address moves. */
+  hasLoadBalancer?: boolean
 }
 
 interface Role {
@@ -115,10 +117,12 @@ function chooseEntryHosts<Host extends Candidate>({
   leaving,
   entry,
   wantsTraefik,
+  hasLoadBalancer,
 }: SetupRequest<Host>): Host[] {
   const present = listed.filter(runsTraefik)
-  const moving = entryHostsMax - members.filter((host) => runsTraefik(host) && host.name !== leaving).length
-  const count = Math.max(Number(wantsTraefik), movesAddress(entry) ? moving : 0) - present.length
+  const staying = members.filter((host) => runsTraefik(host) && host.name !== leaving).length
+  const missing = hasLoadBalancer || movesAddress(entry) ? entryHostsMax - staying : 0
+  const count = Math.max(Number(wantsTraefik), missing) - present.length
   // Without options, a member keeps its own settings.
   const added = listed.filter((host) => !runsTraefik(host) && (wantsTraefik || !host.cluster || members.length > 0))
   return [...(wantsTraefik ? present : []), ...added.slice(0, Math.max(0, count))]
@@ -242,17 +246,18 @@ export function sizeNote(hosts: readonly HostFacts[]): string {
 
 function survivalNotes(hosts: (Candidate & Role)[], entry: EntrySettings): string[] {
   const notes = [sizeNote(hosts)]
-  const proxies = hosts
-    .filter((host) => host.isEntry || runsTraefik(host))
-    .map(({ name }) => name)
-    .join(' or ')
-  if (!proxies)
+  const proxies = hosts.filter((host) => host.isEntry || runsTraefik(host)).map(({ name }) => name)
+  if (proxies.length === 0)
     notes.push(
       'No host runs Traefik, so a site is down whenever the host of its published port is down. To add Traefik, pass --https EMAIL or --with traefik.',
     )
+  else if (!movesAddress(entry) && proxies.length > 1)
+    notes.push(
+      `Let a load balancer forward the TCP ports 80 and 443 to ${proxies.join(', ')}. Without a load balancer, a site is down whenever the host of its domain name is down.`,
+    )
   else if (!movesAddress(entry))
     notes.push(
-      `Point your domain names to ${proxies}. The loss of that host takes your sites down${hosts.length > 1 ? '; to prevent that, pass --floating-ip or --entry-hook to "init"' : ''}.`,
+      `Point your domain names to ${proxies[0]}. The loss of that host takes your sites down${hosts.length > 1 ? '; to prevent that, pass --floating-ip or --entry-hook to "init"' : ''}.`,
     )
   return notes
 }
