@@ -1,8 +1,9 @@
 /** The first part of `scripts/soak.sh real-host`: a laptop sets up a virtual machine that has ufw, a user with sudo, and no Docker. */
 import assert from 'node:assert/strict'
 import { readFileSync, writeFileSync } from 'node:fs'
-import { addresses } from '../../test/docker/hosts.ts'
+import { addresses, until } from '../../test/docker/hosts.ts'
 import { LaptopCluster } from '../../test/docker/laptop-cluster.ts'
+import { behindSwitch } from '../../test/docker/traefik.ts'
 import { assertMentions } from '../../test/mentions.ts'
 import { VirtualMachine } from './real-host/virtual-machine.ts'
 
@@ -50,5 +51,15 @@ describe('a rented server', () => {
     machine.run('touch /run/before-reboot')
     await cluster.operate('docker rollcall host reboot --yes host3')
     assert.equal(machine.run('test ! -e /run/before-reboot && systemctl is-active rollcall-shutdown').code, 0)
+  })
+
+  it('hands port 80 from a service of systemd to Traefik', async () => {
+    const unit = '[Service] "ExecStart=python3 -m http.server -d /srv 80" [Install] WantedBy=multi-user.target'
+    machine.run(`printf '%s\\n' ${unit} >/etc/systemd/system/site.service && systemctl enable --now site`)
+    await until('the site listens', () => machine.run('ss -Hltn sport 80').output !== '')
+    const output = await cluster.operate('docker rollcall init --yes --with traefik --switch-over admin@host3')
+    assertMentions(output, 'STOP python3', 'Connected to 2 of 2 hosts', 'further hosts')
+    assert.equal(machine.run('systemctl is-active site; systemctl is-enabled site').output, 'inactive\ndisabled')
+    assertMentions(behindSwitch(hosts, 'curl', '-s', '--noproxy', '*', addresses.host3).stdout, '404 page not found')
   })
 })

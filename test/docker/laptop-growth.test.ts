@@ -1,7 +1,10 @@
 /** A cluster that starts on one server with a running site, grows, and shrinks again. The tests build on each other. */
 import assert from 'node:assert/strict'
+import { spawn } from 'node:child_process'
+import { writeFileSync } from 'node:fs'
 import { assertMentions } from '../mentions.ts'
 import { Project } from './deploy/project.ts'
+import { floatingAddress } from './host-loss/entry-cluster.ts'
 import { addresses, type HostName, skipAfterFailure, until } from './hosts.ts'
 import { LaptopCluster } from './laptop-cluster.ts'
 import { behindSwitch } from './traefik.ts'
@@ -129,5 +132,58 @@ describe('a server with a site that a laptop turns into a cluster', () => {
     await host('replace host3 root@host2', 3)
     await untilPage('host2', 'newest')
     assert.deepEqual(voters('host2'), ['host2'])
+  })
+
+  it("gets a provider's floating IP, and a wildcard certificate through DNS", async () => {
+    const { folder, pebble } = cluster
+    const api = 'http://10.0.77.1:8056'
+    const curl = (...words: string[]) =>
+      behindSwitch(hosts, 'curl', '-s', '--noproxy', '*', '--max-time', '5', ...words).stdout
+    const provider = [
+      process.execPath,
+      `${import.meta.dirname}/host-loss/provider.ts`,
+      'secret',
+      floatingAddress,
+      addresses.host2,
+    ]
+    await pebble.start(floatingAddress)
+    spawn('ip', ['netns', 'exec', `${hosts.set}-switch`, ...provider], { stdio: 'ignore' }).unref()
+    writeFileSync(`${folder}/hook.env`, `HCLOUD_ENDPOINT=${api}\nHCLOUD_TOKEN=secret\nFLOATING_IP=${floatingAddress}\n`)
+    // The hosts cannot reach Pebble's name server, so Traefik must not look up any record.
+    writeFileSync(
+      `${folder}/dns.env`,
+      `HTTPREQ_ENDPOINT=${api}\nHTTPREQ_USERNAME=user\nHTTPREQ_PASSWORD=secret\nLEGO_DISABLE_CNAME_SUPPORT=true\n`,
+    )
+    const option = '--certificatesresolvers.letsencrypt.acme.dnschallenge.propagation.disablechecks=true'
+    hosts.type('host2', `echo TRAEFIK_OPTIONS=${option} >>/opt/rollcall/compose/.env`)
+    const options = '--entry-hook hetzner --hook-settings hook.env --dns-challenge httpreq --dns-credentials dns.env'
+    await cluster.operate(
+      `${pebble.variables} docker rollcall init --yes --https you@example.com ${options} root@host2`,
+    )
+    const labels = {
+      'traefik.http.routers.notes.tls.certresolver': 'letsencrypt',
+      'traefik.http.routers.notes.tls.domains[0].main': '*.example.com',
+    }
+    notes.write('compose.override.yml', { services: { web: { labels } } })
+    await notes.compose('up -d')
+    const site = [
+      '--cacert',
+      pebble.rootFile,
+      '--resolve',
+      `any.example.com:443:${floatingAddress}`,
+      'https://any.example.com',
+    ]
+    await until('the floating IP serves the site with HTTPS', () => curl(...site) === 'newest')
+    await until('the hook has assigned the address', () => curl('-u', 'user:secret', api).includes('"server":7'))
+  })
+
+  it('starts again from a release archive, behind a load balancer', async () => {
+    hosts.type('host2', `scripts/release.sh --images ${cluster.folder}/release`)
+    for (const each of ['host1', 'host3'] as const) cluster.wipe(each)
+    await cluster.operate(
+      'docker rollcall init --yes --archive release/rollcall-docker-*.tar --load-balancer root@host1 root@host3',
+    )
+    assert.deepEqual(voters('host1'), ['host1', 'host3'])
+    for (const each of ['host1', 'host3'] as const) await untilPage(each, '404 page not found\n')
   })
 })
