@@ -35,7 +35,7 @@
 #   --docker-dns         Make the agent the DNS server of all containers on this host. This sets "dns" in
 #                        /etc/docker/daemon.json and RESTARTS DOCKER once. The private network requires it with
 #                        Docker 28 or later, or if the host's resolver is on loopback. In those cases, the script
-#                        offers it on a terminal.
+#                        offers it on a terminal. Projects of "docker rollcall" do not need it.
 #   --public-ip ADDRESS  Address at which other hosts reach this host (default: detected automatically). In the
 #                        tunnel, this can be the address of a router that forwards UDP port 51820 to this host.
 #   --tunnel             Run the cluster inside the private network, so that hosts behind NAT can join and only UDP

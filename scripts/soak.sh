@@ -45,7 +45,7 @@
 #   scripts/soak.sh move-speed [MEGABYTES]  PostgreSQL moves while a client writes: its downtime against `tar | ssh` (default 1,000; as root)
 #   scripts/soak.sh backup-speed [MEGABYTES]  PostgreSQL on XFS and ext4: the pause of a backup, and a restore against plain restic (as root)
 #   scripts/soak.sh failover-speed [ROUNDS]  the time from a power cut until a service runs on its standby, against Docker Swarm (as root)
-#   scripts/soak.sh five-commands [PROGRAM]  the quickstart on three hosts, and two power cuts, with Traefik 3, or that program (as root)
+#   scripts/soak.sh quickstart [PROGRAM]     the quickstart on three hosts, and two power cuts, with Traefik 3, or that program (as root)
 #   scripts/soak.sh registrator        the registrator's figures: to DNS, many containers, cycles (as root)
 #   scripts/soak.sh explore            every state of three Raft cores within bounds
 #   scripts/soak.sh seeded             every seeded bug is caught, and after how many seeds
@@ -212,9 +212,9 @@ soak() {
       scripts/hosts.sh install
       node scripts/bench/takeover.ts --rounds "${count:-3}"
       ;;
-    five-commands)
+    quickstart | five-commands)
       scripts/hosts.sh install
-      TRAEFIK_PROGRAM=$count mocha test/docker/five-commands.ts
+      TRAEFIK_PROGRAM=$count mocha test/docker/quickstart.ts
       ;;
     registrator)
       scripts/hosts.sh install
@@ -228,7 +228,7 @@ soak() {
       ;;
     all) for each in raft sim agents gossip processes faults properties; do soak "$each"; done ;;
     *)
-      echo "scripts/soak.sh: expected raft, sim, agents, gossip, swarm, fuzz-gossip, fuzz-rpc, fuzz-http, fuzz-dns, dns-saturation, busy-cores, dns-changes, idle, clients, peer, waits, go-library, processes, slow-disk, upgrades, faults, cuts, chaos, network, nat, nat-speed, kernel-relay, real-host, names, projects, differential, sequences, histories, docker-histories, history-bugs, deploy-speed, updates, host-loss, healthy-services, month, move-speed, backup-speed, failover-speed, five-commands, registrator, explore, seeded, properties or all, received \"$name\"" >&2
+      echo "scripts/soak.sh: expected raft, sim, agents, gossip, swarm, fuzz-gossip, fuzz-rpc, fuzz-http, fuzz-dns, dns-saturation, busy-cores, dns-changes, idle, clients, peer, waits, go-library, processes, slow-disk, upgrades, faults, cuts, chaos, network, nat, nat-speed, kernel-relay, real-host, names, projects, differential, sequences, histories, docker-histories, history-bugs, deploy-speed, updates, host-loss, healthy-services, month, move-speed, backup-speed, failover-speed, quickstart, registrator, explore, seeded, properties or all, received \"$name\"" >&2
       exit 2
       ;;
   esac

@@ -190,7 +190,7 @@ describe('the line that join.sh prints', () => {
     })
 
     it('makes a member with one login, gives Traefik a token that only reads, and run again changes nothing', () => {
-      // In place of Traefik, which Debian lacks: it sends each request to the agent, with its token. five-commands.ts has the real one.
+      // In place of Traefik, which Debian lacks: it sends each request to the agent, with its token. quickstart.ts has the real one.
       writeFileSync(
         `${folder}/proxy.cjs`,
         `const agent = process.argv.join(' ').match(/endpoint.address=(\\S+)/)[1]

@@ -1,6 +1,6 @@
 /**
  * Types docs/tutorials/quickstart.md on a laptop, cuts the power of its three hosts, and judges by the pages that a visitor gets.
- * `scripts/soak.sh five-commands` runs it, with a real Traefik and Debian's Pebble as the ACME server.
+ * `scripts/soak.sh quickstart` runs it, with a real Traefik and Debian's Pebble as the ACME server.
  *
  * These machines cannot reach the internet, so the hosts have the public images beforehand, and the laptop has the npm package.
  */
