@@ -54,6 +54,15 @@ describe('three hosts that a laptop looks after', () => {
     assert.ok(cluster.serves())
   })
 
+  it('are not rebooted during a deployment', async () => {
+    const lock = (): string =>
+      cluster.network.registry('host1', `kv get -detailed rollcall/deploy/locks/${site.name}`).stdout
+    const { result } = cluster.start(site.command('up -d --force-recreate'))
+    await until('the project is locked', () => /Session +\w/.test(lock()))
+    assertMentions(await cluster.refused('docker rollcall host reboot --dry-run --all'), `project ${site.name}`)
+    assert.equal((await result).code, 0)
+  })
+
   it('lose no write when all are rebooted', async () => {
     const starts = () => onAll('cut -d " " -f 22 /proc/1/stat')
     const before = starts()

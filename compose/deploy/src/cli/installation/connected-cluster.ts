@@ -1,5 +1,6 @@
 /** The cluster of the saved settings, whose list of hosts these commands change. */
 import { print } from 'registrator/print'
+import { lockPrefix } from 'registry/deployments'
 import { type OverviewShape, survivalAdvice, survivalAnswer } from 'registry/overview'
 import type { Ownership } from 'registry/ownership'
 import { fail } from 'rollcall-installer/lib/errors'
@@ -119,6 +120,14 @@ export async function awaitNoObstacle(
     1,
   )
   return obstacle
+}
+
+/** A deployment suspends its project's units, so no standby could take over. */
+export async function runningDeployment({ records, registry }: Resources): Promise<string | undefined> {
+  for (const project of (await records.projects()).keys())
+    if ((await inRegistry(() => registry.kv.get(lockPrefix + project))).value?.Session)
+      return `another command is changing project ${project}; try again when that command has ended`
+  return undefined
 }
 
 /** An interrupted run is not repeated. */

@@ -21,7 +21,7 @@ export async function runHostCommand(command: 'init' | 'host', args: string[]): 
   const [action = '', ...rest] = command === 'init' ? [command, ...args] : args
   if (command === 'host' && !hostUsages.has(action))
     throw new UsageError(
-      `host requires add, remove, replace, reboot or upgrade${action && `, and received "${action}"`}`,
+      `host requires add, remove, replace, reboot or upgrade${action && `, and received "${action}"`}. To list the hosts, run "docker rollcall hosts"`,
     )
   if (process.env.ROLLCALL_ENGINES)
     throw new Refusal(`${command} uses the settings of "docker rollcall connect"; unset ROLLCALL_ENGINES`)

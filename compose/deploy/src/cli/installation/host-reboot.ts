@@ -18,6 +18,7 @@ import {
   examineMembers,
   type OwnedUnit,
   overviewOf,
+  runningDeployment,
   unitsOf,
   unreadyStandby,
   withCluster,
@@ -49,6 +50,8 @@ export async function rebootHosts(options: HostOptions): Promise<number> {
     throw new UsageError(`--timeout: expected a number of seconds, received "${timeout}"`)
   const [hosts, units, overview] = await withCluster(async (cluster) => {
     for (const name of operands) hostNamed(cluster, name)
+    const deployment = await runningDeployment(cluster)
+    if (deployment) fail(deployment)
     return [
       await examineMembers(cluster, (name) => flags.has('all') || operands.includes(name), 'a reboot'),
       await unitsOf(cluster),
@@ -67,9 +70,10 @@ export async function rebootHosts(options: HostOptions): Promise<number> {
     const now = await overviewOf(cluster)
     const outage = outagesIn(now).find(({ Subject }) => !outagesIn(overview).some((each) => each.Subject === Subject))
     return (
+      (await runningDeployment(cluster)) ||
       unreadyStandby(armed(await unitsOf(cluster))) ||
       now?.Uncertainty ||
-      (outage && `without ${outage.Host}: ${outage.Text}`)
+      (outage && `without ${outage.Host}: ${outage.Subject} ${outage.Text}`)
     )
   }
 
@@ -97,7 +101,9 @@ export async function rebootHosts(options: HostOptions): Promise<number> {
       },
     ),
   )
-  const notes = outagesIn(overview, hosts).map(({ Host, Text }) => `Warning: while ${Host} reboots: ${Text}`)
+  const notes = outagesIn(overview, hosts).map(
+    ({ Host, Subject, Text }) => `Warning: while ${Host} reboots, ${Subject} ${Text}.`,
+  )
   if (await reviewAndApply(options, phases, notes, advice)) print(`Rebooted ${namesOf(hosts)}.`)
   return 0
 }

@@ -92,6 +92,10 @@ describe('the plan of an installation', () => {
     assert.equal(await entries([bare(4)], shared, { ...request, leaving: 'host2' }), 'host4')
   })
 
+  it('says that the domain names belong to the floating address', async () => {
+    assertMentions((await plan([bare(1), bare(2)], '--floating-ip 10.0.0.50')).notes, 'names to 10.0.0.50')
+  })
+
   it('says what each size survives', async () => {
     for (const size of [[1], [1, 2], [1, 2, 3]])
       matchSnapshot(

@@ -8,7 +8,7 @@ import {
   publishersOf,
   withoutBrackets,
 } from 'rollcall-installer/lib/addresses'
-import { type EntrySettings, entryHostsMax, movesAddress } from 'rollcall-installer/lib/entry-settings'
+import { type EntrySettings, entryHostsMax, movesAddress, variableOf } from 'rollcall-installer/lib/entry-settings'
 import { featuresOf } from 'rollcall-installer/lib/env-file'
 import { fail } from 'rollcall-installer/lib/errors'
 import { failForObstacles, type HostFacts } from 'rollcall-installer/remote/facts'
@@ -259,5 +259,10 @@ function survivalNotes(hosts: (Candidate & Role)[], entry: EntrySettings): strin
     notes.push(
       `Point your domain names to ${proxies[0]}. The loss of that host takes your sites down${hosts.length > 1 ? '; to prevent that, pass --floating-ip or --entry-hook to "init"' : ''}.`,
     )
+  else {
+    const address = entry.floatingIp || variableOf(entry.hookSettings, 'FLOATING_IP')
+    if (entry.hook) notes.push('As soon as Traefik runs, the entry hook leads your visitors to this cluster.')
+    if (address) notes.push(`Point your domain names to ${address}.`)
+  }
   return notes
 }
