@@ -32,7 +32,7 @@ export function writeSshFiles(hosts: Hosts, folder: string, aliases: Record<stri
 /** Also after a reboot of the host. */
 export function startSshServer(hosts: Hosts, folder: string, host: HostName, path = '$PATH'): void {
   const options = `-h ${folder}/host -o AuthorizedKeysFile=${folder}/user.pub -o StrictModes=no -o PasswordAuthentication=no -o PidFile=none -o "Subsystem sftp internal-sftp"`
-  // With PAM, a root without a password is not taken for locked.
-  const session = `-o UsePAM=yes -o "SetEnv PATH=${path} DOCKER_CONFIG=$DOCKER_CONFIG"`
+  // With PAM, a root without a password is not taken for locked. HOME keeps this machine's ~/.bashrc out of each command.
+  const session = `-o UsePAM=yes -o "SetEnv PATH=${path} HOME=/var/local DOCKER_CONFIG=$DOCKER_CONFIG"`
   hosts.type(host, `mkdir -p /run/sshd; /usr/sbin/sshd -f /dev/null -E ${folder}/${host}.log ${options} ${session}`)
 }
