@@ -19,7 +19,7 @@
 #   --no-install          installs nothing: tests that lack a program are skipped
 #   --engine NAME         runs all Docker hosts on that engine: system, newest (28.5) or newest-containerd (with containerd's image store)
 #
-# One test file runs on each core. Set ROLLCALL_TEST_SLOTS to run fewer files at a time.
+# One test file runs on each core, or two files that mostly wait. Set ROLLCALL_TEST_SLOTS to run fewer files at a time.
 # With --ci or --all, and where CI is set, a missing program is a failure. The run ends with the command that repeats each failed test, and
 # one line: `N passed, N failed` (`, N skipped`).
 set -uo pipefail
@@ -92,7 +92,7 @@ parse_options() {
   fi
 }
 
-# Prints the planned files whose line, `TIER EFFORT shared|alone PATH`, matches a pattern.
+# Prints the planned files whose line, `TIER EFFORT shared|waiting|alone PATH`, matches a pattern.
 planned() { grep -E "$1" <<<"$plan" | cut -d ' ' -f 4-; }
 
 # Runs a command that counts as one test.
@@ -120,13 +120,19 @@ run_default_tier() {
 }
 
 run_other_tiers() {
-  local effort sharing path slots
-  while read -r _ effort sharing path; do
-    [[ $sharing == alone ]] && slots=$slot_count || slots=1
-    [[ -z $path ]] || enqueue "$slots" run_file "$effort" "$path"
-  done <<<"$plan"
   [[ -z $checks_source ]] || enqueue 1 check_source
+  enqueue_files shared 1
+  [[ -n ${ROLLCALL_TEST_SLOTS:-} ]] || split_slots
+  enqueue_files waiting 1
+  enqueue_files alone "$slot_count"
   wait_for_slots "$slot_count"
+}
+
+enqueue_files() { # SHARING SLOTS
+  local effort sharing path
+  while read -r _ effort sharing path; do
+    [[ $sharing != "$1" ]] || enqueue "$2" run_file "$effort" "$path"
+  done <<<"$plan"
 }
 
 # Prints the results when the file has ended, so that they do not mix with the results of other files.
@@ -175,7 +181,7 @@ run_named_files() {
 
 make_plan() {
   plan=$(node scripts/test/print-plan.ts "${plan_options[@]}" -- "${selection:-default}" "${names[@]}") || exit
-  if [[ -n $list ]]; then sed -E 's/^(\w+ \w+) (shared|alone) /\1 /' <<<"$plan" && exit; fi
+  if [[ -n $list ]]; then sed -E 's/^(\w+ \w+) (shared|waiting|alone) /\1 /' <<<"$plan" && exit; fi
   plan_notes=$(grep ^NOTE <<<"$plan")
   checks_source=$(grep ^CHECK <<<"$plan")
   plan=$(grep -Ev '^(NOTE|CHECK)' <<<"$plan")

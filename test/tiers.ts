@@ -165,6 +165,15 @@ export const aloneFiles: readonly string[] = [
   'test/released/{protection,rolling-upgrade}',
 ]
 
+/** These files mostly wait for timers, and use less than half a core: see `.cache/test-times`. Two of them run on each core. */
+export const waitingFiles: readonly string[] = [
+  'registry/test/processes/{backups,cluster,coordinates,leaving,operator,recover}',
+  'registry/test/{conformance/*,commands/wait}',
+  'compose/deploy/test/slow/network-mounts',
+  'registrator/test/names',
+  'test/scripts/{cluster,counting-reporter}',
+]
+
 export type SourceRow = readonly [pattern: string, ...suites: Suite[]]
 
 /**

@@ -1,8 +1,11 @@
 /** Chooses the test files of a run, and the effort of each, from the tables in `test/tiers.ts`. */
-import { aloneFiles, type Suite, sourceRows, type Tier, testRows } from '../../test/tiers.ts'
+import { aloneFiles, type Suite, sourceRows, type Tier, testRows, waitingFiles } from '../../test/tiers.ts'
 import type { Inputs } from './inputs.ts'
 import { matches } from './patterns.ts'
 import { isTestCode } from './references.ts'
+
+/** How a file shares the machine, in the order of a run. */
+const sharingOrder = ['shared', 'waiting', 'alone'] as const
 
 export interface TestFile {
   path: string
@@ -10,7 +13,7 @@ export interface TestFile {
   /** Undefined for a file that the table lacks. */
   suite: Suite | undefined
   seconds: number
-  runsAlone: boolean
+  sharing: (typeof sharingOrder)[number]
   /** The test code that the file imports, directly or not. */
   modules: ReadonlySet<string>
 }
@@ -29,8 +32,10 @@ export function testFiles(inputs: Inputs): TestFile[] {
   return inputs.testPaths.map((path) => {
     const row = testRows.find(([pattern]) => matches(`${pattern}.test.ts`, path))
     const [, tier = 'all', suite, seconds = usualSeconds] = row ?? []
-    const runsAlone = aloneFiles.some((pattern) => matches(`${pattern}.test.ts`, path))
-    return { path, tier, suite, seconds, runsAlone, modules: inputs.modules(path) }
+    const isIn = (patterns: readonly string[]): boolean =>
+      patterns.some((pattern) => matches(`${pattern}.test.ts`, path))
+    const sharing = isIn(aloneFiles) ? 'alone' : isIn(waitingFiles) ? 'waiting' : 'shared'
+    return { path, tier, suite, seconds, sharing, modules: inputs.modules(path) }
   })
 }
 
@@ -46,7 +51,8 @@ export function hasFullRun(file: TestFile): boolean {
 
 /**
  * Plans the files of some tiers at quick effort and other files at full effort. No file runs twice.
- * So that no core waits, the files that run alone come first, and then the longest files.
+ * So that no core waits, the longest files of each kind come first. The files that run alone come last, when other files have built the
+ * images and fetched the programs.
  */
 export function plan(
   files: readonly TestFile[],
@@ -55,7 +61,10 @@ export function plan(
 ): PlannedFile[] {
   return files
     .filter((file) => tiers.includes(file.tier) || inFull.includes(file))
-    .toSorted((one, other) => Number(other.runsAlone) - Number(one.runsAlone) || longestFirst(one, other))
+    .toSorted(
+      (one, other) =>
+        sharingOrder.indexOf(one.sharing) - sharingOrder.indexOf(other.sharing) || longestFirst(one, other),
+    )
     .map((file) => ({ file, isFullEffort: inFull.includes(file) && hasFullRun(file) }))
 }
 

@@ -3,7 +3,7 @@
  *
  *   print-plan.ts SELECTION [--full] [--cold] [--part N] [--since COMMIT] [--keys FILE] [ARGUMENT...]
  *
- * Each line is `TIER EFFORT shared|alone PATH` for a file, `CHECK: TEXT` for types and lint, or `NOTE: TEXT` for the end of the run.
+ * Each line is `TIER EFFORT shared|waiting|alone PATH` for a file, `CHECK: TEXT` for types and lint, or `NOTE: TEXT` for the end of the run.
  * `--keys` writes what `record-results.ts` needs.
  */
 import { writeFileSync } from 'node:fs'
@@ -55,7 +55,7 @@ function printPlan(): void {
   for (const { file, isFullEffort } of selectedPlan()) {
     const isFull = isFullEffort || options.full === true
     if (hasPassed(file.path, isFull && hasFullRun(file))) passedCount++
-    else console.log(file.tier, isFull ? 'full' : 'quick', file.runsAlone ? 'alone' : 'shared', file.path)
+    else console.log(file.tier, isFull ? 'full' : 'quick', file.sharing, file.path)
     if (tree.has(file.path)) saveKey(file.path, isFull && hasFullRun(file))
   }
   if (['ci', 'all', 'changed', 'smoke', 'quick'].includes(selection) && !hasPassed(sourceChecks, false)) {
@@ -153,7 +153,7 @@ function inOwnTier(file: TestFile): PlannedFile {
 }
 
 function outsideTheTable(path: string): TestFile {
-  return { path, tier: 'all', suite: undefined, seconds: 0, runsAlone: false, modules: new Set() }
+  return { path, tier: 'all', suite: undefined, seconds: 0, sharing: 'shared', modules: new Set() }
 }
 
 function note(text: string): void {

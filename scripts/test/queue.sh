@@ -18,6 +18,13 @@ enqueue() { # SLOTS COMMAND...
   free_slots=$((free_slots - $1))
 }
 
+# From now on, a slot is half a core. Running jobs keep their share.
+split_slots() {
+  local job
+  slot_count=$((2 * slot_count)) free_slots=$((2 * free_slots))
+  for job in "${!slots_of_job[@]}"; do slots_of_job[$job]=$((2 * ${slots_of_job[$job]})); done
+}
+
 wait_for_slots() { # COUNT
   local job
   while :; do

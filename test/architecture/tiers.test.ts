@@ -5,7 +5,7 @@ import { testFiles } from '../../scripts/test/plan.ts'
 import { readTree } from '../../scripts/test/repository.ts'
 import { commonInputs, falseReferences, inputRows } from '../inputs.ts'
 import { snapshotPath } from '../snapshot.ts'
-import { aloneFiles, sourceRows, testRows } from '../tiers.ts'
+import { aloneFiles, sourceRows, testRows, waitingFiles } from '../tiers.ts'
 
 describe('the tables in test/tiers.ts and test/inputs.ts', () => {
   const tree = readTree()
@@ -57,7 +57,7 @@ describe('the tables in test/tiers.ts and test/inputs.ts', () => {
   })
 
   it('name no test file that is gone', () => {
-    const patterns = [...testRows.map(([pattern]) => pattern), ...aloneFiles].flatMap(alternatives)
+    const patterns = [...testRows.map(([pattern]) => pattern), ...aloneFiles, ...waitingFiles].flatMap(alternatives)
     assert.deepEqual(
       patterns.filter((pattern) => !files.some(({ path }) => matches(`${pattern}.test.ts`, path))),
       [],

@@ -46,14 +46,16 @@ describe('the plan of a test run', () => {
     assert.deepEqual(Object.keys(efforts(plan(files, ['default', 'ci']))), [browser, unit, seeded])
   })
 
-  it('begins with the files that run alone', () => {
+  it('ends with the files that mostly wait, and then the files that run alone', () => {
     const alone = 'registry/test/processes/protection.test.ts'
-    const both = testFiles(sampleInputs({ [browser]: '', [alone]: '' }))
+    const waiting = 'registry/test/processes/leaving.test.ts'
+    const all = testFiles(sampleInputs({ [alone]: '', [waiting]: '', [peer]: '' }))
     assert.deepEqual(
-      plan(both, [], both).map(({ file }) => [file.path, file.runsAlone]),
+      plan(all, [], all).map(({ file }) => [file.path, file.sharing]),
       [
-        [alone, true],
-        [browser, false],
+        [peer, 'shared'],
+        [waiting, 'waiting'],
+        [alone, 'alone'],
       ],
     )
   })

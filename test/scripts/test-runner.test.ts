@@ -66,6 +66,12 @@ describe('scripts/test.sh', () => {
     )
   })
 
+  it('lets a running job keep its core when the slots are split', () => {
+    const script = `source scripts/test/queue.sh
+      enqueue 1 true; wait; split_slots; echo "$free_slots"; end_all_jobs; echo "$free_slots of $slot_count"`
+    assert.equal(run('bash', ['-c', script], { ROLLCALL_TEST_SLOTS: '2' }).stdout, '2\n4 of 4\n')
+  })
+
   it('fails for a changed message until --update-snapshots has accepted it', () => {
     const snapshots = join(folder, '__snapshots__/words.yml')
     const file = write('words', "it('greets', () => { matchSnapshot('hello') })")
