@@ -91,6 +91,10 @@ describe('the demo on three Docker engines', () => {
   skipAfterFailure()
   before(() => {
     hosts.hosts('down')
+    // At full effort, the demo starts its hosts and builds its own images.
+    if (byEffort(false, true)) return
+    hosts.hosts('up')
+    hosts.images()
   })
   after(() => {
     hosts.must(['scripts/hosts.sh', 'down'])
