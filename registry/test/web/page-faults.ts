@@ -15,7 +15,7 @@ export interface Visit {
 export async function faultsOn(visitor: Visitor, host: Host, visits: readonly Visit[]): Promise<string[]> {
   const faults: string[] = []
   const waiting = [...visits]
-  const tabs = [1, 2].map(async () => {
+  const tabs = visits.slice(0, 2).map(async () => {
     const page = await visitor.context.newPage()
     for (let visit = waiting.shift(); visit !== undefined; visit = waiting.shift()) {
       const { address, isBrief } = visit

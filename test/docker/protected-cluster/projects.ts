@@ -26,7 +26,7 @@ export function projectTests(): void {
   it("reach no other project's parts, by name or by address", async () => {
     const all = addresses()
     assert.equal(all.size, 3 * projects.projects.length)
-    for (const project of isolatedProjects) {
+    const assertIsolated = async (project: string) => {
       const foreignNames = [
         project === 'zoo' ? 'wiki-db-1' : 'zoo-db-1',
         ...byEffort([], ['papers-redis', 'postgres.internal']),
@@ -35,6 +35,7 @@ export function projectTests(): void {
       const own = ['cache', 'cache', 'db', 'db'].map((part) => `${project}/${part}`)
       assert.deepEqual(answers.filter((answer) => answer !== '').sort(), own)
     }
+    await Promise.all(isolatedProjects.map(assertIsolated))
   })
 
   it('find all instances of a service, also over TCP, and say that two hosts have it', async () => {
