@@ -45,6 +45,9 @@ describe('scripts/join.sh says plainly what is wrong', () => {
     ['a link-local address of its own', { words: '--public-ip FE80::1' }, 'FE80::1'],
     ['an IPv6 address to join from an IPv4 address', { file: settings, words: 'fd77::16' }, 'fd77::16'],
     ['the private network in an open cluster', { words: '--network' }, '--insecure'],
+    ['projects in an open cluster', { words: '--network --insecure --projects blog' }, '--secure'],
+    ['projects without the private network', { words: '--secure --projects blog' }, '--network'],
+    ['a project name that Compose does not give', { words: '--secure --network --projects my.shop' }, '"my.shop"'],
     [
       'a listener port that is no port',
       { file: `${settings}NETWORK_LISTENER_PORT=65536\n`, words: '--network --insecure' },

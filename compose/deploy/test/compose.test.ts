@@ -60,6 +60,15 @@ describe('docker rollcall compose', () => {
   it('refuses a dry run of a project that cannot be placed', () =>
     assert.rejects(run({ web: 'hots2' }, '--dry-run', 'up', '-d'), mentioning('web', 'hots2')))
 
+  it('refuses an unsupported key before any change', async () => {
+    keys = { deploy: { mode: 'global', replicas: 2 } }
+    await assert.rejects(run({ web: 'host2' }, 'up', '-d'), mentioning('deploy.mode', 'deploy.replicas'))
+    assert.deepEqual(
+      bench.engines.flatMap(({ changes }) => changes),
+      [],
+    )
+  })
+
   it('copies no file if Compose fails before it changes a container', async () => {
     keys = { volumes: [{ type: 'bind', source: join(process.cwd(), 'conf'), target: '/conf', read_only: true }] }
     await assert.rejects(run({ web: 'host2' }, 'up', '-d', '--dryrun'), { actual: 16 })

@@ -84,6 +84,25 @@ describe('move', () => {
     bench.formerHosts.push(`host${number}`)
   }
 
+  describe('of a volume', () => {
+    beforeEach(() => {
+      for (const engine of bench.engines) engine.volumePath = (volume) => `/volumes/${volume}/_data`
+      return bench.up('wiki', { host: 'host2', binds: ['pages:/data:rw'] })
+    })
+
+    it('refuses a target that has data in a volume of that name', async () => {
+      host(3).paths.add(host(3).createVolume({ Name: 'pages' }).Mountpoint)
+      await assert.rejects(run(move, 'wiki', 'host3', '--yes'), mentioning('docker volume rm pages', 'host3'))
+      assert.deepEqual([bench.hostsOf('wiki'), host(2).find(`${project}-wiki-1`)?.State], [['host2'], 'running'])
+    })
+
+    it('refuses while another container uses the volume', async () => {
+      host(2).create('backup', { Image: 'app', Labels: {}, HostConfig: { Binds: ['pages:/data'] } })
+      await assert.rejects(run(move, 'wiki', 'host3', '--yes'), mentioning('container backup'))
+      assert.deepEqual([bench.hostsOf('wiki'), host(2).find(`${project}-wiki-1`)?.State], [['host2'], 'running'])
+    })
+  })
+
   for (const [kind, binds] of Object.entries({ without: [], with: ['cache:/cache:rw'] })) {
     it(`refuses a running job ${kind} data`, async () => {
       await bench.up('job', { host: 'host2', binds, config, labels: { 'rollcall.job': 'true' } })

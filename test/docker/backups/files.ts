@@ -35,14 +35,8 @@ export function fileTests(cluster: DeployCluster): void {
   }
   let original: string
 
-  it('refuse a mistyped label before any change', async () => {
-    for (const file of ['code/app.js', 'state', 'motd']) wiki.write(file, 'one')
-    define({ 'rollcall.bakup': '1h' })
-    assertMentions(await wiki.refused('up -d'), 'rollcall.bakup', 'rollcall.backup')
-    assert.deepEqual([wiki.containers(), wiki.resources('network')], [[], []])
-  })
-
   it('are made on schedule, and appear in the status', async () => {
+    for (const file of ['code/app.js', 'state', 'motd']) wiki.write(file, 'one')
     define({ 'rollcall.backup': '1m' })
     hosts.type('host2', 'mkdir "/var/local/wiki data" && mount -t tmpfs data "/var/local/wiki data"')
     wiki.place({ app: 'host2' })

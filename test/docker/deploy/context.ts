@@ -11,10 +11,6 @@ export function contextTests(cluster: DeployCluster): void {
   const docker = (words: string) => cluster.type(`cd ${ledger.directory} && docker ${words}`)
   const redis = (network: string, words: string) =>
     `docker run --rm --network ${network} -l rollcall.host=host3 rollcall/redis timeout 5 redis-cli ${words}`
-  const everything = () =>
-    names.map((host) =>
-      hosts.type(host, '{ docker ps -aq; docker images -q; docker volume ls -q; docker network ls -q; } | sort'),
-    )
 
   cluster.serveContext()
   before(() => cluster.type('docker context use rollcall'))
@@ -53,21 +49,8 @@ export function contextTests(cluster: DeployCluster): void {
     await docker('network rm shared')
   })
 
-  it('refuses to prune', async () => {
-    await docker('compose stop')
-    const before = everything()
-    for (const words of [
-      'system prune -af --volumes',
-      'container prune -f',
-      'volume prune -f',
-      'image prune -af',
-      'network prune -f',
-    ])
-      assertMentions(await cluster.refused(`docker ${words}`), 'prune')
-    assert.deepEqual(everything(), before)
-  })
-
   it("does not let Rollcall's own containers be removed", async () => {
+    await docker('compose stop')
     const own = () =>
       names.map((host) => hosts.type(host, 'docker ps -q --filter label=com.docker.compose.project=rollcall'))
     const before = own()

@@ -41,17 +41,6 @@ export function moveDataTests(cluster: DeployCluster, name = 'wiki'): void {
     inApp('host2', 'cd /shared; ln a b; ln -s /nowhere c; mknod null c 1 3; chmod 4750 a; chown 72 .')
   })
 
-  it('refuses while the target has data, or another container uses the volume', async () => {
-    hosts.type('host3', `docker run --rm -u 0 -v ${name}_shared:/data rollcall/redis touch /data/precious`)
-    hosts.type('host2', `docker create --name backup -v ${name}_shared:/data rollcall/redis`)
-    const before = wiki.containers()
-    assertMentions(await cluster.refused(move('host3')), `docker volume rm ${name}_shared`)
-    hosts.type('host3', `docker volume rm ${name}_shared`)
-    assertMentions(await cluster.refused(move('host3')), 'container backup')
-    assert.deepEqual(wiki.containers(), before)
-    hosts.type('host2', 'docker rm backup')
-  })
-
   it('moves volumes, directories and files together with the service that shares them, also past a firewall', async () => {
     const before = listing('host2')
     const firewall = 'INPUT -p tcp --syn --dport 32768:60999 -j DROP'

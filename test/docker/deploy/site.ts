@@ -156,19 +156,6 @@ export function siteTests(cluster: DeployCluster): void {
     assert.equal(await site.compose('exec -T db tail -n 1 /postgres.sh'), '# edited')
   })
 
-  it('rejects an unsupported key and a contradicting label before it changes anything', async () => {
-    const before = site.containers()
-    site.write('global.yml', { services: { redis: { deploy: { mode: 'global', replicas: 2 } } } })
-    assertMentions(
-      await site.refused('-f compose.yml -f global.yml up -d --force-recreate'),
-      'deploy.mode',
-      'deploy.replicas',
-    )
-    site.place({ db: 'host3' })
-    assertMentions(await site.refused('up -d --force-recreate'), `${site.name}_data`, 'host2', 'host3')
-    assert.deepEqual(site.containers(), before)
-  })
-
   it('keeps the data and its host after down, and removes the copies of the secret', async () => {
     site.place({})
     await site.compose('down')

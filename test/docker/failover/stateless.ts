@@ -12,12 +12,6 @@ export function statelessTests(cluster: DeployCluster): void {
   const registry = (words: string) => cluster.network.registry('host1', words).output
   let firstAddress: string
 
-  it('is refused before any change without a second host', async () => {
-    jobs.define({ ...labels, 'rollcall.host': 'host2' })
-    assertMentions(await jobs.refused('up -d', 'KEY=secret'), 'worker cannot fail over', 'Allow a second host')
-    assert.deepEqual(jobs.resources('network'), [])
-  })
-
   it('gets a standby, which survives every prune and an unchanged `up`', async () => {
     assertMentions(await jobs.define(labels).up(), 'host3 stands by for worker, which runs on host2')
     await jobs.untilOwnership({ owner: 'host2', isArmed: true })

@@ -6,20 +6,6 @@ import { hosts, lookUp, network, networkStatus, projects, runScript, secrets, un
 import { generatedProject } from './differential.ts'
 
 export function joiningTests(): void {
-  it('refuses the private network and projects in an open cluster, and names that Compose does not give', () => {
-    for (const [words, ...facts] of [
-      ['--network', '--network', '--secure', '--insecure'],
-      ['--network --insecure --projects blog', '--projects', '--secure'],
-      ['--secure --projects blog', '--projects', '--network'],
-      ['--secure --network --projects "blog my.shop"', 'docker compose ls', '"my.shop"'],
-    ] as const) {
-      const { code, output } = hosts.try('host1', network.script('host1', `join.sh ${words} >/dev/null`))
-      for (const fact of facts) assertMentions(output, fact)
-      assert.equal(code, 1)
-    }
-    assert.equal(hosts.type('host1', 'docker ps -aq'), '')
-  })
-
   it('makes a protected cluster of three hosts, with one line for the next ones', async () => {
     // A route of a company's VPN: broader than all addresses of the network.
     hosts.type('host2', 'ip route add 10.0.0.0/8 via 10.0.77.1')

@@ -70,6 +70,15 @@ scripts/join.sh says plainly what is wrong an IPv6 address to join from an IPv4 
 scripts/join.sh says plainly what is wrong the private network in an open cluster:
   - |
     scripts/join.sh: --network: this cluster is unsecured, so any host could join it and reach every container in the private network. Add --secure to secure the cluster, or --insecure to accept the risk
+scripts/join.sh says plainly what is wrong projects in an open cluster:
+  - |
+    scripts/join.sh: --projects: this cluster is unsecured, so any host could join it and impersonate a project's database. Add --secure on each host, which secures an existing cluster without downtime (docs/guides/security.md)
+scripts/join.sh says plainly what is wrong projects without the private network:
+  - |
+    scripts/join.sh: --projects requires the private network; add --network
+scripts/join.sh says plainly what is wrong a project name that Compose does not give:
+  - |
+    scripts/join.sh: --projects: expected project names as listed by "docker compose ls", received "my.shop"
 scripts/join.sh says plainly what is wrong a listener port that is no port:
   - |
     scripts/join.sh: NETWORK_LISTENER_PORT in compose/.env: expected a port number other than NETWORK_DNS_PORT (8654), received "65536"
