@@ -4,8 +4,9 @@
  */
 
 import assert from 'node:assert/strict'
+import { engineContractTests } from './deploy/engine-contract.ts'
 import { skipAfterFailure } from './hosts.ts'
-import { leaks, network, startHosts, stopHosts } from './protected-cluster/cluster.ts'
+import { hosts, leaks, network, startHosts, stopHosts } from './protected-cluster/cluster.ts'
 import { datagramTests } from './protected-cluster/datagrams.ts'
 import { differentialTests } from './protected-cluster/differential.ts'
 import { firewallTests } from './protected-cluster/firewalls.ts'
@@ -29,6 +30,7 @@ describe('a protected cluster', () => {
     leaks.endStep(this.currentTest?.title ?? '')
   })
 
+  describe('the engine', () => engineContractTests(hosts))
   describe('join.sh', joiningTests)
   describe('the private network', networkTests)
   describe('containers in several networks', severalNetworkTests)

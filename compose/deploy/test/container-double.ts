@@ -74,6 +74,13 @@ export class ContainerDouble implements ContainerSummary {
     return this.#starts
   }
 
+  /** The volumes that the request does not name. An inherited volume has a name there. */
+  get anonymousVolumes(): string[] {
+    const { Binds, Mounts } = this.hostConfig
+    const named = [...(Binds ?? []).map((bind) => bind.split(':')[0]), ...(Mounts ?? []).map(({ Source }) => Source)]
+    return this.Mounts.flatMap(({ Name }) => (Name && !named.includes(Name) ? Name : []))
+  }
+
   get hostPorts(): string[] {
     return Object.values(this.hostConfig.PortBindings ?? {}).flatMap(
       (bindings) => bindings?.flatMap(({ HostPort }) => HostPort || []) ?? [],
@@ -104,6 +111,7 @@ export class ContainerDouble implements ContainerSummary {
       this.variable(name),
     )
     this.State = 'running'
+    this.#exitStatus = 0
     this.#setHealth('starting')
     if (ready === 'never') after(unhealthyAfter, () => this.#setHealth('unhealthy'))
     else after(Number(ready), () => this.#setHealth('healthy'))
@@ -127,7 +135,7 @@ export class ContainerDouble implements ContainerSummary {
       Running: this.isRunning,
       ExitCode: this.#exitStatus,
       Health,
-      Pid: this.processId,
+      Pid: this.isRunning ? this.processId : 0,
       StartedAt: `${this.#starts}`,
     }
     const Created = new Date(this.Created * 1000)

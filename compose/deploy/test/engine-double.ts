@@ -1,6 +1,7 @@
 /**
  * An in-memory Docker engine with containers, volumes and files, and with Docker's states and conflicts. It creates no
  * networks, and applies no restart policy. It shares no logic with the plugin, so that a mistake of the plugin cannot cancel itself out.
+ * `engine-contract.ts` compares the double with Docker.
  */
 import { randomBytes } from 'node:crypto'
 import http, { type IncomingMessage } from 'node:http'
@@ -36,7 +37,7 @@ export class EngineDouble {
   readonly changes: string[] = []
   /** The response to the latest request for events. */
   events!: PassThrough
-  readonly networks: object[] = []
+  readonly networks: { Id: string; Name: string; Driver?: unknown; IPAM?: unknown }[] = []
   readonly listQueries: string[] = []
   /** The daemon's `log-driver` and `log-opts`. */
   logging: Creation['HostConfig']['LogConfig']
@@ -92,7 +93,7 @@ export class EngineDouble {
   }
 
   find(reference: string): ContainerDouble | undefined {
-    return this.containers.find(({ Id, name }) => Id === reference || name === reference)
+    return this.containers.find(({ Id, name }) => [Id, Id.slice(0, 12), name].includes(reference))
   }
 
   createVolume(request: Volume) {
@@ -211,7 +212,8 @@ export class EngineDouble {
     if (kind === 'exec' && action === 'start') return [200, streamOf(this.execute(this.#commands[Number(reference)]!))]
     if (kind === 'volumes' && this.volumes.has(reference))
       return method === 'DELETE' ? this.#removeVolume(reference) : [200, this.volumes.get(reference)]
-    if (method === 'GET' && kind === 'networks') return [200, this.networks[0]]
+    const network = kind === 'networks' && this.networks.find(({ Id, Name }) => [Id, Name].includes(reference))
+    if (method === 'GET' && network) return [200, network]
     if (route === 'GET /images/json') return [200, []]
     if (method === 'POST' && kind === 'images' && action === 'tag') return [201]
     if (method === 'GET' && kind === 'images')
@@ -234,6 +236,7 @@ export class EngineDouble {
         return content === undefined ? failure(404, 'no such file') : [200, streamOf(pack(basename(path), content))]
       }
       case 'POST /exec':
+        if (!container.isRunning) return failure(409, 'the container is not running')
         return [201, { Id: `${this.#commands.push((body as { Cmd: string[] }).Cmd) - 1}` }]
       case 'POST /start':
         return container.isRunning ? [304] : this.#startIfPossible(container)
@@ -254,6 +257,7 @@ export class EngineDouble {
         Object.assign(container.hostConfig, body)
         return [200, {}]
       case 'POST /rename': {
+        if (query.get('name') === container.name) return failure(400, 'the container has that name already')
         const conflict = this.#nameConflict(query)
         if (conflict === undefined) container.Names = [`/${query.get('name')}`]
         return conflict ?? [204]
@@ -266,8 +270,7 @@ export class EngineDouble {
       case 'DELETE /':
         if (container.isRunning && !isSet(query, 'force')) return failure(409, 'the container is running')
         this.#remove(container)
-        for (const { Name = '' } of container.Mounts)
-          if (isSet(query, 'v') && /^[0-9a-f]{64}$/.test(Name)) this.#removeVolume(Name)
+        if (isSet(query, 'v')) for (const name of container.anonymousVolumes) this.#removeVolume(name)
         return [204]
       default:
         return failure(404, 'not found')
@@ -342,7 +345,8 @@ function filtered<T extends ContainerDouble | Volume>(items: T[], query: URLSear
         const labels = Object.entries(item.Labels ?? {}).flatMap(([name, value]) => [name, `${name}=${value}`])
         return values.every((value) => labels.includes(value))
       }
-      if (filter === 'name') return values.some((value) => ('Name' in item ? item.Name : item.name).match(value))
+      const names = 'Name' in item ? [item.Name] : [item.name, ...item.Names]
+      if (filter === 'name') return values.some((value) => names.some((name) => name.match(value)))
       if (filter === 'volume' && 'Mounts' in item) return item.Mounts.some(({ Name = '' }) => values.includes(Name))
       if (filter === 'network' && 'Mounts' in item) return values.some((name) => name in item.NetworkSettings.Networks)
       throw new Error(`the engine double lacks the filter "${filter}". Add the filter to engine-double.ts`)
