@@ -5,3 +5,13 @@ const isFullEffort = process.env.ROLLCALL_TEST_EFFORT === 'full'
 export function byEffort<T>(quick: T, full: T): T {
   return isFullEffort ? full : quick
 }
+
+/** Mocha's functions, for long scenarios that exist only at full effort. Later tests must not depend on these scenarios. */
+export const fullEffort = {
+  describe(title: string, tests: () => void): void {
+    if (isFullEffort) describe(title, tests)
+  },
+  it(title: string, test: () => unknown): void {
+    if (isFullEffort) it(title, test)
+  },
+}

@@ -84,7 +84,7 @@ export const testRows: readonly TestRow[] = [
   ['test/scripts/{inputs,plan,waiting}', 'default', 'packages'],
 
   // Every CI run.
-  ['test/docker/protected-cluster', 'ci', 'network', 550],
+  ['test/docker/protected-cluster', 'ci', 'network', 1500],
   ['test/docker/demo', 'ci', 'install', 300],
   ['registry/test/web/{web,access-control}', 'ci', 'web', 120],
   ['registry/test/conformance/*', 'ci', 'consul', 20],

@@ -4,6 +4,7 @@
  */
 
 import assert from 'node:assert/strict'
+import { fullEffort } from '../effort.ts'
 import { engineContractTests } from './deploy/engine-contract.ts'
 import { skipAfterFailure } from './hosts.ts'
 import { hosts, leaks, network, startHosts, stopHosts } from './protected-cluster/cluster.ts'
@@ -33,14 +34,14 @@ describe('a protected cluster', () => {
   describe('the engine', () => engineContractTests(hosts))
   describe('join.sh', joiningTests)
   describe('the private network', networkTests)
-  describe('containers in several networks', severalNetworkTests)
+  fullEffort.describe('containers in several networks', severalNetworkTests)
   describe('Compose projects that span hosts', projectTests)
   describe('the status of a project', projectStatusTests)
-  describe('resources', () => resourceTests(network))
-  describe('nginx', reverseProxyTests)
-  describe('UDP', datagramTests)
-  describe('firewalls', firewallTests)
-  describe('a generated Compose project', differentialTests)
+  fullEffort.describe('resources', () => resourceTests(network))
+  fullEffort.describe('nginx', reverseProxyTests)
+  fullEffort.describe('UDP', datagramTests)
+  fullEffort.describe('firewalls', firewallTests)
+  fullEffort.describe('a generated Compose project', differentialTests)
   describe('docker rollcall', pluginTests)
   // Late, so that logs and captures cover the earlier tests. A power cut ends the capture of its host.
   describe('secrets', secretTests)

@@ -1,6 +1,5 @@
 /** Firewalls on host2 that break the network. Each raises a problem, whose command removes it. */
 import assert from 'node:assert/strict'
-import { byEffort } from '../../effort.ts'
 import { until } from '../hosts.ts'
 import { linesMentioning } from '../matching-lines.ts'
 import { hosts, lookUp, networkStatus, projects, registry } from './cluster.ts'
@@ -38,7 +37,7 @@ export function firewallTests(): void {
   })
 
   // The listener is probed twice a minute.
-  for (const [firewall, { begin, end }] of byEffort([], Object.entries(blockers))) {
+  for (const [firewall, { begin, end }] of Object.entries(blockers)) {
     it(`${firewall} that blocks the DNS listener is reported, with a command that opens the port`, async () => {
       hosts.type('host2', begin)
       const line = await untilReported('172.17.0.1:8656')

@@ -1,5 +1,6 @@
 /** Forms the cluster, with the demo's application on host1 and host2 and its client on host3. */
 import assert from 'node:assert/strict'
+import { fullEffort } from '../../effort.ts'
 import { assertMentions, mentions } from '../../mentions.ts'
 import { names, until } from '../hosts.ts'
 import { hosts, lookUp, network, networkStatus, projects, runScript, secrets, untilDemoRuns } from './cluster.ts'
@@ -50,7 +51,7 @@ export function joiningTests(): void {
 
   it('the demo runs', untilDemoRuns)
 
-  it('run again it changes nothing, and prints no token', () => {
+  fullEffort.it('run again it changes nothing, and prints no token', () => {
     const containers = () =>
       hosts.type('host1', "docker inspect --format '{{.Id}} {{.State.StartedAt}}' $(docker ps -aq)")
     const before = containers()

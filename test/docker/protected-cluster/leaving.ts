@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { spawn } from 'node:child_process'
 import { join } from 'node:path'
-import { byEffort } from '../../effort.ts'
+import { fullEffort } from '../../effort.ts'
 import { type HostName, root, until } from '../hosts.ts'
 import { linesMentioning } from '../matching-lines.ts'
 import {
@@ -81,7 +81,7 @@ export function leavingTests(): void {
     await until('the watch has ended', () => !watches())
   })
 
-  it('--no-network names the containers that keep a host in the network', () => {
+  fullEffort.it('--no-network names the containers that keep a host in the network', () => {
     const { code, output } = hosts.try('host3', network.script('host3', 'join.sh --no-network >/dev/null'))
     assert.equal(code, 1)
     assert.equal(linesMentioning(output, 'redis.0', /\bopen\b/).length, 1, output)
@@ -108,14 +108,15 @@ export function leavingTests(): void {
     assert.equal(hosts.type('host2', 'find /usr/local/bin -name registry -o -name registrator'), '')
   })
 
-  it('the host joins again with the data that it had, and its programs have tokens that count', async () => {
+  fullEffort.it('the host joins again with the data that it had, and its programs have tokens that count', async () => {
     runScript('host2', 'join.sh 10.0.77.22')
     assert.deepEqual(traces('host2'), everything)
     await appRunsOn('host2')
   })
 
-  if (byEffort(false, true)) {
-    it('--projects "" and --no-network leave nothing in the kernel, and touch no container of others', async () => {
+  fullEffort.it(
+    '--projects "" and --no-network leave nothing in the kernel, and touch no container of others',
+    async () => {
       const state = "docker inspect --format '{{.Id}} {{.State.StartedAt}}' mine"
       hosts.type('host3', 'docker rm -f redis.0 open; docker run -d --name mine -e SERVICE_IGNORE=1 rollcall/redis')
       hosts.type('host2', 'docker run -d --no-healthcheck --network rollcall --name redis.1 rollcall/redis')
@@ -137,10 +138,10 @@ export function leavingTests(): void {
       )
       assert.notEqual(projectTraces('host1'), '')
       await until('host1 reaches host2', () => redis('host1', '-h redis ping') === 'PONG')
-    })
-  }
+    },
+  )
 
-  it('leave.sh removes from another host what the cluster has of a dead one', async () => {
+  fullEffort.it('leave.sh removes from another host what the cluster has of a dead one', async () => {
     hosts.hosts('kill', 'host3')
     await untilFailed('host3')
     hosts.type('host1', `CONSUL_HTTP_TOKEN=${network.managementToken} ${network.script('host1', 'leave.sh host3')}`)
@@ -148,7 +149,7 @@ export function leavingTests(): void {
     registry('host2', 'kv put a b')
   })
 
-  it('leave.sh --purge removes the tunnel, its key and the rules after the containers are gone', () => {
+  fullEffort.it('leave.sh --purge removes the tunnel, its key and the rules after the containers are gone', () => {
     hosts.type('host2', 'docker rm -f $(docker ps -aq); docker run -d --entrypoint sleep rollcall/redis 1000')
     assert.match(networkTraces('host2'), /ROLLCALL/)
     const output = runScript('host2', 'leave.sh --purge --yes')

@@ -1,6 +1,6 @@
 /** A deployment, a move, a backup, an upgrade, a restore and rolling updates with `docker rollcall`, as in a pipeline: with variables instead of `connect`. The files deploy*.test.ts have the rest. */
 import assert from 'node:assert/strict'
-import { byEffort } from '../../effort.ts'
+import { fullEffort } from '../../effort.ts'
 import { assertMentions } from '../../mentions.ts'
 import { DeployCluster } from '../deploy/cluster.ts'
 import { Ledger } from '../deploy/ledger.ts'
@@ -19,7 +19,6 @@ export function pluginTests(): void {
   let backedUpAt: string
   before(() => {
     cluster.installCompose()
-    ProxiedSite.importNginx(cluster)
     cluster.useEngineSockets()
   })
 
@@ -61,7 +60,7 @@ export function pluginTests(): void {
     assert.equal(await cluster.type(`${withDeployToken} docker __complete rollcall move pipeline d`), 'db\n:4')
   })
 
-  it("keeps the project's containers while a host is upgraded", async () => {
+  fullEffort.it("keeps the project's containers while a host is upgraded", async () => {
     const before = ledger.containers()
     hosts.type('host1', changeImages('registry', 'network'))
     runScript('host1', 'upgrade.sh --no-build')
@@ -85,6 +84,9 @@ export function pluginTests(): void {
     assert.deepEqual([ledger.containers(), ledger.resources('volume'), ledger.resources('network')], [[], [], []])
   })
 
-  describe('a random sequence of commands', () => sequenceTests(cluster, [6]))
-  describe('one replica behind nginx', () => uninterruptedTests(cluster, { replicas: 1, updates: byEffort(2, 10) }))
+  fullEffort.describe('a random sequence of commands', () => sequenceTests(cluster, [6]))
+  fullEffort.describe('one replica behind nginx', () => {
+    before(() => void ProxiedSite.importNginx(cluster))
+    uninterruptedTests(cluster, { replicas: 1, updates: 10 })
+  })
 }

@@ -1,6 +1,7 @@
 /** The status watches blog's database on host2, which publishes no port. day-two.test.ts has the other faults. */
 import assert from 'node:assert/strict'
 import type { ClusterProblemShape } from '../../../registry/src/api/shapes.ts'
+import { fullEffort } from '../../effort.ts'
 import { assertMentions } from '../../mentions.ts'
 import { until } from '../hosts.ts'
 import { linesMentioning } from '../matching-lines.ts'
@@ -25,7 +26,7 @@ export function projectStatusTests(): void {
     assertMentions(output, 'Host loss Would not survive', /Without host2, [^.]*blog-db[^.]* will be down/)
   })
 
-  it('status, events and wait report a killed database', async () => {
+  fullEffort.it('status, events and wait report a killed database', async () => {
     assert.equal(databaseProblem(), undefined)
     hosts.type('host2', 'docker kill blog-db-1')
     const { Status, Detail } = await until('status names the database', databaseProblem)
@@ -36,7 +37,7 @@ export function projectStatusTests(): void {
     assert.equal(network.registry('host1', 'wait -timeout=1s blog-db').code, 2)
   })
 
-  it('the problem ends when the database runs again', async () => {
+  fullEffort.it('the problem ends when the database runs again', async () => {
     hosts.type('host2', 'docker start blog-db-1')
     registry('host1', 'wait -timeout=5m blog-db')
     await until('the problem has ended', () => databaseProblem() === undefined)

@@ -1,6 +1,6 @@
 /** Unedited Compose files, split over the hosts. blog has its web application on host1 and its database on host2. */
 import assert from 'node:assert/strict'
-import { byEffort } from '../../effort.ts'
+import { byEffort, fullEffort } from '../../effort.ts'
 import { until } from '../hosts.ts'
 import { linesMentioning } from '../matching-lines.ts'
 import { hosts, isolatedProjects, lookUp, network, networkStatus, projects } from './cluster.ts'
@@ -38,7 +38,7 @@ export function projectTests(): void {
     await Promise.all(isolatedProjects.map(assertIsolated))
   })
 
-  it('find all instances of a service, also over TCP, and say that two hosts have it', async () => {
+  fullEffort.it('find all instances of a service, also over TCP, and say that two hosts have it', async () => {
     await projects.compose('host3', 'blog', 'up -d --no-deps db')
     await until('both are found', () => found('db').length === 2)
     assert.deepEqual(found('db', '-e RES_OPTIONS=use-vc'), found('db'))
@@ -49,7 +49,7 @@ export function projectTests(): void {
     await until('one is found', () => found('db').length === 1)
   })
 
-  it('name a container whose options keep single words from the host', async () => {
+  fullEffort.it('name a container whose options keep single words from the host', async () => {
     await network.type(
       'host1',
       `docker compose -p blog -f - up -d <<'END'
@@ -70,7 +70,7 @@ END`,
     )
   })
 
-  it('find all other names while the program is killed, and their own when it is back', async () => {
+  fullEffort.it('find all other names while the program is killed, and their own when it is back', async () => {
     hosts.type('host1', 'docker kill rollcall-network-1')
     await until('the registry is asked', () => found('server.example').length === 1 && found('db').length === 0)
     hosts.type('host1', 'docker start rollcall-network-1')

@@ -1,7 +1,6 @@
 /** Debian's nginx on host1, in front of an application with one instance on host2 and one on host3. */
 import assert from 'node:assert/strict'
 import { writeFileSync } from 'node:fs'
-import { byEffort } from '../../effort.ts'
 import { type HostName, until } from '../hosts.ts'
 import { hosts, network, untilListed } from './cluster.ts'
 
@@ -57,7 +56,7 @@ export function reverseProxyTests(): void {
       }
       if (project === 'store') await untilListed('host1', 'store-app-1', 2)
       else await until('both are in DNS', () => hosts.dig('host1', upstream).length === 2)
-      for (let start = 0; start < byEffort(1, 5); start++) {
+      for (let start = 0; start < 5; start++) {
         await compose('host1', 'down -t 0')
         await compose('host1', 'up -d front')
         const log = () => hosts.type('host1', `docker logs ${project}-front-1`)
