@@ -86,7 +86,8 @@ export const testRows: readonly TestRow[] = [
   // Every CI run.
   ['test/docker/protected-cluster', 'ci', 'network', 1500],
   ['test/docker/demo', 'ci', 'install', 300],
-  ['registry/test/web/{web,access-control}', 'ci', 'web', 120],
+  ['registry/test/web/web', 'ci', 'web', 290],
+  ['registry/test/web/access-control', 'ci', 'web', 40],
   ['registry/test/conformance/*', 'ci', 'consul', 20],
   ['registry/test/processes/{cluster,leaving,operator,coordinates,recover,damage}', 'ci', 'agents', 50],
   ['registry/test/processes/{tls,protected-cluster,command-line,backups,stop}', 'ci', 'agents', 20],

@@ -16,6 +16,15 @@ async function faultsAt({ browser }: Site, host: Host, visits: readonly Visit[])
   return [...faults, ...visitor.complaints]
 }
 
+/** For another state of the whole cluster. Quick effort takes the overview and two lists. */
+function briefVisits({ sample }: Site): Visit[] {
+  const paths = byEffort(
+    ['', 'services', 'keys'],
+    pages.map(({ path }) => path),
+  )
+  return paths.flatMap((path) => addressesIn(sample)[path]?.[0] ?? []).map((address) => ({ address, isBrief: true }))
+}
+
 export function everyPage(site: () => Site): void {
   const addresses = () => addressesIn(site().sample)
 
@@ -48,16 +57,13 @@ export function everyPage(site: () => Site): void {
       })
     }
 
-    const asFirstSeen = () =>
-      pages.flatMap(({ path }) => addresses()[path]?.[0] ?? []).map((address) => ({ address, isBrief: true }))
-
     it('when there is nothing yet', async () => {
-      assert.deepEqual(await faultsAt(site(), site().alone, asFirstSeen()), [])
+      assert.deepEqual(await faultsAt(site(), site().alone, briefVisits(site())), [])
     })
 
     it('when there is more than a page shows', async () => {
       await fill(site().alone)
-      assert.deepEqual(await faultsAt(site(), site().alone, asFirstSeen()), [])
+      assert.deepEqual(await faultsAt(site(), site().alone, briefVisits(site())), [])
     })
   })
 }
@@ -76,14 +82,6 @@ export function withoutLeader(site: () => Site): void {
     }
     await open.locator('[id="problem/leader"]').waitFor()
     await visitor.leave()
-    const visits = pages.flatMap(({ path }) => addressesIn(sample)[path]?.[0] ?? [])
-    assert.deepEqual(
-      await faultsAt(
-        site(),
-        agent,
-        visits.map((address) => ({ address, isBrief: true })),
-      ),
-      [],
-    )
+    assert.deepEqual(await faultsAt(site(), agent, briefVisits(site())), [])
   })
 }

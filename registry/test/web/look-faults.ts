@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import type { Page } from 'playwright-core'
+import { byEffort } from '../../../test/effort.ts'
 
 const axe = readFileSync(fileURLToPath(import.meta.resolve('axe-core/axe.min.js')), 'utf8')
 const allRules = {
@@ -38,7 +39,7 @@ export async function lookFaults(page: Page, isBrief: boolean): Promise<string[]
   // biome-ignore lint/suspicious/noControlCharactersInRegex: these are looked for
   if (/[\0-\x08\x0b\x0c\x0e-\x1f\x7f-\x9f]/.test(await page.content())) faults.push('has control characters')
   await page.evaluate(axe)
-  for (const { colorScheme, screen, rules } of isBrief ? looks.slice(0, 2) : looks) {
+  for (const { colorScheme, screen, rules } of looks.slice(0, isBrief ? 2 : byEffort(2, looks.length))) {
     await page.setViewportSize(screen)
     await page.emulateMedia({ colorScheme })
     const options = JSON.stringify({ runOnly: rules, resultTypes: ['violations'] })
