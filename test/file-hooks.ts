@@ -24,6 +24,8 @@ let processorSeconds = 0
 
 export const mochaHooks = {
   beforeAll(this: Mocha.Context) {
+    // The setting of scripts/test/mocha.sh is for this process, and not for the programs under test.
+    delete process.env.GLIBC_TUNABLES
     began = performance.now()
     write('began', pathOf(this))
     tellWatchdog(`a hook of ${pathOf(this)}`)

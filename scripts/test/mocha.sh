@@ -16,7 +16,8 @@ run_mocha() {
   local effort=$1 test_seconds=$2 limit=$3 own open file files=() code=0
   shift 3
   own=$(mktemp) && touch "$own.failed" "$own.skipped" || return 1
-  ROLLCALL_TEST_EFFORT=$effort ROLLCALL_TEST_SECONDS=$test_seconds ROLLCALL_COUNTS=$own ROLLCALL_FAILED_FILES=$own.failed \
+  # Node forks for each child process, and a fork copies the page tables of all buffers. Huge pages keep these tables small.
+  GLIBC_TUNABLES=glibc.malloc.hugetlb=1 ROLLCALL_TEST_EFFORT=$effort ROLLCALL_TEST_SECONDS=$test_seconds ROLLCALL_COUNTS=$own ROLLCALL_FAILED_FILES=$own.failed \
     ROLLCALL_SKIPPED_FILES=$own.skipped timeout --foreground -k 10 "$limit" node_modules/.bin/mocha --no-config --require ./test/setup.ts --require ./test/file-hooks.ts \
     --timeout $((test_seconds * 1000)) --reporter scripts/test/counting-reporter.cjs "$@" || code=$?
   # The reporter adds `complete` at the end. An error may also come after the last test.
