@@ -39,6 +39,7 @@ export const testRows: readonly TestRow[] = [
   ['registry/src/gossip/swarm', 'ci', 'consensus'],
   ['registry/test/api/permissions', 'ci', 'consul', 20],
   ['registry/test/commands/{https,kv-edit,missing-names,pipes,tls,verdicts,wait}', 'ci', 'consul', 10],
+  ['compose/deploy/test/restores', 'ci', 'deploy', 120],
   ['compose/deploy/test/failover-histories', 'ci', 'deploy', 20],
   ['compose/deploy/test/{checkouts,drain,move,open-cluster}', 'ci', 'deploy', 15],
   ['compose/deploy/test/{backup-moments,project-protection,restore-faults}', 'ci', 'deploy', 15],
