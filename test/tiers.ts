@@ -130,6 +130,7 @@ export const testRows: readonly TestRow[] = [
   ['test/docker/network-upgrade', 'all', 'network', 400],
   ['test/docker/{network-life,chaos}', 'all', 'network', 200],
   ['test/docker/manual{,-docker,-consul}', 'all', 'manual', 200],
+  ['test/docker/recipes', 'all', 'manual', 800],
   ['test/docker/{join,join-compose-1,join-line,restarts}', 'all', 'install', 200],
   ['test/docker/{build,ipv6,notify-and-backup,resolvers}', 'all', 'install', 60],
   ['test/docker/doctor', 'all', 'doctor', 30],
