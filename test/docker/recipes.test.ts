@@ -107,7 +107,7 @@ function runningSiteTests(): void {
     assert.equal(await get('/version'), 15)
     await run(upgrade.take('pg_dump'))
     shop.write('upgrade.yml', upgrade.take('services:'))
-    await run(upgrade.take('pg_restore') + upgrade.take('up -d'))
+    await run(upgrade.take('pg_restore', { TIME: '*' }) + upgrade.take('up -d'))
     assert.equal(await get('/version'), 17)
     await assertOrders()
   })
