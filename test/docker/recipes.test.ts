@@ -61,6 +61,7 @@ function newSiteTests(): void {
     shop.write('hook.env', `${rented.take('HCLOUD_TOKEN')}HCLOUD_ENDPOINT=${providerEndpoint}\n`)
     const servers = Object.fromEntries(names.map((host, index) => [`203.0.113.${index + 1}`, addresses[host]]))
     await run(`export ${cluster.pebble.variables}\n${rented.take('init', { ...servers, '10.0.0.0': '10.0.77.0' })}`)
+    for (const host of names) assert.match(hosts.type(host, 'cat /opt/rollcall/compose/.env'), /^NETWORK_MTU=1370$/m)
   })
 
   it('serve old and new uploads at the floating IP', async () => {
@@ -140,7 +141,9 @@ function leavingTests(): void {
     await run(`${s3.credentials} docker rollcall backup target ${s3.url}`)
     await buy('dates')
     await untilProtected()
-    assert.notEqual(shop.layout().db, 'host1')
+    await run('docker rollcall failover shop worker')
+    assert.ok(!Object.values(shop.layout()).includes('host1'))
+    shop.write('compose.yml', readFile('compose.yml').replace('exclusive', '"false"'))
     await run(plain.take('host remove'))
     assert.deepEqual(shop.layout(), { db: 'host1', web: 'host1 host1', worker: 'host1' })
     await assertOrders()
@@ -159,7 +162,7 @@ function leavingTests(): void {
     const [variables, backedUp] = [exportsOf(setup + target), expectedOrders()]
     await buy('eggs')
     await run(variables + drill.take('restore', { TIME: time }))
-    await run(variables + drill.take('up -d'), 1)
+    await run(variables + drill.take('up -d'))
     const request = drill.take('curl', { spare: addresses.host3, 'shop.example.com': siteName })
     assert.deepEqual(await responseOf(() => cluster.start(request).result), backedUp)
     assert.deepEqual(

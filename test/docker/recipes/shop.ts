@@ -4,7 +4,7 @@ import { spawn } from 'node:child_process'
 import { appendFileSync, chmodSync, cpSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Project } from '../deploy/project.ts'
-import { addresses, type CommandResult, type HostName, root, until } from '../hosts.ts'
+import { addresses, type CommandResult, type HostName, names, root, until } from '../hosts.ts'
 import { LaptopCluster } from '../laptop-cluster.ts'
 
 /** Only the switch has a route to this address. */
@@ -32,6 +32,9 @@ export async function setUp(): Promise<void> {
   for (const name of ['sops', 'age-keygen']) symlinkSync(`${tools}/bin/${name}`, `${folder}/bin/${name}`)
   writeFileSync(`${folder}/bin/scp`, `#!/bin/sh\nexec /usr/bin/scp -F ${folder}/config "$@"\n`, { mode: 0o755 })
   buildImages()
+  for (const host of names.slice(1)) loadImages(host)
+  // As in the provider's networks.
+  for (const host of names) hosts.type(host, 'ip link set ens160 mtu 1450')
   for (const name of ['compose.yml', 'app.py']) cpSync(`${fixtures}/${name}`, `${folder}/shop/${name}`)
   shop.write('.env', 'API_KEY=first-key\nCOMPOSE_FILE=compose.yml:secrets.yml:uploads.yml:upgrade.yml:plain.yml\n')
   for (const name of ['upgrade.yml', 'plain.yml']) shop.write(name, { services: {} })
@@ -63,9 +66,9 @@ function buildImages(): void {
 export const loadImages = (host: HostName): string => hosts.type(host, `docker load -q -i ${folder}/shop.tar`)
 
 /** Runs commands in the project's directory, up to the first failure, and confirms their plans. */
-export function run(commands: string, status = 0): Promise<string> {
+export function run(commands: string): Promise<string> {
   const confirmed = commands.replaceAll(/rollcall (init|restore|failover|host remove)|leave\.sh/g, '$& --yes')
-  return cluster.operate(`set -eo pipefail; cd ${shop.directory}\n${confirmed}`, { status })
+  return cluster.operate(`set -eo pipefail; cd ${shop.directory}\n${confirmed}`)
 }
 
 /** The first successful response. */
