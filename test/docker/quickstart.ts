@@ -21,7 +21,7 @@ const blockOf = (language: string): string =>
   page.split(`\`\`\`${language}\n`)[1]?.split('```')[0] ?? assert.fail(`${path} has no ${language} block`)
 
 describe('the quickstart', () => {
-  const cluster = new LaptopCluster('five')
+  const cluster = new LaptopCluster('quick')
   const { hosts, pebble } = cluster
   const counter = new Project(cluster, 'counter')
   const wiki = new Project(cluster, 'wiki')
@@ -98,6 +98,8 @@ describe('the quickstart', () => {
       'docker volume create --label com.docker.compose.project=wiki --label com.docker.compose.volume=pages wiki_pages',
     )
     await wiki.compose('up -d')
+    // A takeover sets no empty volume aside.
+    await wiki.compose('exec -T --user 0 web touch /pages/home')
     await untilWikiServed(names)
     assert.deepEqual(wiki.layout(), { web: 'host1' })
   })
