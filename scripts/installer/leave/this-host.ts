@@ -10,7 +10,7 @@ import { permits } from '../host/files.ts'
 import { removeCommands } from '../host/host-commands.ts'
 import type { Installation } from '../host/installation.ts'
 import { endNetwork, networkGuests, sayKeptEntry, sayNetworkGuests } from '../host/network-removal.ts'
-import { applyPhases, patiently, say } from '../host/terminal.ts'
+import { applyPhases, isForPlugin, patiently, say } from '../host/terminal.ts'
 import { docker } from '../lib/command.ts'
 import { fail } from '../lib/errors.ts'
 import { type Phase, phase } from '../lib/phases.ts'
@@ -64,7 +64,8 @@ export async function leaveHere(host: Installation, agent: string, options: Leav
   else sayKeptProjects()
   if (dnsAdvice) say(dnsAdvice)
   const { otherMember } = membership
-  if (!otherMember) return
+  // The users of the plugin add and replace hosts with its commands.
+  if (!otherMember || isForPlugin) return
   sayJoinAddresses(host.name)
   if (host.isInTunnel)
     say(

@@ -7,6 +7,7 @@ import { linesOf } from 'rollcall-installer/lib/text'
 import { inParallel } from 'rollcall-installer/lib/waiting'
 import { repositoriesDirectory } from '../../model/backups/recovery-plan.ts'
 import { Refusal } from '../../model/errors.ts'
+import { failoverLabel } from '../../model/failover/failover-policy.ts'
 import { composeIdentity } from '../../model/labels.ts'
 import { dataOnHost } from '../../model/recorded-data.ts'
 import { spreadNotifySettings } from '../../resources/notify-settings.ts'
@@ -91,6 +92,11 @@ async function evacuate(cluster: Resources, name: string, targets: readonly Serv
     ...(await deployed()).map(({ Names }) => Names[0]?.slice(1)),
     ...(await data()).map((each) => each.data),
   ]
+  for (const { project, service, Labels } of await deployed())
+    if (Labels[failoverLabel] === 'exclusive')
+      log(
+        `If ${service} of project ${project} has no standby, set its label ${failoverLabel} to "false", and run "up" first.`,
+      )
   if (subjects.length > 0)
     fail(
       `${name} stays in the cluster, because it still has ${[...new Set(subjects)].join(', ')}; follow the advice above, or run "docker rollcall undrain ${name}" to keep the host`,
