@@ -90,6 +90,9 @@ export async function rebootHosts(options: HostOptions): Promise<number> {
         if (!yes) fail(`${host.name} was not rebooted: ${text || 'its agent does not respond'}`)
         await withCluster(async (cluster) => {
           await awaitScheduledJobs(cluster, host.name, Number(timeout))
+          // Another user may have started a deployment since the plan was shown.
+          const deployment = await awaitNoObstacle(Number(timeout), () => runningDeployment(cluster))
+          if (deployment) fail(deployment)
           for (const { project, unit, owner, isArmed } of await unitsOf(cluster))
             if (owner === host.name && isArmed) await failOver(cluster, project, unit, true)
         })

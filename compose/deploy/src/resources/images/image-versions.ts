@@ -15,7 +15,7 @@ import { type ImageDetails, isSameVersion, spareNameOf, type Version, versionOf 
 
 /** Tells an image of the user from an image that Rollcall may prune. */
 export interface Origin {
-  /** The hosts on which the image is the user's. Default: the hosts that were last seen with an image of their own. */
+  /** The hosts on which the user has created the image. Default: the hosts whose previous image did not come from Rollcall. */
   owners?: readonly Host[]
   /** The image that had the name before a build or a load, which can have that same image as its result. */
   formerId?: string | undefined
