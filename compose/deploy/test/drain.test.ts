@@ -81,6 +81,18 @@ describe("the plugin's commands for hosts", () => {
       matchSnapshot(bench.log.join('\n'))
     })
 
+    it('lists a path that its service no longer mounts, until the path is deleted', async () => {
+      await start('web', { binds: ['/srv/old:/data:rw'] })
+      host(2).containers = []
+      host(2).paths.add('/srv/old')
+      await start('web')
+      assert.equal(await run('drain', 'host2'), 3)
+      assertMentions(bench.log.join('\n'), '/srv/old: web no longer mounts it')
+      assert.deepEqual(listing(), [`host3 /${project}-web-1 running`])
+      host(2).paths.delete('/srv/old')
+      assert.equal(await run('drain', 'host2'), 0)
+    })
+
     it('obeys a constraint that only the Compose file has', async () => {
       await bench.command(async (client, { deployments }) => {
         const web = { deploy: { placement: { constraints: ['node.hostname!=host1'] } } }

@@ -4,15 +4,14 @@ import { print } from 'registrator/print'
 import { dataUnit } from 'registry/ownership'
 import type { Cluster } from '../../engine/cluster.ts'
 import type { Host } from '../../engine/hosts.ts'
-import type { ContainerSummary } from '../../model/docker-shapes.ts'
 import { messageOf, Refusal } from '../../model/errors.ts'
 import { composeIdentity, mountsLabel } from '../../model/labels.ts'
-import { dataPathsOf, namedVolumesOf } from '../../model/observed-record.ts'
+import { dataPathsOf } from '../../model/observed-record.ts'
 import { abandonAdvice, listOf } from '../../model/placement/wording.ts'
-import { dataOnHost, type RecordedData } from '../../model/recorded-data.ts'
+import { remainingData } from '../../operations/relocation/remaining-data.ts'
 import { beginDeployment } from '../../operations/projects/deployment.ts'
 import { modelOf } from '../../operations/relocation/container-model.ts'
-import { type Leftover, moveCommand, planDrain } from '../../operations/relocation/drain-plan.ts'
+import { type Leftover, planDrain } from '../../operations/relocation/drain-plan.ts'
 import { inspectProject } from '../../operations/relocation/original.ts'
 import { relocate } from '../../operations/relocation/relocate.ts'
 import { currentInput } from '../../operations/relocation/suitability.ts'
@@ -94,35 +93,13 @@ export async function drain(cluster: Cluster, args: string[], resources = resour
   const volumes = await resources.records.volumes('stale')
   for (const [subject, { message: advice }] of [...records.faults, ...volumes.faults])
     outcome.leftovers.push({ subject, reason: 'its record is unreadable, and may name data on this host', advice })
-  const data = dataOnHost(await resources.records.projects(), volumes, name)
-  outcome.leftovers.push(...data.flatMap((each) => dataLeftover(each, host, everywhere) ?? []))
+  outcome.leftovers.push(...(await remainingData(resources, host, everywhere)))
   const lines = outcome.leftovers.map(({ subject, reason, advice }) => `  ${subject}: ${reason}\n    ${advice}`)
   if (lines.length > 0) print(`Staying on ${name}:\n${lines.join('\n')}`)
   if (outcome.hasFailed) throw new Refusal(`some containers are still on ${name}. Run the command again to continue.`)
   if (lines.length > 0) return 3
   print(`Nothing is left on ${name}. To use the host again, run "docker rollcall undrain ${name}".`)
   return 0
-}
-
-/** Undefined for the data of a container, which has its own entry. */
-function dataLeftover(
-  { project, service, data }: RecordedData,
-  host: Host,
-  all: readonly { host: Host; value: ContainerSummary }[],
-): Leftover | undefined {
-  const own = all.filter(({ value }) => {
-    const identity = composeIdentity(value.Labels)
-    return identity?.project === project && identity.service === service
-  })
-  const volume = /^volume (.+)/.exec(data)?.[1]
-  const isUnused = volume && own.length > 0 && !all.some(({ value }) => namedVolumesOf(value).includes(volume))
-  if (service === undefined || isUnused) {
-    const advice = `Copy the data that you need, and then run: docker --context rollcall volume rm ${volume}`
-    return { subject: data, reason: 'no service mounts it', advice }
-  }
-  if (own.some((each) => each.host === host)) return undefined
-  const advice = `docker rollcall compose up --no-start ${service} && ${moveCommand(project, service)}`
-  return { subject: data, reason: `it is the data of ${service} in project ${project}`, advice }
 }
 
 async function drainProject(resources: Resources, project: string, host: Host, outcome: Outcome): Promise<void> {

@@ -9,7 +9,7 @@ import { repositoriesDirectory } from '../../model/backups/recovery-plan.ts'
 import { Refusal } from '../../model/errors.ts'
 import { failoverLabel } from '../../model/failover/failover-policy.ts'
 import { composeIdentity } from '../../model/labels.ts'
-import { dataOnHost } from '../../model/recorded-data.ts'
+import { remainingData } from '../../operations/relocation/remaining-data.ts'
 import { spreadNotifySettings } from '../../resources/notify-settings.ts'
 import type { Resources } from '../../resources/resources.ts'
 import { drain } from '../commands/drain.ts'
@@ -65,8 +65,8 @@ async function copyBackups(host: Server, targets: readonly Server[]): Promise<vo
 }
 
 async function evacuate(cluster: Resources, name: string, targets: readonly Server[]): Promise<void> {
-  const { engine } = hostNamed(cluster, name)
-  const { records, log } = cluster
+  const host = hostNamed(cluster, name)
+  const { records, inventory, log } = cluster
   for (const [project, { move: unfinished }] of await records.projects())
     if (unfinished?.source === name) await move(cluster, ['--yes', project, unfinished.service, unfinished.target])
   // A drain hands over only the units of `x-rollcall`.
@@ -75,13 +75,12 @@ async function evacuate(cluster: Resources, name: string, targets: readonly Serv
   if ((await drain(cluster, [name])) === 0) return
   const projects = await records.projects()
   const deployed = async () =>
-    (await engine.containers.list({})).flatMap((container) => {
+    (await host.engine.containers.list({})).flatMap((container) => {
       const { project = '', service = '', isOneOff } = composeIdentity(container.Labels) ?? {}
       return !isOneOff && (projects.faults.has(project) || projects.has(project))
         ? { ...container, project, service }
         : []
     })
-  const data = async () => dataOnHost(await records.projects(), await records.volumes('consistent'), name)
   for (const { Id, project, service } of await deployed()) {
     if (!(await deployed()).some((each) => each.Id === Id)) continue
     const refuse = (error: unknown): unknown => (error instanceof Refusal ? log(error.message) : Promise.reject(error))
@@ -90,7 +89,7 @@ async function evacuate(cluster: Resources, name: string, targets: readonly Serv
   }
   const subjects = [
     ...(await deployed()).map(({ Names }) => Names[0]?.slice(1)),
-    ...(await data()).map((each) => each.data),
+    ...(await remainingData(cluster, host, await inventory.containers())).map(({ subject }) => subject),
   ]
   for (const { project, service, Labels } of await deployed())
     if (Labels[failoverLabel] === 'exclusive')

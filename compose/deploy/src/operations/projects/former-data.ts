@@ -162,7 +162,7 @@ function sourceOf({ name: project, record }: Pick<ProjectState, 'name' | 'record
 }
 
 /** Whether deleting the data would delete something of the mount. A mount of a system path, such as `/`, does not count. */
-const overlaps = (data: string, mount: string): boolean =>
+export const overlaps = (data: string, mount: string): boolean =>
   data === mount ||
   (isPath(data) && isPath(mount) && (isWithin(mount, data) || (isWithin(data, mount) && !isSystemPath(mount))))
 

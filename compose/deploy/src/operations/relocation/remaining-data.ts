@@ -1,0 +1,39 @@
+/** The recorded data that keeps a drained host from being empty. */
+import type { Host } from '../../engine/hosts.ts'
+import type { ContainerSummary } from '../../model/docker-shapes.ts'
+import { composeIdentity } from '../../model/labels.ts'
+import { dataOnHost } from '../../model/recorded-data.ts'
+import type { Resources } from '../../resources/resources.ts'
+import { overlaps } from '../projects/former-data.ts'
+import { type Leftover, moveCommand } from './drain-plan.ts'
+
+/** Omits the data of the host's containers, which have their own entries. @param all the containers of all hosts */
+export async function remainingData(
+  { records, files }: Resources,
+  host: Host,
+  all: readonly { host: Host; value: ContainerSummary }[],
+): Promise<Leftover[]> {
+  const mounts = all.flatMap(({ value }) => value.Mounts ?? [])
+  const recorded = dataOnHost(await records.projects(), await records.volumes('consistent'), host.name)
+  const leftovers: Leftover[] = []
+  for (const { project, service, data: subject } of recorded) {
+    const own = all.filter(({ value }) => {
+      const identity = composeIdentity(value.Labels)
+      return identity?.project === project && identity.service === service
+    })
+    const volume = /^volume (.+)/.exec(subject)?.[1]
+    const isUnused = own.length > 0 && !mounts.some(({ Name, Source }) => overlaps(volume ?? subject, Name || Source))
+    if (service === undefined || (volume && isUnused)) {
+      const advice = `Copy the data that you need, and then run: docker --context rollcall volume rm ${volume}`
+      leftovers.push({ subject, reason: 'no service mounts it', advice })
+    } else if (isUnused) {
+      const [facts] = await files.examine(host, [subject])
+      const advice = `Copy the data that you need, and then rename or delete the path on ${host.name}.`
+      if (facts?.hasData !== false) leftovers.push({ subject, reason: `${service} no longer mounts it`, advice })
+    } else if (!own.some((each) => each.host === host)) {
+      const advice = `docker rollcall compose up --no-start ${service} && ${moveCommand(project, service)}`
+      leftovers.push({ subject, reason: `it is the data of ${service} in project ${project}`, advice })
+    }
+  }
+  return leftovers
+}
