@@ -55,6 +55,11 @@ describe('x-rollcall', function () {
     assert.deepEqual(changes(), [])
   })
 
+  it("refuses use_api_socket like a mount of Docker's socket", async () => {
+    assert.match(await bench.apply(site({ front: { keys: { use_api_socket: true } } }), 1), /front cannot.*use_api_socket/)
+    assert.deepEqual(changes(), [])
+  })
+
   it('leaves out replicas, jobs and labelled services, and changes nothing the second time', async () => {
     const file = site({
       migrate: { volumes: [] },

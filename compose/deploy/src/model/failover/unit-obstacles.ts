@@ -103,6 +103,8 @@ function* causesInService(
   if (usesHardware(service)) yield ['it uses devices or the network of its host']
   const system = service.volumes?.find(({ source = '' }) => hostState.test(source))
   if (system !== undefined) yield [`it mounts ${system.source} of its host`]
+  // Release 0.7 accepts this key with the label.
+  if (members && service.use_api_socket) yield ["use_api_socket gives it access to its host's Docker"]
   for (const container of foreignContainersOf(input, service)) yield [`it uses the container ${container}`]
   if (local !== undefined)
     yield [

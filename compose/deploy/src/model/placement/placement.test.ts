@@ -256,6 +256,11 @@ describe('placeProject', () => {
       matchSnapshot(place(services).warnings)
     })
 
+    it('does not advise :ro if a volume also keeps the replicas together', () => {
+      const volumes = [...mounts('/shop/app.conf').volumes, ...db.volumes]
+      assert.deepEqual(place({ app: { scale: 3, volumes } }).warnings, [])
+    })
+
     it('spreads replicas with data per host, first to the hosts that have data', () => {
       const cache = { ...db, scale: 2, labels: { 'rollcall.data': 'per-host' } }
       assert.equal(layout({ cache }, rowsOn('c')), 'cache=ca')

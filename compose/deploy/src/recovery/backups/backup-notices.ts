@@ -21,7 +21,7 @@ export function uploadNotices(
     pause > pauseMax * nearLimit &&
       `the pause took ${(pause / 1000).toFixed(1)} s, and backups fail at ${intervalText(pauseMax)}. Raise the label rollcall.backup.max-pause, or keep the data on XFS or btrfs`,
     duration > interval / 2 &&
-      `the backup to ${target} took ${ageText(duration)}, which is more than half of its interval of ${intervalText(interval)}. Raise the label rollcall.backup, or use a faster disk or connection`,
+      `the backup to ${target} took ${ageText(duration)}, which is more than half of its interval of ${intervalText(interval)}. Raise the interval (the label rollcall.backup, or "backup" in x-rollcall), or use a faster disk or connection`,
     separation && `the services were backed up one by one, because their common backup has failed: ${separation}`,
   ]
   return [
