@@ -56,7 +56,10 @@ describe('x-rollcall', function () {
   })
 
   it("refuses use_api_socket like a mount of Docker's socket", async () => {
-    assert.match(await bench.apply(site({ front: { keys: { use_api_socket: true } } }), 1), /front cannot.*use_api_socket/)
+    assert.match(
+      await bench.apply(site({ front: { keys: { use_api_socket: true } } }), 1),
+      /front cannot.*use_api_socket/,
+    )
     assert.deepEqual(changes(), [])
   })
 

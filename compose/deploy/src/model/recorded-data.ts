@@ -4,7 +4,7 @@ import { posix } from 'node:path'
 import { pathOnHost } from './host-paths.ts'
 import { highestEpochOf, type ProjectRecord, type VolumeRecord } from './project-record.ts'
 
-export interface RecordedData {
+interface RecordedData {
   /** Such as "volume shop_data", or an absolute path on the host. */
   data: string
   /** '' for a volume that no service mounts. */

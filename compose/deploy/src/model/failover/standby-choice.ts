@@ -55,7 +55,9 @@ export function chooseStandbys(question: StandbyQuestion): StandbyChoice {
   // Placement has reported a conflict.
   if (owner === undefined) return choice
   if (voters < votersMin && !awaitsHosts)
-    return refusal(`the cluster has ${voters} voting server${voters === 1 ? '' : 's'}, and a takeover needs ${votersMin}. Add hosts`)
+    return refusal(
+      `the cluster has ${voters} voting server${voters === 1 ? '' : 's'}, and a takeover needs ${votersMin}. Add hosts`,
+    )
   const obstacleOn = (host: string): string | undefined => {
     if (!capable.includes(host)) return `${host} lacks the private network or this release of Rollcall`
     const residents = containers.flatMap((each) => (each.host === host && !own.includes(each) ? each.service : []))

@@ -15,7 +15,8 @@ export function warningsOf(input: PlacementInput, groups: readonly Group[], plac
   for (const { services, ties } of groups) {
     const replicated = services.filter((name) => placed[name] && replicaCountOf(project.services[name]) > 1)
     if (replicated.length === 0 || hosts.length === 1) continue
-    if (ties.some((tie) => tie.mount?.kind === 'volume' && replicated.every((name) => tie.services.includes(name)))) continue
+    if (ties.some((tie) => tie.mount?.kind === 'volume' && replicated.every((name) => tie.services.includes(name))))
+      continue
     for (const { mount } of ties)
       if (mount?.isWritable && mount.kind !== 'volume')
         warnings.add(
