@@ -38,14 +38,19 @@ export const testRows: readonly TestRow[] = [
   // Expensive exceptions to the patterns below.
   ['registry/src/gossip/swarm', 'ci', 'consensus'],
   ['registry/test/api/permissions', 'ci', 'consul', 20],
-  ['registry/test/commands/{https,kv-edit,missing-names,pipes,tls,verdicts,wait}', 'ci', 'consul', 10],
+  [
+    'registry/test/commands/{completion,https,kv-edit,missing-names,pipes,servers,tls,verdicts,wait}',
+    'ci',
+    'consul',
+    10,
+  ],
   ['compose/deploy/test/restores', 'ci', 'deploy', 120],
   ['compose/deploy/test/failover-histories', 'ci', 'deploy', 20],
   ['compose/deploy/test/{checkouts,drain,move,open-cluster}', 'ci', 'deploy', 15],
   ['compose/deploy/test/{backup-moments,project-protection,restore-faults}', 'ci', 'deploy', 15],
   ['compose/deploy/test/{unit-faults,unit-settings,units,unchanged-up}', 'ci', 'deploy', 20],
-  ['compose/deploy/test/{cleanup,jobs}', 'ci', 'deploy', 20],
-  ['test/scripts/join-{docker-dns,other-hosts}', 'all', 'install', 30],
+  ['compose/deploy/test/{backups,cleanup,failover,jobs,project-restores}', 'ci', 'deploy', 20],
+  ['test/scripts/join-{docker-dns,other-hosts,tunnel}', 'all', 'install', 30],
 
   // The default tier: any user, no system packages, no test near the limit of 100 seconds.
   ['registry/src/{raft,replica,gossip,store}/**', 'default', 'consensus'],
@@ -81,7 +86,7 @@ export const testRows: readonly TestRow[] = [
     'default',
     'install',
   ],
-  ['test/scripts/{demo-loopback,probes}', 'default', 'install', 25],
+  ['test/scripts/demo-loopback', 'default', 'install', 25],
   ['test/scripts/{inputs,plan,waiting}', 'default', 'packages'],
 
   // Every CI run.
@@ -90,16 +95,15 @@ export const testRows: readonly TestRow[] = [
   ['registry/test/web/web', 'ci', 'web', 290],
   ['registry/test/web/access-control', 'ci', 'web', 40],
   ['registry/test/conformance/*', 'ci', 'consul', 20],
-  ['registry/test/processes/{cluster,leaving,operator,recover,damage}', 'ci', 'agents', 50],
-  ['registry/test/processes/{tls,protected-cluster,command-line,backups,stop}', 'ci', 'agents', 20],
+  ['registry/test/processes/{cluster,recover,damage}', 'ci', 'agents', 50],
+  ['registry/test/processes/{tls,command-line,backups,stop}', 'ci', 'agents', 20],
   ['registry/test/sim/{agents,durability}', 'ci', 'consensus', 60],
   ['registry/test/sim/agent-{network-peers,suspected-hosts}', 'ci', 'agents'],
-  ['compose/deploy/test/slow/{compose-model,compose-orders,fence,kept-logins,nft}', 'ci', 'deploy', 20],
-  ['compose/deploy/test/slow/{released-backups,restic}', 'ci', 'deploy', 20],
+  ['compose/deploy/test/slow/{compose-model,fence,nft,released-backups}', 'ci', 'deploy', 20],
   ['registrator/test/{entry-hooks,names,traefik}', 'ci', 'registrator'],
-  ['test/packages/{npm-package,release}', 'ci', 'packages', 30],
+  ['test/packages/release', 'ci', 'packages'],
   ['test/scripts/{cluster,leave,upgrade}', 'ci', 'install', 25],
-  ['test/scripts/{join-*,counting-reporter,leave-*,user-files,standby-rules}', 'ci', 'install', 10],
+  ['test/scripts/{join-*,counting-reporter,leave-*,probes,user-files,standby-rules}', 'ci', 'install', 10],
 
   // The rest: with --all, and with their suite.
   ['test/docker/upgrade', 'all', 'install', 200],
@@ -117,7 +121,7 @@ export const testRows: readonly TestRow[] = [
   ['compose/deploy/test/slow/laptop', 'all', 'deploy', 60],
   ['compose/deploy/test/slow/log-pages', 'all', 'web', 15],
   ['compose/deploy/test/slow/{restic-faults,ssh-waits}', 'all', 'deploy', 70],
-  ['compose/deploy/test/slow/{network-mounts,reflinks}', 'all', 'deploy', 30],
+  ['compose/deploy/test/slow/{compose-orders,kept-logins,network-mounts,reflinks,restic}', 'all', 'deploy', 30],
   ['test/docker/deploy-transfers', 'all', 'deploy', 120],
   ['test/docker/deploy-images', 'all', 'deploy', 300],
   ['test/docker/deploy-update', 'all', 'deploy', 400],
@@ -135,6 +139,7 @@ export const testRows: readonly TestRow[] = [
   ['test/docker/{build,ipv6,notify-and-backup,resolvers}', 'all', 'install', 60],
   ['test/docker/doctor', 'all', 'doctor', 30],
   ['test/manual/on-loopback', 'all', 'manual', 30],
+  ['registry/test/processes/{leaving,operator,protected-cluster}', 'all', 'agents', 50],
   ['registry/test/processes/{bad-input,cluster-events,coming-and-going,commands,consul-client}', 'all', 'agents', 30],
   [
     'registry/test/processes/{coordinates,damage-each,datacenters,disk,dns-changes,dns-standby,encryption}',
@@ -159,7 +164,7 @@ export const testRows: readonly TestRow[] = [
   ['registrator/test/healthy-hour', 'all', 'doctor', 40],
   ['distributed_*/test/*', 'all', 'examples', 15],
   ['test/examples/*', 'all', 'examples', 15],
-  ['test/packages/{debian-package,executable,man-pages,manual,parts}', 'all', 'packages', 30],
+  ['test/packages/{debian-package,executable,man-pages,manual,npm-package,parts}', 'all', 'packages', 30],
   ['test/released/{cluster,data-directory,protection,read-replicas,rolling-upgrade}', 'all', 'released', 50],
   ['test/scripts/test-runner', 'all', 'packages', 30],
   ['test/scripts/resumed-run', 'all', 'packages', 90],
@@ -176,10 +181,10 @@ export const aloneFiles: readonly string[] = [
 /** These files mostly wait for timers, and use less than half a core: see `.cache/test-times`. Two of them run on each core. */
 export const waitingFiles: readonly string[] = [
   'registry/test/processes/{backups,cluster,coordinates,leaving,operator,recover}',
-  'registry/test/{conformance/*,commands/wait}',
+  'registry/test/{conformance/*,commands/completion,commands/servers,commands/wait}',
   'compose/deploy/test/slow/network-mounts',
   'registrator/test/names',
-  'test/scripts/{cluster,counting-reporter}',
+  'test/scripts/{cluster,counting-reporter,probes}',
 ]
 
 export type SourceRow = readonly [pattern: string, ...suites: Suite[]]

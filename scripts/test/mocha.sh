@@ -13,11 +13,13 @@ accepts_skips=''
 
 # run_mocha EFFORT TEST_SECONDS RUN_LIMIT OPTION_OR_FILE...    a test fails after TEST_SECONDS, and the whole run after RUN_LIMIT
 run_mocha() {
-  local effort=$1 test_seconds=$2 limit=$3 own open file files=() code=0
+  local effort=$1 test_seconds=$2 limit=$3 own open file files=() code=0 tunables=''
   shift 3
   own=$(mktemp) && touch "$own.failed" "$own.skipped" || return 1
-  # Node forks for each child process, and a fork copies the page tables of all buffers. Huge pages keep these tables small.
-  GLIBC_TUNABLES=glibc.malloc.hugetlb=1 ROLLCALL_TEST_EFFORT=$effort ROLLCALL_TEST_SECONDS=$test_seconds ROLLCALL_COUNTS=$own ROLLCALL_FAILED_FILES=$own.failed \
+  # The plugin's tests start many programs, and each fork copies the page tables of all buffers. Huge pages keep these tables small,
+  # but slow other tests down.
+  [[ $1 != compose/deploy/test/* ]] || tunables=glibc.malloc.hugetlb=1
+  GLIBC_TUNABLES=$tunables ROLLCALL_TEST_EFFORT=$effort ROLLCALL_TEST_SECONDS=$test_seconds ROLLCALL_COUNTS=$own ROLLCALL_FAILED_FILES=$own.failed \
     ROLLCALL_SKIPPED_FILES=$own.skipped timeout --foreground -k 10 "$limit" node_modules/.bin/mocha --no-config --require ./test/setup.ts --require ./test/file-hooks.ts \
     --timeout $((test_seconds * 1000)) --reporter scripts/test/counting-reporter.cjs "$@" || code=$?
   # The reporter adds `complete` at the end. An error may also come after the last test.

@@ -1,6 +1,6 @@
 /**
  * The demo on three engines, and its behaviour when hosts fail. scripts/demo.sh checks the output of its steps itself. It runs as the README
- * has it, and then with --book on the same hosts. The tests continue with the containers that it leaves running, and depend on their order.
+ * has it, and at full effort also with --book on the same hosts. The tests continue with the containers that it leaves running, and depend on their order.
  */
 import assert from 'node:assert/strict'
 import { spawn } from 'node:child_process'
@@ -169,8 +169,13 @@ describe('the demo on three Docker engines', () => {
         return true
       })
     })
-  }
 
+    bookTests()
+    furtherBookTests()
+  }
+})
+
+function bookTests(): void {
   it("--book types the book's chapter, on hosts that an earlier demo has left", () => {
     assertReport(demo('--book'))
   })
@@ -214,9 +219,7 @@ describe('the demo on three Docker engines', () => {
     assert.deepEqual(instances('host2'), four)
     assert.deepEqual(registrations(), before)
   })
-
-  if (byEffort(false, true)) furtherBookTests()
-})
+}
 
 /** These tests continue with the containers of the book's chapter. */
 function furtherBookTests(): void {

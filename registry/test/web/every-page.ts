@@ -1,6 +1,6 @@
 /** Tests for every page: pages are found in `pages.ts`, and fail here until `addresses.ts` has them. */
 import assert from 'node:assert/strict'
-import { byEffort } from '../../../test/effort.ts'
+import { byEffort, fullEffort } from '../../../test/effort.ts'
 import { pages } from '../../src/web/pages.ts'
 import type { Host } from '../processes/cluster.ts'
 import { addressesIn } from './addresses.ts'
@@ -8,6 +8,9 @@ import { fill } from './crowd.ts'
 import { faultsOn, type Visit } from './page-faults.ts'
 import type { Site } from './site.ts'
 import { connected, Visitor } from './visitor.ts'
+
+/** The pages that are checked at quick effort. */
+const mainPages = ['', 'projects', 'projects/:name', 'services/:name', 'hosts', 'keys/:name', 'sign-in']
 
 async function faultsAt({ browser }: Site, host: Host, visits: readonly Visit[]): Promise<string[]> {
   const visitor = await Visitor.arrive(browser)
@@ -49,7 +52,7 @@ export function everyPage(site: () => Site): void {
   })
 
   describe('can be read by everybody, fits its window, needs no pointer, no JavaScript and no other site', () => {
-    for (const { path } of pages) {
+    for (const { path } of pages.filter((page) => byEffort(mainPages.includes(page.path), true))) {
       it(`/ui/${path}`, async () => {
         const visits = (addresses()[path] ?? []).map((address, at) => ({ address, isBrief: at > 0 }))
         const chosen = visits.filter((_, at) => at % byEffort(3, 1) === 0)
@@ -61,7 +64,7 @@ export function everyPage(site: () => Site): void {
       assert.deepEqual(await faultsAt(site(), site().alone, briefVisits(site())), [])
     })
 
-    it('when there is more than a page shows', async () => {
+    fullEffort.it('when there is more than a page shows', async () => {
       await fill(site().alone)
       assert.deepEqual(await faultsAt(site(), site().alone, briefVisits(site())), [])
     })
