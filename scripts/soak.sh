@@ -198,7 +198,7 @@ soak() {
       ;;
     month)
       scripts/hosts.sh install
-      DEPLOYMENTS=${count:-60} mocha --reporter spec test/docker/month-soak.ts
+      DEPLOYMENTS=${count:-60} mocha --reporter spec test/docker/month-soak.ts registry/test/processes/log-size.test.ts
       ;;
     move-speed)
       scripts/hosts.sh install

@@ -140,6 +140,7 @@ export const testRows: readonly TestRow[] = [
   ['test/docker/doctor', 'all', 'doctor', 30],
   ['test/manual/on-loopback', 'all', 'manual', 30],
   ['registry/test/processes/{leaving,operator,protected-cluster}', 'all', 'agents', 50],
+  ['registry/test/processes/log-size', 'all', 'consensus', 200],
   ['registry/test/processes/{bad-input,cluster-events,coming-and-going,commands,consul-client}', 'all', 'agents', 30],
   [
     'registry/test/processes/{coordinates,damage-each,datacenters,disk,dns-changes,dns-standby,encryption}',

@@ -116,18 +116,6 @@ function measure() {
   }
 }
 
-/** Runs on host1, without the variables of this file. */
-async function writeRepeatedly(token: string, value: string, count: number): Promise<void> {
-  const write = async (): Promise<void> => {
-    while (count-- > 0) {
-      const request = { method: 'PUT', headers: { 'X-Consul-Token': token }, body: value + count }
-      const response = await fetch('http://127.0.0.1:8500/v1/kv/soak', request)
-      if ((await response.text()).trim() !== 'true') throw new Error(`status ${response.status}`)
-    }
-  }
-  await Promise.all(Array.from({ length: 32 }, write))
-}
-
 describe('a month without attention', () => {
   const samples: ReturnType<typeof measure>[] = []
   let imagesBefore: string[][]
@@ -199,19 +187,5 @@ describe('a month without attention', () => {
   it('leaves the images of plain Compose alone', () => {
     assert.equal(imagesBefore.flat().length, 12)
     assert.deepEqual([ownImages(), plain.layout()], [imagesBefore, { app: names.join(' ') }])
-  })
-
-  it('levels off in the Raft log, with the writes of four years of an hourly job', async () => {
-    // A month has too few entries for the first snapshot. Each run writes its key twice.
-    const args = JSON.stringify([cluster.network.managementToken, jobText('report'), 2 * 24 * 365])
-    const sizes: number[] = []
-    plain.write('write.mjs', `await (${writeRepeatedly})(...${args})`)
-    for (let year = 0; year < 4; year++) {
-      await cluster.type(`${process.execPath} ${plain.directory}/write.mjs`)
-      sizes.push(Math.max(...names.map(raftLogOf)))
-    }
-    console.log(`the largest Raft directory after each year, in MB: ${sizes}`)
-    const segmentSize = 17
-    assert.ok(sizes[3]! <= sizes[1]! + 2 * segmentSize)
   })
 })
