@@ -15,6 +15,11 @@ describe('the labels of a scheduled job', () => {
       assert.deepEqual(faultsOf(scheduled(schedule, 'Asia/Kolkata')), [])
   })
 
+  it('refuse an abbreviation that names another time zone than its users expect', () => {
+    for (const zone of ['BST', 'ist', 'EST']) assert.match(`${faultsOf(scheduled('@daily', zone))}`, /abbreviation/)
+    for (const zone of ['utc', 'GMT', 'CET']) assert.deepEqual(faultsOf(scheduled('@daily', zone)), [])
+  })
+
   it('explain each mistake', () => {
     const faults = [
       ...['', '30 3 * *', '0 30 3 * * *', '3 30 * * *', '0 0 30 2 *', '@reboot', '2030-01-01T03:30:00'].map((each) =>

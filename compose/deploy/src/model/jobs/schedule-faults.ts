@@ -49,6 +49,9 @@ function expressionFault(expression: string): string | undefined {
 }
 
 function timezoneFault(timeZone: string): string | undefined {
+  // Intl takes BST for Bangladesh, and EST for a zone without daylight saving time.
+  if (/^(?!UTC|GMT|[CEW]ET)[a-z]{3}$/i.test(timeZone))
+    return 'expected the name of a time zone, such as Europe/London, because an abbreviation can be ambiguous'
   try {
     return void new Intl.DateTimeFormat('en', { timeZone })
   } catch {

@@ -174,7 +174,7 @@ export class ProjectJobs {
     await this.#change(service, (former) => {
       if (former && containers.length > 0)
         this.#deployment.warn(
-          `the schedule of ${service} has ended, because the service has no container with a schedule. If that is a mistake, run "up" again.`,
+          `the schedule of ${service} has ended, because the service has no container with a schedule. If that is a mistake, check the label rollcall.schedule, and run "up" again.`,
         )
       return undefined
     })
