@@ -93,6 +93,23 @@ describe("the plugin's commands for hosts", () => {
       assert.equal(await run('drain', 'host2'), 0)
     })
 
+    it('lists such a path although a container on another host mounts the same path', async () => {
+      await start('web', { binds: ['/srv/old:/data:rw'] })
+      host(2).containers = []
+      host(2).paths.add('/srv/old')
+      await start('web')
+      host(1).create('other', { Image: 'app', Labels: {}, HostConfig: { Binds: ['/srv/old:/data'] } })
+      assert.equal(await run('drain', 'host2'), 3)
+      assertMentions(bench.log.join('\n'), '/srv/old: web no longer mounts it')
+    })
+
+    it('lists the data of a service that has only a container of `run`', async () => {
+      await start('db', volume)
+      host(2).containers[0]!.Labels['com.docker.compose.oneoff'] = 'True'
+      assert.equal(await run('drain', 'host2'), 3)
+      assertMentions(bench.log.join('\n'), 'volume shop_data: it is the data of db')
+    })
+
     it('obeys a constraint that only the Compose file has', async () => {
       await bench.command(async (client, { deployments }) => {
         const web = { deploy: { placement: { constraints: ['node.hostname!=host1'] } } }

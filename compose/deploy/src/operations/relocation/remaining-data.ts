@@ -13,15 +13,17 @@ export async function remainingData(
   host: Host,
   all: readonly { host: Host; value: ContainerSummary }[],
 ): Promise<Leftover[]> {
-  const mounts = all.flatMap(({ value }) => value.Mounts ?? [])
   const recorded = dataOnHost(await records.projects(), await records.volumes('consistent'), host.name)
   const leftovers: Leftover[] = []
   for (const { project, service, data: subject } of recorded) {
     const own = all.filter(({ value }) => {
       const identity = composeIdentity(value.Labels)
-      return identity?.project === project && identity.service === service
+      return identity?.project === project && identity.service === service && !identity.isOneOff
     })
     const volume = /^volume (.+)/.exec(subject)?.[1]
+    // A volume has one name in the whole cluster, but the same path on another host is other data.
+    const users = all.filter((each) => volume || each.host === host || own.includes(each))
+    const mounts = users.flatMap(({ value }) => value.Mounts ?? [])
     const isUnused = own.length > 0 && !mounts.some(({ Name, Source }) => overlaps(volume ?? subject, Name || Source))
     if (service === undefined || (volume && isUnused)) {
       const advice = `Copy the data that you need, and then run: docker --context rollcall volume rm ${volume}`
