@@ -103,6 +103,16 @@ describe("the plugin's commands for hosts", () => {
       assertMentions(bench.log.join('\n'), '/srv/old: web no longer mounts it')
     })
 
+    it('does not advise deleting a path that a service without containers still needs', async () => {
+      for (const name of ['web', 'archive']) await start(name, { binds: ['/srv/old:/data:rw'] })
+      host(2).containers = []
+      host(2).paths.add('/srv/old')
+      await start('web')
+      assert.equal(await run('drain', 'host2'), 3)
+      assertMentions(bench.log.join('\n'), '/srv/old: it is the data of archive')
+      assert.doesNotMatch(bench.log.join('\n'), /delete the path/)
+    })
+
     it('lists the data of a service that has only a container of `run`', async () => {
       await start('db', volume)
       host(2).containers[0]!.Labels['com.docker.compose.oneoff'] = 'True'

@@ -14,7 +14,8 @@ export async function remainingData(
   all: readonly { host: Host; value: ContainerSummary }[],
 ): Promise<Leftover[]> {
   const recorded = dataOnHost(await records.projects(), await records.volumes('consistent'), host.name)
-  const leftovers: Leftover[] = []
+  const needed: Leftover[] = []
+  const unused: Leftover[] = []
   for (const { project, service, data: subject } of recorded) {
     const own = all.filter(({ value }) => {
       const identity = composeIdentity(value.Labels)
@@ -27,15 +28,16 @@ export async function remainingData(
     const isUnused = own.length > 0 && !mounts.some(({ Name, Source }) => overlaps(volume ?? subject, Name || Source))
     if (service === undefined || (volume && isUnused)) {
       const advice = `Copy the data that you need, and then run: docker --context rollcall volume rm ${volume}`
-      leftovers.push({ subject, reason: 'no service mounts it', advice })
+      unused.push({ subject, reason: 'no service mounts it', advice })
     } else if (isUnused) {
       const [facts] = await files.examine(host, [subject])
       const advice = `Copy the data that you need, and then rename or delete the path on ${host.name}.`
-      if (facts?.hasData !== false) leftovers.push({ subject, reason: `${service} no longer mounts it`, advice })
+      if (facts?.hasData !== false) unused.push({ subject, reason: `${service} no longer mounts it`, advice })
     } else if (!own.some((each) => each.host === host)) {
       const advice = `docker rollcall compose up --no-start ${service} && ${moveCommand(project, service)}`
-      leftovers.push({ subject, reason: `it is the data of ${service} in project ${project}`, advice })
+      needed.push({ subject, reason: `it is the data of ${service} in project ${project}`, advice })
     }
   }
-  return leftovers
+  // A service without containers, also of another project, may share the data.
+  return [...needed, ...unused.filter(({ subject }) => !needed.some((each) => overlaps(subject, each.subject)))]
 }
