@@ -3,6 +3,7 @@ import { assertMentions, mentioning } from '../../../test/mentions.ts'
 import { matchSnapshot } from '../../../test/snapshot.ts'
 import { filterQuery } from '../src/engine/filters.ts'
 import type { Volume } from '../src/model/docker-shapes.ts'
+import type { ProxyContext } from '../src/proxy/call.ts'
 import { composeRequest, type ProxyBench, project, useBench } from './proxy-bench.ts'
 
 describe("the plugin's volumes and records", () => {
@@ -34,6 +35,45 @@ describe("the plugin's volumes and records", () => {
     await bench.up('db', { binds, host: 'host3' })
     await bench.down()
   }
+
+  describe('creation', () => {
+    const replica = (number: number) => ({
+      binds,
+      host: 'host2',
+      labels: { 'com.docker.compose.container-number': `${number}` },
+    })
+
+    /** Runs `action` once, between the host's response to a lookup of a volume and the plugin's next step. */
+    function afterLookup({ hosts }: ProxyContext, action: () => Promise<void>): void {
+      const { volumes } = hosts.all[1]!.engine
+      const { find } = volumes
+      volumes.find = async (name) => {
+        volumes.find = find
+        const volume = await volumes.find(name)
+        await action()
+        return volume
+      }
+    }
+
+    it('gives two replicas the same new volume, if the second replica overtakes the first', async () => {
+      await bench.command(async (client, context) => {
+        await client.call('POST', '/volumes/create', { Name, Labels })
+        afterLookup(context, () => client.up('web', replica(2), `${project}-web-2`))
+        await client.up('web', replica(1))
+      })
+      assert.deepEqual(bench.hostsOf('web'), ['host2', 'host2'])
+      assert.deepEqual(holders(), ['host2'])
+    })
+
+    it('does not replace a volume that has disappeared since the placement', async () => {
+      await bench.command(async (client) => {
+        await client.up('web', replica(1))
+        host(2).volumes.delete(Name)
+        await assert.rejects(client.up('web', replica(2), `${project}-web-2`), mentioning(Name, 'host2', 'disappeared'))
+      })
+      assert.deepEqual(holders(), [])
+    })
+  })
 
   describe('removal', () => {
     for (const [title, [first, second]] of Object.entries({

@@ -113,12 +113,13 @@ export class Volumes {
    */
   async provide(host: Host, wanted: Volume, isPerHost: boolean): Promise<void> {
     const name = wanted.Name
-    const [existing, copies, records] = await Promise.all([
-      host.engine.volumes.find(name),
-      this.#copies(name),
-      this.#records.volumes('consistent'),
-    ])
-    const request = existing ? requestFor(existing) : await this.#creationRequest(wanted, records.get(name), copies)
+    // Compose creates replicas in parallel. Only a record from before the lookup proves that the host should have had the volume.
+    const earlierRecord = (await this.#records.volumes('consistent')).get(name)
+    const [existing, copies] = await Promise.all([host.engine.volumes.find(name), this.#copies(name)])
+    if (existing === undefined && earlierRecord?.hosts[host.name] === 'created') {
+      throw new Refusal(`volume ${name} has just disappeared from ${host.name}`)
+    }
+    const request = existing ? requestFor(existing) : await this.#creationRequest(wanted, earlierRecord, copies)
     let recorded = recordedRequest(request)
     await this.#records.changeVolume(name, (record = { request: recorded, hosts: {} }) => {
       const others = Object.keys(record.hosts)
@@ -126,9 +127,6 @@ export class Volumes {
         throw new Refusal(
           `volume ${name} is on ${others.join(' and ')}, so a container on ${host.name} cannot mount it`,
         )
-      }
-      if (existing === undefined && record.hosts[host.name] === 'created') {
-        throw new Refusal(`volume ${name} has just disappeared from ${host.name}`)
       }
       if (hasOptions(record.request) === hasOptions(request)) recorded = record.request
       return {
