@@ -41,7 +41,7 @@ export async function manPages(facts: PageFacts): Promise<Map<string, string>> {
     pages.set(`${name}.${section}`, text.join('\n'))
   }
   const words = subcommandsOf('', commandTable)
-  add('registry', 1, 'Service discovery for a few hosts', [
+  add('registry', 1, 'Agent and command line of a Rollcall cluster', [
     ...usageLines(['registry [-version] [-help] <command> [options] [arguments]']),
     ...chapter('Commands'),
     ...words.flatMap(({ word, summary }) => ['.TP', `.BR registry\\-${literal(word)} (1)`, literal(`${summary}.`)]),

@@ -163,7 +163,8 @@ To give a project standbys, add "x-rollcall: {failover: true}" to its Compose fi
   drain: [
     'HOST',
     'Move stateless services off a host, and place nothing new there',
-    `Lists what has to stay, and how to move it. If the command is interrupted, run it again.
+    `With failover in x-rollcall, the services with data stop, and then start on their standby.
+Lists what has to stay, and how to move it. If the command is interrupted, run it again.
 Exits with status 0 if nothing is left on the host, 3 if something stays, and 1 after a failure.`,
   ],
   undrain: ['HOST', 'Place new containers on a drained host again'],

@@ -68,7 +68,7 @@ export class Setup {
 
   get notes(): string[] {
     const sites = this.#occupied.map(({ name, site }) => `${describeHolders(site)} on ${name}`).join(' and ')
-    const deferral = `Traefik does not start yet, because its ports are used by ${sites}. Deploy your project, then run this command again with --switch-over.`
+    const deferral = `Traefik does not start yet, because its ports are used by ${sites}. Deploy your project with Traefik's labels, then run this command again with --switch-over.`
     return [...this.#plan.notes, ...(this.defersTraefik ? [deferral] : [])]
   }
 
