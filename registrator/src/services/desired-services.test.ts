@@ -352,11 +352,12 @@ describe('desiredServices', () => {
     const service = (some: Partial<ServiceRules>, more: Partial<Container> = {}) =>
       desiredServices([named('a', { labels, ...more })], { ...rules, ...some }).services[0]!
     const both = new Set(['prometheus', 'traefik'] as const)
+    const addressTag = 'rollcall.address=10.0.0.5:10000'
 
     it('become attributes, and tags only when that is asked for', () => {
       assert.deepEqual([service({}).Tags, service({}).Meta.prometheus_io_scrape], [[], 'true'])
       const { Tags } = service({ labels: both })
-      assert.deepEqual(Tags, ['traefik.enable=true', 'traefik.http.routers.web.rule=Host(`a`, `b`)'])
+      assert.deepEqual(Tags, ['traefik.enable=true', 'traefik.http.routers.web.rule=Host(`a`, `b`)', addressTag])
       assert.equal(service({ labels: new Set() }).Meta.prometheus_io_scrape, undefined)
     })
 
@@ -385,10 +386,39 @@ describe('desiredServices', () => {
       assert.equal(registered({ labels: { ...compose, 'rollcall.dns': '' } }), undefined)
     })
 
+    it("change what Traefik watches when a site's container runs at another address", () => {
+      const compose = { 'com.docker.compose.project': 'blog', 'com.docker.compose.service': 'web' }
+      const deployed = { ...compose, 'traefik.enable': 'true', 'rollcall.dns': '' }
+      const at = (address: string, more: Partial<Container> = {}, some: Partial<ServiceRules> = {}) => {
+        const networks = [{ name: 'blog_default', id: '', address, address6: '' }]
+        const container = { labels: deployed, networks, networkMode: 'blog_default', published: [], ...more }
+        return service({ labels: both, hasDefaultChecks: true, ...some }, container).Tags
+      }
+      const published = { published: base.published }
+      assert.deepEqual(at('10.216.8.26'), ['traefik.enable=true', 'rollcall.address=10.216.8.26:6379'])
+      assert.deepEqual(at('10.216.8.154'), ['traefik.enable=true', 'rollcall.address=10.216.8.154:6379'])
+      for (const tags of [
+        at('10.216.8.26', published, { hasDefaultChecks: false }),
+        at('10.216.8.26', { ...published, env: ['SERVICE_CHECK_TCP=false'] }),
+      ])
+        assert.deepEqual(tags, ['traefik.enable=true', addressTag])
+      // A check of the instance has the same effect.
+      const health = { health: { status: 'healthy', output: '' } } as Partial<Container>
+      assert.deepEqual(at('10.216.8.26', published), ['traefik.enable=true'])
+      assert.deepEqual(at('10.216.8.26', health), ['traefik.enable=true'])
+      assert.equal(at('10.216.8.26', health, { health: 'off' }).length, 2)
+    })
+
     it('give way to settings, and come before what -tags says', () => {
       const env = ['SERVICE_TAGS=blue,traefik.http.routers.web.rule=Host(`c`)', 'SERVICE_PROMETHEUS_IO_SCRAPE=false']
       const { Tags, Meta } = service({ labels: both, tags: 'green,traefik.enable=false' }, { env })
-      assert.deepEqual(Tags, ['blue', 'traefik.http.routers.web.rule=Host(`c`)', 'green', 'traefik.enable=true'])
+      assert.deepEqual(Tags, [
+        'blue',
+        'traefik.http.routers.web.rule=Host(`c`)',
+        'green',
+        'traefik.enable=true',
+        addressTag,
+      ])
       assert.equal(Meta.prometheus_io_scrape, 'false')
     })
 
@@ -396,7 +426,7 @@ describe('desiredServices', () => {
       const port = { 'traefik.http.services.web.loadbalancer.server.port': '8123' }
       const container = { labels: port, exposed: [], published: [], networkMode: 'host' }
       const { Name, Port, Tags } = service({ labels: both }, container)
-      assert.deepEqual([Name, Port, Tags.length], ['api', 8123, 1])
+      assert.deepEqual([Name, Port, Tags.slice(1)], ['api', 8123, ['rollcall.address=10.0.0.5:8123']])
       assert.equal(service({}, container), undefined)
       const image = { ...container, exposed: [{ containerPort: 80, protocol: 'tcp' as const }] }
       assert.deepEqual([service({ labels: both }, image).Name, service({ labels: both }, image).Port], ['api', 80])

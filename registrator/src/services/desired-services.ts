@@ -12,7 +12,7 @@ import { typedTruth } from 'registry/typed-values'
 import { composeServiceOf } from '../docker/compose-labels.ts'
 import { type Container, portText } from '../docker/container.ts'
 import { swarmServiceId } from '../docker/swarm.ts'
-import { type CheckTarget, configuredCheck } from './configured-check.ts'
+import { authorityOf, type CheckTarget, configuredCheck } from './configured-check.ts'
 import { defaultCheck } from './default-check.ts'
 import { type DockerCheckResult, type DockerCheckRules, dockerCheckResult } from './docker-check.ts'
 import { databasePorts, isOfOtherProtocol } from './known-ports.ts'
@@ -24,7 +24,7 @@ import { serviceMeta } from './service-meta.ts'
 import { type Candidate, type NamingRules, type PortNames, type ServiceName, serviceNames } from './service-names.ts'
 import { type AddressRules, type ServicePort, servicePortsOf } from './service-ports.ts'
 import { createCommonTags, type PageOf } from './tags.ts'
-import { hiddenTag } from './traefik-labels.ts'
+import { addressTag, hiddenTag, isRoutingTag } from './traefik-labels.ts'
 
 export interface ServiceRules extends AddressRules, DockerCheckRules, NamingRules {
   owner: Owner
@@ -246,11 +246,10 @@ function addServices(examined: Examined, namesOf: PortNames, context: ServicesCo
  * Without the tag, a Traefik with `exposedByDefault: false` leaves that instance alone, too.
  */
 function unhideSharedNames({ services }: Desired, { claims }: ServiceRules): void {
-  const isRouting = (tag: string) => tag !== hiddenTag && tag.startsWith('traefik.')
-  const routed = new Set(services.flatMap(({ Name, Tags }) => (Tags.some(isRouting) ? Name : [])))
+  const routed = new Set(services.flatMap(({ Name, Tags }) => (Tags.some(isRoutingTag) ? Name : [])))
   for (const service of services) {
     const { Name, Tags } = service
-    if (!Tags.includes(hiddenTag) || Tags.some(isRouting)) continue
+    if (!Tags.includes(hiddenTag) || Tags.some(isRoutingTag)) continue
     if (routed.has(Name) || claims.isRouted(Name)) service.Tags = Tags.filter((tag) => tag !== hiddenTag)
   }
 }
@@ -314,6 +313,9 @@ function serviceOf(
       rules,
     ),
   }
+  const hasCheck = service.Checks.length > 0 || (container.health !== undefined && rules.health === 'check')
+  if (!hasCheck && tags.some(isRoutingTag))
+    tags.push(addressTag(authorityOf({ address: port.address || rules.hostAddress, port: Port })))
   return { service, withheld }
 }
 

@@ -57,6 +57,14 @@ const elementPattern = /^traefik\.(http|tcp|udp)\.([^.]+)\.([^.]+)\.(.+)$/i
 /** The only tag of a container that Traefik is not to serve. */
 export const hiddenTag = 'traefik.enable=false'
 
+export const isRoutingTag = (tag: string): boolean => tag !== hiddenTag && tag.startsWith(prefix)
+
+/**
+ * With `watch`, Traefik reads the catalog again only when the checks, or the names and tags of the services, have changed. An instance
+ * without a check therefore needs a tag that no other instance has. Otherwise Traefik would miss the instance's arrival and departure.
+ */
+export const addressTag = (authority: string): string => `rollcall.address=${authority}`
+
 /**
  * @param ports the container's registered ports
  * @param namesServices routers without a service get one of their own. Otherwise Traefik gives them all instances of the catalog's

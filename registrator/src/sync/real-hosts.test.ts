@@ -225,7 +225,7 @@ describe('sites of one image', () => {
     container(name, 'nginx', '80', { labels: { [`traefik.http.routers.${name}.rule`]: `Host(\`${name}\`)` } })
   const hidden = container('hidden', 'nginx', '80', { labels: { 'traefik.enable': 'false' } })
   const tags = (containers: Container[], rules = {}) =>
-    desired(containers, rules).services.map(({ Tags }) => Tags.at(-1))
+    desired(containers, rules).services.map(({ Tags }) => Tags.findLast((tag) => tag.startsWith('traefik.')))
 
   it('have a service each at Traefik, once the cluster names by project', () => {
     assert.deepEqual(
