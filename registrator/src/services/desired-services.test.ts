@@ -397,16 +397,15 @@ describe('desiredServices', () => {
       const published = { published: base.published }
       assert.deepEqual(at('10.216.8.26'), ['traefik.enable=true', 'rollcall.address=10.216.8.26:6379'])
       assert.deepEqual(at('10.216.8.154'), ['traefik.enable=true', 'rollcall.address=10.216.8.154:6379'])
-      for (const tags of [
-        at('10.216.8.26', published, { hasDefaultChecks: false }),
-        at('10.216.8.26', { ...published, env: ['SERVICE_CHECK_TCP=false'] }),
-      ])
-        assert.deepEqual(tags, ['traefik.enable=true', addressTag])
-      // A check of the instance has the same effect.
-      const health = { health: { status: 'healthy', output: '' } } as Partial<Container>
-      assert.deepEqual(at('10.216.8.26', published), ['traefik.enable=true'])
-      assert.deepEqual(at('10.216.8.26', health), ['traefik.enable=true'])
-      assert.equal(at('10.216.8.26', health, { health: 'off' }).length, 2)
+      // A check does not change with the address either.
+      for (const hasDefaultChecks of [true, false])
+        assert.deepEqual(at('10.216.8.26', published, { hasDefaultChecks }), ['traefik.enable=true', addressTag])
+    })
+
+    it('give canaries the same tags, from which Traefik derives the name of their service', () => {
+      const canary = { 'traefik.enable': 'true', 'traefik.consulcatalog.canary': 'true' }
+      const { Tags } = service({ labels: both }, { labels: canary })
+      assert.deepEqual(Tags, ['traefik.consulcatalog.canary=true', 'traefik.enable=true'])
     })
 
     it('give way to settings, and come before what -tags says', () => {

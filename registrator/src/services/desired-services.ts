@@ -24,7 +24,7 @@ import { serviceMeta } from './service-meta.ts'
 import { type Candidate, type NamingRules, type PortNames, type ServiceName, serviceNames } from './service-names.ts'
 import { type AddressRules, type ServicePort, servicePortsOf } from './service-ports.ts'
 import { createCommonTags, type PageOf } from './tags.ts'
-import { addressTag, hiddenTag, isRoutingTag } from './traefik-labels.ts'
+import { hiddenTag, isRoutingTag, withAddressTag } from './traefik-labels.ts'
 
 export interface ServiceRules extends AddressRules, DockerCheckRules, NamingRules {
   owner: Owner
@@ -299,7 +299,7 @@ function serviceOf(
     Name: name.text,
     Address: port.address,
     Port,
-    Tags: tags,
+    Tags: withAddressTag(tags, authorityOf({ address: port.address || rules.hostAddress, port: Port })),
     Meta: { ...meta, ...ownerMeta(rules.owner, container.id) },
     EnableTagOverride: isTrue(metadata.values.get('enable_tag_override')),
     ...(weights === undefined ? {} : { Weights: weights }),
@@ -313,9 +313,6 @@ function serviceOf(
       rules,
     ),
   }
-  const hasCheck = service.Checks.length > 0 || (container.health !== undefined && rules.health === 'check')
-  if (!hasCheck && tags.some(isRoutingTag))
-    tags.push(addressTag(authorityOf({ address: port.address || rules.hostAddress, port: Port })))
   return { service, withheld }
 }
 

@@ -59,11 +59,19 @@ export const hiddenTag = 'traefik.enable=false'
 
 export const isRoutingTag = (tag: string): boolean => tag !== hiddenTag && tag.startsWith(prefix)
 
+const addressTagPrefix = 'rollcall.address='
+
+export const isAddressTag = (tag: string): boolean => tag.startsWith(addressTagPrefix)
+
 /**
- * With `watch`, Traefik reads the catalog again only when the checks, or the names and tags of the services, have changed. An instance
- * without a check therefore needs a tag that no other instance has. Otherwise Traefik would miss the instance's arrival and departure.
+ * With `watch`, Traefik reads the catalog again only when the checks, or the names and tags of the services, have changed. Without a tag
+ * of its own, an instance could therefore start, stop or change its address unnoticed.
+ * A canary gets no such tag, because Traefik names the service of a canary after a hash of all tags.
  */
-export const addressTag = (authority: string): string => `rollcall.address=${authority}`
+export function withAddressTag(tags: string[], authority: string): string[] {
+  const isCanary = tags.some((tag) => tag.toLowerCase() === 'traefik.consulcatalog.canary=true')
+  return tags.some(isRoutingTag) && !isCanary ? [...tags, addressTagPrefix + authority] : tags
+}
 
 /**
  * @param ports the container's registered ports

@@ -64,6 +64,12 @@ describe('plan', () => {
     assert.deepEqual(steps, [])
   })
 
+  it('does not register a service of an earlier release again for the address tag, which would end its maintenance', () => {
+    const service = desired('s', { Tags: ['traefik.enable=true', 'rollcall.address=10.0.77.22:8000'] })
+    const { steps } = plan(wanted([service]), { s: { ...actual(service), Tags: ['traefik.enable=true'] } }, {}, options)
+    assert.deepEqual(steps, [])
+  })
+
   it('registers again what differs in anything a registration says', () => {
     const service = desired('s', { Checks: [{ CheckID: 'service:s', TCP: '10.0.77.22:8000', Interval: '10s' }] })
     const checks = { 'service:s': check('service:s', 's') }

@@ -9,6 +9,7 @@ import { privateNetworkTag } from 'registry/model'
 import { type Desired, type DesiredService, heartbeatId } from '../services/desired-services.ts'
 import { type DockerCheckResult, dockerCheckRegistration, unconfirmed } from '../services/docker-check.ts'
 import { containerIdOf, hasNoOwner, isOfOtherEngine, isOwned, type Owner } from '../services/owner.ts'
+import { isAddressTag } from '../services/traefik-labels.ts'
 
 export type Step =
   | { kind: 'register'; service: DesiredService; reason: string }
@@ -122,7 +123,8 @@ function difference(
     return `its registered address was ${actual.Address || "the node's address"}`
   if (actual.EnableTagOverride !== (desired.EnableTagOverride ?? false)) return 'its tag override differs'
   // With EnableTagOverride, other clients may change the tags after the registration.
-  if (!actual.EnableTagOverride && !sameSet(actual.Tags ?? [], desired.Tags)) return 'its tags differ'
+  if (!actual.EnableTagOverride && !sameSet(comparedTags(actual.Tags), comparedTags(desired.Tags)))
+    return 'its tags differ'
   if (!sameEntries(actual.Meta ?? {}, desired.Meta)) return 'its attributes differ'
   const { Passing, Warning } = desired.Weights ?? { Passing: 1, Warning: 1 }
   if (actual.Weights.Passing !== Passing || actual.Weights.Warning !== Warning) return 'its weights differ'
@@ -141,6 +143,11 @@ function difference(
   const wanted = compared.map(({ CheckID = '' }) => CheckID)
   const renamed = compared.some(({ CheckID = '', Name }) => Name !== undefined && checks[CheckID]?.Name !== Name)
   return renamed || !sameSet(present, wanted) ? 'its checks differ' : undefined
+}
+
+/** A service of an earlier release lacks the address tag. Registering the service again for that tag would end its maintenance. */
+function comparedTags(tags: readonly string[] | null | undefined): string[] {
+  return (tags ?? []).filter((tag) => !isAddressTag(tag))
 }
 
 function isAdopted(service: AgentServiceShape, { adopt, owner }: PlanOptions): boolean {
