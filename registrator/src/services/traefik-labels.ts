@@ -64,8 +64,8 @@ const addressTagPrefix = 'rollcall.address='
 export const isAddressTag = (tag: string): boolean => tag.startsWith(addressTagPrefix)
 
 /**
- * With `watch`, Traefik reads the catalog again only when the checks, or the names and tags of the services, have changed. Without a tag
- * of its own, an instance could therefore start, stop or change its address unnoticed.
+ * With `watch`, Traefik reads the catalog again only when the checks, or the names and tags of the services, have changed.
+ * The address tag is unique, so Traefik also notices when an instance starts, stops or changes its address.
  * A canary gets no such tag, because Traefik names the service of a canary after a hash of all tags.
  */
 export function withAddressTag(tags: string[], authority: string): string[] {

@@ -225,20 +225,23 @@ describe('sites of one image', () => {
     container(name, 'nginx', '80', { labels: { [`traefik.http.routers.${name}.rule`]: `Host(\`${name}\`)` } })
   const hidden = container('hidden', 'nginx', '80', { labels: { 'traefik.enable': 'false' } })
   const tags = (containers: Container[], rules = {}) =>
-    desired(containers, rules).services.map(({ Tags }) => Tags.findLast((tag) => tag.startsWith('traefik.')))
+    desired(containers, rules).services.map(({ Tags }) => Tags.slice(-2))
+  const addressTag = 'rollcall.address=10.0.0.5:80'
 
   it('have a service each at Traefik, once the cluster names by project', () => {
     assert.deepEqual(
       tags([site('blog'), site('forum')]),
-      ['blog', 'forum'].map((name) => `traefik.http.services.${name}.loadbalancer.server.port=`),
+      ['blog', 'forum'].map((name) => [`traefik.http.services.${name}.loadbalancer.server.port=`, addressTag]),
     )
-    assert.deepEqual(tags([site('blog')], { naming: 'both' }), ['traefik.http.routers.blog.rule=Host(`blog`)'])
+    assert.deepEqual(tags([site('blog')], { naming: 'both' }), [
+      ['traefik.http.routers.blog.rule=Host(`blog`)', addressTag],
+    ])
   })
 
   it('are not hidden by the label of another container, on this host or elsewhere', () => {
-    assert.deepEqual(tags([hidden]), ['traefik.enable=false'])
-    assert.equal(tags([site('blog'), hidden])[1], undefined)
-    assert.deepEqual(tags([hidden], { claims: { ...projectRules.claims, isRouted: () => true } }), [undefined])
+    assert.deepEqual(tags([hidden]), [['traefik.enable=false']])
+    assert.deepEqual(tags([site('blog'), hidden])[1], [])
+    assert.deepEqual(tags([hidden], { claims: { ...projectRules.claims, isRouted: () => true } }), [[]])
   })
 })
 
