@@ -42,9 +42,10 @@ describe('a site with three entry hosts', () => {
       hosts.type('host3', cluster.script('host3', 'leave.sh --yes --purge'))
       const leftovers = `docker ps -a --format '{{.Names}}'; docker network ls --format '{{.Name}}'; docker images --format '{{.Repository}}'
       nft list tables; ip rule; ls /opt/rollcall/compose`
+      // The directory `entry-hooks` is part of the release, like the Compose files.
       assert.doesNotMatch(
         hosts.type('host3', leftovers),
-        /rollcall[-_/](entry|traefik|floating|proxy)|blackhole|entry-hook|acme-ca/,
+        /rollcall[-_/](entry|traefik|floating|proxy)|blackhole|entry-hook(?!s$)|acme-ca/m,
       )
       await until('only host1 holds the address', () => `${cluster.holders(['host1', 'host3'])}` === 'host1')
     })
