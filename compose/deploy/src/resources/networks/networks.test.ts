@@ -24,6 +24,7 @@ class FakeHost {
   networks: NetworkDetails[] = []
   containers: ContainerSummary[] = []
   connections: { EndpointConfig: EndpointSettings }[] = []
+  version = '28.5.2'
   isDown = false
   canSpan = true
   hasRoutes = true
@@ -44,6 +45,7 @@ class FakeHost {
 
   async #call(method: string, path: string, body?: unknown): Promise<unknown> {
     const [, kind, reference] = path.replace(/\?.*/, '').split('/')
+    if (kind === 'version') return { Version: this.version }
     if (kind === 'containers')
       return reference === 'json' ? this.containers : this.containers.find(({ Id }) => Id === reference)
     if (path.endsWith('/connect')) return this.connections.push(body as never)
@@ -99,7 +101,8 @@ function bench() {
       Promise.all(reachable().map(async (host) => ({ host, value: await host.engine.find(path) }))),
   }
   /** Each call is a new command. */
-  const networks = () => new Networks({ hosts, registry, log() {} } as unknown as Cluster)
+  const networks = (log: (line: string) => void = () => {}) =>
+    new Networks({ hosts, registry, log } as unknown as Cluster)
   const create = (Name: string, on?: FakeHost[], more = {}) => networks().create({ Name, ...more }, on as never)
   async function run(host: FakeHost, network: string, more: Partial<NewContainer> = {}, Dns: string[] = []) {
     const request: ContainerRequest = {
@@ -244,6 +247,26 @@ describe('networks in the plugin', () => {
     all[1].hasRoutes = true
     state.change.resolve()
     await waiting
+  })
+
+  it("warns once of a Docker that may not forward the queries of a container's internal networks", async () => {
+    const { all, create, run, networks } = bench()
+    await create('back', undefined, { Internal: true })
+    await create('front')
+    const container = await run(all[0], 'back')
+    async function warnings(version: string, more: string[] = []) {
+      const lines: string[] = []
+      const command = networks((line) => lines.push(line))
+      const Networks = Object.fromEntries(['back', ...more].map((name) => [name, { IPAddress: '10.216.0.2' }]))
+      all[0].version = version
+      const start = () => command.untilRouted(all[0] as never, { ...container, NetworkSettings: { Networks } })
+      await Promise.all([start(), start()])
+      return lines
+    }
+    matchSnapshot((await warnings('20.10.24+dfsg1')).join('\n'))
+    assert.equal((await warnings('26.1.2')).length, 1)
+    for (const version of ['26.1.3', '26.1.5+dfsg1', '26.1.10', '28.5.2']) assert.deepEqual(await warnings(version), [])
+    assert.deepEqual(await warnings('20.10.24+dfsg1', ['front']), [])
   })
 
   it('removes no part while a host has a container in the network, or without a quorum', async () => {

@@ -22,6 +22,7 @@ import { projectLabel } from '../../model/labels.ts'
 import { fixedAddress, gatewayOf } from './addresses.ts'
 import { ClusterNetworks, type CreatedNetwork, containersIn, findNetwork } from './cluster-networks.ts'
 import { announcedContainers, type Predecessor, successorLabels, withoutSuccessorLabels } from './inheritance.ts'
+import { internalNamesWarning } from './internal-names.ts'
 import { NetworkRegistry } from './network-registry.ts'
 import { clientDetails, type Network, type Part, predefinedNames, requestOf } from './parts.ts'
 
@@ -58,7 +59,7 @@ export class Networks {
   readonly #networks: ClusterNetworks
   /** The ID for clients, by Docker's ID on a host. */
   readonly #clientIds = new Map<string, string>()
-  /** The IDs of the containers that a warning has named. */
+  /** Prevents repeated warnings. Has the text of a warning, or the ID of the container that the warning has named. */
   readonly #warned = new Set<string>()
   /** By address. */
   readonly #reservations = new Map<string, { name: string; at: number }>()
@@ -207,15 +208,19 @@ export class Networks {
     // Compose prefixes the name of a replacement until it has removed the predecessor.
     const { name } = splitPhase(Name.replace(/^\/[0-9a-f]{12}_/, ''))
     const EndpointConfig = await this.#endpoint(network, part, body.EndpointConfig, { name, labels })
-    if (State.Running) await this.#untilRouted(host, [network.name])
+    if (State.Running) await this.#untilRouted(host, await this.#named([network.name]))
     await send({ ...body, EndpointConfig })
   }
 
   /** Resolves when the container may start: each reachable host of its networks has the routes to this host. */
   async untilRouted(host: Host, container: ContainerDetails): Promise<void> {
     const names = Object.keys(container.NetworkSettings?.Networks ?? {})
-    const [isRestored] = await Promise.all([this.restoreParts(host, container), this.#untilRouted(host, names)])
-    if (isRestored) await this.#untilRouted(host, names)
+    const prepare = async (): Promise<void> => {
+      const networks = await this.#named(names)
+      await Promise.all([this.#untilRouted(host, networks), this.#warnOfInternalNames(host, networks)])
+    }
+    const [isRestored] = await Promise.all([this.restoreParts(host, container), prepare()])
+    if (isRestored) await prepare()
   }
 
   /** A prune removes a host's part while its containers are stopped, although other hosts use the network. Docker then cannot start them. @returns whether a part was missing */
@@ -269,15 +274,27 @@ export class Networks {
     }
   }
 
-  async #untilRouted(host: Host, names: readonly string[]): Promise<void> {
-    if (names.every((name) => predefinedNames.includes(name))) return
-    const networks = (await this.#networks.all()).filter(({ name, isSpanning }) => isSpanning && names.includes(name))
-    if (networks.length === 0) return
-    await this.#registry.untilRouted(host.name, networks).catch((error) => {
+  /** Sends no request if all names are those of Docker's predefined networks, and then returns none. */
+  async #named(names: readonly string[]): Promise<Network[]> {
+    if (names.every((name) => predefinedNames.includes(name))) return []
+    return (await this.#networks.all()).filter(({ name }) => names.includes(name))
+  }
+
+  async #untilRouted(host: Host, networks: readonly Network[]): Promise<void> {
+    const spanning = networks.filter(({ isSpanning }) => isSpanning)
+    if (spanning.length === 0) return
+    await this.#registry.untilRouted(host.name, spanning).catch((error) => {
       if (error instanceof PluginError) throw error
       // Routes stay in place without the registry, so an existing container may start.
       this.#cluster.log(`Cannot check the routes between the hosts: ${messageOf(error)}`)
     })
+  }
+
+  async #warnOfInternalNames(host: Host, networks: readonly Network[]): Promise<void> {
+    const warning = await internalNamesWarning(host, networks)
+    if (warning === undefined || this.#warned.has(warning)) return
+    this.#warned.add(warning)
+    this.#cluster.log(warning)
   }
 
   /** Docker cannot change the aliases of a container, and Compose keeps the first container when it scales a service up. */

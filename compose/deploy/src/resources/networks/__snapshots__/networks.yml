@@ -1,5 +1,7 @@
 networks in the plugin does not remove a stopped installation's network of the same name:
   - 'PluginError: host1, host2 and host3 have separate networks named blog, which still have stopped containers. Run "docker network rm blog" on the host that you mean'
+networks in the plugin warns once of a Docker that may not forward the queries of a container's internal networks:
+  - "Warning: with Docker 20.10.24+dfsg1 on host1, containers that have only internal networks (back) may be unable to resolve replicas, and services on other hosts. Install Docker 26.1.3 or newer, or add these containers to a network that is not internal."
 networks in the plugin removes no part while a host has a container in the network, or without a quorum:
   - "PluginError: error while removing network: network blog has active endpoints on host3"
   - "PluginError: cannot record the network blog in the registry: No cluster leader"
