@@ -12,7 +12,8 @@ const firstForwardingVersion = '26.1.3'
 export async function internalNamesWarning(host: Host, networks: readonly Network[]): Promise<string | undefined> {
   const spanning = networks.filter(({ isSpanning }) => isSpanning).map(({ name }) => name)
   if (spanning.length === 0 || !networks.every(({ parts }) => parts[0].details.Internal)) return undefined
-  const { Version: version } = await host.engine.call<{ Version?: string }>('GET', '/version')
+  // The container must start even if this request fails.
+  const version = (await host.engine.call<{ Version?: string }>('GET', '/version').catch(() => undefined))?.Version
   if (version === undefined || version.localeCompare(firstForwardingVersion, 'en', { numeric: true }) >= 0)
     return undefined
   return `Warning: with Docker ${version} on ${host.name}, containers that have only internal networks (${spanning.join(', ')}) may be unable to resolve replicas, and services on other hosts. Install Docker ${firstForwardingVersion} or newer, or add these containers to a network that is not internal.`

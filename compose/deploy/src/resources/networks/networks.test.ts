@@ -45,7 +45,7 @@ class FakeHost {
 
   async #call(method: string, path: string, body?: unknown): Promise<unknown> {
     const [, kind, reference] = path.replace(/\?.*/, '').split('/')
-    if (kind === 'version') return { Version: this.version }
+    if (kind === 'version') return { Version: this.version || assert.fail('the connection was reset') }
     if (kind === 'containers')
       return reference === 'json' ? this.containers : this.containers.find(({ Id }) => Id === reference)
     if (path.endsWith('/connect')) return this.connections.push(body as never)
@@ -267,6 +267,7 @@ describe('networks in the plugin', () => {
     assert.equal((await warnings('26.1.2')).length, 1)
     for (const version of ['26.1.3', '26.1.5+dfsg1', '26.1.10', '28.5.2']) assert.deepEqual(await warnings(version), [])
     assert.deepEqual(await warnings('20.10.24+dfsg1', ['front']), [])
+    assert.deepEqual(await warnings(''), [])
   })
 
   it('removes no part while a host has a container in the network, or without a quorum', async () => {
