@@ -49,6 +49,27 @@ export function contextTests(cluster: DeployCluster): void {
     await docker('network rm shared')
   })
 
+  it('resolves replicas on other hosts, and no outside names, for a service whose networks are all internal', async () => {
+    const image = 'rollcall/redis'
+    const file = JSON.stringify({
+      name: 'sealed',
+      services: {
+        client: { image, networks: ['back', 'vault'], labels: { 'rollcall.host': 'host3' } },
+        cache: { image, networks: ['vault'], deploy: { replicas: 3 } },
+      },
+      networks: { back: { internal: true }, vault: { internal: true } },
+    })
+    const compose = 'cd /var/local/sealed && docker compose'
+    await cluster.type(`mkdir -p sealed && echo '${file}' >sealed/compose.yml && ${compose} up -d`)
+    const lookUp = (name: string) => `${compose} exec -T client getent ahostsv4 ${name} </dev/null`
+    await until(
+      'all replicas resolve',
+      async () => (await cluster.type(lookUp('cache'))).match(/STREAM/g)?.length === 3,
+    )
+    assert.equal((await cluster.start(lookUp('host1.node.consul')).result).code, 2)
+    await cluster.type(`${compose} down`)
+  })
+
   it("does not let Rollcall's own containers be removed", async () => {
     await docker('compose stop')
     const own = () =>

@@ -5,6 +5,7 @@ import { type ComposeIdentity, composeIdentity, projectLabel } from '../model/la
 import { isAnonymousVolume, serviceRecordIn } from '../model/observed-record.ts'
 import { replicaCountOf } from '../model/placement/groups.ts'
 import { noDirectory } from '../model/placement/project-data.ts'
+import { networksOf } from '../model/placement/project-networks.ts'
 import { requestedMounts, requestedProject, sharedContainers } from '../model/requested-project.ts'
 import { createOn } from '../operations/create-container.ts'
 import { addLogRotation } from '../operations/log-rotation.ts'
@@ -86,7 +87,10 @@ async function create(
   if (predecessor !== undefined) warnOfChangedPaths(deployment, service, predecessor, request)
   const hasReplicas = !isOneOff && replicaCountOf(project.services[service]) > 1
   const finalName = predecessor === undefined ? name : name.replace(/^[0-9a-f]{12}_/, '')
-  const container = { name: finalName, request, predecessor, hasReplicas }
+  const declaredNetworks = networksOf({ project, networks: {} })
+    .filter(({ services }) => services.includes(service))
+    .map(({ name }) => name)
+  const container = { name: finalName, request, predecessor, hasReplicas, declaredNetworks }
   const { rollout } = context
   const createAt = async (path: string, container: NewContainer): Promise<CreatedContainer> => {
     const created = await createOn(context, deployment, host, path, container)

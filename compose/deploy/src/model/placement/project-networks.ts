@@ -15,7 +15,7 @@ interface ProjectNetwork {
   localKey: string | undefined
 }
 
-export function networksOf({ project, networks }: PlacementInput): ProjectNetwork[] {
+export function networksOf({ project, networks }: Pick<PlacementInput, 'project' | 'networks'>): ProjectNetwork[] {
   return Object.entries(project.networks ?? {}).map(([key, network]) => {
     const name = network.name ?? `${project.name}_${key}`
     const existing = networks[name]

@@ -1,20 +1,59 @@
 /**
- * Docker's fix for CVE-2024-29018 stops all DNS forwarding for a container whose networks are all internal, so that the container cannot
- * ask its gateway for the names of other hosts. Docker 26.1.3 forwards these queries again. Debian 12 has added only the first change to
- * Docker 20.10, without changing the version, so every older engine is suspect.
+ * Lets a container whose networks are all internal resolve the containers of other hosts, on engines before Docker 26.1.3.
+ *
+ * With the fix for CVE-2024-29018, these engines answer SERVFAIL instead of forwarding a query to the gateway. Debian 12 has added that fix
+ * to Docker 20.10 without changing the version, so every older engine is treated alike. Before Docker 26, an IPv6 name server stays in the
+ * container's resolv.conf, after Docker's own resolver. The gateway's IPv4-mapped address (RFC 4291, section 2.5.5.2) therefore makes the
+ * container ask the gateway directly, over IPv4. The gateway resolves no outside names for such a container.
  */
 import type { Host } from '../../engine/hosts.ts'
+import type { ContainerDetails } from '../../model/docker-shapes.ts'
 import type { Network } from './parts.ts'
 
 const firstForwardingVersion = '26.1.3'
+const firstRewritingVersion = '26'
+const mappedPrefix = '::ffff:'
 
-/** @param networks all networks of a container. @returns undefined if the container can resolve the names of other hosts */
-export async function internalNamesWarning(host: Host, networks: readonly Network[]): Promise<string | undefined> {
+/** The name servers to add to a new container. @param networks all networks of the container */
+export async function directNameservers(host: Host, networks: readonly Network[], gateway: string): Promise<string[]> {
+  if (!networks.every(isInternal) || !canAskDirectly(await dockerVersionOf(host), networks)) return []
+  // Docker does not recognize the notation with dots in resolv.conf.
+  const bytes = Buffer.from(gateway.split('.').map(Number))
+  return [`${mappedPrefix}${bytes.readUInt16BE(0).toString(16)}:${bytes.readUInt16BE(2).toString(16)}`]
+}
+
+/** @param networks all networks of the container. @returns undefined if the container can resolve the names of other hosts */
+export async function internalNamesWarning(
+  host: Host,
+  container: ContainerDetails,
+  networks: readonly Network[],
+): Promise<string | undefined> {
   const spanning = networks.filter(({ isSpanning }) => isSpanning).map(({ name }) => name)
-  if (spanning.length === 0 || !networks.every(({ parts }) => parts[0].details.Internal)) return undefined
+  if (spanning.length === 0 || !networks.every(isInternal)) return undefined
   // The container must start even if this request fails.
-  const version = (await host.engine.call<{ Version?: string }>('GET', '/version').catch(() => undefined))?.Version
-  if (version === undefined || version.localeCompare(firstForwardingVersion, 'en', { numeric: true }) >= 0)
-    return undefined
-  return `Warning: with Docker ${version} on ${host.name}, containers that have only internal networks (${spanning.join(', ')}) may be unable to resolve replicas, and services on other hosts. Install Docker ${firstForwardingVersion} or newer, or add these containers to a network that is not internal.`
+  const version = await dockerVersionOf(host).catch(() => undefined)
+  if (!isBefore(version, firstForwardingVersion)) return undefined
+  const hasRemedy = canAskDirectly(version, networks)
+  if (hasRemedy && container.HostConfig.Dns?.some((server) => server.startsWith(mappedPrefix))) return undefined
+  const advice = hasRemedy
+    ? 'Recreate these containers with "docker rollcall compose up -d --force-recreate SERVICE".'
+    : `Install Docker ${firstForwardingVersion} or newer, or add these containers to a network that is not internal.`
+  return `Warning: with Docker ${version} on ${host.name}, containers that have only internal networks (${spanning.join(', ')}) may be unable to resolve replicas, and services on other hosts. ${advice}`
+}
+
+/** musl asks all name servers at once and takes the first answer, so the gateway must know every name that Docker knows. */
+function canAskDirectly(version: string | undefined, networks: readonly Network[]): boolean {
+  return isBefore(version, firstRewritingVersion) && networks.every(({ isSpanning }) => isSpanning)
+}
+
+function isInternal({ parts }: Network): boolean {
+  return parts[0].details.Internal === true
+}
+
+async function dockerVersionOf({ engine }: Host): Promise<string | undefined> {
+  return (await engine.call<{ Version?: string }>('GET', '/version')).Version
+}
+
+function isBefore(version: string | undefined, other: string): boolean {
+  return version !== undefined && version.localeCompare(other, 'en', { numeric: true }) < 0
 }

@@ -249,6 +249,52 @@ describe('networks in the plugin', () => {
     await waiting
   })
 
+  describe('with a Docker that may forward no queries from internal networks', () => {
+    async function oldDocker() {
+      const made = bench()
+      for (const host of made.all) host.version = '20.10.24+dfsg1'
+      await made.create('back', undefined, { Internal: true })
+      await made.create('vault', undefined, { Internal: true })
+      await made.create('front')
+      await made.create('fixed', [made.all[0]], { Internal: true, IPAM: { Config: [{ Subnet: '192.168.9.0/24' }] } })
+      return made
+    }
+
+    it('lets the container ask its gateway directly, and hides that name server from clients', async () => {
+      const { all, run, networks } = await oldDocker()
+      await run(all[0], 'back')
+      const container = await run(all[1], 'back', { declaredNetworks: ['back', 'vault'] }, ['192.0.2.53'])
+      assert.deepEqual(container.HostConfig.Dns, ['10.216.0.129', '192.0.2.53', '::ffff:ad8:81'])
+      await networks(assert.fail).untilRouted(all[1] as never, container)
+      await networks().present([container])
+      assert.deepEqual(container.HostConfig.Dns, ['192.0.2.53'])
+    })
+
+    for (const [title, version, declaredNetworks] of [
+      ['that joins an ordinary network later', '20.10.24+dfsg1', ['back', 'front']],
+      ['in a network whose names only Docker knows', '20.10.24+dfsg1', ['back', 'fixed']],
+      ['on Docker 26', '26.0.0', ['back']],
+      ['on the current Docker', '28.5.2', ['back']],
+    ] as const)
+      it(`adds no name server to a container ${title}`, async () => {
+        const { all, run } = await oldDocker()
+        all[0].version = version
+        assert.deepEqual((await run(all[0], 'back', { declaredNetworks })).HostConfig.Dns, ['10.216.0.1', '172.17.0.1'])
+      })
+
+    it('advises another Docker if a new container would have the same problem', async () => {
+      const { all, run, networks } = await oldDocker()
+      const container = await run(all[0], 'back', { declaredNetworks: ['back', 'fixed'] })
+      const Networks = { back: { IPAddress: '10.216.0.2' }, fixed: { IPAddress: '192.168.9.2' } }
+      const lines: string[] = []
+      await networks((line) => lines.push(line)).untilRouted(all[0] as never, {
+        ...container,
+        NetworkSettings: { Networks },
+      })
+      matchSnapshot(lines.join('\n'))
+    })
+  })
+
   it("warns once of a Docker that may not forward the queries of a container's internal networks", async () => {
     const { all, create, run, networks } = bench()
     await create('back', undefined, { Internal: true })

@@ -22,7 +22,7 @@ import { projectLabel } from '../../model/labels.ts'
 import { fixedAddress, gatewayOf } from './addresses.ts'
 import { ClusterNetworks, type CreatedNetwork, containersIn, findNetwork } from './cluster-networks.ts'
 import { announcedContainers, type Predecessor, successorLabels, withoutSuccessorLabels } from './inheritance.ts'
-import { internalNamesWarning } from './internal-names.ts'
+import { directNameservers, internalNamesWarning } from './internal-names.ts'
 import { NetworkRegistry } from './network-registry.ts'
 import { clientDetails, type Network, type Part, predefinedNames, requestOf } from './parts.ts'
 
@@ -43,6 +43,8 @@ export interface NewContainer {
   hasReplicas: boolean
   /** Whether the container starts while its predecessor runs. It then needs other addresses, and a higher generation. */
   overlapsPredecessor?: boolean
+  /** Docker's names of the service's networks. On older engines, Compose puts only the first network in the request. */
+  declaredNetworks?: readonly string[]
 }
 
 /** Marks the containers whose aliases get `replicaSuffix`, also in networks that are connected later. */
@@ -131,7 +133,7 @@ export class Networks {
 
   /** Extends the container's networks to its host, and sets their names, the addresses and the name servers in `request`. */
   async prepareContainer(host: Host, container: NewContainer): Promise<void> {
-    const { name, request, predecessor, hasReplicas, overlapsPredecessor = false } = container
+    const { name, request, predecessor, hasReplicas, overlapsPredecessor = false, declaredNetworks = [] } = container
     const { HostConfig } = request
     const ownServers = HostConfig.Dns ?? []
     const labels: Labels = {
@@ -187,7 +189,10 @@ export class Networks {
       : maySpanLater || privateNetworkName in endpoints
         ? hostServers[0]
         : undefined
-    if (listener) HostConfig.Dns = [...new Set([listener, ...(ownServers.length > 0 ? ownServers : hostServers)])]
+    if (!listener) return
+    const joined = networks.filter(({ name }) => Object.hasOwn(endpoints, name) || declaredNetworks.includes(name))
+    const directServers = await directNameservers(host, joined, listener)
+    HostConfig.Dns = [...new Set([listener, ...(ownServers.length > 0 ? ownServers : hostServers), ...directServers])]
   }
 
   /** `POST /networks/REFERENCE/connect` or `/disconnect`, for a container of this host. */
@@ -217,7 +222,7 @@ export class Networks {
     const names = Object.keys(container.NetworkSettings?.Networks ?? {})
     const prepare = async (): Promise<void> => {
       const networks = await this.#named(names)
-      await Promise.all([this.#untilRouted(host, networks), this.#warnOfInternalNames(host, networks)])
+      await Promise.all([this.#untilRouted(host, networks), this.#warnOfInternalNames(host, container, networks)])
     }
     const [isRestored] = await Promise.all([this.restoreParts(host, container), prepare()])
     if (isRestored) await prepare()
@@ -290,8 +295,8 @@ export class Networks {
     })
   }
 
-  async #warnOfInternalNames(host: Host, networks: readonly Network[]): Promise<void> {
-    const warning = await internalNamesWarning(host, networks)
+  async #warnOfInternalNames(host: Host, container: ContainerDetails, networks: readonly Network[]): Promise<void> {
+    const warning = await internalNamesWarning(host, container, networks)
     if (warning === undefined || this.#warned.has(warning)) return
     this.#warned.add(warning)
     this.#cluster.log(warning)
