@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict'
 import fs from 'node:fs'
+import { mock } from 'node:test'
 import { assertMentions } from '../../../test/mentions.ts'
 import { matchSnapshot } from '../../../test/snapshot.ts'
 import { until } from '../../../test/until.ts'
@@ -9,6 +10,7 @@ import { abandon } from '../src/cli/commands/abandon.ts'
 import { backupTables, plannedBackups } from '../src/cli/commands/backup-table.ts'
 import { drain } from '../src/cli/commands/drain.ts'
 import { localRepository } from '../src/recovery/repositories.ts'
+import { StagedCopy } from '../src/recovery/staged-copy.ts'
 import { reportedBackups } from '../src/resources/backups/backup-list.ts'
 import { BackupBench, database } from './backup-bench.ts'
 import { put } from './file-site.ts'
@@ -222,12 +224,13 @@ describe('backups', () => {
 
   it('discard a copy if the freeze ended early', async () => {
     await up()
-    const volume = `${bench.rootOf('host2')}/volumes/shop_rows`
-    const isCopying = () =>
-      fs.readdirSync(volume).some((name) => fs.existsSync(`${volume}/${name}/.rollcall-pass/directories.tar`))
-    const thawing = setInterval(() => isCopying() && fs.writeFileSync(freezer(), 'THAWED'), 1)
+    const { finalPass } = StagedCopy.prototype
+    const thawing = mock.method(StagedCopy.prototype, 'finalPass', function (this: StagedCopy, signal?: AbortSignal) {
+      fs.writeFileSync(freezer(), 'THAWED')
+      return finalPass.call(this, signal)
+    })
     assertMentions(
-      await type('backup now shop', 1).finally(() => clearInterval(thawing)),
+      await type('backup now shop', 1).finally(() => thawing.mock.restore()),
       'another program has ended the freeze',
     )
     assert.deepEqual(calls('upload'), [])
