@@ -131,6 +131,16 @@ describe('the status of a unit', () => {
     assert.deepEqual(cluster.map(({ id }) => id).sort(), ['silent/hosts/host3', 'site/blog.example.com'])
   })
 
+  it('advises the takeover of the data, even if a service that waits for the data will return later', async () => {
+    const { sites, loseOwner } = await blog()
+    const takeovers = [{ ...takeover, startDuration: minute }]
+    await sites.own('front', { members: ['front'], takeoverAfter: 15_000, takeovers })
+    sites.run('host3', 'blog', 'front', { dependencies: needs('db') })
+    loseOwner()
+    const [running] = sites.status().Overview!.Takeovers!
+    assert.deepEqual([running!.RemainingSeconds, running!.Command], [45, 'docker rollcall failover blog'])
+  })
+
   it('does not hide a service without a standby behind the takeover', async () => {
     const { sites, loseOwner } = await blog()
     sites.run('host3', 'wiki', 'cache')

@@ -16,14 +16,16 @@ export function runningTakeovers(state: ClusterState, times: ChangeTimes, now: M
   return [...Map.groupBy(units, ({ unit, from }) => `${unit.project}/${from}`).values()].map((group) => {
     const { unit, from, remaining } = group[0] as Progress
     const To = [...new Set(group.map(({ to }) => to))]
-    const waiting = group.find((each) => !each.unit.ownership?.isStarting)
+    const waiting = group.filter((each) => !each.unit.ownership?.isStarting)
+    // A single service may wait for the data, so its own takeover would not shorten the outage.
+    const advised = waiting.find((each) => each.unit.ownership?.isDataUnit) ?? waiting[0]
     const subject = group.length === 1 ? unit.qualifiedName : unit.project
     const outlook =
       remaining > 0 ? `and should run again in ${approximateTime(remaining)}` : 'which takes longer than expected'
     return {
       ...{ Project: unit.project, From: from, To, RemainingSeconds: Math.max(0, Math.ceil(remaining / 1000)) },
       Text: plainText(`${subject} is failing over from ${from} to ${shortened(To)}, ${outlook}`),
-      Command: waiting ? plainText(`docker rollcall failover ${unitOperands(waiting.unit)}`) : '',
+      Command: advised ? plainText(`docker rollcall failover ${unitOperands(advised.unit)}`) : '',
     }
   })
 }
