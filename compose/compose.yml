@@ -159,7 +159,8 @@ services:
     command:
       - |
         starter=/usr/local/lib/rollcall/starter.mjs
-        set -- node --max-semi-space-size=1 --optimize-for-size $$starter /docker.sock /proxied.sock
+        set -- node --max-semi-space-size=1 --optimize-for-size --no-concurrent-sparkplug --no-concurrent-recompilation \
+          $$starter /docker.sock /proxied.sock
         # Older images have no init.
         [ ! -e /usr/local/bin/init ] || set -- /usr/local/bin/init 'INT TERM' "$$@"
         [ ! -e $$starter ] || exec setpriv --reuid=10001 --regid=10001 --groups="$$DOCKER_GID" \

@@ -8,7 +8,8 @@ const { basename, join } = require('path')
 /** The options of Node for a program, as in a clone and in the images: `registry/bin/registry` and `compose/image/registrator` explain them. */
 function optionsFor(name, words, major) {
   if (name === 'registrator') {
-    return ['--disable-sigusr1', '--max-semi-space-size=1', '--heap-growing-percent=10', '--optimize-for-size']
+    const smallHeap = ['--max-semi-space-size=1', '--heap-growing-percent=10', '--optimize-for-size']
+    return ['--disable-sigusr1', ...smallHeap, '--no-concurrent-sparkplug', '--no-concurrent-recompilation']
   }
   if (name !== 'registry' || words[0] !== 'agent') return []
   const batched = '--test-udp-no-try-send'

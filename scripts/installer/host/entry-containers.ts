@@ -30,7 +30,8 @@ export const entryProgram = (
     ${when(image === 'entry', command`--userns host --cap-add DAC_OVERRIDE`)}
     ${when(host.isSecure, command`--userns host -v ${host.project}_registrator-credentials:/credentials:ro -e CONSUL_HTTP_TOKEN_FILE=/credentials/token`)}
     --entrypoint /usr/local/bin/init rollcall/${image} 'INT TERM'
-    node --disable-sigusr1 --max-semi-space-size=1 --optimize-for-size /usr/local/lib/rollcall/entry.mjs`
+    node --disable-sigusr1 --max-semi-space-size=1 --optimize-for-size --no-concurrent-sparkplug --no-concurrent-recompilation
+    /usr/local/lib/rollcall/entry.mjs`
 
 export const floatingProgram = (host: Installation): Command =>
   entryProgram(host, 'entry', '127.0.0.1:8400', command`--network host --cap-add NET_ADMIN --cap-add NET_RAW`)

@@ -15,6 +15,8 @@ export const recoveryProgram = [
   '--disable-sigusr1',
   '--max-semi-space-size=1',
   '--optimize-for-size',
+  '--no-concurrent-sparkplug',
+  '--no-concurrent-recompilation',
   '/usr/local/lib/rollcall/recovery.mjs',
 ]
 /** For device files, file capabilities, and extended attributes in the namespace `trusted`. */
