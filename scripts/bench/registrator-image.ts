@@ -9,6 +9,6 @@ const root = join(import.meta.dirname, '../..')
 export function registratorOfImage(): { words: string[]; environment: Record<string, string> } {
   execFileSync(process.execPath, [join(root, 'scripts/bundle.ts'), 'registrator'])
   const script = readFileSync(join(root, 'compose/image/registrator'), 'utf8')
-  const flags = /^small='(.*)'$/m.exec(script)?.[1]?.split(' ') ?? []
+  const flags = [...script.matchAll(/^\w+='(--.*)'$/gm)].flatMap(([, options = '']) => options.split(' '))
   return { words: [...flags, join(root, 'dist/registrator.mjs')], environment: { MALLOC_ARENA_MAX: '1' } }
 }
