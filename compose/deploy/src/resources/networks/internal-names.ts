@@ -11,7 +11,8 @@ import type { ContainerDetails } from '../../model/docker-shapes.ts'
 import type { Network } from './parts.ts'
 
 const firstForwardingVersion = '26.1.3'
-const firstRewritingVersion = '26'
+/** From this version, an IPv6 name server is not known to stay in the container's resolv.conf. */
+const firstVersionWithoutWorkaround = '26'
 const mappedPrefix = '::ffff:'
 
 /** The name servers to add to a new container. @param networks all networks of the container */
@@ -33,9 +34,9 @@ export async function internalNamesWarning(
   // The container must start even if this request fails.
   const version = await dockerVersionOf(host).catch(() => undefined)
   if (!isBefore(version, firstForwardingVersion)) return undefined
-  const hasRemedy = canAskDirectly(version, networks)
-  if (hasRemedy && container.HostConfig.Dns?.some((server) => server.startsWith(mappedPrefix))) return undefined
-  const advice = hasRemedy
+  const hasWorkaround = canAskDirectly(version, networks)
+  if (hasWorkaround && container.HostConfig.Dns?.some((server) => server.startsWith(mappedPrefix))) return undefined
+  const advice = hasWorkaround
     ? 'Recreate these containers with "docker rollcall compose up -d --force-recreate SERVICE".'
     : `Install Docker ${firstForwardingVersion} or newer, or add these containers to a network that is not internal.`
   return `Warning: with Docker ${version} on ${host.name}, containers that have only internal networks (${spanning.join(', ')}) may be unable to resolve replicas, and services on other hosts. ${advice}`
@@ -43,7 +44,7 @@ export async function internalNamesWarning(
 
 /** musl asks all name servers at once and takes the first answer, so the gateway must know every name that Docker knows. */
 function canAskDirectly(version: string | undefined, networks: readonly Network[]): boolean {
-  return isBefore(version, firstRewritingVersion) && networks.every(({ isSpanning }) => isSpanning)
+  return isBefore(version, firstVersionWithoutWorkaround) && networks.every(({ isSpanning }) => isSpanning)
 }
 
 function isInternal({ parts }: Network): boolean {
