@@ -16,6 +16,9 @@ export type Tree = ReadonlyMap<string, TreeFile>
 
 export const root: string = join(import.meta.dirname, '../..')
 
+/** No part of the tree, because saving a result must not change the inputs of a test. */
+export const savedResultsPath = 'test/saved-results.txt'
+
 export function readTree(): Tree {
   const tree = new Map<string, TreeFile>()
   for (const path of treePaths()) {
@@ -58,7 +61,7 @@ export function defaultBase(): string {
 function treePaths(): string[] {
   const listed = git('ls-files', '-z', '--cached', '--others', '--exclude-standard')?.split('\0').filter(Boolean)
   // In an ignored directory of another repository, git lists nothing.
-  return (listed?.length ? listed : filesBelow('')).sort()
+  return (listed?.length ? listed : filesBelow('')).filter((path) => path !== savedResultsPath).sort()
 }
 
 function filesBelow(folder: string): string[] {

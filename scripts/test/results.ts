@@ -1,6 +1,9 @@
 /**
- * The recorded results of test files. Each test has a file in `.cache/test-results` with one line for each attempt, `passed KEY` or
- * `failed KEY`. The key is a hash of all that can change the result: the inputs, Node, the user, the effort and the variables.
+ * The recorded results of test files. Each attempt is a line `OUTCOME KEY TIME`. The key is a hash of all that can change the result:
+ * the inputs, Node, the user, the effort and the variables.
+ *
+ * A clone keeps its own attempts in `.cache/test-results`, in one file for each test. `save-results.ts` copies them to a file in git, in
+ * which each line starts with the test's path. The saved attempts count in every clone.
  */
 import { createHash } from 'node:crypto'
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
@@ -8,7 +11,7 @@ import { dirname, join } from 'node:path'
 import { neutralVariables } from '../../test/inputs.ts'
 import type { Inputs } from './inputs.ts'
 import { matches } from './patterns.ts'
-import { root } from './repository.ts'
+import { root, savedResultsPath } from './repository.ts'
 
 export type Outcome = 'passed' | 'failed'
 
@@ -21,6 +24,8 @@ export interface Conditions {
 }
 
 const attemptsMax = 200
+
+let savedLines: readonly string[] | undefined
 
 export function resultKey(inputs: Inputs, test: string, isFullEffort: boolean, conditions: Conditions): string {
   const { node, isRoot } = conditions
@@ -39,20 +44,25 @@ export function presentConditions(): Conditions {
 
 /** The outcomes under any of these keys, the oldest first. The last outcome counts, so a failure cancels an earlier pass. */
 export function outcomes(test: string, keys: readonly string[]): Outcome[] {
-  return attempts(test)
-    .map((line) => line.split(' '))
-    .filter(([, key = '']) => keys.includes(key))
-    .map(([outcome]) => (outcome === 'passed' ? 'passed' : 'failed'))
+  return attempts(test, keys).map((line) => (line.startsWith('passed ') ? 'passed' : 'failed'))
+}
+
+/** The lines under any of these keys. This clone's unsaved attempts come last, because the clocks of two machines may differ. */
+export function attempts(test: string, keys: readonly string[]): string[] {
+  savedLines ??= linesOf(join(root, savedResultsPath))
+  const saved = savedLines.filter((line) => line.startsWith(`${test} `)).map((line) => line.slice(test.length + 1))
+  const unsaved = linesOf(recordOf(test)).filter((line) => !saved.includes(line))
+  return [...saved, ...unsaved].filter((line) => keys.includes(line.split(' ')[1] ?? ''))
 }
 
 export function recordOutcome(test: string, key: string, outcome: Outcome): void {
-  const lines = [...attempts(test), `${outcome} ${key}`].slice(-attemptsMax)
+  const lines = [...linesOf(recordOf(test)), `${outcome} ${key} ${new Date().toISOString()}`]
   mkdirSync(dirname(recordOf(test)), { recursive: true })
-  writeFileSync(recordOf(test), `${lines.join('\n')}\n`)
+  writeFileSync(recordOf(test), `${lines.slice(-attemptsMax).join('\n')}\n`)
 }
 
-function attempts(test: string): string[] {
-  return existsSync(recordOf(test)) ? readFileSync(recordOf(test), 'utf8').split('\n').filter(Boolean) : []
+function linesOf(file: string): string[] {
+  return existsSync(file) ? readFileSync(file, 'utf8').split(/\r?\n/).filter(Boolean) : []
 }
 
 function recordOf(test: string): string {

@@ -183,6 +183,58 @@ describe('the recorded results of tests', () => {
     assert.equal(beginsRelease(), true)
   })
 
+  describe('that are saved in git', () => {
+    const saved = () => readFileSync(join(clone, 'test/saved-results.txt'), 'utf8')
+
+    function save() {
+      const { status, stdout, stderr } = shell(`node scripts/test/save-results.ts && ${commit} --allow-empty`)
+      assert.equal(status, 0, stderr)
+      return stdout
+    }
+
+    function continueInNewClone() {
+      save()
+      const { status, stderr } = shell(
+        'git clone -q . .cache/new && cp -a bin node_modules .cache/new && mv .cache/new "$PWD new"',
+      )
+      assert.equal(status, 0, stderr)
+      rmSync(clone, { recursive: true })
+      clone += ' new'
+    }
+
+    it('add up over several clones, and allow a release', () => {
+      run(`scripts/test.sh ${paths.long}`)
+      continueInNewClone()
+      assert.deepEqual(runAll(), { ...everything, ran: ['flaky', 'steady'] })
+      continueInNewClone()
+      assert.deepEqual([listed(), beginsRelease()], [[], true])
+    })
+
+    it('keep each failure once', () => {
+      runAll({ flaky: 'throw new Error()' })
+      assertMentions(save(), '3 of the 4')
+      continueInNewClone()
+      assert.deepEqual(runAll(), { ...everything, ran: ['flaky'], repeated: ['flaky'] })
+    })
+
+    it('are cancelled by a failure in another clone', () => {
+      runAll()
+      continueInNewClone()
+      assert.equal(run(`scripts/test.sh ${paths.long}`, { long: 'throw new Error()' }).allowsRelease, false)
+      continueInNewClone()
+      assert.deepEqual(listed(), ['long'])
+    })
+
+    it('do not count after an input has changed, and are then dropped', () => {
+      runAll()
+      continueInNewClone()
+      write('app/part.sh', 'edit')
+      assert.deepEqual([listed(), beginsRelease()], [['CHECK', 'long'], false])
+      save()
+      assert.deepEqual(saved().match(/^\S+/gm), [paths.flaky, paths.steady])
+    })
+  })
+
   it('are named by a release that lacks them, and not needed with --untested or --images', () => {
     const { status, stderr } = shell('scripts/release.sh')
     assert.equal(status, 1)
