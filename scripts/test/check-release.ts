@@ -29,7 +29,7 @@ if (missing.length === 0) {
     .filter((name) => name === 'NODE_OPTIONS' || missing.some((path) => inputs.readsVariable(path, name)))
   console.log(`NOTE: a release still needs a pass of ${missing.slice(0, namedPathsMax).join(', ')}${rest}`)
   console.log(
-    `NOTE: a pass counts only with Node ${conditions.node} and the same test variables; set now: ${names.join(', ') || 'none'}`,
+    `NOTE: a pass counts only with Node ${conditions.node}, the same file modes and the same test variables; set now: ${names.join(', ') || 'none'}`,
   )
   process.exitCode = 1
 }

@@ -16,7 +16,7 @@ export type Tree = ReadonlyMap<string, TreeFile>
 
 export const root: string = join(import.meta.dirname, '../..')
 
-/** No part of the tree, because saving a result must not change the inputs of a test. */
+/** The file of saved results. The tree omits this file, so that saving changes no test's inputs. */
 export const savedResultsPath = 'test/saved-results.txt'
 
 export function readTree(): Tree {

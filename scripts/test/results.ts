@@ -15,6 +15,12 @@ import { root, savedResultsPath } from './repository.ts'
 
 export type Outcome = 'passed' | 'failed'
 
+export interface Attempt {
+  outcome: Outcome
+  key: string
+  time: number
+}
+
 export interface Conditions {
   /** The version and the architecture. */
   node: string
@@ -44,21 +50,46 @@ export function presentConditions(): Conditions {
 
 /** The outcomes under any of these keys, the oldest first. The last outcome counts, so a failure cancels an earlier pass. */
 export function outcomes(test: string, keys: readonly string[]): Outcome[] {
-  return attempts(test, keys).map((line) => (line.startsWith('passed ') ? 'passed' : 'failed'))
+  return attempts(test)
+    .filter(({ key }) => keys.includes(key))
+    .map(({ outcome }) => outcome)
 }
 
-/** The lines under any of these keys. This clone's unsaved attempts come last, because the clocks of two machines may differ. */
-export function attempts(test: string, keys: readonly string[]): string[] {
-  savedLines ??= linesOf(join(root, savedResultsPath))
-  const saved = savedLines.filter((line) => line.startsWith(`${test} `)).map((line) => line.slice(test.length + 1))
-  const unsaved = linesOf(recordOf(test)).filter((line) => !saved.includes(line))
-  return [...saved, ...unsaved].filter((line) => keys.includes(line.split(' ')[1] ?? ''))
+/** The saved attempts and this clone's own attempts, the oldest first. */
+export function attempts(test: string): Attempt[] {
+  return parseAttempts([...savedLinesOf(test), ...linesOf(recordOf(test))])
+}
+
+export function savedAttempts(test: string): Attempt[] {
+  return parseAttempts(savedLinesOf(test))
 }
 
 export function recordOutcome(test: string, key: string, outcome: Outcome): void {
-  const lines = [...linesOf(recordOf(test)), `${outcome} ${key} ${new Date().toISOString()}`]
+  // The new attempt must be the newest, even if this machine's clock is behind.
+  const time = Math.max(Date.now(), (attempts(test).at(-1)?.time ?? 0) + 1)
+  const lines = [...linesOf(recordOf(test)), attemptText({ outcome, key, time })].slice(-attemptsMax)
   mkdirSync(dirname(recordOf(test)), { recursive: true })
-  writeFileSync(recordOf(test), `${lines.slice(-attemptsMax).join('\n')}\n`)
+  writeFileSync(recordOf(test), `${lines.join('\n')}\n`)
+}
+
+export function attemptText({ outcome, key, time }: Attempt): string {
+  return `${outcome} ${key} ${new Date(time).toISOString()}`
+}
+
+/** Ignores repeated lines, and lines without a time, whose order is unknown. */
+function parseAttempts(lines: readonly string[]): Attempt[] {
+  return [...new Set(lines)]
+    .map((line): Attempt => {
+      const [outcome, key = '', time = ''] = line.split(' ')
+      return { outcome: outcome === 'passed' ? 'passed' : 'failed', key, time: Date.parse(time) }
+    })
+    .filter(({ time }) => !Number.isNaN(time))
+    .sort((one, other) => one.time - other.time)
+}
+
+function savedLinesOf(test: string): string[] {
+  savedLines ??= linesOf(join(root, savedResultsPath))
+  return savedLines.filter((line) => line.startsWith(`${test} `)).map((line) => line.slice(test.length + 1))
 }
 
 function linesOf(file: string): string[] {

@@ -15,10 +15,11 @@ const uses: Record<string, string> = {
   steady: "import '../../test/effort.ts'; const cases = 'cases/data'",
   long: "const files = ['app/start.sh', 'app/Dockerfile', 'docs/page.md'], seed = process.env.SEED",
 }
-const commit =
-  'git add -A && git -c user.name=test -c user.email=test@example.com -c commit.gpgsign=false commit -qm all'
+const git = 'git -c user.name=test -c user.email=test@example.com -c commit.gpgsign=false'
+const commit = `git add -A && ${git} commit -qm all`
 
 describe('the recorded results of tests', () => {
+  let folder: string
   let clone: string
 
   function write(path: string, text: string): void {
@@ -62,12 +63,13 @@ describe('the recorded results of tests', () => {
   })
 
   beforeEach(() => {
-    clone = mkdtempSync(join(tmpdir(), 'rollcall resumed '))
+    folder = mkdtempSync(join(tmpdir(), 'rollcall resumed '))
+    clone = join(folder, 'clone')
     const support = ['tiers', 'inputs', 'effort', 'setup', 'snapshot', 'file-hooks', 'watchdog'].map(
       (name) => `test/${name}.ts`,
     )
     const scripts = ['test.sh', 'test', 'node.sh', 'release.sh', 'host/needs-linux.sh', 'host/progress.sh']
-    for (const path of [...scripts.map((name) => `scripts/${name}`), ...support])
+    for (const path of [...scripts.map((name) => `scripts/${name}`), ...support, '.gitattributes'])
       cpSync(join(root, path), join(clone, path), { recursive: true })
     symlinkSync(join(root, 'node_modules'), join(clone, 'node_modules'))
     write(
@@ -89,7 +91,7 @@ describe('the recorded results of tests', () => {
       write(path, '')
     shell(`git init -q && ${commit}`)
   })
-  afterEach(() => rmSync(clone, { recursive: true }))
+  afterEach(() => rmSync(folder, { recursive: true }))
 
   const everything = { hasPassed: true, ran: ['flaky', 'long', 'steady'], repeated: [], allowsRelease: true }
   const failure = { ...everything, hasPassed: false, allowsRelease: false }
@@ -184,54 +186,74 @@ describe('the recorded results of tests', () => {
   })
 
   describe('that are saved in git', () => {
-    const saved = () => readFileSync(join(clone, 'test/saved-results.txt'), 'utf8')
+    const fails = { long: 'throw new Error()' }
+    const runLong = `scripts/test.sh ${paths.long}`
 
-    function save() {
-      const { status, stdout, stderr } = shell(`node scripts/test/save-results.ts && ${commit} --allow-empty`)
-      assert.equal(status, 0, stderr)
+    function mustRun(script: string) {
+      const { status, stdout, stderr } = shell(script)
+      assert.equal(status, 0, stdout + stderr)
       return stdout
     }
+    const save = (variables = '') =>
+      mustRun(`${variables} node scripts/test/save-results.ts && ${commit} --allow-empty`)
+    const pull = (from: string) => mustRun(`${git} pull -q --no-rebase --no-edit "${from}"`)
 
-    function continueInNewClone() {
-      save()
-      const { status, stderr } = shell(
-        'git clone -q . .cache/new && cp -a bin node_modules .cache/new && mv .cache/new "$PWD new"',
-      )
-      assert.equal(status, 0, stderr)
-      rmSync(clone, { recursive: true })
-      clone += ' new'
+    /** Continues in a new clone. @returns the previous clone */
+    function cloneAgain() {
+      const previous = clone
+      mustRun('git clone -q . "$PWD+" && cp -a bin node_modules "$PWD+"')
+      clone += '+'
+      return previous
     }
 
     it('add up over several clones, and allow a release', () => {
-      run(`scripts/test.sh ${paths.long}`)
-      continueInNewClone()
+      run(runLong)
+      save()
+      cloneAgain()
       assert.deepEqual(runAll(), { ...everything, ran: ['flaky', 'steady'] })
-      continueInNewClone()
+      save()
+      cloneAgain()
       assert.deepEqual([listed(), beginsRelease()], [[], true])
     })
 
     it('keep each failure once', () => {
-      runAll({ flaky: 'throw new Error()' })
+      runAll(fails)
       assertMentions(save(), '3 of the 4')
-      continueInNewClone()
-      assert.deepEqual(runAll(), { ...everything, ran: ['flaky'], repeated: ['flaky'] })
+      assert.deepEqual(runAll(), { ...everything, ran: ['long'], repeated: ['long'] })
     })
 
-    it('are cancelled by a failure in another clone', () => {
+    for (const isPassSaved of [false, true])
+      it(`cancel ${isPassSaved ? 'a saved' : 'an unsaved'} pass with a later failure in another clone`, () => {
+        const first = cloneAgain()
+        runAll()
+        if (isPassSaved) save()
+        const second = clone
+        clone = first
+        run(runLong, fails)
+        save()
+        clone = second
+        pull(first)
+        assert.deepEqual([listed(), beginsRelease()], [['long'], false])
+      })
+
+    it('are cancelled by a failure on a machine whose clock is behind', () => {
       runAll()
-      continueInNewClone()
-      assert.equal(run(`scripts/test.sh ${paths.long}`, { long: 'throw new Error()' }).allowsRelease, false)
-      continueInNewClone()
-      assert.deepEqual(listed(), ['long'])
+      save()
+      mustRun(`sed -i -E 's/ [0-9]{4}-/ 2999-/' test/saved-results.txt && ${commit}`)
+      cloneAgain()
+      assert.deepEqual(listed(), [])
+      assert.equal(run(runLong, fails).allowsRelease, false)
     })
 
-    it('do not count after an input has changed, and are then dropped', () => {
+    it('count only for their inputs and variables, and survive a save with others', () => {
       runAll()
-      continueInNewClone()
+      save()
+      cloneAgain()
       write('app/part.sh', 'edit')
       assert.deepEqual([listed(), beginsRelease()], [['CHECK', 'long'], false])
-      save()
-      assert.deepEqual(saved().match(/^\S+/gm), [paths.flaky, paths.steady])
+      assertMentions(save('NODE_OPTIONS=--no-warnings'), '0 of the 4')
+      write('app/part.sh', '')
+      assert.deepEqual([listed(), beginsRelease()], [[], true])
     })
   })
 
