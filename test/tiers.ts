@@ -107,13 +107,14 @@ export const testRows: readonly TestRow[] = [
 
   // The rest: with --all, and with their suite.
   ['test/docker/upgrade', 'all', 'install', 200],
-  ['test/docker/laptop{,-growth}', 'all', 'install', 900],
+  ['test/docker/laptop', 'all', 'install', 1400],
+  ['test/docker/laptop-growth', 'all', 'install', 900],
   ['test/docker/registrator', 'all', 'registrator', 150],
   ['test/docker/host-loss', 'all', 'deploy', 900],
   ['registrator/test/entry-addresses', 'all', 'deploy', 30],
-  ['test/docker/backups', 'all', 'deploy', 900],
+  ['test/docker/backups', 'all', 'deploy', 3300],
   ['test/docker/jobs', 'all', 'deploy', 800],
-  ['test/docker/failover', 'all', 'deploy', 1800],
+  ['test/docker/failover', 'all', 'deploy', 2000],
   ['compose/deploy/test/slow/ownership', 'all', 'deploy', 60],
   ['test/docker/day-two', 'all', 'network', 800],
   ['test/docker/deploy{,-data}', 'all', 'deploy', 1000],
