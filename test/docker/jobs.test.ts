@@ -44,6 +44,23 @@ function define(version: number, schedule = '* * * * *'): void {
   })
 }
 
+/** Uses one command for each host, because the container of a run can disappear between `docker ps` and `docker inspect`. */
+function containers(hosts: readonly HostName[] = names) {
+  const format = '{{.Label "com.docker.compose.service"}} {{.Names}} {{.State}}'
+  const list = `docker ps --all --filter label=com.docker.compose.project=shop --format '${format}'`
+  return hosts.flatMap((host) =>
+    (cluster.hosts.type(host, list).match(/.+/g) ?? []).map((line) => {
+      const [service, name = '', state] = line.split(' ')
+      return { host, service, name, state }
+    }),
+  )
+}
+
+const hostsRunning = (name: string): string =>
+  containers()
+    .flatMap(({ service, state, host }) => (service === name && state === 'running' ? host : []))
+    .join(' ')
+
 const stateOf = (service: string): JobState =>
   JSON.parse(cluster.network.registry('host1', `kv get rollcall/deploy/jobs/shop/${service}`).stdout)
 
@@ -59,7 +76,7 @@ async function nextRun(service: string, since: number): Promise<JobRun & { outpu
 
 describe('scheduled jobs on Docker hosts', () => {
   const { hosts } = cluster
-  const hostOf = (service: string): HostName => shop.containers().find(({ name }) => name === `shop-${service}-1`)!.host
+  const hostOf = (service: string): HostName => containers().find(({ name }) => name === `shop-${service}-1`)!.host
   let owner: HostName
   let receiver: Awaited<ReturnType<DeployCluster['background']>> | undefined
   skipAfterFailure()
@@ -90,7 +107,7 @@ describe('scheduled jobs on Docker hosts', () => {
   it('refuses a mistyped schedule before any change', async () => {
     define(1, '61 * * * *')
     assertMentions(await shop.refused('up -d'), '61 * * * *')
-    assert.deepEqual([shop.containers(), shop.resources('volume'), shop.resources('network')], [[], [], []])
+    assert.deepEqual([containers(), shop.resources('volume'), shop.resources('network')], [[], [], []])
   })
 
   it('runs a job with its files and its network, and never starts the container of `up`', async () => {
@@ -100,7 +117,7 @@ describe('scheduled jobs on Docker hosts', () => {
     hosts.type(owner, "docker exec shop-db-1 sh -c 'echo stored >/rows/row'")
     assert.equal((await nextRun('report', 0)).output, 'version 1\nnote 1\nPONG\nkey 1')
     assert.deepEqual(
-      shop.containers().flatMap(({ name, state }) => (/(dump|report|slow)-1$/.test(name) ? state : [])),
+      containers().flatMap(({ name, state }) => (/(dump|report|slow)-1$/.test(name) ? state : [])),
       ['created', 'created', 'created'],
     )
   })
@@ -120,7 +137,7 @@ describe('scheduled jobs on Docker hosts', () => {
     await plugin('backup now shop')
     await untilOwnership(cluster, 'shop/_data', { isArmed: true })
     const slow = cluster.start('docker rollcall jobs run shop slow')
-    await until('slow runs', () => shop.layout().slow === owner)
+    await until('slow runs', () => hostsRunning('slow') === owner)
     cluster.variables = 'ROLLCALL_TIMEOUT_SECONDS=20'
     await cutPower(cluster, owner)
     const since = Date.now()
@@ -141,16 +158,16 @@ describe('scheduled jobs on Docker hosts', () => {
   })
 
   it('pauses with `stop`, and leaves nothing after `down` during a run', async () => {
-    await until('the former owner has retired', () => shop.containers([owner]).every(({ service }) => service !== 'db'))
+    await until('the former owner has retired', () => containers([owner]).every(({ service }) => service !== 'db'))
     await shop.compose('stop report')
     assert.equal(stateOf('report').isPaused, true)
     await shop.compose('start report')
     assert.equal(stateOf('report').isPaused, false)
     const slow = cluster.start('docker rollcall jobs run shop slow')
-    await until('slow runs', () => shop.layout().slow)
+    await until('slow runs', () => hostsRunning('slow') !== '')
     await shop.compose('down --volumes')
     await slow.result
     const plans = names.map((host) => hosts.type(host, "find /var/lib/rollcall-projects -path '*/jobs/*'")).join('')
-    assert.deepEqual([shop.containers(), shop.resources('network'), plans], [[], [], ''])
+    assert.deepEqual([containers(), shop.resources('network'), plans], [[], [], ''])
   })
 })
