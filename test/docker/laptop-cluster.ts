@@ -3,11 +3,11 @@
  * can log in to the hosts. With KEEP=1, the hosts stay for a later run of single tests.
  */
 import assert from 'node:assert/strict'
-import { existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { copyFileSync, existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { installCliPlugins } from './cli-plugins.ts'
-import { EntryCluster, mountOwnOpt } from './host-loss/entry-cluster.ts'
+import { EntryCluster, floatingAddress, mountOwnOpt } from './host-loss/entry-cluster.ts'
 import { addresses, type CommandResult, type HostName, names, root } from './hosts.ts'
 import { startSshServer, writeSshFiles } from './ssh-servers.ts'
 import { buildEntryBase, importTraefik } from './traefik.ts'
@@ -16,6 +16,9 @@ const laptopAddress = '10.0.77.40'
 
 export class LaptopCluster extends EntryCluster {
   readonly folder = join(dirname(this.hosts.disk('host1')), 'laptop')
+  /** The quickstart's `init`. */
+  readonly httpsInit: string =
+    `${this.pebble.variables} docker-rollcall init --yes --https you@example.com --floating-ip ${floatingAddress} root@host1 root@host2 root@host3`
   readonly #namespace = `${this.hosts.set}-laptop`
 
   /** @returns false if an earlier run has kept the hosts */
@@ -43,6 +46,23 @@ export class LaptopCluster extends EntryCluster {
     installCliPlugins(`${folder}/.docker`)
     symlinkSync(hosts.type('host1', 'command -v docker'), `${folder}/bin/docker`)
     return true
+  }
+
+  /** Also starts the ACME server for `httpsInit`. */
+  async setUpWithAcme(): Promise<void> {
+    if (this.setUp()) await this.pebble.start(floatingAddress)
+  }
+
+  /** Installs a package on the laptop. @param tarball a path on this machine. Default: the package that `setUp` has built */
+  async install(tarball?: string): Promise<void> {
+    if (tarball !== undefined) copyFileSync(tarball, `${this.folder}/other.tgz`)
+    await this.type(`npm install --global ${tarball === undefined ? './rollcall-*.tgz' : './other.tgz'}`)
+  }
+
+  /** Gives host1 the image rollcall/redis. */
+  buildRedis(): void {
+    const context = 'tar -cC compose/redis Dockerfile -C "$(scripts/base-image.sh --files)" redis.tar.gz'
+    this.hosts.type('host1', `${context} | DOCKER_BUILDKIT=0 docker build -q -t rollcall/redis -`)
   }
 
   override stop(): void {
@@ -74,8 +94,8 @@ export class LaptopCluster extends EntryCluster {
   }
 
   /** The projects are on the laptop. */
-  override pathOn(_: HostName, path: string): string {
-    return path.replace('/var/local', this.folder)
+  override pathOn(host: HostName, path: string): string {
+    return path.startsWith('/var/local') ? path.replace('/var/local', this.folder) : super.pathOn(host, path)
   }
 
   override boot(host: HostName): void {

@@ -9,6 +9,7 @@ import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { gzipSync } from 'node:zlib'
 import { build } from 'esbuild'
+import { rollcallVersion } from '../../registry/src/api/versions.ts'
 import { newestFormat } from '../../registry/src/format-versions.ts'
 import { answers, containersRegistered, labelsRegistered, settingsShown } from './behaviour.ts'
 import { recordTypes } from './package-types.ts'
@@ -30,7 +31,7 @@ mkdirSync(folder, { recursive: true })
 const write = (name: string, value: unknown) =>
   writeFileSync(join(folder, `${name}.json`), `${JSON.stringify(value, null, 1)}\n`)
 
-write('release', { level: newestFormat })
+write('release', { level: newestFormat, version: rollcallVersion })
 write('surface', forUsers(await surfaceOf()))
 write('settings', settingsShown())
 write('containers', containersRegistered())
@@ -47,6 +48,8 @@ shell(
   process.execPath,
   join(folder, 'images.tar.gz'),
 )
+// The npm package, with which `test/docker/deploy/released-unit.ts` sets up hosts.
+shell('"$1" scripts/packages/npm-package.ts "$2" && mv "$2"/rollcall-*.tgz "$2/package.tgz"', process.execPath, folder)
 const agent = releasedAgent(commit)
 for (const [name, scenario] of Object.entries(scenarios)) write(name, await play(scenario, agent))
 rmSync(dirname(agent), { recursive: true })

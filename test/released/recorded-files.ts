@@ -1,10 +1,10 @@
-/** The content of a directory as part of a JSON recording. Supports only files and directories. */
+/** The content of a directory as part of a JSON recording. Supports only files, directories and symbolic links. */
 import assert from 'node:assert/strict'
 import { isUtf8 } from 'node:buffer'
 import fs from 'node:fs'
 import { dirname, join } from 'node:path'
 
-/** A directory has neither `text` nor `base64` nor `omittedBytes`. */
+/** A directory has none of `text`, `base64`, `omittedBytes` and `link`. */
 export interface RecordedFile {
   path: string
   mode: number
@@ -16,6 +16,8 @@ export interface RecordedFile {
   base64?: string
   /** The size of a file whose content is not recorded. */
   omittedBytes?: number
+  /** The target of a symbolic link. */
+  link?: string
 }
 
 interface Exclusions {
@@ -35,18 +37,30 @@ export function recordFiles(directory: string, { skipped, withoutContent }: Excl
     const owner = stats.uid + stats.gid > 0 && { owner: `${stats.uid}:${stats.gid}` }
     const entry = { path, mode: stats.mode & 0o7777, modifiedAt: stats.mtimeMs, ...owner }
     if (stats.isDirectory()) return entry
-    assert.ok(stats.isFile(), `expected a file or a directory at ${join(directory, path)}`)
+    if (stats.isSymbolicLink()) return { ...entry, link: fs.readlinkSync(join(directory, path)) }
+    assert.ok(stats.isFile(), `expected a file, a directory or a link at ${join(directory, path)}`)
     if (withoutContent?.test(path)) return { ...entry, omittedBytes: stats.size }
     const content = fs.readFileSync(join(directory, path))
     return isUtf8(content) ? { ...entry, text: content.toString() } : { ...entry, base64: content.toString('base64') }
   })
 }
 
-/** The files belong to the current user. A file without recorded content is empty. */
-export function restoreFiles(directory: string, files: readonly RecordedFile[]): void {
+/**
+ * The files belong to the current user. A file without recorded content is empty.
+ * @param relocate gives the new target of a link. Without this function, links are left out, because they lead out of the directory
+ */
+export function restoreFiles(
+  directory: string,
+  files: readonly RecordedFile[],
+  relocate?: (link: string) => string,
+): void {
   fs.mkdirSync(directory, { recursive: true })
-  for (const { path, text, base64, omittedBytes, mode, modifiedAt } of files) {
+  for (const { path, text, base64, omittedBytes, link, mode, modifiedAt } of files) {
     const target = join(directory, path)
+    if (link !== undefined) {
+      if (relocate) fs.symlinkSync(relocate(link), target)
+      continue
+    }
     const isFile = (text ?? base64 ?? omittedBytes) !== undefined
     fs.mkdirSync(isFile ? dirname(target) : target, { recursive: true })
     if (isFile) fs.writeFileSync(target, text ?? Buffer.from(base64 ?? '', 'base64'))

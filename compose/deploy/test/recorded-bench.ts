@@ -1,12 +1,17 @@
 /**
- * `FailoverBench` in the state that `test/released/record-deployment.ts` has recorded: the keys, the catalog, the files, the volumes, the containers and
+ * `FailoverBench` in the state of a recording in `test/released`: the keys, the catalog, the files, the volumes, the containers and
  * the time. The engines also answer with the recorded images and networks. The kernel's fences are a table in memory.
  */
 import assert from 'node:assert/strict'
 import fs from 'node:fs'
 import { recoveryService } from 'registry/backup-reports'
 import type { Millis } from 'registry/model'
-import type { RecordedDeployment, RecordedRecovery } from '../../../test/released/record-deployment.ts'
+import type {
+  RecordedDeployment,
+  RecordedProcesses,
+  RecordedProject,
+  RecordedRecovery,
+} from '../../../test/released/recorded-deployment.ts'
 import { restoreFiles } from '../../../test/released/recorded-files.ts'
 import { recorded, releases } from '../../../test/released/releases.ts'
 import type { FailoverContext, RecoveryContext } from '../src/recovery/context.ts'
@@ -16,6 +21,8 @@ import { streamOf } from './connections.ts'
 import type { EngineDouble } from './engine-double.ts'
 import { FailoverBench } from './failover-bench.ts'
 import { converseInProcess } from './helper-in-process.ts'
+
+type BenchRecording = RecordedProject & { recovery: RecordedProcesses & Partial<Pick<RecordedRecovery, 'bucket'>> }
 
 export type RecoveryRecording = RecordedDeployment & { commit: string; recovery: RecordedRecovery }
 
@@ -32,12 +39,12 @@ export class RecordedBench extends FailoverBench {
   readonly problems: string[] = []
   /** The directory that has the objects of the S3 bucket. */
   readonly bucket: string = this.rootOf('bucket')
-  readonly #recording: RecoveryRecording
+  readonly #recording: BenchRecording
   readonly #restic: Restic
   readonly #receivers = new Map<string, (datagram: Buffer) => void>()
 
   /** @param restic reads and writes the recorded repositories */
-  constructor(recording: RecoveryRecording, restic: Restic) {
+  constructor(recording: BenchRecording, restic: Restic) {
     super()
     this.#recording = recording
     this.#restic = restic
@@ -45,10 +52,10 @@ export class RecordedBench extends FailoverBench {
   }
 
   /** Also starts today's recovery process on the standby and on the owner. */
-  async load(): Promise<void> {
+  async load(unit = 'db'): Promise<void> {
     const { keys, recovery } = this.#recording
     for (const [key, text] of Object.entries(keys)) await this.agent.put(key, text)
-    restoreFiles(this.bucket, recovery.bucket.files)
+    restoreFiles(this.bucket, recovery.bucket?.files ?? [])
     for (const engine of this.engines) {
       this.#loadHost(engine)
       this.#answerFromRecording(engine)
@@ -60,7 +67,7 @@ export class RecordedBench extends FailoverBench {
         )
     }
     // The owner would disarm a standby whose process has not yet looked at its backups.
-    const { standby, owner } = await this.ownership('db')
+    const { standby, owner } = await this.ownership(unit)
     for (const host of [standby, owner]) {
       await this.startProcess(host)
       const { failovers } = this.processes.get(host)!.process
@@ -74,6 +81,13 @@ export class RecordedBench extends FailoverBench {
     const { Mounts } = this.containerOn(host as never, service) ?? assert.fail(`${host} does not run ${service}`)
     const mount = Mounts.find(({ Destination }) => `${path}/`.startsWith(`${Destination}/`)) ?? assert.fail(path)
     return this.rootOf(host) + mount.Source + path.slice(mount.Destination.length)
+  }
+
+  /** The directory of a repository that a host receives. @param url that of rest-server, or a local path */
+  receivedRepository(url: string): string {
+    if (url.startsWith('/')) return url
+    const { host, pathname } = new URL(url.replace(/^rest:/, ''))
+    return (this.restic.servers.get(host) ?? assert.fail(url)).directory + pathname
   }
 
   textIn(host: string, service: string, path: string): string {
@@ -119,7 +133,8 @@ export class RecordedBench extends FailoverBench {
     const root = this.rootOf(engine.name)
     const host = this.#recording.hosts[engine.name]!
     const recovery = this.#recording.recovery.hosts[engine.name]!
-    restoreFiles(`${root}/var/lib/rollcall-projects`, host.files)
+    // The recovery process has the host's root directory at /host.
+    restoreFiles(`${root}/var/lib/rollcall-projects`, host.files, (link) => root + link.replace(/^\/host\b/, ''))
     restoreFiles(`${root}/var/lib/rollcall-backups`, recovery.repositories)
     restoreFiles(`${root}/run/rollcall-permits`, recovery.permits)
     engine.networks.splice(0, Infinity, recovery.privateNetwork, ...host.networks)
@@ -131,7 +146,8 @@ export class RecordedBench extends FailoverBench {
       const { Name, Config, HostConfig, NetworkSettings } = structuredClone(inspection)
       if (Name === `/${recoveryService}`) continue
       const container = engine.create(Name.slice(1), { ...Config, HostConfig } as never)
-      engine.start(Object.assign(container, { Id: summary.Id, ImageID: summary.ImageID, NetworkSettings }))
+      Object.assign(container, { Id: summary.Id, ImageID: summary.ImageID, NetworkSettings })
+      if (summary.State === 'running') engine.start(container)
     }
     engine.onChange()
   }

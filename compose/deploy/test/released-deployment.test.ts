@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict'
 import { historyPrefix, parseDeployment } from 'registry/deployments'
 import { lost } from '../../../test/released/differences.ts'
-import type { RecordedDeployment } from '../../../test/released/record-deployment.ts'
+import type { RecordedDeployment } from '../../../test/released/recorded-deployment.ts'
 import { restoreFiles } from '../../../test/released/recorded-files.ts'
 import { recorded, releases } from '../../../test/released/releases.ts'
 import { readSettings } from '../src/cli/access/settings.ts'

@@ -1,39 +1,25 @@
 /** Today's plugin and recovery processes restore the backups of each release, with the real restic and without any network. */
 import assert from 'node:assert/strict'
-import { execFileSync } from 'node:child_process'
 import fs from 'node:fs'
-import { join } from 'node:path'
 import type { KnownBackup } from '../../../../test/docker/deploy/recoverable-project.ts'
-import { type Repository, type Restic, ResticProgram } from '../../src/recovery/restic.ts'
+import { type Repository, ResticProgram } from '../../src/recovery/restic.ts'
 import { read } from '../file-site.ts'
 import { RecordedBench, recoveryRecordings } from '../recorded-bench.ts'
-
-/** Runs restic on the directory that stands for each repository. */
-function resticOnDirectories(directoryOf: (repository: Repository) => string): Restic {
-  return new Proxy(new ResticProgram(), {
-    get:
-      (program, operation: keyof Restic) =>
-      (repository: Repository, ...args: unknown[]) =>
-        Reflect.apply(program[operation], program, [{ ...repository, url: directoryOf(repository) }, ...args]),
-  })
-}
+import { resticOnDirectories, useRealRestic } from './recorded-restic.ts'
 
 for (const recording of recoveryRecordings) {
   const { bucket, backups, password } = recording.recovery
 
   describe(`the recorded backups of ${recording.commit}`, function () {
     this.timeout(300_000)
-    const { PATH } = process.env
     let bench: RecordedBench
 
     function directoryOf({ url, environment }: Repository): string {
-      if (url.startsWith('/')) return url
       if (url.startsWith(bucket.url)) {
         assert.deepEqual(environment, { AWS_ACCESS_KEY_ID: 'shop', AWS_SECRET_ACCESS_KEY: 's3cr3t-of-the-shop' })
         return bench.bucket + url.slice(bucket.url.length)
       }
-      const { host, pathname } = new URL(url.replace(/^rest:/, ''))
-      return (bench.restic.servers.get(host) ?? assert.fail(url)).directory + pathname
+      return bench.receivedRepository(url)
     }
 
     function removeCopiesOnHosts(): void {
@@ -57,14 +43,7 @@ for (const recording of recoveryRecordings) {
       assertData('host3', backup)
     }
 
-    before(function () {
-      this.timeout(600_000)
-      const script = join(import.meta.dirname, '../../../../scripts/tools/peer-restic.sh')
-      process.env.PATH = `${execFileSync(script, { encoding: 'utf8' }).trim()}:${PATH}`
-    })
-    after(() => {
-      process.env.PATH = PATH
-    })
+    useRealRestic()
     beforeEach(async () => {
       bench = new RecordedBench(recording, resticOnDirectories(directoryOf))
       await bench.load()

@@ -1,0 +1,90 @@
+/** Today's build takes over the unit, the job and the settings that `test/released/record-installation.ts` has recorded. */
+import assert from 'node:assert/strict'
+import fs from 'node:fs'
+import { parseNotifySettings } from 'registry/notify-settings'
+import { dataUnit } from 'registry/ownership'
+import { featuresOf, parseEnv } from '../../../../scripts/installer/lib/env-file.ts'
+import { lost } from '../../../../test/released/differences.ts'
+import type { RecordedInstallation } from '../../../../test/released/recorded-deployment.ts'
+import { recorded, releases } from '../../../../test/released/releases.ts'
+import { readSettings } from '../../src/cli/access/settings.ts'
+import { readJob } from '../../src/store/job-records.ts'
+import { read, removeSites, Site } from '../file-site.ts'
+import { RecordedBench } from '../recorded-bench.ts'
+import { resticOnDirectories, useRealRestic } from './recorded-restic.ts'
+
+for (const { commit } of releases) {
+  const recording = recorded(commit, 'installation') as RecordedInstallation | undefined
+  if (recording === undefined) continue
+  const { alerts, installedFiles, settings, uploads } = recording
+
+  describe(`the recorded settings of the hosts that the init of ${commit} has set up`, () => {
+    afterEach(removeSites)
+
+    it('lead the laptop to its hosts', () => {
+      const { local } = new Site({ 'rollcall/settings.json': settings })
+      assert.deepEqual([...lost(JSON.parse(settings), readSettings({ DOCKER_CONFIG: local }), '')], [])
+    })
+
+    it('describe a secured entry host with a private network', () => {
+      for (const [host, files] of Object.entries(installedFiles)) {
+        const { values } = parseEnv(Buffer.from(files.settings), '.env')
+        assert.equal(values.NODE_NAME, host)
+        assert.equal(values.FLOATING_IP, '10.0.77.50')
+        assert.deepEqual(featuresOf(values.COMPOSE_FILE), { isSecure: true, usesHostNetwork: false, hasNetwork: true })
+      }
+    })
+
+    it('have the URLs of the alerts and of the heartbeat', () => {
+      for (const { notifySettings } of Object.values(installedFiles)) {
+        const { url, heartbeatUrl } = parseNotifySettings(notifySettings) ?? assert.fail(notifySettings)
+        assert.deepEqual({ url, heartbeat: heartbeatUrl }, alerts)
+      }
+    })
+  })
+
+  describe(`the recorded unit of ${commit}`, function () {
+    this.timeout(300_000)
+    let bench: RecordedBench
+    useRealRestic()
+    beforeEach(async () => {
+      bench = new RecordedBench(
+        recording,
+        resticOnDirectories(({ url }) => bench.receivedRepository(url)),
+      )
+      await bench.load(dataUnit)
+    })
+    afterEach(() => bench.close())
+
+    it('keeps its standby armed, and its key unchanged', async () => {
+      await bench.pass(30)
+      assert.deepEqual(
+        await bench.ownership(dataUnit),
+        JSON.parse(recording.keys['rollcall/deploy/failover/shop/_data']!),
+      )
+      assert.deepEqual(bench.problems, [])
+    })
+
+    it('fails over with the data of the backup', async () => {
+      await bench.pass(10)
+      bench.cutPower('host1')
+      await bench.pass(200)
+      assert.deepEqual(Object.keys(read(bench.pathIn('host2', 'web', '/uploads'))), uploads)
+      assert.equal(bench.textIn('host2', 'report', '/reports/runs'), '1\n')
+      assert.equal(bench.containerOn('host2', 'db')?.isRunning, true)
+      assert.equal(bench.containerOn('host2', 'report')?.isRunning, false)
+    })
+
+    it('runs its job at the next scheduled time, and keeps the earlier run', async () => {
+      const job = async () => (await readJob(bench.agent.client, { project: 'shop', service: 'report' })).state!
+      const { nextAt, runs } = await job()
+      bench.time = nextAt
+      await bench.pass(5)
+      await bench.processes.get('host1')!.worker.runJobs()
+      const [newest, ...earlier] = (await job()).runs
+      assert.equal(newest?.scheduledAt, nextAt)
+      assert.equal(newest?.host, 'host1')
+      assert.deepEqual(earlier, runs)
+    })
+  })
+}

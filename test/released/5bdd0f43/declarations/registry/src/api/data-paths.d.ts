@@ -1,0 +1,1 @@
+export declare const isNeverData: (path: string) => boolean

@@ -1,0 +1,99 @@
+/** The shapes in which `record-deployment.ts` and `record-installation.ts` record a deployed project. */
+import type {
+  ContainerDetails,
+  ContainerSummary,
+  InspectedVolume,
+  NetworkDetails,
+} from '../../compose/deploy/src/model/docker-shapes.ts'
+import type { ImageDetails } from '../../compose/deploy/src/resources/images/versions.ts'
+import type { KnownBackup } from '../docker/deploy/recoverable-project.ts'
+import type { RecordedFile } from './recorded-files.ts'
+
+export interface RecordedProject {
+  /** The text of each key below `rollcall/deploy/`. */
+  keys: Record<string, string>
+  /** The text of `settings.json`. */
+  settings: string
+  /** The user's project directory. */
+  checkout: RecordedFile[]
+  hosts: Record<string, RecordedHost>
+}
+
+/** The content of deployment.json. */
+export interface RecordedDeployment extends RecordedProject {
+  /** Absent before release 0.7.0. */
+  recovery?: RecordedRecovery
+}
+
+/**
+ * The content of installation.json, which exists from release 0.8.0. Of the standby's unpacked backups, only the copy of the project's
+ * directory is recorded. The names of the volumes' copies depend on the path of Docker's data directory.
+ */
+export interface RecordedInstallation extends RecordedProject {
+  recovery: RecordedProcesses
+  /** The names of the files in the volume `uploads`. Each file contains its name. */
+  uploads: readonly string[]
+  /** The arguments of `notify`. */
+  alerts: { url: string; heartbeat: string }
+  installedFiles: Record<string, InstalledFiles>
+}
+
+export interface InstalledFiles {
+  /** The text of /opt/rollcall/compose/.env. */
+  settings: string
+  /** The text of notify.json in the agent's data directory. */
+  notifySettings: string
+}
+
+export interface RecordedHost {
+  containers: RecordedContainer[]
+  volumes: InspectedVolume[]
+  networks: NetworkDetails[]
+  /** The contents of /var/lib/rollcall-projects. */
+  files: RecordedFile[]
+}
+
+export interface RecordedContainer {
+  summary: ContainerSummary
+  inspection: ContainerDetails
+}
+
+export interface RecordedProcesses {
+  /** When the recording was made, by the wall clock. */
+  at: number
+  hosts: Record<string, RecordedRecoveryHost>
+}
+
+export interface RecordedRecovery extends RecordedProcesses {
+  /** The rows that the database had at that time. */
+  rows: readonly string[]
+  backups: KnownBackup[]
+  /** The output of `backup password`. */
+  password: string
+  /** The S3 target, and its objects. */
+  bucket: { url: string; files: RecordedFile[] }
+}
+
+export interface RecordedRecoveryHost {
+  /** rollcall-recovery and the standby's placeholder. */
+  containers: RecordedContainer[]
+  privateNetwork: NetworkDetails
+  /** The project's images, with the tags of the revisions. */
+  images: ImageDetails[]
+  /** The contents of each volume, by its name. */
+  volumeFiles: Record<string, RecordedFile[]>
+  /** The contents of /var/lib/rollcall-backups. */
+  repositories: RecordedFile[]
+  /** The contents of /run/rollcall-permits. */
+  permits: RecordedFile[]
+  /** The instances of the recovery process and of the private network, as the agent lists them. */
+  services: RecordedService[]
+  /** What `nft list table` prints for the fences. */
+  fences: string
+}
+
+export interface RecordedService {
+  Service: string
+  Address: string
+  Meta: Record<string, string>
+}
