@@ -11,7 +11,9 @@ import type { NetworkPeersShape, TunnelHostShape } from '../../registry/src/api/
 import type * as Api from '../../registry/src/api/shapes.ts'
 import type { WhatIfShape } from '../../registry/src/api/what-if-shape.ts'
 
-const [yes, no, noAnswer] = [0, 20, 21] as const
+const yes = 0
+const no = 20
+const noAnswer = 21
 /** The exit status and the output of a command. */
 type Result = [status: typeof yes | typeof no | typeof noAnswer, output?: string]
 type Server = Pick<Api.AutopilotHealthShape['Servers'][number], 'Name' | 'Voter' | 'Healthy'>

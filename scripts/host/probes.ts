@@ -5,7 +5,8 @@ import { once } from 'node:events'
 import { connect, createServer, isIP } from 'node:net'
 import { setTimeout } from 'node:timers/promises'
 
-const [yes, no] = [0, 20]
+const yes = 0
+const no = 20
 const greeting = 'rollcall?'
 const udpSocket = (address: string): Socket => createSocket(address.includes(':') ? 'udp6' : 'udp4')
 

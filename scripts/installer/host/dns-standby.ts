@@ -18,7 +18,8 @@ export const standbyContainer = 'rollcall-dns-standby'
 export const standbyMinutes = 15
 /** The standby's chain, and the registrator's chains for the private network and for projects. */
 export const dnsChains = { standby: 'ROLLCALL-DNS', network: 'ROLLCALL-NAMES', projects: 'ROLLCALL-P-NAMES' }
-const [port, networkPort] = [8653, 8655]
+const port = 8653
+const networkPort = 8655
 
 /** A standby that has exited counts too, because its rules may still exist. */
 export const hasStandby = (): boolean => docker`inspect ${standbyContainer}`.succeeds()
@@ -79,7 +80,8 @@ async function startStandby(
   rollbackImage: string,
   hasBridge: boolean,
 ): Promise<string | undefined> {
-  const [agent, elapsed] = [host.container('registry'), stopwatch()]
+  const agent = host.container('registry')
+  const elapsed = stopwatch()
   // The host reaches a container at its own address, whichever ports are published. For no address, Docker 29 prints "invalid IP".
   const [address = ''] = wordsOf(inspect(agent, '{{range .NetworkSettings.Networks}}{{.IPAddress}} {{end}}'))
   // The servers of a secured cluster require the certificate of this host.

@@ -33,10 +33,8 @@ async function loadArchive(path: string): Promise<void> {
   say('loading the images of this release')
   if ((await failureOf('loading the images', docker`load -i ${path}`)) !== undefined)
     fail(`Docker could not load ${path} (see above); unpack the release archive again`)
-  const [built, engine] = [
-    inspectImage('rollcall/registry', '{{.Architecture}}'),
-    docker`version --format {{.Server.Arch}}`.must(),
-  ]
+  const built = inspectImage('rollcall/registry', '{{.Architecture}}')
+  const engine = docker`version --format {{.Server.Arch}}`.must()
   if (built !== engine)
     fail(
       `the images are built for ${built}, but Docker on this host runs on ${engine}; build the images from a clone of the repository on this host`,

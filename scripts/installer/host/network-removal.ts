@@ -29,7 +29,8 @@ export async function endNetwork(
   agent: 'running' | 'down',
   isConfigured = host.hasNetwork,
 ): Promise<string> {
-  const [container, volume] = [host.container('network'), networkVolume(host, 'data')]
+  const container = host.container('network')
+  const volume = networkVolume(host, 'data')
   let reason = ''
   if (container || volume || isConfigured || hasTunnel() || hasDockerNetwork()) {
     if (container || hasImage('rollcall/network')) reason = await removeNetwork(host, container, agent)

@@ -6,7 +6,8 @@ import type { Installation } from './installation.ts'
 import { networkVolume } from './network-container.ts'
 import { say, sayDetail } from './terminal.ts'
 
-const [routesUnit, shutdownUnit] = ['rollcall-routes.service', 'rollcall-shutdown.service']
+const routesUnit = 'rollcall-routes.service'
+const shutdownUnit = 'rollcall-shutdown.service'
 const pathOf = (unit: string): string => `/etc/systemd/system/${unit}`
 const canManageUnits = (): boolean => isRoot() && existsSync('/run/systemd/system')
 const systemctl = (...args: string[]): boolean => command`systemctl ${args}`.run(showErrors).ok
@@ -74,7 +75,8 @@ export function installUnits(host: Installation): void {
 }
 
 function install(unit: string, body: string, purpose: string, risk: string): void {
-  const [path, text] = [pathOf(unit), `# Written by scripts/join.sh, and removed by scripts/leave.sh.\n${body}\n`]
+  const path = pathOf(unit)
+  const text = `# Written by scripts/join.sh, and removed by scripts/leave.sh.\n${body}\n`
   if (textOf(path) === text && systemctl('is-enabled', '--quiet', unit)) return
   const now = unit === shutdownUnit ? ['--now'] : []
   if (writeUserFile(path, '644', text) && systemctl('daemon-reload') && systemctl('enable', '--quiet', ...now, unit))

@@ -67,10 +67,8 @@ export function chooseAddresses(run: Joining, given = ''): string {
 
 /** Resolves names, because a container does not see this host's /etc/hosts. The setting in compose/.env stays as it is written. */
 export function resolveMembers(run: Joining, family: number): void {
-  const [saved, origin] = [
-    run.host.setting('JOIN_IP'),
-    run.joinIp ? 'on the command line' : 'in JOIN_IP in compose/.env',
-  ]
+  const saved = run.host.setting('JOIN_IP')
+  const origin = run.joinIp ? 'on the command line' : 'in JOIN_IP in compose/.env'
   const members = listed(run.joinIp || saved).map((word) => {
     const [, name = word, port = ''] = /^\[([^\]]+)\](:\d{1,5})?$/.exec(word) ?? /^([^:]+)(:\d{1,5})$/.exec(word) ?? []
     refuseLinkLocal(name, origin)

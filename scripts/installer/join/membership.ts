@@ -13,7 +13,8 @@ import type { Joining } from './state.ts'
 const timeouts = { member: 90, refusal: 15, leader: 5, nat: 20 }
 
 export async function awaitMembership(run: Joining): Promise<void> {
-  const [{ agent, joinIp, host }, elapsed] = [run, stopwatch()]
+  const { agent, joinIp, host } = run
+  const elapsed = stopwatch()
   let sinceContact: (() => number) | undefined
   run.expectedServers = Number(run.servers) || (joinIp ? 3 : 1)
   for (let nextReport = 10; ; await pause(0.3)) {
@@ -35,7 +36,9 @@ export async function awaitMembership(run: Joining): Promise<void> {
       showLog(agent)
       fail(`the agent on ${host.name} exits immediately after it starts; see its log above`)
     }
-    const [waited, known, reason] = [elapsed(), sinceContact?.() ?? 0, joinIp && lastRefusal(agent)]
+    const waited = elapsed()
+    const known = sinceContact?.() ?? 0
+    const reason = joinIp && lastRefusal(agent)
     if (isRefused(run, reason, waited >= timeouts.refusal)) {
       // A refused agent sees the members too.
     } else if (state === 'unreached' && (waited >= timeouts.member || (seemsBehindNat(run) && known >= timeouts.nat)))
@@ -56,10 +59,8 @@ const lastRefusal = (agent: string): string =>
 
 function isRefused({ joinIp }: Joining, reason: string, isFinal: boolean): boolean {
   // Agents up to 0.5.0 send no code.
-  const [isNameTaken, isSecured] = [
-    /\[name-taken | is taken/.test(reason),
-    reason.includes('encryption is not configured'),
-  ]
+  const isNameTaken = /\[name-taken | is taken/.test(reason)
+  const isSecured = reason.includes('encryption is not configured')
   if (isFinal && isNameTaken)
     fail(`the cluster rejected this host: ${reason}. Choose another name with scripts/join.sh --name NAME`)
   if (isFinal && isSecured)

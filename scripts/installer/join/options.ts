@@ -47,7 +47,8 @@ const isIn = <Table extends object>(table: Table, word: string): word is keyof T
 
 export function parseJoinOptions(args: readonly string[]): JoinOptions {
   const options: JoinOptions = { joinIp: '', joinToken: '', targets: [], demos: [] }
-  const [rest, operands]: [string[], string[]] = [[...args], []]
+  const rest = [...args]
+  const operands: string[] = []
   for (let word = rest.shift(); word !== undefined; word = rest.shift()) {
     if (/^-./.test(word)) readOption(options, word, rest)
     else operands.push(word)

@@ -24,7 +24,8 @@ const getsNetwork = ({ host, options }: Joining, { cluster }: { cluster: string 
 
 /** Fails with the obstacles of all hosts, and changes nothing. */
 export async function examineOtherHosts(run: Joining): Promise<void> {
-  const [{ host, options }, { cluster }] = [run, savedState(run.agent)]
+  const { host, options } = run
+  const { cluster } = savedState(run.agent)
   run.others = await examineAll(
     options.targets.map((target) => new Machine(target)),
     { rootOption: options.dockerDns ? '--docker-dns' : '' },
@@ -42,7 +43,8 @@ export async function examineOtherHosts(run: Joining): Promise<void> {
 }
 
 async function check(run: Joining, machine: Machine): Promise<OtherHost> {
-  const [other, { publicIp }] = [await examine(machine), run.host]
+  const other = await examine(machine)
+  const { publicIp } = run.host
   await checkRequirementsOn(machine, getsNetwork(run, other))
   if (!other.hasDocker)
     fail(
@@ -142,7 +144,8 @@ export async function testPortsOfAllHosts(run: Joining): Promise<void> {
 }
 
 export async function setUpOtherHost(run: Joining, other: OtherHost, entry: EntrySettings | undefined): Promise<void> {
-  const [{ host, options, isSecured }, { name }] = [run, other]
+  const { host, options, isSecured } = run
+  const { name } = other
   const token =
     other.cluster || !isSecured
       ? ''

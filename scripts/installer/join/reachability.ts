@@ -115,7 +115,9 @@ const isInVpn = (run: Joining): boolean => !isInternetAddress(run.host.publicIp)
 
 /** A host that is in the private network keeps its MTU, because a change would affect its running containers. */
 export function fitMtu(run: Joining): void {
-  const [{ host }, mtu, wireGuardOverhead] = [run, Number(/ mtu (\d+) /.exec(linkOf(run))?.[1] ?? 0), 80]
+  const { host } = run
+  const mtu = Number(/ mtu (\d+) /.exec(linkOf(run))?.[1] ?? 0)
+  const wireGuardOverhead = 80
   if (mtu === 0 || mtu >= 1500 || !host.hasNetwork || run.tunnel || host.setting('NETWORK_MTU') || hasDockerNetwork())
     return
   host.write({ NETWORK_MTU: `${mtu - wireGuardOverhead}` })

@@ -139,7 +139,8 @@ export function readJoinToken({ host, options: { joinToken } }: Joining): string
 }
 
 async function giveTokens({ host, agent }: Joining): Promise<void> {
-  const [inAgent, timeout] = [(program: Command): Command => docker`exec -u 10001 ${agent} ${program}`, 90]
+  const inAgent = (program: Command): Command => docker`exec -u 10001 ${agent} ${program}`
+  const timeout = 90
   // The command ends early if the container exits, which Docker then starts again.
   const wait = inAgent(
     command`timeout 10 sh -c 'until [ -e /data/security/tokens/distributed_client ]; do sleep 0.3; done'`,

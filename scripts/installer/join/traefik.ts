@@ -40,7 +40,8 @@ export async function startTraefik(run: Joining, entry: EntryPlan): Promise<void
     ENTRY_HOOK: entry.hook && 'yes',
     ENTRY_HOOK_SETTINGS: entry.hookSettings && 'yes',
   })
-  const [image, bind] = [host.setting('TRAEFIK_IMAGE') || 'traefik:v3', host.setting('HTTP_BIND')]
+  const image = host.setting('TRAEFIK_IMAGE') || 'traefik:v3'
+  const bind = host.setting('HTTP_BIND')
   const pull = !hasImage(image) && (await patiently(`pulling ${image}`, docker`pull -q ${image}`.start()))
   if (pull && !pull.ok)
     fail(
@@ -90,7 +91,8 @@ const containerOptions = (host: Installation, { email, acmeCaFile, dnsProvider, 
     ${when(dnsCredentials, '--env-file', entryPath(host, 'dnsCredentials'))}`
 
 function flagsOf(host: Installation, { email, acmeServer, dnsProvider }: EntryPlan, agent: string): string[] {
-  const [flags, hasRoutes]: [string[], boolean] = [[], hasOwnRoutes(host)]
+  const flags: string[] = []
+  const hasRoutes = hasOwnRoutes(host)
   const set = (section: string, ...settings: (string | false)[]): unknown =>
     flags.push(...settings.flatMap((each) => (each ? `--${section}.${each}` : [])))
   // Traefik accepts connections until a floating address has left. By default, Traefik cuts an upload off after a minute.

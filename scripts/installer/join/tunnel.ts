@@ -58,12 +58,14 @@ async function connect(run: Joining): Promise<void> {
     options: { joinToken },
   } = run
   // leave.sh deletes the key.
-  const [hasKey, stays] = [networkVolume(host, 'data') !== '', run.tunnel === 'stays']
+  const hasKey = networkVolume(host, 'data') !== ''
+  const stays = run.tunnel === 'stays'
   if (!hasKey && !joinToken && run.joinIp) failWithoutJoinToken()
   if (!stays && !host.setting('NETWORK_MTU')) host.write({ NETWORK_MTU: '1340' })
   if ((await host.up('--no-start', ...(stays ? ['--no-recreate'] : []), 'registry', 'network')) !== undefined)
     fail('could not create the containers; see the error above')
-  const [state, { cluster }] = [dataState(run), savedState(run.agent)]
+  const state = dataState(run)
+  const { cluster } = savedState(run.agent)
   if (state === 'open' || (!stays && !joinToken && cluster))
     fail(
       'this host already belongs to a cluster. To move the host into the tunnel, run scripts/join.sh --secure --network, and then scripts/join.sh --tunnel. To join another cluster, run scripts/leave.sh --purge first',
@@ -93,7 +95,8 @@ function failWithoutJoinToken(): never {
 /** Does not use the same token twice, because the first use may have spent the token. */
 async function requestAdmission(run: Joining, subnet: string): Promise<void> {
   const { host, agent } = run
-  const [token, created] = [readJoinToken(run), networkCommand(host, ['key']).run()]
+  const token = readJoinToken(run)
+  const created = networkCommand(host, ['key']).run()
   const key = created.ok ? lastLine(created.text) : fail(`could not create the WireGuard key: ${created.all}`)
   const mark = sha256(`${token} ${key}\n`)
   // A member may have newer peers than the peers of its admission.

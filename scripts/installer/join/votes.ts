@@ -48,7 +48,8 @@ export const withAgentToken = (host: Installation, words: string): string =>
   `${commandFor(host, 'registry')} ${words}${host.isSecure ? ' -token-file=/data/security/tokens/agent' : ''}`
 
 export function sayVotes(run: Joining, { yes, text }: Answer): void {
-  const [{ name }, voters] = [run.host, Number(text)]
+  const { name } = run.host
+  const voters = Number(text)
   if (!yes) {
     for (const line of linesOf(text || `cannot tell whether ${name} has a vote, because its agent is not responding`))
       say(`warning: ${line}`)

@@ -51,7 +51,8 @@ export const ownVolumes = ({ project }: Installation): string[] =>
     ) ?? []
 
 export function purge(host: Installation): void {
-  const [volumes, images] = [ownVolumes(host), ownImages()]
+  const volumes = ownVolumes(host)
+  const images = ownImages()
   if (volumes.length > 0 && !docker`volume rm ${volumes}`.run(showErrors).ok)
     fail('a volume is still in use (see above); remove the container that uses it, then run this script again')
   // Docker keeps the images that containers use, and `sayWhatStays` names them.
@@ -108,7 +109,8 @@ export function sayKeptProjects(): void {
 }
 
 export function sayWhatStays(host: Installation, purges: boolean): void {
-  const [volumes, images] = [ownVolumes(host).join(' '), ownImages().join(' ')]
+  const volumes = ownVolumes(host).join(' ')
+  const images = ownImages().join(' ')
   if (volumes) say(`kept Rollcall's data and credentials. To delete them: docker volume rm ${volumes}`)
   if (images && purges) {
     const users = docker`ps -a ${wordsOf(images).map((image) => ['--filter', `ancestor=${image}`])} --format {{.Names}}`

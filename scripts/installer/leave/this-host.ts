@@ -174,7 +174,8 @@ function planCleanup(host: Installation, options: LeaveOptions, isInstalled: boo
 
 /** The agent gives up its vote, then its membership, and exits. */
 async function leaveCluster(agent: string, token: string): Promise<void> {
-  const [since, timeout] = [Math.floor(Date.now() / 1000), 90]
+  const since = Math.floor(Date.now() / 1000)
+  const timeout = 90
   docker`update --restart=no ${agent}`.must()
   const { no, text } = await askCluster(agent, ['leave'], token)
   if (no) {

@@ -160,6 +160,7 @@ function spawnOptions({ input, stdout, stderr, env }: RunOptions): SpawnOptions 
 }
 
 function outcomeOf(status: number | null, stdout = '', stderr = ''): Outcome {
-  const [text, errors] = [stdout.replace(/\n+$/, ''), stderr.trimEnd()]
+  const text = stdout.replace(/\n+$/, '')
+  const errors = stderr.trimEnd()
   return { ok: status === 0, status: status ?? 127, text, errors, all: [text, errors].filter(Boolean).join('\n') }
 }

@@ -72,7 +72,8 @@ export async function logIn(machine: Machine, { rootOption, askPassword }: Privi
   const fact = await factsOf(machine, 'privileges')
   // sudo removes the variable that has this address.
   sshAddresses.set(machine, fact('connection').split(' ')[2] ?? '')
-  const [user, isEnough] = [fact('user'), !rootOption && fact('docker')]
+  const user = fact('user')
+  const isEnough = !rootOption && fact('docker')
   if (fact('root') || (isEnough && fact('writable'))) return
   machine.sudo = {}
   if ((await machine.run(command`true`)).ok) return
@@ -149,7 +150,8 @@ export async function examineAll<Host>(
     void result.catch(() => {})
     await login.catch(reasonOfRefusal)
   }
-  const [hosts, obstacles]: [Host[], string[]] = [[], []]
+  const hosts: Host[] = []
+  const obstacles: string[] = []
   for (const [index, result] of checks.entries()) {
     try {
       compare(await result, hosts)

@@ -80,7 +80,8 @@ export class Machine {
     const shell = this.target
       ? this.#ssh(command`-T -o ControlMaster=no -o BatchMode=yes -o ConnectTimeout=10`, line)
       : command`sh -c ${line}`
-    const [child, words] = [shell.spawn({ input: '' }), withLocalEngine(program)]
+    const child = shell.spawn({ input: '' })
+    const words = withLocalEngine(program)
     child.stdin?.write(`${password === undefined ? '' : `${password}\n`}${words.length}\n${words.join('')}`)
     return child
   }

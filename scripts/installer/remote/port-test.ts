@@ -62,7 +62,8 @@ async function listen(host: TestedHost): Promise<void> {
   const { machine, address } = host
   await machine.run(endPortTest)
   await inParallel(['published', 'host'] as const, async (kind) => {
-    const [ports, container] = [portsOf(host)[kind], `rollcall-ports-${kind}`]
+    const ports = portsOf(host)[kind]
+    const container = `rollcall-ports-${kind}`
     if (ports.length === 0) return
     const network =
       kind === 'host'

@@ -30,7 +30,8 @@ interface UpgradePlan {
 export async function upgrade(root: string, args: string[]): Promise<void> {
   const unknown = args.find((word) => !['--yes', '--now', '--no-build', '--back', '--dry-run'].includes(word))
   if (unknown !== undefined) fail(`unknown argument "${unknown}"; see scripts/upgrade.sh --help`)
-  const [rollsBack, isDryRun] = [args.includes('--back'), args.includes('--dry-run')]
+  const rollsBack = args.includes('--back')
+  const isDryRun = args.includes('--dry-run')
   checkRequirements()
   const host = new Installation(root, requireDocker())
   if (!host.hasSettings)

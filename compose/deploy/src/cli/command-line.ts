@@ -259,7 +259,9 @@ export function parseOperands(
   known: readonly string[] = ['yes'],
   valued: readonly string[] = [],
 ): { operands: string[]; flags: Set<string>; values: Partial<Record<string, string>> } {
-  const [operands, flags, values] = [[] as string[], new Set<string>(), Object.create(null) as Record<string, string>]
+  const operands: string[] = []
+  const flags = new Set<string>()
+  const values: Record<string, string> = Object.create(null)
   const rest = [...args]
   for (let word = rest.shift(); word !== undefined; word = rest.shift()) {
     const [, name = '', inline] = /^--([^=]+)(?:=(.*))?$/s.exec(word === '-y' ? '--yes' : word) ?? []

@@ -15,7 +15,8 @@ export async function findAgent(engine: Engine): Promise<AgentContainer | undefi
   for (const { Id: id } of await engine.call<{ Id: string }[]>('GET', `/containers/json?all=1&${filters}`)) {
     const container = await engine.containers.find(id)
     const variable = (key: string) => container?.Config.Env?.find((each) => each.startsWith(`${key}=`))?.split('=')[1]
-    const [name, address] = [variable('NODE_NAME'), variable('PUBLIC_IP')]
+    const name = variable('NODE_NAME')
+    const address = variable('PUBLIC_IP')
     if (name && address) return { id, name, address: address.replace(/[[\]]/g, '') }
   }
   return undefined

@@ -48,7 +48,8 @@ export async function listFiles(
         entries.set(path, entryOf(stats))
         for (const name of await readdir(file, 'latin1')) await visit(`${path}/${name}`, `${source}/${name}`)
       } else if (stats.isFile()) {
-        const [stamp, size] = [stampOf(stats), Number(stats.size)]
+        const stamp = stampOf(stats)
+        const size = Number(stats.size)
         const isSettled = Date.now() - Number(stats.ctimeMs) > timestampResolution
         const content = knownHashes.get(stamp) ?? (await hashOf(source, size))
         entries.set(path, { ...entryOf(stats), type: 'file', content, size, ...(isSettled && { stamp }) })

@@ -1,6 +1,7 @@
 /** Puts each item after the items that it needs, and otherwise keeps their order. Tolerates cycles. Pure. */
 export function inStartOrder<Item>(items: readonly Item[], needsOf: (item: Item) => readonly Item[]): Item[] {
-  const [seen, ordered] = [new Set<Item>(), [] as Item[]]
+  const seen = new Set<Item>()
+  const ordered: Item[] = []
   const visit = (item: Item): void => {
     if (seen.has(item)) return
     seen.add(item)

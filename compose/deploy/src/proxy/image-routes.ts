@@ -82,7 +82,8 @@ export function watchBuilds(context: ProxyContext, host: Host): Transform {
 function watchOrigins(host: Host): (name: string) => Promise<Origin> {
   const listing = host.engine.call<ImageDetails[]>('GET', '/images/json').catch(() => undefined)
   return async (name) => {
-    const [images, { reference }] = [await listing, parseImageName(name)]
+    const images = await listing
+    const { reference } = parseImageName(name)
     const hasName = ({ RepoTags }: ImageDetails): boolean => RepoTags?.includes(reference) ?? false
     return images ? { formerId: images.find(hasName)?.Id } : { owners: [host] }
   }

@@ -19,7 +19,8 @@ export async function applyPass(pass: CopyPass): Promise<void> {
   const moveIn = async (parent: string): Promise<void> => {
     for (const name of fs.readdirSync(below(pass.incoming, parent), 'latin1')) {
       const path = `${parent}/${name}`
-      const [from, to] = [below(pass.incoming, path), below(directory, path)]
+      const from = below(pass.incoming, path)
+      const to = below(directory, path)
       if (statsOf(to)?.isDirectory() && statsOf(from)?.isDirectory()) await moveIn(path)
       else await remove(path).then(() => fs.renameSync(from, to))
     }
@@ -37,7 +38,8 @@ export async function applyPass(pass: CopyPass): Promise<void> {
   if (pass.updated.length > 0) await finishUpdatedFiles(pass)
   await moveIn('.')
   for (const [first, further] of pass.links) {
-    const [file, name] = [below(directory, first), below(directory, further)]
+    const file = below(directory, first)
+    const name = below(directory, further)
     const stats = statsOf(file)
     // The first name may have vanished during an early pass.
     if (stats?.isDirectory() === false ? stats.ino === statsOf(name)?.ino : !isFinal) continue
@@ -51,12 +53,10 @@ export async function applyPass(pass: CopyPass): Promise<void> {
 /** Only a new file can lose an extended attribute. */
 async function finishUpdatedFiles({ settings, incoming, updated }: CopyPass): Promise<void> {
   const { directory, scratch, requireRoom } = settings
-  const [present, wanted, old, plain] = [
-    `${scratch}/present`,
-    `${scratch}/wanted`,
-    `${scratch}/old`,
-    `${scratch}/plain`,
-  ]
+  const present = `${scratch}/present`
+  const wanted = `${scratch}/wanted`
+  const old = `${scratch}/old`
+  const plain = `${scratch}/plain`
   fs.mkdirSync(present)
   await copyAttributes(directory, present, updated)
   await archiveAttributes(present, `${present}.tar`, updated)
@@ -69,8 +69,10 @@ async function finishUpdatedFiles({ settings, incoming, updated }: CopyPass): Pr
   }
   await copyAttributes(incoming, directory, updated)
   for (const path of updated) {
-    const [from, to] = [below(incoming, path), below(directory, path)]
-    const [source, target] = [fs.lstatSync(from), fs.lstatSync(to)]
+    const from = below(incoming, path)
+    const to = below(directory, path)
+    const source = fs.lstatSync(from)
+    const target = fs.lstatSync(to)
     // cp leaves the setuid, setgid and sticky bits of an existing file.
     if (source.isFile() && target.isFile() && source.mode !== target.mode) fs.chmodSync(to, source.mode & 0o7777)
     fs.unlinkSync(from)
@@ -83,7 +85,8 @@ async function finishDirectories({
   changedDirectories,
   archive,
 }: CopyPass): Promise<void> {
-  const [present, plain] = [`${scratch}/present.tar`, `${scratch}/plain`]
+  const present = `${scratch}/present.tar`
+  const plain = `${scratch}/plain`
   await archiveAttributes(directory, present, changedDirectories)
   for (const path of withSurplusAttributes(changedDirectories, present, archive)) {
     fs.mkdirSync(plain, 0o700)

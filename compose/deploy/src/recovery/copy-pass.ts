@@ -205,7 +205,8 @@ export class CopyPass {
         if (isFinal) throw new Error(`another program has replaced ${toBuffer(path)} during the copy`)
         return 'vanished'
       }
-      const [size, allocated] = [Number(stats.size), Number(stats.blocks) * 512]
+      const size = Number(stats.size)
+      const allocated = Number(stats.blocks) * 512
       if ((!isKnown || size >= largeFileMin) && (await this.#clone(original, path, size))) return 'changed'
       if (size > 4 * allocated + 64e6) {
         // Unlike Node, cp can skip holes without reading them.

@@ -44,7 +44,8 @@ export async function extractAttributes(archive: string, to: string): Promise<vo
 
 /** Compares two archives of these paths. @returns the paths with an extended attribute that only the archive `present` has */
 export function withSurplusAttributes(paths: readonly string[], present: string, wanted: string): string[] {
-  const [presentNames, wantedNames] = [attributeNamesIn(present), attributeNamesIn(wanted)]
+  const presentNames = attributeNamesIn(present)
+  const wantedNames = attributeNamesIn(wanted)
   return paths.filter((_, at) => presentNames.get(at)?.some((name) => !wantedNames.get(at)?.includes(name)))
 }
 
@@ -57,7 +58,9 @@ function attributeNamesIn(archive: string): Map<number, string[]> {
     return buffer.toString('latin1', 0, fs.readSync(file, buffer, 0, length, position))
   }
   try {
-    for (let [position, member] = [0, 0]; ; ) {
+    let position = 0
+    let member = 0
+    for (;;) {
       const header = textAt(position, tarBlockSize)
       const size = Number.parseInt(header.slice(124, 136), 8)
       if (Number.isNaN(size)) return names

@@ -20,7 +20,9 @@ export class Fingerprints {
   has(value: bigint): boolean {
     if (!this.#isSorted) this.#values.subarray(0, this.#count).sort()
     this.#isSorted = true
-    for (let [low, high] = [0, this.#count]; low < high; ) {
+    let low = 0
+    let high = this.#count
+    while (low < high) {
       const middle = (low + high) >>> 1
       const found = this.#values[middle] as bigint
       if (found === value) return true

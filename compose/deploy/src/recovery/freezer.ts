@@ -26,7 +26,8 @@ class Cgroup {
     // A container with its own init system runs in a cgroup below the container's cgroup.
     const pathOf = (controller: string): string | undefined =>
       new RegExp(`^\\d+:${controller}:(/.*?${Id}[^/\\n]*)`, 'm').exec(lines)?.[1]
-    const [first, second] = [pathOf('freezer'), pathOf('')]
+    const first = pathOf('freezer')
+    const second = pathOf('')
     this.file = `${root}/sys/fs/cgroup${first ? `/freezer${first}/freezer.state` : `${second}/cgroup.freeze`}`
     if (!existsSync(this.file))
       throw new Error(
@@ -72,7 +73,8 @@ export async function whileFrozen(
   const cgroups = containers.map((each) => new Cgroup(context.root, each))
   const guard = await context.startThawGuard([`${(limit + guardDelay) / 1000}`, ...cgroups.map(({ file }) => file)])
   const deadline = new AbortController()
-  let [isFreezing, timer]: [boolean, NodeJS.Timeout?] = [false]
+  let isFreezing = false
+  let timer: NodeJS.Timeout | undefined
   const thaw = (): void => {
     for (const cgroup of isFreezing ? cgroups : []) cgroup.thaw()
     isFreezing = false

@@ -67,7 +67,8 @@ export class KeptCopies {
     const isUsable = idle !== undefined && this.#isInPlace(idle)
     if (idle && !isUsable) void this.drop(idle)
     const { directory, device, content } = isUsable ? idle : this.#create(item)
-    const [jobs, inode] = [this.#jobsOf(project), this.#inodeOf(item)]
+    const jobs = this.#jobsOf(project)
+    const inode = this.#inodeOf(item)
     return { item, directory, device, content, size, project, jobs, inode, takenAt: performance.now() }
   }
 

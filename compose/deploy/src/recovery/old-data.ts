@@ -113,7 +113,8 @@ async function retire(
     step?.setAside()
     if (step) removals.push(step.removal)
   }
-  const [plan, services] = [files.plan(project), old.map(({ Labels }) => composeIdentity(Labels)?.service)]
+  const plan = files.plan(project)
+  const services = old.map(({ Labels }) => composeIdentity(Labels)?.service)
   if (plan) files.savePlan(project, { ...plan, jobs: plan.jobs.filter(({ service }) => !services.includes(service)) })
   for (const { Id } of old) await engine.containers.remove(Id, { force: true })
   files.setRetiring(project, [])

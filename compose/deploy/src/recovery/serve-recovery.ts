@@ -75,7 +75,8 @@ export async function serveRecovery(
   context: RecoveryContext,
   process: ProcessControl,
 ): Promise<void> {
-  const [restored, servers] = [new RestoredData(context), [] as RestServer[]]
+  const restored = new RestoredData(context)
+  const servers: RestServer[] = []
   const operations = {
     ...planOperations(context, process),
     ...restoreOperations(channel, context, restored, servers),
@@ -206,7 +207,8 @@ function restoreOperations(channel: Channel, context: RecoveryContext, restored:
       restic.read(repositoryAt(context, source, set), id, containersFile),
     /** Lets another host read a local repository for as long as this helper runs. */
     async share(set: DataSet): Promise<BackupSource> {
-      const [user, secret] = [repositoryNameOf(set), randomBytes(32).toString('hex')]
+      const user = repositoryNameOf(set)
+      const secret = randomBytes(32).toString('hex')
       const users = { [user]: htpasswdHash(secret) }
       const server = await context.startRestServer({
         directory: files.repositories,

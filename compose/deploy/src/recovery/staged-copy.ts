@@ -129,7 +129,8 @@ export class StagedCopy {
 }
 
 function hasReflinks(directory: string): boolean {
-  const [original, clone] = [`${directory}/.original`, `${directory}/.clone`]
+  const original = `${directory}/.original`
+  const clone = `${directory}/.clone`
   try {
     fs.writeFileSync(original, 'x')
     fs.copyFileSync(original, clone, fs.constants.COPYFILE_FICLONE_FORCE)

@@ -127,7 +127,8 @@ export class Stagings {
       for (const { content } of early) await content.precopy()
       duration = performance.now() - start
     }
-    let [at, pause] = [now(), 0]
+    let at = now()
+    let pause = 0
     const work = async (signal?: AbortSignal): Promise<void> => {
       at = now()
       for (const { content } of copies) await content.finalPass(signal)

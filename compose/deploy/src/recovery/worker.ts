@@ -150,7 +150,8 @@ export class RecoveryWorker {
   report(): Promise<void> {
     return this.#queues.run('report', async () => {
       const Meta = backupMeta(this.reports())
-      const [text, at] = [JSON.stringify(Meta), performance.now()]
+      const text = JSON.stringify(Meta)
+      const at = performance.now()
       if (text === this.#reported.text && at - this.#reported.at < reportInterval) return
       await this.#withAgent(async ({ agent }) => {
         const registered = (await agent.services()).value[recoveryService]

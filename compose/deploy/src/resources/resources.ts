@@ -31,7 +31,9 @@ export interface Resources extends Cluster {
 export function resourcesOf(cluster: Cluster): Resources {
   const inventory = new Inventory(cluster.hosts)
   const records = new Records(cluster.registry)
-  const [networks, images, files] = [new Networks(cluster), new Images(cluster), new ProjectFiles(cluster)]
+  const networks = new Networks(cluster)
+  const images = new Images(cluster)
+  const files = new ProjectFiles(cluster)
   const volumes = new Volumes(cluster, inventory, records, files)
   const openDisk: OpenDisk = (host, name) => HostDisk.of(host, name, 'none', 2)
   return {

@@ -39,7 +39,8 @@ export function changeJob(
   name: JobName,
   change: (state: JobState | undefined) => JobState | undefined,
 ): Promise<JobState | undefined> {
-  const [{ kv }, key] = [registry, jobKey(name)]
+  const { kv } = registry
+  const key = jobKey(name)
   return inRegistry(async () => {
     for (;;) {
       const { state, index: cas } = await readJob(registry, name)

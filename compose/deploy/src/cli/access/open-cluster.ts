@@ -73,7 +73,8 @@ async function assemble(
     const marks = markedHosts(registry, 'abandoned', 'stale')
     // `readMembers` has the better message.
     marks.catch(() => {})
-    const [all, abandoned] = [await readMembers(registry), await marks]
+    const all = await readMembers(registry)
+    const abandoned = await marks
     return all.filter(({ name }) => keepsAbandoned || !abandoned.has(name))
   }
   const members = await currentMembers()

@@ -65,7 +65,8 @@ async function changesOf(
   if (previous === undefined) return [`services: ${Object.keys(revision.services).sort().join(', ')}`]
   const lines: string[] = []
   for (const service of union(Object.keys(previous.services), Object.keys(revision.services)).sort()) {
-    const [before, after] = [previous.services[service], revision.services[service]]
+    const before = previous.services[service]
+    const after = revision.services[service]
     if (before?.hash === after?.hash) continue
     if (before === undefined || after === undefined) {
       lines.push(`${service}: ${after ? 'added' : 'removed'}`)

@@ -77,7 +77,8 @@ async function findItems(
   projects: readonly string[],
   isOnlyImages: boolean,
 ): Promise<{ items: Item[]; isComplete: boolean }> {
-  const [items, oldImages] = [[] as Item[], [] as OldImage[]]
+  const items: Item[] = []
+  const oldImages: OldImage[] = []
   const isComplete = await inEachProject(resources, projects, async (project, { images, searches }, recovery) => {
     oldImages.push(...images)
     for (const [host, search] of isOnlyImages ? [] : searches)

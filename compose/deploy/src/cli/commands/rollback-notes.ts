@@ -23,10 +23,8 @@ function mountChangesOf(
       )
   const { current, specification } = containers.find(({ action }) => action === 'recreate') ?? {}
   if (!current || !specification) return { left: [], gained: [] }
-  const [before, after] = [
-    titlesOf(current.summary.Mounts),
-    titlesOf(mountsOn(deployment, current.host, specification, false).mounts),
-  ]
+  const before = titlesOf(current.summary.Mounts)
+  const after = titlesOf(mountsOn(deployment, current.host, specification, false).mounts)
   return {
     left: before.filter((each) => !after.includes(each)),
     gained: after.filter((each) => !before.includes(each)),

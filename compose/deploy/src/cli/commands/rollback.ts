@@ -33,7 +33,8 @@ export async function rollback(cluster: Cluster, args: string[], resources = res
     throw new UsageError(
       `the revision ${JSON.stringify(wanted)} is not a number of "docker rollcall history ${project}"`,
     )
-  const [withData, at] = [flags.has('with-data'), timeOption(values.at)]
+  const withData = flags.has('with-data')
+  const at = timeOption(values.at)
   if (at !== undefined && !withData) throw new UsageError('--at chooses a backup, and requires --with-data')
   await requireRevisions(resources, project, 'consistent')
   const deployment = await beginDeployment(resources, project, { resumesRestore: withData })
@@ -125,7 +126,8 @@ function chooseRevision(state: ProjectState, { revisions }: RevisionList, wanted
 function differsFrom(state: ProjectState, { services }: Revision): boolean {
   const labels = containersOf(state).map(({ container }) => container.Labels)
   return Object.entries({ ...state.record.services }).some(([service, { hasChanged }]) => {
-    const [entry, containers] = [services[service], containersOf(state, service)]
+    const entry = services[service]
+    const containers = containersOf(state, service)
     if (isDeploymentJob(service, labels) || (containers.length === 0 && !entry?.isRunning)) return false
     return hasChanged || (entry !== undefined && entry.fingerprint !== fingerprintOf(containers))
   })

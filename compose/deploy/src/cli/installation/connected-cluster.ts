@@ -51,7 +51,8 @@ export async function examineMembers(
   const addresses = hosts.all
     .filter(({ name }) => isChosen(name))
     .map((host) => {
-      const [url, failure] = [saved.find(({ name }) => name === host.name)?.url, hosts.failureOf(host)]
+      const url = saved.find(({ name }) => name === host.name)?.url
+      const failure = hosts.failureOf(host)
       if (failure)
         fail(
           `${failure.message}\nNo host was changed. If ${host.name} is gone, run "docker rollcall host replace ${host.name} USER@NEW" or "docker rollcall host remove ${host.name}".`,

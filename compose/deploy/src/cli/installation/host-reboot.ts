@@ -114,10 +114,8 @@ export async function rebootHosts(options: HostOptions): Promise<number> {
 /** @returns why the host is not ready */
 async function reboot(host: Server, timeout: number): Promise<string | undefined> {
   const { machine, name } = host
-  const [before, running] = [
-    await machine.must('read the boot ID', bootMark),
-    linesOf(await machine.must('list the containers', docker`ps -q`)),
-  ]
+  const before = await machine.must('read the boot ID', bootMark)
+  const running = linesOf(await machine.must('list the containers', docker`ps -q`))
   const outcome = await machine.run(
     command`sh -c 'if command -v systemctl >/dev/null; then systemctl reboot; else reboot; fi'`,
   )

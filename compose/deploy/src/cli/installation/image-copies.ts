@@ -104,11 +104,12 @@ async function copyImages(
   )
   const targets = hosts.filter((_, index) => keys[index] !== own)
   if (targets.length === 0) return
-  const [{ machine }, tags, folder] = [source, names.map(tagOf), `${source.folder}/.images`]
+  const tags = names.map(tagOf)
+  const folder = `${source.folder}/.images`
   try {
     const unpack = command`bash --norc -eo pipefail -c 'rm -rf "$0"; mkdir -p "$0"; docker save "$@" | tar -xC "$0"; echo; tr -d "\\n" <"$0/manifest.json"' ${folder} ${tags}`
     const manifest: { RepoTags: string[] | null; Layers: string[] }[] = JSON.parse(
-      linesOf(await machine.must('save the images', unpack)).at(-1) ?? '',
+      linesOf(await source.machine.must('save the images', unpack)).at(-1) ?? '',
     )
     const layers = await layersOf(source, tags)
     const images = manifest.map(({ RepoTags, Layers }) => ({
@@ -118,7 +119,7 @@ async function copyImages(
     await inParallel(targets, async (target) => {
       const send = (omitted: string[]): Promise<Outcome> => {
         const pack = command`bash --norc -eo pipefail -c 'cd "$0"; tar -c "$@" * | gzip -1' ${folder} ${omitted.map((file) => `--exclude=${file}`)}`
-        return pipeFrom(machine.spawn(pack), (input) => target.machine.run(docker`load -q`, { input }))
+        return pipeFrom(source.machine.spawn(pack), (input) => target.machine.run(docker`load -q`, { input }))
       }
       const omitted = (await acceptsPartialArchives(target))
         ? needlessLayerFiles(images, await layersOf(target, [baseImage(), ...tags]))
@@ -127,6 +128,6 @@ async function copyImages(
         target.machine.check(`load the images of ${source.name}`, await send([]))
     })
   } finally {
-    await machine.run(command`rm -rf ${folder}`)
+    await source.machine.run(command`rm -rf ${folder}`)
   }
 }

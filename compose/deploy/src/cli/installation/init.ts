@@ -35,7 +35,8 @@ export async function init(options: HostOptions): Promise<number> {
     wantsTraefik: hasEntryOptions(options),
     hasLoadBalancer: options.flags.has('load-balancer'),
   })
-  const [{ seed, hosts }, setup] = [plan, new Setup(plan, options)]
+  const { seed, hosts } = plan
+  const setup = new Setup(plan, options)
   if (!plan.isSecure || !plan.hasNetwork)
     fail(
       `${seed.name} belongs to a cluster that is unsecured or has no private network; run "${seed.folder}/scripts/join.sh --secure --network" on each of its hosts first`,

@@ -138,7 +138,8 @@ export class Setup {
 
   joining(): Phase[] {
     const { hosts, seed, others } = this.#plan
-    const [members, joiners] = [hosts.filter(({ cluster }) => cluster), this.newHosts.filter((host) => host !== seed)]
+    const members = hosts.filter(({ cluster }) => cluster)
+    const joiners = this.newHosts.filter((host) => host !== seed)
     const proxies = (some: PlannedHost[]): string =>
       namesOf(some.filter((host) => this.#startsTraefik(host))).replace(/^./, ', with Traefik on $&')
     return [

@@ -83,7 +83,8 @@ export function planSetup<Host extends Candidate>(request: SetupRequest<Host>): 
       .map(Number)
       .join('')
   const seed = all.reduce((best, host) => (rank(host) < rank(best) ? host : best))
-  const [others, hosts] = [all.slice(0, members.length), all.slice(members.length)]
+  const others = all.slice(0, members.length)
+  const hosts = all.slice(members.length)
   failForObstacles(
     all.flatMap((host, index) => {
       const obstacle =
@@ -183,10 +184,8 @@ export const describeHolders = ({ containers, programs }: Role['site']): string 
 
 function clusterObstacle(host: Candidate & Role, seed: Candidate, earlier: (Candidate & Role)[]): string | undefined {
   const { name, address, cluster, settings } = host
-  const [purge, rename] = [
-    `run ${host.folder}/scripts/leave.sh --purge there`,
-    `choose a name with NAME=${host.machine.label}`,
-  ]
+  const purge = `run ${host.folder}/scripts/leave.sh --purge there`
+  const rename = `choose a name with NAME=${host.machine.label}`
   if (cluster && cluster !== seed.cluster)
     return `the host belongs to another cluster than ${seed.name}; to remove the host from its cluster, ${purge}`
   if (!seed.cluster && (settings.JOIN_IP || (!host.agent && featuresOf(settings.COMPOSE_FILE).isSecure)))

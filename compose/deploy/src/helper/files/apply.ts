@@ -48,7 +48,8 @@ export function applySteps(
   function isAsPlanned(path: string): boolean {
     for (let parent = parentOf(path); parent !== ''; parent = parentOf(parent))
       if (tree.currentEntry(parent)?.type !== 'directory') return false
-    const [planned, current] = [removed.has(path) ? undefined : tree.entry(path), tree.currentEntry(path)]
+    const planned = removed.has(path) ? undefined : tree.entry(path)
+    const current = tree.currentEntry(path)
     return planned?.type === 'directory' ? current?.type === 'directory' : planned?.stamp === current?.stamp
   }
 

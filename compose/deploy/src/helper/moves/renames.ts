@@ -35,7 +35,9 @@ export function reserve(root: string, item: MovedItem, rootGroup: number): void 
 export function publish(root: string, items: readonly MovedItem[]): boolean {
   if (!items.every(({ staging }) => fs.existsSync(`${root}${staging}/verified`))) return false
   for (const item of items) {
-    const [staged, to, staging] = [root + stagedPathOf(item), root + item.to, root + item.staging]
+    const staged = root + stagedPathOf(item)
+    const to = root + item.to
+    const staging = root + item.staging
     const manifest = JSON.parse(fs.readFileSync(`${staging}/verified`, 'utf8'))
     if (item.manifests) addManifestPart(root, item.manifests.to, manifest)
     if (!fs.existsSync(staged)) continue
@@ -81,7 +83,8 @@ export function discard(root: string, item: MovedItem): boolean {
 
 /** `oldCopy` is a new name, an empty volume, or a directory within a mount point. @returns whether the item's place holds nothing now */
 export function setAside(root: string, item: MovedItem): boolean {
-  const [from, oldCopy] = [root + item.from, root + (item.oldCopy as string)]
+  const from = root + item.from
+  const oldCopy = root + (item.oldCopy as string)
   const holdsData = (path: string) => fs.existsSync(path) && (item.isFile || hasEntries(path))
   const flushRenames = (): true => {
     flushPaths(oldCopy, posix.dirname(oldCopy), posix.join(oldCopy, item.volume ? '../..' : '..'), posix.dirname(from))

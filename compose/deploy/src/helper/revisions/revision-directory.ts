@@ -141,7 +141,8 @@ class RevisionDirectory {
   }
 
   #removeOthers(folder: string, keptFiles: readonly string[]): void {
-    const [directory, kept] = [`${this.#path}/${folder}`, new Set(keptFiles)]
+    const directory = `${this.#path}/${folder}`
+    const kept = new Set(keptFiles)
     for (const name of fs.existsSync(directory) ? fs.readdirSync(directory) : [])
       if (!kept.has(`${directory}/${name}`)) fs.rmSync(`${directory}/${name}`)
   }

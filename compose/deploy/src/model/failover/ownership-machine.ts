@@ -315,7 +315,8 @@ export class OwnershipMachine {
   /** The write that arms, disarms or replaces the standby, if one is due. */
   #arming(current: Ownership, now: Millis, facts: Facts): Ownership | undefined {
     const { container, obstacle, fencedAt, spare, hasFewHosts } = facts
-    const [{ peer }, { isExclusive }] = [this, this.#pairing]
+    const { peer } = this
+    const { isExclusive } = this.#pairing
     const isSilent = now - this.#repliedAt >= timing.disarm
     const ownReason = { running: '', stopped: stoppedReason, missing: missingReason }[container]
     const shortage = hasFewHosts && !current.isArmed ? fewHostsReason : ''

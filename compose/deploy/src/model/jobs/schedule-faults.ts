@@ -10,7 +10,8 @@ import { defaultTimezone, Schedule } from './schedule.ts'
 export function scheduleFaults({ services }: ComposeProject, name: string): string[] {
   const service = services[name] ?? {}
   const faults = Object.entries(service.labels ?? {}).flatMap(([label, value]) => {
-    const [meant, key] = [meantScheduleLabel(label), `services.${name}.labels.${label}`]
+    const meant = meantScheduleLabel(label)
+    const key = `services.${name}.labels.${label}`
     if (meant === undefined) return []
     if (meant !== label) return `${key} is not a label of Rollcall. Use ${meant}.`
     if (!hasSchedule(service.labels)) return `${key} has no effect without the label ${scheduleLabel}.`

@@ -48,7 +48,8 @@ export function backedUpData(state: ProjectState, hosts: readonly Host[]): Backe
     const host = hosts.find(({ name }) => name === newest.host)
     if (policy === undefined || host === undefined) continue
     const sources = union(...containers.map(({ container }) => sourcesOf(container, { writableOnly: true })))
-    const [mounts, lists] = [dataMountsIn(containers), containers.map(({ container }) => mountListOf(container))]
+    const mounts = dataMountsIn(containers)
+    const lists = containers.map(({ container }) => mountListOf(container))
     const dataHost = hasDataPerHost(state, service) ? host.name : ''
     if (sources.length > 0 || policy.isExplicit)
       found.push({ project: state.name, service, dataHost, host, policy, sources, mounts, lists })

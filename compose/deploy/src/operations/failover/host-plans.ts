@@ -131,7 +131,8 @@ export function jobsOf(
   return backedUpData(state, hosts.all).flatMap((data) => {
     const assignment = state.record.backups?.[repositoryNameOf(data)]
     if (assignment === undefined || !members.includes(data.service)) return []
-    const [{ epoch, isNew, revision }, { interval, pauseMax }] = [assignment, data.policy]
+    const { epoch, isNew, revision } = assignment
+    const { interval, pauseMax } = data.policy
     // A host of release 0.7.0 would ignore this field.
     const secretEpoch = service === dataUnit ? assignment.secretEpoch : undefined
     return {

@@ -141,7 +141,8 @@ export class ProjectJobs {
     const { template, specification } = source
     const { project, service } = template.identity
     const plan = { id: randomBytes(8).toString('hex'), project, service, unit, ...scheduleOf(template) }
-    const [prepared, clocks] = [[] as string[], [Date.now()]]
+    const prepared: string[] = []
+    const clocks = [Date.now()]
     for (const host of hosts)
       try {
         if (!(await recovery.knowingJobs()).includes(host)) throw new Refusal(unableJobHost(service, host.name))

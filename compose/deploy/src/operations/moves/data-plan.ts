@@ -176,7 +176,8 @@ export const oldVolumeOf = ({ oldCopy = '' }: MovedItem): string => posix.basena
 /** Where the old copy of an item is, and the command that puts it back. */
 export function restoreAdvice(item: MovedItem, isSetAside: boolean): string {
   const { title, volume, from, oldCopy = '' } = item
-  const [place, old] = [quoted(from), quoted(oldCopy)]
+  const place = quoted(from)
+  const old = quoted(oldCopy)
   if (volume && isAnonymousVolume(volume))
     return `${title} is in ${isSetAside ? old : place}. If its container is created again, copy the content into the new volume.`
   if (!isSetAside) return `${title} is in place.`

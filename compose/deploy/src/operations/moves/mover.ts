@@ -107,7 +107,8 @@ export class Mover implements MoveActions {
     const { resources, deployment, diskOf, signal } = this.#context
     const { id, items, volumes, containers } = this.#move
     const { originals } = this.#plan as MovePlan
-    const [source, target] = [this.#host('source'), this.#host('target')] as [Host, Host]
+    const source = this.#host('source') as Host
+    const target = this.#host('target') as Host
     resources.log(`Preparing ${target.name}`)
     for (const original of originals) await prepareCopy(resources, deployment, original, target)
     for (const name of volumes) {
@@ -142,7 +143,8 @@ export class Mover implements MoveActions {
   async copy(): Promise<void> {
     const { resources, diskOf, signal } = this.#context
     const { items, containers } = this.#move
-    const [source, target] = [this.#host('source'), this.#host('target')] as [Host, Host]
+    const source = this.#host('source') as Host
+    const target = this.#host('target') as Host
     for (const { id, name } of containers.toReversed()) {
       resources.log(`Stopping ${name} on ${source.name}`)
       await this.#context.deployment.confirmLock()

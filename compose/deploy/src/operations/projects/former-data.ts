@@ -30,7 +30,8 @@ export async function recordFormerData(
   { project, directory }: ProjectModel,
   before: readonly HostContainer[],
 ): Promise<ServiceFormerData[]> {
-  const [mounts, dataMounts] = [mountsOf(project, directory), dataMountsOf(project, directory)]
+  const mounts = mountsOf(project, directory)
+  const dataMounts = dataMountsOf(project, directory)
   const isUndeclared = ({ host, source }: FormerData): boolean =>
     !mounts.some(({ key }) => overlaps(source, sourceOf(state, key, host)))
   const mountedKeys = new Map<string, string[]>()

@@ -177,7 +177,9 @@ export class ProjectRevisions {
 
   async #store(list: RevisionList, by: string): Promise<void> {
     const { state } = this.#deployment
-    const [before, copies, latest] = [JSON.stringify(list), copiesIn(list), list.revisions.at(-1)]
+    const before = JSON.stringify(list)
+    const copies = copiesIn(list)
+    const latest = list.revisions.at(-1)
     const services = structuredClone(latest?.services ?? {})
     const outdated: string[] = []
     for (const service of union(Object.keys(services), Object.keys(state.record.services))) {

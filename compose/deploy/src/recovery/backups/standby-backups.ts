@@ -167,12 +167,14 @@ export class StandbyBackups {
 
   /** Runs restic only if the repository has other snapshots than before. */
   async #snapshotsOf(job: BackupJob): Promise<ReceivedSnapshot[]> {
-    const [name, directory] = [repositoryNameOf(job), this.#directoryOf(job)]
+    const name = repositoryNameOf(job)
+    const directory = this.#directoryOf(job)
     const listing = fs.existsSync(directory) ? fs.readdirSync(directory).join() : ''
     if (listing !== this.#known.get(name)?.listing) {
       const all = listing === '' ? [] : await this.#context.restic.list(localRepository(this.#context, job))
       const snapshots = all.flatMap((each) => {
-        const [snapshot, end = 0] = [snapshotOf(each), parseRfc3339(each.summary?.backup_end ?? '')]
+        const snapshot = snapshotOf(each)
+        const end = parseRfc3339(each.summary?.backup_end ?? '') ?? 0
         return snapshot ? { ...snapshot, uploadDuration: Math.max(0, end - snapshot.at) } : []
       })
       this.#known.set(name, { listing, snapshots: snapshots.sort(newestFirst) })

@@ -83,7 +83,8 @@ export class UnpackedBackups {
     const before = fs.existsSync(target) ? this.#copiesOf(project)[directory] : undefined
     if (before?.snapshot === snapshot.id) return
     const bytes = snapshot.sizes[item.name] ?? 0
-    const [needed, usable] = [bytes - (before?.bytes ?? 0), usableSpace(root + item.place.existing)]
+    const needed = bytes - (before?.bytes ?? 0)
+    const usable = usableSpace(root + item.place.existing)
     if (needed > usable)
       throw new Error(
         `${item.title} needs ${sizeText(needed)} more in ${item.place.mountPoint}, which can spare only ${sizeText(usable)}. Free some space`,

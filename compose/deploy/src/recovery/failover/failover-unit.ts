@@ -416,7 +416,8 @@ export class FailoverUnit {
   }
 
   #sendHeartbeat(now: Millis): void {
-    const [peer, { host }] = [this.#peer, this.#context]
+    const peer = this.#peer
+    const { host } = this.#context
     const interval = this.machine.isStopping ? timing.heartbeat / 4 : timing.heartbeat
     const heartbeat = now - this.#heartbeatAt >= interval && this.machine.heartbeat(now, this.#facts())
     if (!peer || !heartbeat) return
@@ -447,7 +448,8 @@ export class FailoverUnit {
 
   /** Starts the containers after a reboot, or after a handover that has failed. */
   async #resume(): Promise<void> {
-    const [containers, { machine }] = [this.#containers, this]
+    const containers = this.#containers
+    const { machine } = this
     const { handoverIndex } = this.#state
     await containers.grantPermits()
     const isDecided = machine.current !== undefined && machine.index !== handoverIndex

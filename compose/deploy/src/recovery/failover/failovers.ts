@@ -40,7 +40,8 @@ export class Failovers {
     const { failoverFiles: files, fences, log } = context
     for (const name of new Set([...(await files.units()), ...this.#units.keys()])) {
       try {
-        const [plan, present] = [await files.plan(name), this.#units.get(name)]
+        const plan = await files.plan(name)
+        const present = this.#units.get(name)
         if (plan !== undefined && plan.id === present?.plan.id) continue
         this.#units.delete(name)
         await present?.end()

@@ -45,6 +45,7 @@ export function signed(secret: string, message: Message): Buffer {
 
 /** Undefined unless the datagram was signed with this key. */
 export function verified(secret: string, datagram: Buffer): Message | undefined {
-  const [signature, body] = [datagram.subarray(0, signatureLength), datagram.subarray(signatureLength)]
+  const signature = datagram.subarray(0, signatureLength)
+  const body = datagram.subarray(signatureLength)
   return body.length > 0 && timingSafeEqual(signature, signatureOf(secret, body)) ? JSON.parse(`${body}`) : undefined
 }

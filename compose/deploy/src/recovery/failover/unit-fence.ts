@@ -47,7 +47,8 @@ export class UnitFence {
         this.#state.hasFence = true
         this.latest = Math.max(this.latest, until)
         // In this order, a pause between the two readings can only close the fence earlier.
-        const [from, start] = [now(), clock()]
+        const from = now()
+        const start = clock()
         await (addresses.length > 0
           ? fences.set(this.#name, addresses, until - start, from, macs)
           : fences.remove(this.#name))

@@ -39,7 +39,8 @@ export class RunContainers {
     const { engine } = this.#context
     const outcomes = new Map<string, RunOutcome>()
     for (const { Id, Labels } of await runContainersOf(engine, this.#plan)) {
-      const [run = '', details] = [Labels[runLabel], await engine.containers.find(Id)]
+      const run = Labels[runLabel] ?? ''
+      const details = await engine.containers.find(Id)
       if (details?.State.Running) this.#liveRun = run
       if (details) outcomes.set(run, this.#outcomeOf(run, details))
     }

@@ -57,7 +57,8 @@ export class ScheduledJobs {
   }
 
   #hostFor(plan: JobPlan): JobHost {
-    const [{ host, now }, withAgent] = [this.#context, this.#withAgent]
+    const { host, now } = this.#context
+    const withAgent = this.#withAgent
     return {
       name: host,
       now,

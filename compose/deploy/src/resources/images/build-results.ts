@@ -36,7 +36,9 @@ export class BuildResults {
       const end = frameHeaderSize + frame.readUIntBE(0, 3)
       if (frame.length < end) break
       this.#rest = frame.subarray(end)
-      const [type, flags, stream] = [frame.readUInt8(3), frame.readUInt8(4), frame.readUInt32BE(5)]
+      const type = frame.readUInt8(3)
+      const flags = frame.readUInt8(4)
+      const stream = frame.readUInt32BE(5)
       // The types are 0 for DATA, 1 for HEADERS and 3 for RST_STREAM. Flag 1 is END_STREAM. BuildKit sends no padding.
       if (type === 0) results.push(...this.#readData(stream, frame.subarray(frameHeaderSize, end)))
       if (type === 3 || (type <= 1 && flags & 1)) this.#responses.delete(stream)

@@ -147,7 +147,8 @@ function directChange(
     const seen = entryOf(facts.record.hosts, image.host.name)?.seen
     if (seen === undefined || isSameVersion(seen, versionOf(image.value)) || isProvided(facts, image)) return false
     if (hosts.includes(image.host.name)) return true
-    const [hadRecorded, isGone] = [isSameVersion(seen, recorded), choiceOf(facts, recorded).sources.length === 0]
+    const hadRecorded = isSameVersion(seen, recorded)
+    const isGone = choiceOf(facts, recorded).sources.length === 0
     // The only host with a pending update has withdrawn the update.
     if (hadRecorded && isGone && isSameVersion(running, versionOf(image.value))) return true
     return image.host === facts.reachable[0] && (hadRecorded || isGone) && digestsOf(image.value).length === 0
