@@ -2,6 +2,7 @@
 
 import type { ContainerSummary } from './docker-shapes.ts'
 import { composeIdentity, pathsLabel } from './labels.ts'
+import { union } from './lists.ts'
 import { dataOf, noDirectory } from './placement/project-data.ts'
 import type { ProjectRecord, ServiceRecord } from './project-record.ts'
 import { jsonLabel } from './stored-json.ts'
@@ -15,10 +16,6 @@ export const isAnonymousVolume = (name: string): boolean => /^[0-9a-f]{64}$/.tes
 
 export const namedVolumesOf = ({ Mounts }: ContainerSummary): string[] =>
   (Mounts ?? []).flatMap(({ Type, Name = '' }) => (Type === 'volume' && !isAnonymousVolume(Name) ? [Name] : []))
-
-export const union = <T>(...lists: (readonly T[] | undefined)[]): T[] => [
-  ...new Set(lists.flatMap((list) => list ?? [])),
-]
 
 export function serviceRecordIn(record: ProjectRecord, service: string): ServiceRecord {
   if (!Object.hasOwn(record.services, service)) record.services[service] = { replicas: {}, volumes: [], paths: {} }

@@ -1,7 +1,7 @@
 /** What differs between two versions of a service. Has names, and never the values of variables, settings or files. Pure. */
 
 import { isDeepStrictEqual } from 'node:util'
-import { union } from './observed-record.ts'
+import { union } from './lists.ts'
 import type { ComposeProject } from './placement/compose-project.ts'
 import type { ContainerSpecification, KeptFile, ServiceDefinition, ServiceRevision } from './revision.ts'
 

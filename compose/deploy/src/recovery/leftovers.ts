@@ -7,8 +7,8 @@ import { dataSetsIn, repositoriesDirectory } from '../model/backups/recovery-pla
 import { deviceOf } from '../model/data-places.ts'
 import type { InspectedVolume } from '../model/docker-shapes.ts'
 import { directoryOf } from '../model/host-paths.ts'
+import { union } from '../model/lists.ts'
 import { projectOfOldCopy } from '../model/moves/move-paths.ts'
-import { union } from '../model/observed-record.ts'
 import type { RecoveryContext } from './context.ts'
 import { diskUsage, removePaths } from './programs.ts'
 

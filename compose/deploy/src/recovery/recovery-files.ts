@@ -14,7 +14,7 @@ import {
   repositoryNameOf,
 } from '../model/backups/recovery-plan.ts'
 import type { NetworkRequest } from '../model/docker-shapes.ts'
-import { union } from '../model/observed-record.ts'
+import { union } from '../model/lists.ts'
 import { NewerFormat, storedFormat, storedJson } from '../model/stored-json.ts'
 import { planWrite } from './failover/atomic-write.ts'
 

@@ -13,7 +13,7 @@ import { type Backup, describeBackup } from '../../model/backups/backup-order.ts
 import type { DataSet } from '../../model/backups/recovery-plan.ts'
 import { quoted } from '../../model/data-places.ts'
 import { messageOf, PluginError, Refusal } from '../../model/errors.ts'
-import { union } from '../../model/observed-record.ts'
+import { union } from '../../model/lists.ts'
 import { listOf } from '../../model/placement/wording.ts'
 import { listBackups, withAnyCopy } from '../../resources/backups/backup-list.ts'
 import type { RecoveryHosts } from '../../resources/backups/recovery-hosts.ts'

@@ -2,7 +2,7 @@
 
 import type { Millis } from 'registry/model'
 import { Refusal } from '../errors.ts'
-import { union } from '../observed-record.ts'
+import { union } from '../lists.ts'
 import { type Backup, describeBackup, momentOf, rankBackups, timeText } from './backup-order.ts'
 import type { DataIdentity } from './snapshots.ts'
 

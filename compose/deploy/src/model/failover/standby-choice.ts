@@ -1,7 +1,7 @@
 /** Decides whether a unit can fail over, and to which hosts. Pure. */
 
 import type { BackupPolicy } from '../backups/backup-policy.ts'
-import { union } from '../observed-record.ts'
+import { union } from '../lists.ts'
 import { obstacleOf } from '../placement/assignment.ts'
 import { drainObstacleOf } from '../placement/drained-hosts.ts'
 import { groupsOf } from '../placement/groups.ts'

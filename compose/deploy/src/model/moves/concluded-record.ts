@@ -1,6 +1,7 @@
 /** Writes the outcome of a move into the project's record. */
 
-import { projectPathsOn, serviceRecordIn, union } from '../observed-record.ts'
+import { union } from '../lists.ts'
+import { projectPathsOn, serviceRecordIn } from '../observed-record.ts'
 import { contains } from '../placement/project-data.ts'
 import type { ProjectRecord, VolumeRecord } from '../project-record.ts'
 import type { MoveRecord } from './move-record.ts'

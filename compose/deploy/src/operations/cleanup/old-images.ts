@@ -2,7 +2,7 @@
 import type { Host } from '../../engine/hosts.ts'
 import type { Backup } from '../../model/backups/backup-order.ts'
 import { Refusal } from '../../model/errors.ts'
-import { union } from '../../model/observed-record.ts'
+import { union } from '../../model/lists.ts'
 import { listBackups } from '../../resources/backups/backup-list.ts'
 import { isKeptName, keptHashOf } from '../../resources/images/kept-images.ts'
 import { entryOf, type HostImage, type ImageFacts, isBrought } from '../../resources/images/version-choice.ts'

@@ -2,7 +2,7 @@
 import type { Host } from '../../engine/hosts.ts'
 import { messageOf, Refusal } from '../../model/errors.ts'
 import { pathOnHost } from '../../model/host-paths.ts'
-import { union } from '../../model/observed-record.ts'
+import { union } from '../../model/lists.ts'
 import type { LeftoverSearch } from '../../recovery/leftovers.ts'
 import type { Resources } from '../../resources/resources.ts'
 import { readRevisions } from '../../store/revision-records.ts'

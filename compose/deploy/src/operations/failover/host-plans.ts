@@ -15,7 +15,7 @@ import {
   type PlannedContainer,
 } from '../../model/failover/failover-plan.ts'
 import { unitLabel } from '../../model/failover/failover-policy.ts'
-import { union } from '../../model/observed-record.ts'
+import { union } from '../../model/lists.ts'
 import { requestedMounts } from '../../model/requested-project.ts'
 import type { ContainerSpecification, KeptMount } from '../../model/revision.ts'
 import { isJob } from '../../model/revision.ts'

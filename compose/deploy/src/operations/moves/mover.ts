@@ -6,6 +6,7 @@ import { quoted } from '../../model/data-places.ts'
 import type { ContainerDetails, ContainerRequest } from '../../model/docker-shapes.ts'
 import { HostUnreachable, messageOf, PluginError, Refusal } from '../../model/errors.ts'
 import { projectLabel } from '../../model/labels.ts'
+import { union } from '../../model/lists.ts'
 import { concludeIn, movedVolume } from '../../model/moves/concluded-record.ts'
 import {
   type MovedContainer,
@@ -15,7 +16,7 @@ import {
   moveLabel,
 } from '../../model/moves/move-record.ts'
 import { type MoveActions, type Outcome, resumeMove, type Step } from '../../model/moves/steps.ts'
-import { isAnonymousVolume, union } from '../../model/observed-record.ts'
+import { isAnonymousVolume } from '../../model/observed-record.ts'
 import { dropHost } from '../../model/recorded-data.ts'
 import { CopyProgress } from '../../resources/copy-progress.ts'
 import type { Resources } from '../../resources/resources.ts'

@@ -8,13 +8,8 @@ import { deviceOf, isSystemPath, quoted } from '../../model/data-places.ts'
 import type { ContainerSummary } from '../../model/docker-shapes.ts'
 import { pathOnHost } from '../../model/host-paths.ts'
 import { composeIdentity } from '../../model/labels.ts'
-import {
-  dataPathsOf,
-  type HostContainer,
-  isAnonymousVolume,
-  namedVolumesOf,
-  union,
-} from '../../model/observed-record.ts'
+import { union } from '../../model/lists.ts'
+import { dataPathsOf, type HostContainer, isAnonymousVolume, namedVolumesOf } from '../../model/observed-record.ts'
 import { dataMountsOf, mountsOf } from '../../model/placement/project-data.ts'
 import type { FormerData } from '../../model/project-record.ts'
 import type { Resources } from '../../resources/resources.ts'

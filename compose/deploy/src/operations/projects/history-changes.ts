@@ -2,7 +2,7 @@
 import type { ImagePlacementShape, ServiceChangeShape } from 'registry/deployments'
 import { splitPhase } from 'registry/replacements'
 import { composeIdentity } from '../../model/labels.ts'
-import { union } from '../../model/observed-record.ts'
+import { union } from '../../model/lists.ts'
 import type { ProjectState } from './project-state.ts'
 
 /** A container, or without `id` the attempt to create a container. */

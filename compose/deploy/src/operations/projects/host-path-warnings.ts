@@ -1,7 +1,7 @@
 /** Warns about the paths that a new container mounts from its host, and that Docker would replace with an empty directory. */
 import type { Host } from '../../engine/hosts.ts'
 import { isSystemPath } from '../../model/data-places.ts'
-import { union } from '../../model/observed-record.ts'
+import { union } from '../../model/lists.ts'
 import { mountsOf } from '../../model/placement/project-data.ts'
 import { listOf } from '../../model/placement/wording.ts'
 import { SerialQueues } from '../../model/serial-queues.ts'

@@ -3,7 +3,8 @@ import { backupPolicyOf } from '../../model/backups/backup-policy.ts'
 import { failoverPolicyOf, isInUnit } from '../../model/failover/failover-policy.ts'
 import { unitsWith } from '../../model/failover/failover-records.ts'
 import { composeIdentity } from '../../model/labels.ts'
-import { type HostContainer, union } from '../../model/observed-record.ts'
+import { union } from '../../model/lists.ts'
+import type { HostContainer } from '../../model/observed-record.ts'
 import type { ProjectState } from './project-state.ts'
 
 /**

@@ -2,7 +2,8 @@
 
 import type { ContainerOnHost, Host } from '../../engine/hosts.ts'
 import { pathOnHost } from '../../model/host-paths.ts'
-import { dataPathsOf, union } from '../../model/observed-record.ts'
+import { union } from '../../model/lists.ts'
+import { dataPathsOf } from '../../model/observed-record.ts'
 import { contains, type ProjectMount } from '../../model/placement/project-data.ts'
 import { namedUsesOf, withVersion } from '../../resources/images/image-uses.ts'
 import type { Resources } from '../../resources/resources.ts'

@@ -3,7 +3,7 @@
 import { sourcesOf } from '../../model/backups/backed-up-containers.ts'
 import { type Backup, rankBackups } from '../../model/backups/backup-order.ts'
 import type { ContainerRequest } from '../../model/docker-shapes.ts'
-import { union } from '../../model/observed-record.ts'
+import { union } from '../../model/lists.ts'
 import type { ProjectRecord } from '../../model/project-record.ts'
 import { requestedMounts } from '../../model/requested-project.ts'
 import { isJob, type Revision } from '../../model/revision.ts'

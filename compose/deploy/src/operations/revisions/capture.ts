@@ -2,8 +2,8 @@
 
 import { hash, randomBytes } from 'node:crypto'
 import { composeIdentity } from '../../model/labels.ts'
+import { union } from '../../model/lists.ts'
 import type { HostContainer } from '../../model/observed-record.ts'
-import { union } from '../../model/observed-record.ts'
 import type { KeptMount, ServiceEntry, ServiceRevision } from '../../model/revision.ts'
 import { configHashOf, keptMountSizeMax } from '../../model/revision.ts'
 import { definitionOf } from '../../model/service-changes.ts'

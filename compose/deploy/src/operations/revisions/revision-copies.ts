@@ -3,7 +3,7 @@
 import type { Host } from '../../engine/hosts.ts'
 import { messageOf } from '../../model/errors.ts'
 import { composeIdentity } from '../../model/labels.ts'
-import { union } from '../../model/observed-record.ts'
+import { union } from '../../model/lists.ts'
 import type { RevisionList } from '../../model/revision.ts'
 import { releaseImages } from '../../resources/images/kept-images.ts'
 import type { Resources } from '../../resources/resources.ts'

@@ -2,7 +2,7 @@
 import * as z from 'zod/mini'
 import { jsonFileIn } from '../../model/backups/recovery-plan.ts'
 import type { Snapshot } from '../../model/backups/snapshots.ts'
-import { union } from '../../model/observed-record.ts'
+import { union } from '../../model/lists.ts'
 import type { RecoveryFiles } from '../recovery-files.ts'
 
 /** `repositories` have no higher counter. Field names are stored; never rename them. */

@@ -14,8 +14,8 @@ import type { ContainerSummary, NetworkDetails } from '../../model/docker-shapes
 import { hidePermit } from '../../model/failover/failover-plan.ts'
 import type { ProjectPlace } from '../../model/host-paths.ts'
 import { composeIdentity } from '../../model/labels.ts'
+import { union } from '../../model/lists.ts'
 import { projectMountsOn } from '../../model/mounted-project.ts'
-import { union } from '../../model/observed-record.ts'
 import type { RecoveryContext } from '../context.ts'
 import type { DataItem } from '../data-items.ts'
 

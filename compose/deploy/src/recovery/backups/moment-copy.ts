@@ -11,7 +11,7 @@ import { type SnapshotFacts, sizeOf, tagsOf } from '../../model/backups/snapshot
 import type { ContainerDetails, ContainerSummary } from '../../model/docker-shapes.ts'
 import { messageOf } from '../../model/errors.ts'
 import { plannedMounts, unitNameOf } from '../../model/failover/failover-plan.ts'
-import { union } from '../../model/observed-record.ts'
+import { union } from '../../model/lists.ts'
 import { storedFormat } from '../../model/stored-json.ts'
 import { manifestsFile, manifestsTextOf } from '../backed-up-manifests.ts'
 import type { RecoveryContext } from '../context.ts'

@@ -9,7 +9,7 @@ import type { ContainerDetails, ContainerSummary } from '../../model/docker-shap
 import { type FailoverPlan, membersOf, otherUsersOf, permitPathOf } from '../../model/failover/failover-plan.ts'
 import type { Facts } from '../../model/failover/ownership-machine.ts'
 import { composeIdentity, projectLabel, takeoverLabel } from '../../model/labels.ts'
-import { union } from '../../model/observed-record.ts'
+import { union } from '../../model/lists.ts'
 import type { FailoverContext } from '../context.ts'
 import type { UnitState } from './role-file.ts'
 

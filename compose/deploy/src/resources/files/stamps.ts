@@ -8,7 +8,7 @@ import { isWithin, stampOf, toBuffer, toBytes } from '../../helper/protocol.ts'
 import type { ContainerSummary } from '../../model/docker-shapes.ts'
 import { directoryOf } from '../../model/host-paths.ts'
 import { composeIdentity, isRollcallService } from '../../model/labels.ts'
-import { union } from '../../model/observed-record.ts'
+import { union } from '../../model/lists.ts'
 
 const entriesMax = 100_000
 const timeout = 5000

@@ -3,7 +3,7 @@
 import type { Cluster } from '../../engine/cluster.ts'
 import type { Host } from '../../engine/hosts.ts'
 import { PluginError, Refusal } from '../../model/errors.ts'
-import { union } from '../../model/observed-record.ts'
+import { union } from '../../model/lists.ts'
 import type { KeptImage } from '../../model/revision.ts'
 import { SerialQueues } from '../../model/serial-queues.ts'
 import type { Terminal } from '../copy-progress.ts'

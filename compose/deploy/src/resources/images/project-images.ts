@@ -1,6 +1,6 @@
 /** The images of a Compose project, and what to tell the user about their versions. */
 
-import { union } from '../../model/observed-record.ts'
+import { union } from '../../model/lists.ts'
 import type { ComposeProject } from '../../model/placement/compose-project.ts'
 import type { Records } from '../../store/records.ts'
 import { parseImageName } from './image-name.ts'
