@@ -125,11 +125,11 @@ soak() {
       ;;
     faults) DURATION=${count:-600} mocha registry/test/processes/faults.test.ts ;;
     cuts)
-      CUTS=${count:-20} mocha test/docker/demo.test.ts --grep 'book types|cut off and healed again'
+      CUTS=${count:-20} mocha test/docker/gate/demo.test.ts --grep 'book types|cut off and healed again'
       ;;
     chaos)
       scripts/hosts.sh install
-      CHAOS=${count:-30} mocha test/docker/chaos.test.ts
+      CHAOS=${count:-30} mocha test/docker/long/chaos.test.ts
       ;;
     network)
       scripts/hosts.sh install

@@ -53,8 +53,8 @@ export const inputRows: readonly InputRow[] = [
   ['test/packages/npm-package.test.ts', '.git{attributes,ignore}'],
 
   // Hosts run the images and the scripts.
-  ['test/docker/*.test.ts', 'test/docker/hosts.ts', ...images, ...hostFiles],
-  ['test/docker/build.test.ts', '.git{attributes,ignore}'],
+  ['test/docker/*/*.test.ts', 'test/docker/hosts.ts', ...images, ...hostFiles],
+  ['test/docker/long/build.test.ts', '.git{attributes,ignore}'],
   ['{test/scripts/*.test.ts,scripts/{host/files.txt,join.sh,upgrade.sh,leave.sh}}', ...hostFiles],
   ['test/scripts/installer-process.ts', 'scripts/installer/**'],
   ['scripts/{join,upgrade}.sh', 'scripts/images.sh'],

@@ -10,7 +10,7 @@
 
 source scripts/tools/debian.sh
 
-deployment_tests='test/docker/(backups|deploy|host-loss|protected-cluster|nat)'
+deployment_tests='test/docker/(gate|long)/(backups|deploy|host-loss|protected-cluster|nat)'
 
 node_requirements() {
   local install=$1

@@ -143,15 +143,15 @@ describe('an edit in this repository', () => {
 
   const unitTest = 'registry/src/formats/hcl.test.ts'
   for (const [edited, ...users] of [
-    ['scripts/host/write-file.sh', 'test/docker/join', 'test/scripts/leave', 'registry/test/processes/host-dns'],
-    ['scripts/tools/routers.sh', 'test/docker/nat'],
-    ['compose/compose.yml', 'test/docker/upgrade', 'test/scripts/env-settings'],
-    ['compose/redis/Dockerfile', 'test/docker/demo'],
-    ['test/docker/deploy/site/Dockerfile', 'test/docker/deploy'],
-    ['test/released/f86eb943/images.tar.gz', 'test/docker/network-upgrade'],
+    ['scripts/host/write-file.sh', 'test/docker/long/join', 'test/scripts/leave', 'registry/test/processes/host-dns'],
+    ['scripts/tools/routers.sh', 'test/docker/gate/nat'],
+    ['compose/compose.yml', 'test/docker/long/upgrade', 'test/scripts/env-settings'],
+    ['compose/redis/Dockerfile', 'test/docker/gate/demo'],
+    ['test/docker/deploy/site/Dockerfile', 'test/docker/long/deploy'],
+    ['test/released/f86eb943/images.tar.gz', 'test/docker/long/network-upgrade'],
     ['registry/test/data/golden-dns/acl.json', 'registry/test/api/dns-access', 'registry/test/conformance/dns'],
-    ['docs/guides/logins.md', 'registry/test/processes/logins', 'test/docker/manual'],
-    ['docs/guides/backups.md', 'test/docker/backups'],
+    ['docs/guides/logins.md', 'registry/test/processes/logins', 'test/docker/long/manual'],
+    ['docs/guides/backups.md', 'test/docker/long/backups'],
     ['registry/src/raft/raft.ts', 'registry/test/processes/cluster', 'test/scripts/offline'],
     ['registry/src/web/style/style.css', 'registry/test/web/web'],
     ['registrator/src/main.ts', 'registrator/test/names', 'registry/test/doctor/doctor'],

@@ -1,0 +1,3 @@
+import { typePages } from '../manual-hosts.ts'
+
+describe('the manual, typed on three hosts that scripts/join.sh has made members', () => typePages('joined'))

@@ -1,3 +1,0 @@
-import { typePages } from './manual-hosts.ts'
-
-describe('the manual, typed on three hosts with Docker alone', () => typePages('docker'))
