@@ -7,8 +7,8 @@
 #   DIRECTORY    Output directory (default: dist/release).
 #   --images     Build only the last two packages below. Requires only Docker, and does not require a test run. To
 #                choose the base image, see scripts/images.sh --help.
-#   --untested   Build packages for your own use. Without this option, every test file must have passed with its
-#                present inputs; scripts/test.sh --all runs the files that have not.
+#   --untested   Build packages for your own use. Without this option, the working tree must be clean,
+#                scripts/test.sh --release must have passed for its commit, and test/known-failures.txt must have no entry.
 #
 # Packages:
 #   rollcall-VERSION.tgz                    npm package
@@ -42,7 +42,10 @@ for argument in "$@"; do
   esac
 done
 if [[ -z $images_only$untested ]] && ! "$root/scripts/node.sh" node "$root/scripts/test/check-release.ts" >&2; then
-  fail 'a release requires that all tests have passed with their present inputs; run scripts/test.sh --all as root, or add --untested to build packages for your own use'
+  fail 'this commit is not ready for a release; follow the notes above and run scripts/test.sh --release as root, or add --untested to build packages for your own use'
+fi
+if [[ -z $images_only && ! -d $root/node_modules/esbuild ]]; then
+  fail "the npm dependencies are not installed; run scripts/node.sh npm ci in $root"
 fi
 folder=${folder:-$root/dist/release}
 mkdir -p "$folder" || fail "cannot create the directory \"$folder\""

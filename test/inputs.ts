@@ -105,9 +105,3 @@ export const unreadFiles: readonly string[] = [
   '{*.md,docs/**,**/README.md,LICENSE,.ci/*,.github/**,.git*,.mocharc.json,biome.json}',
   'scripts/{bench/**,soak/**,tools/**,soak.sh}',
 ]
-
-/** Variables that say where or how tests run, or that tests replace. The effort counts separately. */
-export const neutralVariables: readonly string[] = [
-  '{PATH,CI,SHELL,EDITOR,VISUAL,GLIBC_TUNABLES,NODE_COMPILE_CACHE,NODE_EXTRA_CA_CERTS,SSL_CERT_*}',
-  'ROLLCALL_{HOSTS_DIR,PEERS,CACHE,COUNTS,FAILED_FILES,SKIPPED_FILES,TEST_{FILES,SECONDS,SLOTS,EFFORT}}',
-]

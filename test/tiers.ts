@@ -5,8 +5,8 @@
  * In patterns, `*` matches within one part of a path, `**` across parts, and `{a,b}` either text. The first matching row counts.
  */
 
-/** The cheapest run that includes a file: `scripts/test.sh`, `--ci` or `--all`. */
-export type Tier = 'default' | 'ci' | 'all'
+/** The cheapest run that includes a file: `scripts/test.sh`, `--ci` or `--release`. Long tests run weekly, and with `--all`. */
+export type Tier = 'default' | 'ci' | 'release' | 'long'
 
 export const suites = [
   'agents',
@@ -50,7 +50,7 @@ export const testRows: readonly TestRow[] = [
   ['compose/deploy/test/{backup-moments,project-protection,restore-faults}', 'ci', 'deploy', 15],
   ['compose/deploy/test/{unit-faults,unit-settings,units,unchanged-up}', 'ci', 'deploy', 20],
   ['compose/deploy/test/{backups,cleanup,failover,jobs,project-restores}', 'ci', 'deploy', 20],
-  ['test/scripts/join-{docker-dns,other-hosts,tunnel}', 'all', 'install', 30],
+  ['test/scripts/join-{docker-dns,other-hosts,tunnel}', 'release', 'install', 30],
 
   // The default tier: any user, no system packages, no test near the limit of 100 seconds.
   ['registry/src/{raft,replica,gossip,store}/**', 'default', 'consensus'],
@@ -105,73 +105,93 @@ export const testRows: readonly TestRow[] = [
   ['test/scripts/{cluster,leave,upgrade}', 'ci', 'install', 25],
   ['test/scripts/{join-*,counting-reporter,leave-*,probes,user-files,standby-rules}', 'ci', 'install', 10],
 
-  // The rest: with --all, and with their suite.
-  ['test/docker/long/upgrade', 'all', 'install', 200],
-  ['test/docker/long/laptop', 'all', 'install', 1400],
-  ['test/docker/long/laptop-growth', 'all', 'install', 900],
-  ['test/docker/long/registrator', 'all', 'registrator', 150],
-  ['test/docker/long/host-loss', 'all', 'deploy', 900],
-  ['registrator/test/entry-addresses', 'all', 'deploy', 30],
-  ['test/docker/long/backups', 'all', 'deploy', 3300],
-  ['test/docker/long/jobs', 'all', 'deploy', 800],
-  ['test/docker/long/failover', 'all', 'deploy', 2000],
-  ['compose/deploy/test/slow/ownership', 'all', 'deploy', 60],
-  ['test/docker/long/day-two', 'all', 'network', 800],
-  ['test/docker/long/deploy{,-data}', 'all', 'deploy', 1000],
-  ['test/docker/long/deploy-oldest', 'all', 'deploy', 200],
-  ['compose/deploy/test/slow/laptop', 'all', 'deploy', 60],
-  ['compose/deploy/test/slow/log-pages', 'all', 'web', 15],
-  ['compose/deploy/test/slow/{restic-faults,ssh-waits}', 'all', 'deploy', 70],
-  ['compose/deploy/test/slow/{compose-orders,kept-logins,network-mounts,reflinks,restic}', 'all', 'deploy', 30],
-  ['test/docker/long/deploy-transfers', 'all', 'deploy', 120],
-  ['test/docker/long/deploy-images', 'all', 'deploy', 300],
-  ['test/docker/long/deploy-update', 'all', 'deploy', 400],
-  ['test/docker/long/deploy-upgrade', 'all', 'deploy', 400],
-  ['test/docker/long/deploy-upgrade-recovery', 'all', 'deploy', 600],
-  ['test/docker/gate/nat', 'all', 'nat', 900],
-  ['registrator/test/paths', 'all', 'nat', 120],
-  ['test/docker/long/nat-{vpn,hosts,recovery}', 'all', 'nat', 400],
-  ['test/docker/long/nat-upgrade', 'all', 'nat', 600],
-  ['test/docker/long/network-upgrade', 'all', 'network', 400],
-  ['test/docker/long/{network-life,chaos}', 'all', 'network', 200],
-  ['test/docker/long/manual{,-docker,-consul}', 'all', 'manual', 200],
-  ['test/docker/long/recipes', 'all', 'manual', 800],
-  ['test/docker/long/{join,join-compose-1,join-line,restarts}', 'all', 'install', 200],
-  ['test/docker/long/{build,ipv6,notify-and-backup,resolvers}', 'all', 'install', 60],
-  ['test/docker/long/doctor', 'all', 'doctor', 30],
-  ['test/manual/on-loopback', 'all', 'manual', 30],
-  ['registry/test/processes/{leaving,operator,protected-cluster}', 'all', 'agents', 50],
-  ['registry/test/processes/log-size', 'all', 'consensus', 200],
-  ['registry/test/processes/{bad-input,cluster-events,coming-and-going,commands,consul-client}', 'all', 'agents', 30],
+  // Every release.
+  ['test/docker/gate/nat', 'release', 'nat', 900],
+  ['registrator/test/entry-addresses', 'release', 'deploy', 30],
+  ['compose/deploy/test/slow/ownership', 'release', 'deploy', 60],
+  ['compose/deploy/test/slow/laptop', 'release', 'deploy', 60],
+  ['compose/deploy/test/slow/log-pages', 'release', 'web', 15],
+  ['compose/deploy/test/slow/{restic-faults,ssh-waits}', 'release', 'deploy', 70],
+  ['compose/deploy/test/slow/{compose-orders,kept-logins,network-mounts,reflinks,restic}', 'release', 'deploy', 30],
+  ['registrator/test/paths', 'release', 'nat', 120],
+  ['test/manual/on-loopback', 'release', 'manual', 30],
+  ['registry/test/processes/{leaving,operator,protected-cluster}', 'release', 'agents', 50],
+  ['registry/test/processes/log-size', 'release', 'consensus', 200],
   [
-    'registry/test/processes/{coordinates,damage-each,datacenters,disk,dns-changes,dns-standby,encryption}',
-    'all',
+    'registry/test/processes/{bad-input,cluster-events,coming-and-going,commands,consul-client}',
+    'release',
     'agents',
     30,
   ],
-  ['registry/test/processes/{events,faults,founding,garbage,host-dns,logins,lost-datacenter}', 'all', 'agents', 30],
-  ['registry/test/processes/{limits,metrics,notifications,observers,protection,remote-execution}', 'all', 'agents', 30],
-  ['registry/test/processes/{service-manager,slow-clients,snapshot,suites,trial-agent,watching}', 'all', 'agents', 30],
+  [
+    'registry/test/processes/{coordinates,damage-each,datacenters,disk,dns-changes,dns-standby,encryption}',
+    'release',
+    'agents',
+    30,
+  ],
+  ['registry/test/processes/{events,faults,founding,garbage,host-dns,logins,lost-datacenter}', 'release', 'agents', 30],
+  [
+    'registry/test/processes/{limits,metrics,notifications,observers,protection,remote-execution}',
+    'release',
+    'agents',
+    30,
+  ],
+  [
+    'registry/test/processes/{service-manager,slow-clients,snapshot,suites,trial-agent,watching}',
+    'release',
+    'agents',
+    30,
+  ],
   [
     'registry/test/sim/agent-{absence,alone,coordinates,datacenters,keyring,lone-server,own-problems,refusals}',
-    'all',
+    'release',
     'agents',
     12,
   ],
-  ['registry/test/sim/{command,false-alarms}', 'all', 'consensus', 40],
-  ['registry/test/{explore,linearizability,seeded}/*', 'all', 'consensus', 40],
-  ['registry/test/peer/*', 'all', 'consul', 15],
-  ['registry/test/doctor/*', 'all', 'doctor', 60],
-  ['registry/test/web/{idle,live-source,sizes}', 'all', 'web', 10],
-  ['registrator/test/healthy-hour', 'all', 'doctor', 40],
-  ['distributed_*/test/*', 'all', 'examples', 15],
-  ['test/examples/*', 'all', 'examples', 15],
-  ['test/packages/{debian-package,executable,man-pages,manual,npm-package,parts}', 'all', 'packages', 30],
-  ['test/released/{cluster,data-directory,protection,read-replicas,rolling-upgrade}', 'all', 'released', 50],
-  ['test/scripts/test-runner', 'all', 'packages', 30],
-  ['test/scripts/resumed-run', 'all', 'packages', 90],
-  ['test/scripts/{debian,env-file,growth,node,offline}', 'all', 'install'],
+  ['registry/test/sim/{command,false-alarms}', 'release', 'consensus', 40],
+  ['registry/test/{explore,linearizability,seeded}/*', 'release', 'consensus', 40],
+  ['registry/test/peer/*', 'release', 'consul', 15],
+  ['registry/test/doctor/*', 'release', 'doctor', 60],
+  ['registry/test/web/{idle,live-source,sizes}', 'release', 'web', 10],
+  ['registrator/test/healthy-hour', 'release', 'doctor', 40],
+  ['distributed_*/test/*', 'release', 'examples', 15],
+  ['test/examples/*', 'release', 'examples', 15],
+  ['test/packages/{debian-package,executable,man-pages,manual,npm-package,parts}', 'release', 'packages', 30],
+  ['test/released/{cluster,data-directory,protection,read-replicas,rolling-upgrade}', 'release', 'released', 50],
+  ['test/scripts/test-runner', 'release', 'packages', 30],
+  ['test/scripts/resumed-run', 'release', 'packages', 90],
+  ['test/scripts/{debian,env-file,growth,node,offline}', 'release', 'install'],
+
+  // Every week. Split a file that takes more than 900 seconds.
+  ['test/docker/long/upgrade', 'long', 'install', 200],
+  ['test/docker/long/laptop', 'long', 'install', 1400],
+  ['test/docker/long/laptop-growth', 'long', 'install', 900],
+  ['test/docker/long/registrator', 'long', 'registrator', 150],
+  ['test/docker/long/host-loss', 'long', 'deploy', 900],
+  ['test/docker/long/backups', 'long', 'deploy', 3300],
+  ['test/docker/long/jobs', 'long', 'deploy', 800],
+  ['test/docker/long/failover', 'long', 'deploy', 2000],
+  ['test/docker/long/day-two', 'long', 'network', 800],
+  ['test/docker/long/deploy{,-data}', 'long', 'deploy', 1000],
+  ['test/docker/long/deploy-oldest', 'long', 'deploy', 200],
+  ['test/docker/long/deploy-transfers', 'long', 'deploy', 120],
+  ['test/docker/long/deploy-images', 'long', 'deploy', 300],
+  ['test/docker/long/deploy-update', 'long', 'deploy', 400],
+  ['test/docker/long/deploy-upgrade', 'long', 'deploy', 400],
+  ['test/docker/long/deploy-upgrade-recovery', 'long', 'deploy', 600],
+  ['test/docker/long/nat-{vpn,hosts,recovery}', 'long', 'nat', 400],
+  ['test/docker/long/nat-upgrade', 'long', 'nat', 600],
+  ['test/docker/long/network-upgrade', 'long', 'network', 400],
+  ['test/docker/long/{network-life,chaos}', 'long', 'network', 200],
+  ['test/docker/long/manual{,-docker,-consul}', 'long', 'manual', 200],
+  ['test/docker/long/recipes', 'long', 'manual', 800],
+  ['test/docker/long/{join,join-compose-1,join-line,restarts}', 'long', 'install', 200],
+  ['test/docker/long/{build,ipv6,notify-and-backup,resolvers}', 'long', 'install', 60],
+  ['test/docker/long/doctor', 'long', 'doctor', 30],
 ]
+
+/** `--release` runs these files of the CI tier at full effort. The other files of that tier keep their quick effort. */
+export const fullEffortReleaseFiles: readonly string[] = ['test/docker/gate/journey']
 
 /** These files count elections or lost requests, which a busy machine causes too. No other file runs beside them. */
 export const aloneFiles: readonly string[] = [
@@ -194,7 +214,7 @@ export type SourceRow = readonly [pattern: string, ...suites: Suite[]]
 
 /**
  * The images contain every source file, so each of them is an input of all Docker tests. `--changed` runs only the suites that are
- * likely to notice the change. `--all` and the release do not use this table.
+ * likely to notice the change. `--release` and `--all` do not use this table.
  */
 export const sourceRows: readonly SourceRow[] = [
   ['registry/src/{raft,replica,gossip,store}/**', 'consensus', 'released'],

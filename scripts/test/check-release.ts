@@ -1,35 +1,40 @@
 /**
- * Exits with status 0 if every test file has a recorded pass for its present inputs, as root and at full effort, and so have types and
- * lint. Prints notes that name the files without a pass, and the files that needed several attempts.
+ * Exits with status 0 if the present commit may be released: the working tree is clean, no failure is known, and every file of
+ * `scripts/test.sh --release` has passed. Prints notes that say what is missing, and name the files that needed several attempts.
  */
 import { Inputs } from './inputs.ts'
-import { releaseKeys } from './release-keys.ts'
-import { readTree } from './repository.ts'
-import { outcomes, presentConditions } from './results.ts'
+import { releasePlan, testFiles } from './plan.ts'
+import { abbreviatedPaths, releaseObstacles } from './release-obstacles.ts'
+import { cleanCommit, readTree } from './repository.ts'
+import { type Effort, failures, hasPassed, readAttempts, sourceChecks } from './results.ts'
 
-const namedPathsMax = 5
+const obstacles = releaseObstacles()
+const commit = cleanCommit()
+for (const obstacle of obstacles) console.log(`NOTE: ${obstacle}`)
+const isTested = commit !== undefined && reportResults(commit)
+process.exitCode = isTested && obstacles.length === 0 ? 0 : 1
 
-const inputs = new Inputs(readTree())
-const conditions = presentConditions()
-const missing: string[] = []
+/** @returns whether all required files have passed */
+function reportResults(commit: string): boolean {
+  const attempts = readAttempts(commit)
+  const failed = failures(attempts)
+  const planned = releasePlan(testFiles(new Inputs(readTree())), failed)
+  const required = new Map<string, Effort>(planned.map(({ file, effort }) => [file.path, effort]))
+  required.set(sourceChecks, 'quick')
 
-for (const [path, key] of releaseKeys(inputs, conditions)) {
-  const attempts = outcomes(path, [key])
-  const failures = attempts.filter((outcome) => outcome === 'failed').length
-  if (attempts.at(-1) !== 'passed') missing.push(path)
-  else if (failures > 0) console.log(`NOTE: ${path} needed ${failures + 1} attempts. That is a bug; find its cause`)
-}
+  const missing: string[] = []
+  for (const [path, effort] of required) {
+    const failureCount = failed.filter((failure) => failure.path === path).length
+    if (!hasPassed(attempts, path, effort)) {
+      missing.push(path)
+      if (failureCount > 0) console.log(`NOTE: ${path} has failed at this commit`)
+    } else if (failureCount > 0) {
+      console.log(`NOTE: ${path} needed ${failureCount + 1} attempts. That is a bug; find its cause`)
+    }
+  }
 
-if (missing.length === 0) {
-  console.log(`NOTE: all ${inputs.testPaths.length} files, types and lint have passed with their present inputs`)
-} else {
-  const rest = missing.length > namedPathsMax ? ` and ${missing.length - namedPathsMax} more` : ''
-  const names = conditions.variables
-    .map(([name]) => name)
-    .filter((name) => name === 'NODE_OPTIONS' || missing.some((path) => inputs.readsVariable(path, name)))
-  console.log(`NOTE: a release still needs a pass of ${missing.slice(0, namedPathsMax).join(', ')}${rest}`)
-  console.log(
-    `NOTE: a pass counts only with Node ${conditions.node}, the same file modes and the same test variables; set now: ${names.join(', ') || 'none'}`,
-  )
-  process.exitCode = 1
+  const name = `commit ${commit.slice(0, 8)}`
+  if (missing.length > 0) console.log(`NOTE: a release of ${name} still needs a pass of ${abbreviatedPaths(missing)}`)
+  else console.log(`NOTE: ${name} has passed types, lint and the ${planned.length} files of the release check`)
+  return missing.length === 0
 }

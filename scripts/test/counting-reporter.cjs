@@ -2,7 +2,6 @@
  * mocha's spec reporter, which also keeps the counts in the file that $ROLLCALL_COUNTS names, as `passed failed skipped`, with
  * `complete` behind them at the end, and appends to the file that $ROLLCALL_TEST_FILES names the command that runs each failed test alone, and its error.
  * $ROLLCALL_FAILED_FILES gets the path of each failure's test file, or an empty line if the file is unknown.
- * $ROLLCALL_SKIPPED_FILES gets the same for each skipped test.
  * A mocha reporter has to be a CommonJS class.
  *
  * mocha waits for whatever the tests left open. After a failure that is usual, and must not keep the result back; without one it
@@ -17,7 +16,6 @@ const { reporters } = require('mocha')
 const file = process.env.ROLLCALL_COUNTS
 const journal = process.env.ROLLCALL_TEST_FILES
 const failedFiles = process.env.ROLLCALL_FAILED_FILES
-const skippedFiles = process.env.ROLLCALL_SKIPPED_FILES
 const leftOpenMillisMax = 10_000
 const gistLengthMax = 400
 
@@ -38,9 +36,6 @@ module.exports = class Counting extends reporters.Spec {
       console.log(`${error?.message}`.split('\n', 40).join('\n').replace(/^/gm, '        '))
       // If several files could not be run, mocha reports the first before the end, and the others after it.
       if (end !== '') write()
-    })
-    runner.on('pending', (test) => {
-      if (skippedFiles) appendFileSync(skippedFiles, `${pathOf(test)}\n`)
     })
     runner.on('suite end', () => write())
     runner.once('end', () => {

@@ -2,15 +2,11 @@
  * Finds the inputs of a test file: the files that can change its result. It follows imports and the paths that files name, from the
  * test through its helpers to the sources and scripts. The tables in `test/inputs.ts` add what no text shows.
  */
-import { createHash } from 'node:crypto'
 import { dirname, join } from 'node:path'
 import { commonInputs, falseReferences, inputRows, separateFolders, unreadFiles } from '../../test/inputs.ts'
 import { matches } from './patterns.ts'
-import { importSpecifiers, isModule, isTestCode, namedPaths, variableNames } from './references.ts'
+import { importSpecifiers, isModule, isTestCode, namedPaths } from './references.ts'
 import type { Tree, TreeFile } from './repository.ts'
-
-/** The name under which types, lint and ShellCheck count as one test. Every file is an input of that test. */
-export const sourceChecks = 'types-and-lint'
 
 interface Vertex extends TreeFile {
   path: string
@@ -40,8 +36,6 @@ export class Inputs {
   readonly #exports = new Map<string, string>()
   readonly #filesByPattern = new Map<string, Vertex[]>()
   readonly #inputsByTest = new Map<string, readonly Vertex[]>()
-  readonly #hashesByTest = new Map<string, string>()
-  readonly #readersByVariable = new Map<string, Vertex[]>()
 
   constructor(tree: Tree) {
     this.#files = [...tree].map(([path, file], index) => ({ ...file, path, index }))
@@ -62,34 +56,10 @@ export class Inputs {
     let inputs = this.#inputsByTest.get(test)
     if (inputs === undefined) {
       const { isReached, readsEverything } = this.#reach(this.#at([test]), this.#commonFiles)
-      inputs =
-        readsEverything || test === sourceChecks ? this.#files : this.#files.filter(({ index }) => isReached[index])
+      inputs = readsEverything ? this.#files : this.#files.filter(({ index }) => isReached[index])
       this.#inputsByTest.set(test, inputs)
     }
     return inputs
-  }
-
-  /** Covers the paths, contents and modes of a test's inputs. */
-  hash(test: string): string {
-    let hash = this.#hashesByTest.get(test)
-    if (hash === undefined) {
-      const digests = this.of(test).map(({ digest }) => digest)
-      hash = createHash('sha256').update(digests.join(''), 'latin1').digest('hex')
-      this.#hashesByTest.set(test, hash)
-    }
-    return hash
-  }
-
-  /** Unlike the hash, also changes if an input is edited and restored. */
-  stamp(test: string): string {
-    const times = Float64Array.from(this.of(test).map(({ modifiedTime }) => modifiedTime))
-    return createHash('sha256').update(this.hash(test)).update(times).digest('hex')
-  }
-
-  /** Whether an input of the test reads that environment variable. */
-  readsVariable(test: string, name: string): boolean {
-    if (test === sourceChecks) return false
-    return this.#readersByVariable.get(name)?.some((reader) => this.of(test).includes(reader)) ?? false
   }
 
   /** The test, and the test code that it imports, directly or not. */
@@ -99,7 +69,6 @@ export class Inputs {
 
   #index(file: Vertex): void {
     const { path, text } = file
-    for (const name of new Set(variableNames(path, text))) append(this.#readersByVariable, name, file)
     if (belongsToOneTest(path)) return
     for (let folder = dirname(path); folder !== '.'; folder = dirname(folder)) {
       append(this.#folders, folder, file)

@@ -6,21 +6,21 @@
 
 counts=$(mktemp) && journal=$(mktemp) || exit 1
 export ROLLCALL_TEST_FILES=$journal
-# The file for print-plan.ts --keys. Without it, no result is recorded.
-keys=''
-# Set if no program is missing, so that a skipped test does not apply to this machine.
-accepts_skips=''
+# What begin-run.ts has printed. Without it, no result is recorded.
+tree_state=''
+# Which results are recorded: `all` or `failures`.
+recorded_results=failures
 
 # run_mocha EFFORT TEST_SECONDS RUN_LIMIT OPTION_OR_FILE...    a test fails after TEST_SECONDS, and the whole run after RUN_LIMIT
 run_mocha() {
   local effort=$1 test_seconds=$2 limit=$3 own open file files=() code=0 tunables=''
   shift 3
-  own=$(mktemp) && touch "$own.failed" "$own.skipped" || return 1
+  own=$(mktemp) && touch "$own.failed" || return 1
   # The plugin's tests start many programs, and each fork copies the page tables of all buffers. Huge pages keep these tables small,
   # but slow other tests down.
   [[ $1 != compose/deploy/test/* ]] || tunables=glibc.malloc.hugetlb=1
   GLIBC_TUNABLES=$tunables ROLLCALL_TEST_EFFORT=$effort ROLLCALL_TEST_SECONDS=$test_seconds ROLLCALL_COUNTS=$own ROLLCALL_FAILED_FILES=$own.failed \
-    ROLLCALL_SKIPPED_FILES=$own.skipped timeout --foreground -k 10 "$limit" node_modules/.bin/mocha --no-config --require ./test/setup.ts --require ./test/file-hooks.ts \
+    timeout --foreground -k 10 "$limit" node_modules/.bin/mocha --no-config --require ./test/setup.ts --require ./test/file-hooks.ts \
     --timeout $((test_seconds * 1000)) --reporter scripts/test/counting-reporter.cjs "$@" || code=$?
   # The reporter adds `complete` at the end. An error may also come after the last test.
   if ! grep -q complete "$own" || { ((code > 0)) && grep -q '^[0-9]* 0 ' "$own"; }; then
@@ -33,16 +33,13 @@ run_mocha() {
     printf '%s\n\n' "$open" >>"$own.failed"
   fi
   sed 's/ complete//' "$own" >>"$counts"
-  [[ -z $accepts_skips ]] || : >"$own.skipped"
-  # --title skips the other tests of the file.
-  [[ $1 != --fgrep ]] || echo >>"$own.skipped"
   for file; do [[ $file != *.test.ts ]] || files+=("$file"); done
-  record_results "$own.failed" "$own.skipped" "${files[@]}"
-  rm -f "$own" "$own.failed" "$own.skipped"
+  record_results "$effort" "$own.failed" "${files[@]}"
+  rm -f "$own" "$own.failed"
 }
 
-record_results() { # FAILED_LIST SKIPPED_LIST PATH...
-  [[ -z $keys ]] || node scripts/test/record-results.ts "$keys" "$@" >>"$journal"
+record_results() { # EFFORT FAILED_LIST PATH...
+  [[ -z $tree_state ]] || node scripts/test/record-results.ts "$tree_state" "$recorded_results" "$@" >>"$journal"
 }
 
 # Prints the CPU seconds so far: of all commands that this script has waited for, and of the Docker hosts that have ended.

@@ -1,8 +1,17 @@
 /** Chooses the test files of a run, and the effort of each, from the tables in `test/tiers.ts`. */
-import { aloneFiles, type Suite, sourceRows, type Tier, testRows, waitingFiles } from '../../test/tiers.ts'
+import {
+  aloneFiles,
+  fullEffortReleaseFiles,
+  type Suite,
+  sourceRows,
+  type Tier,
+  testRows,
+  waitingFiles,
+} from '../../test/tiers.ts'
 import type { Inputs } from './inputs.ts'
 import { matches } from './patterns.ts'
 import { isTestCode } from './references.ts'
+import type { Attempt, Effort } from './results.ts'
 
 /** How a file shares the machine, in the order of a run. */
 const sharingOrder = ['shared', 'waiting', 'alone'] as const
@@ -20,10 +29,10 @@ export interface TestFile {
 
 export interface PlannedFile {
   file: TestFile
-  isFullEffort: boolean
+  effort: Effort
 }
 
-/** `--part` adds one of this many parts of the tests that are not in the CI tier. */
+/** `--part` runs one of this many parts. `.github/workflows/long.yml` has a job for each part. */
 export const partCount = 9
 
 const usualSeconds = 3
@@ -31,10 +40,8 @@ const usualSeconds = 3
 export function testFiles(inputs: Inputs): TestFile[] {
   return inputs.testPaths.map((path) => {
     const row = testRows.find(([pattern]) => matches(`${pattern}.test.ts`, path))
-    const [, tier = 'all', suite, seconds = usualSeconds] = row ?? []
-    const isIn = (patterns: readonly string[]): boolean =>
-      patterns.some((pattern) => matches(`${pattern}.test.ts`, path))
-    const sharing = isIn(aloneFiles) ? 'alone' : isIn(waitingFiles) ? 'waiting' : 'shared'
+    const [, tier = 'long', suite, seconds = usualSeconds] = row ?? []
+    const sharing = isListed(aloneFiles, path) ? 'alone' : isListed(waitingFiles, path) ? 'waiting' : 'shared'
     return { path, tier, suite, seconds, sharing, modules: inputs.modules(path) }
   })
 }
@@ -44,9 +51,13 @@ export function hasEffort(file: TestFile): boolean {
   return file.modules.has('test/effort.ts')
 }
 
-/** Whether a run at full effort differs from the quick run of another selection. The tier `all` has no quick run. */
+/** Whether a run at full effort differs from the file's run in CI. The files that CI leaves out have no quick run. */
 export function hasFullRun(file: TestFile): boolean {
-  return hasEffort(file) || file.tier === 'all'
+  return hasEffort(file) || !runsInCi(file)
+}
+
+export function runsInCi(file: TestFile): boolean {
+  return file.tier === 'default' || file.tier === 'ci'
 }
 
 /**
@@ -65,7 +76,19 @@ export function plan(
       (one, other) =>
         sharingOrder.indexOf(one.sharing) - sharingOrder.indexOf(other.sharing) || longestFirst(one, other),
     )
-    .map((file) => ({ file, isFullEffort: inFull.includes(file) && hasFullRun(file) }))
+    .map((file) => ({ file, effort: inFull.includes(file) && hasFullRun(file) ? 'full' : 'quick' }))
+}
+
+/**
+ * Plans the release check. A known failure blocks a release, so the check also has each file that has failed at this commit in any
+ * other run, such as a long test, or a file of the CI tier at full effort.
+ */
+export function releasePlan(files: readonly TestFile[], failures: readonly Attempt[]): PlannedFile[] {
+  const needsFullEffort = (file: TestFile): boolean =>
+    file.tier === 'release' ||
+    isListed(fullEffortReleaseFiles, file.path) ||
+    failures.some(({ path, effort }) => path === file.path && effort === 'full')
+  return plan(files, ['default', 'ci'], files.filter(needsFullEffort))
 }
 
 /** Cuts all that the CI tier leaves out into parts of about equal duration: whole files, and the full effort of the others. */
@@ -101,6 +124,10 @@ export function selectByChanges(inputs: Inputs, files: readonly TestFile[], path
 
 export function secondsOf(files: readonly TestFile[]): number {
   return files.reduce((sum, { seconds }) => sum + seconds, 0)
+}
+
+function isListed(patterns: readonly string[], path: string): boolean {
+  return patterns.some((pattern) => matches(`${pattern}.test.ts`, path))
 }
 
 function longestFirst(one: TestFile, other: TestFile): number {

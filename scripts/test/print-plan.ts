@@ -1,28 +1,26 @@
 /**
  * Prints the plan of a run for `scripts/test.sh`, which has checked the form of the options:
  *
- *   print-plan.ts SELECTION [--full] [--cold] [--part N] [--since COMMIT] [--keys FILE] [ARGUMENT...]
+ *   print-plan.ts SELECTION [--full] [--cold] [--part N] [--since COMMIT] [ARGUMENT...]
  *
  * Each line is `TIER EFFORT shared|waiting|alone PATH` for a file, `CHECK: TEXT` for types and lint, or `NOTE: TEXT` for the end of the run.
- * `--keys` writes what `record-results.ts` needs.
  */
-import { writeFileSync } from 'node:fs'
 import { parseArgs } from 'node:util'
 import { suites } from '../../test/tiers.ts'
-import { Inputs, sourceChecks } from './inputs.ts'
+import { Inputs } from './inputs.ts'
 import {
-  hasFullRun,
   type PlannedFile,
   partCount,
   plan,
+  releasePlan,
   remainingParts,
+  runsInCi,
   selectByChanges,
   type TestFile,
   testFiles,
 } from './plan.ts'
-import type { PlannedKeys } from './record-results.ts'
-import { changedPaths, defaultBase, readTree, treeStamp } from './repository.ts'
-import { outcomes, presentConditions, resultKey } from './results.ts'
+import { changedPaths, cleanCommit, defaultBase, readTree } from './repository.ts'
+import { type Attempt, failures, hasPassed, readAttempts, sourceChecks } from './results.ts'
 
 const { values: options, positionals } = parseArgs({
   allowPositionals: true,
@@ -31,17 +29,13 @@ const { values: options, positionals } = parseArgs({
     cold: { type: 'boolean' },
     part: { type: 'string' },
     since: { type: 'string' },
-    keys: { type: 'string' },
   },
 })
 const [selection = 'default', ...names] = positionals
-// Before the files are read, so that no edit escapes both.
-const keys: PlannedKeys = { treeStamp: treeStamp(), tests: {} }
 const tree = readTree()
 const inputs = new Inputs(tree)
 const files = testFiles(inputs)
-const conditions = presentConditions()
-const usesRecords = ['all', 'changed'].includes(selection) && !options.cold
+const attempts = earlierAttempts()
 
 try {
   printPlan()
@@ -51,43 +45,34 @@ try {
 }
 
 function printPlan(): void {
-  let passedCount = 0
-  for (const { file, isFullEffort } of selectedPlan()) {
-    const isFull = isFullEffort || options.full === true
-    if (hasPassed(file.path, isFull && hasFullRun(file))) passedCount++
-    else console.log(file.tier, isFull ? 'full' : 'quick', file.sharing, file.path)
-    if (tree.has(file.path)) saveKey(file.path, isFull && hasFullRun(file))
-  }
-  if (['ci', 'all', 'changed', 'smoke', 'quick'].includes(selection) && !hasPassed(sourceChecks, false)) {
-    console.log('CHECK: types and lint')
-    saveKey(sourceChecks, false)
-  }
-  if (passedCount > 0) note(`files that have passed with the same inputs: ${passedCount}; add --cold to run them again`)
-  for (const path of inputs.unknownPaths)
-    note(`${path} counts for every test, because test/inputs.ts has no row for it`)
-  if (options.keys !== undefined) writeFileSync(options.keys, JSON.stringify(keys))
+  const planned = options.full ? selectedPlan().map(atFullEffort) : selectedPlan()
+  const remaining = planned.filter(({ file, effort }) => !hasPassed(attempts, file.path, effort))
+  for (const { file, effort } of remaining) console.log(file.tier, effort, file.sharing, file.path)
+  const checksSource = ['ci', 'release', 'all', 'changed', 'smoke', 'quick'].includes(selection)
+  if (checksSource && !hasPassed(attempts, sourceChecks, 'quick')) console.log('CHECK: types and lint')
+  const passedCount = planned.length - remaining.length
+  if (passedCount > 0) note(`files that have already passed at this commit: ${passedCount}; add --cold to start over`)
 }
 
-/** A pass at full effort also counts for a quick run, and a pass as root also counts for other users. */
-function hasPassed(test: string, isFullEffort: boolean): boolean {
-  if (!usesRecords) return false
-  // `--all --list` needs no root, but shows what root would run.
-  const users = selection === 'all' ? [true] : [true, conditions.isRoot]
-  const accepted = users.flatMap((isRoot) =>
-    [true, isFullEffort].map((isFull) => resultKey(inputs, test, isFull, { ...conditions, isRoot })),
-  )
-  return outcomes(test, accepted).at(-1) === 'passed'
-}
-
-function saveKey(test: string, isFullEffort: boolean): void {
-  if (options.keys === undefined) return
-  keys.tests[test] = { key: resultKey(inputs, test, isFullEffort, conditions), stamp: inputs.stamp(test) }
+/** The attempts from which the run continues. */
+function earlierAttempts(): Attempt[] {
+  if (selection !== 'release' && selection !== 'all') return []
+  const commit = cleanCommit()
+  if (commit === undefined) {
+    note('results are recorded only for a commit with a clean working tree, so this run cannot be continued')
+    return []
+  }
+  return options.cold ? failures(readAttempts(commit)) : readAttempts(commit)
 }
 
 function selectedPlan(): PlannedFile[] {
   switch (selection) {
     case 'ci':
       return ciPlan()
+    case 'release':
+      return releasePlan(files, failures(attempts))
+    case 'part':
+      return plan(files, [], filesOfPart(options.part ?? ''))
     case 'changed':
       return changedPlan()
     case 'all':
@@ -113,12 +98,11 @@ function selectedPlan(): PlannedFile[] {
 }
 
 function ciPlan(): PlannedFile[] {
-  const part = options.part === undefined ? [] : (remainingParts(files)[Number(options.part) % partCount] as TestFile[])
-  const leftOut = files.filter((file) => file.tier === 'all' && !part.includes(file))
+  const leftOut = files.filter((file) => !runsInCi(file))
   note(
-    `the CI tier leaves out ${leftOut.length} files, and uses fewer seeds and cases; run --changed or --all for the rest`,
+    `the CI tier leaves out ${leftOut.length} files, and uses fewer seeds and cases; run --changed, --release or --all for more`,
   )
-  return plan(files, ['default', 'ci'], part)
+  return plan(files, ['default', 'ci'])
 }
 
 function changedPlan(): PlannedFile[] {
@@ -126,7 +110,7 @@ function changedPlan(): PlannedFile[] {
   const paths = changedPaths(base)
   const removed = paths.filter((path) => !tree.has(path) && !path.endsWith('.test.ts'))
   // A removed file selects the tests that would use it if it were still there.
-  const stubs = removed.map((path) => [path, { text: '', digest: '', modifiedTime: 0 }] as const)
+  const stubs = removed.map((path) => [path, { text: '' }] as const)
   const former = removed.length === 0 ? inputs : new Inputs(new Map([...tree, ...stubs]))
   const unused = former.unknownPaths.filter((path) => removed.includes(path))
   const selected = selectByChanges(
@@ -141,6 +125,12 @@ function changedPlan(): PlannedFile[] {
   return plan(files, ['default'], selected.files)
 }
 
+function filesOfPart(number: string): TestFile[] {
+  const part = /^\d+$/.test(number) ? remainingParts(files)[Number(number) - 1] : undefined
+  if (part === undefined) throw new Error(`--part: expected a number from 1 to ${partCount}, received "${number}"`)
+  return part
+}
+
 function filesOfSuite(name: string): TestFile[] {
   if (!suites.some((suite) => suite === name)) {
     throw new Error(`--suite: expected one of ${suites.join(', ')}, received "${name}"`)
@@ -149,11 +139,15 @@ function filesOfSuite(name: string): TestFile[] {
 }
 
 function inOwnTier(file: TestFile): PlannedFile {
-  return { file, isFullEffort: file.tier === 'all' }
+  return { file, effort: runsInCi(file) ? 'quick' : 'full' }
+}
+
+function atFullEffort({ file }: PlannedFile): PlannedFile {
+  return { file, effort: 'full' }
 }
 
 function outsideTheTable(path: string): TestFile {
-  return { path, tier: 'all', suite: undefined, seconds: 0, sharing: 'shared', modules: new Set() }
+  return { path, tier: 'long', suite: undefined, seconds: 0, sharing: 'shared', modules: new Set() }
 }
 
 function note(text: string): void {

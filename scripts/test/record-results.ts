@@ -1,44 +1,39 @@
 /**
  * Records the results of test files that have ended, for `scripts/test.sh`:
  *
- *   record-results.ts KEYS FAILED SKIPPED PATH...
+ *   record-results.ts STATE all|failures EFFORT FAILED PATH...
  *
- * KEYS is the file that `print-plan.ts` wrote. The files FAILED and SKIPPED list the paths that have a failed test, and those that
- * did not run all of their tests. An empty line stands for an unknown path, and then no file counts as passed.
- * Prints notes for the end of the run.
+ * STATE is what `begin-run.ts` printed. The second argument says which results count. The file FAILED lists the paths that have a
+ * failed test. An empty line stands for an unknown path, and then no file counts as passed. Prints notes for the end of the run.
  */
 import { readFileSync } from 'node:fs'
-import { Inputs } from './inputs.ts'
-import { readTree, treeStamp } from './repository.ts'
-import { recordOutcome } from './results.ts'
+import { cleanCommit, treeState } from './repository.ts'
+import { type Attempt, type Effort, recordAttempt } from './results.ts'
 
-/** The state of the files when the run was planned. */
-export interface PlannedKeys {
-  treeStamp: string
-  tests: Record<string, { key: string; stamp: string }>
-}
-
-const [keysFile = '', failedFile = '', skippedFile = '', ...paths] = process.argv.slice(2)
-const planned = JSON.parse(readFileSync(keysFile, 'utf8')) as PlannedKeys
-const linesOf = (file: string): string[] => readFileSync(file, 'utf8').split('\n').slice(0, -1)
-const [failed, skipped] = [linesOf(failedFile), linesOf(skippedFile)]
-// Usually no file has changed, which is much cheaper to check.
-const inputs = treeStamp() === planned.treeStamp ? undefined : new Inputs(readTree())
+const [stateAtStart, counted, effort, failedFile = '', ...paths] = process.argv.slice(2)
+const failedPaths = readFileSync(failedFile, 'utf8').split('\n').slice(0, -1)
+const attempts = paths.flatMap((path): Attempt[] => {
+  const outcome = outcomeOf(path)
+  const counts = outcome === 'failed' || (outcome === 'passed' && counted === 'all')
+  return counts ? [{ outcome, effort: effort as Effort, path }] : []
+})
 
 try {
-  for (const path of paths) record(path)
+  if (attempts.length > 0) record()
 } catch (error) {
   console.log(`NOTE: could not record a result: ${(error as Error).message}. Make .cache/test-results writable`)
 }
 
-function record(path: string): void {
-  const test = planned.tests[path]
-  if (test === undefined) return
-  if (inputs !== undefined && inputs.stamp(path) !== test.stamp) {
-    console.log(`NOTE: the result of ${path} is not recorded, because its inputs changed during the run`)
-  } else if (failed.includes(path) || (paths.length === 1 && failed.length > 0)) {
-    recordOutcome(path, test.key, 'failed')
-  } else if (failed.every((other) => paths.includes(other)) && !skipped.includes(path) && !skipped.includes('')) {
-    recordOutcome(path, test.key, 'passed')
+function record(): void {
+  const commit = cleanCommit()
+  if (commit === undefined || treeState(commit) !== stateAtStart) {
+    console.log('NOTE: the commit or a file changed during the run, so the results since then are not recorded')
+    return
   }
+  for (const attempt of attempts) recordAttempt(commit, attempt)
+}
+
+function outcomeOf(path: string): Attempt['outcome'] | undefined {
+  if (failedPaths.includes(path) || (paths.length === 1 && failedPaths.length > 0)) return 'failed'
+  return failedPaths.every((other) => paths.includes(other)) ? 'passed' : undefined
 }

@@ -50,16 +50,6 @@ export function namedPaths(path: string, text: string, isFolder: (path: string) 
   return [...paths, ...folders.flatMap((folder) => names.map((name) => `${folder}/${name}`))]
 }
 
-/** The variables that test code reads, and the variables of the test tools that any file names. */
-export function variableNames(path: string, text: string): string[] {
-  // The runner is an input of every test, but only passes the variables on.
-  if (/\.md$|^scripts\/test[./]/.test(path)) return []
-  const reads =
-    isTestCode(path) && text.includes('process.env') ? text.match(/process\.env\.\w+|\{[^{}]*\} = process\.env/g) : null
-  const tools = text.match(/\b(?:ROLLCALL_\w+|TRAEFIK_PROGRAM|NODE_IMAGE|RUNTIME_IMAGE|DOCKER_BUILDKIT)\b/g)
-  return [...(reads?.join(' ').match(/\b[A-Z][A-Z\d_]+\b/g) ?? []), ...(tools ?? [])]
-}
-
 /** Leaves out comments, and whole files whose paths can only be parts of messages. */
 function codeThatOpensFiles(path: string, text: string): string {
   if (path.endsWith('.md')) return text.match(/^(?:host\d)?\$ .*/gm)?.join('\n') ?? ''

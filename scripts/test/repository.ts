@@ -1,23 +1,17 @@
-/** What the test plan needs to know about the working tree: its files, and which of them have changed. */
+/** What the test runner needs to know about the working tree: its files, and which of them have changed. */
 import { execFileSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
-import { lstatSync, readdirSync, readFileSync, readlinkSync, statSync } from 'node:fs'
+import { existsSync, lstatSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 
 export interface TreeFile {
   text: string
-  /** Covers the path, the content and the mode. */
-  digest: string
-  modifiedTime: number
 }
 
 /** The files by their paths from the root of the repository, in alphabetical order. */
 export type Tree = ReadonlyMap<string, TreeFile>
 
 export const root: string = join(import.meta.dirname, '../..')
-
-/** The file of saved results. The tree omits this file, so that saving changes no test's inputs. */
-export const savedResultsPath = 'test/saved-results.txt'
 
 export function readTree(): Tree {
   const tree = new Map<string, TreeFile>()
@@ -27,17 +21,31 @@ export function readTree(): Tree {
     if (link === undefined) continue
     const target = link.isSymbolicLink() ? statSync(location, { throwIfNoEntry: false }) : link
     const content = target?.isFile() ? readFileSync(location) : Buffer.of()
-    const header = `${path}\0${target?.mode} ${link.isSymbolicLink() ? readlinkSync(location) : ''}\0`
-    const digest = createHash('sha256').update(header).update(content).digest().toString('latin1')
-    tree.set(path, { text: content.toString('latin1'), digest, modifiedTime: link.mtimeMs })
+    tree.set(path, { text: content.toString('latin1') })
   }
   return tree
 }
 
-/** Changes whenever a file is added, removed or touched. Reads no content. */
-export function treeStamp(): string {
-  const states = treePaths().map((path) => [path, lstatSync(join(root, path), { throwIfNoEntry: false })?.ctimeMs])
-  return createHash('sha256').update(JSON.stringify(states)).digest('hex')
+/** Undefined outside a clone, also in an archive that is unpacked inside another repository. */
+export function headCommit(): string | undefined {
+  return existsSync(join(root, '.git')) ? git('rev-parse', '--verify', '--quiet', 'HEAD') : undefined
+}
+
+/** The paths that are edited, staged, removed or untracked. */
+export function uncommittedPaths(): string[] {
+  return [...new Set(changedPaths('HEAD'))]
+}
+
+/** The present commit, unless the working tree differs from that commit. */
+export function cleanCommit(): string | undefined {
+  const commit = headCommit()
+  return commit !== undefined && uncommittedPaths().length === 0 ? commit : undefined
+}
+
+/** Identifies a clean working tree. Unlike the commit alone, the state also changes if a file is edited and restored. */
+export function treeState(commit: string): string {
+  const times = treePaths().map((path) => lstatSync(join(root, path), { throwIfNoEntry: false })?.mtimeMs)
+  return `${commit}-${createHash('sha256').update(times.join()).digest('hex')}`
 }
 
 /** The paths that differ from a commit: committed, uncommitted or untracked. A moved file counts under both names. */
@@ -61,7 +69,7 @@ export function defaultBase(): string {
 function treePaths(): string[] {
   const listed = git('ls-files', '-z', '--cached', '--others', '--exclude-standard')?.split('\0').filter(Boolean)
   // In an ignored directory of another repository, git lists nothing.
-  return (listed?.length ? listed : filesBelow('')).filter((path) => path !== savedResultsPath).sort()
+  return (listed?.length ? listed : filesBelow('')).sort()
 }
 
 function filesBelow(folder: string): string[] {

@@ -10,7 +10,7 @@
 
 source scripts/tools/debian.sh
 
-deployment_tests='test/docker/(gate|long)/(backups|deploy|host-loss|protected-cluster|nat)'
+deployment_tests='test/docker/(gate/(journey|upgrade)|(gate|long)/(backups|deploy|failover|host-loss|jobs|laptop|nat|protected-cluster|recipes))'
 
 node_requirements() {
   local install=$1
@@ -68,7 +68,7 @@ docker_requirements() {
       lacking="there is no engine $ROLLCALL_ENGINE"
     else
       # No failure: an upload to Debian must not stop a change of ours.
-      echo 'NOTE: Docker 28.5 could not be fetched; all tests ran on the engine of this system. Their passes count only with ROLLCALL_ENGINE=system' | tee -a "$journal" >&2
+      echo 'NOTE: Docker 28.5 could not be fetched; all tests ran on the engine of this system' | tee -a "$journal" >&2
       export ROLLCALL_ENGINE=system
     fi
   fi

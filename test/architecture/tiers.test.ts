@@ -23,6 +23,13 @@ describe('the tables in test/tiers.ts and test/inputs.ts', () => {
     )
   })
 
+  it('give the long tier to the files in test/docker/long, and to no other file', () => {
+    assert.deepEqual(
+      files.filter(({ tier }) => tier === 'long').map(({ path }) => path),
+      files.map(({ path }) => path).filter((path) => path.startsWith('test/docker/long/')),
+    )
+  })
+
   it('know a user of every other file', () => {
     assert.deepEqual(
       inputs.unknownPaths.map(

@@ -36,7 +36,8 @@ describe('scripts/release.sh', () => {
 
   beforeEach(() => {
     folder = mkdtempSync(join(tmpdir(), 'rollcall-release-'))
-    for (const each of ['scripts/packages', 'bin']) mkdirSync(join(folder, each), { recursive: true })
+    for (const each of ['scripts/packages', 'bin', 'node_modules/esbuild'])
+      mkdirSync(join(folder, each), { recursive: true })
     copyHostFiles(folder)
     cpSync(join(root, 'scripts/release.sh'), join(folder, 'scripts/release.sh'))
     for (const each of ['npm-package', 'executable', 'debian-package']) {
@@ -88,6 +89,14 @@ describe('scripts/release.sh', () => {
       })
       assert.deepEqual([status, stderr], [0, ''])
     }
+  })
+
+  it('asks for `npm ci` if the dependencies are missing, which --images does not need', () => {
+    rmSync(join(folder, 'node_modules'), { recursive: true })
+    const { status, stderr } = release()
+    assert.equal(status, 1, stderr)
+    assertMentions(stderr, 'scripts/node.sh npm ci')
+    assert.equal(release('--images').status, 0)
   })
 
   it('names what is missing, and what did not succeed', () => {

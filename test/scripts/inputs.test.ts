@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict'
-import { Inputs, sourceChecks } from '../../scripts/test/inputs.ts'
+import { Inputs } from '../../scripts/test/inputs.ts'
 import { testFiles } from '../../scripts/test/plan.ts'
 import { readTree, type Tree } from '../../scripts/test/repository.ts'
-import { type Conditions, resultKey } from '../../scripts/test/results.ts'
 import { sampleInputs } from './sample-inputs.ts'
 
 describe('the inputs of a test', () => {
@@ -76,25 +75,6 @@ describe('the inputs of a test', () => {
   })
 })
 
-describe('the key of a result', () => {
-  const test = 'test/a.test.ts'
-  const inputs = sampleInputs({ [test]: 'const { SEED } = process.env; process.env.CUTS; run("$ROLLCALL_ENGINE")' })
-  const usual: Conditions = { node: 'v24.0.0 x64', isRoot: true, variables: [] }
-  const key = (change: Partial<Conditions>, isFull = true) => resultKey(inputs, test, isFull, { ...usual, ...change })
-
-  it('differs with the effort, Node, the user, and each variable that the test reads', () => {
-    const variables = ['SEED', 'CUTS', 'ROLLCALL_ENGINE', 'NODE_OPTIONS'].flatMap((name) =>
-      ['1', '2'].map((value) => key({ variables: [[name, value]] })),
-    )
-    const keys = [key({}), key({}, false), key({ node: 'v24.0.1 x64' }), key({ isRoot: false }), ...variables]
-    assert.equal(new Set(keys).size, keys.length)
-  })
-
-  it('is the same with a variable that the test does not read', () => {
-    assert.equal(key({ variables: [['ROLLCALL_TEST_SEEDS', '1']] }), key({}))
-  })
-})
-
 describe('an edit in this repository', () => {
   let tree: Tree
   let inputs: Inputs
@@ -111,7 +91,6 @@ describe('an edit in this repository', () => {
   it('of the changelog repeats types, lint and the Debian package, but no Docker test', () => {
     assert.deepEqual(dockerTests(usersOf('CHANGELOG.md')), [])
     assert.ok(usersOf('CHANGELOG.md').includes('test/packages/debian-package.test.ts'))
-    assert.equal(inputs.of(sourceChecks).length, tree.size)
   })
 
   it('of the plugin repeats no test of the agent', () => {

@@ -4,7 +4,9 @@ import {
   hasEffort,
   partCount,
   plan,
+  releasePlan,
   remainingParts,
+  runsInCi,
   secondsOf,
   selectByChanges,
   testFiles,
@@ -37,7 +39,7 @@ const inputs = sampleInputs({
 })
 const files = testFiles(inputs)
 const efforts = (planned: ReturnType<typeof plan>) =>
-  Object.fromEntries(planned.map(({ file, isFullEffort }) => [file.path, isFullEffort ? 'full' : 'quick']))
+  Object.fromEntries(planned.map(({ file, effort }) => [file.path, effort]))
 const selectedBy = (...paths: string[]) => selectByChanges(inputs, files, paths).files.map(({ path }) => path)
 
 describe('the plan of a test run', () => {
@@ -69,12 +71,40 @@ describe('the plan of a test run', () => {
     })
   })
 
+  describe('for a release', () => {
+    const journey = 'test/docker/gate/journey.test.ts'
+    const nat = 'test/docker/gate/nat.test.ts'
+    const long = 'test/docker/long/jobs.test.ts'
+    const dockerFiles = testFiles(sampleInputs({ [journey]: '', [nat]: '', [long]: '' }))
+    const usual = {
+      [unit]: 'quick',
+      [seeded]: 'quick',
+      [browser]: 'quick',
+      [peer]: 'full',
+      [examples]: 'full',
+      [journey]: 'full',
+      [nat]: 'full',
+    }
+
+    it('has CI at quick effort, the journey and the release tier at full effort, and no long test', () => {
+      const planned = releasePlan([...files, ...dockerFiles], [])
+      assert.deepEqual(efforts(planned), usual)
+      assert.equal(planned.length, Object.keys(usual).length)
+    })
+
+    it('adds the long tests and the full efforts that have failed', () => {
+      const failures = [long, seeded].map((path) => ({ outcome: 'failed', effort: 'full', path }) as const)
+      const planned = releasePlan([...files, ...dockerFiles], failures)
+      assert.deepEqual(efforts(planned), { ...usual, [long]: 'full', [seeded]: 'full' })
+    })
+  })
+
   it('cuts all that CI leaves out of this repository into parts of similar length', () => {
     const all = testFiles(new Inputs(readTree()))
     const parts = remainingParts(all)
     assert.equal(parts.length, partCount)
     const paths = (some: typeof all) => some.map(({ path }) => path).sort()
-    assert.deepEqual(paths(parts.flat()), paths(all.filter((file) => file.tier === 'all' || hasEffort(file))))
+    assert.deepEqual(paths(parts.flat()), paths(all.filter((file) => !runsInCi(file) || hasEffort(file))))
     const seconds = parts.map(secondsOf)
     assert.ok(Math.max(...seconds) < 1.25 * Math.min(...seconds), seconds.join())
   })

@@ -1,5 +1,5 @@
 /**
- * The recorded results of `scripts/test.sh`, in a small clone with three test files, whose outcomes depend on files that git ignores.
+ * The results that `scripts/test.sh` records for a commit, in a small clone whose tests' outcomes depend on files that git ignores.
  * The clone has no package scripts, so that `scripts/release.sh` stops right after its check of the tests.
  */
 import assert from 'node:assert/strict'
@@ -10,13 +10,16 @@ import { dirname, join } from 'node:path'
 import { root } from '../architecture/source.ts'
 import { assertMentions } from '../mentions.ts'
 
-const paths = { steady: 'registry/src/steady.test.ts', flaky: 'registry/src/flaky.test.ts', long: 'test/long.test.ts' }
-const uses: Record<string, string> = {
-  steady: "import '../../test/effort.ts'; const cases = 'cases/data'",
-  long: "const files = ['app/start.sh', 'app/Dockerfile', 'docs/page.md'], seed = process.env.SEED",
+/** Two files of the default tier, of which `steady` has a full effort, one file of the release tier, and one long test. */
+const paths = {
+  steady: 'registry/src/steady.test.ts',
+  flaky: 'registry/src/flaky.test.ts',
+  gate: 'test/examples/gate.test.ts',
+  long: 'test/long.test.ts',
 }
+const fails = 'throw new Error()'
 const git = 'git -c user.name=test -c user.email=test@example.com -c commit.gpgsign=false'
-const commit = `git add -A && ${git} commit -qm all`
+const commit = `git add -A && ${git} commit -qm all --allow-empty`
 
 describe('the recorded results of tests', () => {
   let folder: string
@@ -44,7 +47,7 @@ describe('the recorded results of tests', () => {
       allowsRelease: beginsRelease(),
     }
   }
-  const runAll = (actions?: Record<string, string>) => run('scripts/test.sh --all', actions)
+  const runRelease = (actions?: Record<string, string>) => run('scripts/test.sh --release', actions)
 
   function beginsRelease(option = ''): boolean {
     shell(`rm -rf dist; scripts/release.sh ${option}`)
@@ -52,8 +55,8 @@ describe('the recorded results of tests', () => {
   }
 
   /** The names of the tests that a selection would run. */
-  function listed(selection = '--all', variables = ''): string[] {
-    const { status, stdout, stderr } = shell(`${variables} scripts/test.sh --list ${selection}`)
+  function listed(selection = '--release'): string[] {
+    const { status, stdout, stderr } = shell(`scripts/test.sh --list ${selection}`)
     assert.equal(status, 0, stderr)
     return stdout.match(/\w+(?=\.test\.ts$)|^CHECK/gm)?.sort() ?? []
   }
@@ -69,7 +72,12 @@ describe('the recorded results of tests', () => {
       (name) => `test/${name}.ts`,
     )
     const scripts = ['test.sh', 'test', 'node.sh', 'release.sh', 'host/needs-linux.sh', 'host/progress.sh']
-    for (const path of [...scripts.map((name) => `scripts/${name}`), ...support, '.gitattributes'])
+    for (const path of [
+      ...scripts.map((name) => `scripts/${name}`),
+      ...support,
+      'test/known-failures.txt',
+      '.gitattributes',
+    ])
       cpSync(join(root, path), join(clone, path), { recursive: true })
     symlinkSync(join(root, 'node_modules'), join(clone, 'node_modules'))
     write(
@@ -81,186 +89,140 @@ describe('the recorded results of tests', () => {
       write(
         path,
         `import fs from 'node:fs'
-        ${uses[name] ?? ''}
+        ${name === 'steady' ? "import '../../test/effort.ts'" : ''}
         it('runs', function () { fs.appendFileSync('.cache/ran', '${name} '); return eval(fs.readFileSync('.cache/${name}', 'utf8')) })`,
       )
     write('package.json', '{"type": "module"}')
     write('.gitignore', '.cache/\ndist/\nbin/\nnode_modules\n')
-    write('app/start.sh', 'source app/part.sh')
-    for (const path of ['app/part.sh', 'app/Dockerfile', 'cases/data/one', 'docs/page.md', 'CHANGELOG.md'])
-      write(path, '')
+    write('CHANGELOG.md', '')
     shell(`git init -q && ${commit}`)
   })
   afterEach(() => rmSync(folder, { recursive: true }))
 
-  const everything = { hasPassed: true, ran: ['flaky', 'long', 'steady'], repeated: [], allowsRelease: true }
-  const failure = { ...everything, hasPassed: false, allowsRelease: false }
+  const complete = { hasPassed: true, ran: ['flaky', 'gate', 'steady'], repeated: [], allowsRelease: true }
+  const failure = { ...complete, hasPassed: false, allowsRelease: false }
+  const nothingPassed = ['CHECK', 'flaky', 'gate', 'steady']
 
   it('repeat only the files that failed or crashed, and name them', () => {
-    assert.deepEqual(runAll({ flaky: 'throw new Error()', long: 'process.exit(0)' }), failure)
-    assert.deepEqual(runAll(), { ...everything, ran: ['flaky', 'long'], repeated: ['flaky', 'long'] })
-    assert.deepEqual(runAll(), { ...everything, ran: [], repeated: ['flaky', 'long'] })
+    assert.deepEqual(runRelease({ flaky: fails, gate: 'process.exit(0)' }), failure)
+    const repeated = ['gate', 'flaky']
+    assert.deepEqual(runRelease(), { ...complete, ran: ['flaky', 'gate'], repeated })
+    assert.deepEqual(runRelease(), { ...complete, ran: [], repeated })
   })
 
   it('continue with the file that was interrupted', () => {
     // With one slot, the other files have ended before the last file begins.
-    const interrupt = { long: 'process.kill(process.env.RUNNER); new Promise(() => {})' }
-    assert.deepEqual(run('ROLLCALL_TEST_SLOTS=1 scripts/test.sh --all', interrupt), failure)
-    assert.deepEqual(runAll(), { ...everything, ran: ['long'] })
+    const interrupt = { gate: 'process.kill(process.env.RUNNER); new Promise(() => {})' }
+    assert.deepEqual(run('ROLLCALL_TEST_SLOTS=1 scripts/test.sh --release', interrupt), failure)
+    assert.deepEqual(runRelease(), { ...complete, ran: ['gate'] })
   })
 
-  it('repeat the files that use an edited script, Dockerfile, fixture or page', () => {
-    assert.deepEqual(runAll(), everything)
-    for (const [edit, ...repeated] of [
-      ['echo >>CHANGELOG.md'],
-      ['echo >>app/part.sh', 'long'],
-      ['chmod -x app/start.sh', 'long'],
-      ['echo >>app/Dockerfile', 'long'],
-      ['echo >>docs/page.md', 'long'],
-      ['echo >>cases/data/one', 'steady'],
-      ['touch cases/data/two', 'steady'],
-      ['rm cases/data/one', 'steady'],
-      ['echo >>test/setup.ts', 'flaky', 'long', 'steady'],
-      ['touch "unknown file"', 'flaky', 'long', 'steady'],
-    ] as const) {
-      shell(`cp -a app cases docs test CHANGELOG.md .cache && ${edit}`)
-      assert.deepEqual([listed(), listed('--changed')], Array(2).fill(['CHECK', ...repeated]), edit)
+  it('count only for their commit, with a clean working tree', () => {
+    assert.deepEqual(runRelease(), complete)
+    for (const edit of ['echo >>CHANGELOG.md', 'touch untracked', 'chmod -x CHANGELOG.md', commit]) {
+      assert.equal(shell(`git tag -f tested && ${edit}`).status, 0)
+      assert.deepEqual(listed(), nothingPassed, edit)
       assert.equal(beginsRelease(), false, edit)
-      shell('git clean -fq && cp -a .cache/{app,cases,docs,test,CHANGELOG.md} .')
+      shell('git reset -q --hard tested && git clean -fq')
     }
-    assert.deepEqual([listed(), listed('--all', 'SEED=1'), beginsRelease()], [[], ['long'], true])
+    assert.equal(beginsRelease(), true)
   })
 
-  it('are ignored by --cold and --ci, and a failure then cancels the pass', () => {
-    runAll()
+  it('count whatever DOCKER_HOST is', () => {
+    assert.deepEqual(run(`DOCKER_HOST='unix://${folder}/docker.sock' scripts/test.sh --release`), complete)
+  })
+
+  it('are not recorded with uncommitted changes, which --release refuses', () => {
+    write('CHANGELOG.md', 'edit')
+    const { status, stderr } = shell('scripts/test.sh --release')
+    assert.equal(status, 2)
+    assertMentions(stderr, 'CHANGELOG.md', 'commit')
+    assert.equal(run('scripts/test.sh --all').hasPassed, true)
+    write('CHANGELOG.md', '')
+    assert.deepEqual(listed(), nothingPassed)
+  })
+
+  for (const [change, command] of Object.entries({
+    'a file is edited and restored': 'echo edit >CHANGELOG.md && git checkout -q CHANGELOG.md',
+    'a commit is made': commit,
+  }))
+    it(`are not recorded after ${change} during the run`, () => {
+      shell('git tag tested')
+      const action = { gate: `process.getBuiltinModule('child_process').execSync('${command}')` }
+      assert.deepEqual(run('ROLLCALL_TEST_SLOTS=1 scripts/test.sh --release', action), failure)
+      assert.ok(listed().includes('gate'))
+      shell('git reset -q --hard tested')
+      assert.deepEqual(listed(), ['gate'])
+    })
+
+  it('are ignored by --ci, and forgotten by --cold', () => {
+    runRelease()
     assert.deepEqual(listed('--ci'), ['CHECK', 'flaky', 'steady'])
-    assert.deepEqual(run('scripts/test.sh --all --cold', { long: 'throw new Error()' }), failure)
-    assert.deepEqual(listed(), ['long'])
+    assert.deepEqual(listed('--release --cold'), nothingPassed)
+    assert.deepEqual(listed(), [])
+    const interrupt = { gate: 'process.kill(process.env.RUNNER); new Promise(() => {})' }
+    assert.deepEqual(run('ROLLCALL_TEST_SLOTS=1 scripts/test.sh --release --cold', interrupt), failure)
+    assert.deepEqual(listed(), ['gate'])
   })
 
-  it('leave out a file whose input changed during the run, even if the input was restored', () => {
-    const edit = 'fs.writeFileSync("app/part.sh", "edit"); fs.writeFileSync("app/part.sh", "")'
-    assert.deepEqual(run(`scripts/test.sh ${paths.long} ${paths.flaky}`, { flaky: edit }).ran, ['flaky', 'long'])
-    assert.deepEqual(listed(), ['CHECK', 'long', 'steady'])
+  it('have no pass from other selections, or from a run with --title', () => {
+    for (const selection of ['--ci', paths.gate, `${paths.gate} --title runs`])
+      assert.equal(run(`scripts/test.sh ${selection}`).hasPassed, true, selection)
+    assert.deepEqual(listed(), nothingPassed)
   })
 
-  it('add up from named files, suites and --smoke, but only at full effort', () => {
-    run('scripts/test.sh --smoke')
-    assert.deepEqual([listed(), listed('--changed')], [['long', 'steady'], []])
-    assert.equal(run('scripts/test.sh --suite agents').allowsRelease, false)
-    assert.equal(run(`scripts/test.sh ${paths.long}`).allowsRelease, true)
+  it('allow a release after --all, which continues --release at full effort', () => {
+    runRelease()
+    assert.deepEqual(run('scripts/test.sh --all'), { ...complete, ran: ['long', 'steady'] })
+    assert.deepEqual(run('scripts/test.sh --all --cold'), { ...complete, ran: ['flaky', 'gate', 'long', 'steady'] })
   })
 
-  it('leave out a run with --title or --update-snapshots', () => {
-    for (const option of ['--title runs', '--update-snapshots']) {
-      assert.deepEqual(run(`scripts/test.sh ${paths.long} ${option}`), {
-        ...everything,
-        ran: ['long'],
-        allowsRelease: false,
-      })
-    }
-    assert.ok(listed().includes('long'))
+  it('block a release after the failure of a long test, until --release has repeated that test', () => {
+    runRelease()
+    assert.deepEqual(run(`scripts/test.sh ${paths.long} --title runs`, { long: fails }), { ...failure, ran: ['long'] })
+    assertMentions(shell('scripts/release.sh').stderr, paths.long, 'has failed')
+    assert.deepEqual(run('scripts/test.sh --release --cold', { long: fails }).ran, ['flaky', 'gate', 'long', 'steady'])
+    assert.deepEqual(runRelease(), { ...complete, ran: ['long'] })
+    assertMentions(shell('scripts/release.sh').stderr, `${paths.long} needed 3 attempts`)
   })
 
-  it('count a file with a skipped test only if no program can be missing', () => {
-    const skips = { flaky: 'this.skip()', long: 'this.skip()' }
-    run(`scripts/test.sh ${paths.long}`, skips)
+  it('require full effort of a file that has failed at full effort', () => {
+    run(`scripts/test.sh --full ${paths.steady}`, { steady: fails })
+    const failsAtFullEffort = { steady: `if (process.env.ROLLCALL_TEST_EFFORT === 'full') ${fails}` }
+    assert.deepEqual(runRelease(failsAtFullEffort), failure)
+  })
+
+  it('allow no release while test/known-failures.txt has an entry', () => {
+    const entry = `${paths.long}: loses a row`
+    shell(`echo '${entry}' >>test/known-failures.txt && ${commit}`)
+    const { hasPassed, allowsRelease } = run('scripts/test.sh --all')
+    assert.equal(hasPassed, true)
+    assert.equal(allowsRelease, false)
+    for (const command of ['scripts/release.sh', 'scripts/test.sh --release'])
+      assertMentions(shell(command).stderr, 'test/known-failures.txt', entry)
+  })
+
+  it('have no pass while a program may be missing, because tests are then skipped', () => {
+    const skips = { flaky: 'this.skip()', gate: 'this.skip()' }
+    assert.equal(shell('scripts/test.sh --release --no-install').status, 2)
+    run('scripts/test.sh --all --no-install', skips)
     write('.cache/lacks-program', '')
-    runAll(skips)
-    assert.deepEqual(listed(), ['flaky', 'long'])
+    assert.deepEqual(runRelease(skips), failure)
+    assert.deepEqual(listed(), nothingPassed)
     rmSync(join(clone, '.cache/lacks-program'))
-    assert.deepEqual(runAll(skips), { ...everything, ran: ['flaky', 'long'] })
+    assert.deepEqual(runRelease(skips), complete)
   })
 
   it('allow no release while lint fails', () => {
     write('bin/biome', '#!/bin/sh\nexit 1')
-    assert.deepEqual(runAll(), failure)
+    assert.deepEqual(runRelease(), failure)
     assert.deepEqual(listed(), ['CHECK'])
-  })
-
-  it('allow a release after a commit', () => {
-    write('CHANGELOG.md', 'release')
-    runAll()
-    assert.equal(shell(commit).status, 0)
-    assert.equal(beginsRelease(), true)
-  })
-
-  describe('that are saved in git', () => {
-    const fails = { long: 'throw new Error()' }
-    const runLong = `scripts/test.sh ${paths.long}`
-
-    function mustRun(script: string) {
-      const { status, stdout, stderr } = shell(script)
-      assert.equal(status, 0, stdout + stderr)
-      return stdout
-    }
-    const save = (variables = '') =>
-      mustRun(`${variables} node scripts/test/save-results.ts && ${commit} --allow-empty`)
-    const pull = (from: string) => mustRun(`${git} pull -q --no-rebase --no-edit "${from}"`)
-
-    /** Continues in a new clone. @returns the previous clone */
-    function cloneAgain() {
-      const previous = clone
-      mustRun('git clone -q . "$PWD+" && cp -a bin node_modules "$PWD+"')
-      clone += '+'
-      return previous
-    }
-
-    it('add up over several clones, and allow a release', () => {
-      run(runLong)
-      save()
-      cloneAgain()
-      assert.deepEqual(runAll(), { ...everything, ran: ['flaky', 'steady'] })
-      save()
-      cloneAgain()
-      assert.deepEqual([listed(), beginsRelease()], [[], true])
-    })
-
-    it('keep each failure once', () => {
-      runAll(fails)
-      assertMentions(save(), '3 of the 4')
-      assert.deepEqual(runAll(), { ...everything, ran: ['long'], repeated: ['long'] })
-    })
-
-    for (const isPassSaved of [false, true])
-      it(`cancel ${isPassSaved ? 'a saved' : 'an unsaved'} pass with a later failure in another clone`, () => {
-        const first = cloneAgain()
-        runAll()
-        if (isPassSaved) save()
-        const second = clone
-        clone = first
-        run(runLong, fails)
-        save()
-        clone = second
-        pull(first)
-        assert.deepEqual([listed(), beginsRelease()], [['long'], false])
-      })
-
-    it('are cancelled by a failure on a machine whose clock is behind', () => {
-      runAll()
-      save()
-      mustRun(`sed -i -E 's/ [0-9]{4}-/ 2999-/' test/saved-results.txt && ${commit}`)
-      cloneAgain()
-      assert.deepEqual(listed(), [])
-      assert.equal(run(runLong, fails).allowsRelease, false)
-    })
-
-    it('count only for their inputs and variables, and survive a save with others', () => {
-      runAll()
-      save()
-      cloneAgain()
-      write('app/part.sh', 'edit')
-      assert.deepEqual([listed(), beginsRelease()], [['CHECK', 'long'], false])
-      assertMentions(save('NODE_OPTIONS=--no-warnings'), '0 of the 4')
-      write('app/part.sh', '')
-      assert.deepEqual([listed(), beginsRelease()], [[], true])
-    })
   })
 
   it('are named by a release that lacks them, and not needed with --untested or --images', () => {
     const { status, stderr } = shell('scripts/release.sh')
     assert.equal(status, 1)
-    assertMentions(stderr, paths.long, 'types-and-lint', 'scripts/test.sh --all', '--untested')
+    assertMentions(stderr, paths.gate, 'types-and-lint', 'scripts/test.sh --release', '--untested')
     assert.deepEqual(['', '--untested', '--images'].map(beginsRelease), [false, true, true])
   })
 })

@@ -34,8 +34,11 @@ describe('scripts/test.sh', () => {
       [['--ci', '--all'], '--all'],
       [['--suite'], '--suite'],
       [['--suite', 'netwrok'], 'netwrok'],
-      [['--ci', '--part', 'x1'], 'x1'],
-      [['--part', '1'], '--ci'],
+      [['--part', 'x1'], 'x1'],
+      [['--part', '0'], '"0"'],
+      [['--part', '10'], '"10"'],
+      [['--ci', '--part', '1'], '--part'],
+      [['--release', '--update-snapshots'], '--update-snapshots'],
       [['--changed', '--since', 'no-such-commit'], 'no-such-commit'],
       [['--all', '--update-snapshots'], '--update-snapshots'],
       [['--ci', '--cold'], '--cold'],
@@ -48,10 +51,21 @@ describe('scripts/test.sh', () => {
     }
   })
 
-  it('runs only the default tier and the CI tier with --ci, unless --part adds more', () => {
-    const kinds = (...words: string[]) => new Set(test('--list', '--ci', ...words).stdout.match(/^\w+ (quick|full)/gm))
-    assert.deepEqual(kinds(), new Set(['default quick', 'ci quick']))
-    assert.ok(kinds('--part', '4').has('all full'))
+  describe('selects', () => {
+    const kinds = (...words: string[]) => new Set(test('--list', ...words).stdout.match(/^\w+ (quick|full)|^CHECK/gm))
+
+    it('the default tier, the CI tier, types and lint with --ci', () => {
+      assert.deepEqual(kinds('--ci'), new Set(['default quick', 'ci quick', 'CHECK']))
+    })
+
+    it('nothing that CI runs with --part', () => {
+      const selected = kinds('--part', '4')
+      assert.ok(selected.has('long full'))
+      assert.deepEqual(
+        [...selected].filter((kind) => !kind.endsWith(' full')),
+        [],
+      )
+    })
   })
 
   it('runs two jobs on two slots, and no other job beside a job that takes both', () => {
