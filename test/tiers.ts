@@ -1,5 +1,5 @@
 /**
- * Assigns every test file to a tier and a suite, and source files to the suites that `--changed` runs for them.
+ * Assigns every test file to a tier and a suite, and other files to the suites that `--changed` runs for them.
  * `scripts/test/plan.ts` turns the tables into a run, and `test/architecture/tiers.test.ts` fails for a test file without a row.
  *
  * In patterns, `*` matches within one part of a path, `**` across parts, and `{a,b}` either text. The first matching row counts.
@@ -87,7 +87,7 @@ export const testRows: readonly TestRow[] = [
     'install',
   ],
   ['test/scripts/demo-loopback', 'default', 'install', 25],
-  ['test/scripts/{inputs,plan,waiting}', 'default', 'packages'],
+  ['test/scripts/{changes,plan,waiting}', 'default', 'packages'],
 
   // Every CI run.
   ['test/docker/gate/protected-cluster', 'ci', 'network', 1500],
@@ -210,13 +210,10 @@ export const waitingFiles: readonly string[] = [
   'test/scripts/{cluster,counting-reporter,probes}',
 ]
 
-export type SourceRow = readonly [pattern: string, ...suites: Suite[]]
+export type ChangeRow = readonly [pattern: string, ...suites: Suite[]]
 
-/**
- * The images contain every source file, so each of them is an input of all Docker tests. `--changed` runs only the suites that are
- * likely to notice the change. `--release` and `--all` do not use this table.
- */
-export const sourceRows: readonly SourceRow[] = [
+/** The suites that are likely to notice a change of a file that is not test code. Only `--changed` uses this table. */
+export const changeRows: readonly ChangeRow[] = [
   ['registry/src/{raft,replica,gossip,store}/**', 'consensus', 'released'],
   ['registry/src/{format-versions,model}.ts', 'consensus', 'agents', 'released'],
   ['registry/src/{agent,io,certificates,health,notifications}/**', 'agents', 'released'],
@@ -241,5 +238,13 @@ export const sourceRows: readonly SourceRow[] = [
   ['registrator/src/{network/**,address-claims.ts}', 'network', 'deploy', 'nat'],
   ['registrator/src/starter/**', 'install', 'network'],
   ['registrator/src/**', 'registrator'],
-  ['distributed_*/src/**', 'examples'],
+  ['{distributed_*/src,compose/examples}/**', 'examples'],
+  ['scripts/{packages/**,test/*,bundle.ts,release.sh,test.sh}', 'packages'],
+  ['{package.json,package-lock.json}', 'packages'],
+  ['scripts/{installer,host,demo}/**', 'install'],
+  ['scripts/{base-image,demo,host-dns,hosts,images,join,leave,node,upgrade}.sh', 'install'],
+  ['compose/{Dockerfile,*.yml,.env.example,image/**,redis/**}', 'install'],
+  ['compose/entry-hooks/*', 'registrator'],
+  ['scripts/tools/routers.sh', 'nat'],
+  ['{README.md,docs/{tutorials,guides}/*}', 'manual'],
 ]

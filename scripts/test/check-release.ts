@@ -2,11 +2,11 @@
  * Exits with status 0 if the present commit may be released: the working tree is clean, no failure is known, and every file of
  * `scripts/test.sh --release` has passed. Prints notes that say what is missing, and name the files that needed several attempts.
  */
-import { Inputs } from './inputs.ts'
 import { releasePlan, testFiles } from './plan.ts'
 import { abbreviatedPaths, releaseObstacles } from './release-obstacles.ts'
-import { cleanCommit, readTree } from './repository.ts'
+import { cleanCommit } from './repository.ts'
 import { type Effort, failures, hasPassed, readAttempts, sourceChecks } from './results.ts'
+import { readTestCode } from './test-code.ts'
 
 const obstacles = releaseObstacles()
 const commit = cleanCommit()
@@ -18,7 +18,7 @@ process.exitCode = isTested && obstacles.length === 0 ? 0 : 1
 function reportResults(commit: string): boolean {
   const attempts = readAttempts(commit)
   const failed = failures(attempts)
-  const planned = releasePlan(testFiles(new Inputs(readTree())), failed)
+  const planned = releasePlan(testFiles(readTestCode()), failed)
   const required = new Map<string, Effort>(planned.map(({ file, effort }) => [file.path, effort]))
   required.set(sourceChecks, 'quick')
 

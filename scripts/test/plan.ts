@@ -1,17 +1,8 @@
 /** Chooses the test files of a run, and the effort of each, from the tables in `test/tiers.ts`. */
-import {
-  aloneFiles,
-  fullEffortReleaseFiles,
-  type Suite,
-  sourceRows,
-  type Tier,
-  testRows,
-  waitingFiles,
-} from '../../test/tiers.ts'
-import type { Inputs } from './inputs.ts'
+import { aloneFiles, fullEffortReleaseFiles, type Suite, type Tier, testRows, waitingFiles } from '../../test/tiers.ts'
 import { matches } from './patterns.ts'
-import { isTestCode } from './references.ts'
 import type { Attempt, Effort } from './results.ts'
+import { modulesByTest, type TestCode } from './test-code.ts'
 
 /** How a file shares the machine, in the order of a run. */
 const sharingOrder = ['shared', 'waiting', 'alone'] as const
@@ -37,12 +28,12 @@ export const partCount = 9
 
 const usualSeconds = 3
 
-export function testFiles(inputs: Inputs): TestFile[] {
-  return inputs.testPaths.map((path) => {
+export function testFiles(code: TestCode): TestFile[] {
+  return [...modulesByTest(code)].map(([path, modules]) => {
     const row = testRows.find(([pattern]) => matches(`${pattern}.test.ts`, path))
     const [, tier = 'long', suite, seconds = usualSeconds] = row ?? []
     const sharing = isListed(aloneFiles, path) ? 'alone' : isListed(waitingFiles, path) ? 'waiting' : 'shared'
-    return { path, tier, suite, seconds, sharing, modules: inputs.modules(path) }
+    return { path, tier, suite, seconds, sharing, modules }
   })
 }
 
@@ -98,28 +89,6 @@ export function remainingParts(files: readonly TestFile[]): TestFile[][] {
     parts.reduce((shortest, part) => (secondsOf(part) < secondsOf(shortest) ? part : shortest)).push(file)
   }
   return parts
-}
-
-export interface ChangeSelection {
-  /** The suites of the changed sources, each with the first path that selects it. */
-  suites: Map<Suite, string>
-  files: TestFile[]
-}
-
-/** A changed file selects the tests that have it as an input. For a source file, `sourceRows` limits them to some suites. */
-export function selectByChanges(inputs: Inputs, files: readonly TestFile[], paths: readonly string[]): ChangeSelection {
-  const suites = new Map<Suite, string>()
-  const limits = new Map<string, readonly (Suite | undefined)[] | undefined>()
-  for (const path of paths) {
-    const isSource = !isTestCode(path) && !path.includes('/__snapshots__/') && !inputs.unknownPaths.includes(path)
-    const row = sourceRows.find(([pattern]) => isSource && matches(pattern, path))
-    const [, ...rowSuites] = row ?? ['']
-    for (const suite of rowSuites) if (!suites.has(suite)) suites.set(suite, path)
-    limits.set(path, row && rowSuites)
-  }
-  const isSelected = (file: TestFile): boolean =>
-    inputs.of(file.path).some(({ path }) => limits.has(path) && (limits.get(path)?.includes(file.suite) ?? true))
-  return { suites, files: files.filter(isSelected) }
 }
 
 export function secondsOf(files: readonly TestFile[]): number {

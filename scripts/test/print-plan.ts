@@ -7,7 +7,7 @@
  */
 import { parseArgs } from 'node:util'
 import { suites } from '../../test/tiers.ts'
-import { Inputs } from './inputs.ts'
+import { selectByChanges } from './changes.ts'
 import {
   type PlannedFile,
   partCount,
@@ -15,12 +15,12 @@ import {
   releasePlan,
   remainingParts,
   runsInCi,
-  selectByChanges,
   type TestFile,
   testFiles,
 } from './plan.ts'
-import { changedPaths, cleanCommit, defaultBase, readTree } from './repository.ts'
+import { changedPaths, cleanCommit, defaultBase } from './repository.ts'
 import { type Attempt, failures, hasPassed, readAttempts, sourceChecks } from './results.ts'
+import { readTestCode } from './test-code.ts'
 
 const { values: options, positionals } = parseArgs({
   allowPositionals: true,
@@ -32,9 +32,7 @@ const { values: options, positionals } = parseArgs({
   },
 })
 const [selection = 'default', ...names] = positionals
-const tree = readTree()
-const inputs = new Inputs(tree)
-const files = testFiles(inputs)
+const files = testFiles(readTestCode())
 const attempts = earlierAttempts()
 
 try {
@@ -108,16 +106,7 @@ function ciPlan(): PlannedFile[] {
 function changedPlan(): PlannedFile[] {
   const base = options.since ?? defaultBase()
   const paths = changedPaths(base)
-  const removed = paths.filter((path) => !tree.has(path) && !path.endsWith('.test.ts'))
-  // A removed file selects the tests that would use it if it were still there.
-  const stubs = removed.map((path) => [path, { text: '' }] as const)
-  const former = removed.length === 0 ? inputs : new Inputs(new Map([...tree, ...stubs]))
-  const unused = former.unknownPaths.filter((path) => removed.includes(path))
-  const selected = selectByChanges(
-    former,
-    files,
-    paths.filter((path) => !unused.includes(path)),
-  )
+  const selected = selectByChanges(files, paths)
   note(
     `paths changed since ${base}: ${paths.length}; they add ${selected.files.filter((file) => file.tier !== 'default').length} files to the default tier`,
   )

@@ -1,30 +1,10 @@
 /** What the test runner needs to know about the working tree: its files, and which of them have changed. */
 import { execFileSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
-import { existsSync, lstatSync, readdirSync, readFileSync, statSync } from 'node:fs'
+import { existsSync, lstatSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 
-export interface TreeFile {
-  text: string
-}
-
-/** The files by their paths from the root of the repository, in alphabetical order. */
-export type Tree = ReadonlyMap<string, TreeFile>
-
 export const root: string = join(import.meta.dirname, '../..')
-
-export function readTree(): Tree {
-  const tree = new Map<string, TreeFile>()
-  for (const path of treePaths()) {
-    const location = join(root, path)
-    const link = lstatSync(location, { throwIfNoEntry: false })
-    if (link === undefined) continue
-    const target = link.isSymbolicLink() ? statSync(location, { throwIfNoEntry: false }) : link
-    const content = target?.isFile() ? readFileSync(location) : Buffer.of()
-    tree.set(path, { text: content.toString('latin1') })
-  }
-  return tree
-}
 
 /** Undefined outside a clone, also in an archive that is unpacked inside another repository. */
 export function headCommit(): string | undefined {
@@ -65,11 +45,12 @@ export function defaultBase(): string {
   return upstream.find(Boolean) || git('reflog', '--format=%h', 'HEAD')?.split('\n').at(-1) || 'HEAD'
 }
 
-/** The files that git tracks or would add. Also works without git, so that tests run in an unpacked archive. */
-function treePaths(): string[] {
+/** The existing files that git tracks or would add. Also works without git, so that tests run in an unpacked archive. */
+export function treePaths(): string[] {
   const listed = git('ls-files', '-z', '--cached', '--others', '--exclude-standard')?.split('\0').filter(Boolean)
   // In an ignored directory of another repository, git lists nothing.
-  return (listed?.length ? listed : filesBelow('')).sort()
+  const paths = listed?.length ? listed : filesBelow('')
+  return paths.filter((path) => existsSync(join(root, path))).sort()
 }
 
 function filesBelow(folder: string): string[] {

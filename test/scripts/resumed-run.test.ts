@@ -68,9 +68,7 @@ describe('the recorded results of tests', () => {
   beforeEach(() => {
     folder = mkdtempSync(join(tmpdir(), 'rollcall resumed '))
     clone = join(folder, 'clone')
-    const support = ['tiers', 'inputs', 'effort', 'setup', 'snapshot', 'file-hooks', 'watchdog'].map(
-      (name) => `test/${name}.ts`,
-    )
+    const support = ['tiers', 'effort', 'setup', 'snapshot', 'file-hooks', 'watchdog'].map((name) => `test/${name}.ts`)
     const scripts = ['test.sh', 'test', 'node.sh', 'release.sh', 'host/needs-linux.sh', 'host/progress.sh']
     for (const path of [
       ...scripts.map((name) => `scripts/${name}`),
