@@ -87,7 +87,7 @@ export const testRows: readonly TestRow[] = [
     'install',
   ],
   ['test/scripts/demo-loopback', 'default', 'install', 25],
-  ['test/scripts/{changes,plan,waiting}', 'default', 'packages'],
+  ['test/scripts/{changes,plan,project-containers,waiting}', 'default', 'packages'],
 
   // Every CI run.
   ['test/docker/gate/protected-cluster', 'ci', 'network', 1500],

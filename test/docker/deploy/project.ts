@@ -1,4 +1,5 @@
 /** A Compose project in the user's directory. What exists of the project is read from the engines, never through the plugin. */
+import assert from 'node:assert/strict'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { type HostName, names } from '../hosts.ts'
@@ -54,8 +55,8 @@ export class Project {
   /** Sorted by name. */
   containers(hosts: readonly HostName[] = names): Container[] {
     const format = `{{index .Config.Labels "com.docker.compose.service"}} {{.Name}} {{.State.Status}} {{.Id}} {{.Image}} {{.State.StartedAt}}`
-    const list = `docker ps -aq --filter ${this.#filter} | xargs -r docker inspect --format '${format}'`
-    return this.#lines(hosts, list)
+    return hosts
+      .flatMap((host) => this.#inspectContainers(host, format).map((line) => ({ host, line })))
       .map(({ host, line }) => {
         const [service = '', name = '', state = '', id = '', image = '', startedAt = ''] = line.split(' ')
         return { host, service, name: name.slice(1), state, id, image, startedAt }
@@ -78,6 +79,17 @@ export class Project {
 
   get #filter(): string {
     return `label=com.docker.compose.project=${this.name}`
+  }
+
+  /** Leaves out a container that disappears between `docker ps` and `docker inspect`, such as the container of a scheduled job. */
+  #inspectContainers(host: HostName, format: string): string[] {
+    const command = `docker ps -aq --filter ${this.#filter} | xargs -r docker inspect --format '${format}'`
+    const { code, output, stdout } = this.cluster.hosts.try(host, command)
+    const isMissingContainer = (line: string): boolean => /no such (object|container)/i.test(line)
+    const errors = output.slice(stdout.trim().length).match(/.+/g) ?? []
+    const lacksOnlyContainers = errors.length > 0 && errors.every(isMissingContainer)
+    assert.ok(code === 0 || lacksOnlyContainers, `${host}$ ${command}\nexit ${code}: ${output}`)
+    return output.match(/.+/g)?.filter((line) => !isMissingContainer(line)) ?? []
   }
 
   #lines(hosts: readonly HostName[], words: string): { host: HostName; line: string }[] {

@@ -44,20 +44,9 @@ function define(version: number, schedule = '* * * * *'): void {
   })
 }
 
-/** Uses one command for each host, because the container of a run can disappear between `docker ps` and `docker inspect`. */
-function containers(hosts: readonly HostName[] = names) {
-  const format = '{{.Label "com.docker.compose.service"}} {{.Names}} {{.State}}'
-  const list = `docker ps --all --filter label=com.docker.compose.project=shop --format '${format}'`
-  return hosts.flatMap((host) =>
-    (cluster.hosts.type(host, list).match(/.+/g) ?? []).map((line) => {
-      const [service, name = '', state] = line.split(' ')
-      return { host, service, name, state }
-    }),
-  )
-}
-
 const hostsRunning = (name: string): string =>
-  containers()
+  shop
+    .containers()
     .flatMap(({ service, state, host }) => (service === name && state === 'running' ? host : []))
     .join(' ')
 
@@ -76,7 +65,7 @@ async function nextRun(service: string, since: number): Promise<JobRun & { outpu
 
 describe('scheduled jobs on Docker hosts', () => {
   const { hosts } = cluster
-  const hostOf = (service: string): HostName => containers().find(({ name }) => name === `shop-${service}-1`)!.host
+  const hostOf = (service: string): HostName => shop.containers().find(({ name }) => name === `shop-${service}-1`)!.host
   let owner: HostName
   let receiver: Awaited<ReturnType<DeployCluster['background']>> | undefined
   skipAfterFailure()
@@ -107,7 +96,7 @@ describe('scheduled jobs on Docker hosts', () => {
   it('refuses a mistyped schedule before any change', async () => {
     define(1, '61 * * * *')
     assertMentions(await shop.refused('up -d'), '61 * * * *')
-    assert.deepEqual([containers(), shop.resources('volume'), shop.resources('network')], [[], [], []])
+    assert.deepEqual([shop.containers(), shop.resources('volume'), shop.resources('network')], [[], [], []])
   })
 
   it('runs a job with its files and its network, and never starts the container of `up`', async () => {
@@ -117,7 +106,7 @@ describe('scheduled jobs on Docker hosts', () => {
     hosts.type(owner, "docker exec shop-db-1 sh -c 'echo stored >/rows/row'")
     assert.equal((await nextRun('report', 0)).output, 'version 1\nnote 1\nPONG\nkey 1')
     assert.deepEqual(
-      containers().flatMap(({ name, state }) => (/(dump|report|slow)-1$/.test(name) ? state : [])),
+      shop.containers().flatMap(({ name, state }) => (/(dump|report|slow)-1$/.test(name) ? state : [])),
       ['created', 'created', 'created'],
     )
   })
@@ -158,7 +147,7 @@ describe('scheduled jobs on Docker hosts', () => {
   })
 
   it('pauses with `stop`, and leaves nothing after `down` during a run', async () => {
-    await until('the former owner has retired', () => containers([owner]).every(({ service }) => service !== 'db'))
+    await until('the former owner has retired', () => shop.containers([owner]).every(({ service }) => service !== 'db'))
     await shop.compose('stop report')
     assert.equal(stateOf('report').isPaused, true)
     await shop.compose('start report')
@@ -168,6 +157,6 @@ describe('scheduled jobs on Docker hosts', () => {
     await shop.compose('down --volumes')
     await slow.result
     const plans = names.map((host) => hosts.type(host, "find /var/lib/rollcall-projects -path '*/jobs/*'")).join('')
-    assert.deepEqual([containers(), shop.resources('network'), plans], [[], [], ''])
+    assert.deepEqual([shop.containers(), shop.resources('network'), plans], [[], [], ''])
   })
 })
