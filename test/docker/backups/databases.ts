@@ -12,8 +12,10 @@ const mariadb = 'mariadb --no-defaults -S /dev/shm/mariadb.sock -u root -Nn'
 const statements = (table: string, pad: string) =>
   `n=0; while n=$((n + 1)); do echo "insert into ${table} values ($n, ${pad}); select $n;"; done`
 
+type DatabaseName = 'postgres' | 'mariadb' | 'sqlite' | 'redis'
+
 /** `check` runs the database's own check, and prints the number of rows and the highest row. */
-const databases: Record<string, { write: string; check: string }> = {
+const allDatabases: Record<DatabaseName, { write: string; check: string }> = {
   postgres: {
     write: `{ echo "create table rows (n int primary key, pad text);"; ${statements('rows', 'md5(random()::text)')}; } | ${postgres}/psql -qAt`,
     check: `${postgres}/pg_amcheck --install-missing --heapallindexed && ${postgres}/psql -qAtF " " -c "select count(*), max(n) from rows"`,
@@ -30,8 +32,11 @@ const databases: Record<string, { write: string; check: string }> = {
   },
 }
 
-export function databaseTests(cluster: DeployCluster): void {
+export function databaseTests(cluster: DeployCluster, chosen: readonly DatabaseName[]): void {
   const { hosts } = cluster
+  const onlyChosen = <T>(byName: Partial<Record<DatabaseName, T>>): Record<string, T> =>
+    Object.fromEntries(Object.entries(byName).filter(([name]) => chosen.includes(name as DatabaseName)))
+  const databases = onlyChosen(allDatabases)
   const project = new Project(cluster, 'dbs')
   const inService = (service: string, words: string, options = '') =>
     hosts.type('host2', `docker exec ${options} dbs-${service}-1 sh -ec '${words}'`)
@@ -43,7 +48,7 @@ export function databaseTests(cluster: DeployCluster): void {
       postgres: ['postgresql', 'dash', 'coreutils'],
       mariadb: ['mariadb-server', 'dash', 'coreutils', 'sed', 'grep'],
     }
-    for (const [image, names] of Object.entries(packages)) {
+    for (const [image, names] of Object.entries(onlyChosen(packages))) {
       const archive = hosts.must(['test/docker/debian-image.sh', ...names]).trim()
       hosts.type('host2', `docker image inspect ${image} >/dev/null || docker import - ${image} <${archive}`)
     }
@@ -60,7 +65,7 @@ export function databaseTests(cluster: DeployCluster): void {
       PGDATABASE: 'postgres',
       PGHOST: '127.0.0.1',
     }
-    const services = {
+    const services = onlyChosen<{ volumes: string[]; [setting: string]: unknown }>({
       postgres: {
         ...service('postgres', 'sh /postgres.sh', `${postgres}/pg_isready`, '/tmp', 'postgres.sh'),
         environment,
@@ -74,7 +79,7 @@ export function databaseTests(cluster: DeployCluster): void {
         'redis-cli get a',
         '/data',
       ),
-    }
+    })
     const volumes = Object.values(services).map((each) => [each.volumes[0]?.split(':')[0], {}])
     project.write('compose.yml', { services, volumes: Object.fromEntries(volumes) })
     project.write('.env', 'ROLLCALL_BACKUP=1d\n')

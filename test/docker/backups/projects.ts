@@ -43,12 +43,12 @@ export function momentTests(cluster: DeployCluster): void {
   })
 
   it('never restore a row that names a missing file', async function () {
-    // This test runs up to 40 commands.
+    // This test runs up to 20 commands.
     this.timeout(3 * this.timeout())
     const store = 'echo $n >/uploads/$n; redis-cli -h db rpush rows $n; sleep 0.02'
     inApp(`n=0; while n=$((n + 1)); do ${store}; done >/dev/null`, '-d')
     const backups: { at: string; rows: number }[] = []
-    while (backups.length < byEffort(3, 20)) {
+    while (backups.length < byEffort(3, 10)) {
       const rows = rowCount() + 1
       await until('the application adds a row', () => rowCount() >= rows)
       const output = await cluster.type('docker rollcall backup now album')

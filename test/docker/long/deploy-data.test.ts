@@ -1,11 +1,9 @@
-/** `docker rollcall` never loses data, never replaces data with an empty volume, and never runs a moved service twice. */
+/** `docker rollcall` never loses the data of a project, and never replaces data with an empty volume. */
 import { adoptionTests, splitProject } from '../deploy/adoption.ts'
 import { checkoutTests } from '../deploy/checkouts.ts'
 import { DeployCluster } from '../deploy/cluster.ts'
 import { emptyDatabaseTests } from '../deploy/empty-database.ts'
-import { groupsOn, shortTimeout } from '../deploy/groups.ts'
-import { moveDataTests } from '../deploy/move-data.ts'
-import { moveFaultTests } from '../deploy/move-faults.ts'
+import { groupsOn } from '../deploy/groups.ts'
 
 describe('docker rollcall and data', () => {
   const cluster = new DeployCluster('deploy-data')
@@ -16,6 +14,4 @@ describe('docker rollcall and data', () => {
   group('several checkouts', checkoutTests)
   group('existing projects', adoptionTests)
   group('a second database', emptyDatabaseTests)
-  group('a move of each kind of data', moveDataTests)
-  group('a move of a database with a client that writes', moveFaultTests, shortTimeout)
 })

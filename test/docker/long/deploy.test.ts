@@ -1,19 +1,10 @@
-/**
- * From three bare Docker hosts to HTTPS with three commands: join.sh, `docker rollcall connect` and `docker rollcall compose up`.
- * Then the same cluster goes through faults, and loses a host.
- */
+/** From three bare Docker hosts to HTTPS with three commands: join.sh, `docker rollcall connect` and `docker rollcall compose up`. */
 import assert from 'node:assert/strict'
 import { DeployCluster } from '../deploy/cluster.ts'
 import { contextTests } from '../deploy/context.ts'
 import { differentialTests } from '../deploy/differential.ts'
-import { drainTests } from '../deploy/drain.ts'
-import { groupsOn, shortTimeout } from '../deploy/groups.ts'
-import { interruptionTests } from '../deploy/interruptions.ts'
-import { rebootTests } from '../deploy/reboot.ts'
-import { redisClusterTests } from '../deploy/redis-cluster.ts'
-import { sentinelTests } from '../deploy/sentinel.ts'
+import { groupsOn } from '../deploy/groups.ts'
 import { siteTests } from '../deploy/site.ts'
-import { suspectedHostTests } from '../deploy/suspected-host.ts'
 import { names } from '../hosts.ts'
 
 describe('docker rollcall', () => {
@@ -40,10 +31,4 @@ describe('docker rollcall', () => {
   group('a web site', siteTests)
   group('the context', contextTests)
   group('a generated Compose project', differentialTests)
-  group('Redis Sentinel', sentinelTests)
-  group('Redis Cluster', redisClusterTests)
-  group('a suspected host', suspectedHostTests)
-  group('an interrupted up', interruptionTests, shortTimeout)
-  group('a power cut', rebootTests, shortTimeout)
-  group('the life of a host', drainTests)
 })

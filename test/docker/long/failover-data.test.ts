@@ -1,0 +1,18 @@
+/** Takeovers and handovers of services with data. */
+
+import { DeployCluster } from '../deploy/cluster.ts'
+import { groupsOn, shortTimeout } from '../deploy/groups.ts'
+import { dataTests } from '../failover/data.ts'
+import { neighbourTests } from '../failover/neighbours.ts'
+import { unitTests } from '../failover/unit.ts'
+
+describe('failover', () => {
+  const cluster = new DeployCluster('failover-data')
+  const group = groupsOn(cluster)
+  before(() => cluster.startConnected())
+  after(() => cluster.stop())
+
+  group('of a database', dataTests, shortTimeout)
+  group('of a unit', unitTests)
+  group('beside other projects', neighbourTests)
+})
