@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict'
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { parse } from 'yaml'
 import { alternatives, matches } from '../../scripts/test/patterns.ts'
-import { testFiles } from '../../scripts/test/plan.ts'
-import { treePaths } from '../../scripts/test/repository.ts'
+import { partCount, testFiles } from '../../scripts/test/plan.ts'
+import { root, treePaths } from '../../scripts/test/repository.ts'
 import { readTestCode } from '../../scripts/test/test-code.ts'
 import { snapshotPath } from '../snapshot.ts'
 import { aloneFiles, changeRows, testRows, waitingFiles } from '../tiers.ts'
@@ -48,6 +51,16 @@ describe('the tables in test/tiers.ts', () => {
     assert.deepEqual(
       paths.filter((path) => path.includes('/__snapshots__/') && !expected.has(path)),
       [],
+    )
+  })
+})
+
+describe('the weekly workflow', () => {
+  it('runs every part', () => {
+    const workflow = parse(readFileSync(join(root, '.github/workflows/long.yml'), 'utf8'))
+    assert.deepEqual(
+      workflow.jobs.test.strategy.matrix.part,
+      Array.from({ length: partCount }, (_, index) => index + 1),
     )
   })
 })
