@@ -1,6 +1,5 @@
 /** Today's build takes over the unit, the job and the settings that `test/released/record-installation.ts` has recorded. */
 import assert from 'node:assert/strict'
-import fs from 'node:fs'
 import { parseNotifySettings } from 'registry/notify-settings'
 import { dataUnit } from 'registry/ownership'
 import { featuresOf, parseEnv } from '../../../../scripts/installer/lib/env-file.ts'
