@@ -5,6 +5,7 @@ import { hostname, setPriority } from 'node:os'
 import { text } from 'node:stream/consumers'
 import type { Millis } from 'registry/model'
 import type { ResticSnapshot } from '../model/backups/snapshots.ts'
+import { runProgram } from './programs.ts'
 import {
   isLocal,
   onFailure,
@@ -161,6 +162,9 @@ export class ResticProgram implements Restic {
     }
     // The previous snapshot may have been pruned, and JSON cannot hold every name.
     const isMarked = previousId !== '' && (await markChanges().catch(() => false))
+    // restic replaces a file that has several names with an empty file, and then writes only the parts that differed.
+    // It also never separates two names with the right content.
+    if (fs.existsSync(target)) await runProgram(['find', target, '-xdev', '-type', 'f', '-links', '+1', '-delete'])
     await this.download(
       repository,
       id,

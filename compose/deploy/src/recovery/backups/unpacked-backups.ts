@@ -30,7 +30,12 @@ const folder = 'unpacked'
 const schema = z.object({
   copies: z.record(
     z.string().check(z.regex(/\/\.rollcall-standby-\w{16}$/)),
-    z.object({ snapshot: z.string(), bytes: z.number() }),
+    z.object({
+      snapshot: z.string(),
+      bytes: z.number(),
+      /** Release 0.8.0 can damage files with hard links, and drops this field whenever it changes the copy. */
+      isTrusted: z.optional(z.boolean()),
+    }),
   ),
 })
 type Copies = z.infer<typeof schema>['copies']
@@ -62,7 +67,7 @@ export class UnpackedBackups {
   /** Moves the part's files to the target. @returns false if the part must be downloaded instead */
   take(project: string, part: BackupPart, target: string): boolean {
     const directory = this.#directoryOf(part)
-    if (this.#copiesOf(project)[directory]?.snapshot !== part.snapshot.id) return false
+    if (snapshotIn(this.#copiesOf(project)[directory]) !== part.snapshot.id) return false
     this.#note(project, directory, { snapshot: '', bytes: 0 })
     try {
       fs.renameSync(this.#context.root + directory, target)
@@ -81,7 +86,7 @@ export class UnpackedBackups {
     const { root, restic, usableSpace } = this.#context
     const target = root + directory
     const before = fs.existsSync(target) ? this.#copiesOf(project)[directory] : undefined
-    if (before?.snapshot === snapshot.id) return
+    if (snapshotIn(before) === snapshot.id) return
     const bytes = snapshot.sizes[item.name] ?? 0
     const needed = bytes - (before?.bytes ?? 0)
     const usable = usableSpace(root + item.place.existing)
@@ -91,15 +96,9 @@ export class UnpackedBackups {
       )
     this.#note(project, directory, { snapshot: '', bytes })
     if (fs.mkdirSync(target, { recursive: true, mode: 0o700 })) removeAcls(target)
-    await restic.synchronize(
-      repository,
-      snapshot.id,
-      item.name,
-      target,
-      bytes > smallSize ? (before?.snapshot ?? '') : '',
-    )
+    await restic.synchronize(repository, snapshot.id, item.name, target, bytes > smallSize ? snapshotIn(before) : '')
     await runProgram(['sync', '--file-system', target])
-    this.#note(project, directory, { snapshot: snapshot.id, bytes })
+    this.#note(project, directory, { snapshot: snapshot.id, bytes, isTrusted: true })
   }
 
   #directoryOf({ repository, item: { name, place } }: BackupPart): string {
@@ -118,3 +117,6 @@ export class UnpackedBackups {
     })
   }
 }
+
+/** The ID of the snapshot that the copy equals, or '' if that is unknown. */
+const snapshotIn = (copy: Copies[string] | undefined): string => (copy?.isTrusted ? copy.snapshot : '')
