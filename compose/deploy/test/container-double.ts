@@ -54,6 +54,10 @@ export class ContainerDouble implements ContainerSummary {
     return this.#files
   }
 
+  get hostname(): string {
+    return this.#request.Hostname || this.Id.slice(0, 12)
+  }
+
   get hostConfig(): Creation['HostConfig'] {
     return this.#request.HostConfig
   }
@@ -127,7 +131,8 @@ export class ContainerDouble implements ContainerSummary {
 
   /** The response to `GET /containers/ID/json`. */
   details(): object {
-    const { HostConfig, NetworkingConfig: _, ...Config } = this.#request
+    const { HostConfig, NetworkingConfig: _, Hostname: _requested, ...settings } = this.#request
+    const Config = { Hostname: this.hostname, ...settings }
     const { Id, Mounts, NetworkSettings } = this
     const Health = this.#hasHealthCheck && this.State !== 'created' ? { Status: this.#health } : null
     const State = {

@@ -42,6 +42,8 @@ const getsTraffic = ({ isRunning, name }: ContainerDouble): boolean =>
 export class RollingBench extends ProxyBench {
   /** Whether `up` uses the cache in DOCKER_CONFIG. */
   remembersUps = false
+  /** The release that the cache knows. Default: this release. */
+  pluginVersion: string | undefined
   commit: string | undefined
   pending: PendingWork | undefined
   editsDuringUp: Partial<LocalProject> = {}
@@ -123,7 +125,7 @@ export class RollingBench extends ProxyBench {
       const readAgain = async () => ({ ...copy, ...this.editsDuringUp })
       const review =
         this.remembersUps && parsed.command === 'up'
-          ? await reviewUp(context, parsed, Promise.resolve(local), readAgain)
+          ? await reviewUp(context, parsed, Promise.resolve(local), readAgain, this.pluginVersion)
           : undefined
       this.pending = review?.pending
       if (parsed.command !== 'up') deployments.announcement = { ...local, hosts: {} }

@@ -27,6 +27,7 @@ export interface ContainerRequest {
   Image: string
   Labels: Labels
   Env?: string[] | null
+  Hostname?: string
   HostConfig: {
     Binds?: string[] | null
     Mounts?: MountRequest[] | null

@@ -16,6 +16,9 @@ export const sharesDataLabel = 'rollcall.deploy.shares-data'
 /** Marks a container that a standby has created. */
 export const takeoverLabel = 'rollcall.deploy.takeover'
 
+/** Has the generated host name that a container has kept from its predecessor. */
+export const hostnameLabel = 'rollcall.deploy.hostname'
+
 /** Whether Compose has created the container from one of Rollcall's own images. */
 export const isRollcallService = (labels: Labels): boolean =>
   composeIdentity(labels) !== undefined &&

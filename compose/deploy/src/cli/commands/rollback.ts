@@ -69,7 +69,7 @@ export async function rollback(cluster: Cluster, args: string[], resources = res
     await confirm('Continue?', flags.has('yes'))
     deployment.history.describe('deployment')
     if (data) removeStarts(plan)
-    const replaceContainers = (): Promise<void> => applyRollback(resources, deployment, plan, provided)
+    const replaceContainers = (): Promise<void> => applyRollback(resources, deployment, plan, provided, data?.hostnames)
     await (data
       ? applyRestore(resources, deployment, data, { rollback: { revision: target.number, replaceContainers } })
       : replaceContainers()

@@ -38,12 +38,13 @@ export async function reviewUp(
   parsed: ComposeArguments,
   reading: Promise<LocalProject>,
   readAgain: () => Promise<LocalProject>,
+  pluginVersion: string = rollcallVersion,
 ): Promise<UpReview> {
   const cluster = readCluster(resources)
   // A fault of the project is reported first.
   cluster.catch(() => {})
   const local = await reading
-  const request = requestOf(local, parsed)
+  const request = requestOf(local, parsed, pluginVersion)
   const snapshot = await snapshotOf(resources, await cluster, request)
   const place = { project: local.project.name, hosts: resources.hosts.all.map(({ address }) => address) }
   const last = readLastUp(process.env, place)
@@ -58,7 +59,8 @@ export async function reviewUp(
       union(after.containers.map(({ container }) => configHashOf(container.Labels))).sort(),
     ])
     const checks = await Promise.all([
-      configuration === last.configuration || readAgain().then((again) => definitionOf(again) === request.definition),
+      configuration === last.configuration ||
+        readAgain().then((again) => definitionOf(again, pluginVersion) === request.definition),
       hashOf(after.images) === hashOf(snapshot.images) || runsCurrentImages(resources, request),
     ])
     if (snapshot.isComplete && after.isComplete && checks.every(Boolean))
@@ -67,7 +69,7 @@ export async function reviewUp(
   return { pending, snapshot, warnings: last.warnings, remember, forget: () => removeLastUp(process.env, place) }
 }
 
-function requestOf(local: LocalProject, parsed: ComposeArguments): UpRequest {
+function requestOf(local: LocalProject, parsed: ComposeArguments, pluginVersion: string): UpRequest {
   const { project, services, directory, commit, removesFiles } = local
   const mounts = services.map((name) => projectMountsOf(project, directory, name))
   const sources = union(mounts.flat().map(({ path }) => resolve(directory, path)))
@@ -76,7 +78,7 @@ function requestOf(local: LocalProject, parsed: ComposeArguments): UpRequest {
   return {
     project,
     services,
-    definition: definitionOf(local),
+    definition: definitionOf(local, pluginVersion),
     // The hosts record which files are committed.
     files:
       stamp && hashOf([stamp, services, mounts, checkoutIdOf(directory), sources.length > 0 && commit, removesFiles]),
@@ -86,7 +88,7 @@ function requestOf(local: LocalProject, parsed: ComposeArguments): UpRequest {
   }
 }
 
-function definitionOf(local: LocalProject): string {
+function definitionOf(local: LocalProject, pluginVersion: string): string {
   const { project, directory } = local
   const { env } = process
   const injected = [project.secrets, project.configs].flatMap((all = {}) =>
@@ -100,7 +102,8 @@ function definitionOf(local: LocalProject): string {
     injected,
     checkoutIdOf(directory),
     localStampOf(composePrograms(env)),
-    rollcallVersion,
+    // Another release may write other plans for the same project.
+    pluginVersion,
   ])
 }
 

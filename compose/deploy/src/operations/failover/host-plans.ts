@@ -15,6 +15,7 @@ import {
   type PlannedContainer,
 } from '../../model/failover/failover-plan.ts'
 import { unitLabel } from '../../model/failover/failover-policy.ts'
+import { hostnameToKeep, keepHostname } from '../../model/hostnames.ts'
 import { union } from '../../model/lists.ts'
 import { requestedMounts } from '../../model/requested-project.ts'
 import type { ContainerSpecification, KeptMount } from '../../model/revision.ts'
@@ -24,6 +25,7 @@ import type { Resources } from '../../resources/resources.ts'
 import { requestFor } from '../../resources/volumes/volumes.ts'
 import { backedUpData } from '../backups/backed-up-data.ts'
 import { requestOn } from '../container-request.ts'
+import type { ProjectState } from '../projects/project-state.ts'
 import { requireHostPaths } from '../relocation/mounted-paths.ts'
 import type { Original } from '../relocation/original.ts'
 import { specificationOf } from '../relocation/specification.ts'
@@ -53,6 +55,8 @@ export async function prepareHosts(
   const { hosts: addresses = {}, outdatedCounter } = state.record.failovers?.[unit.service] ?? {}
   for (const host of hosts) await revisions.noteHost(host)
   const members = await describeMembers(deployment, unit.originals)
+  const hostnames = keptHostnamesOf(state, unit)
+  for (const { original, specification } of members) keepHostname(specification.request, hostnames.get(original))
   const jobs = unit.hasData ? jobsOf(resources, deployment, unit) : []
   if (unit.hasData && jobs.length === 0) throw new Refusal('the service has no backups')
   const prepared: { host: Host; peer: Peer; containers: PlannedContainer[] }[] = []
@@ -95,6 +99,17 @@ export async function prepareHosts(
       return [host, { ...base, containerIds: host === owner ? base.containerIds : [], containers, peers, secret, data }]
     }),
   )
+}
+
+/** The host names that follow the unit's data. A unit without data may run twice, and gets new names. */
+export function keptHostnamesOf({ record }: ProjectState, { originals, hasData }: RunningUnit): Map<Original, string> {
+  const labels = record.containers.map(({ Labels }) => Labels)
+  const hostnames = new Map<Original, string>()
+  for (const original of hasData ? originals : []) {
+    const hostname = hostnameToKeep(original.details, labels)
+    if (hostname) hostnames.set(original, hostname)
+  }
+  return hostnames
 }
 
 /** The plan of an owner without a standby. */

@@ -33,7 +33,7 @@ import { hasRecoveryProcess, planHashOf } from '../backups/host-processes.ts'
 import { containersOf, type ProjectState } from '../projects/project-state.ts'
 import { fingerprintOf } from '../revisions/capture.ts'
 import type { ProjectWithRevisions } from '../revisions/project-revisions.ts'
-import { jobsOf, ownerPlanOf, prepareHosts } from './host-plans.ts'
+import { jobsOf, keptHostnamesOf, ownerPlanOf, prepareHosts } from './host-plans.ts'
 import { type RunningUnit, runningUnits } from './running-units.ts'
 
 export type ProjectWithFailover = ProjectWithRevisions & { failover: ProjectFailover }
@@ -215,7 +215,7 @@ export class ProjectFailover {
       this.#resources.inform?.(`${standby.name} stands by for ${unitTitle(members)}, which runs on ${hosts[0]?.name}`)
   }
 
-  /** For a service with labels, release 0.7.0 computes the same hash, so an upgrade replaces no plan. */
+  /** Releases up to 0.8.0 compute the same hash without the host names, so an upgrade replaces only the plans of units with data. */
   async #hashOf(unit: RunningUnit): Promise<string> {
     const { service, members = [service], originals, standby, obstacles, policy, dependencies, hasData } = unit
     const { state } = this.#deployment
@@ -234,6 +234,7 @@ export class ProjectFailover {
       jobs[0]?.epoch,
       state.record.services[service]?.defaultBackup,
       ...(unit.members ? [policy, jobs, dependencies.toSorted(), hasData && imagesHashOf(state)] : []),
+      ...keptHostnamesOf(state, unit).values(),
     ])
   }
 

@@ -5,6 +5,7 @@ import type { HostDisk } from '../../helper/host-disk.ts'
 import { quoted } from '../../model/data-places.ts'
 import type { ContainerDetails, ContainerRequest } from '../../model/docker-shapes.ts'
 import { HostUnreachable, messageOf, PluginError, Refusal } from '../../model/errors.ts'
+import { hostnameToKeep, keepHostname } from '../../model/hostnames.ts'
 import { projectLabel } from '../../model/labels.ts'
 import { union } from '../../model/lists.ts'
 import { concludeIn, movedVolume } from '../../model/moves/concluded-record.ts'
@@ -123,10 +124,14 @@ export class Mover implements MoveActions {
     const { gid } = await containerRootOf(target)
     for (const item of items) await diskOf(target).call('reserve', item, gid)
     const companions = new Map<string, string>()
+    const labels = deployment.state.record.containers.map(({ Labels }) => Labels)
     for (const [at, original] of originals.entries()) {
       const container = containers[at] as MovedContainer
       container.ports = await listeningPorts({ host: source, id: container.id })
-      const edit = (request: ContainerRequest) => markRequest(request, id)
+      const edit = (request: ContainerRequest): void => {
+        markRequest(request, id)
+        keepHostname(request, hostnameToKeep(original.details, labels))
+      }
       const copy = await createCopy(resources, deployment, original, target, { companions, edit })
       companions.set(container.id, copy.id)
       await resources.networks.untilRouted(target, (await this.#copyOf(target, container)) as ContainerDetails)

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { mountsLabel } from '../../model/labels.ts'
+import { hostnameLabel, mountsLabel } from '../../model/labels.ts'
 import type { ComposeService } from '../../model/placement/compose-project.ts'
 import { notesLabelOf } from '../../model/service-notes.ts'
 import { copyRequest } from './copy-request.ts'
@@ -24,6 +24,13 @@ describe('copyRequest', () => {
     const { Hostname, MacAddress, NetworkingConfig } = copy({})
     assert.deepEqual([Hostname, MacAddress], [undefined, undefined])
     assert.deepEqual(NetworkingConfig.EndpointsConfig, { back: { Aliases: ['web'] } })
+  })
+
+  it('leaves out a hostname that the container has kept, also as an alias', () => {
+    const Config = { Image: 'app', Hostname: 'kept', Labels: { [hostnameLabel]: 'kept' } }
+    const NetworkSettings = { Networks: { back: { Aliases: ['web', 'kept'] } } }
+    const { Hostname, NetworkingConfig } = copy({}, { Config, NetworkSettings })
+    assert.deepEqual([Hostname, NetworkingConfig.EndpointsConfig], [undefined, { back: { Aliases: ['web'] } }])
   })
 
   it('keeps the hostname and the addresses that the file sets', () => {

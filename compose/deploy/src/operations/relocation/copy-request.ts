@@ -1,5 +1,6 @@
 /** Turns the inspection of a container into a request for an equal container, without what Docker has generated for the original. Pure. */
 import type { ContainerRequest, EndpointSettings } from '../../model/docker-shapes.ts'
+import { generatedHostnameOf, sharesHostname } from '../../model/hostnames.ts'
 import { mountsLabel } from '../../model/labels.ts'
 import { isAnonymousVolume } from '../../model/observed-record.ts'
 import { requestedMounts } from '../../model/requested-project.ts'
@@ -14,8 +15,8 @@ export function copyRequest({ details }: Original, companions = new Map<string, 
   const Labels = Config.Labels ?? {}
   const shortId = Id.slice(0, 12)
   const isChosen = (address = ''): boolean => notesIn(Labels)?.addresses?.includes(address) === true
-  if (Config.Hostname === shortId || HostConfig.UTSMode || /^(host$|container:)/.test(HostConfig.NetworkMode ?? ''))
-    delete Config.Hostname
+  const generatedHostname = generatedHostnameOf(details)
+  if (generatedHostname || sharesHostname(HostConfig)) delete Config.Hostname
   // Docker adds the image's ports again, but rejects them in a request.
   if (HostConfig.NetworkMode?.startsWith('container:')) Object.assign(Config, { ExposedPorts: null })
   if (!isChosen(Config.MacAddress)) delete Config.MacAddress
@@ -27,7 +28,9 @@ export function copyRequest({ details }: Original, companions = new Map<string, 
   const endpoints = Object.entries<Endpoint>(NetworkSettings?.Networks ?? {}).map(([network, endpoint]) => {
     const { Aliases, Links, DriverOpts, GwPriority, IPAMConfig, MacAddress } = endpoint
     const keepsAddress = !(mountsLabel in Labels) || Object.values(IPAMConfig ?? {}).some(isChosen)
-    const settings = { Links, DriverOpts, GwPriority, Aliases: Aliases?.filter((alias) => alias !== shortId) }
+    // Before version 1.45 of its API, Docker lists the short ID and the host name as aliases.
+    const chosenAliases = Aliases?.filter((alias) => alias !== shortId && alias !== generatedHostname)
+    const settings = { Links, DriverOpts, GwPriority, Aliases: chosenAliases }
     return [network, { ...settings, ...(keepsAddress && { IPAMConfig }), ...(isChosen(MacAddress) && { MacAddress }) }]
   })
   const request = {

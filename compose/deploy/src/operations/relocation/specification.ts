@@ -5,7 +5,7 @@ import { injectedFilesOf } from '../../engine/injected-files.ts'
 import type { BackedUpContainer } from '../../model/backups/backed-up-containers.ts'
 import type { ContainerRequest } from '../../model/docker-shapes.ts'
 import { unitLabel } from '../../model/failover/failover-policy.ts'
-import { mountsLabel, pathsLabel, sharesDataLabel, takeoverLabel } from '../../model/labels.ts'
+import { hostnameLabel, mountsLabel, pathsLabel, sharesDataLabel, takeoverLabel } from '../../model/labels.ts'
 import { moveLabel } from '../../model/moves/move-record.ts'
 import { dataPathsOf } from '../../model/observed-record.ts'
 import { requestedMounts } from '../../model/requested-project.ts'
@@ -16,7 +16,14 @@ import { copyRequest } from './copy-request.ts'
 import type { Original } from './original.ts'
 
 /** Labels that say how a container came to be. */
-const incidentalLabels = [moveLabel, sharesDataLabel, takeoverLabel, unitLabel, 'com.docker.compose.replace']
+const incidentalLabels = [
+  hostnameLabel,
+  moveLabel,
+  sharesDataLabel,
+  takeoverLabel,
+  unitLabel,
+  'com.docker.compose.replace',
+]
 
 /**
  * @param companions replaces the IDs of the containers whose namespaces or volumes the original shares

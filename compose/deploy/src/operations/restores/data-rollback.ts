@@ -22,6 +22,7 @@ import { requireAllData, requireFeasible, usersToStop } from './restore-obstacle
 import { findBackups, planData, type RestorePlan } from './restore-plan.ts'
 import type { RestoreTarget } from './restore-targets.ts'
 import { dataLines, keptLines, restoredTimes } from './restore-text.ts'
+import { planHostnames } from './restored-hostnames.ts'
 import { imageDifference, ownImageOf, ServiceVersions } from './service-versions.ts'
 
 /** @param at replaces the mark of the update @returns a plan whose notes describe all of its work with data @throws Refusal */
@@ -78,6 +79,8 @@ export async function planDataRollback(
   )
   // The interrupted attempt has stopped these containers.
   for (const step of steps) step.shouldRun ||= plan.started.includes(step.name)
+  const reader = new ServiceVersions(resources, deployment)
+  const services = rollback.services.flatMap(({ service, stored }) => (stored ? service : []))
   const now = Date.now()
   const [oldest = now] = restoredTimes(plan)
   plan.notes = [
@@ -87,8 +90,10 @@ export async function planDataRollback(
       ? [`Stop ${listOf(plan.stopped.map(({ name }) => name))} until the data is complete.`]
       : []),
     ...keptLines(plan),
-    ...(await imageNotes(new ServiceVersions(resources, deployment), rollback, plan)),
+    ...(await imageNotes(reader, rollback, plan, services)),
   ]
+  const created = steps.flatMap(({ action, specification }) => (action.endsWith('create') && specification) || [])
+  await planHostnames(deployment.state, reader, plan, created, services)
   return plan
 }
 
@@ -158,9 +163,9 @@ async function imageNotes(
   reader: ServiceVersions,
   rollback: RollbackPlan,
   { restored }: RestorePlan,
+  names: readonly string[],
 ): Promise<string[]> {
   const notes: string[] = []
-  const names = rollback.services.flatMap(({ service, stored }) => (stored ? service : []))
   for (const { service, stored } of rollback.services) {
     const backups = restored.flatMap(({ services, choice }) => (services.includes(service) ? choice.backup : []))
     const former = stored && (await reader.thatRan(stored.revision, backups, names))

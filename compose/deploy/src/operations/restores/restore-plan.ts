@@ -59,6 +59,8 @@ export interface RestorePlan {
   replaced: RecordedContainer[]
   /** The names of the containers that run afterwards. */
   started: string[]
+  /** The host names that new containers take from the backups, by the name of the container. */
+  hostnames: Map<string, string>
   /** Among all backups of the project. */
   highestEpoch: number
   /** Sentences for the user. */
@@ -191,6 +193,7 @@ export async function planData(
     networks: [],
     replaced: [],
     started: [],
+    hostnames: new Map(),
     highestEpoch: 0,
   }
 }

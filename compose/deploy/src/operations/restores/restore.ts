@@ -10,6 +10,7 @@ import { momentOf, timeText } from '../../model/backups/backup-order.ts'
 import { intervalText } from '../../model/backups/backup-policy.ts'
 import { type RestoreRecord, unfinishedRestore, wholeProject } from '../../model/backups/backup-records.ts'
 import { messageOf, PluginError, Refusal } from '../../model/errors.ts'
+import { keepHostname } from '../../model/hostnames.ts'
 import { pathsLabel } from '../../model/labels.ts'
 import { union } from '../../model/lists.ts'
 import { isAnonymousVolume, serviceRecordIn } from '../../model/observed-record.ts'
@@ -80,7 +81,8 @@ export async function applyRestore(
     await stopContainers(resources, deployment, plan)
     refusal = await swapData(resources, deployment, plan, !isResumed && plan.recreations.length === 0)
     for (const { host, request } of plan.networks) await resources.networks.create(request, [host])
-    for (const recreation of plan.recreations) await createContainers(resources, deployment, recreation, predecessors)
+    for (const recreation of plan.recreations)
+      await createContainers(resources, deployment, recreation, predecessors, plan.hostnames)
     if (refusal === undefined) await options.rollback?.replaceContainers()
     await deployment.observe()
     for (const { host, summary } of plan.stopped)
@@ -327,6 +329,7 @@ async function createContainers(
   deployment: Deployment,
   { host, services, images }: Recreation,
   predecessors: ReadonlyMap<string, Predecessor>,
+  hostnames: ReadonlyMap<string, string>,
 ): Promise<void> {
   for (const version of services.values()) {
     await deployment.files.restore(host, version, version.revision.mounts)
@@ -337,6 +340,7 @@ async function createContainers(
       await createFromSpecification(resources, deployment, specification, host, {
         predecessor: predecessors.get(specification.name),
         provideImage,
+        edit: (request) => keepHostname(request, hostnames.get(specification.name)),
       })
     }
   }

@@ -1,9 +1,8 @@
 /** Completes the plan of a restore: which containers it stops, creates and starts, and with which images. */
 
 import { sourcesOf } from '../../model/backups/backed-up-containers.ts'
-import { type Backup, rankBackups } from '../../model/backups/backup-order.ts'
+import type { Backup } from '../../model/backups/backup-order.ts'
 import type { ContainerRequest } from '../../model/docker-shapes.ts'
-import { union } from '../../model/lists.ts'
 import type { ProjectRecord } from '../../model/project-record.ts'
 import { requestedMounts } from '../../model/requested-project.ts'
 import { isJob, type Revision } from '../../model/revision.ts'
@@ -15,6 +14,8 @@ import { type MissingVolume, missingNetworks, missingVolumes, settleVersion, spe
 import { requireFeasible, usersToStop } from './restore-obstacles.ts'
 import type { RestorePlan } from './restore-plan.ts'
 import { type TargetFacts, withDependencies } from './restore-targets.ts'
+import { planHostnames } from './restored-hostnames.ts'
+import { backupsOf } from './restored-items.ts'
 import { imageDifference, ownImageOf, type ServiceVersions } from './service-versions.ts'
 
 /** @param plan the result of `planData` @throws Refusal */
@@ -54,12 +55,7 @@ export async function planContainers(
   plan.stopped = await usersToStop(deployment, originals, plan)
   plan.started = containersToStart(facts, plan, originals)
   plan.notes.push(...(await imageNotes(reader, plan, current)), ...revisionNotes(record, plan, revisions))
-}
-
-/** The chosen backups of a service's data, the newest first. @param keys of further data that the service mounts */
-function backupsOf({ restored }: RestorePlan, service: string, keys: readonly string[] = []): Backup[] {
-  const own = restored.filter(({ services, key }) => services.includes(service) || keys.includes(key))
-  return rankBackups(union(own.map(({ choice }) => choice.backup)), Date.now())
+  await planHostnames(state, reader, plan, withData.flatMap(specificationsOf), current)
 }
 
 function containersToStart(

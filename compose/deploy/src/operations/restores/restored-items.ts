@@ -2,11 +2,12 @@
 import type { Host } from '../../engine/hosts.ts'
 import { isWithin } from '../../helper/protocol.ts'
 import { type DataChoice, isOtherData, type WantedData } from '../../model/backups/backup-choice.ts'
-import { momentOf } from '../../model/backups/backup-order.ts'
+import { type Backup, momentOf, rankBackups } from '../../model/backups/backup-order.ts'
 import { type MountList, mountListOf } from '../../model/backups/mount-list.ts'
 import { dataKeyOf, directoryNameOf } from '../../model/backups/snapshots.ts'
 import type { InspectedVolume } from '../../model/docker-shapes.ts'
 import { pathOnHost } from '../../model/host-paths.ts'
+import { union } from '../../model/observed-record.ts'
 import type { DataItem } from '../../recovery/data-items.ts'
 import { serviceOf } from '../backups/backed-up-data.ts'
 import type { LockedProject } from '../projects/locked-project.ts'
@@ -24,6 +25,16 @@ export interface RestoredItem extends LocatedData {
   choice: DataChoice
   /** Whether the download of an outer directory brings this data back. */
   isIncluded: boolean
+}
+
+/** The chosen backups of a service's data, the newest first. @param keys of further data that the service mounts */
+export function backupsOf(
+  { restored }: { restored: readonly RestoredItem[] },
+  service: string,
+  keys: readonly string[] = [],
+): Backup[] {
+  const own = restored.filter(({ services, key }) => services.includes(service) || keys.includes(key))
+  return rankBackups(union(own.map(({ choice }) => choice.backup)), Date.now())
 }
 
 /** Includes the mounts that lie inside other mounts. @param plannedVolumes the volumes that a host does not have yet */

@@ -4,6 +4,7 @@ import { nameInPhase } from 'registry/replacements'
 import type { ContainerOnHost, Host } from '../../engine/hosts.ts'
 import { inspect } from '../../engine/hosts.ts'
 import { Refusal } from '../../model/errors.ts'
+import { keepHostname } from '../../model/hostnames.ts'
 import { mountsLabel, sharesDataLabel } from '../../model/labels.ts'
 import { union } from '../../model/lists.ts'
 import { isAnonymousVolume, serviceRecordIn } from '../../model/observed-record.ts'
@@ -48,11 +49,13 @@ export async function provideImages(
   return provided
 }
 
+/** @param hostnames those that belong to restored data, by the name of the container */
 export async function applyRollback(
   resources: Resources,
   deployment: ProjectWithFailover,
   plan: RollbackPlan,
   provided: ProvidedImages,
+  hostnames: ReadonlyMap<string, string> = new Map(),
 ): Promise<void> {
   const { state, files } = deployment
   for (const rollback of plan.services) {
@@ -79,7 +82,7 @@ export async function applyRollback(
       await deployment.confirmLock()
       const container = { host, id: current?.summary.Id ?? '' }
       if (action.endsWith('create'))
-        await create(resources, deployment, rollback, step, provided.get(step) ?? new Map())
+        await create(resources, deployment, rollback, step, provided.get(step) ?? new Map(), hostnames.get(name))
       else if (action === 'start') await startContainer(resources, container)
       else if (action === 'stop') await host.engine.containers.stop(container.id)
       else {
@@ -108,6 +111,7 @@ async function create(
   { service, policy, isRolling, containers }: ServiceRollback,
   { name, current, specification, shouldRun, ...step }: RollbackStep,
   images: ReadonlyMap<string, ProvidedImage>,
+  hostname: string | undefined,
 ): Promise<void> {
   const host = deployment.reachableHost(step.host, service)
   // A scheduled job has no policy.
@@ -129,6 +133,7 @@ async function create(
       overlapsPredecessor,
       provideImage: async ({ target }) => images.get(target) as ProvidedImage,
       edit(request) {
+        keepHostname(request, hostname)
         if (hasData && current) request.Labels[sharesDataLabel] = 'true'
         // `up --renew-anon-volumes` may have replaced the volumes of the revision.
         for (const { source, target, redirect } of requestedMounts(request)) {
