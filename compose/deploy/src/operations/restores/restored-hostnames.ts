@@ -7,10 +7,18 @@ import { union } from '../../model/observed-record.ts'
 import { requestedMounts } from '../../model/requested-project.ts'
 import { type ContainerSpecification, identityOfSpecification } from '../../model/revision.ts'
 import type { ProjectState } from '../projects/project-state.ts'
+import type { Original } from '../relocation/original.ts'
 import { specificationOf } from '../relocation/specification.ts'
-import type { RestorePlan } from './restore-plan.ts'
-import { backupsOf } from './restored-items.ts'
+import { backupsOf, type RestoredItem } from './restored-items.ts'
 import type { ServiceVersions } from './service-versions.ts'
+
+/** The fields of `RestorePlan` that concern host names. */
+interface PlanWithHostnames {
+  restored: readonly RestoredItem[]
+  stopped: readonly Original[]
+  hostnames: Map<string, string>
+  notes: string[]
+}
 
 /**
  * Chooses the host names of the new containers, and adds a note for each remaining container whose name differs from its backup.
@@ -19,7 +27,7 @@ import type { ServiceVersions } from './service-versions.ts'
 export async function planHostnames(
   { record }: ProjectState,
   reader: ServiceVersions,
-  plan: RestorePlan,
+  plan: PlanWithHostnames,
   created: readonly ContainerSpecification[],
   current: readonly string[],
 ): Promise<void> {
