@@ -90,7 +90,8 @@ export const testRows: readonly TestRow[] = [
   ['test/scripts/{changes,plan,project-containers,waiting}', 'default', 'packages'],
 
   // Every CI run.
-  ['test/docker/gate/protected-cluster', 'ci', 'network', 1500],
+  ['test/docker/gate/journey', 'ci', 'deploy', 1200],
+  ['test/docker/gate/protected-cluster', 'ci', 'network', 900],
   ['test/docker/gate/demo', 'ci', 'install', 300],
   ['registry/test/web/web', 'ci', 'web', 290],
   ['registry/test/web/access-control', 'ci', 'web', 40],
@@ -107,6 +108,7 @@ export const testRows: readonly TestRow[] = [
 
   // Every release.
   ['test/docker/gate/nat', 'release', 'nat', 900],
+  ['test/docker/gate/upgrade', 'release', 'install', 600],
   ['registrator/test/entry-addresses', 'release', 'deploy', 30],
   ['compose/deploy/test/slow/ownership', 'release', 'deploy', 60],
   ['compose/deploy/test/slow/laptop', 'release', 'deploy', 60],
@@ -164,7 +166,7 @@ export const testRows: readonly TestRow[] = [
 
   // Every week. Split a file that takes more than 900 seconds.
   ['test/docker/long/upgrade', 'long', 'install', 200],
-  ['test/docker/long/laptop', 'long', 'install', 1400],
+  ['test/docker/long/protected-pipeline', 'long', 'deploy', 700],
   ['test/docker/long/laptop-growth', 'long', 'install', 900],
   ['test/docker/long/registrator', 'long', 'registrator', 150],
   ['test/docker/long/host-loss', 'long', 'deploy', 900],
@@ -197,8 +199,8 @@ export const fullEffortReleaseFiles: readonly string[] = ['test/docker/gate/jour
 
 /** These files count elections or lost requests, which a busy machine causes too. No other file runs beside them. */
 export const aloneFiles: readonly string[] = [
-  'test/docker/gate/protected-cluster',
-  'test/docker/long/{deploy-update,host-loss,day-two,upgrade,nat-upgrade,network-upgrade,network-life}',
+  'test/docker/gate/{journey,protected-cluster}',
+  'test/docker/long/{protected-pipeline,deploy-update,host-loss,day-two,upgrade,nat-upgrade,network-upgrade,network-life}',
   'registry/test/processes/{encryption,garbage,limits,protection}',
   'test/released/{protection,rolling-upgrade}',
 ]

@@ -7,7 +7,7 @@ import { partCount, testFiles } from '../../scripts/test/plan.ts'
 import { root, treePaths } from '../../scripts/test/repository.ts'
 import { readTestCode } from '../../scripts/test/test-code.ts'
 import { snapshotPath } from '../snapshot.ts'
-import { aloneFiles, changeRows, testRows, waitingFiles } from '../tiers.ts'
+import { aloneFiles, changeRows, fullEffortReleaseFiles, testRows, waitingFiles } from '../tiers.ts'
 
 describe('the tables in test/tiers.ts', () => {
   const files = testFiles(readTestCode())
@@ -31,7 +31,12 @@ describe('the tables in test/tiers.ts', () => {
   })
 
   it('name no test file that is gone', () => {
-    const patterns = [...testRows.map(([pattern]) => pattern), ...aloneFiles, ...waitingFiles].flatMap(alternatives)
+    const patterns = [
+      ...testRows.map(([pattern]) => pattern),
+      ...aloneFiles,
+      ...waitingFiles,
+      ...fullEffortReleaseFiles,
+    ].flatMap(alternatives)
     assert.deepEqual(
       patterns.filter((pattern) => !files.some(({ path }) => matches(`${pattern}.test.ts`, path))),
       [],

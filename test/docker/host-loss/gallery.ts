@@ -31,7 +31,7 @@ export class Gallery extends Project {
     super(cluster, 'gallery')
   }
 
-  /** Deploys the site without any setting. Only host1 has the images. */
+  /** Deploys the site, with the override file if there is one. Only host1 has the images. */
   async deploy(megabytes: number): Promise<void> {
     const { hosts } = this.cluster
     importPostgres(hosts, 'host1')
@@ -86,6 +86,11 @@ export class Gallery extends Project {
       .toSorted((one, other) => one.at - other.at)[0]
   }
 
+  /** The names in the database's rows, and the names that lack their file, as a visitor sees them. */
+  inventory(): { rows: string[]; missingFiles: string[] } {
+    return JSON.parse(this.cluster.visit('/inventory').stdout)
+  }
+
   /** Runs the work under visitors. Afterwards, the worker must make thumbnails, and no row may name a missing file. */
   async measure(work: (untilServed: () => Promise<unknown>) => Promise<unknown>): Promise<Disruption> {
     const visits = await this.cluster.withVisitors(
@@ -97,7 +102,7 @@ export class Gallery extends Project {
     )
     const served = visits.filter(({ failure }) => failure === '')
     const { rows, missingFiles } = await until('the last upload has a thumbnail', () => {
-      const inventory: { rows: string[]; missingFiles: string[] } = JSON.parse(this.cluster.visit('/inventory').stdout)
+      const inventory = this.inventory()
       return inventory.rows.includes(`${served.at(-1)!.at}.thumbnail`) ? inventory : undefined
     })
     assert.deepEqual(missingFiles, [])

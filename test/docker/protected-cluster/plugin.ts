@@ -1,27 +1,27 @@
-/** A deployment, a move, a backup, an upgrade, a restore and rolling updates with `docker rollcall`, as in a pipeline: with variables instead of `connect`. The files deploy*.test.ts have the rest. */
+/** A deployment and a move with `docker rollcall`, as in a pipeline: with variables instead of `connect`. */
 import assert from 'node:assert/strict'
-import { fullEffort } from '../../effort.ts'
-import { assertMentions } from '../../mentions.ts'
 import { DeployCluster } from '../deploy/cluster.ts'
 import { Ledger } from '../deploy/ledger.ts'
-import { ProxiedSite } from '../deploy/proxied-site.ts'
-import { sequenceTests } from '../deploy/sequences.ts'
-import { uninterruptedTests } from '../deploy/uninterrupted.ts'
-import { untilOwnership } from '../failover/worker.ts'
-import { until } from '../hosts.ts'
-import { changeImages, runningImages, wantedImages } from '../nat/new-images.ts'
-import { hosts, network, runScript } from './cluster.ts'
-import { uiPage, withDeployToken } from './laptop-commands.ts'
+import { network } from './cluster.ts'
 
 export function pluginTests(): void {
+  const ledger = pipelineProject()
+  deploymentTests(ledger)
+  removalTests(ledger)
+}
+
+/** Also prepares the user's Compose and variables before the tests of the present suite. */
+export function pipelineProject(): Ledger {
   const cluster = new DeployCluster(network)
-  const ledger = new Ledger(cluster, 'pipeline')
-  let backedUpAt: string
   before(() => {
     cluster.installCompose()
     cluster.useEngineSockets()
   })
+  return new Ledger(cluster, 'pipeline')
+}
 
+/** Leaves the database on host1. */
+export function deploymentTests(ledger: Ledger): void {
   it('deploys a project on three hosts', async () => {
     ledger.define({ replicas: 3 })
     ledger.place({ db: 'host2' })
@@ -34,59 +34,15 @@ export function pluginTests(): void {
   it('moves the database with its rows', async () => {
     ledger.place({})
     await ledger.compose('up -d --wait')
-    await cluster.type('docker rollcall move --yes pipeline db host1')
+    await ledger.cluster.type('docker rollcall move --yes pipeline db host1')
     assert.equal(ledger.layout().db, 'host1')
     ledger.assertRows()
   })
+}
 
-  it('backs the database up to its standby', async () => {
-    const labels = { 'rollcall.failover': 'exclusive', 'rollcall.backup': '1h', 'rollcall.max-data-loss': '2h' }
-    ledger.write('compose.override.yml', { services: { db: { labels } } })
-    await ledger.compose('up -d --wait')
-    const output = await cluster.type('docker rollcall backup now pipeline')
-    backedUpAt = /Backed up db to host2 at (\S+Z)/.exec(output)?.[1] ?? assert.fail(output)
-    await untilOwnership(cluster, 'pipeline/db', { standby: 'host2', isArmed: true })
-  })
-
-  it('shows the project to the deploy token in status, ui and completion', async () => {
-    await until('the standby and the backup in the status', async () => {
-      const { output } = await cluster.start(`${withDeployToken} docker rollcall status pipeline`).result
-      assertMentions(output, /^db +host1 +1 of 1 +host2$/m, /db: .* ago,/)
-      return true
-    })
-    assertMentions(await uiPage(cluster, 'projects/pipeline'), 'pipeline-db-1', 'docker rollcall, saved on host1')
-    // Docker 20.10 does not complete plugins.
-    if (hosts.engineRelease() < 28) return
-    assert.equal(await cluster.type(`${withDeployToken} docker __complete rollcall move pipeline d`), 'db\n:4')
-  })
-
-  fullEffort.it("keeps the project's containers while a host is upgraded", async () => {
-    const before = ledger.containers()
-    hosts.type('host1', changeImages('registry', 'network'))
-    runScript('host1', 'upgrade.sh --no-build')
-    assert.equal(hosts.type('host1', runningImages), hosts.type('host1', wantedImages))
-    await ledger.compose('up -d --wait')
-    assert.deepEqual(ledger.containers(), before)
-    ledger.assertRows()
-  })
-
-  it('restores the database on another host', async () => {
-    const imageOf = (name: string) => hosts.type('host1', `docker inspect -f {{.Image}} ${name}`)
-    assert.equal(imageOf('rollcall-recovery'), imageOf('rollcall-network-1'))
-    hosts.type('host1', 'docker exec pipeline-db-1 redis-cli flushall')
-    await cluster.type(`docker rollcall restore --yes pipeline db --host host2 --at ${backedUpAt}`)
-    assert.equal(ledger.layout().db, 'host2')
-    ledger.assertRows()
-  })
-
+export function removalTests(ledger: Ledger): void {
   it('removes the project', async () => {
     await ledger.compose('down --volumes')
     assert.deepEqual([ledger.containers(), ledger.resources('volume'), ledger.resources('network')], [[], [], []])
-  })
-
-  fullEffort.describe('a random sequence of commands', () => sequenceTests(cluster, [6]))
-  fullEffort.describe('one replica behind nginx', () => {
-    before(() => void ProxiedSite.importNginx(cluster))
-    uninterruptedTests(cluster, { replicas: 1, updates: 10 })
   })
 }

@@ -2,6 +2,7 @@
 import json
 import os
 import sys
+import time
 from contextlib import closing
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
@@ -80,6 +81,8 @@ match sys.argv[1:]:
         execute("CREATE TABLE IF NOT EXISTS articles (id bigint PRIMARY KEY, views int, body text)")
     case ["fill", megabytes]:
         fill(int(megabytes))
+    case ["digest"]:
+        store(f"digest-{time.time_ns() // 1_000_000}", 400)
     case ["work"]:
         while True:
             store(queue.blpop("photos")[1] + ".thumbnail", 400)

@@ -1,0 +1,93 @@
+/** Today's package upgrades the hosts that the last release has set up, and takes over their site. The tests build on each other. */
+import assert from 'node:assert/strict'
+import { rollcallVersion } from 'registry/versions'
+import { assertMentions } from '../../mentions.ts'
+import { releases } from '../../released/releases.ts'
+import { ReleasedUnit } from '../deploy/released-unit.ts'
+import { type HostName, names, skipAfterFailure, until } from '../hosts.ts'
+import { LaptopCluster } from '../laptop-cluster.ts'
+
+const { commit, version } = releases.at(-1)!
+
+describe('an upgrade from the last release', () => {
+  const cluster = new LaptopCluster('last-release')
+  const { hosts } = cluster
+  const site = new ReleasedUnit(cluster)
+  const owner = () => site.ownership().owner as HostName
+  const inDatabase = (words: string) => hosts.type(owner(), `docker exec shop-db-1 sh -ec '${words}'`)
+  /** The job's runs, which Redis counts. */
+  const runCount = () => Number(inDatabase('redis-cli get reports'))
+  const sourceHashes = () => {
+    const containers = 'rollcall-{registry-1,registrator-1,network-1,entry,floating-ip}'
+    const format = '{{index .Config.Labels "rollcall.sources"}}'
+    return new Set(names.flatMap((host) => hosts.type(host, `docker inspect -f '${format}' ${containers}`).split('\n')))
+  }
+  skipAfterFailure()
+  before(() => site.setUpHosts(commit))
+  after(() => cluster.stop())
+
+  /** Runs the work under visitors, and asserts that the site then has every acknowledged upload. */
+  async function assertLossless(work: () => Promise<unknown>): Promise<void> {
+    const visits = await cluster.withVisitors(
+      async (untilServed) => {
+        await work()
+        await untilServed()
+      },
+      { rate: 5, pathPrefix: '/upload/' },
+    )
+    const uploads = new Set(site.uploads())
+    assert.deepEqual(
+      visits.filter(({ at, failure }) => failure === '' && !uploads.has(`${at}`)),
+      [],
+    )
+  }
+
+  it('begins with a site whose standby has a file with two names that has changed in place', async () => {
+    assert.equal(await cluster.type('docker rollcall version'), version)
+    await site.deploy({ schedule: '* * * * *' })
+    inDatabase('head -c 20M /dev/urandom >/data/table; ln /data/table /data/link')
+    await site.backUp()
+    inDatabase('dd if=/dev/urandom of=/data/table bs=8k count=1 conv=notrunc')
+    await site.backUp()
+    await cluster.untilProxiesReady()
+  })
+
+  it('upgrades all hosts without a takeover, a restart of the site or a lost write', async () => {
+    const services = () => site.containers().filter(({ service }) => service !== 'report')
+    const servicesBefore = services()
+    const { epoch } = site.ownership()
+    await cluster.install()
+    assert.equal(await cluster.type('docker rollcall version'), rollcallVersion)
+    await assertLossless(() => cluster.operate('docker rollcall host upgrade --yes'))
+    assert.deepEqual(sourceHashes(), new Set([hosts.must(['scripts/source-hash.sh']).trim()]))
+    assert.deepEqual(services(), servicesBefore)
+    assert.equal(site.ownership().epoch, epoch)
+  })
+
+  it('hands the site over with its files and its host name, after an unchanged up', async () => {
+    const identity = () => inDatabase('cat /etc/hostname; sha256sum /data/table /data/link')
+    const identityBefore = identity()
+    await site.compose('up -d')
+    await site.untilArmed()
+    const { standby } = site.ownership()
+    await assertLossless(() => cluster.operate('docker rollcall failover --yes shop'))
+    assert.equal(owner(), standby)
+    assert.equal(identity(), identityBefore)
+  })
+
+  it('keeps the schedule of the job', async () => {
+    const before = runCount()
+    await until('the job runs', () => runCount() > before)
+  })
+
+  it('keeps sending alerts', async () => {
+    const { owner, standby } = site.ownership()
+    const third = names.find((host) => host !== owner && host !== standby)!
+    const earlierCount = site.alerts.received().length
+    hosts.hosts('kill', third)
+    await until(`an alert names ${third}`, () => {
+      assertMentions(site.alerts.received().slice(earlierCount).join('\n'), `${third} is unreachable`)
+      return true
+    })
+  })
+})
