@@ -123,7 +123,9 @@ describe('the journey of a site on three hosts', () => {
   it('gets its deleted rows and files back from a backup', async () => {
     const savedRows = site.inventory().rows
     const time = await backUp()
-    await site.compose(`exec -T db sh -c '${psql} -h 127.0.0.1 -U shop postgres -c "TRUNCATE files"'`)
+    await site.compose(
+      `exec -T -e PGPASSWORD=secret db sh -c '${psql} -h 127.0.0.1 -U shop postgres -c "TRUNCATE files"'`,
+    )
     await site.compose(`exec -T web python3 -c 'import pathlib; pathlib.Path("/uploads/archive-0").unlink()'`)
     assert.ok(!site.inventory().rows.includes('archive-0'))
     await cluster.operate(`docker rollcall restore --yes --at ${time} gallery`)
