@@ -99,6 +99,7 @@ export class ComposeUp {
       image = 'app',
       secrets = [],
       environment,
+      hostname,
       healthcheck,
       restart = 'no',
       volumes = [],
@@ -128,6 +129,7 @@ export class ComposeUp {
       },
       config: {
         Image: image,
+        ...(hostname && { Hostname: hostname }),
         Env: Object.entries(environment).map((pair) => pair.join('=')),
         Healthcheck: healthcheck && { Test: healthcheck.test },
       },
@@ -186,8 +188,8 @@ export class ComposeUp {
   }
 
   #hashOf(service: string): string {
-    const { environment, labels, image, volumes, secrets } = this.#run.project.services[service] ?? {}
-    return JSON.stringify({ ...environment, ...labels, image, volumes, secrets })
+    const { environment, labels, image, volumes, secrets, hostname } = this.#run.project.services[service] ?? {}
+    return JSON.stringify({ ...environment, ...labels, image, volumes, secrets, hostname })
   }
 
   #call<T>(method: string, path: string, body?: object): Promise<T> {

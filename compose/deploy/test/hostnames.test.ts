@@ -7,6 +7,7 @@ import { revisionsDirectory } from '../src/model/revision.ts'
 import { pendingSteps } from '../src/operations/projects/pending-work.ts'
 import { readRevisions } from '../src/store/revision-records.ts'
 import { put } from './file-site.ts'
+import { target } from './project-bench.ts'
 import type { ProjectFile, ServiceEntry } from './project-file.ts'
 import { site, UnitBench } from './unit-bench.ts'
 
@@ -74,6 +75,39 @@ describe('the host name of a container', function () {
       await bench.untilRoles('host1 host3 armed', 'front')
       await handOver('front')
       assert.deepEqual([bench.find('front')!.host, isOwnId('front')], ['host3', true])
+    })
+  })
+
+  describe('that `up` recreates only for failover', () => {
+    const file: ProjectFile = { db: { image: 'db:1', volumes: ['rows:/rows'] } }
+
+    it('stays when failover is turned on, and off again', async () => {
+      const { settings } = bench
+      bench.settings = undefined
+      await bench.apply(file)
+      const name = hostnameOf()
+      for (const next of [settings, undefined]) {
+        const formerId = bench.find('db')!.container.Id
+        bench.settings = next
+        await bench.apply(file)
+        assert.notEqual(bench.find('db')!.container.Id, formerId)
+        assert.equal(hostnameOf(), name)
+      }
+    })
+
+    it('stays through a restore into a new cluster, and the `up` that turns failover on again', async () => {
+      await bench.expect(`backup target ${target}`)
+      await bench.apply(file)
+      await bench.expect('backup now shop')
+      const newCluster = new UnitBench(bench.world)
+      try {
+        await newCluster.expect(`backup target ${target}`)
+        await newCluster.expect('restore --yes shop')
+        await newCluster.apply(file)
+        assert.equal(newCluster.find('db')!.container.hostname, hostnameOf())
+      } finally {
+        newCluster.close()
+      }
     })
   })
 
@@ -171,6 +205,11 @@ describe('the host name of a container', function () {
       assert.doesNotMatch(await bench.expect('restore --yes shop'), /hostname/)
       await bench.apply({ db: reconfigured })
       assertMentions(await bench.expect('restore --yes shop'), hostnameOf(), `hostname: ${name}`)
+    })
+
+    it('is named by a restore that creates a container with another `hostname`', async () => {
+      await bench.apply({ db: { ...db, keys: { hostname: 'rabbit' } } })
+      assertMentions(await bench.expect('restore --yes shop db --host host3'), 'rabbit', `hostname: ${name}`)
     })
 
     it('is that of the backup after a rollback with data', async () => {

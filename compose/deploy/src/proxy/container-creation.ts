@@ -1,6 +1,7 @@
-import type { Host } from '../engine/hosts.ts'
+import { type ContainerOnHost, type Host, inspect } from '../engine/hosts.ts'
 import type { ContainerRequest, ContainerSummary, CreatedContainer } from '../model/docker-shapes.ts'
 import { Refusal } from '../model/errors.ts'
+import { generatedHostnameOf, hostnameToKeep, keepHostname } from '../model/hostnames.ts'
 import { type ComposeIdentity, composeIdentity, projectLabel } from '../model/labels.ts'
 import { isAnonymousVolume, serviceRecordIn } from '../model/observed-record.ts'
 import { replicaCountOf } from '../model/placement/groups.ts'
@@ -85,6 +86,8 @@ async function create(
   await provideMounts(context, deployment, host, model, service, request)
   if (!isOneOff && identity.project !== '') await addLogRotation(deployment, host, request)
   if (predecessor !== undefined) warnOfChangedPaths(deployment, service, predecessor, request)
+  if (previous && context.images.composeLabels.outdatedIds.includes(previous.id))
+    await inheritHostname(deployment, previous, request)
   const hasReplicas = !isOneOff && replicaCountOf(project.services[service]) > 1
   const finalName = predecessor === undefined ? name : name.replace(/^[0-9a-f]{12}_/, '')
   const declaredNetworks = networksOf({ project, networks: {} })
@@ -114,6 +117,19 @@ async function create(
   if (rollout === undefined && predecessor?.State === 'running' && (await wantsRolling()))
     created.Warnings = [...(created.Warnings ?? []), 'Only "docker rollcall compose up -d" updates without downtime']
   return created
+}
+
+/** Plain Compose would keep a container that is recreated only because failover begins or ends, so its data keeps its host name. */
+async function inheritHostname(
+  { state }: Deployment,
+  predecessor: ContainerOnHost,
+  request: ContainerRequest,
+): Promise<void> {
+  const details = await inspect(predecessor)
+  const hasData = details.Mounts?.some(({ RW }) => RW)
+  if (!hasData || generatedHostnameOf(details) === undefined) return
+  const labels = state.record.containers.map(({ Labels }) => Labels)
+  keepHostname(request, hostnameToKeep(details, labels))
 }
 
 /**

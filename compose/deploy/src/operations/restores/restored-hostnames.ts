@@ -21,7 +21,7 @@ interface PlanWithHostnames {
 }
 
 /**
- * Chooses the host names of the new containers, and adds a note for each remaining container whose name differs from its backup.
+ * Chooses the host names of the new containers, and adds a note for each container whose name will differ from its backup.
  * @param current the names of the project's services
  */
 export async function planHostnames(
@@ -49,6 +49,13 @@ export async function planHostnames(
     return undefined
   }
 
+  function noteDifference(name: string, present: string | undefined, former: string | undefined): void {
+    if (present && former && former !== present)
+      plan.notes.push(
+        `${name} keeps the host name ${present}, but the backup was made with ${former}. If the program finds its data by that name, as RabbitMQ does, set "hostname: ${former}" and run \`up\`.`,
+      )
+  }
+
   const allBackups = plan.restored.map(({ choice }) => choice.backup)
   for (const container of created) {
     const sources = requestedMounts(container.request).map(({ source }) => source)
@@ -56,6 +63,7 @@ export async function planHostnames(
     // A container without data may lend its name to a container that shares its network.
     const hostname = await hostnameIn(union(own, allBackups), container)
     if (hostname) plan.hostnames.set(container.name, hostname)
+    if (own.length > 0) noteDifference(container.name, container.request.Hostname, hostname)
   }
 
   for (const original of plan.stopped) {
@@ -64,9 +72,6 @@ export async function planHostnames(
     if (present === undefined || created.some((each) => each.name === name)) continue
     const own = backupsOf(plan, identity.service, sourcesOf(summary, { writableOnly: true }))
     const former = await hostnameIn(own, await specificationOf(original))
-    if (former && former !== present)
-      plan.notes.push(
-        `${name} keeps the host name ${present}, but the backup was made with ${former}. If the program finds its data by that name, as RabbitMQ does, set "hostname: ${former}" and run \`up\`.`,
-      )
+    noteDifference(name, present, former)
   }
 }
