@@ -55,19 +55,17 @@ describe('an upgrade from the last release', () => {
   it('upgrades all hosts without a takeover, a restart of the site or a lost write', async () => {
     const services = () => site.containers().filter(({ service }) => service !== 'report')
     const servicesBefore = services()
-    const { epoch } = site.ownership()
     await cluster.install()
     assert.equal(await cluster.type('docker rollcall version'), rollcallVersion)
     await assertLossless(() => cluster.operate('docker rollcall host upgrade --yes'))
     assert.deepEqual(sourceHashes(), new Set([hosts.must(['scripts/source-hash.sh']).trim()]))
     assert.deepEqual(services(), servicesBefore)
-    assert.equal(site.ownership().epoch, epoch)
+    assert.deepEqual(site.ownership().takeovers, [])
   })
 
-  it('hands the site over with its files and its host name, after an unchanged up', async () => {
+  it('hands the site over with its files and its host name, without a further command', async () => {
     const identity = () => inDatabase('cat /etc/hostname; sha256sum /data/table /data/link')
     const identityBefore = identity()
-    await site.compose('up -d')
     await site.untilArmed()
     const { standby } = site.ownership()
     await assertLossless(() => cluster.operate('docker rollcall failover --yes shop'))

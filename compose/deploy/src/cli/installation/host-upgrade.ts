@@ -8,6 +8,7 @@ import { inParallel } from 'rollcall-installer/lib/waiting'
 import { allImages, imageKeys } from 'rollcall-installer/remote/delivery'
 import { isSshTarget } from 'rollcall-installer/remote/machine'
 import { hostNamed } from '../commands/hosts.ts'
+import { protectProjects } from '../commands/protect.ts'
 import { examineMembers, withCluster } from './connected-cluster.ts'
 import type { HostOptions } from './host-options.ts'
 import { findRelease, type HostRelease, imageLabel } from './host-release.ts'
@@ -22,7 +23,8 @@ export async function upgradeHosts(options: HostOptions): Promise<number> {
   } = options
   const release = findRelease(archive)
   // The plugin cannot connect to the oldest releases.
-  const hosts = operands.some(isSshTarget)
+  const hasSshTargets = operands.some(isSshTarget)
+  const hosts = hasSshTargets
     ? await examineServers(
         operands.map(parseServerAddress),
         '',
@@ -60,6 +62,13 @@ export async function upgradeHosts(options: HostOptions): Promise<number> {
       ),
     ),
   ]
+  // A standby starts the containers as its plan says, and an older plugin may have left out what a takeover needs.
+  if (!hasSshTargets)
+    phases.push(
+      phase('Update the plans of the standbys and the scheduled jobs', async () => {
+        await withCluster((cluster) => protectProjects(cluster))
+      }),
+    )
   const notes = hosts
     .filter(({ isClone }) => isClone)
     .map(
