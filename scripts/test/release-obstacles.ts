@@ -1,5 +1,5 @@
 /** The conditions of a release that no test run can change. */
-import { readFileSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { headCommit, root, uncommittedPaths } from './repository.ts'
 
@@ -11,9 +11,7 @@ export function releaseObstacles(): string[] {
   if (headCommit() === undefined) {
     return [`git finds no commit in ${root}; a release needs git, and a clone of the repository`]
   }
-  const obstacles = knownFailures().map(
-    (entry) => `${knownFailuresPath} has the entry "${entry}"; fix the failure, and remove the entry`,
-  )
+  const obstacles = knownFailureObstacles()
   const uncommitted = uncommittedPaths()
   if (uncommitted.length > 0) {
     obstacles.push(
@@ -28,9 +26,16 @@ export function abbreviatedPaths(paths: readonly string[]): string {
   return paths.slice(0, namedPathsMax).join(', ') + rest
 }
 
-function knownFailures(): string[] {
-  return readFileSync(join(root, knownFailuresPath), 'utf8')
-    .split('\n')
+function knownFailureObstacles(): string[] {
+  const file = join(root, knownFailuresPath)
+  if (!existsSync(file)) return [`${knownFailuresPath} is missing; restore the file from an earlier commit`]
+  const text = readFileSync(file, 'utf8')
+  if (text.includes('\0')) return [`${knownFailuresPath} seems to be in UTF-16; save the file as UTF-8`]
+  // A line such as `#123 loses a row` is an entry.
+  const commentOrEmpty = /^(#( .*)?)?$/
+  return text
+    .split(/[\r\n]/)
     .map((line) => line.trim())
-    .filter((line) => line !== '' && !line.startsWith('#'))
+    .filter((line) => !commentOrEmpty.test(line))
+    .map((entry) => `${knownFailuresPath} has the entry "${entry}"; fix the failure, and remove the entry`)
 }

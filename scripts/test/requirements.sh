@@ -33,8 +33,8 @@ program_requirements() {
   local install=$1 files=${*:2} code=0
   local needed=(curl:curl jq:jq dig:bind9-dnsutils kdig:knot-dnsutils redis-server:redis-server git:git python3:python3 zsh:zsh fish:fish shellcheck:shellcheck)
   if ((EUID == 0)); then needed+=(iptables:iptables wget:wget); fi
-  if [[ $files == *test/web/* || $files == *slow/laptop* ]]; then needed+=("${CHROMIUM:-chromium-headless-shell}:chromium-headless-shell"); fi
-  if [[ $files == *slow/laptop* ]]; then needed+=(sshd:openssh-server ssh:openssh-client); fi
+  if [[ $files =~ test/web/|slow/(laptop|log-pages) ]]; then needed+=("${CHROMIUM:-chromium-headless-shell}:chromium-headless-shell"); fi
+  if [[ $files =~ slow/(laptop|kept-logins|ssh-waits) ]]; then needed+=(sshd:openssh-server ssh:openssh-client); fi
   if [[ $EUID == 0 && $files =~ test/docker/|slow/(fence|nft)|entry-addresses ]]; then needed+=(nft:nftables ip:iproute2); fi
   if [[ $files =~ $deployment_tests ]]; then needed+=(docker-registry:docker-registry openssl:openssl); fi
   if [[ $files == *test/examples/* ]]; then

@@ -200,6 +200,18 @@ describe('the recorded results of tests', () => {
       assertMentions(shell(command).stderr, 'test/known-failures.txt', entry)
   })
 
+  it('allow no release with a list of known failures in another form', () => {
+    const forms = {
+      "printf '# list\\r#123 loses a row\\r' >": '#123 loses a row',
+      "printf '# list' | iconv -t UTF-16 >": 'UTF-8',
+      rm: 'missing',
+    }
+    for (const [command, fact] of Object.entries(forms)) {
+      shell(`${command} test/known-failures.txt && ${commit}`)
+      assertMentions(shell('scripts/release.sh').stderr, 'test/known-failures.txt', fact)
+    }
+  })
+
   it('have no pass while a program may be missing, because tests are then skipped', () => {
     const skips = { flaky: 'this.skip()', gate: 'this.skip()' }
     assert.equal(shell('scripts/test.sh --release --no-install').status, 2)
