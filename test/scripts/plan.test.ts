@@ -63,7 +63,12 @@ describe('the plan of a test run', () => {
     const journey = 'test/docker/gate/journey.test.ts'
     const nat = 'test/docker/gate/nat.test.ts'
     const long = 'test/docker/long/jobs.test.ts'
-    const dockerFiles = sampleFiles({ [journey]: '', [nat]: '', [long]: '' })
+    const dockerFiles = sampleFiles({
+      [journey]: "import '../../effort.ts'",
+      'test/effort.ts': '',
+      [nat]: '',
+      [long]: '',
+    })
     const usual = {
       [unit]: 'quick',
       [seeded]: 'quick',

@@ -138,10 +138,10 @@ describe('the journey of a site on three hosts', () => {
   })
 
   fullEffort.it('keeps the containers of the hosts in a second init, which shows no secret', async () => {
-    const containers = () =>
-      onAllHosts(
-        'docker ps -q --filter label=com.docker.compose.project=rollcall; docker ps -q --filter label=rollcall.settings',
-      )
+    // After the restore, the standbys may still be creating their placeholders.
+    const list = (label: string) =>
+      `docker ps --filter label=${label} --format '{{.ID}} {{.Names}}' | grep -v rollcall-standby-`
+    const containers = () => onAllHosts(`${list('com.docker.compose.project=rollcall')}; ${list('rollcall.settings')}`)
     const before = containers()
     assert.doesNotMatch(await cluster.operate(cluster.httpsInit), /Management token/)
     assert.deepEqual(containers(), before)
