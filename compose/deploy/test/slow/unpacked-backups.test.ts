@@ -4,13 +4,13 @@ import { execFileSync } from 'node:child_process'
 import { hash, randomBytes } from 'node:crypto'
 import fs from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import { placeOf } from '../../src/helper/moves/survey.ts'
 import { type BackupPart, UnpackedBackups } from '../../src/recovery/backups/unpacked-backups.ts'
 import type { RecoveryContext } from '../../src/recovery/context.ts'
 import { RecoveryFiles } from '../../src/recovery/recovery-files.ts'
 import type { Repository } from '../../src/recovery/restic.ts'
 import { localRestic } from '../histories/local-restic.ts'
+import { useRealRestic } from './recorded-restic.ts'
 
 /** restic splits a file of this size into several blobs. */
 const fileSize = 12e6
@@ -20,20 +20,12 @@ const reportedSizes = { small: fileSize, large: 1e9 }
 describe('the unpacked backup of a standby', function () {
   this.timeout(120_000)
   const restic = localRestic(new Map(), '')
-  const { PATH } = process.env
   let folder: string
   let repository: Repository
   let files: RecoveryFiles
   let unpacked: UnpackedBackups
 
-  before(function () {
-    this.timeout(600_000)
-    const script = join(import.meta.dirname, '../../../../scripts/tools/peer-restic.sh')
-    process.env.PATH = `${execFileSync(script, { encoding: 'utf8' }).trim()}:${PATH}`
-  })
-  after(() => {
-    process.env.PATH = PATH
-  })
+  useRealRestic()
   beforeEach(async () => {
     folder = fs.mkdtempSync(`${tmpdir()}/unpacked-`)
     const root = `${folder}/standby`
