@@ -161,9 +161,10 @@ export class SshLogin {
 
   close(): void {
     this.detach()
-    this.#child?.kill()
     // systemd kills the supervisor when the proxy exits. With a terminal, the supervisor must first release the reader of the named pipe.
     if (!this.#hasTerminal) rmSync(this.directory, { recursive: true, force: true, maxRetries: 3 })
+    // The supervisor removes the directory too, and rmSync returns early if another process removes an entry first.
+    this.#child?.kill()
   }
 
   /** After a change of the network or a power cut, ssh needs a minute to notice that the connection is dead. */
