@@ -150,7 +150,7 @@ COPY --from=programs /rollcall/base /
 COPY --from=programs /rollcall/compose/image/registrator /usr/local/bin/registrator
 COPY --from=programs /rollcall/compose/image/thaw /rollcall/dist/recovery.mjs /rollcall/dist/registrator.mjs /usr/local/lib/rollcall/
 COPY --from=programs /rollcall/dist/registrator-parts /usr/local/lib/rollcall/registrator-parts
-LABEL rollcall.recovery="4"
+LABEL rollcall.recovery="5"
 ENV NODE_ENV=production SERVICE_IGNORE=1
 STOPSIGNAL SIGTERM
 ENTRYPOINT ["/usr/local/bin/registrator", "network"]

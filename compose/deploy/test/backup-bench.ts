@@ -82,7 +82,7 @@ export class BackupBench extends RollingBench {
     for (const [at, engine] of this.engines.entries()) {
       engine.volumePath = (name) => `/volumes/${name}/_data`
       engine.networks.push({ Name: 'rollcall', Id: 'private', IPAM: { Config: [{ Subnet: `10.210.${at + 1}.0/24` }] } })
-      const Labels = { 'rollcall.recovery': '4', 'com.docker.compose.service': 'network' }
+      const Labels = { 'rollcall.recovery': '5', 'com.docker.compose.service': 'network' }
       engine.create('network', {
         Image: 'rollcall/network',
         Labels,

@@ -49,7 +49,38 @@ export interface Ownership {
   isHandingOver?: true | undefined
   /** With `isLossless`, the last backup has a higher counter than this value. */
   outdatedCounter?: number | undefined
+  /** With `isLossless`, the ID of the round that the mirror must have. Undefined if the data follows in a backup. */
+  lastRound?: string | undefined
+  /** Read this field with `currentMirror`. */
+  mirror?: MirrorState | undefined
 }
+
+/** What the owner has measured. The owner rounds the values, so that steady rounds change nothing in the key. */
+export interface MirrorState {
+  /** Release 0.8.0 keeps unknown fields, so the state counts only for this epoch and this standby. */
+  epoch: number
+  standby: string
+  /** The greatest age that the mirror has reached lately; 0 until the standby has confirmed a round. */
+  loss: Millis
+  problem?: MirrorProblem | undefined
+}
+
+export interface MirrorProblem {
+  /**
+   * - `failing`: the rounds fail, and the mirror grows older.
+   * - `replaced`: a mount's directory was replaced without a command. The rounds have stopped, and the standby is disarmed.
+   * - `repaired`: the daily check has found a difference within the last day, and a round has repaired the mirror.
+   */
+  kind: 'failing' | 'replaced' | 'repaired'
+  /** A clause in lower case, which sentences with the remedy may follow. It has no final period. */
+  text: string
+  /** By the owner's wall clock. */
+  since: Millis
+}
+
+/** Undefined unless the present owner sends rounds to the present standby. */
+export const currentMirror = ({ mirror, epoch, standby }: Ownership): MirrorState | undefined =>
+  mirror?.epoch === epoch && mirror.standby === standby ? mirror : undefined
 
 export interface Takeover {
   from: string
@@ -57,9 +88,9 @@ export interface Takeover {
   at: Millis
   /** The index of the write that changed the owner. */
   index: Index
-  /** The time of the backup from which the service has started; 0 for a service without data. */
+  /** The time of the round or backup from which the service has started; 0 for a service without data. */
   backupAt: Millis
-  /** How long the former owner may have written after that backup. */
+  /** How long the former owner may have written after that time. */
   loss: Millis
   /** How long the new owner took to restore the data and to start the containers. Release 0.7.0 does not measure this time. */
   startDuration?: Millis | undefined
@@ -112,6 +143,14 @@ const hasUnitFields = ({
   isNameList(stopped) &&
   hasFields({ takeoverAfter, outdatedCounter }, { takeoverAfter: 'number', outdatedCounter: 'number' })
 
+function isMirrorState(value: unknown): boolean {
+  const state = value as Record<string, unknown> & { problem?: Record<string, unknown> }
+  return (
+    hasFields(state, { epoch: 'number', standby: 'string', loss: 'number' }) &&
+    (state.problem === undefined || hasFields(state.problem, { kind: 'string', text: 'string', since: 'number' }))
+  )
+}
+
 /** Undefined if the value is damaged or has a newer format. */
 export function parseOwnership(text: string): Ownership | undefined {
   try {
@@ -119,6 +158,7 @@ export function parseOwnership(text: string): Ownership | undefined {
     const isValid =
       hasFields(value, fieldTypes) &&
       hasUnitFields(value) &&
+      (value.mirror === undefined || isMirrorState(value.mirror)) &&
       value.takeovers.every((each) => hasFields({ startDuration: 0, ...each }, takeoverTypes))
     return format === ownershipFormat && isValid ? (value as unknown as Ownership) : undefined
   } catch {

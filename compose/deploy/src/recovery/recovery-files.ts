@@ -74,7 +74,7 @@ export class RecoveryFiles {
   }
 
   savePlan(project: string, plan: RecoveryPlan): void {
-    this.#writeOrRemove(planFile(project), plan.jobs.length + plan.received.length > 0 ? plan : undefined)
+    this.writeOrRemove(planFile(project), plan.jobs.length + plan.received.length > 0 ? plan : undefined)
   }
 
   /** Outlasts the plan, as the repositories do. @throws Refusal if the file is damaged or has a newer format */
@@ -159,7 +159,7 @@ export class RecoveryFiles {
     return names.flatMap((each) => /^(.*)\.json$/.exec(each)?.[1] ?? [])
   }
 
-  #writeOrRemove(path: string, value: object | undefined): void {
+  writeOrRemove(path: string, value: object | undefined): void {
     if (value) this.write(path, value)
     else fs.rmSync(`${this.directory}/${path}`, { force: true })
   }

@@ -41,6 +41,7 @@ import { withHostLock } from './host-lock.ts'
 import { removeJobFiles, savedOutput, saveJobPlan } from './jobs/job-files.ts'
 import { containerOutput, runContainersOf } from './jobs/run-containers.ts'
 import { leftoverOperations } from './leftovers.ts'
+import { MirrorRecords } from './mirror/mirror-records.ts'
 import { retireContainers } from './old-data.ts'
 import { removePaths } from './programs.ts'
 import { htpasswdHash, pathBelow, readable } from './recovery-files.ts'
@@ -191,6 +192,10 @@ function planOperations(context: RecoveryContext, process: ProcessControl) {
       askProcess(context, 'backUpNow', sets.map(repositoryNameOf), isForStandby),
     backUpBeforeUpdate: (project: string) => askProcess(context, 'backUpBeforeUpdate', project),
     awaitUploads: (project: string) => askProcess(context, 'awaitUploads', project),
+    /** What a takeover on this host would find in the mirror of the project's unit with the data. */
+    mirrorMoment: (project: string) => new MirrorRecords(files, project).mirror.moment ?? null,
+    /** Lets the rounds of this host continue with the directories that are now behind the mounts. */
+    acceptData: (project: string) => new MirrorRecords(files, project).saveSources(undefined),
     backupCounter: (project: string) => new BackupCounter(files, project).value,
   }
 }

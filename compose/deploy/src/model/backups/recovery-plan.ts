@@ -8,7 +8,7 @@ import { isProjectName, projectsDirectory } from '../host-paths.ts'
 export const recoveryDirectory = `${projectsDirectory}/.recovery`
 export const repositoriesDirectory = '/var/lib/rollcall-backups'
 export const recoveryImage = 'rollcall/network'
-/** The images that have the recovery process have this label. From the value 2, they write format 2 of backups, from 3, they know units, and from 4, scheduled jobs and `prune`. */
+/** The images that have the recovery process have this label. From the value 2, they write format 2 of backups, from 3, they know units, from 4, scheduled jobs and `prune`, and from 5, mirrors. */
 export const recoveryImageLabel = 'rollcall.recovery'
 export const recoveryProgram = [
   'node',

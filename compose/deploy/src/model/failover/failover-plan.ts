@@ -67,6 +67,8 @@ interface UnitSettings {
   /** The other units that start first if their host is lost too. */
   dependencies: string[]
   takeoverAfter: Millis
+  /** Set by `mirror-interval`: the time between the rounds of the mirror, in place of their budgets. */
+  mirrorInterval?: Millis | undefined
   /** The standby, and the names of the stopped containers, when the plan was made. */
   standby: string
   stopped: string[]

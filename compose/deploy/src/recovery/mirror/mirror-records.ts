@@ -1,0 +1,124 @@
+/** What a host stores about the mirror of one project. The files have format 1. Field names are stored; never rename them. */
+import type { Millis } from 'registry/model'
+import * as z from 'zod/mini'
+import { jsonFileIn } from '../../model/backups/recovery-plan.ts'
+import type { RecoveryFiles } from '../recovery-files.ts'
+
+/** One round that the standby has confirmed. */
+export interface MirrorMoment {
+  id: string
+  /** The plan whose containers have written the data. */
+  plan: string
+  /** The epoch of the ownership. */
+  epoch: number
+  /** The epoch of each service's backups, as in `BackupJob`. */
+  backupEpochs: Record<string, number>
+  /** No later than the moment itself, by the standby's wall clock. */
+  at: Millis
+  pause: Millis
+  /** What the owner has sent. */
+  bytes: number
+}
+
+/** The standby's copy of one volume or path. */
+export interface MirrorCopy {
+  /** The host's path of the directory that holds the copy and its journal. */
+  directory: string
+  /** The ID of the original, as in `DataIdentity`. */
+  origin: string
+}
+
+/** On the standby. */
+export interface MirrorRecord {
+  /** By the path at which a takeover needs the data. */
+  copies: Record<string, MirrorCopy>
+  /** Undefined while the copies are incomplete. */
+  moment?: MirrorMoment | undefined
+  /** Set from the time when a takeover moves the copies into their places. `files` has the paths that are no directories. */
+  takeover?: { epoch: number; files: string[] } | undefined
+}
+
+/** On the owner, the ID of the directory behind each mount, by the key of the data. A new epoch of the backups accepts other data. */
+export type MirrorSources = Record<string, { backupEpoch: number; id: string }>
+
+/** On the owner. */
+export interface CheckRecord {
+  checkedAt: Millis
+  /** What the last check has found. */
+  difference?: string | undefined
+}
+
+/** On a host that has begun to hand the unit over. */
+export interface HandoverRecord {
+  containerIds: string[]
+  /** The index of the ownership before the handover. */
+  index: number
+  /** Where the data of these containers was set aside, by its former path. */
+  oldCopies: Record<string, string>
+}
+
+export const mirrorsFolder = 'mirrors'
+const folders = { sources: 'mirror-sources', check: 'mirror-checks', handover: 'mirror-handovers' }
+
+const text = z.string()
+const number = z.number()
+const mirrorSchema = z.object({
+  copies: z.record(text, z.object({ directory: text.check(z.regex(/\/\.rollcall-mirror-\w{16}$/)), origin: text })),
+  moment: z.optional(
+    z.object({ id: text, plan: text, epoch: number, at: number, backupEpochs: z.record(text, number) }),
+  ),
+})
+const sourcesSchema = z.object({ sources: z.record(text, z.object({ backupEpoch: number, id: text })) })
+const checkSchema = z.object({ checkedAt: number, difference: z.optional(text) })
+const handoverSchema = z.object({ containerIds: z.array(text), index: number, oldCopies: z.record(text, text) })
+
+/** A damaged file counts as missing. */
+export class MirrorRecords {
+  readonly #files: RecoveryFiles
+  readonly #project: string
+
+  constructor(files: RecoveryFiles, project: string) {
+    this.#files = files
+    this.#project = project
+  }
+
+  get mirror(): MirrorRecord {
+    return this.#read<MirrorRecord>(mirrorsFolder, mirrorSchema) ?? { copies: {} }
+  }
+
+  saveMirror(record: MirrorRecord | undefined): void {
+    this.#save(mirrorsFolder, record)
+  }
+
+  get sources(): MirrorSources {
+    return this.#read<{ sources: MirrorSources }>(folders.sources, sourcesSchema)?.sources ?? {}
+  }
+
+  saveSources(sources: MirrorSources | undefined): void {
+    this.#save(folders.sources, sources && { sources })
+  }
+
+  get check(): CheckRecord | undefined {
+    return this.#read(folders.check, checkSchema)
+  }
+
+  saveCheck(record: CheckRecord | undefined): void {
+    this.#save(folders.check, record)
+  }
+
+  get handover(): HandoverRecord | undefined {
+    return this.#read(folders.handover, handoverSchema)
+  }
+
+  saveHandover(record: HandoverRecord | undefined): void {
+    this.#save(folders.handover, record)
+  }
+
+  #read<T>(folder: string, schema: z.ZodMiniType): T | undefined {
+    return this.#files.readIfIntact<T>(jsonFileIn(folder, this.#project), schema)
+  }
+
+  #save(folder: string, value: object | undefined): void {
+    this.#files.writeOrRemove(jsonFileIn(folder, this.#project), value)
+  }
+}
