@@ -101,6 +101,14 @@ export const takeoversMax = 10
 export const stoppedReason = 'The service is stopped'
 /** The owner of a unit with `members` arms its standby by itself when enough hosts run. */
 export const fewHostsReason = 'A takeover needs three running hosts that are voting servers'
+/** The reason of a standby that waits for its first round. */
+export const noDataReason = (standby: string): string => `${standby} has not received the data yet`
+/** The reason of a standby without a mirror that waits for its first backup. Release 0.8.0 stores the same words. */
+export const noBackupReason = (standby: string): string => `${standby} has not received a backup yet`
+
+/** Whether the standby waits for its first round or its first backup. */
+export const awaitsFirstData = ({ reason }: Pick<Ownership, 'reason'>): boolean =>
+  reason.endsWith(noDataReason('')) || reason.endsWith(noBackupReason(''))
 
 const fieldTypes = {
   ...{ serial: 'number', epoch: 'number', changedAt: 'number', takeovers: 'object' },
@@ -177,10 +185,13 @@ export const withSwappedHosts = (ownership: Ownership): Ownership => ({
   ...{ isArmed: false, isStarting: true, isLossless: false, isReturn: false, reason: '' },
 })
 
+/** Rounds up, to seconds below two minutes. */
+export const lossDurationText = (loss: Millis): string => ageText(loss + (loss < 120_000 ? 999 : 59_999))
+
 /** A sentence without a full stop. */
 export const lossText = ({ backupAt, loss }: Pick<Takeover, 'backupAt' | 'loss'>): string =>
   backupAt === 0
     ? 'The service has no data'
     : loss === 0
       ? 'No data was lost'
-      : `The writes of up to ${ageText(loss + (loss < 120_000 ? 999 : 59_999))} were lost`
+      : `The writes of up to ${lossDurationText(loss)} were lost`

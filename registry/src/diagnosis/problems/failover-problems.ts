@@ -1,5 +1,13 @@
-/** Services that have just failed over, that cannot start on their new host, or that have no armed standby. */
-import { fewHostsReason, lossText, type Ownership, stoppedReason } from '../../api/ownership.ts'
+/** Services that have just failed over, that cannot start on their new host, that have no armed standby, or whose mirror has a problem. */
+import {
+  awaitsFirstData,
+  currentMirror,
+  fewHostsReason,
+  lossText,
+  type MirrorProblem,
+  type Ownership,
+  stoppedReason,
+} from '../../api/ownership.ts'
 import { shownText } from '../../api/secrets.ts'
 import { shellWord } from '../../lib/shell-word.ts'
 import type { Millis } from '../../model.ts'
@@ -13,8 +21,10 @@ import { faultId } from './project-problems.ts'
 
 /** Long enough for a notification. */
 const takeoverShown: Millis = 300_000
-/** A new standby needs a moment, or its first backup. An update needs longer. */
-const delays = { arming: 30_000, firstBackup: 300_000, update: 600_000 }
+/** A new standby needs a moment, or its first round or backup. An update needs longer. Rounds fail while the standby reboots. */
+const delays = { arming: 30_000, firstData: 300_000, update: 600_000, failingRounds: 180_000 }
+/** Leaves room for the remedy in a notification. */
+const causeLengthMax = 400
 
 export function failoverProblems({ projects, hosts }: ClusterState, now: Millis): Problem[] {
   const silent = hosts.flatMap(({ node, isSilent }) => (isSilent ? node.name : []))
@@ -22,11 +32,40 @@ export function failoverProblems({ projects, hosts }: ClusterState, now: Millis)
     service.ownership
       ? [
           ...takeoverProblems(service, service.ownership, now),
-          ...standbyProblems(service, service.ownership, silent, now),
+          ...protectionProblems(service, service.ownership, silent, now),
         ]
       : [],
   )
 }
+
+/** The problems of the standby and of its mirror. One cause makes one problem. */
+function protectionProblems(
+  service: ProjectService,
+  ownership: Ownership,
+  silent: readonly string[],
+  now: Millis,
+): Problem[] {
+  const problem = currentMirror(ownership)?.problem
+  if (problem?.kind === 'replaced') return [replacedData(service, ownership, problem)]
+  const standby = standbyProblems(service, ownership, silent, now)
+  if (problem?.kind === 'repaired') return [...standby, repairedMirror(service, ownership, problem)]
+  const failure = roundFailure(ownership)
+  const isShown =
+    failure !== undefined &&
+    standby.length === 0 &&
+    !silent.includes(ownership.standby) &&
+    now - failure.since >= delays.failingRounds
+  return isShown ? [failingMirror(service, ownership, failure)] : standby
+}
+
+/** Undefined while the unit is stopped or being updated. */
+function roundFailure(ownership: Ownership): MirrorProblem | undefined {
+  const problem = currentMirror(ownership)?.problem
+  const isIdle = ownership.isSuspended || ownership.reason === stoppedReason
+  return problem?.kind === 'failing' && !isIdle ? problem : undefined
+}
+
+const causeOf = ({ text }: MirrorProblem): string => shownText(text).slice(0, causeLengthMax)
 
 function about(
   { project, name, qualifiedName }: ProjectService,
@@ -37,9 +76,12 @@ function about(
   return { topic: 'services', tone: 'warn', project, ...(name && { service: qualifiedName }), next }
 }
 
-function takeoverProblems(service: ProjectService, { takeovers: [latest] }: Ownership, now: Millis): Problem[] {
+function takeoverProblems(service: ProjectService, ownership: Ownership, now: Millis): Problem[] {
+  const [latest] = ownership.takeovers
   if (latest === undefined || now - latest.at > takeoverShown) return []
-  const { from, to, at, index, backupAt } = latest
+  const { from, to, at, index, backupAt, loss } = latest
+  // After a handover, the former owner's data becomes the next mirror.
+  const isDataKept = backupAt > 0 && (loss > 0 || currentMirror(ownership)?.standby !== from)
   return [
     {
       ...about(service, `registry projects ${shellWord(service.project)}`),
@@ -48,7 +90,7 @@ function takeoverProblems(service: ProjectService, { takeovers: [latest] }: Owne
       lostHost: from,
       brief: backupAt > 0 && `${lossText(latest)}.`,
       title: `${service.qualifiedName} has failed over from ${from} to ${to}`,
-      detail: `${lossText(latest)}.${backupAt > 0 ? ` ${from} keeps its data under another name.` : ''}`,
+      detail: `${lossText(latest)}.${isDataKept ? ` ${from} keeps its data under another name.` : ''}`,
     },
   ]
 }
@@ -60,9 +102,12 @@ function standbyProblems(
   now: Millis,
 ): Problem[] {
   const { owner, standby, isArmed, isSuspended, isStarting, reason, changedAt } = ownership
-  const delay = isSuspended ? delays.update : /not received a backup/.test(reason) ? delays.firstBackup : delays.arming
+  const delay = isSuspended ? delays.update : awaitsFirstData(ownership) ? delays.firstData : delays.arming
+  const failure = roundFailure(ownership)
+  // The owner also writes the key when the state of the mirror changes, which must not restart the delay.
+  const since = Math.min(changedAt, failure?.since ?? Infinity)
   const isStuck = reason !== '' && (isStarting || isArmed)
-  if (!isStuck && (isArmed || isStarting || reason === stoppedReason || now - changedAt < delay)) return []
+  if (!isStuck && (isArmed || isStarting || reason === stoppedReason || now - since < delay)) return []
   const { qualifiedName, project } = service
   const id = `standby-${faultId(service)}`
   const detail = `${shownText(reason || 'A deployment is running, or was interrupted')}.`
@@ -75,6 +120,7 @@ function standbyProblems(
       { ...about(service, command, isArmed ? undefined : owner), tone: 'bad', id, since: changedAt, title, detail },
     ]
   }
+  const rounds = failure && !silent.includes(standby) ? ` The mirror is not being updated: ${causeOf(failure)}.` : ''
   const protect = `docker rollcall protect ${shellWord(project)}`
   const command = isSuspended
     ? 'docker rollcall compose up -d'
@@ -88,8 +134,47 @@ function standbyProblems(
       ...about(service, command),
       lostHost: isSuspended ? undefined : lostHost,
       brief: command === protect && !silent.includes(owner) && phrase`To choose another standby, run ${code(protect)}.`,
-      ...{ id, since: changedAt, title: `${qualifiedName} has no standby` },
-      detail: `${detail} If ${owner} fails, no other host starts ${service.name ? 'the service' : 'the services with data'}.`,
+      ...{ id, since, title: `${qualifiedName} has no standby` },
+      detail: `${detail}${rounds} If ${owner} fails, no other host starts ${service.name ? 'the service' : 'the services with data'}.`,
     },
   ]
+}
+
+function replacedData(service: ProjectService, { owner }: Ownership, problem: MirrorProblem): Problem {
+  const project = shellWord(service.project)
+  return {
+    // Either remedy replaces data, so the next step only shows the project.
+    ...about(service, `registry projects ${project}`),
+    id: `replaced-data-${faultId(service)}`,
+    tone: 'bad',
+    since: problem.since,
+    title: `The data of ${service.qualifiedName} on ${owner} was replaced`,
+    detail: [
+      `${owner} reports: ${causeOf(problem)}. The mirror is no longer updated, and no host would take over. `,
+      phrase`To accept the new data, run ${code(`docker rollcall protect --accept-data ${project}`)}. `,
+      'To undo the change, put the directory back or mount its disk, and restart the services. ',
+      phrase`Alternatively, run ${code(`docker rollcall restore ${project} --at TIME`)} with a time before the change.`,
+    ],
+  }
+}
+
+function failingMirror(service: ProjectService, { owner, standby }: Ownership, problem: MirrorProblem): Problem {
+  return {
+    ...about(service, 'docker logs --tail 20 rollcall-recovery', owner),
+    id: `mirror-${faultId(service)}`,
+    since: problem.since,
+    lostHost: owner,
+    title: `The mirror of ${service.qualifiedName} on ${standby} is not being updated`,
+    detail: `${owner} reports: ${causeOf(problem)}. A takeover would lose the writes since the last round or backup.`,
+  }
+}
+
+function repairedMirror(service: ProjectService, { owner, standby }: Ownership, problem: MirrorProblem): Problem {
+  return {
+    ...about(service, 'docker logs --tail 20 rollcall-recovery', standby),
+    id: `repaired-mirror-${faultId(service)}`,
+    since: problem.since,
+    title: `The daily check has found and repaired a difference in the mirror of ${service.qualifiedName} on ${standby}`,
+    detail: `${owner} reports: ${causeOf(problem)}. If this happens again, check the disks of both hosts. This warning ends after a day.`,
+  }
 }

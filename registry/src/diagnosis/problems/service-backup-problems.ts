@@ -1,5 +1,6 @@
 /** Backups of project services that have failed or vanished, are overdue or cannot be verified, and unfinished restores. Data without a backup is no problem. */
 import { newestBackupTime, overdueAt, recoveryService } from '../../api/backup-reports.ts'
+import { currentMirror } from '../../api/ownership.ts'
 import { shownText } from '../../api/secrets.ts'
 import { count, listed } from '../../lib/counts.ts'
 import { shellWord } from '../../lib/shell-word.ts'
@@ -92,6 +93,10 @@ function lapsedBackups(service: ProjectService, now: Millis): Problem[] {
   const step = isLocal
     ? { command: `docker rollcall ${ownership ? 'protect' : 'backup now'} ${shellWord(project)}` }
     : { command: `docker logs --tail 20 ${recoveryService}`, on: host }
+  const mirror = ownership && currentMirror(ownership)
+  const outcome = mirror?.loss
+    ? `only the mirror on ${mirror.standby} remains`
+    : 'the data and the backup are lost together'
   return [
     {
       ...{ id: `lapsed-${faultId(service)}`, topic: 'services', tone: 'bad', project },
@@ -100,7 +105,7 @@ function lapsedBackups(service: ProjectService, now: Millis): Problem[] {
         ? `The only backup of ${qualifiedName} is on ${host}, which also has the data`
         : `${host} reports no backup of ${qualifiedName}`,
       detail: isLocal
-        ? phrase`The last backup was ${time(newestBackupTime(backups), 'ago')}. If ${host} fails, the data and the backup are lost together.`
+        ? phrase`The last backup was ${time(newestBackupTime(backups), 'ago')}. If ${host} fails, ${outcome}.`
         : `Backups are set up, but the container ${recoveryService} may not be making them.`,
       next: { address: projectAddress(project), label: 'View project', ...step },
     },
