@@ -4,6 +4,7 @@
  */
 import { count, shortened } from '../lib/counts.ts'
 import type { Millis } from '../model.ts'
+import { lossDurationText } from './ownership.ts'
 import type { ProjectStatus } from './project-shapes.ts'
 
 export interface OverviewShape {
@@ -67,6 +68,8 @@ export interface LossEffect extends Partial<RecoveryPromise> {
   Outcome: 'stops' | 'uncertain' | 'fails-over' | 'continues'
   /** Completes a sentence about one or several subjects. */
   Text: string
+  /** The standby would start from its mirror. Absent if the standby would start from a backup, or without data. */
+  FromMirror?: true
   /** How to avoid the effect, in a sentence. */
   Advice?: string
 }
@@ -153,9 +156,18 @@ export const approximateTime = (time: Millis): string =>
   `about ${time <= 50_000 ? `${Math.ceil(time / 5000) * 5} seconds` : minutesText(Math.round(time / 60_000))}`
 
 /** The loss is rounded up, except for the few seconds that every backup takes. */
-function promiseText({ RecoverySeconds, DataLossSeconds }: RecoveryPromise): string {
-  const loss = `, and may lose ${minutesText(Math.ceil((DataLossSeconds - 15) / 60))} of writes`
-  return `in ${approximateTime(RecoverySeconds * 1000)}${DataLossSeconds > 0 ? loss : ''}`
+function roundedLoss({ DataLossSeconds = 0, FromMirror }: LossEffect): { seconds: number; text: string } {
+  if (FromMirror) return { seconds: DataLossSeconds, text: lossDurationText(DataLossSeconds * 1000) }
+  const minutes = Math.max(1, Math.ceil((DataLossSeconds - 15) / 60))
+  return { seconds: minutes * 60, text: minutesText(minutes) }
+}
+
+function promiseText({ RecoverySeconds }: RecoveryPromise, { HostLosses }: OverviewShape): string {
+  const [worst] = HostLosses.flatMap(({ Effects }) => Effects)
+    .filter(({ DataLossSeconds = 0 }) => DataLossSeconds > 0)
+    .map(roundedLoss)
+    .sort((one, other) => other.seconds - one.seconds)
+  return `in ${approximateTime(RecoverySeconds * 1000)}${worst ? `, and may lose ${worst.text} of writes` : ''}`
 }
 
 export function survivalAnswer(overview: OverviewShape): Answer {
@@ -169,7 +181,10 @@ export function survivalAnswer(overview: OverviewShape): Answer {
   const any = remaining.length < HostLosses.length ? 'another host' : 'any one host'
   const promise = Status === 'passing' && recoveryPromise(overview)
   if (promise)
-    return { Status, Text: `Recovers from the loss of ${any.replace('any one', 'any')} ${promiseText(promise)}` }
+    return {
+      Status,
+      Text: `Recovers from the loss of ${any.replace('any one', 'any')} ${promiseText(promise, overview)}`,
+    }
   if (Status === 'passing') return { Status, Text: `Survives the loss of ${any}` }
   const names = worst.flatMap(({ Host, Unreachable }) => (Unreachable ? [] : Host))
   if (names.length === 0) return { Status, Text: `Affected by the loss of ${shortened(worst.map(({ Host }) => Host))}` }

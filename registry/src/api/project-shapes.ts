@@ -55,7 +55,14 @@ export interface ProjectServiceShape {
   /** Missing for a service without data, and for a job. */
   Backup?: ProjectBackupShape
   /** Only for a service with failover. `Standby` is '' if no host stands by, and `Reason` says why the standby is not armed. */
-  Failover?: { Exclusive: boolean; Standby: string; Armed: boolean; Reason: string }
+  Failover?: {
+    Exclusive: boolean
+    Standby: string
+    Armed: boolean
+    Reason: string
+    /** The greatest age that the standby's mirror has reached lately. Absent unless rounds arrive. */
+    MirrorAgeSeconds?: number
+  }
 }
 
 export interface ProjectBackupShape {

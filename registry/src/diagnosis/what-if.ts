@@ -8,6 +8,7 @@ import { containerPhase } from '../api/container-meta.ts'
 import { catalogSpelling } from '../api/container-reports.ts'
 import { isOwnService } from '../api/entry-point.ts'
 import { approximateTime } from '../api/overview.ts'
+import { lossDurationText } from '../api/ownership.ts'
 import { readNetworks } from '../api/spanning-networks.ts'
 import type { WhatIfShape } from '../api/what-if-shape.ts'
 import { count, listed, shortened } from '../lib/counts.ts'
@@ -33,6 +34,7 @@ import { backupCoverage, hasUploads } from './projects/backup-coverage.ts'
 import { isReady } from './projects/container-conditions.ts'
 import { type ExpectedTakeover, isTakenOver, takeoversWithout } from './projects/expected-takeovers.ts'
 import { staysStopped, takeoverTimes } from './projects/failover-units.ts'
+import { mirrorLoss } from './projects/mirror-loss.ts'
 import { type ProjectService, projectServices, runsOn } from './projects/project-state.ts'
 import { splitData } from './projects/service-faults.ts'
 import { entryWithout, hostNames, sitesOf } from './sites.ts'
@@ -241,7 +243,7 @@ function unansweredText(
 
 function takeoverText(takeovers: readonly ExpectedTakeover[], now: Millis): Consequence[] {
   return [...Map.groupBy(takeovers, ({ service }) => service.ownership).values()].map((unit) => {
-    const { service, standby } = unit[0] as ExpectedTakeover
+    const { service, owner, standby } = unit[0] as ExpectedTakeover
     const members = unit.map((each) => each.service)
     const names = members.flatMap((each) => (staysStopped(each) ? [] : each.qualifiedName))
     const times = members
@@ -249,11 +251,15 @@ function takeoverText(takeovers: readonly ExpectedTakeover[], now: Millis): Cons
       .map(({ backups }) => newestBackupTime(backups.filter(({ target }) => target === standby)))
     const at = times.length > 0 ? Math.min(...times) : 0
     const { wait, start } = takeoverTimes(service)
-    const data =
-      at > 0 ? ` after ${approximateTime(wait + start)}, from a backup that is now ${ageText(now - at)} old` : ''
+    const loss = mirrorLoss(service.ownership, owner, at, now)
+    const source =
+      loss !== undefined
+        ? `the mirror, and could lose ${lossDurationText(loss)} of writes`
+        : at > 0 && `a backup that is now ${ageText(now - at)} old`
+    const data = source ? ` after ${approximateTime(wait + start)}, from ${source}` : ''
     return {
       Topic: 'services',
-      Status: at > 0 ? 'warning' : 'passing',
+      Status: source ? 'warning' : 'passing',
       Text: `${shortened(names, namedMax) || service.project} would fail over to ${standby}${data}.`,
     }
   })

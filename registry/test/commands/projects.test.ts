@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict'
 import { assertMentions } from '../../../test/mentions.ts'
 import type { ReportedContainer } from '../../src/api/container-reports.ts'
+import { dataUnit, type Ownership, ownershipKey, ownershipText } from '../../src/api/ownership.ts'
 import type { ProjectShape } from '../../src/api/project-shapes.ts'
 import { connect } from '../../src/client/node/connect.ts'
 import { Cluster, type Host, until } from '../processes/cluster.ts'
@@ -64,6 +65,21 @@ describe('multi-host projects in commands', () => {
       Services.map(({ Containers }) => Containers[0]?.ExitCode),
       [null, 0, null],
     )
+  })
+
+  it('shows the age of a mirror', async () => {
+    await report({}, 'healthy')
+    const key = ownershipKey('my_shop', dataUnit)
+    const ownership: Ownership = {
+      ...{ serial: 1, plan: 'plan', epoch: 1, owner: host.name, standby: 'host9', members: ['db'] },
+      ...{ isExclusive: true, isArmed: true, isSuspended: false, isStarting: false, isLossless: false },
+      ...{ isReturn: false, reason: '', changedAt: 0, takeovers: [] },
+      mirror: { epoch: 1, standby: 'host9', loss: 20_000 },
+    }
+    await client.kv.put(key, ownershipText(ownership, 0))
+    const { output } = await type('projects', 'my_shop')
+    await client.kv.delete(key)
+    assert.match(output, /^db +host9 +up to 20 seconds$/m)
   })
 
   it('names a killed database in status, events and metrics', async () => {

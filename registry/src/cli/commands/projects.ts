@@ -1,6 +1,7 @@
 /** `projects`: the multi-host Compose projects, or the containers of one project. */
 
 import { deploymentDetails } from '../../api/deployment-text.ts'
+import { lossDurationText } from '../../api/ownership.ts'
 import type { ProjectContainerShape, ProjectShape } from '../../api/project-shapes.ts'
 import { datacenterFlag } from '../../client/node/connection-flags.ts'
 import { thereAre } from '../../diagnosis/missing-names.ts'
@@ -74,6 +75,11 @@ function projectLines(
     Name,
     DependsOn.join(', '),
   ])
+  const mirrors = Services.flatMap(({ Name, Failover }) =>
+    Failover?.MirrorAgeSeconds
+      ? [[Name, Failover.Standby, `up to ${lossDurationText(Failover.MirrorAgeSeconds * 1000)}`]]
+      : [],
+  )
   const history = Deployments.slice(0, deploymentsMax).flatMap((each) => {
     const [first = '', ...rest] = deploymentDetails(each)
     const head = [localTime(each.StartedAt), each.Action, each.By, each.Result]
@@ -88,6 +94,7 @@ function projectLines(
     ...table(['Service', 'Container', 'Host', 'State', 'Restarts', 'Image'], rows),
     ...table(['Container', 'Host', 'Mount', 'Source'], mounts),
     ...table(['Service', 'Depends on'], dependencies),
+    ...table(['Service', 'Mirror on', 'Age'], mirrors),
     ...table([`Started (${zone()})`, 'Action', 'By', 'Result', 'Details'], history),
     ...Notes.flatMap((note) => ['', ...wrap(note, width, '').split('\n')]),
   ]

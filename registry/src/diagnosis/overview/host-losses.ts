@@ -44,7 +44,7 @@ export function hostLosses(api: ClusterApi, state: ClusterState, sites: readonly
       const { qualifiedName, project } = service
       const takeover = takeovers.find((each) => each.service === service)
       const loss = serviceLoss(service, {
-        host: name,
+        host,
         hasReplica:
           substitutes.get(service)?.some((each) => each !== name) === true || (isRecovering && isPresent(service)),
         standby: takeover && state.hosts.find(({ node }) => node.name === takeover.standby),

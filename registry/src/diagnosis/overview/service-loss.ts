@@ -1,17 +1,19 @@
 /** What happens to one service of a project without one of its hosts. */
-import { overdueAt, recoveryService } from '../../api/backup-reports.ts'
+import { newestBackupTime, overdueAt, recoveryService } from '../../api/backup-reports.ts'
 import { approximateTime, type LossEffect, type RecoveryPromise } from '../../api/overview.ts'
+import { lossDurationText } from '../../api/ownership.ts'
 import type { Millis, NodeName } from '../../model.ts'
 import type { HostState } from '../cluster-state.ts'
 import { backupCoverage, hasUploads } from '../projects/backup-coverage.ts'
 import { isEntryPoint, isServing } from '../projects/container-conditions.ts'
+import { mirrorLoss } from '../projects/mirror-loss.ts'
 import type { ProjectService } from '../projects/project-state.ts'
 import { type HostBackup, hasFutureDate, writtenData } from '../projects/service-backups.ts'
 import { splitData } from '../projects/service-faults.ts'
 import { isPassingOn } from '../sites.ts'
 
 interface LossFacts {
-  host: NodeName
+  host: HostState
   /** Another host has a ready container. */
   hasReplica: boolean
   /** Set if the standby is armed, and a quorum remains. */
@@ -25,33 +27,25 @@ interface LossFacts {
   now: Millis
 }
 
-type Loss = Pick<LossEffect, 'Outcome' | 'Text' | 'Advice' | keyof RecoveryPromise>
+type Loss = Pick<LossEffect, 'Outcome' | 'Text' | 'Advice' | 'FromMirror' | keyof RecoveryPromise>
 
 export const stops = (reason: string): Loss => ({ Outcome: 'stops', Text: `will be down (${reason})` })
 export const uncertain = (reason: string): Loss => ({ Outcome: 'uncertain', Text: `may be down (${reason})` })
 
-export function serviceLoss(
-  service: ProjectService,
-  { host, hasReplica, standby, members, downtime, isProxied, now }: LossFacts,
-): Loss {
+export function serviceLoss(service: ProjectService, facts: LossFacts): Loss {
+  const { host, hasReplica, standby, isProxied } = facts
   const loss = standby
-    ? takeover(service, members, standby, downtime, now)
+    ? takeover(service, standby, facts)
     : hasReplica
       ? replicas(service)
-      : outage(service, host)
+      : outage(service, host.node.name)
   if (isProxied || loss.Outcome === 'stops' || loss.Outcome === 'uncertain') return loss
   return service.containers.some(isEntryPoint)
     ? { Outcome: 'uncertain', Text: 'will be reachable only at the addresses of other hosts' }
     : loss
 }
 
-function takeover(
-  service: ProjectService,
-  members: readonly ProjectService[],
-  standby: HostState,
-  downtime: Millis,
-  now: Millis,
-): Loss {
+function takeover(service: ProjectService, standby: HostState, { host, members, downtime, now }: LossFacts): Loss {
   const { name } = standby.node
   // Only the recovery processes disarm a standby, so the key stays armed while they are stopped.
   if (!isPassingOn(standby, recoveryService)) return uncertain(`${recoveryService} does not report on ${name}`)
@@ -61,18 +55,18 @@ function takeover(
   const parts = members.flatMap((each) =>
     each.isJob && !hasUploads(each) ? [] : (backupCoverage(each, members)?.parts ?? []),
   )
+  const backups = parts.map((reports) => reports.filter(({ target }) => target === name))
+  const backupLoss = Math.max(...backups.map((reports) => dataLoss(reports, now)))
+  const backupAt = Number.isFinite(backupLoss) ? Math.min(...backups.map(newestBackupTime)) : 0
+  const restart = `will restart on ${name} after ${approximateTime(downtime)}`
+  const loss = mirrorLoss(service.ownership, host, backupAt, now)
+  if (loss !== undefined) {
+    const Text = `${restart}, from the mirror, and may lose ${lossDurationText(loss)} of writes`
+    return { ...recovery, DataLossSeconds: Math.ceil(loss / 1000), FromMirror: true, Text }
+  }
   if (parts.length === 0) return { ...recovery, DataLossSeconds: 0, Text: `will restart on ${name}` }
-  const loss = Math.max(
-    ...parts.map((reports) =>
-      dataLoss(
-        reports.filter(({ target }) => target === name),
-        now,
-      ),
-    ),
-  )
-  if (loss === Infinity) return uncertain(`the standby ${name} may lack a usable backup`)
-  const Text = `will restart on ${name} after ${approximateTime(downtime)}, from the last backup`
-  return { ...recovery, DataLossSeconds: Math.ceil(loss / 1000), Text }
+  if (backupLoss === Infinity) return uncertain(`the standby ${name} may lack a usable backup`)
+  return { ...recovery, DataLossSeconds: Math.ceil(backupLoss / 1000), Text: `${restart}, from the last backup` }
 }
 
 /** Infinite without a usable backup. @param reports of one service and target */

@@ -11,6 +11,7 @@ export interface ExpectedTakeover {
   service: ProjectService
   /** Its names in the catalog. */
   names: ServiceName[]
+  owner: HostState
   standby: NodeName
 }
 
@@ -28,6 +29,7 @@ export function takeoversWithout({ hosts, projects }: ClusterState, gone: readon
     const { qualifiedName } = service
     return {
       service,
+      owner: lost,
       standby,
       names: [qualifiedName, catalogSpelling(qualifiedName), ...registered.map((each) => each.service.name)],
     }

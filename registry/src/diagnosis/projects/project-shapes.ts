@@ -24,6 +24,7 @@ import {
   isRecovering,
   isServing,
 } from './container-conditions.ts'
+import { mirrorAge } from './mirror-loss.ts'
 import { type ProjectService, type ProjectState, runsOn } from './project-state.ts'
 import { type HostBackup, noticeTexts } from './service-backups.ts'
 import { splitData } from './service-faults.ts'
@@ -70,6 +71,7 @@ function serviceShape(service: ProjectService, all: readonly ProjectService[]): 
   const shapes = containers.map((each) => containerShape(each, service))
   const faultStatus = splitData(service).length > 0 || fault?.tone === 'bad' ? 'critical' : fault && 'warning'
   const unknownHosts = containers.filter(({ condition }) => condition === 'unknown').map(({ host }) => host)
+  const age = ownership && mirrorAge(ownership)
   const isIdleJob = service.isJob && containers.every(({ state }) => state === 'exited')
   return {
     Name: name,
@@ -87,6 +89,7 @@ function serviceShape(service: ProjectService, all: readonly ProjectService[]): 
         Standby: plainText(ownership.standby),
         Armed: ownership.isArmed,
         Reason: plainText(ownership.reason),
+        ...(age !== undefined && { MirrorAgeSeconds: Math.ceil(age / 1000) }),
       },
     }),
   }

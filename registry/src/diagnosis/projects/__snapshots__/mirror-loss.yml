@@ -1,0 +1,11 @@
+the possible loss of a unit with a mirror is the measured age and the 15 seconds of the last promise:
+  - - Sites      Both sites are up
+    - "           https://blog.example.com: up, checked through 3 proxies"
+    - "           https://wiki.example.com: up, checked through 3 proxies"
+    - Host loss  Recovers from the loss of any host in about a minute, and may lose 35 seconds of writes
+    - "           Without host2, blog-worker will restart on host1."
+    - "           Without host3, blog-db will restart on host2 after about a"
+    - "             minute, from the mirror, and may lose 35 seconds of writes."
+    - Backups    Backed up 10 minutes ago
+    - "           blog-db: 10 minutes ago, stored on host2"
+    - "warning: blog-db would fail over to host2 after about a minute, from the mirror, and could lose 35 seconds of writes."

@@ -1,0 +1,102 @@
+import assert from 'node:assert/strict'
+import { assertMentions } from '../../../../test/mentions.ts'
+import { matchSnapshot } from '../../../../test/snapshot.ts'
+import { mounted } from '../../../test/reported-containers.ts'
+import { failingFor, ownMirrored } from '../../../test/web/sample-mirror.ts'
+import { minute, now, SampleSites } from '../../../test/web/sample-sites.ts'
+import { recoveryService } from '../../api/backup-reports.ts'
+import { type LossEffect, recoveryPromise, survivalAnswer } from '../../api/overview.ts'
+import { overviewLines } from '../../api/overview-text.ts'
+import type { MirrorState } from '../../api/ownership.ts'
+import { whatIfSteps } from '../what-if.ts'
+
+/** The mirror reaches an age of 20 seconds. The newest backup is 10 minutes old, and the interval is 15 minutes. */
+async function blog(mirror: Partial<MirrorState> = {}): Promise<SampleSites> {
+  const sites = await SampleSites.create()
+  sites.backUp('host3', { interval: 15 * minute, at: now - 10 * minute })
+  await ownMirrored(sites, mirror)
+  return sites
+}
+
+function lossOf(sites: SampleSites): Pick<LossEffect, 'DataLossSeconds' | 'FromMirror'> {
+  const effects = sites.status().Overview!.HostLosses.flatMap(({ Effects }) => Effects)
+  const { DataLossSeconds = Infinity, FromMirror } = effects.find(({ Subject }) => Subject === 'blog-db')!
+  return { DataLossSeconds, ...(FromMirror && { FromMirror }) }
+}
+
+const answerOf = (sites: SampleSites): string => survivalAnswer(sites.status().Overview!).Text
+const whatIf = (sites: SampleSites): string[] =>
+  [...whatIfSteps(sites.api, ['host3'], now)]
+    .at(-1)!
+    .Consequences.flatMap(({ Status, Text }) => (Text.includes('fail over') ? `${Status}: ${Text}` : []))
+
+describe('the possible loss of a unit with a mirror', () => {
+  it('is the measured age and the 15 seconds of the last promise', async () => {
+    const sites = await blog()
+    assert.deepEqual(recoveryPromise(sites.status().Overview!), { RecoverySeconds: 70, DataLossSeconds: 35 })
+    matchSnapshot([...overviewLines(sites.status()), ...whatIf(sites)])
+  })
+
+  it('is on the overview page', async () => {
+    const sites = await blog()
+    assertMentions(await sites.read(''), '35 seconds of writes')
+  })
+
+  it('is rounded up to minutes if it is long', async () => {
+    assertMentions(answerOf(await blog({ loss: 110_000 })), '3 minutes of writes')
+  })
+
+  it('needs no backup', async () => {
+    const sites = await blog()
+    for (const report of [{ at: 0, since: now }, { failure: 'the disk is full' }]) {
+      sites.backUp('host3', report)
+      assert.deepEqual(lossOf(sites), { DataLossSeconds: 35, FromMirror: true })
+      assertMentions(whatIf(sites), '35 seconds')
+    }
+  })
+
+  it('comes from the backups before the first round, and with the state of another epoch or standby', async () => {
+    for (const mirror of [{ loss: 0 }, { epoch: 0 }, { standby: 'host1' }])
+      assert.deepEqual(lossOf(await blog(mirror)), { DataLossSeconds: 900 })
+  })
+
+  it('grows while the rounds fail', async () => {
+    const sites = await blog({ problem: failingFor(minute) })
+    assert.deepEqual(lossOf(sites), { DataLossSeconds: 95, FromMirror: true })
+  })
+
+  it('comes from the backups if the rounds fail and a backup is newer', async () => {
+    const sites = await blog({ problem: failingFor(11 * minute) })
+    assert.deepEqual(lossOf(sites), { DataLossSeconds: 900 })
+    assertMentions(whatIf(sites), 'a backup that is now 10 minutes old')
+  })
+
+  it('is not changed by a repair, or by a failure with a future date', async () => {
+    for (const problem of [{ ...failingFor(60 * minute), kind: 'repaired' as const }, failingFor(-minute)])
+      assert.deepEqual(lossOf(await blog({ problem })), { DataLossSeconds: 35, FromMirror: true })
+  })
+
+  it("includes the long promise while the owner's recovery process does not report", async () => {
+    const sites = await blog()
+    sites.offer('host3', recoveryService, {}, 'critical')
+    assert.deepEqual(lossOf(sites), { DataLossSeconds: 320, FromMirror: true })
+  })
+
+  it('counts in the answer only if no service with backups may lose more', async () => {
+    const sites = await blog({ loss: 55_000 })
+    sites.run('host2', 'blog', 'worker', mounted('blog_queue'))
+    sites.backUp('host2', { service: 'worker', target: 'host1', interval: 5 * minute })
+    assertMentions(answerOf(sites), '5 minutes of writes')
+    sites.backUp('host2', { service: 'worker', target: 'host1', interval: minute, at: now - 75_000 })
+    assertMentions(answerOf(sites), '70 seconds of writes')
+  })
+})
+
+describe('the age of a mirror', () => {
+  it('is on the page of the project while rounds arrive', async () => {
+    const sites = await blog()
+    assertMentions(await sites.read('projects/blog'), 'up to 20 seconds old')
+    await ownMirrored(sites, { problem: failingFor(minute) })
+    assert.doesNotMatch(await sites.read('projects/blog'), /20 seconds/)
+  })
+})

@@ -1,0 +1,39 @@
+/** The writes that a takeover from a unit's mirror may lose. The figure counts as in `Takeover.loss`, so that a takeover reports no more. */
+import { recoveryService } from '../../api/backup-reports.ts'
+import { currentMirror, type MirrorProblem, type Ownership } from '../../api/ownership.ts'
+import type { Millis } from '../../model.ts'
+import type { HostState } from '../cluster-state.ts'
+import { isPassingOn } from '../sites.ts'
+
+/**
+ * An owner that is cut off may write until the standby's last promise ends, and sends no rounds meanwhile. A recovery process that stops
+ * gets the long promise. The times are those of the recovery process.
+ */
+const promises = { usual: 15_000, long: 300_000 }
+
+/**
+ * Undefined if a takeover would not start from a mirror.
+ * @param backupAt the time of the newest usable backup on the standby; 0 if there is none
+ */
+export function mirrorLoss(
+  ownership: Ownership | undefined,
+  owner: HostState,
+  backupAt: Millis,
+  now: Millis,
+): Millis | undefined {
+  const mirror = ownership && currentMirror(ownership)
+  if (mirror === undefined || mirror.loss === 0) return undefined
+  const { loss, problem } = mirror
+  const promise = owner.isSilent || isPassingOn(owner, recoveryService) ? promises.usual : promises.long
+  if (problem === undefined || !stopsRounds(problem)) return loss + promise
+  const lastRoundAt = Math.min(problem.since, now) - loss
+  return backupAt > lastRoundAt ? undefined : now - lastRoundAt + promise
+}
+
+/** The greatest age that the mirror has reached lately. Undefined unless rounds arrive. */
+export function mirrorAge(ownership: Ownership): Millis | undefined {
+  const { loss = 0, problem } = currentMirror(ownership) ?? {}
+  return loss === 0 || (problem && stopsRounds(problem)) ? undefined : loss
+}
+
+const stopsRounds = ({ kind }: MirrorProblem): boolean => kind !== 'repaired'
