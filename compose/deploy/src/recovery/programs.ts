@@ -2,6 +2,7 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { readdirSync, statfsSync } from 'node:fs'
+import { open } from 'node:fs/promises'
 import { Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { isWithin, toBuffer, toBytes } from '../helper/protocol.ts'
@@ -23,6 +24,8 @@ export class ProgramFailure extends Error {
 
 const messageLengthMax = 10_000
 const reserveMax = 1e9
+/** Each flush waits for the disk, so one flush of the file system is faster than more than this many. */
+export const separateFlushesMax = 100
 
 /** Returns only when the program and its children have ended. @returns the standard output @throws ProgramFailure */
 export async function runProgram(
@@ -63,6 +66,19 @@ export async function runProgram(
 
 export async function removePaths(paths: readonly string[]): Promise<void> {
   if (paths.length > 0) await runProgram(['rm', '--recursive', '--force', '--one-file-system', '--', ...paths])
+}
+
+export async function flushFileSystem(path: string): Promise<void> {
+  await runProgram(['sync', '--file-system', path])
+}
+
+/** Writes these files and directories to the disk, and leaves other programs' files alone unless the list is long. @param fileSystem any path on their file system */
+export async function flushFiles(fileSystem: string, paths: readonly (string | Buffer)[]): Promise<void> {
+  if (paths.length > separateFlushesMax) return flushFileSystem(fileSystem)
+  for (const path of paths) {
+    const file = await open(path, 'r')
+    await file.sync().finally(() => file.close())
+  }
 }
 
 /** Leaves a twentieth of the file system, and at most 1 GB, to the services. */
