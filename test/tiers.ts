@@ -101,7 +101,7 @@ export const testRows: readonly TestRow[] = [
   ['registry/test/sim/{agents,durability}', 'ci', 'consensus', 60],
   ['registry/test/sim/agent-{network-peers,suspected-hosts}', 'ci', 'agents'],
   [
-    'compose/deploy/test/slow/{compose-model,fence,nft,released-backups,released-installation,unpacked-backups}',
+    'compose/deploy/test/slow/{compose-model,fence,nft,released-backups,released-installation}',
     'ci',
     'deploy',
     20,

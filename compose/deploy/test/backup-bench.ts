@@ -3,15 +3,13 @@
  * doubles, and a cgroup is a plain file. Nothing is scheduled until a test calls `advance`.
  */
 import assert from 'node:assert/strict'
-import { spawn } from 'node:child_process'
-import { once } from 'node:events'
 import fs from 'node:fs'
-import { dirname, join } from 'node:path'
+import { dirname } from 'node:path'
 import { recoveryService } from 'registry/backup-reports'
 import type { Client } from 'registry/client'
 import { backup } from '../src/cli/commands/backup.ts'
 import { restore } from '../src/cli/commands/restore.ts'
-import { Channel } from '../src/helper/channel.ts'
+import type { Channel } from '../src/helper/channel.ts'
 import { HelperClient } from '../src/helper/helper-client.ts'
 import type { Helper } from '../src/helper/helper-container.ts'
 import { HostUnreachable, PluginError } from '../src/model/errors.ts'
@@ -29,24 +27,17 @@ import type { ContainerDouble } from './container-double.ts'
 import type { EngineDouble, Interceptor } from './engine-double.ts'
 import { put, read } from './file-site.ts'
 import { helperOf } from './helper-in-process.ts'
+import { MirrorLinks } from './mirror-links.ts'
 import { ResticDouble } from './restic-double.ts'
 import { RollingBench } from './rolling-bench.ts'
 import { type ServiceModel, web } from './rolling-projects.ts'
 
 export type HostName = 'host1' | 'host2' | 'host3'
 
-const thawScript = join(import.meta.dirname, '../../image/thaw')
-
-/** `compose/image/thaw` as a child process. */
-export async function startThawGuard(args: readonly string[]): Promise<Helper> {
-  const child = spawn('bash', [thawScript, ...args], { stdio: ['pipe', 'pipe', 'inherit'] })
-  const [channel, exit] = [new Channel(child.stdout, child.stdin), once(child, 'exit')]
-  await channel.receive()
-  return {
-    channel,
-    converse: (work) => work(channel),
-    close: () => Promise.all([child.stdin.end(), exit]).then(() => {}),
-  }
+/** Only answers. freezer.test.ts runs the real guard. */
+async function startThawGuard(): Promise<Helper> {
+  const channel = { write: async () => {}, receive: async () => 'started' } as unknown as Channel
+  return { channel, converse: (work) => work(channel), close: async () => {} }
 }
 
 /** A database with two volumes on host2. */
@@ -69,6 +60,7 @@ export class BackupBench extends RollingBench {
   /** By host. */
   readonly space: Record<string, number> = {}
   readonly processes = new Map<string, { process: RecoveryProcess; worker: RecoveryWorker; stop(): void }>()
+  readonly mirrorLinks = new MirrorLinks()
   /** `HOST OPERATION` for each call of a helper. */
   readonly helperCalls: string[] = []
   #interceptHelper: Interceptor = () => undefined
@@ -196,6 +188,7 @@ export class BackupBench extends RollingBench {
     const engine = this.engineOf(host)
     this.processes.get(host)?.stop()
     this.processes.delete(host)
+    this.mirrorLinks.unplug(`10.210.${host.at(-1)}.253`)
     this.restic.servers.delete(`${this.contextOf(host).address}:8000`)
     engine.containers = engine.containers.filter(({ name }) => name !== recoveryService)
   }
@@ -224,6 +217,8 @@ export class BackupBench extends RollingBench {
       },
       ...{ restic: this.restic, startRestServer: this.restic.startRestServer, startThawGuard },
       usableSpace: () => this.space[host] ?? 1e12,
+      mirrorNetwork: this.mirrorLinks.networkOf(`10.210.${host.at(-1)}.253`),
+      clock: () => this.failoverPartsOf(host).clock(),
       now: () => this.time + (this.clockErrors[host] ?? 0),
       log: () => {},
     }

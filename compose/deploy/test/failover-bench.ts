@@ -39,6 +39,7 @@ export class FailoverBench extends BackupBench {
       // A step of one host can make the other host save its role.
       for (const { process } of [...this.processes.values(), ...this.processes.values()])
         await process.failovers.settled()
+      for (const { worker } of [...this.processes.values()]) await worker.mirrorsSettled()
     }
   }
 

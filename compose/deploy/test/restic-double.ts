@@ -85,11 +85,6 @@ export class ResticDouble implements Restic {
     copy(`${path}/data/${id}/${directory}`, target)
   }
 
-  async synchronize(repository: Repository, id: string, directory: string, target: string): Promise<void> {
-    for (const name of fs.readdirSync(target)) fs.rmSync(`${target}/${name}`, { recursive: true })
-    await this.download(repository, id, directory, target)
-  }
-
   async *archive(repository: Repository, id: string): AsyncIterable<Buffer> {
     const archive = await runProgram(['tar', '-c', '.'], {
       cwd: `${await this.#open('archive', repository)}/data/${id}`,

@@ -90,7 +90,7 @@ export interface ContainerDetails {
     Hostname?: string
     MacAddress?: string
     Tty?: boolean
-    Healthcheck?: { Test?: string[] | null; Interval?: number } | null
+    Healthcheck?: { Test?: string[] | null; Interval?: number; Retries?: number } | null
     ExposedPorts?: object | null
     StopTimeout?: number | null
   }
@@ -106,7 +106,7 @@ export interface ContainerDetails {
     OOMKilled?: boolean
     /** Why the last start has failed. */
     Error?: string
-    Health?: { Status: string; Log?: { Output: string; End?: string }[] | null } | null
+    Health?: { Status: string; FailingStreak?: number; Log?: { Output: string; End?: string }[] | null } | null
   }
   Mounts: MountPoint[] | null
   NetworkSettings: { Networks: Record<string, EndpointSettings> | null } | null

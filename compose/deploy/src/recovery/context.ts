@@ -6,6 +6,7 @@ import type { Helper } from '../helper/helper-container.ts'
 import type { FailoverFiles } from './failover/failover-files.ts'
 import type { Fences } from './failover/fence.ts'
 import type { OpenHeartbeatLink } from './failover/heartbeats.ts'
+import type { MirrorNetwork } from './mirror/round-protocol.ts'
 import type { RecoveryFiles } from './recovery-files.ts'
 import type { StartRestServer } from './rest-server.ts'
 import type { Restic } from './restic.ts'
@@ -17,6 +18,8 @@ export interface HostContext {
   failoverFiles: FailoverFiles
   /** The wall clock. */
   now(): Millis
+  /** A monotonic clock. */
+  clock(): Millis
   log(level: 'info' | 'warn' | 'error', message: string): void
 }
 
@@ -24,8 +27,6 @@ export interface HostContext {
 export interface FailoverContext extends HostContext {
   fences: Fences
   openHeartbeatLink: OpenHeartbeatLink
-  /** A monotonic clock. */
-  clock(): Millis
 }
 
 /** For the worker and the plugin's helper, which work with the host's data. */
@@ -37,8 +38,9 @@ export interface RecoveryContext extends HostContext {
   files: RecoveryFiles
   restic: Restic
   startRestServer: StartRestServer
+  mirrorNetwork: MirrorNetwork
   /** Starts `compose/image/thaw` outside this container. */
-  startThawGuard(args: readonly string[]): Promise<Helper>
+  startThawGuard(): Promise<Helper>
   /** The bytes that may still be written to the file system of a path in this container. */
   usableSpace(path: string): number
 }

@@ -130,6 +130,16 @@ export async function usersOf(
   return users
 }
 
+/** The name of a container that could change the items now. */
+export async function runningUserOf(context: RecoveryContext, items: readonly DataItem[]): Promise<string | undefined> {
+  const users = await usersOf(context, await context.engine.containers.list({}), items)
+  return users.find(({ State }) => /^(running|paused|restarting)$/.test(State))?.Names[0]?.slice(1)
+}
+
+/** On other file systems, a write through mmap may leave the ctime unchanged. */
+export const hasReliableTimes = ({ fileSystem, mountsBelow }: Place): boolean =>
+  ['ext4', 'xfs', 'btrfs'].includes(fileSystem) && mountsBelow.length === 0
+
 /** Without one-off containers, and without a successor that has not started. */
 export const containersOfService = (
   all: readonly ContainerSummary[],

@@ -5,16 +5,26 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { setTimeout as pause } from 'node:timers/promises'
 import type { Millis } from 'registry/model'
+import type { Helper } from '../helper/helper-container.ts'
 import type { ContainerDetails } from '../model/docker-shapes.ts'
 import { composeIdentity } from '../model/labels.ts'
+import { SerialQueues } from '../model/serial-queues.ts'
 import type { RecoveryContext } from './context.ts'
 
-export class PauseTooLong extends Error {}
+export class PauseTooLong extends Error {
+  readonly limit: Millis
+
+  constructor(limit: Millis) {
+    super()
+    this.limit = limit
+  }
+}
 
 /** The guard thaws this much later than the limit. */
 const guardDelay: Millis = 500
-/** Docker's default. */
-const defaultProbeInterval: Millis = 30_000
+/** Docker's defaults. */
+const defaultProbe = { interval: 30_000, retries: 3 }
+const probeMargin: Millis = 100
 const probeWaitMax: Millis = 15_000
 
 class Cgroup {
@@ -58,37 +68,81 @@ class Cgroup {
   }
 }
 
-/**
- * @param containers running, and not paused by Docker
- * @param work its signal fires at the limit
- * @returns the length of the pause
- * @throws PauseTooLong
- */
-export async function whileFrozen(
-  context: RecoveryContext,
-  containers: readonly ContainerDetails[],
+export interface Freeze {
+  /** Running, and not paused by Docker. */
+  containers: readonly ContainerDetails[]
+  limit: Millis
+  /** How long the pause will probably be. Default: the limit. */
+  expected?: Millis
+  /** Whether to lower the limit, so that the pause ends before the health check that would make a container unhealthy. */
+  keepsHealth?: boolean
+}
+
+/** Freezes for one caller at a time. */
+export class Freezer {
+  readonly #context: RecoveryContext
+  readonly #queues = new SerialQueues()
+  /** Runs until this process ends. */
+  #guard: Helper | undefined
+
+  constructor(context: RecoveryContext) {
+    this.#context = context
+  }
+
+  /**
+   * @param work its signal fires at the limit
+   * @returns the length of the pause
+   * @throws PauseTooLong
+   */
+  async whileFrozen(freeze: Freeze, work: (signal: AbortSignal) => Promise<void>): Promise<Millis> {
+    const { containers, limit, expected = limit, keepsHealth } = freeze
+    const cgroups = containers.map((each) => new Cgroup(this.#context.root, each))
+    const hasWaited = (start: Millis): boolean => performance.now() - start > probeWaitMax
+    // The wait for a health check must not hold up the pauses of other projects.
+    for (const start = performance.now(); ; await pause(100)) {
+      const length = await this.#queues.run('', async () => {
+        this.#guard ??= await this.#context.startThawGuard()
+        const probes = await probesOf(this.#context, containers)
+        if (probes.some((probe) => isNear(probe, expected)) && !hasWaited(start)) return undefined
+        const allowed = keepsHealth ? Math.min(limit, ...probes.map(harmlessPauseOf)) : limit
+        await this.#armGuard(cgroups, allowed)
+        return freezeFor(cgroups, allowed, work).finally(() => this.#guard?.channel.write('\n').catch(() => {}))
+      })
+      if (length !== undefined) return length
+    }
+  }
+
+  /** Replaces a guard that has ended, for example with a restart of Docker. */
+  async #armGuard(cgroups: readonly Cgroup[], limit: Millis): Promise<void> {
+    const line = `${[(limit + guardDelay) / 1000, ...cgroups.map(({ file }) => file)].join('\t')}\n`
+    const arm = async (): Promise<void> => {
+      const guard = this.#guard ?? (await this.#context.startThawGuard())
+      this.#guard = undefined
+      await guard.converse((channel) => channel.write(line).then(() => channel.receive()))
+      this.#guard = guard
+    }
+    await arm().catch(arm)
+  }
+}
+
+async function freezeFor(
+  cgroups: readonly Cgroup[],
   limit: Millis,
   work: (signal: AbortSignal) => Promise<void>,
 ): Promise<Millis> {
-  const cgroups = containers.map((each) => new Cgroup(context.root, each))
-  const guard = await context.startThawGuard([`${(limit + guardDelay) / 1000}`, ...cgroups.map(({ file }) => file)])
   const deadline = new AbortController()
-  let isFreezing = false
-  let timer: NodeJS.Timeout | undefined
+  const start = performance.now()
+  let isFreezing = true
   const thaw = (): void => {
     for (const cgroup of isFreezing ? cgroups : []) cgroup.thaw()
     isFreezing = false
   }
+  const timer = setTimeout(() => {
+    thaw()
+    deadline.abort(new PauseTooLong(limit))
+  }, limit)
   process.on('exit', thaw)
   try {
-    await afterHealthChecks(context, containers, limit)
-    await guard.converse((channel) => channel.write('\n').then(() => channel.receive()))
-    const start = performance.now()
-    timer = setTimeout(() => {
-      thaw()
-      deadline.abort(new PauseTooLong())
-    }, limit)
-    isFreezing = true
     for (let waiting = cgroups; waiting.length > 0; waiting = waiting.filter(({ isFrozen }) => !isFrozen)) {
       deadline.signal.throwIfAborted()
       // With cgroup v1, a process that was busy freezes only at another write.
@@ -96,7 +150,7 @@ export async function whileFrozen(
       await pause(1)
     }
     await work(deadline.signal)
-    if (performance.now() - start > limit) throw new PauseTooLong()
+    if (performance.now() - start > limit) throw new PauseTooLong(limit)
     if (!cgroups.every(({ isFrozen }) => isFrozen))
       throw new Error('another program has ended the freeze during the copy')
     return performance.now() - start
@@ -104,25 +158,36 @@ export async function whileFrozen(
     clearTimeout(timer)
     thaw()
     process.off('exit', thaw)
-    await guard.close()
   }
 }
 
-/** A health check fails in a frozen container. If a check is due soon, the freeze begins just after that check. */
-async function afterHealthChecks(
-  { engine }: RecoveryContext,
-  containers: readonly ContainerDetails[],
-  limit: Millis,
-): Promise<void> {
-  const isCheckNear = ({ Config, State }: ContainerDetails): boolean => {
-    const interval = (Config.Healthcheck?.Interval ?? 0) / 1e6 || defaultProbeInterval
-    const elapsed = Date.now() - Date.parse(State.Health?.Log?.at(-1)?.End ?? '')
-    return interval - elapsed < Math.min(limit, interval * 0.7)
-  }
-  const checked = containers.filter(({ State }) => State.Health)
-  for (const start = performance.now(); performance.now() - start < probeWaitMax; await pause(100))
-    if (!(await Promise.all(checked.map(({ Id }) => engine.containers.inspect(Id)))).some(isCheckNear)) return
+/** A health check fails in a frozen container. */
+interface Probe {
+  interval: Millis
+  /** Negative while the check is running. */
+  dueIn: Millis
+  /** How many further checks may fail without making the container unhealthy. */
+  spareFailures: number
 }
+
+async function probesOf({ engine }: RecoveryContext, containers: readonly ContainerDetails[]): Promise<Probe[]> {
+  const checked = containers.filter(({ State }) => State.Health)
+  const details = await Promise.all(checked.map(({ Id }) => engine.containers.inspect(Id)))
+  return details.flatMap(({ Config, State }) => {
+    const { Status, FailingStreak = 0, Log } = State.Health ?? {}
+    const interval = (Config.Healthcheck?.Interval ?? 0) / 1e6 || defaultProbe.interval
+    const dueIn = interval - (Date.now() - Date.parse(Log?.at(-1)?.End ?? ''))
+    const retries = Config.Healthcheck?.Retries || defaultProbe.retries
+    const spareFailures = Status === 'healthy' ? retries - FailingStreak - 1 : Infinity
+    return Number.isNaN(dueIn) ? [] : { interval, dueIn, spareFailures }
+  })
+}
+
+/** If a check is due soon, the freeze begins just after that check. */
+const isNear = ({ interval, dueIn }: Probe, expected: Millis): boolean => dueIn < Math.min(expected, interval * 0.7)
+
+const harmlessPauseOf = ({ interval, dueIn, spareFailures }: Probe): Millis =>
+  Math.round(Math.max(probeMargin, Math.max(0, dueIn) + spareFailures * interval - probeMargin))
 
 /** Thaws the containers that a killed process has left frozen. */
 export async function thawLeftovers({ root, engine, log }: RecoveryContext): Promise<void> {
@@ -132,7 +197,7 @@ export async function thawLeftovers({ root, engine, log }: RecoveryContext): Pro
       const cgroup = details?.State.Status === 'running' ? new Cgroup(root, details) : undefined
       if (cgroup === undefined || cgroup.isThawed) continue
       cgroup.thaw()
-      log('warn', `thawed ${details?.Name.slice(1)}, which an interrupted backup had left frozen`)
+      log('warn', `thawed ${details?.Name.slice(1)}, which an interrupted copy had left frozen`)
     } catch (error) {
       if (composeIdentity(Labels))
         log('warn', `cannot tell whether ${details?.Name.slice(1)} is frozen: ${(error as Error).message}`)

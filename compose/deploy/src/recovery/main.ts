@@ -21,7 +21,6 @@ import { createHelper, type Helper, startHelper } from '../helper/helper-contain
 import { standardChannel } from '../helper/standard-channel.ts'
 import { recoveryImage } from '../model/backups/recovery-plan.ts'
 import { messageOf } from '../model/errors.ts'
-import { UnpackedBackups } from './backups/unpacked-backups.ts'
 import type { HostContext, RecoveryContext } from './context.ts'
 import { askProcess, serveControl } from './control.ts'
 import { FailoverFiles } from './failover/failover-files.ts'
@@ -29,8 +28,10 @@ import { kernelFences } from './failover/fence.ts'
 import { openHeartbeatLink } from './failover/heartbeats.ts'
 import { withHostLock } from './host-lock.ts'
 import { connectToAgent } from './local-agent.ts'
+import { privateMirrorNetwork } from './mirror/round-protocol.ts'
+import { removeAllMirrors } from './mirror/standby-data.ts'
 import { usableSpace } from './programs.ts'
-import { removeRecoveryContainer, startRecoveryContainer } from './recovery-container.ts'
+import { removeRecoveryContainer, startRecoveryContainer, thawGuardName } from './recovery-container.ts'
 import { pathBelow, RecoveryFiles } from './recovery-files.ts'
 import { RecoveryProcess } from './recovery-process.ts'
 import { startRestServer } from './rest-server.ts'
@@ -65,7 +66,7 @@ async function main(): Promise<void> {
   if (command === 'update') return files.projects().length > 0 ? withHostLock(files, start) : undefined
   if (command === 'clean') {
     const context = dataContextOf(common, files, false)
-    await new UnpackedBackups(context).removeAll()
+    await removeAllMirrors(context)
     return new Stagings(context).cleanUp()
   }
   if (command === 'work') return serveWorker(new RecoveryWorker(dataContextOf(common, files, true), agent))
@@ -74,7 +75,7 @@ async function main(): Promise<void> {
     return serveRecovery(standardChannel(), dataContextOf(common, files, false), control)
   }
   const worker = startWorker(['work', socket, host])
-  const context = { ...common, fences: kernelFences, openHeartbeatLink, clock: () => performance.now() }
+  const context = { ...common, fences: kernelFences, openHeartbeatLink }
   const recovery = new RecoveryProcess(context, worker.call, agent)
   const { failovers } = recovery
   let isStopping = false
@@ -111,6 +112,7 @@ async function hostContextOf(
     engine,
     failoverFiles: new FailoverFiles(root, files.directory),
     now: Date.now,
+    clock: () => performance.now(),
     log: (level, message) =>
       hasLog && print(`${new Date().toISOString()} [${level.toUpperCase()}] ${oneLine(message)}`),
   }
@@ -119,19 +121,20 @@ async function hostContextOf(
 function dataContextOf(common: HostContext, files: RecoveryFiles, isWorker: boolean): RecoveryContext {
   const addresses = Object.values(networkInterfaces()).flatMap((each) => each ?? [])
   const address = addresses.find(({ internal, family }) => !internal && family === 'IPv4')?.address ?? '127.0.0.1'
-  const startThawGuard = async (args: readonly string[]): Promise<Helper> => {
+  const startThawGuard = async (): Promise<Helper> => {
     const own = { name: common.host, address, engine: common.engine }
     const id = await createHelper(own, {
-      name: 'rollcall-thaw',
+      name: thawGuardName,
       image: recoveryImage,
       replacesPredecessor: true,
-      program: ['bash', '/usr/local/lib/rollcall/thaw', ...args],
+      program: ['bash', '/usr/local/lib/rollcall/thaw'],
       Binds: [`/sys/fs/cgroup:${root}/sys/fs/cgroup`],
     })
     return startHelper(own, id)
   }
   const restic = new ResticProgram(isWorker ? { cache: `${files.directory}/cache`, isBackground: true } : {})
-  return { ...common, address, root, files, restic, startRestServer, startThawGuard, usableSpace }
+  const mirrorNetwork = privateMirrorNetwork(address)
+  return { ...common, address, root, files, restic, startRestServer, mirrorNetwork, startThawGuard, usableSpace }
 }
 
 main().then(

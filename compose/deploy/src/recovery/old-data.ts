@@ -14,6 +14,7 @@ import type { MovedItem } from '../model/moves/move-record.ts'
 import type { RecoveryContext } from './context.ts'
 import { type DataItem, dataItemsOf, usersOf } from './data-items.ts'
 import { withHostLock } from './host-lock.ts'
+import { MirrorRecords } from './mirror/mirror-records.ts'
 
 /** The parts of a move's item that the renames read. */
 export function movedItemOf({ title, place, volume }: DataItem, staging = ''): MovedItem {
@@ -30,22 +31,39 @@ export function movedItemOf({ title, place, volume }: DataItem, staging = ''): M
   }
 }
 
-/** Creates the volume for the old data, so that nothing is left to fail between the renames. Undefined if the item holds nothing. */
-export async function prepareSettingAside(
-  { root, engine }: RecoveryContext,
-  item: DataItem,
-  id: string,
-): Promise<{ setAside(): void; removal: string } | undefined> {
-  const place = placeOf(root, item.place.path)
-  if (place.isEmpty) return undefined
-  const { path, mountPoint } = place
+interface OldPlace {
+  /** A path of the host. */
+  oldCopy: string
+  /** Set if the place is a new volume. */
+  volume: string | undefined
+  /** The command that removes the old data. */
+  removal: string
+}
+
+/** Chooses where the item's old data goes, and creates the volume for that data. */
+export async function createOldPlace({ engine }: RecoveryContext, item: DataItem, id: string): Promise<OldPlace> {
+  const { path, mountPoint } = item.place
   const volume = path.endsWith(`/${item.volume}/_data`) && mountPoint !== path ? item.volume : undefined
   const oldCopy = oldCopyPath(path, mountPoint === path, id, volume)
   const oldVolume = posix.basename(posix.dirname(oldCopy))
   // Without Compose's labels, `down --volumes` leaves this volume alone.
   if (volume) await engine.volumes.create({ Name: oldVolume })
+  return { oldCopy, volume, removal: volume ? `docker volume rm ${oldVolume}` : `rm -r ${quoted(oldCopy)}` }
+}
+
+/** Leaves nothing that could fail between the renames. Undefined if the item holds nothing. */
+export async function prepareSettingAside(
+  context: RecoveryContext,
+  item: DataItem,
+  id: string,
+): Promise<(OldPlace & { setAside(): void }) | undefined> {
+  const { root } = context
+  const place = placeOf(root, item.place.path)
+  if (place.isEmpty) return undefined
+  const oldPlace = await createOldPlace(context, { ...item, place }, id)
+  const { oldCopy, volume } = oldPlace
   return {
-    removal: volume ? `docker volume rm ${oldVolume}` : `rm -r ${quoted(oldCopy)}`,
+    ...oldPlace,
     setAside(): void {
       if (!setAside(root, { ...movedItemOf({ ...item, place, volume }), oldCopy }))
         throw new Error(`cannot set ${item.title} aside, because ${oldCopy} exists. Run the command again`)
@@ -108,10 +126,14 @@ async function retire(
     if (!sharedWithHost.test(item.place.path) && (await usersOf(context, others, [item])).length === 0)
       unshared.push(item)
   const removals: string[] = []
+  const records = new MirrorRecords(files, project)
   for (const item of unshared) {
     const step = await prepareSettingAside(context, item, changeId(project, context.now()))
     step?.setAside()
     if (step) removals.push(step.removal)
+    const { handover } = records
+    if (step && handover && old.every(({ Id }) => handover.containerIds.includes(Id)))
+      records.saveHandover({ ...handover, oldCopies: { ...handover.oldCopies, [item.place.path]: step.oldCopy } })
   }
   const plan = files.plan(project)
   const services = old.map(({ Labels }) => composeIdentity(Labels)?.service)

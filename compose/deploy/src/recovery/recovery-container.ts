@@ -1,13 +1,17 @@
 /** Creates, replaces and removes the container of the recovery process. */
 
 import { hash } from 'node:crypto'
+import { buffer } from 'node:stream/consumers'
 import { recoveryService } from 'registry/backup-reports'
 import type { Engine } from '../engine/engine.ts'
 import { recoveryNetwork as network, recoveryAddress } from '../engine/recovery-address.ts'
 import { fileCapabilities, recoveryImage, recoveryProgram } from '../model/backups/recovery-plan.ts'
 import { hostNetworkPath } from './failover/fence.ts'
 
+const guardTimeout = 5000
 const settingsLabel = 'rollcall.settings'
+/** The container that ends a freeze if the recovery process cannot. */
+export const thawGuardName = 'rollcall-thaw'
 
 /**
  * Leaves a running container with the same image and settings alone. The settings depend on no plan, so that no deployment interrupts the
@@ -59,4 +63,10 @@ export async function removeRecoveryContainer(engine: Engine): Promise<void> {
     throw new Error(`Rollcall needs the container name ${recoveryService}; rename the container that has it`)
   await engine.containers.stop(present.Id)
   await engine.containers.remove(present.Id)
+  // The guard thaws and exits by itself, but Docker needs a moment to remove its container.
+  const removal = { method: 'POST', path: `/containers/${thawGuardName}/wait?condition=removed` } as const
+  await engine
+    .stream({ ...removal, signal: AbortSignal.timeout(guardTimeout) })
+    .then(buffer)
+    .catch(() => {})
 }

@@ -5,7 +5,6 @@ import { hostname, setPriority } from 'node:os'
 import { text } from 'node:stream/consumers'
 import type { Millis } from 'registry/model'
 import type { ResticSnapshot } from '../model/backups/snapshots.ts'
-import { runProgram } from './programs.ts'
 import {
   isLocal,
   onFailure,
@@ -48,8 +47,6 @@ export interface Restic {
   read(repository: Repository, id: string, path: string): Promise<string>
   /** Writes the content of one directory of a snapshot. */
   download(repository: Repository, id: string, directory: string, target: string): Promise<void>
-  /** Like `download`, for a target with any content. @param previousId the snapshot that the target holds, or '' if that is unknown */
-  synchronize(repository: Repository, id: string, directory: string, target: string, previousId: string): Promise<void>
   /** The snapshot as a tar archive. */
   archive(repository: Repository, id: string): AsyncIterable<Buffer>
   /** @param part such as `3/30`. Default: reads all data */
@@ -86,8 +83,6 @@ const lockAttempts = { replacement: 3, max: 16 }
 const clockLeadMax: Millis = 5 * 60_000
 /** The length of a command line is limited. */
 const idsPerRun = 5000
-/** In seconds. Reproducible builds give their files the times 0 and 1. */
-const unusualTime = 12_345.678
 const reading = ['--quiet', '--no-lock', '--no-cache']
 const vanished = /no such file or directory/
 
@@ -129,50 +124,10 @@ export class ResticProgram implements Restic {
     return this.#request(repository, ['dump', id, `/${path}`])
   }
 
-  async download(
-    repository: Repository,
-    id: string,
-    directory: string,
-    target: string,
-    ...flags: string[]
-  ): Promise<void> {
-    const args = ['restore', ...reading, ...flags, '--sparse', '--exclude-xattr=security.selinux']
+  async download(repository: Repository, id: string, directory: string, target: string): Promise<void> {
+    const args = ['restore', ...reading, '--sparse', '--exclude-xattr=security.selinux']
     const isFatal = (line: string): boolean => /^ignoring error/.test(line)
     await this.#run(repository, [...args, `--target=${target}`, `${id}:/${directory}`], { isFatal })
-  }
-
-  /** With `if-changed`, restic skips a file of the right size and time. A file can change without either, so the changed files lose their time. */
-  async synchronize(
-    repository: Repository,
-    id: string,
-    directory: string,
-    target: string,
-    previousId: string,
-  ): Promise<void> {
-    const markChanges = async (): Promise<boolean> => {
-      const trees = [previousId, id].map((each) => `${each}:/${directory}`)
-      const lines = await this.#run(repository, ['diff', '--no-lock', '--no-cache', '--json', ...trees])
-      const changes: { path: string; modifier?: string }[] = lines
-        .trim()
-        .split('\n')
-        .map((line) => JSON.parse(line))
-      for (const { path, modifier = '' } of changes)
-        if (modifier.includes('M')) fs.lutimesSync(target + path, unusualTime, unusualTime)
-      return true
-    }
-    // The previous snapshot may have been pruned, and JSON cannot hold every name.
-    const isMarked = previousId !== '' && (await markChanges().catch(() => false))
-    // restic replaces a file that has several names with an empty file, and then writes only the parts that differed.
-    // It also never separates two names with the right content.
-    if (fs.existsSync(target)) await runProgram(['find', target, '-xdev', '-type', 'f', '-links', '+1', '-delete'])
-    await this.download(
-      repository,
-      id,
-      directory,
-      target,
-      '--delete',
-      `--overwrite=${isMarked ? 'if-changed' : 'always'}`,
-    )
   }
 
   async *archive(repository: Repository, id: string): AsyncIterable<Buffer> {

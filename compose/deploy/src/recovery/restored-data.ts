@@ -17,18 +17,14 @@ import { manifestEntryOf, manifestPartIn, manifestsFile } from './backed-up-mani
 import { inheritIdentity } from './backups/data-identities.ts'
 import type { RecoveryContext } from './context.ts'
 import { askProcess } from './control.ts'
-import { type DataItem, rootOwnerOf, usersOf } from './data-items.ts'
+import { type DataItem, rootOwnerOf, runningUserOf } from './data-items.ts'
 import { movedItemOf, prepareSettingAside } from './old-data.ts'
 import { removePaths, runProgram } from './programs.ts'
 import type { Repository } from './restic.ts'
 import { copySelinuxLabel } from './selinux-labels.ts'
 
 /** `name` is the directory in the snapshot, and `subpath` leads from there to the item's data. */
-export type DownloadedItem = DataItem & {
-  subpath?: string
-  /** Moves an unpacked copy to the target. Returns false if there is none. */
-  take?(target: string): boolean
-}
+export type DownloadedItem = DataItem & { subpath?: string }
 
 export class RestoredData {
   readonly #context: RecoveryContext
@@ -61,15 +57,12 @@ export class RestoredData {
         item,
         this.#outerOf(item)?.staging ?? (await this.#createStaging(project, item, Number(rootOwner.split('.')[1]))),
       )
-    const absent = items.filter((item) => !item.take?.(`${root}${stagings.get(item)}/download`))
-    await this.#requireSpace(snapshot, absent)
+    await this.#requireSpace(snapshot, items)
     for (const [item, staging] of stagings) {
       const { name, place, title, subpath = '' } = item
       const target = `${root}${staging}/download`
-      if (absent.includes(item)) {
-        await removePaths([target])
-        await restic.download(repository, snapshot.id, name, target)
-      }
+      await removePaths([target])
+      await restic.download(repository, snapshot.id, name, target)
       const downloaded = pathInside(onlyEntryOf(target, title), subpath)
       if (!fs.existsSync(downloaded)) {
         if (place.type === 'file') throw new Error(`the backup lacks ${title}. Choose another backup with --at`)
@@ -109,7 +102,7 @@ export class RestoredData {
       const { path, type } = placeOf(root, item.place.path)
       if (path !== item.place.path) continue
       if (type === 'missing' && item.place.type !== 'file') {
-        this.#createProjectDirectory(project, path, group)
+        createProjectDirectory(root, project, path, group)
         fs.mkdirSync(root + path, { recursive: true })
         fs.chownSync(root + path, user || -1, group || -1)
       }
@@ -119,14 +112,13 @@ export class RestoredData {
 
   /** @returns the commands that remove the old data, or why nothing was changed @throws Error if the data may be incomplete */
   async swap(project: string): Promise<{ removals: string[] } | { refusal: string }> {
-    const { root, engine, files, now } = this.#context
+    const { root, files, now } = this.#context
     const downloads = [...this.#downloads.values()]
     const items = downloads.map(({ item }) => item)
     const steps: { setAside(): void; removal: string }[] = []
     try {
-      const users = await usersOf(this.#context, await engine.containers.list({}), items)
-      const user = users.find(({ State }) => /^(running|paused|restarting)$/.test(State))
-      if (user) return { refusal: `the container ${user.Names[0]?.slice(1)} is using the data. Stop the container` }
+      const user = await runningUserOf(this.#context, items)
+      if (user) return { refusal: `the container ${user} is using the data. Stop the container` }
       if (downloads.length === 0 || !downloads.every(({ moved }) => fs.existsSync(root + stagedPathOf(moved))))
         return { refusal: 'the downloaded backup has vanished' }
       for (const item of items)
@@ -158,15 +150,12 @@ export class RestoredData {
   }
 
   /** The name is the same for each attempt, so that the download of a killed restore does not stay. */
-  async #createStaging(project: string, { place, title }: DataItem, rootGroup: number): Promise<string> {
+  async #createStaging(project: string, item: DataItem, rootGroup: number): Promise<string> {
     const { root } = this.#context
-    const { path, mountPoint, mountsBelow } = place
-    if (mountsBelow.length > 0 || (place.type === 'file' && mountPoint === path))
-      throw new Error(
-        `${title} includes another mount at ${mountsBelow[0] ?? path}, which a restore never changes. Unmount it first`,
-      )
+    const { path, mountPoint } = item.place
+    requireReplaceable(item)
     const staging = stagingPath(path, mountPoint === path, `restore-${hash('sha256', path).slice(0, 8)}`, 0)
-    this.#createProjectDirectory(project, path, rootGroup)
+    createProjectDirectory(root, project, path, rootGroup)
     this.#downloads.delete(path)
     this.#stagings.add(staging)
     await removePaths([root + staging])
@@ -174,15 +163,6 @@ export class RestoredData {
     fs.mkdirSync(root + staging, 0o700)
     removeAcls(root + staging)
     return staging
-  }
-
-  #createProjectDirectory(project: string, path: string, rootGroup: number): void {
-    const { root } = this.#context
-    const directory = placeOf(root, directoryOf(project))
-    if (directory.type !== 'missing' || !isWithin(path, directory.path)) return
-    fs.mkdirSync(posix.dirname(root + directory.path), { recursive: true })
-    fs.mkdirSync(root + directory.path, rootGroup === 0 ? 0o700 : 0o710)
-    fs.chownSync(root + directory.path, -1, rootGroup || -1)
   }
 
   #outerOf({ place }: DataItem): MovedItem | undefined {
@@ -204,6 +184,22 @@ export class RestoredData {
         )
     }
   }
+}
+
+export function requireReplaceable({ place: { path, type, mountPoint, mountsBelow }, title }: DataItem): void {
+  if (mountsBelow.length > 0 || (type === 'file' && mountPoint === path))
+    throw new Error(
+      `${title} includes another mount at ${mountsBelow[0] ?? path}, which a restore never changes. Unmount it first`,
+    )
+}
+
+/** Does nothing unless the project's directory is missing, and the path is inside that directory. */
+export function createProjectDirectory(root: string, project: string, path: string, rootGroup: number): void {
+  const directory = placeOf(root, directoryOf(project))
+  if (directory.type !== 'missing' || !isWithin(path, directory.path)) return
+  fs.mkdirSync(posix.dirname(root + directory.path), { recursive: true })
+  fs.mkdirSync(root + directory.path, rootGroup === 0 ? 0o700 : 0o710)
+  fs.chownSync(root + directory.path, -1, rootGroup || -1)
 }
 
 /** The path of the file or directory that a download has written. */

@@ -41,7 +41,9 @@ import { withHostLock } from './host-lock.ts'
 import { removeJobFiles, savedOutput, saveJobPlan } from './jobs/job-files.ts'
 import { containerOutput, runContainersOf } from './jobs/run-containers.ts'
 import { leftoverOperations } from './leftovers.ts'
+import { Mirror } from './mirror/mirror.ts'
 import { MirrorRecords } from './mirror/mirror-records.ts'
+import { removeAllMirrors } from './mirror/standby-data.ts'
 import { retireContainers } from './old-data.ts'
 import { removePaths } from './programs.ts'
 import { htpasswdHash, pathBelow, readable } from './recovery-files.ts'
@@ -114,6 +116,7 @@ function planOperations(context: RecoveryContext, process: ProcessControl) {
     if (files.projects().length > 0) return process.start().then(() => askProcess(context, 'reload'))
     await process.stop()
     await new Stagings(context).cleanUp()
+    await removeAllMirrors(context)
     await (await process.agent()).agent.deregisterService(recoveryService).catch((error) => {
       if (error.status !== 404 && error.status !== 500) throw error
     })
@@ -193,7 +196,7 @@ function planOperations(context: RecoveryContext, process: ProcessControl) {
     backUpBeforeUpdate: (project: string) => askProcess(context, 'backUpBeforeUpdate', project),
     awaitUploads: (project: string) => askProcess(context, 'awaitUploads', project),
     /** What a takeover on this host would find in the mirror of the project's unit with the data. */
-    mirrorMoment: (project: string) => new MirrorRecords(files, project).mirror.moment ?? null,
+    mirrorMoment: (project: string) => new Mirror(context, project).moment ?? null,
     /** Lets the rounds of this host continue with the directories that are now behind the mounts. */
     acceptData: (project: string) => new MirrorRecords(files, project).saveSources(undefined),
     backupCounter: (project: string) => new BackupCounter(files, project).value,

@@ -3,7 +3,6 @@ import { execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import fs from 'node:fs'
 import { until } from '../../../../test/until.ts'
-import { startThawGuard } from '../../test/backup-bench.ts'
 import { put, read } from '../../test/file-site.ts'
 import { contentAt, placeOf } from '../helper/moves/survey.ts'
 import { StagedCopy } from './staged-copy.ts'
@@ -228,43 +227,5 @@ describe('a staged copy', () => {
     await copy.precopy()
     if (!copy.hasReflinks) assert.deepEqual(read(`${base}/staging/data/a`), { file: 'aaaa', later: 'mine' })
     await finish(copy)
-  })
-})
-
-describe('the guard of a freeze', () => {
-  let base: string
-  const states = () =>
-    ['cgroup.freeze', 'freezer.state'].map((name) => fs.readFileSync(`${base}/${name}`, 'utf8').trim())
-  const freeze = () => put(base, { 'cgroup.freeze': '1', 'freezer.state': 'FROZEN' })
-  async function started(seconds: number) {
-    const guard = await startThawGuard([
-      `${seconds}`,
-      `${base}/vanished/cgroup.freeze`,
-      `${base}/cgroup.freeze`,
-      `${base}/freezer.state`,
-    ])
-    await guard.channel.write('\n').then(() => guard.channel.receive())
-    return guard
-  }
-  beforeEach(() => {
-    base = fs.mkdtempSync('/var/tmp/guard-')
-    freeze()
-  })
-  afterEach(() => fs.rmSync(base, { recursive: true }))
-
-  it('thaws when the backup has ended', async () => {
-    const guard = await started(600)
-    assert.deepEqual(states(), ['1', 'FROZEN'])
-    await guard.close()
-    assert.deepEqual(states(), ['0', 'THAWED'])
-  })
-
-  it('thaws at the limit, also if the backup freezes late', async () => {
-    const guard = await started(0.01)
-    for (const _ of [1, 2]) {
-      await until('the guard has thawed', () => `${states()}` === '0,THAWED')
-      freeze()
-    }
-    await guard.close()
   })
 })

@@ -13,8 +13,8 @@ import type { ContainerDetails } from '../model/docker-shapes.ts'
 import { messageOf } from '../model/errors.ts'
 import type { RecoveryContext } from './context.ts'
 import { type CopyRules, foreignEntries, isForeign } from './copy-pass.ts'
-import type { DataItem } from './data-items.ts'
-import { PauseTooLong, whileFrozen } from './freezer.ts'
+import { type DataItem, hasReliableTimes } from './data-items.ts'
+import { Freezer, PauseTooLong } from './freezer.ts'
 import { KeptCopies, type KeptCopy } from './kept-copies.ts'
 import { diskUsage, removePaths } from './programs.ts'
 import type { Upload } from './restic.ts'
@@ -53,8 +53,6 @@ export interface StagedBackup {
   release(): Promise<void>
 }
 
-/** On other file systems, a write through mmap may leave the ctime unchanged. */
-const precopyFileSystems = ['ext4', 'xfs', 'btrfs']
 /** After a longer pass, another pass copies what has changed meanwhile. */
 const shortPass: Millis = 10_000
 const passesMax = 3
@@ -64,9 +62,11 @@ const unfrozenSizeMax = 100e6
 export class Stagings {
   readonly #context: RecoveryContext
   readonly #copies: KeptCopies
+  readonly #freezer: Freezer
 
-  constructor(context: RecoveryContext) {
+  constructor(context: RecoveryContext, freezer = new Freezer(context)) {
     this.#context = context
+    this.#freezer = freezer
     this.#copies = new KeptCopies(context)
   }
 
@@ -120,8 +120,8 @@ export class Stagings {
     const { now } = this.#context
     const spareMemory = { bytes: deferredBytesMax }
     for (const copy of copies)
-      await copy.content.begin(this.#rulesOf(copy, excluded, hasReliableTimes(copy), spareMemory))
-    const early = writers.length > 0 ? copies.filter(hasReliableTimes) : []
+      await copy.content.begin(this.#rulesOf(copy, excluded, hasReliableTimes(copy.item.place), spareMemory))
+    const early = writers.length > 0 ? copies.filter(({ item }) => hasReliableTimes(item.place)) : []
     for (let pass = 1, duration = Infinity; pass <= passesMax && duration > shortPass; pass++) {
       const start = performance.now()
       for (const { content } of early) await content.precopy()
@@ -134,7 +134,7 @@ export class Stagings {
       for (const { content } of copies) await content.finalPass(signal)
     }
     if (writers.length === 0 || copies.length === 0) await work()
-    else pause = await whileFrozen(this.#context, writers, limit, work)
+    else pause = await this.#freezer.whileFrozen({ containers: writers, limit }, work)
     for (const { content } of copies) await content.complete()
     return { at, pause }
   }
@@ -240,9 +240,6 @@ export class Stagings {
     )
   }
 }
-
-const hasReliableTimes = ({ item: { place } }: KeptCopy): boolean =>
-  precopyFileSystems.includes(place.fileSystem) && place.mountsBelow.length === 0
 
 /** Whether a copy of `outer` includes `inner`. */
 const covers = ({ place: outer }: DataItem, { place: inner }: DataItem): boolean =>

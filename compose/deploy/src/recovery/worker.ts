@@ -1,5 +1,5 @@
 /**
- * The part of the recovery process that works with disks, and may wait for them. It runs the schedules, reports to the agent, removes replaced
+ * The part of the recovery process that works with disks, and may wait for them. It runs the schedules and the rounds, reports to the agent, removes replaced
  * containers, and handles the data in a takeover. The main process calls its public methods, whose arguments and results travel as JSON.
  */
 
@@ -12,11 +12,15 @@ import type { BackupChange } from '../model/backups/recovery-plan.ts'
 import { SerialQueues } from '../model/serial-queues.ts'
 import type { BackupOutcome } from './backups/backup-runs.ts'
 import { Scheduler } from './backups/scheduler.ts'
-import { type PlanWithData, type StandbyBackup, StandbyBackups } from './backups/standby-backups.ts'
+import { StandbyBackups } from './backups/standby-backups.ts'
 import type { RecoveryContext } from './context.ts'
-import { thawLeftovers } from './freezer.ts'
+import { Freezer, thawLeftovers } from './freezer.ts'
 import { ScheduledJobs } from './jobs/scheduled-jobs.ts'
 import { sharingClient, type WithAgent } from './local-agent.ts'
+import { MirrorRecords } from './mirror/mirror-records.ts'
+import { MirrorSender, type RoundOutcome, type RoundRequest } from './mirror/mirror-sender.ts'
+import { type MirrorSource, StandbyData, type StandbyState, type TakeoverRequest } from './mirror/standby-data.ts'
+import type { PlanWithData } from './mirror/unit-parts.ts'
 import { retireContainers } from './old-data.ts'
 import { copyPlaceholderProgram } from './placeholder-program.ts'
 import { repeat } from './repeat.ts'
@@ -33,7 +37,10 @@ export class RecoveryWorker {
   readonly #context: RecoveryContext
   readonly #stagings: Stagings
   readonly #scheduler: Scheduler
-  readonly #standby: StandbyBackups
+  readonly #freezer: Freezer
+  readonly #standby: StandbyData
+  /** By project. */
+  readonly #senders = new Map<string, MirrorSender>()
   readonly #jobs: ScheduledJobs
   readonly #withAgent: WithAgent
   readonly #queues = new SerialQueues()
@@ -43,9 +50,10 @@ export class RecoveryWorker {
 
   constructor(context: RecoveryContext, connect: () => Promise<Client>) {
     this.#context = context
-    this.#stagings = new Stagings(context)
+    this.#freezer = new Freezer(context)
+    this.#stagings = new Stagings(context, this.#freezer)
     this.#scheduler = new Scheduler(context, this.#stagings)
-    this.#standby = new StandbyBackups(context, (job) => this.#scheduler.damageOf(job))
+    this.#standby = new StandbyData(context, new StandbyBackups(context, (job) => this.#scheduler.damageOf(job)))
     this.#withAgent = sharingClient(connect)
     this.#jobs = new ScheduledJobs(context, this.#withAgent)
     this.#startedAt = context.now()
@@ -112,17 +120,49 @@ export class RecoveryWorker {
     return (outcomes[0]?.counter ?? 0) - 1
   }
 
-  newestBackup(plan: PlanWithData): Promise<StandbyBackup | undefined> {
-    return this.#standby.newest(plan)
+  sendRound(request: RoundRequest): Promise<RoundOutcome> {
+    const { project } = request.plan
+    const sender = this.#senders.get(project) ?? new MirrorSender(this.#context, this.#freezer, project)
+    this.#senders.set(project, sender)
+    return sender.send(request)
   }
 
-  /** @returns the time of the backup */
-  restoreNewest(plan: PlanWithData, outdatedCounter: number): Promise<Millis> {
-    return this.#standby.restore(plan, outdatedCounter)
+  cancelRound(project: string): void {
+    this.#senders.get(project)?.cancel()
   }
 
-  dropUnpacked(project: string): Promise<void> {
-    return this.#standby.dropUnpacked(project)
+  /** Lets the data of these containers become the next mirror, if the handover succeeds. @param index of the ownership */
+  noteHandover(project: string, containerIds: string[], index: number): void {
+    new MirrorRecords(this.#context.files, project).saveHandover({ containerIds, index, oldCopies: {} })
+  }
+
+  standBy(plan: PlanWithData, source: MirrorSource | null): Promise<StandbyState> {
+    return this.#standby.standBy(plan, source ?? undefined)
+  }
+
+  refuseRounds(project: string): void {
+    this.#standby.refuseRounds(project)
+  }
+
+  takeData(plan: PlanWithData, request: TakeoverRequest): Promise<Millis> {
+    return this.#standby.take(plan, request)
+  }
+
+  removeMirror(project: string): Promise<void> {
+    return this.#standby.remove(project)
+  }
+
+  /** Resolves when the mirrors have applied their rounds. */
+  mirrorsSettled(): Promise<void> {
+    return this.#standby.settled()
+  }
+
+  /** For a project whose unit no longer concerns this host. */
+  forgetUnit(project: string): Promise<void> {
+    this.cancelRound(project)
+    this.#senders.delete(project)
+    new MirrorRecords(this.#context.files, project).forgetOwnership()
+    return this.removeMirror(project)
   }
 
   async retire(project: string, containerIds: readonly string[]): Promise<void> {

@@ -54,57 +54,6 @@ describe('restic', function () {
     fs.rmSync(folder, { recursive: true })
   })
 
-  it('updates an unpacked snapshot in place, also after an interruption', async () => {
-    const repository = { ...local(), url: `${folder}/unpacked-repository` }
-    const [cwd, target] = [`${folder}/source`, `${folder}/unpacked`]
-    const source = `${cwd}/data/_data`
-    const backUp = async (at: number) => {
-      fs.utimesSync(`${source}/mapped`, 5, 5)
-      await restic.upload(repository, {
-        cwd,
-        paths: ['data/_data'],
-        excluded: [],
-        isLive: false,
-        at,
-        host: 'a',
-        tags: [],
-      })
-      return (await restic.list(repository)).at(-1)!.id
-    }
-    put(folder, { 'outside/kept': 'host' })
-    put(source, {
-      mapped: 'one',
-      same: 'same',
-      deleted: 'x',
-      'was-directory/file': 'x',
-      'was-file': 'x',
-      long: 'long text',
-      zeros: 'x'.repeat(1e6),
-    })
-    fs.symlinkSync(`${folder}/outside`, `${source}/was-link`)
-    await restic.prepare(repository)
-    const first = await backUp(hour)
-    await restic.synchronize(repository, first, 'data', target, '')
-    for (const name of ['deleted', 'was-directory', 'was-file']) fs.rmSync(`${source}/${name}`, { recursive: true })
-    fs.unlinkSync(`${source}/was-link`)
-    put(source, {
-      mapped: 'two',
-      'was-directory': 'y',
-      'was-file/file': 'y',
-      'was-link/file': 'y',
-      long: 'long',
-      zeros: '\0'.repeat(1e6),
-    })
-    const second = await backUp(2 * hour)
-    // Only a run that reads the unchanged files can notice this damage.
-    put(target, { '_data/same': 'torn' })
-    execFileSync('touch', ['-r', `${source}/same`, `${target}/_data/same`])
-    await restic.synchronize(repository, second, 'data', target, first)
-    assert.deepEqual(read(`${target}/_data`), { ...read(source), same: 'torn' })
-    await restic.synchronize(repository, second, 'data', target, '')
-    assert.deepEqual([read(`${target}/_data`), read(`${folder}/outside`)], [read(source), { kept: 'host' }])
-  })
-
   it('names the credentials if ssh ends before restic has passed on its message', async () => {
     const repository = { ...local(), url: 'sftp:127.0.0.1:/backups', options: ['--option=sftp.command=head -c 1'] }
     await assert.rejects(restic.prepare(repository), /rejects the credentials/)

@@ -1,9 +1,9 @@
 /** The labels that turn failover on, and what they allow. Pure. */
 import type { Millis } from 'registry/model'
 import { nearestWord } from 'registry/nearest-word'
+import { noBackupReason, noDataReason } from 'registry/ownership'
 import { typedTruth } from 'registry/typed-values'
 import { durationIn, intervalText } from '../backups/backup-policy.ts'
-import type { Snapshot } from '../backups/snapshots.ts'
 import type { Labels } from '../docker-shapes.ts'
 
 export const failoverLabel = 'rollcall.failover'
@@ -64,21 +64,30 @@ export function failoverLabelFaults(key: string, labels: Labels): string[] {
   })
 }
 
+/** The times of a standby's usable copies, by its wall clock. */
+interface StandbyCopies {
+  mirrorAt: Millis | undefined
+  backupAt: Millis | undefined
+  mayHaveMirror: boolean
+}
+
 /**
- * Why a standby must not start from its newest backup; '' if the standby may.
- * @param owner the epoch of the owner's backups, and when the owner has stopped writing at the latest, by the wall clock
+ * Why a standby must not start from its mirror or its newest backup; '' if the standby may.
+ * @param writesEnd when the owner has stopped writing at the latest, by the wall clock
  */
-export function backupObstacle(
+export function dataObstacle(
   host: string,
   lossMax: Millis,
-  newest: Pick<Snapshot, 'epoch' | 'at'> | undefined,
-  owner: { epoch: number; writesEnd: Millis },
+  { mirrorAt = -Infinity, backupAt = -Infinity, mayHaveMirror }: StandbyCopies,
+  writesEnd: Millis,
   now: Millis,
 ): string {
-  if (newest?.epoch !== owner.epoch) return `${host} has not received a backup yet`
-  if (newest.at > now + clockStepMax)
-    return `The clock of ${host} was set back, so the age of its newest backup is unknown`
-  return owner.writesEnd - newest.at > lossMax
-    ? `The newest backup on ${host} is older than the ${intervalText(lossMax)} that ${lossLabel} allows`
+  const at = Math.max(mirrorAt, backupAt)
+  if (at === -Infinity) return mayHaveMirror ? noDataReason(host) : noBackupReason(host)
+  const copy = at === mirrorAt ? 'mirror' : 'newest backup'
+  // A takeover would choose the copy with the later date, so the date of the other copy does not help.
+  if (at > now + clockStepMax) return `The clock of ${host} was set back, so the age of its ${copy} is unknown`
+  return writesEnd - at > lossMax
+    ? `The ${copy} on ${host} is older than the ${intervalText(lossMax)} that ${lossLabel} allows`
     : ''
 }

@@ -2,11 +2,11 @@
 import { randomBytes } from 'node:crypto'
 import { type Client, textOf } from 'registry/client'
 import type { Index, Millis } from 'registry/model'
-import { type Ownership, ownershipKey, ownershipText, parseOwnership } from 'registry/ownership'
+import { type MirrorState, type Ownership, ownershipKey, ownershipText, parseOwnership } from 'registry/ownership'
 import { removePlaceholders } from '../../engine/placeholders.ts'
 import { type BackupChange, repositoryNameOf } from '../../model/backups/recovery-plan.ts'
 import { type FailoverPlan, type Peer, unitNameOf } from '../../model/failover/failover-plan.ts'
-import { backupObstacle, votersMin } from '../../model/failover/failover-policy.ts'
+import { votersMin } from '../../model/failover/failover-policy.ts'
 import {
   type Decision,
   type Facts,
@@ -14,7 +14,7 @@ import {
   OwnershipMachine,
   timing,
 } from '../../model/failover/ownership-machine.ts'
-import type { StandbyBackup } from '../backups/standby-backups.ts'
+import { standbyInterval } from '../../model/failover/round-schedule.ts'
 import type { FailoverContext } from '../context.ts'
 import type { WithAgent } from '../local-agent.ts'
 import { timeLimit } from '../local-agent.ts'
@@ -26,6 +26,8 @@ import { RoleFile, type UnitState } from './role-file.ts'
 import { Takeover } from './takeover.ts'
 import { UnitContainers } from './unit-containers.ts'
 import { UnitFence } from './unit-fence.ts'
+import { type RoundTarget, UnitRounds } from './unit-rounds.ts'
+import { UnitStandby } from './unit-standby.ts'
 
 export interface UnitServices {
   link: HeartbeatLink
@@ -36,11 +38,13 @@ export interface UnitServices {
   /** Called when this host's part in the service's backups has changed. */
   onRoleChange(): void
   isShuttingDown(): boolean
+  /** As in `UnitRounds`. */
+  roundCosts: Map<string, Millis>
 }
 
 const aliveStatus = 1
 /** How often each step runs at most. */
-const intervals = { inspect: 1000, read: 400, write: 400, save: 1000, standby: 5000, retry: 5000, backup: 60_000 }
+const intervals = { inspect: 1000, read: 400, write: 400, save: 1000, firstRound: 1000, retry: 5000, backup: 60_000 }
 /** A standby that is stuck for this long could not start the unit. */
 const preparationTimeout: Millis = 120_000
 /** The unit gets this time to start before it is frozen for a standby that lacks a backup. */
@@ -49,6 +53,8 @@ const backupDelay: Millis = 10_000
 export class FailoverUnit {
   readonly plan: FailoverPlan
   readonly machine: OwnershipMachine
+  /** Only the unit with the data of `x-rollcall` has a mirror. */
+  readonly rounds: UnitRounds | undefined
   peerState: PeerState = { unpackedCounter: 0, isShuttingDown: false }
   readonly #context: FailoverContext
   readonly #services: UnitServices
@@ -61,7 +67,11 @@ export class FailoverUnit {
   readonly #fence: UnitFence
   readonly #takeover: Takeover
   readonly #tickListeners = new Set<() => void>()
-  #newestBackup: StandbyBackup | undefined
+  /** Undefined for a unit without data. */
+  readonly #standby: UnitStandby | undefined
+  /** The ownership under which this host accepts rounds. */
+  #mirrored: Ownership | undefined
+  #mayHaveMirror = true
   #backupRole = ''
   /** When the standby is due a backup outside the schedule. */
   #backupDueAt: Millis = Infinity
@@ -89,6 +99,8 @@ export class FailoverUnit {
     this.machine = new OwnershipMachine(pairing, this.#state, context.clock())
     this.#containers = new UnitContainers(context, plan, this.#state, stored?.plan === id && 'stopped' in stored)
     this.#fence = new UnitFence(context, this.#steps, plan, this.#state)
+    this.#standby = data && new UnitStandby(context, services.callWorker, { ...plan, data })
+    this.rounds = unit && data && new UnitRounds(context, { ...services, steps: this.#steps }, { ...plan, data })
     this.#takeover = new Takeover(context, {
       ...services,
       plan,
@@ -172,9 +184,8 @@ export class FailoverUnit {
     const reply = this.machine.answer(heartbeat, now, this.#facts())
     if (reply.isPromise) delete this.#state.writesEnd
     this.#noteRole()
-    const { isUnpacked, epoch, counter = 0 } = this.#newestBackup ?? {}
-    const unpackedCounter = isUnpacked && epoch === this.#state.swaps ? counter : 0
-    const state = { unpackedCounter, isShuttingDown: this.#services.isShuttingDown() }
+    const copies = this.#standby?.peerState(this.#state.swaps)
+    const state = { unpackedCounter: 0, ...copies, isShuttingDown: this.#services.isShuttingDown() }
     const send = (): void =>
       this.#services.link.send(peer.address, signed(secret, { sender, host, state, reply, epoch: heartbeat.epoch }))
     if (this.#file.isRoleSaved) send()
@@ -202,6 +213,7 @@ export class FailoverUnit {
     this.#followFence(decision, now)
     this.#sendHeartbeat(now)
     if (machine.isStopping) return
+    this.#followMirror(decision, now)
     if (plan.isExclusive && !this.#canFence)
       this.#steps.attempt('check the kernel', intervals.retry, () => this.#checkKernel())
     this.#steps.attempt('inspect the container', intervals.inspect, () => this.#containers.inspect())
@@ -220,8 +232,10 @@ export class FailoverUnit {
       this.#steps.attempt('start', retry('start'), () => this.#takeover.run())
     else if (action === 'retire') this.#steps.attempt('retire', retry('retire'), () => this.#takeover.retire())
     else if (keepsPlaceholder)
-      this.#steps.attempt('prepare', this.#hasPlaceholder === false ? retry('prepare') : intervals.standby, () =>
-        this.#prepare(),
+      this.#steps.attempt(
+        'prepare',
+        this.#hasPlaceholder === false ? retry('prepare') : this.#preparationInterval,
+        () => this.#prepare(),
       )
     else if (this.#hasPlaceholder !== false && machine.index > 0 && !machine.isOwner)
       this.#steps.attempt('dismiss', retry('dismiss'), () => this.#dismiss())
@@ -238,6 +252,9 @@ export class FailoverUnit {
   /** Call after the last tick. */
   end(): Promise<void> {
     this.#hasEnded = true
+    this.#mirrored = undefined
+    this.#standby?.allowRounds(undefined)
+    this.rounds?.follow(undefined)
     for (const listener of this.#tickListeners) listener()
     return this.settled()
   }
@@ -310,6 +327,8 @@ export class FailoverUnit {
       this.#containers.isResuming = true
       state.handoverIndex ??= 0
       await this.#file.save()
+      if (this.rounds)
+        await this.#services.callWorker('noteHandover', this.plan.project, state.containerIds, this.machine.index)
       await this.#containers.stop()
       const ownership = await prepare()
       state.handoverIndex = this.machine.index
@@ -339,7 +358,7 @@ export class FailoverUnit {
     return !isOwner && current !== undefined && current.standby !== this.#context.host
   }
 
-  /** Publishes which containers are stopped. Any write also settles a handover whose own write is in doubt. */
+  /** Publishes which containers are stopped, and the state of the mirror. Any write also settles a handover whose own write is in doubt. */
   #ownWrite(): Decision['write'] {
     const { current, index } = this.machine
     const { stopped, handoverIndex } = this.#state
@@ -347,7 +366,43 @@ export class FailoverUnit {
     const isHandingOver = handoverIndex === undefined ? undefined : current.isHandingOver
     const isDue =
       handoverIndex === index || isHandingOver !== current.isHandingOver || `${stopped}` !== `${current.stopped}`
-    return isDue ? { ownership: { ...current, stopped, isHandingOver }, index } : undefined
+    const mirror = this.rounds?.state
+    // The age of a mirror that no takeover would use is not worth a write.
+    const textOfMirror = (state: MirrorState | undefined): string =>
+      JSON.stringify({ ...state, loss: current.isArmed ? state?.loss : 0 })
+    return isDue || textOfMirror(mirror) !== textOfMirror(current.mirror)
+      ? { ownership: { ...current, stopped, isHandingOver, mirror }, index }
+      : undefined
+  }
+
+  /** Starts and stops the rounds, as the owner and as the standby. */
+  #followMirror({ write, keepsPlaceholder }: Decision, now: Millis): void {
+    const { current, isOwner } = this.machine
+    const { host } = this.#context
+    const isClaiming = !isOwner && write?.ownership.owner === host
+    if (isClaiming) this.#takeover.noteClaim(write.ownership.epoch)
+    this.#mirrored = keepsPlaceholder && current?.standby === host && !isClaiming ? current : undefined
+    this.#standby?.allowRounds(this.#mirrored?.epoch)
+    this.rounds?.follow(this.#roundTarget(now))
+    if (!isOwner) this.#mayHaveMirror = true
+    else if (this.rounds && this.isInCharge && this.#mayHaveMirror)
+      this.#steps.attempt('remove the mirror', intervals.retry, async () => {
+        await this.#services.callWorker('removeMirror', this.plan.project)
+        this.#mayHaveMirror = false
+      })
+  }
+
+  /** Containers that the plan does not describe may be of another version. */
+  #roundTarget(now: Millis): RoundTarget | undefined {
+    const { machine, peerState } = this
+    const peer = this.#peer
+    const isReady = machine.isPeerResponding(now) && peerState.acceptsRounds === true
+    if (!peer || !isReady || !this.isInCharge || this.ownObstacle !== '') return undefined
+    return { epoch: machine.saved.epoch, swaps: this.#state.swaps, standby: { name: peer.name, address: peer.address } }
+  }
+
+  get #preparationInterval(): Millis {
+    return this.#standby?.awaitsRound(this.machine.saved.epoch) ? intervals.firstRound : standbyInterval
   }
 
   #backUpIfDue(now: Millis): void {
@@ -368,7 +423,7 @@ export class FailoverUnit {
   #facts(): Facts {
     const { host, now, clock } = this.#context
     const { machine } = this
-    const { data, peers, unit } = this.plan
+    const { peers, unit } = this.plan
     const failed = (purpose: string, text: string): string =>
       this.#steps.failures.has(purpose)
         ? `${host} cannot ${text}: ${this.#steps.failures.get(purpose)}`.slice(0, 400)
@@ -378,22 +433,20 @@ export class FailoverUnit {
     const stall =
       this.#steps.durationOf('prepare') > preparationTimeout ? `${host} is waiting for a disk or for Docker` : ''
     const { swaps, writesEnd = now() + remaining } = this.#state
-    const isOutdated = swaps === 0 && (this.#newestBackup?.counter ?? 0) <= (data?.outdatedCounter ?? -1)
-    const newest = isOutdated ? undefined : this.#newestBackup
     const asStandby = (): string =>
       stall ||
       (unit && this.#services.isShuttingDown() ? `${host} is shutting down` : '') ||
       failed('save the role', 'write to its disk') ||
       failed('prepare', 'prepare the service') ||
       (this.#hasPlaceholder ? '' : `${host} is still preparing`) ||
-      (data ? backupObstacle(host, data.lossMax, newest, { epoch: swaps, writesEnd }, now()) : '')
+      (this.#standby?.obstacle(machine.saved.epoch, swaps, writesEnd) ?? '')
     return {
       container: this.#containers.status,
       fencedAt: this.#fence.latest,
       obstacle:
         failed('check the kernel', 'fence the service') ||
         failed('set the fence', 'set the fence') ||
-        (machine.isOwner ? this.ownObstacle : asStandby()),
+        (machine.isOwner ? this.ownObstacle || (this.rounds?.obstacle ?? '') : asStandby()),
       failure: stall || failed('start', 'start the service'),
       hasPeerFailed: this.#runningHosts?.includes(machine.peer) === false,
       spare: peers.find(({ name }) => name !== machine.peer && this.#runningHosts?.includes(name))?.name,
@@ -466,7 +519,7 @@ export class FailoverUnit {
 
   async #prepare(): Promise<void> {
     const { plan } = this
-    const { data, project, containers } = plan
+    const { containers } = plan
     const { callWorker } = this.#services
     const missing = await missingPlaceholders(this.#context, plan)
     if (missing.length > 0) await callWorker('copyPlaceholderProgram')
@@ -479,8 +532,8 @@ export class FailoverUnit {
       // If a later call fails, the placeholder must still be dismissed.
       this.#hasPlaceholder = undefined
     }
-    if (data && this.#isSpare) await callWorker('dropUnpacked', project)
-    this.#newestBackup = data && !this.#isSpare ? await callWorker('newestBackup', { ...plan, data }) : undefined
+    if (this.#isSpare) this.#standby?.forget()
+    else await this.#standby?.update(this.#mirrored, this.#state.swaps)
     this.#hasPlaceholder = true
     this.#steps.failures.delete('start')
   }

@@ -15,15 +15,16 @@ import type { HeartbeatLink } from './heartbeats.ts'
 const watchWait: Millis = 30_000
 const stopTimeout: Millis = 3000
 const swapTimeout: Millis = 8000
-/** The unit of scripts/installer/host/systemd-units.ts waits five minutes. The last minute is for the last backup and the start. */
+/** The unit of scripts/installer/host/systemd-units.ts waits five minutes. The last minute is for the last round and the start. */
 const shutdownTimeouts = { copy: 230_000, total: 290_000 }
 
-type SharedServices = Omit<UnitServices, 'link' | 'wake' | 'isShuttingDown'>
+type SharedServices = Omit<UnitServices, 'link' | 'wake' | 'isShuttingDown' | 'roundCosts'>
 
 export class Failovers {
   readonly #context: FailoverContext
   readonly #services: SharedServices
   readonly #units = new Map<string, FailoverUnit>()
+  readonly #roundCosts = new Map<string, Millis>()
   #link: HeartbeatLink | undefined
   #watch: AbortController | undefined
   /** The shutdown may be cancelled, so the state expires. */
@@ -53,6 +54,7 @@ export class Failovers {
           const services = {
             ...this.#services,
             link: this.#link,
+            roundCosts: this.#roundCosts,
             isShuttingDown: () => context.clock() < this.#shutdownEndsAt,
             wake: () => this.#units.get(name)?.tick(),
           }
@@ -61,7 +63,7 @@ export class Failovers {
         }
         const [project = '', ...service] = name.split('.')
         await removePlaceholders(context, { project, service: service.join('.') })
-        if (`${service}` === dataUnit) await this.#services.callWorker('dropUnpacked', project)
+        if (`${service}` === dataUnit) await this.#services.callWorker('forgetUnit', project)
         if (stored?.hasFence) await fences.remove(name)
         await files.saveRole(name, undefined)
       } catch (error) {

@@ -35,11 +35,18 @@ export class Takeover {
   readonly #unit: UnitParts
   readonly #state: UnitState
   #start = { epoch: 0, at: 0 }
+  #claim: { epoch: number; notBefore: Millis } | undefined
 
   constructor(context: FailoverContext, unit: UnitParts) {
     this.#context = context
     this.#unit = unit
     this.#state = unit.file.state
+  }
+
+  /** A takeover that this host has decided keeps the limit for the loss, also if its mirror fails. A user's command may exceed the limit. */
+  noteClaim(epoch: number): void {
+    const { writesEnd = this.#context.now() } = this.#state
+    this.#claim = { epoch, notBefore: writesEnd - (this.#unit.plan.data?.lossMax ?? 0) }
   }
 
   /** Removes the containers of an earlier epoch, and sets their data aside. */
@@ -69,14 +76,14 @@ export class Takeover {
     return false
   }
 
-  /** Is repeated until all containers have started, also after an interruption. A container that has run keeps its data, which is newer than any backup. */
+  /** Is repeated until all containers have started, also after an interruption. A container that has run keeps its data, which is newer than any copy. */
   async run(): Promise<void> {
     const { host, now, clock, log } = this.#context
     const { plan, machine, containers, file, steps } = this.#unit
     const { epoch } = machine.saved
     const { data } = plan
     const isCurrent = (): boolean => machine.current?.epoch === epoch && !machine.current.isSuspended
-    const { isReturn = false, isLossless, stopped = [], outdatedCounter = -1 } = machine.current ?? {}
+    const { isReturn = false, isLossless, stopped = [], outdatedCounter = -1, lastRound } = machine.current ?? {}
     if (this.#start.epoch !== epoch) this.#start = { epoch, at: clock() }
     // The containers of an earlier epoch have outdated data.
     if (this.#state.containerIds.length > 0 && this.#state.createdIn !== epoch && !isReturn) await this.retire()
@@ -87,11 +94,9 @@ export class Takeover {
       if (await this.#awaitsDependency().catch(() => false)) return
       this.#unit.forgetPlaceholders()
       if (data && this.#state.restoredIn !== epoch) {
-        const backupAt = await this.#unit.callWorker(
-          'restoreNewest',
-          { ...plan, data },
-          isLossless ? outdatedCounter : -1,
-        )
+        const lastCopy = isLossless ? (lastRound ? { round: lastRound } : { outdatedCounter }) : undefined
+        const notBefore = this.#claim?.epoch === epoch ? this.#claim.notBefore : 0
+        const backupAt = await this.#unit.callWorker('takeData', { ...plan, data }, { epoch, lastCopy, notBefore })
         Object.assign(this.#state, { backupAt, restoredIn: epoch })
       }
       if (!isCurrent()) return
@@ -116,7 +121,10 @@ export class Takeover {
     const takeovers = isReturn ? current.takeovers : [takeover, ...current.takeovers].slice(0, takeoversMax)
     // The containers are running, so a failed write must not count as a failed start.
     await this.#unit
-      .write({ ...current, isStarting: false, isLossless: false, isReturn: false, takeovers }, index)
+      .write(
+        { ...current, isStarting: false, isLossless: false, isReturn: false, lastRound: undefined, takeovers },
+        index,
+      )
       .then(
         () => log('warn', `${unitNameOf(plan)} runs on this host. ${isReturn ? current.reason : lossText(takeover)}`),
         (error) => steps.noteFailure('change the owner', error),

@@ -21,7 +21,7 @@ export interface MirrorMoment {
 }
 
 /** The standby's copy of one volume or path. */
-export interface MirrorCopy {
+export interface CopyRecord {
   /** The host's path of the directory that holds the copy and its journal. */
   directory: string
   /** The ID of the original, as in `DataIdentity`. */
@@ -31,7 +31,7 @@ export interface MirrorCopy {
 /** On the standby. */
 export interface MirrorRecord {
   /** By the path at which a takeover needs the data. */
-  copies: Record<string, MirrorCopy>
+  copies: Record<string, CopyRecord>
   /** Undefined while the copies are incomplete. */
   moment?: MirrorMoment | undefined
   /** Set from the time when a takeover moves the copies into their places. `files` has the paths that are no directories. */
@@ -42,14 +42,14 @@ export interface MirrorRecord {
 export type MirrorSources = Record<string, { backupEpoch: number; id: string }>
 
 /** On the owner. */
-export interface CheckRecord {
+interface CheckRecord {
   checkedAt: Millis
   /** What the last check has found. */
   difference?: string | undefined
 }
 
 /** On a host that has begun to hand the unit over. */
-export interface HandoverRecord {
+interface HandoverRecord {
   containerIds: string[]
   /** The index of the ownership before the handover. */
   index: number
@@ -112,6 +112,11 @@ export class MirrorRecords {
 
   saveHandover(record: HandoverRecord | undefined): void {
     this.#save(folders.handover, record)
+  }
+
+  /** Removes the files that only an owner or a former owner needs. */
+  forgetOwnership(): void {
+    for (const folder of Object.values(folders)) this.#save(folder, undefined)
   }
 
   #read<T>(folder: string, schema: z.ZodMiniType): T | undefined {

@@ -1,0 +1,77 @@
+/** When the next round of a mirror begins, and which loss the owner publishes. Pure. All times are from a monotonic clock. */
+import type { Millis } from 'registry/model'
+import { timing } from './ownership-machine.ts'
+
+export interface RoundLimits {
+  lossMax: Millis
+  /** Replaces the budgets. */
+  mirrorInterval: Millis | undefined
+}
+
+export interface MeasuredRound {
+  duration: Millis
+  pause: Millis
+  /** The processor time. */
+  cost: Millis
+  /** The processor time of the last round of each unit on this host, including this round. */
+  hostCosts: readonly Millis[]
+}
+
+const usualInterval: Millis = 10_000
+const pauseShare = 0.02
+const coreShare = 0.2
+/** The standby looks at its mirror this often. */
+export const standbyInterval: Millis = 5000
+const retryDelayMax: Millis = 60_000
+
+/** From the beginning of a successful round to the beginning of the next round. */
+export function roundInterval(
+  { lossMax, mirrorInterval }: RoundLimits,
+  { duration, pause, cost, hostCosts }: MeasuredRound,
+): Millis {
+  // With these intervals, the shares of all units add up to `coreShare`, and the sum of the intervals is as low as possible.
+  const processorInterval = (Math.sqrt(cost) * hostCosts.reduce((sum, each) => sum + Math.sqrt(each), 0)) / coreShare
+  const wanted = mirrorInterval ?? Math.max(usualInterval, pause / pauseShare, processorInterval)
+  // The owner counts as writing until its last promise ends. A quarter is left for a round that takes longer than the last round.
+  const allowed = (lossMax - timing.promise.exclusive - standbyInterval) * 0.75 - duration
+  // The services get at least half of the time.
+  return Math.max(Math.min(wanted, allowed), 2 * pause)
+}
+
+/** From the end of a failed round. A pause without a result keeps its budget. @param failures in a row */
+export const retryDelay = (failures: number, pause: Millis): Millis =>
+  Math.max(Math.min(retryDelayMax, 1000 * 2 ** (failures - 1)), pause / pauseShare)
+
+/** How long a high age counts. Long enough to include a database's checkpoints. */
+const memory: Millis = 900_000
+/** The key needs time to change. */
+const publicationDelay: Millis = 2000
+
+/** Measures the greatest age that the mirror has reached lately. */
+export class LossMeter {
+  #confirmedAt: Millis | undefined
+  #peaks: { at: Millis; age: Millis }[] = []
+  #published: Millis = 0
+
+  /** @param moment the time of the round's data @param nextAge the age that this round will probably reach */
+  confirm(moment: Millis, nextAge: Millis, now: Millis, followsFailure: boolean): void {
+    const reached = followsFailure ? 0 : now - (this.#confirmedAt ?? now)
+    const age = Math.max(reached, nextAge)
+    // A low peak matters only when the higher peaks before it have expired.
+    this.#peaks = [...this.#peaks.filter((peak) => now - peak.at < memory && peak.age > age), { at: now, age }]
+    this.#confirmedAt = moment
+  }
+
+  /** Changes rarely: rises in steps, and falls only by a third or more. 0 until a round is confirmed. */
+  loss(now: Millis): Millis {
+    if (this.#confirmedAt === undefined) return 0
+    const loss = roundedUp(Math.max(now - this.#confirmedAt, this.#peaks[0]?.age ?? 0) + publicationDelay)
+    if (loss > this.#published || loss <= (this.#published * 2) / 3) this.#published = loss
+    return this.#published
+  }
+}
+
+function roundedUp(loss: Millis): Millis {
+  const step = loss <= 60_000 ? 5000 : 15_000 * 2 ** Math.floor(Math.log2(loss / 60_000))
+  return Math.ceil(loss / step) * step
+}

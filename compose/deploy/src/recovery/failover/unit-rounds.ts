@@ -1,0 +1,146 @@
+/** Decides when the owner of a unit sends its rounds, and what the owner publishes about them. The worker does the rounds. */
+import type { Millis } from 'registry/model'
+import type { MirrorProblem, MirrorState } from 'registry/ownership'
+import { unitNameOf } from '../../model/failover/failover-plan.ts'
+import { LossMeter, retryDelay, roundInterval } from '../../model/failover/round-schedule.ts'
+import type { FailoverContext } from '../context.ts'
+import type { RoundOutcome, RoundRequest } from '../mirror/mirror-sender.ts'
+import type { PlanWithData } from '../mirror/unit-parts.ts'
+import type { CallWorker } from '../worker-process.ts'
+import type { BackgroundSteps } from './background-steps.ts'
+
+export type RoundTarget = Pick<RoundRequest, 'epoch' | 'swaps' | 'standby'>
+
+/** @returns the ID of the confirmed round */
+export type SendRound = () => Promise<string>
+
+interface RoundServices {
+  callWorker: CallWorker
+  steps: BackgroundSteps
+  /** The processor time of each unit's last round, by project. All units of the host share this map. */
+  roundCosts: Map<string, Millis>
+}
+
+const purpose = 'send a round'
+const problemLengthMax = 600
+/** The text of a failure may have changing figures, and each new text is a write to the key. */
+const problemTextLifetime: Millis = 300_000
+
+export class UnitRounds {
+  readonly #context: FailoverContext
+  readonly #services: RoundServices
+  readonly #plan: PlanWithData
+  /** Undefined while no round may run. */
+  #target: RoundTarget | undefined
+  /** What the measurements belong to. */
+  #pairing = { epoch: 0, standby: '' }
+  #meter = new LossMeter()
+  #problem: MirrorProblem | undefined
+  #problemNotedAt: Millis = 0
+  #failures = 0
+  #failedAt: Millis = 0
+  #isInterrupted = false
+  #dueAt: Millis = 0
+  #isHeld = false
+
+  constructor(context: FailoverContext, services: RoundServices, plan: PlanWithData) {
+    this.#context = context
+    this.#services = services
+    this.#plan = plan
+  }
+
+  /** Undefined until the first round has begun. */
+  get state(): MirrorState | undefined {
+    if (this.#pairing.standby === '') return undefined
+    // The agents add the time since the first failure.
+    const loss = this.#meter.loss(this.#failures > 0 ? this.#failedAt : this.#context.clock())
+    return { ...this.#pairing, loss, problem: this.#problem }
+  }
+
+  /** Why the standby must not be armed; '' if the rounds have not stopped. */
+  get obstacle(): string {
+    return this.#problem?.kind === 'replaced' ? `The rounds have stopped, because ${this.#problem.text}` : ''
+  }
+
+  /** Call at each tick. @param target undefined unless this host runs the unit, and its standby accepts rounds */
+  follow(target: RoundTarget | undefined): void {
+    const { callWorker, steps, roundCosts } = this.#services
+    if (this.#target && JSON.stringify(target) !== JSON.stringify(this.#target)) {
+      callWorker('cancelRound', this.#plan.project).catch(() => {})
+      roundCosts.delete(this.#plan.project)
+      this.#isInterrupted = true
+      this.#target = undefined
+    }
+    if (target === undefined || steps.isRunning(purpose)) return
+    this.#target ??= target
+    if (target.epoch !== this.#pairing.epoch || target.standby.name !== this.#pairing.standby) {
+      this.#pairing = { epoch: target.epoch, standby: target.standby.name }
+      this.#meter = new LossMeter()
+      this.#dueAt = 0
+      this.#failures = 0
+      if (this.#problem?.kind === 'failing') this.#problem = undefined
+    }
+    if (!this.#isHeld && this.#context.clock() >= this.#dueAt)
+      steps.attempt(purpose, 0, async () => void (await this.#send(true)))
+  }
+
+  /** Runs the work while no scheduled round begins. */
+  async whileHeld<T>(work: (send: SendRound) => Promise<T>): Promise<T> {
+    const send = async (): Promise<string> => {
+      await this.#services.steps.settled(purpose)
+      const { confirmed, problem } = await this.#send(false)
+      if (confirmed) return confirmed.id
+      throw new Error(problem?.text)
+    }
+    if (this.#isHeld) throw new Error('another handover is under way')
+    this.#isHeld = true
+    return work(send).finally(() => {
+      this.#isHeld = false
+    })
+  }
+
+  async #send(mayCheck: boolean): Promise<RoundOutcome> {
+    const { clock } = this.#context
+    const { callWorker, roundCosts } = this.#services
+    const plan = this.#plan
+    const target = this.#target
+    if (target === undefined) throw new Error('the standby does not accept rounds')
+    const start = clock()
+    const outcome = await callWorker('sendRound', { ...target, plan, mayCheck })
+    const { confirmed, pause, cost, problem } = outcome
+    // The round was cancelled.
+    if (target !== this.#target && !confirmed) return outcome
+    const now = clock()
+    this.#note(problem)
+    if (confirmed === undefined) {
+      if (this.#failures === 0) this.#failedAt = now
+      // A user who accepts the data, or puts it back, should not wait for long.
+      this.#failures = problem?.kind === 'replaced' ? 3 : this.#failures + 1
+      this.#dueAt = now + retryDelay(this.#failures, pause)
+      return outcome
+    }
+    roundCosts.set(plan.project, cost)
+    // A round that had to catch up says nothing about the next round.
+    const duration = cost === 0 ? pause : now - start
+    const limits = { lossMax: plan.data.lossMax, mirrorInterval: plan.unit?.mirrorInterval }
+    const interval = roundInterval(limits, { duration, pause, cost, hostCosts: [...roundCosts.values()] })
+    const moment = now - confirmed.age
+    this.#dueAt = (cost === 0 ? moment : start) + interval
+    this.#meter.confirm(moment, this.#dueAt - moment + duration, now, this.#failures > 0 || this.#isInterrupted)
+    this.#failures = 0
+    this.#isInterrupted = false
+    return outcome
+  }
+
+  #note(problem: RoundOutcome['problem']): void {
+    const { now, clock, log } = this.#context
+    const before = this.#problem
+    const isSameKind = problem?.kind === before?.kind
+    if (isSameKind && clock() - this.#problemNotedAt < problemTextLifetime) return
+    const text = problem?.text.replace(/\.$/, '').slice(0, problemLengthMax) ?? ''
+    this.#problem = problem && { kind: problem.kind, text, since: isSameKind && before ? before.since : now() }
+    this.#problemNotedAt = clock()
+    if (problem && problem.kind !== 'repaired' && text !== before?.text)
+      log('warn', `${unitNameOf(this.#plan)}: cannot send a round, retrying: ${text}`)
+  }
+}

@@ -1,0 +1,78 @@
+/** Begins a mirror with files that the host has already, so that only the differences travel. The first round compares all of these files. */
+import { hash } from 'node:crypto'
+import fs from 'node:fs'
+import { posix } from 'node:path'
+import * as z from 'zod/mini'
+import { MountTable } from '../../helper/files/mount-table.ts'
+import { isWithin } from '../../helper/protocol.ts'
+import { jsonFileIn } from '../../model/backups/recovery-plan.ts'
+import type { RecoveryContext } from '../context.ts'
+import { removePaths } from '../programs.ts'
+import { localRepository } from '../repositories.ts'
+import type { Mirror } from './mirror.ts'
+import type { MirrorCopy } from './mirror-copy.ts'
+import type { UnitPart } from './unit-parts.ts'
+
+/** Release 0.8.0 lists the backups that it has unpacked in this folder. */
+export const unpackedFolder = 'unpacked'
+const unpackedSchema = z.object({
+  copies: z.record(z.string().check(z.regex(/\/\.rollcall-standby-\w{16}$/)), z.unknown()),
+})
+
+/** @param mayReuseData whether the data that this host has handed over is no longer needed as a copy of its own */
+export async function adoptOldData(
+  context: RecoveryContext,
+  { project, records }: Mirror,
+  parts: readonly (UnitPart & { copy: MirrorCopy })[],
+  mayReuseData: boolean,
+): Promise<void> {
+  const oldCopies = mayReuseData ? (records.handover?.oldCopies ?? {}) : {}
+  const unpacked = unpackedCopiesOf(context, project)
+  records.saveHandover(undefined)
+  for (const { job, item, copy } of parts) {
+    const oldCopy = oldCopies[item.place.path]
+    if (oldCopy !== undefined && !copy.exists) await adoptOldCopy(context, oldCopy, copy)
+    const id = hash('sha256', `${localRepository(context, job).url} ${item.name} ${item.place.path}`).slice(0, 16)
+    const directory = unpacked.find((each) => each.endsWith(id))
+    const [name] = directory && fs.existsSync(directory) ? fs.readdirSync(directory) : []
+    if (name !== undefined && !copy.exists) tryRename(`${directory}/${name}`, copy.top)
+  }
+  await removeUnpacked(context, project)
+}
+
+/** Leaves the old data alone if a container mounts it. */
+async function adoptOldCopy({ root, engine, log }: RecoveryContext, oldCopy: string, copy: MirrorCopy): Promise<void> {
+  const volume = oldCopy.endsWith('/_data') ? posix.basename(posix.dirname(oldCopy)) : undefined
+  const table = new MountTable(root)
+  const mounts = (await engine.containers.list({})).flatMap(({ Mounts }) => Mounts ?? [])
+  const isUsed = mounts.some(
+    ({ Name, Source }) =>
+      (volume !== undefined && Name === volume) ||
+      (Source.startsWith('/') && !isWithin(Source, '/proc') && isWithin(table.resolve(Source), oldCopy)),
+  )
+  if (isUsed || !tryRename(root + oldCopy, copy.top)) return
+  log('info', `the old data in ${oldCopy} has become the mirror`)
+  if (volume === undefined) return
+  fs.mkdirSync(root + oldCopy)
+  await engine.volumes.remove(volume).catch(() => {})
+}
+
+/** The user may have deleted the source, and a subvolume or a quota can prevent a rename within one file system. */
+function tryRename(from: string, to: string): boolean {
+  try {
+    fs.renameSync(from, to)
+    return true
+  } catch {
+    return false
+  }
+}
+
+export async function removeUnpacked(context: RecoveryContext, project: string): Promise<void> {
+  await removePaths(unpackedCopiesOf(context, project))
+  context.files.writeOrRemove(jsonFileIn(unpackedFolder, project), undefined)
+}
+
+const unpackedCopiesOf = ({ root, files }: RecoveryContext, project: string): string[] =>
+  Object.keys(
+    files.readIfIntact<{ copies: object }>(jsonFileIn(unpackedFolder, project), unpackedSchema)?.copies ?? {},
+  ).map((directory) => root + directory)

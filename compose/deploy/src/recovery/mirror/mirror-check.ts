@@ -1,0 +1,109 @@
+/**
+ * Compares the mirror with the original, without a pause. The baseline stands between the two: the mirror must equal the baseline, and so
+ * must each file of the original that has not changed since its last reading. A check advances in small steps between the rounds.
+ */
+import fs from 'node:fs'
+import { type BlockSums, readSums, regionSize } from '../trees/block-sums.ts'
+import { type Entry, hasSameMetadata, isFile, openFile, stampOf, type Tree } from '../trees/tree.ts'
+import type { MirrorConnection } from './mirror-connection.ts'
+import type { Baseline, Original } from './round.ts'
+import type { FileRange } from './round-protocol.ts'
+
+export type Difference = [part: number, path: string]
+
+/** A step reads about 256 MB, or this many small files. */
+const regionsPerStep = 1000
+
+export class MirrorCheck {
+  readonly #differences = new Map<string, Difference>()
+  /** Undefined until the first step. The next range is last. */
+  #remaining: FileRange[] | undefined
+
+  /** After a difference, the check continues to its end at once. @returns the differing paths at the end, and otherwise undefined */
+  async step(
+    connection: MirrorConnection,
+    originals: readonly Original[],
+    baseline: Baseline,
+  ): Promise<Difference[] | undefined> {
+    this.#remaining ??= await this.#compareMetadata(connection, baseline)
+    const remaining = this.#remaining
+    do {
+      let count = 0
+      for (let regions = 0; count < remaining.length && regions < regionsPerStep; count++) {
+        const [, , first, end] = remaining.at(-1 - count) as FileRange
+        regions += end - first
+      }
+      await this.#compareContent(connection, originals, baseline, remaining.slice(remaining.length - count))
+      remaining.length -= count
+    } while (remaining.length > 0 && this.#differences.size > 0)
+    return remaining.length > 0 ? undefined : [...this.#differences.values()]
+  }
+
+  /** @returns the ranges of all files */
+  async #compareMetadata(connection: MirrorConnection, { trees }: Baseline): Promise<FileRange[]> {
+    const ranges: FileRange[] = []
+    for (const [part, expected] of trees.entries()) {
+      const found = await connection.describe(part, null)
+      const expectedNames = firstNamesOf(expected)
+      const foundNames = firstNamesOf(found)
+      for (const path of new Set([...expected.keys(), ...found.keys()])) {
+        const one = expected.get(path)
+        const other = found.get(path)
+        const isEqual = one && other && hasSameMetadata(inSeconds(one), inSeconds(other))
+        if (!isEqual || expectedNames.get(one) !== foundNames.get(other)) this.#note(part, path)
+      }
+      for (const [{ size }, path] of expectedNames)
+        for (let first = 0; first * regionSize < size; first += regionsPerStep)
+          ranges.push([part, path, first, Math.min(first + regionsPerStep, Math.ceil(size / regionSize))])
+    }
+    return ranges.reverse()
+  }
+
+  async #compareContent(
+    connection: MirrorConnection,
+    originals: readonly Original[],
+    { seed, trees }: Baseline,
+    ranges: FileRange[],
+  ): Promise<void> {
+    const inMirror = await connection.call('checksums', seed, ranges)
+    for (const [at, [part, path, first, end]] of ranges.entries()) {
+      const entry = trees[part]?.get(path)
+      if (!entry || !isFile(entry)) continue
+      const inOriginal = await unchangedSums((originals[part] as Original).top, path, entry, seed, [first, end])
+      for (const sums of [inMirror[at] ?? {}, inOriginal ?? entry.sums])
+        for (let region = first; region < end; region++) if (sums[region] !== entry.sums[region]) this.#note(part, path)
+    }
+  }
+
+  #note(part: number, path: string): void {
+    this.#differences.set(`${part} ${path}`, [part, path])
+  }
+}
+
+/** Undefined if the file may have changed since the last round. */
+async function unchangedSums(
+  top: string,
+  path: string,
+  { inode, stamp, size }: Entry,
+  seed: string,
+  regions: [number, number],
+): Promise<BlockSums | undefined> {
+  const file = stamp === '' ? undefined : openFile(top, path, inode)
+  if (file === undefined) return undefined
+  try {
+    const sums = await readSums(seed, { file, size, regions })
+    return stampOf(fs.fstatSync(file, { bigint: true })) === stamp ? sums : undefined
+  } finally {
+    fs.closeSync(file)
+  }
+}
+
+/** Equal first names show equal hard links. */
+function firstNamesOf(tree: Tree): Map<Entry, string> {
+  const names = new Map<Entry, string>()
+  for (const [path, entry] of tree) if (path <= (names.get(entry) ?? path)) names.set(entry, path)
+  return names
+}
+
+/** The mirror's file system may round its times. */
+const inSeconds = (entry: Entry): Entry => ({ ...entry, mtime: entry.mtime.slice(0, -9) })

@@ -1,0 +1,86 @@
+/**
+ * The mirror of one project on its standby.
+ *
+ * A round counts from the write of the record that names the round. All its changes are in journals on the disk before that write, and each
+ * use of the mirror first applies those journals. A power cut at any time therefore leaves the moment of the record. Only an incomplete
+ * mirror, whose record has no moment, gets its changes without a journal.
+ */
+import fs from 'node:fs'
+import { messageOf } from '../../model/errors.ts'
+import { SerialQueues } from '../../model/serial-queues.ts'
+import type { RecoveryContext } from '../context.ts'
+import { removePaths } from '../programs.ts'
+import { MirrorCopy } from './mirror-copy.ts'
+import { type MirrorMoment, type MirrorRecord, MirrorRecords } from './mirror-records.ts'
+
+export class Mirror {
+  readonly project: string
+  readonly records: MirrorRecords
+  readonly #context: RecoveryContext
+  readonly #queues = new SerialQueues()
+  /** Why the last round could not be applied; '' otherwise. */
+  #failure = ''
+
+  constructor(context: RecoveryContext, project: string) {
+    this.project = project
+    this.records = new MirrorRecords(context.files, project)
+    this.#context = context
+  }
+
+  /** The moment from which a takeover could start. Waits for no other work. */
+  get moment(): MirrorMoment | undefined {
+    const record = this.records.mirror
+    const isUsable = !record.takeover && this.#failure === '' && this.#copiesOf(record).every(({ exists }) => exists)
+    return isUsable ? record.moment : undefined
+  }
+
+  get hasFailed(): boolean {
+    return this.#failure !== ''
+  }
+
+  /** Runs one piece of work at a time. */
+  inTurn<T>(work: () => Promise<T>): Promise<T> {
+    return this.#queues.run('', work)
+  }
+
+  /** Call in turn. Applies the confirmed round, and discards any other round. A mirror that does not fit its journal becomes incomplete. */
+  async settle(): Promise<void> {
+    const { host, log } = this.#context
+    const record = this.records.mirror
+    try {
+      if (record.moment && !record.takeover && !this.#copiesOf(record).every(({ exists }) => exists))
+        throw new Error('a part of the mirror has vanished')
+      for (const copy of this.#copiesOf(record)) await copy.settle(record.moment?.id)
+      this.#failure = ''
+    } catch (error) {
+      this.#failure = `${host} cannot apply a round to its mirror: ${messageOf(error)}`
+      if (!record.moment || /no space left|quota exceeded/i.test(this.#failure))
+        throw new Error(`${this.#failure}. Free some space`, { cause: error })
+      log('error', `${this.project}: ${this.#failure}. The next round compares all files`)
+      this.invalidate()
+      throw new Error(this.#failure, { cause: error })
+    }
+  }
+
+  /** Keeps the files, so that the next round sends only the differences. */
+  invalidate(): void {
+    const record = this.records.mirror
+    if (record.moment) this.records.saveMirror({ ...record, moment: undefined })
+  }
+
+  /** Call in turn. @param isKept by the path of the data */
+  async removeCopies(isKept: (path: string) => boolean = () => false): Promise<void> {
+    const all = Object.entries(this.records.mirror.copies)
+    const kept = all.filter(([path]) => isKept(path))
+    const removed = all.filter(([path]) => !isKept(path)).map(([, { directory }]) => this.#context.root + directory)
+    if (removed.length === 0) return
+    this.invalidate()
+    await removePaths(removed.filter((directory) => fs.existsSync(directory)))
+    this.records.saveMirror(kept.length === 0 ? undefined : { copies: Object.fromEntries(kept) })
+    this.#failure = ''
+  }
+
+  #copiesOf({ copies }: MirrorRecord): MirrorCopy[] {
+    return Object.values(copies).map(({ directory }) => new MirrorCopy(this.#context, directory))
+  }
+}

@@ -1,0 +1,58 @@
+/** Keeps what a mirror is about to lose, under the names of old data, so that `docker rollcall prune` finds it. */
+import fs from 'node:fs'
+import { posix } from 'node:path'
+import { flushPaths } from '../../helper/moves/renames.ts'
+import { toBuffer, toBytes } from '../../helper/protocol.ts'
+import { changeId } from '../../model/moves/move-paths.ts'
+import type { RecoveryContext } from '../context.ts'
+import type { DataItem } from '../data-items.ts'
+import { createOldPlace } from '../old-data.ts'
+import { pathOfDescriptor } from '../trees/tree.ts'
+import { openInCopy } from './copy-reading.ts'
+import type { MirrorCopy } from './mirror-copy.ts'
+
+/** For a copy whose original has been replaced by other data. */
+export async function setCopyAside(
+  context: RecoveryContext,
+  project: string,
+  item: DataItem,
+  { top }: MirrorCopy,
+): Promise<void> {
+  const { root, now, log } = context
+  const { oldCopy, removal } = await createOldPlace(context, item, changeId(project, now()))
+  fs.mkdirSync(posix.dirname(root + oldCopy), { recursive: true })
+  fs.renameSync(top, root + oldCopy)
+  flushPaths(posix.dirname(root + oldCopy), posix.dirname(top))
+  log('warn', `${item.title} has other data now, so its former mirror is in ${oldCopy}. To delete it: ${removal}`)
+}
+
+/** Copies the files among these paths, because the mirror still needs their other blocks. @returns the host's directory, unless there was no file */
+export async function setFilesAside(
+  context: RecoveryContext,
+  project: string,
+  item: DataItem,
+  top: string,
+  paths: readonly string[],
+): Promise<string | undefined> {
+  const { root, now, host, usableSpace } = context
+  let directory: string | undefined
+  for (const path of paths) {
+    const file = openInCopy(top, path)
+    if (file === undefined) continue
+    try {
+      if (fs.fstatSync(file).size > usableSpace(top))
+        throw new Error(
+          `the mirror differs from the original, and ${host} has no room to keep its version of ${toBuffer(path)} in ${item.title}. Free some space`,
+        )
+      directory ??= (await createOldPlace(context, item, changeId(project, now()))).oldCopy
+      const target = toBytes(root + directory) + (path || '/file')
+      fs.mkdirSync(toBuffer(posix.dirname(target)), { recursive: true, mode: 0o700 })
+      await fs.promises.copyFile(pathOfDescriptor(file), toBuffer(target), fs.constants.COPYFILE_FICLONE)
+      // The copy belongs to root, and so must not keep a setuid bit.
+      fs.chmodSync(toBuffer(target), 0o600)
+    } finally {
+      fs.closeSync(file)
+    }
+  }
+  return directory
+}

@@ -1,0 +1,50 @@
+/** Connects owners to the mirrors of their standbys in memory. TLS runs as in the product. */
+import { type Duplex, duplexPair } from 'node:stream'
+import type { MirrorNetwork } from '../src/recovery/mirror/round-protocol.ts'
+
+export class MirrorLinks {
+  /** What the owners have sent. */
+  sentBytes = 0
+  /** The connections break when the owners have sent this much. */
+  byteLimit = Infinity
+  readonly #listeners = new Map<string, (socket: Duplex) => void>()
+  readonly #links = new Set<{ addresses: string[]; end(): void }>()
+
+  networkOf(own: string): MirrorNetwork {
+    return {
+      listen: async (accept) => void this.#listeners.set(own, accept),
+      connect: (address) => this.#connect(own, address),
+    }
+  }
+
+  /** The process at this address has ended. */
+  unplug(address: string): void {
+    this.#listeners.delete(address)
+    for (const link of this.#links) if (link.addresses.includes(address)) link.end()
+  }
+
+  #connect(own: string, address: string): Duplex {
+    const [client, near] = duplexPair()
+    const [far, server] = duplexPair()
+    const streams = [client, near, far, server]
+    const link = {
+      addresses: [own, address],
+      end: () => {
+        this.#links.delete(link)
+        for (const stream of streams) stream.destroy()
+      },
+    }
+    for (const stream of streams) stream.on('error', () => {}).on('close', link.end)
+    near.on('data', (chunk) => {
+      this.sentBytes += chunk.length
+      if (this.sentBytes > this.byteLimit) link.end()
+      else far.write(chunk)
+    })
+    far.on('data', (chunk) => near.write(chunk))
+    this.#links.add(link)
+    const accept = this.#listeners.get(address)
+    if (accept) accept(server)
+    else setImmediate(link.end)
+    return client
+  }
+}
