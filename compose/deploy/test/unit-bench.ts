@@ -1,6 +1,8 @@
 /** `ProjectBench` with an ordinary site, whose only setting is `x-rollcall: {failover: true}`. */
 import assert from 'node:assert/strict'
+import fs from 'node:fs'
 import { dataUnit } from 'registry/ownership'
+import { type MirrorMoment, MirrorRecords } from '../src/recovery/mirror/mirror-records.ts'
 import { ProjectBench } from './project-bench.ts'
 import type { ProjectFile } from './project-file.ts'
 
@@ -23,14 +25,34 @@ export class UnitBench extends ProjectBench {
   readonly starts: string[] = []
   override program: ProjectBench['program'] = (service) => void (service && this.starts.push(service))
 
-  /** Ends with an armed standby, whose backup has `saved`, while the owner has `later`. */
+  /** Ends with an armed standby, whose mirror and backup have `saved`, while the owner has `later`. */
   async protect(file = site()): Promise<void> {
     await this.apply(file)
     this.store('saved')
     await this.advance(60_000)
-    this.store('later')
     await this.untilRoles('host1 host2 armed')
+    await this.untilRound()
+    this.store('later')
     this.starts.length = 0
+  }
+
+  /** The round that a takeover on this host would use. */
+  momentOn(host: string): MirrorMoment | undefined {
+    return new MirrorRecords(this.contextOf(host).files, 'shop').mirror.moment
+  }
+
+  /** Waits until the standby has a round that is newer than this call. */
+  async untilRound(standby = 'host2'): Promise<void> {
+    const start = this.time
+    while ((this.momentOn(standby)?.at ?? 0) <= start) {
+      assert.ok(this.time - start < 90_000, JSON.stringify(await this.ownership(dataUnit)))
+      await this.pass(0.25)
+    }
+  }
+
+  /** The directories of the host's mirror. */
+  mirrorCopiesOn(host: string): string[] {
+    return fs.globSync(`${this.contextOf(host).files.directory}/mirrors/.rollcall-*`)
   }
 
   store(content: string): void {

@@ -76,6 +76,7 @@ describe('faults of a unit', function () {
   describe('the members', () => {
     it('start again if a command interferes with their handover', async () => {
       await bench.protect()
+      bench.mirrorLinks.byteLimit = 0
       const [reached, released] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()]
       bench.restic.intercept = (call) => {
         if (!call.startsWith('upload') || bench.runningOn('host1') !== 'front') return undefined

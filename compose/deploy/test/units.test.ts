@@ -1,6 +1,5 @@
 /** Takeovers and handovers of the units that `x-rollcall` forms. */
 import assert from 'node:assert/strict'
-import fs from 'node:fs'
 import { dataUnit, fewHostsReason } from 'registry/ownership'
 import { assertMentions } from '../../../test/mentions.ts'
 import { put } from './file-site.ts'
@@ -21,18 +20,23 @@ describe('the unit with the data of a project', function () {
     await bench.untilRoles('host2 host1 unarmed')
   }
   const shutDown = (host: string) => bench.processes.get(host)!.process.failovers.handOver()
-  const unpacked = (host: string) => fs.globSync(`${bench.contextOf(host).files.directory}/unpacked/.rollcall-*`)
+  const breakRounds = () => {
+    bench.mirrorLinks.byteLimit = 0
+  }
 
-  it('starts in order from the unpacked backup, backs up to the third host, and survives a second loss', async () => {
+  it('starts in order from the mirror, sends rounds to the third host, and survives a second loss', async () => {
     await bench.protect()
     assert.deepEqual((await bench.ownership(dataUnit)).members, ['db', 'migrate', 'web', 'worker'])
     bench.cutPower('host1')
     await bench.pass(18)
     assert.deepEqual(bench.starts, [])
-    bench.restic.intercept = (call) => call.startsWith('download') && assert.fail('the backup was not unpacked')
+    bench.restic.intercept = (call) =>
+      call.startsWith('download') && assert.fail('the takeover has not used the mirror')
     await bench.pass(5)
     assert.deepEqual([bench.starts.at(0), bench.starts.at(-1), bench.starts.length], ['db', 'front', 4])
-    assert.deepEqual([bench.stored, unpacked('host2')], ['saved saved', []])
+    assert.equal(bench.stored, 'saved saved')
+    await bench.pass(1)
+    assert.deepEqual(bench.mirrorCopiesOn('host2'), [])
     bench.restic.intercept = () => {}
     bench.store('second')
     await bench.pass(20)
@@ -64,26 +68,15 @@ describe('the unit with the data of a project', function () {
     assert.deepEqual(bench.starts, ['db', 'worker', 'web', 'front'])
   })
 
-  it('ignores a moment of which only a part has arrived', async () => {
+  it('ignores a backup of which only a part has arrived', async () => {
     await bench.protect()
+    breakRounds()
     let uploads = 0
     bench.restic.intercept = (call) => call.startsWith('upload') && ++uploads === 2 && Promise.reject(new Error('cut'))
     await bench.advance(120_000)
     await bench.pass(2)
     await loseOwner()
     assert.deepEqual([uploads, bench.stored], [2, 'saved saved'])
-  })
-
-  it('completes an unpacking that was interrupted', async () => {
-    await bench.protect()
-    let downloads = 0
-    bench.restic.intercept = (call) => call.startsWith('download') && ++downloads && new Promise(() => {})
-    await bench.advance(120_000)
-    while (downloads < 2) await bench.pass(1)
-    bench.restic.intercept = () => {}
-    await bench.startProcess('host2')
-    await loseOwner()
-    assert.equal(bench.stored, 'later later')
   })
 
   it('stays armed with a stopped member and a pruned job, and leaves both stopped', async () => {
@@ -133,8 +126,9 @@ describe('the unit with the data of a project', function () {
     )
   })
 
-  it('is armed with what runs after a failed update, but only with a backup of the new version', async () => {
+  it('is armed with what runs after a failed update, but only with a copy from the new version', async () => {
     await bench.protect()
+    breakRounds()
     await bench.apply(site({ db: { image: 'db:2' }, migrate: { exitStatus: 1 } }), 1)
     bench.store('converted')
     await bench.pass(7)
@@ -164,8 +158,9 @@ describe('the unit with the data of a project', function () {
     assert.equal(bench.stored, 'saved saved')
   })
 
-  it('copies the data before it stops anything, and starts again if the last backup fails', async () => {
+  it('is handed over with backups while rounds fail, and starts again if the last backup fails', async () => {
     await bench.protect()
+    breakRounds()
     const states: string[] = []
     bench.restic.intercept = (call) =>
       call.startsWith('upload') &&
@@ -178,6 +173,7 @@ describe('the unit with the data of a project', function () {
 
   it('starts again if its process is killed during the last backup', async () => {
     await bench.protect()
+    breakRounds()
     const { promise, resolve } = Promise.withResolvers<void>()
     bench.restic.intercept = (call) =>
       call.startsWith('upload') && bench.runningOn('host1') === 'front' && new Promise(() => resolve())
@@ -247,6 +243,9 @@ describe('the unit with the data of a project', function () {
     await bench.expect('compose down')
     const names = bench.engines.flatMap(({ containers }) => containers.map(({ name }) => name))
     const { value: keys } = await bench.agent.client.kv.list('rollcall/deploy/failover/')
-    assert.deepEqual([names.filter((name) => /standby|recovery/.test(name)), keys, unpacked('host2')], [[], [], []])
+    assert.deepEqual(
+      [names.filter((name) => /standby|recovery/.test(name)), keys, bench.mirrorCopiesOn('host2')],
+      [[], [], []],
+    )
   })
 })
