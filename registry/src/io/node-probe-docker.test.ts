@@ -8,12 +8,18 @@ import { matchSnapshot } from '../../../test/snapshot.ts'
 import { probe } from './node-probe.ts'
 import { ProcessRunner } from './node-process-runner.ts'
 
+const refusal =
+  'OCI runtime exec failed: exec failed: cannot exec in a paused container (use --ignore-paused to override): unknown\r\n'
+
 /** A fake engine with its API on a socket of its own. */
 describe('a Docker check', () => {
   const folder = mkdtempSync(join(tmpdir(), 'engine-'))
   const before_ = process.env.DOCKER_HOST
   const seen: string[] = []
   let code = 0
+  /** How many more starts runc refuses. */
+  let refusals = 0
+  let pid = 0
   let server: Server
   before(async () => {
     server = createServer((request, response) => {
@@ -25,8 +31,11 @@ describe('a Docker check', () => {
         seen.push(`${request.method} ${request.url} ${body}`)
         const at = `${request.method} ${request.url}`
         if (at === 'POST /containers/web/exec') response.writeHead(201).end('{"Id":"e1"}')
-        else if (at === 'POST /exec/e1/start') response.end('as it should be')
-        else if (at === 'GET /exec/e1/json') response.end(JSON.stringify({ ExitCode: code }))
+        else if (at === 'POST /exec/e1/start') {
+          pid = refusals-- > 0 ? 0 : 7
+          response.end(pid === 0 ? refusal : 'as it should be')
+        } else if (at === 'GET /exec/e1/json')
+          response.end(JSON.stringify({ ExitCode: pid === 0 ? 126 : code, Pid: pid }))
         else if (at === 'POST /containers/still/exec') response.writeHead(409).end('it is paused')
         else if (at !== 'POST /containers/slow/exec') response.writeHead(404).end('No such container')
       })
@@ -55,6 +64,15 @@ describe('a Docker check', () => {
       assert.deepEqual(await ask('web'), { status, output: 'as it should be' })
     }
     assert.match(seen[0] ?? '', /"Cmd":\["\/bin\/check","a b"\]/)
+  })
+
+  it('waits for a container that a backup has frozen, until its timeout', async () => {
+    code = 0
+    refusals = 2
+    assert.deepEqual(await ask('web'), { status: 'passing', output: 'as it should be' })
+    refusals = Infinity
+    assert.deepEqual(await ask('web', 200), { status: 'critical', output: 'Timed out (0.2s) running check' })
+    refusals = 0
   })
 
   it('is critical, with the reason, for a missing or paused container and a silent or missing engine', async () => {

@@ -2,9 +2,12 @@
  * Docker checks: run a program in a container through the Docker Engine API (POST /containers/ID/exec, POST /exec/ID/start, GET
  * /exec/ID/json). DOCKER_HOST names the engine's address: unix:// (default: /var/run/docker.sock) or tcp://. Messages are those
  * of Consul 1.8 (`agent/checks/docker.go`).
+ *
+ * A backup freezes a container without Docker's knowledge. The check waits for the end of that pause, within its timeout.
  */
 import { request as httpRequest, type IncomingMessage } from 'node:http'
 import type { LookupFunction } from 'node:net'
+import { setTimeout as pause } from 'node:timers/promises'
 import type { ProbeOutcome, ProbeRequest } from './io.ts'
 import { TailBuffer } from './tail-buffer.ts'
 import { timerDelay } from './timer-delay.ts'
@@ -13,38 +16,46 @@ type DockerRequest = Extract<ProbeRequest, { kind: 'docker' }>
 
 /** The size limit of the engine's own answers; it does not apply to the program's output. */
 const answerMax = 65_536
+const retryInterval = 250
 
 export async function probeDocker(request: DockerRequest, lookup: LookupFunction): Promise<ProbeOutcome> {
-  const { container, args, timeout, outputMax } = request
+  const { container, timeout } = request
   const signal = AbortSignal.timeout(timerDelay(timeout))
   const what = `container ${container}`
   try {
-    const created = await call(
-      { signal, lookup },
-      'POST',
-      `/containers/${encodeURIComponent(container)}/exec`,
-      answerMax,
-      {
-        AttachStdin: false,
-        AttachStdout: true,
-        AttachStderr: true,
-        Tty: true,
-        Cmd: args,
-      },
-    )
-    if (created.status !== 201) throw new Error(refused('create', container, created))
-    const id = String((JSON.parse(created.text) as { Id?: unknown }).Id)
-    const started = await call({ signal, lookup }, 'POST', `/exec/${id}/start`, outputMax, { Detach: false, Tty: true })
-    if (started.status !== 200) throw new Error(refused('start', container, started))
-    const inspected = await call({ signal, lookup }, 'GET', `/exec/${id}/json`, answerMax)
-    if (inspected.status !== 200) throw new Error(refused('inspect', container, inspected))
-    const { ExitCode: code } = JSON.parse(inspected.text) as { ExitCode?: number | null }
-    return { status: code === 0 ? 'passing' : code === 1 ? 'warning' : 'critical', output: started.text }
+    for (;;) {
+      const outcome = await execute(request, { signal, lookup })
+      if (outcome !== 'frozen') return outcome
+      await pause(retryInterval, undefined, { signal })
+    }
   } catch (error) {
     const reason = (error as Error).message
     if (signal.aborted) return { status: 'critical', output: `Timed out (${timeout / 1000}s) running check` }
     return { status: 'critical', output: / exec failed /.test(reason) ? reason : `exec failed for ${what}: ${reason}` }
   }
+}
+
+/** @returns `frozen` if runc has refused to start the program */
+async function execute(
+  { container, args, outputMax }: DockerRequest,
+  how: { signal: AbortSignal; lookup: LookupFunction },
+): Promise<ProbeOutcome | 'frozen'> {
+  const created = await call(how, 'POST', `/containers/${encodeURIComponent(container)}/exec`, answerMax, {
+    AttachStdin: false,
+    AttachStdout: true,
+    AttachStderr: true,
+    Tty: true,
+    Cmd: args,
+  })
+  if (created.status !== 201) throw new Error(refused('create', container, created))
+  const id = String((JSON.parse(created.text) as { Id?: unknown }).Id)
+  const started = await call(how, 'POST', `/exec/${id}/start`, outputMax, { Detach: false, Tty: true })
+  if (started.status !== 200) throw new Error(refused('start', container, started))
+  const inspected = await call(how, 'GET', `/exec/${id}/json`, answerMax)
+  if (inspected.status !== 200) throw new Error(refused('inspect', container, inspected))
+  const { ExitCode: code, Pid } = JSON.parse(inspected.text) as { ExitCode?: number | null; Pid?: number }
+  if (Pid === 0 && started.text.includes('paused container')) return 'frozen'
+  return { status: code === 0 ? 'passing' : code === 1 ? 'warning' : 'critical', output: started.text }
 }
 
 interface EngineAnswer {
