@@ -8,11 +8,13 @@ import { PluginError } from '../model/errors.ts'
 import type { Resources } from '../resources/resources.ts'
 import type { ContainerDirectory } from './container-directory.ts'
 import type { Deployments } from './deployments.ts'
+import type { ExecInstances } from './exec-instances.ts'
 import type { Rollout } from './rollout.ts'
 
 export interface ProxyContext extends Resources {
   deployments: Deployments
   containers: ContainerDirectory
+  execs: ExecInstances
   /** The warnings that an announced command has shown. */
   warnings: Set<string>
   /** Set while `docker rollcall compose up` runs Compose in detached mode. */
@@ -29,6 +31,8 @@ export function splitPath(url = '/'): { route: string; query: string } {
   const [, route = '', query = ''] = /^(?:\/v[\d.]+)?([^?]*)(.*)$/s.exec(url) ?? []
   return { route, query }
 }
+
+export const statusOf = (error: unknown): number => (error instanceof PluginError ? error.status : 500)
 
 export class Call {
   readonly request: IncomingMessage
@@ -72,13 +76,13 @@ export class Call {
   }
 
   /** Sends the client's request to the host. */
-  open({ engine }: Host): Promise<IncomingMessage> {
+  open({ engine }: Host, path: string = this.path): Promise<IncomingMessage> {
     const { method = 'GET', headers } = this.request
     const { connection: _connection, ...passed } = headers
     const hasBody = headers['transfer-encoding'] !== undefined || Number(headers['content-length']) > 0
     return engine.open({
       method,
-      path: this.path,
+      path,
       headers: passed,
       signal: this.signal,
       body: hasBody ? this.request : undefined,

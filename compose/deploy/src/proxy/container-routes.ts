@@ -1,4 +1,4 @@
-/** The routes of containers and exec instances. */
+/** The routes of containers. */
 import { text } from 'node:stream/consumers'
 import { splitPhase } from 'registry/replacements'
 import type { ContainerDetails, ContainerRequest } from '../model/docker-shapes.ts'
@@ -49,15 +49,6 @@ export const containerRoutes: Route[] = [
     (context, call, reference = '') => changeUnlessIntercepted(context, call, reference, 'remove'),
   ],
   [
-    /^POST \/containers\/([^/]+)\/exec$/,
-    async ({ containers }, call, reference = '') => {
-      const { host } = await containers.find(reference)
-      const created = await host.engine.call<{ Id: string }>('POST', call.path, await call.body())
-      containers.remember(created.Id, host, {})
-      call.send(201, created)
-    },
-  ],
-  [
     /^\w+ \/containers\/([^/]+)\/(.+)$/,
     async ({ containers, hosts }, call, reference = '', action) => {
       const { host, recorded } = await containers.find(reference)
@@ -66,7 +57,6 @@ export const containerRoutes: Route[] = [
       call.response.end(`The log is unknown: ${host.name} is unreachable\n`)
     },
   ],
-  [/^\w+ \/exec\/([^/]+)\//, async ({ containers }, call, id = '') => call.forward(await containers.findExec(id))],
 ]
 
 async function inspect({ containers, networks, rollout }: ProxyContext, call: Call, reference = ''): Promise<void> {

@@ -18,7 +18,9 @@ export interface BackupPolicy {
 
 const day: Millis = 86_400_000
 const defaultPause: Millis = 10_000
-const ranges = { interval: [60_000, 366 * day], pause: [0, 600_000] } as const
+/** The highest value of `rollcall.backup.max-pause`. */
+export const longestPause: Millis = 600_000
+const ranges = { interval: [60_000, 366 * day], pause: [0, longestPause] } as const
 export const intervalAdvice = 'expected an interval from 1m to 366d, such as 15m, 1h or 1d, or "off"'
 
 /** Accepts the usual spellings, such as `1H` and `2 days`. */
