@@ -1,6 +1,8 @@
 /** `docker exec` through the proxy, while a backup or a round of the mirror has frozen the container. */
 import assert from 'node:assert/strict'
+import { once } from 'node:events'
 import { buffer } from 'node:stream/consumers'
+import { finished } from 'node:stream/promises'
 import { assertMentions } from '../../../test/mentions.ts'
 import type { Engine } from '../src/engine/engine.ts'
 import { ExecDouble, notFound, outputOf, refusal } from './exec-double.ts'
@@ -10,6 +12,12 @@ interface Outcome {
   status: number
   output: Buffer
   exitCode: number | null
+}
+
+function startRequest(id: string, options: object): string {
+  const body = JSON.stringify(options)
+  const headers = `Host: docker\r\nConnection: Upgrade\r\nUpgrade: tcp\r\nContent-Length: ${body.length}`
+  return `POST /v1.41/exec/${id}/start HTTP/1.1\r\n${headers}\r\n\r\n${body}`
 }
 
 describe('exec in a frozen container', () => {
@@ -37,10 +45,8 @@ describe('exec in a frozen container', () => {
   function attached(Cmd: string[], { Tty = false, input = '' } = {}): Promise<Outcome> {
     return bench.command(async (client) => {
       const id = await create(client, { Cmd, Tty })
-      const body = JSON.stringify({ Tty })
       const socket = await client.connect()
-      const headers = `Host: docker\r\nConnection: Upgrade\r\nUpgrade: tcp\r\nContent-Length: ${body.length}`
-      socket.end(`POST /v1.41/exec/${id}/start HTTP/1.1\r\n${headers}\r\n\r\n${body}${input}`)
+      socket.end(startRequest(id, { Tty }) + input)
       const response = await buffer(socket)
       if (Tty) await client.call('POST', `/v1.41/exec/${id}/resize?h=24&w=80`)
       const { ExitCode } = await client.call<{ ExitCode: number | null }>('GET', `/v1.41/exec/${id}/json`)
@@ -70,6 +76,16 @@ describe('exec in a frozen container', () => {
         [],
       )
     })
+
+  it('does not reset the connection of a client whose input comes after the end of the command', async () => {
+    await bench.command(async (client) => {
+      const id = await create(client, { Cmd: ['echo', 'hello'] })
+      const socket = await client.connect()
+      socket.write(startRequest(id, {}))
+      await once(socket.resume(), 'end')
+      await finished(socket.end(Buffer.alloc(20_000_000)))
+    })
+  })
 
   it('runs a detached command once', async () => {
     freezeFor(3000)

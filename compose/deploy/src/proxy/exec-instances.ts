@@ -13,7 +13,7 @@ import { longestPause } from '../model/backups/backup-policy.ts'
 import type { Resources } from '../resources/resources.ts'
 
 /** The engine's response to one request to start an exec instance. */
-export interface StartReply {
+interface StartReply {
   /** False if the response tells by itself that no pause has prevented the start. */
   mayBeRefusal: boolean
   /** What follows the headers. */

@@ -2,10 +2,14 @@
 import type { IncomingMessage } from 'node:http'
 import { addAbortSignal, type Duplex, type Readable } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
+import type { Millis } from 'registry/model'
 import type { Host } from '../engine/hosts.ts'
 import { HostUnreachable, messageOf, PluginError } from '../model/errors.ts'
 import { type ProxyContext, splitPath, statusOf } from './call.ts'
 import { watchBuilds } from './image-routes.ts'
+
+/** A client gets this time to close its connection after the end of a command's output. */
+const lingerTimeout: Millis = 5000
 
 /** Attach, exec and BuildKit turn the connection into a raw stream. */
 export async function hijack(
@@ -23,7 +27,11 @@ export async function hijack(
       return await startExec(context, host, request, client, head)
     const engine = await sendHeaders(host, request, request.url ?? '/')
     if (client.destroyed) return void engine.destroy()
-    join(client, engine, route === '/grpc' ? engine.pipe(watchBuilds(context, host)) : engine)
+    // The end of the standard input closes only one direction.
+    engine.on('error', () => client.destroy()).on('close', () => engine.readableEnded || client.destroy())
+    const responses = route === '/grpc' ? engine.pipe(watchBuilds(context, host)) : engine
+    responses.pipe(client).on('finish', () => client.destroy())
+    client.on('close', () => engine.destroy())
     if (parsesUpgradeBodies) await copyBody(request, engine)
     engine.write(head)
     client.pipe(engine)
@@ -83,7 +91,14 @@ async function startExec(
     return { engine: connection, headers: received, output: connection, mayBeRefusal }
   })
   client.write(headers)
-  join(client, engine, output)
+  engine.on('close', () => output !== engine || engine.readableEnded || client.destroy())
+  if (output.destroyed && !output.readableEnded) return void client.destroy()
+  // A short command ends before the client sends its first input. Closing a connection with unread input would reset the connection.
+  output.pipe(client).on('finish', () => {
+    client.unpipe(engine).resume()
+    engine.destroy()
+    setTimeout(() => client.destroy(), lingerTimeout).unref()
+  })
   if (output === engine) client.pipe(engine)
 }
 
@@ -93,15 +108,6 @@ async function sendHeaders(host: Host, request: IncomingMessage, path: string): 
   const headers = request.rawHeaders.map((word, at) => word + (at % 2 === 0 ? ': ' : '\r\n')).join('')
   engine.write(`${request.method} ${acceptedPath} HTTP/1.1\r\n${headers}\r\n`, 'latin1')
   return engine
-}
-
-/** Sends the responses to the client, and closes each connection with the other. */
-function join(client: Duplex, engine: Duplex, responses: Readable): void {
-  // The end of the standard input closes only one direction.
-  engine.on('error', () => client.destroy()).on('close', () => engine.readableEnded || client.destroy())
-  if (engine.destroyed && !engine.readableEnded) client.destroy()
-  responses.pipe(client).on('finish', () => client.destroy())
-  client.on('close', () => engine.destroy())
 }
 
 function endOfHeaders(bytes: Buffer): number | undefined {
