@@ -32,6 +32,14 @@ export interface FailoverPlan {
   data?: FailoverData | undefined
   /** Undefined unless `x-rollcall` has formed the unit. */
   unit?: UnitSettings | undefined
+  /** The read-only paths that this host had when the plan was made. Plans of release 0.8.0 and earlier lack this field. */
+  readOnlyPaths?: ReadOnlyPath[] | undefined
+}
+
+export interface ReadOnlyPath {
+  path: string
+  /** Set for a regular file, and for a directory with entries. */
+  hasContent: boolean
 }
 
 export interface Peer {
@@ -129,10 +137,11 @@ export const fixedAddressesOf = ({ NetworkingConfig }: ContainerRequest): string
   Object.values(NetworkingConfig?.EndpointsConfig ?? {}).flatMap((each) => each?.IPAMConfig?.IPv4Address ?? [])
 
 const permitTarget = '/.rollcall-permit'
+export const permitsDirectory = '/run/rollcall-permits'
 
 /** A reboot removes this directory. Docker then cannot start an exclusive container until the recovery process has confirmed its owner. */
 export const permitPathOf = (unit: Pick<FailoverPlan, 'project' | 'service'>): string =>
-  `/run/rollcall-permits/${unitNameOf(unit)}`
+  `${permitsDirectory}/${unitNameOf(unit)}`
 
 /** Docker would create a missing source of `Binds`. */
 export function addPermit({ HostConfig }: ContainerRequest, unit: Pick<FailoverPlan, 'project' | 'service'>): void {

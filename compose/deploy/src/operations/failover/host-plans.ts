@@ -13,8 +13,10 @@ import {
   fixedAddressesOf,
   type Peer,
   type PlannedContainer,
+  type ReadOnlyPath,
 } from '../../model/failover/failover-plan.ts'
 import { unitLabel } from '../../model/failover/failover-policy.ts'
+import { readOnlyPathsOf } from '../../model/failover/start-requirements.ts'
 import { hostnameToKeep, keepHostname } from '../../model/hostnames.ts'
 import { union } from '../../model/lists.ts'
 import { requestedMounts } from '../../model/requested-project.ts'
@@ -59,7 +61,11 @@ export async function prepareHosts(
   for (const { original, specification } of members) keepHostname(specification.request, hostnames.get(original))
   const jobs = unit.hasData ? jobsOf(resources, deployment, unit) : []
   if (unit.hasData && jobs.length === 0) throw new Refusal('the service has no backups')
-  const prepared: { host: Host; peer: Peer; containers: PlannedContainer[] }[] = []
+  const [{ host: owner }] = unit.originals
+  const mounts = members.flatMap(({ specification }) => requestedMounts(specification.request))
+  const names = union(mounts.flatMap(({ type, source }) => (type === 'volume' ? source : [])))
+  const volumes = await Promise.all(names.map(async (name) => requestFor(await owner.engine.volumes.inspect(name))))
+  const prepared: { host: Host; peer: Peer; containers: PlannedContainer[]; readOnlyPaths: ReadOnlyPath[] }[] = []
   for (const host of hosts)
     try {
       const containers = await containersOn(resources, deployment, members, host, base)
@@ -74,6 +80,7 @@ export async function prepareHosts(
       prepared.push({
         host,
         containers,
+        readOnlyPaths: await presentPaths(resources, host, readOnlyPathsOf(containers, volumes)),
         peer: { name: host.name, address: addresses[host.name] as string, credentials },
       })
     } catch (error) {
@@ -87,16 +94,13 @@ export async function prepareHosts(
     const inherited = union(...copies.map(({ request }) => [...fixedAddressesOf(request), ...inheritedBy(request)]))
     for (const { request } of copies) request.Labels[addressLabels.inherited] = `${inherited}`
   }
-  const [{ host: owner }] = unit.originals
-  const mounts = members.flatMap(({ specification }) => requestedMounts(specification.request))
-  const names = union(mounts.flatMap(({ type, source }) => (type === 'volume' ? source : [])))
-  const volumes = await Promise.all(names.map(async (name) => requestFor(await owner.engine.volumes.inspect(name))))
   const data = unit.hasData ? { lossMax: unit.policy.lossMax ?? 0, volumes, jobs, outdatedCounter } : undefined
   const secret = randomBytes(32).toString('hex')
   return new Map(
-    prepared.map(({ host, containers }) => {
+    prepared.map(({ host, containers, readOnlyPaths }) => {
       const peers = prepared.flatMap((other) => (other.host === host ? [] : other.peer))
-      return [host, { ...base, containerIds: host === owner ? base.containerIds : [], containers, peers, secret, data }]
+      const containerIds = host === owner ? base.containerIds : []
+      return [host, { ...base, containerIds, containers, peers, secret, data, readOnlyPaths }]
     }),
   )
 }
@@ -162,6 +166,11 @@ export function jobsOf(
       pauseMax,
     }
   })
+}
+
+async function presentPaths({ files }: Resources, host: Host, paths: readonly string[]): Promise<ReadOnlyPath[]> {
+  const facts = await files.examine(host, paths)
+  return paths.flatMap((path, at) => (facts[at]?.exists ? { path, hasContent: facts[at].hasData } : []))
 }
 
 const inheritedBy = ({ Labels }: ContainerRequest): string[] => Labels[addressLabels.inherited]?.match(/[^,]+/g) ?? []

@@ -1,0 +1,41 @@
+/** What a host needs, apart from the data, to create and start the containers of a plan. Pure. */
+import { posix } from 'node:path'
+import type { ContainerRequest, Volume } from '../docker-shapes.ts'
+import { union } from '../lists.ts'
+import type { PublishedPort } from '../placement/ports.ts'
+import { requestedMounts } from '../requested-project.ts'
+import { type PlannedContainer, permitsDirectory } from './failover-plan.ts'
+
+/** The container's own image, and its image volumes. */
+export function imagesOf({ Image, HostConfig }: ContainerRequest): string[] {
+  const volumes = (HostConfig.Mounts ?? []).flatMap(({ Type, Source }) => (Type === 'image' && Source) || [])
+  return [Image, ...volumes]
+}
+
+/** Leaves out ranges and ports that Docker chooses. */
+export function publishedPortsOf({ name, request: { HostConfig } }: PlannedContainer): PublishedPort[] {
+  if (HostConfig.NetworkMode === 'host') return []
+  return Object.entries(HostConfig.PortBindings ?? {})
+    .flatMap(([target, bindings]) =>
+      (bindings ?? []).map(({ HostIp = '', HostPort }) => ({
+        port: Number(HostPort),
+        protocol: target.split('/')[1] ?? 'tcp',
+        address: HostIp,
+        container: name,
+      })),
+    )
+    .filter(({ port }) => port > 0)
+}
+
+/** The paths of the host that the containers only read. Leaves out the permits and the paths within the data, which a takeover provides. */
+export function readOnlyPathsOf(containers: readonly PlannedContainer[], volumes: readonly Volume[] = []): string[] {
+  const binds = containers.flatMap(({ request }) => requestedMounts(request)).filter(({ type }) => type === 'bind')
+  const provided = [
+    permitsDirectory,
+    ...binds.flatMap(({ source, read_only }) => (read_only ? [] : source)),
+    ...volumes.flatMap(({ DriverOpts }) => DriverOpts?.device || []),
+  ].map((path) => posix.join(path, '/'))
+  return union(binds.map(({ source }) => source)).filter(
+    (path) => !provided.some((directory) => posix.join(path, '/').startsWith(directory)),
+  )
+}
