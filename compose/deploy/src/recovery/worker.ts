@@ -15,6 +15,7 @@ import { Scheduler } from './backups/scheduler.ts'
 import { StandbyBackups } from './backups/standby-backups.ts'
 import type { RecoveryContext } from './context.ts'
 import { Freezer, thawLeftovers } from './freezer.ts'
+import { type HostSurvey, type SurveyRequest, surveyHost } from './host-survey.ts'
 import { ScheduledJobs } from './jobs/scheduled-jobs.ts'
 import { sharingClient, type WithAgent } from './local-agent.ts'
 import { MirrorRecords } from './mirror/mirror-records.ts'
@@ -171,6 +172,10 @@ export class RecoveryWorker {
 
   copyPlaceholderProgram(): void {
     copyPlaceholderProgram(this.#context.root)
+  }
+
+  surveyHost(request: SurveyRequest): HostSurvey {
+    return surveyHost(this.#context.root, request)
   }
 
   async startDue(): Promise<void> {

@@ -23,6 +23,7 @@ import { BackgroundSteps } from './background-steps.ts'
 import { type HeartbeatLink, type PeerState, signed, verified } from './heartbeats.ts'
 import { missingPlaceholders, startPlaceholder } from './placeholder.ts'
 import { RoleFile, type UnitState } from './role-file.ts'
+import { StandbyChecks } from './standby-checks.ts'
 import { Takeover } from './takeover.ts'
 import { UnitContainers } from './unit-containers.ts'
 import { UnitFence } from './unit-fence.ts'
@@ -65,6 +66,7 @@ export class FailoverUnit {
   readonly #steps: BackgroundSteps
   readonly #containers: UnitContainers
   readonly #fence: UnitFence
+  readonly #checks: StandbyChecks
   readonly #takeover: Takeover
   readonly #tickListeners = new Set<() => void>()
   /** Undefined for a unit without data. */
@@ -101,6 +103,7 @@ export class FailoverUnit {
     this.#fence = new UnitFence(context, this.#steps, plan, this.#state)
     this.#standby = data && new UnitStandby(context, services.callWorker, { ...plan, data })
     this.rounds = unit && data && new UnitRounds(context, { ...services, steps: this.#steps }, { ...plan, data })
+    this.#checks = new StandbyChecks(context, plan, services.callWorker)
     this.#takeover = new Takeover(context, {
       ...services,
       plan,
@@ -522,6 +525,7 @@ export class FailoverUnit {
     const { containers } = plan
     const { callWorker } = this.#services
     const missing = await missingPlaceholders(this.#context, plan)
+    if (missing.length > 0) await this.#checks.requireImages()
     if (missing.length > 0) await callWorker('copyPlaceholderProgram')
     if (missing.length === containers.length) await removePlaceholders(this.#context, plan)
     for (const position of missing) {
@@ -534,6 +538,7 @@ export class FailoverUnit {
     }
     if (this.#isSpare) this.#standby?.forget()
     else await this.#standby?.update(this.#mirrored, this.#state.swaps)
+    await this.#checks.requireStartable(this.machine.current?.stopped)
     this.#hasPlaceholder = true
     this.#steps.failures.delete('start')
   }
