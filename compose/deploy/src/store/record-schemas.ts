@@ -26,7 +26,9 @@ const service = z.object({
   isStopped: z.optional(z.literal(true)),
   defaultBackup: z.optional(text),
   defaultFailover: z.optional(z.boolean()),
-  failoverSettings: z.optional(z.object({ takeoverAfter: z.int(), lossMax: z.int(), isMember: z.boolean() })),
+  failoverSettings: z.optional(
+    z.object({ takeoverAfter: z.int(), lossMax: z.int(), mirrorInterval: z.optional(z.int()), isMember: z.boolean() }),
+  ),
   dataKeys: z.optional(texts),
   formerData: z.optional(
     z.array(z.object({ host: text, source: z.union([dockerName, normalPath]), target: z.optional(text) })),

@@ -20,6 +20,8 @@ export interface FailoverPolicy {
   isExplicit: boolean
   /** Only from `x-rollcall`. */
   takeoverAfter?: Millis
+  /** Only from `x-rollcall`, for the unit with the data. */
+  mirrorInterval?: Millis | undefined
 }
 
 /** A time service may set the clock back by a little. */

@@ -2,7 +2,7 @@
 import type { Millis } from 'registry/model'
 import { nearestWord } from 'registry/nearest-word'
 import { typedTruth } from 'registry/typed-values'
-import { durationIn, intervalAdvice, intervalIn } from '../backups/backup-policy.ts'
+import { durationIn, intervalAdvice, intervalIn, intervalText } from '../backups/backup-policy.ts'
 import type { ComposeProject } from '../placement/compose-project.ts'
 import { lossAdvice, lossRange } from './failover-policy.ts'
 
@@ -12,6 +12,8 @@ export const settingsKey = 'x-rollcall'
 export interface FailoverSettings {
   takeoverAfter: Millis
   lossMax: Millis
+  /** The time between the rounds of the mirror. Undefined leaves the choice to the owner. */
+  mirrorInterval?: Millis | undefined
 }
 
 interface ProjectSettings {
@@ -27,7 +29,17 @@ interface ProjectSettings {
 export const defaultSettings: FailoverSettings = { takeoverAfter: 60_000, lossMax: 900_000 }
 const defaultBackup = '2m'
 const takeoverRange = [20_000, 86_400_000] as const
-const keys = ['failover', 'takeover-after', 'backup', 'max-data-loss', 'prune-images', 'max-build-cache']
+const mirrorRange = [1000, 3_600_000] as const
+const failoverKeys = ['takeover-after', 'max-data-loss', 'mirror-interval']
+const keys = [
+  'failover',
+  'takeover-after',
+  'backup',
+  'max-data-loss',
+  'mirror-interval',
+  'prune-images',
+  'max-build-cache',
+]
 const defaultBuildCache = 5e9
 
 export function settingsOf(project: ComposeProject): ProjectSettings {
@@ -62,9 +74,19 @@ export function settingsOf(project: ComposeProject): ProjectSettings {
       (text) => durationIn(text, takeoverRange),
       'expected a duration from 20s to 1d, such as 1m',
     ) ?? defaultSettings.takeoverAfter
-  const lossMax =
-    read('max-data-loss', (text) => durationIn(text, lossRange), `expected ${lossAdvice}`) ?? defaultSettings.lossMax
-  for (const key of ['takeover-after', 'max-data-loss'].filter((each) => values.has(each) && !values.has('failover')))
+  const givenLoss = read('max-data-loss', (text) => durationIn(text, lossRange), `expected ${lossAdvice}`)
+  const lossMax = givenLoss ?? defaultSettings.lossMax
+  const mirrorInterval = read(
+    'mirror-interval',
+    (text) => durationIn(text, mirrorRange),
+    'expected a duration from 1s to 1h, such as 30s',
+  )
+  const isLossValid = givenLoss !== undefined || !values.has('max-data-loss')
+  if (isOn && isLossValid && mirrorInterval !== undefined && mirrorInterval > mirrorIntervalMax(lossMax))
+    faults.push(
+      `${settingsKey}.mirror-interval is ${intervalText(mirrorInterval)}, so a takeover could lose more than the ${intervalText(lossMax)} that max-data-loss allows. Set mirror-interval to at most ${intervalText(mirrorIntervalMax(lossMax))}, or max-data-loss to at least ${intervalText(2 * mirrorInterval)}.`,
+    )
+  for (const key of failoverKeys.filter((each) => values.has(each) && !values.has('failover')))
     faults.push(`${settingsKey}.${key} has no effect without failover. Add:\n  ${settingsKey}:\n    failover: true`)
   const prunesImages = read('prune-images', (text) => typedTruth(text).value, 'expected true or false')
   const buildCacheMax = read('max-build-cache', sizeIn, 'expected a size in MB or GB, such as 5GB') ?? defaultBuildCache
@@ -74,11 +96,14 @@ export function settingsOf(project: ComposeProject): ProjectSettings {
     )
   return {
     ...(prunesImages && { cleanup: { buildCacheMax } }),
-    failover: isOn ? { takeoverAfter, lossMax } : undefined,
+    failover: isOn ? { takeoverAfter, lossMax, ...(mirrorInterval && { mirrorInterval }) } : undefined,
     backup: backup ?? (isOn ? defaultBackup : undefined),
     faults,
   }
 }
+
+/** The other half of the loss, which is at least 30 seconds, covers the round itself and the owner's last promise. */
+export const mirrorIntervalMax = (lossMax: Millis): Millis => Math.floor(lossMax / 2)
 
 function sizeIn(text: string): number | undefined {
   const [, number, unit = ''] = /^(\d{1,6}(?:\.\d+)?) ?([mg])b?$/i.exec(text.trim()) ?? []

@@ -119,7 +119,7 @@ export function keptHostnamesOf({ record }: ProjectState, { originals, hasData }
 /** The plan of an owner without a standby. */
 export function ownerPlanOf({ state }: ProjectWithRevisions, unit: RunningUnit, epoch: number): FailoverPlan {
   const { service, members, originals, conditions, dependencies, standby } = unit
-  const { isExclusive, takeoverAfter = 0 } = unit.policy
+  const { isExclusive, takeoverAfter = 0, mirrorInterval } = unit.policy
   const labels = [...state.record.containers, ...originals.map(({ summary }) => summary)].map(({ Labels }) => Labels)
   const jobs = members?.filter((name) => isJob(name, labels)) ?? []
   const stopped = originals
@@ -137,7 +137,7 @@ export function ownerPlanOf({ state }: ProjectWithRevisions, unit: RunningUnit, 
     containers: [],
     peers: [],
     secret: '',
-    unit: members && { members, jobs, conditions, dependencies, takeoverAfter, standby, stopped },
+    unit: members && { members, jobs, conditions, dependencies, takeoverAfter, mirrorInterval, standby, stopped },
   }
 }
 

@@ -4,7 +4,7 @@ import type { Host } from '../../engine/hosts.ts'
 import { backupPolicyOf } from '../../model/backups/backup-policy.ts'
 import { failoverPolicyOf, isInUnit, votersMin } from '../../model/failover/failover-policy.ts'
 import { timing } from '../../model/failover/ownership-machine.ts'
-import { settingsKey } from '../../model/failover/project-settings.ts'
+import { mirrorIntervalMax, settingsKey } from '../../model/failover/project-settings.ts'
 import { chooseStandbys, type StandbyChoice, type StandbyQuestion } from '../../model/failover/standby-choice.ts'
 import { dataMembersOf, serviceSettingsOf } from '../../model/failover/unit-members.ts'
 import { hasDataIn, obstacleText } from '../../model/failover/unit-obstacles.ts'
@@ -81,7 +81,11 @@ function unitsOf(input: PlacementInput, services: ReadonlyMap<string, ServiceDef
     const lossMax = Math.min(...settings.map((each) => each.lossMax))
     const takeoverAfter =
       writers.length > 0 ? Math.max(...settings.map((each) => each.takeoverAfter)) : timing.promise.exclusive
-    const policy = { isExclusive: true, isExplicit: true, lossMax, takeoverAfter }
+    const intervals = service === dataUnit ? settings.flatMap((each) => each.mirrorInterval ?? []) : []
+    const shortest = Math.min(...intervals)
+    // Another member may have brought a `max-data-loss` that the interval cannot keep.
+    const mirrorInterval = shortest <= mirrorIntervalMax(lossMax) ? shortest : undefined
+    const policy = { isExclusive: true, isExplicit: true, lossMax, takeoverAfter, mirrorInterval }
     return [{ service, members: entries.map(([name]) => name).sort(), policy, backup }]
   })
 }
