@@ -26,7 +26,7 @@ describe('x-rollcall', function () {
     const read = (value: unknown) => settingsOf({ name: 'shop', services: {}, 'x-rollcall': value })
     assert.deepEqual(read({ failover: 'Yes' }), {
       failover: { takeoverAfter: 60_000, lossMax: 900_000 },
-      backup: '2m',
+      backup: undefined,
       faults: [],
     })
     assert.deepEqual(read({ backup: '1 Hour' }), { failover: undefined, backup: '1 Hour', faults: [] })
@@ -46,6 +46,7 @@ describe('x-rollcall', function () {
 
   it('names every obstacle at once, before any change', async () => {
     bench.settings = { failover: true, takeover_after: '1m', 'takeover-after': '5s', backup: '1h' }
+    bench.setRelease('host3', 4)
     const file = site({
       db: { host: 'host1', backup: 'off' },
       worker: { keys: { privileged: true } },

@@ -26,18 +26,25 @@ export interface ServiceRecord {
   hasChanged?: true | undefined
   /** Whether a user has stopped the service, so that only a user may start it. */
   isStopped?: true | undefined
-  /** The interval from `x-rollcall` or ROLLCALL_BACKUP when the service was last deployed. */
+  /** The interval from `x-rollcall` or ROLLCALL_BACKUP when the service was last deployed. Read the interval with `defaultBackupOf`. */
   defaultBackup?: string | undefined
   /** Whether ROLLCALL_FAILOVER was set when the service was last deployed. */
   defaultFailover?: boolean | undefined
-  /** Set if `x-rollcall` gave the service failover when it was last deployed. `isMember`: its definition puts the service in the unit with the data. */
-  failoverSettings?: (FailoverSettings & { isMember: boolean }) | undefined
+  /** Set if `x-rollcall` gave the service failover when it was last deployed. */
+  failoverSettings?: ServiceFailover | undefined
   /** The data of the service's definition and containers at the last `up`, by `DataItem.key`. */
   dataKeys?: string[] | undefined
   /** The data that the service has left behind. It may have been removed since. */
   formerData?: FormerData[] | undefined
   /** What no backup covered at the last `up`, in a project with backups. */
   uncoveredData?: UncoveredData[] | undefined
+}
+
+interface ServiceFailover extends FailoverSettings {
+  /** Whether its definition puts the service in the unit with the data. */
+  isMember: boolean
+  /** Replaces the service's `defaultBackup`. A plugin of release 0.8.0 would take the standby away if it saw this longer interval. */
+  defaultBackup?: string | undefined
 }
 
 export interface FormerData {

@@ -82,7 +82,7 @@ async function create(
   if (!isOneOff) serviceRecordIn(deployment.state.record, service).replicas[number] = host.name
   if (!isOneOff) await deployment.history.attempt(service, imageName, imageId, host.name)
   if (!isOneOff) deployment.revisions.noteCreation(service, read)
-  if (!isOneOff && read) deployment.backups.noteModel(service, read)
+  if (!isOneOff && read) await deployment.backups.noteModel(service, read)
   await provideMounts(context, deployment, host, model, service, request)
   if (!isOneOff && identity.project !== '') await addLogRotation(deployment, host, request)
   if (predecessor !== undefined) warnOfChangedPaths(deployment, service, predecessor, request)

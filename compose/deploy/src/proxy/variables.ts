@@ -3,7 +3,7 @@ import { existsSync, readFileSync, statSync } from 'node:fs'
 import { typedTruth } from 'registry/typed-values'
 import { checkedDefault } from '../model/backups/backup-policy.ts'
 import { Refusal } from '../model/errors.ts'
-import { settingsOf } from '../model/failover/project-settings.ts'
+import { failoverBackups, settingsOf } from '../model/failover/project-settings.ts'
 import type { ComposeProject } from '../model/placement/compose-project.ts'
 import type { ProjectModel } from '../operations/projects/project-planner.ts'
 import { composeConfig } from './docker-cli.ts'
@@ -69,7 +69,8 @@ export function modelWith(
   if (platform) for (const service of Object.values(project.services)) service.platform ??= platform
   if (variables.ROLLCALL_BACKUPS)
     throw new Refusal('ROLLCALL_BACKUPS is not a variable of Rollcall. Use ROLLCALL_BACKUP')
-  const defaultBackup = checkedDefault(settingsOf(project).backup ?? variables.ROLLCALL_BACKUP)
+  const { backup, failover } = settingsOf(project)
+  const defaultBackup = checkedDefault(backup ?? (failover ? failoverBackups.withoutMirror : variables.ROLLCALL_BACKUP))
   return {
     project,
     directory,

@@ -27,7 +27,13 @@ const service = z.object({
   defaultBackup: z.optional(text),
   defaultFailover: z.optional(z.boolean()),
   failoverSettings: z.optional(
-    z.object({ takeoverAfter: z.int(), lossMax: z.int(), mirrorInterval: z.optional(z.int()), isMember: z.boolean() }),
+    z.object({
+      takeoverAfter: z.int(),
+      lossMax: z.int(),
+      mirrorInterval: z.optional(z.int()),
+      isMember: z.boolean(),
+      defaultBackup: z.optional(text),
+    }),
   ),
   dataKeys: z.optional(texts),
   formerData: z.optional(

@@ -2,6 +2,7 @@
 import { ageText, newestBackupTime } from 'registry/backup-reports'
 import { timeText } from '../../model/backups/backup-order.ts'
 import { backupPolicyOf, intervalText } from '../../model/backups/backup-policy.ts'
+import { defaultBackupOf, serviceDefaultsOf } from '../../model/failover/service-defaults.ts'
 import { dataMountsOf } from '../../model/placement/project-data.ts'
 import { servicesWithData } from '../../operations/backups/backup-obstacles.ts'
 import { reportedBackups } from '../../resources/backups/backup-list.ts'
@@ -20,14 +21,16 @@ interface PlannedBackup {
 export async function plannedBackups(
   resources: Resources,
   local: LocalProject,
+  hasMirrorDefault: boolean,
 ): Promise<Record<string, PlannedBackup>> {
-  const { project, directory, defaultBackup } = local
+  const { project, directory } = local
   const reports = (await reportedBackups(resources)).filter((each) => each.project === project.name)
   const timeOf = (name: string): number => newestBackupTime(reports.filter(({ service }) => service === name))
   const written = dataMountsOf(project, directory).filter(({ isWritable }) => isWritable)
   const keysOf = (name: string): string[] => written.flatMap(({ service, key }) => (service === name ? key : []))
   const withData = servicesWithData(local)
   const entries = local.services.flatMap((name): [string, PlannedBackup][] => {
+    const defaultBackup = defaultBackupOf(serviceDefaultsOf(local, name, hasMirrorDefault))
     const policy = backupPolicyOf(project.services[name]?.labels, defaultBackup)
     const covering = withData.filter(
       (other) => keysOf(name).length > 0 && keysOf(name).every((key) => keysOf(other).includes(key)),

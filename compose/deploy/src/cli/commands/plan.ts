@@ -8,6 +8,7 @@ import { describeRevision } from '../../model/revision.ts'
 import type { UpdatePolicy } from '../../model/update-policy.ts'
 import { updatePolicies } from '../../model/update-policy.ts'
 import { backupObstacles } from '../../operations/backups/backup-obstacles.ts'
+import { usesMirrorDefault } from '../../operations/backups/mirror-default.ts'
 import {
   failoverWarnings,
   obstaclesIn,
@@ -63,7 +64,7 @@ export async function plan(cluster: Cluster, args: string[], resources = resourc
   }
   const { revision, ...changes } = await previewChanges(resources, { ...local, state, placed, configHashes })
   const warnings = [...placement.warnings, ...changes.warnings]
-  const backups = await plannedBackups(resources, local)
+  const backups = await plannedBackups(resources, local, placement.hasMirrorDefault)
   if (format === 'json') {
     const services = changes.services.map((each) => ({
       ...each,
@@ -107,6 +108,7 @@ interface PlacementPreview {
   policies: Record<string, UpdatePolicy>
   state: ProjectState
   standbys: UnitChoice[]
+  hasMirrorDefault: boolean
   warnings: string[]
   errors: string[]
 }
@@ -143,6 +145,7 @@ export async function previewProject(resources: Resources, local: LocalProject):
     policies,
     state,
     standbys,
+    hasMirrorDefault: await usesMirrorDefault(recovery, state.record, local.project),
     warnings: [...warnings, ...versions, ...failoverWarnings(state, local, standbys)],
     errors,
   }

@@ -125,7 +125,7 @@ async function recordContainers(
     deployment.revisions.noteSuccess(local, !isSet(parsed, 'no-recreate'))
     await deployment.observe()
   }
-  for (const service of local.services) deployment.backups.noteModel(service, local)
+  for (const service of local.services) await deployment.backups.noteModel(service, local)
   await context.volumes.confirmAdoption(
     state.containers.filter(
       ({ container: { Labels } }) =>

@@ -18,7 +18,7 @@ export interface FailoverSettings {
 
 interface ProjectSettings {
   failover: FailoverSettings | undefined
-  /** An interval, or `off`. Undefined leaves the choice to ROLLCALL_BACKUP. */
+  /** An interval, or `off`. Undefined leaves the choice to `failoverBackups`, or without failover to ROLLCALL_BACKUP. */
   backup: string | undefined
   /** Set by `prune-images`: the bytes of build cache that `up` leaves. */
   cleanup?: { buildCacheMax: number } | undefined
@@ -27,7 +27,8 @@ interface ProjectSettings {
 }
 
 export const defaultSettings: FailoverSettings = { takeoverAfter: 60_000, lossMax: 900_000 }
-const defaultBackup = '2m'
+/** The default intervals of the backups in a project with failover. */
+export const failoverBackups = { withMirror: '15m', withoutMirror: '2m' }
 const takeoverRange = [20_000, 86_400_000] as const
 const mirrorRange = [1000, 3_600_000] as const
 const failoverKeys = ['takeover-after', 'max-data-loss', 'mirror-interval']
@@ -97,7 +98,7 @@ export function settingsOf(project: ComposeProject): ProjectSettings {
   return {
     ...(prunesImages && { cleanup: { buildCacheMax } }),
     failover: isOn ? { takeoverAfter, lossMax, ...(mirrorInterval && { mirrorInterval }) } : undefined,
-    backup: backup ?? (isOn ? defaultBackup : undefined),
+    backup,
     faults,
   }
 }

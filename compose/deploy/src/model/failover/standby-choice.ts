@@ -22,6 +22,8 @@ export interface StandbyQuestion {
   voters: number
   /** The hosts that can run the recovery process for this unit, or that are down. */
   capable: readonly string[]
+  /** The hosts whose release has no mirrors, and on which the unit must be able to fail over from its backups. */
+  hostsWithoutMirrors?: readonly string[] | undefined
 }
 
 export interface StandbyChoice {

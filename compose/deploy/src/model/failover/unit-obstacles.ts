@@ -1,6 +1,7 @@
 /** What in the definitions of a unit's services rules out a failover, and how to change that. Pure. */
 
-import { backupLabel, backupPolicyOf, intervalText } from '../backups/backup-policy.ts'
+import { dataUnit } from 'registry/ownership'
+import { type BackupPolicy, backupLabel, backupPolicyOf, intervalText } from '../backups/backup-policy.ts'
 import { isSystemPath, sharedWithHost } from '../data-places.ts'
 import type { ComposeService } from '../placement/compose-project.ts'
 import { hostState, usesHardware } from '../placement/drained-hosts.ts'
@@ -11,10 +12,10 @@ import { networksOf } from '../placement/project-networks.ts'
 import { foreignContainersOf, requirementsOf } from '../placement/requirements.ts'
 import { describeData, listOf } from '../placement/wording.ts'
 import { inStartOrder } from '../start-order.ts'
-import { failoverLabel, lossLabel } from './failover-policy.ts'
+import { type FailoverPolicy, failoverLabel, lossLabel } from './failover-policy.ts'
 import { unitTitle } from './failover-records.ts'
 import { timing } from './ownership-machine.ts'
-import { settingsKey } from './project-settings.ts'
+import { failoverBackups, settingsKey } from './project-settings.ts'
 import type { StandbyQuestion } from './standby-choice.ts'
 import { isJobIn } from './unit-members.ts'
 
@@ -170,29 +171,42 @@ function* causesInData(question: StandbyQuestion, name: string, all: readonly Mo
 }
 
 function settingObstacles(question: StandbyQuestion, subject: string): UnitObstacle[] {
+  const { service, backup, hostsWithoutMirrors = [] } = question
+  const hasMirror = service === dataUnit && hostsWithoutMirrors.length === 0
   const excess = excessiveLoss(question)
-  if (question.backup === undefined)
+  if (backup === undefined)
     return [
       {
         subject,
-        reason: 'it would start from a backup, and backups are off',
-        addition: ['Set:', `${settingsKey}:`, '  backup: 2m'],
+        reason: 'it has data, and backups are off',
+        addition: [
+          'Set:',
+          `${settingsKey}:`,
+          `  backup: ${hasMirror ? failoverBackups.withMirror : failoverBackups.withoutMirror}`,
+        ],
       },
     ]
-  if (excess === undefined) return []
+  if (excess === undefined || hasMirror) return []
+  const isUpgradable = service === dataUnit
+  const oldHosts = `${listOf(hostsWithoutMirrors)} ${hostsWithoutMirrors.length > 1 ? 'are' : 'is'} too old for a mirror`
+  const advice = isUpgradable ? 'Run "docker rollcall host upgrade", back up more often' : 'Back up more often'
   return [
     {
       subject,
-      reason: excess.reason,
-      addition: ['Back up more often, or set:', `${settingsKey}:`, `  max-data-loss: ${excess.lossMin}`],
+      reason: isUpgradable ? `${oldHosts}, and ${excess.reason}` : excess.reason,
+      addition: [`${advice}, or set:`, `${settingsKey}:`, `  max-data-loss: ${excess.lossMin}`],
     },
   ]
 }
 
-function excessiveLoss({
+/** Undefined if the backups alone can keep `max-data-loss`. */
+export function excessiveLoss({
   policy: { lossMax = 0 },
   backup,
-}: StandbyQuestion): { reason: string; lossMin: string } | undefined {
+}: {
+  policy: FailoverPolicy
+  backup: BackupPolicy | undefined
+}): { reason: string; lossMin: string } | undefined {
   if (backup === undefined) return undefined
   // After a clean shutdown, the owner counts as writing for as long as its last promise holds.
   const lossMin = Math.max(2 * backup.interval, backup.interval + timing.longPromise.exclusive + 60_000)

@@ -8,6 +8,7 @@ import type { DataSet } from '../../model/backups/recovery-plan.ts'
 import { mayHoldData } from '../../model/data-kinds.ts'
 import type { ContainerSummary } from '../../model/docker-shapes.ts'
 import { isInUnit } from '../../model/failover/failover-policy.ts'
+import { defaultBackupOf } from '../../model/failover/service-defaults.ts'
 import { composeIdentity } from '../../model/labels.ts'
 import { union } from '../../model/lists.ts'
 import type { HostContainer } from '../../model/observed-record.ts'
@@ -44,7 +45,8 @@ export function backedUpData(state: ProjectState, hosts: readonly Host[]): Backe
   ).values()) {
     const newest = containers.reduce((a, b) => (b.container.Created > a.container.Created ? b : a))
     const service = serviceOf(newest.container)
-    const policy = backupPolicyOf(newest.container.Labels, state.record.services[service]?.defaultBackup)
+    const { Labels } = newest.container
+    const policy = backupPolicyOf(Labels, defaultBackupOf(state.record.services[service], Labels))
     const host = hosts.find(({ name }) => name === newest.host)
     if (policy === undefined || host === undefined) continue
     const sources = union(...containers.map(({ container }) => sourcesOf(container, { writableOnly: true })))

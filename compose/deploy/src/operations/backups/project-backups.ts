@@ -11,7 +11,12 @@ import type { BackupAssignment } from '../../model/backups/backup-records.ts'
 import { type RecoveryPlan, readableTargets, repositoryNameOf } from '../../model/backups/recovery-plan.ts'
 import type { Completed } from '../../model/completed-step.ts'
 import { messageOf, Refusal } from '../../model/errors.ts'
-import { serviceSettingsOf } from '../../model/failover/unit-members.ts'
+import { failoverBackups, settingsKey } from '../../model/failover/project-settings.ts'
+import {
+  hasRecordedMirrorDefault,
+  leavesBackupsToFailover,
+  serviceDefaultsOf,
+} from '../../model/failover/service-defaults.ts'
 import { union } from '../../model/lists.ts'
 import type { HostContainer } from '../../model/observed-record.ts'
 import { highestEpochOf } from '../../model/project-record.ts'
@@ -29,6 +34,7 @@ import type { ProjectWithRevisions } from '../revisions/project-revisions.ts'
 import { type BackedUpData, backedUpData, serviceOf } from './backed-up-data.ts'
 import { assignBackups } from './backup-assignments.ts'
 import { hasRecoveryProcess, planHashOf } from './host-processes.ts'
+import { usesMirrorDefault } from './mirror-default.ts'
 import { UpdateMarks } from './update-marks.ts'
 
 const noStandbys: Standbys = { receivers: new Map(), spareHosts: [], awaitsHosts: false }
@@ -44,6 +50,7 @@ export class ProjectBackups {
   readonly #formerContainers: readonly HostContainer[]
   #restoredServices: readonly string[] = []
   #rewritesPlans = false
+  #beginsMirrorDefault = false
 
   constructor(resources: Resources, deployment: ProjectWithRevisions) {
     this.#resources = resources
@@ -53,11 +60,17 @@ export class ProjectBackups {
   }
 
   /** Call when a service is deployed from its Compose file. */
-  noteModel(service: string, model: ProjectModel): void {
-    const { defaultBackup, defaultFailover } = model
-    const record = this.#deployment.state.record.services[service]
-    if (record !== undefined)
-      Object.assign(record, { defaultBackup, defaultFailover, failoverSettings: serviceSettingsOf(model, service) })
+  async noteModel(service: string, model: ProjectModel): Promise<void> {
+    const { state, recovery } = this.#deployment
+    const hasMirrorDefault = await usesMirrorDefault(recovery, state.record, model.project)
+    const record = state.record.services[service]
+    if (record === undefined) return
+    const wasRecorded = hasRecordedMirrorDefault(state.record)
+    Object.assign(record, serviceDefaultsOf(model, service, hasMirrorDefault))
+    this.#beginsMirrorDefault ||= hasMirrorDefault && !wasRecorded && hasRecordedMirrorDefault(state.record)
+    // A service that this command does not deploy would otherwise bring the longer interval back while a host is unreachable.
+    if (!hasMirrorDefault && leavesBackupsToFailover(model.project))
+      for (const { failoverSettings } of Object.values(state.record.services)) delete failoverSettings?.defaultBackup
   }
 
   /** @param highestEpoch among the project's backups, of which the record may not know */
@@ -78,6 +91,10 @@ export class ProjectBackups {
     if (move || restore) return { step: 'backups' }
     this.updates.conclude()
     const data = await this.apply(standbys)
+    if (this.#beginsMirrorDefault && data.some(({ policy }) => !policy.isExplicit))
+      this.#resources.log(
+        `The backups of project ${this.#deployment.state.name} now default to every ${failoverBackups.withMirror}, because a takeover uses the standby's mirror. To change that interval, set ${settingsKey}.backup.`,
+      )
     for (const each of data)
       await this.#sendImages(each).catch((error) =>
         this.#deployment.warn(

@@ -4,6 +4,7 @@ import type { StartConditions } from '../../model/failover/failover-plan.ts'
 import { failoverLabel, failoverPolicyOf, isInUnit } from '../../model/failover/failover-policy.ts'
 import { unitTitle } from '../../model/failover/failover-records.ts'
 import { defaultSettings, settingsKey } from '../../model/failover/project-settings.ts'
+import type { ServiceDefaults } from '../../model/failover/service-defaults.ts'
 import { startConditionsOf } from '../../model/failover/unit-members.ts'
 import { union } from '../../model/lists.ts'
 import { serviceRecordIn } from '../../model/observed-record.ts'
@@ -18,7 +19,7 @@ import { containersOf, type ProjectState } from '../projects/project-state.ts'
 import { modelOf } from '../relocation/container-model.ts'
 import { inspectProject, type Original } from '../relocation/original.ts'
 import { currentInput } from '../relocation/suitability.ts'
-import { type ServiceDefaults, standbyChoices, type UnitChoice } from './standby-choices.ts'
+import { standbyChoices, type UnitChoice } from './standby-choices.ts'
 
 export interface RunningUnit extends UnitChoice {
   /** On one host, in the order of their start. */

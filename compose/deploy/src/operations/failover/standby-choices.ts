@@ -1,22 +1,23 @@
 /** Divides a project into units, and asks which hosts could stand by for them. Changes nothing. */
 import { dataUnit } from 'registry/ownership'
 import type { Host } from '../../engine/hosts.ts'
-import { backupPolicyOf } from '../../model/backups/backup-policy.ts'
+import { backupPolicyOf, intervalText } from '../../model/backups/backup-policy.ts'
 import { failoverPolicyOf, isInUnit, votersMin } from '../../model/failover/failover-policy.ts'
 import { timing } from '../../model/failover/ownership-machine.ts'
 import { mirrorIntervalMax, settingsKey } from '../../model/failover/project-settings.ts'
+import { defaultBackupOf, type ServiceDefaults, serviceDefaultsOf } from '../../model/failover/service-defaults.ts'
 import { chooseStandbys, type StandbyChoice, type StandbyQuestion } from '../../model/failover/standby-choice.ts'
 import { dataMembersOf, serviceSettingsOf } from '../../model/failover/unit-members.ts'
-import { hasDataIn, obstacleText } from '../../model/failover/unit-obstacles.ts'
+import { excessiveLoss, hasDataIn, obstacleText } from '../../model/failover/unit-obstacles.ts'
 import { union } from '../../model/lists.ts'
 import type { PlacementInput, ServicePlacement } from '../../model/placement/placement-shapes.ts'
 import { fixedPortsOf } from '../../model/placement/ports.ts'
 import { listOf } from '../../model/placement/wording.ts'
-import type { ServiceRecord } from '../../model/project-record.ts'
 import type { RecoveryHosts } from '../../resources/backups/recovery-hosts.ts'
 import type { Resources } from '../../resources/resources.ts'
 import { inRegistry } from '../../store/records.ts'
 import { serviceOf } from '../backups/backed-up-data.ts'
+import { usesMirrorDefault } from '../backups/mirror-default.ts'
 import type { ProjectModel, ProjectPlanner } from '../projects/project-planner.ts'
 import { containersOf, type ProjectState } from '../projects/project-state.ts'
 
@@ -29,23 +30,26 @@ export interface UnitChoice extends StandbyChoice, Unit {
   spare: string
 }
 
-export type ServiceDefaults = Pick<ServiceRecord, 'defaultBackup' | 'defaultFailover' | 'failoverSettings'>
-
-/** For each unit of these services. Leaves out the services that ROLLCALL_FAILOVER skips. */
+/**
+ * For each unit of these services. Leaves out the services that ROLLCALL_FAILOVER skips.
+ * @param hostsWithoutMirrors each is an obstacle to settings that need a mirror. Any other host without mirrors, such as a host that has
+ * joined since the settings were accepted, is only left out.
+ */
 export async function standbyChoices(
   { hosts, registry }: Resources,
   recovery: RecoveryHosts,
   { record }: ProjectState,
   input: PlacementInput,
   services: ReadonlyMap<string, ServiceDefaults>,
+  hostsWithoutMirrors: readonly string[] = [],
 ): Promise<UnitChoice[]> {
   const { value: voters } = await inRegistry(() => registry.status.peers())
   const choices: UnitChoice[] = []
   for (const unit of unitsOf(input, services)) {
     const { service, members, policy } = unit
-    const able: Host[] = await (members ? recovery.knowingUnits() : recovery.capable())
+    const able = await ableHosts(recovery, unit)
     const capable = hosts.all.filter((host) => able.includes(host) || hosts.failureOf(host)).map(({ name }) => name)
-    const choice = chooseStandbys({ ...unit, input, voters: voters.length, capable })
+    const choice = chooseStandbys({ ...unit, input, voters: voters.length, capable, hostsWithoutMirrors })
     if (choice.isInherent && !policy.isExplicit) continue
     const former = [
       record.failovers?.[service]?.standby,
@@ -61,6 +65,11 @@ export async function standbyChoices(
   return choices
 }
 
+function ableHosts(recovery: RecoveryHosts, unit: Unit): Promise<Host[]> {
+  if (unit.service === dataUnit && excessiveLoss(unit)) return recovery.knowingMirrors()
+  return unit.members ? recovery.knowingUnits() : recovery.capable()
+}
+
 function unitsOf(input: PlacementInput, services: ReadonlyMap<string, ServiceDefaults>): Unit[] {
   const withData = dataMembersOf(input, input.anonymousVolumes)
   const labelsOf = (name: string): Record<string, string> | undefined => input.project.services[name]?.labels
@@ -70,7 +79,7 @@ function unitsOf(input: PlacementInput, services: ReadonlyMap<string, ServiceDef
   return [...groups].flatMap(([service, entries]): Unit[] => {
     const writers = entries.filter(([name]) => hasDataIn(input, name))
     const [backup] = writers
-      .flatMap(([name, { defaultBackup }]) => backupPolicyOf(labelsOf(name), defaultBackup) ?? [])
+      .flatMap(([name, defaults]) => backupPolicyOf(labelsOf(name), defaultBackupOf(defaults)) ?? [])
       .sort((a, b) => a.interval - b.interval)
     const settings = entries.flatMap(([, { failoverSettings }]) => failoverSettings ?? [])
     if (settings.length === 0) {
@@ -100,21 +109,23 @@ export async function plannedStandbys(
   placed: Record<string, ServicePlacement>,
 ): Promise<UnitChoice[]> {
   const services = new Map<string, ServiceDefaults>()
+  const hasMirrorDefault = await usesMirrorDefault(recovery, state.record, model.project)
   for (const [name, { labels }] of Object.entries(model.project.services)) {
-    const failoverSettings = serviceSettingsOf(model, name)
+    const defaults = serviceDefaultsOf(model, name, hasMirrorDefault)
     const isPresent = selected.includes(name) || containersOf(state, name).length > 0
     if (
-      failoverSettings
+      defaults.failoverSettings
         ? isPresent
         : selected.includes(name) && placed[name]?.replicas[1] && failoverPolicyOf(labels, model.defaultFailover)
     )
-      services.set(name, { ...model, failoverSettings })
+      services.set(name, defaults)
   }
   if (!selected.some((name) => services.has(name))) return []
   const input = await planner.inputOf(model)
   for (const [name, { replicas }] of Object.entries(placed))
     if (selected.includes(name)) input.previous[name] = replicas
-  const choices = await standbyChoices(resources, recovery, state, input, services)
+  const hostsWithoutMirrors = (await recovery.lackingMirrors()).map(({ name }) => name)
+  const choices = await standbyChoices(resources, recovery, state, input, services, hostsWithoutMirrors)
   return choices.filter(({ service, members = [service] }) => members.some((name) => selected.includes(name)))
 }
 
@@ -146,5 +157,16 @@ export function failoverWarnings(state: ProjectState, model: ProjectModel, choic
     warnings.push(
       `project ${state.name} cannot survive the loss of a host yet, because a takeover needs ${votersMin} voting servers. Add hosts, and then run "docker rollcall protect".`,
     )
-  return warnings
+  return [...warnings, ...choices.flatMap(lossWarnings)]
+}
+
+/** After a clean stop of its recovery process, the owner counts as writing for as long as its last promise holds. */
+function lossWarnings({ service, hasData, obstacles, policy }: UnitChoice): string[] {
+  const { lossMax = 0, mirrorInterval = 0 } = policy
+  const promise = timing.longPromise.exclusive
+  const lossMin = promise + Math.max(60_000, mirrorInterval + 30_000)
+  if (service !== dataUnit || !hasData || obstacles.length > 0 || lossMax >= lossMin) return []
+  return [
+    `with a max-data-loss of ${intervalText(lossMax)}, the standby can refuse to take over from a host that fails during a restart or an upgrade, because that host counts as writing for another ${intervalText(promise)}. In that case, run "docker rollcall failover". To avoid that, set ${settingsKey}.max-data-loss to at least ${intervalText(lossMin)}.`,
+  ]
 }

@@ -39,7 +39,7 @@ export interface ProjectModel {
   isRolling?: boolean
   /** ROLLCALL_REMOVE_FILES is set. */
   removesFiles?: boolean | undefined
-  /** The interval from `x-rollcall` or ROLLCALL_BACKUP. */
+  /** The interval from `x-rollcall` or ROLLCALL_BACKUP. `serviceDefaultsOf` adds the default that applies with a mirror. */
   defaultBackup?: string | undefined
   /** ROLLCALL_FAILOVER is set. */
   defaultFailover?: boolean | undefined

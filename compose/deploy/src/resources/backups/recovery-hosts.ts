@@ -93,6 +93,23 @@ export class RecoveryHosts {
     return (await this.capable()).filter((host) => (this.#versions.get(host) ?? 0) >= 4)
   }
 
+  /** The capable hosts that send and keep mirrors. */
+  async knowingMirrors(): Promise<Host[]> {
+    return (await this.capable()).filter((host) => (this.#versions.get(host) ?? 0) >= 5)
+  }
+
+  /** The reachable hosts that could run a unit, but only with backups. */
+  async lackingMirrors(): Promise<Host[]> {
+    const knowing = await this.knowingMirrors()
+    return (await this.knowingUnits()).filter((host) => !knowing.includes(host))
+  }
+
+  /** Whether every host has responded to the question about its release. */
+  async knowsAllReleases(): Promise<boolean> {
+    await this.#findSockets()
+    return this.#hosts.all.every((host) => this.#versions.has(host))
+  }
+
   /** Freezes the services together, unless the host is too old for that. @param isForStandby skips the further targets @returns by repository */
   async backUp(host: Host, sets: readonly DataSet[], isForStandby = false): Promise<Record<string, BackupOutcome>> {
     if ((await this.current()).includes(host)) return this.call(host, 'backUpNow', sets, isForStandby)

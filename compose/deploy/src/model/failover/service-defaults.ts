@@ -1,0 +1,39 @@
+/** The settings that a service takes from its project, and that the record keeps for the commands without a Compose file. Pure. */
+import type { Labels } from '../docker-shapes.ts'
+import type { ComposeProject } from '../placement/compose-project.ts'
+import type { ProjectRecord, ServiceRecord } from '../project-record.ts'
+import { failoverLabel } from './failover-policy.ts'
+import { failoverBackups, settingsOf } from './project-settings.ts'
+import { serviceSettingsOf } from './unit-members.ts'
+
+export type ServiceDefaults = Pick<ServiceRecord, 'defaultBackup' | 'defaultFailover' | 'failoverSettings'>
+
+interface Model extends Pick<ServiceRecord, 'defaultBackup' | 'defaultFailover'> {
+  project: ComposeProject
+  directory: string
+}
+
+/** @param hasMirrorDefault whether the project's backups default to the interval that applies with a mirror */
+export function serviceDefaultsOf(model: Model, service: string, hasMirrorDefault: boolean): ServiceDefaults {
+  const { project, defaultBackup, defaultFailover } = model
+  const failoverSettings = serviceSettingsOf(model, service)
+  const defaults = { defaultBackup, defaultFailover, failoverSettings }
+  if (!hasMirrorDefault || failoverLabel in (project.services[service]?.labels ?? {})) return defaults
+  return failoverSettings
+    ? { ...defaults, failoverSettings: { ...failoverSettings, defaultBackup: failoverBackups.withMirror } }
+    : { ...defaults, defaultBackup: failoverBackups.withMirror }
+}
+
+/** The interval that applies without the label `rollcall.backup`. @param labels a rollback can bring back a failover label */
+export const defaultBackupOf = (defaults: ServiceDefaults | undefined, labels: Labels = {}): string | undefined =>
+  (failoverLabel in labels ? undefined : defaults?.failoverSettings?.defaultBackup) ?? defaults?.defaultBackup
+
+/** Whether the project has failover, and leaves the interval of its backups to Rollcall. */
+export function leavesBackupsToFailover(project: ComposeProject): boolean {
+  const { failover, backup } = settingsOf(project)
+  return failover !== undefined && backup === undefined
+}
+
+/** Whether a service has the interval that is the default with a mirror. */
+export const hasRecordedMirrorDefault = ({ services }: ProjectRecord): boolean =>
+  Object.values(services).some((service) => defaultBackupOf(service) === failoverBackups.withMirror)
