@@ -133,8 +133,11 @@ ROLLCALL_BACKUP in the project's .env, and run "docker rollcall compose up -d".`
 To give a project standbys, add "x-rollcall: {failover: true}" to its Compose file, and run "docker rollcall compose up -d".`,
   ],
   protect: [
-    '[PROJECT]',
+    '[--accept-data] [PROJECT]',
     'Prepare the standbys again, such as after a host has joined',
+    `Options:
+  --accept-data    Instead, accept a volume or directory of the project that was replaced without
+                   a command. Its present content then overwrites the standby's mirror`,
     'Needs no Compose file, and changes no container. Exits with status 1 if a standby is missing.',
   ],
   move: ['[--yes] PROJECT SERVICE HOST', 'Move a service and its data to another host'],

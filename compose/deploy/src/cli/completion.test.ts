@@ -8,6 +8,7 @@ describe("the plugin's shell completion", () => {
     ['backup ', 'now ls password target :4'],
     ['backup target --identity ', ':0'],
     ['ui --no-open -', '--port --help :4'],
+    ['protect --a', '--accept-data :4'],
     ['status --format ', 'json table :4'],
     ['restore --host=h', 'host1 host2 :4'],
     ['restore blog db --to ', ':16'],

@@ -8,11 +8,13 @@ import { spreadNotifySettings } from '../../resources/notify-settings.ts'
 import { type Resources, resourcesOf } from '../../resources/resources.ts'
 import { listJobs } from '../../store/job-records.ts'
 import { parseOperands, UsageError } from '../command-line.ts'
+import { acceptData } from './accept-data.ts'
 import { requireProject } from './backup.ts'
 
 /** Exits with status 1 if a project lacks a standby or backups that it asks for. */
 export async function protect(cluster: Cluster, args: string[], resources = resourcesOf(cluster)): Promise<number> {
-  const { operands } = parseOperands('protect', args, [])
+  const { operands, flags } = parseOperands('protect', args, ['accept-data'])
+  if (flags.has('accept-data')) return acceptData(resources, operands)
   if (operands.length > 1) throw new UsageError('protect takes at most the name of one project')
   for (const project of operands) await requireProject(resources, project)
   const results = await protectProjects(resources, operands[0])
