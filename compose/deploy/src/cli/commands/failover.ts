@@ -14,6 +14,7 @@ import { failoverLabel } from '../../model/failover/failover-policy.ts'
 import { unitsWith, unitTitle } from '../../model/failover/failover-records.ts'
 import { listOf } from '../../model/placement/wording.ts'
 import { serviceOf } from '../../operations/backups/backed-up-data.ts'
+import { describeMirror, usableMirror } from '../../operations/failover/standby-mirror.ts'
 import { beginDeployment } from '../../operations/projects/deployment.ts'
 import type { LockedProject } from '../../operations/projects/locked-project.ts'
 import { containersOf } from '../../operations/projects/project-state.ts'
@@ -31,6 +32,7 @@ import { requireProject } from './backup.ts'
 const pollInterval: Millis = 250
 /** After `up` or a takeover, the standby needs a moment. */
 const armingTimeout: Millis = 20_000
+const migrationAdvice = 'so run "up" afterwards to repeat any migration'
 
 interface Unit {
   project: string
@@ -42,6 +44,13 @@ interface Unit {
   sets: DataSet[]
   /** @throws Refusal if the unit has no standby */
   read(): Promise<Ownership>
+}
+
+/** How the data reaches the standby. */
+interface DataStep {
+  source: 'mirror' | 'backup'
+  /** For the plan that the user confirms. */
+  step: string
 }
 
 export async function failover(cluster: Cluster, args: string[], resources = resourcesOf(cluster)): Promise<number> {
@@ -131,16 +140,19 @@ async function handOver(
   if (owner === undefined) await requireSilent(resources, [before.owner], title)
   if (owner && service !== dataUnit && current?.container.State !== 'running')
     throw new Refusal(`${service} is stopped. Start the service, or use "docker rollcall move".`)
+  const data = !hasData
+    ? undefined
+    : await (owner
+        ? describeHandover(deployment, unit, before, [owner, standby])
+        : describeLoss(resources, deployment, unit, before, standby))
+  const keepsMirror = owner && data?.source === 'mirror'
   const lines = [
-    ...(hasData && owner
-      ? [`${before.members ? 'Copy most of the data. Then stop' : 'Stop'} ${listOf(members)}, and make a last backup.`]
-      : []),
-    ...(hasData && !owner ? [await describeLoss(resources, deployment, unit, standby)] : []),
+    ...(data ? [data.step] : []),
     ...(before.isExclusive && !owner && !before.isArmed
       ? [`Warning: ${before.owner} is not fenced. Make sure that it is switched off.`]
       : []),
-    `Start ${listOf(members)} on ${standby.name}${hasData ? ' from that backup' : ''}.`,
-    `${owner ? 'Remove' : `If ${before.owner} returns, remove`} the ${members.length > 1 ? 'containers' : 'container'} on ${before.owner}${hasData ? ', and keep its data under another name' : ''}. ${before.owner} becomes the standby.`,
+    `Start ${listOf(members)} on ${standby.name}${data ? ` from that ${data.source}` : ''}.`,
+    `${owner ? 'Remove' : `If ${before.owner} returns, remove`} the ${members.length > 1 ? 'containers' : 'container'} on ${before.owner}${hasData && !keepsMirror ? ', and keep its data under another name' : ''}. ${before.owner} becomes the standby${keepsMirror ? ', and its data becomes the next mirror' : ''}.`,
   ]
   print([`Failing ${listOf(members)} of project ${project} over to ${standby.name}:`, ...lines].join('\n  - '))
   await confirm('Continue?', isConfirmed)
@@ -233,18 +245,53 @@ async function containersOn({ engine }: Host, { project, members }: Unit): Promi
   return (await engine.containers.list({ label })).filter((each) => members.includes(serviceOf(each)))
 }
 
+async function describeHandover(
+  { recovery }: LockedProject,
+  { service, members }: Unit,
+  ownership: Ownership,
+  hosts: readonly Host[],
+): Promise<DataStep> {
+  const knowing = await recovery.knowingMirrors()
+  if (service === dataUnit && hosts.every((host) => knowing.includes(host)))
+    return {
+      source: 'mirror',
+      step: `Update the mirror on ${ownership.standby}. Then stop ${listOf(members)}, and send the last changes.`,
+    }
+  const start = ownership.members ? 'Copy most of the data. Then stop' : 'Stop'
+  return { source: 'backup', step: `${start} ${listOf(members)}, and make a last backup.` }
+}
+
 async function describeLoss(
   resources: Resources,
   { state, recovery }: LockedProject,
   unit: Unit,
+  ownership: Ownership,
   standby: Host,
-): Promise<string> {
+): Promise<DataStep> {
   const { name: project, record } = state
   const list = await listBackups(resources, recovery, { project, record, skipsFurtherTargets: true })
   const reports = (await reportedBackups(resources)).filter(
     // `status` offers this command to skip the wait of the standby, which does not look at further targets either.
     (each) => each.project === project && (unit.service !== dataUnit || !each.target.includes(':')),
   )
+  const mirror = unit.service === dataUnit ? await usableMirror(recovery, state, standby) : undefined
+  // A backup counts only if it has the data of all members.
+  const backupAt = Math.min(
+    ...unit.sets.map((set) =>
+      Math.max(
+        list.backups.find(({ service }) => service === set.service)?.at ?? 0,
+        newestBackupTime(reports.filter(({ service }) => service === set.service)),
+      ),
+    ),
+  )
+  if (mirror && mirror.at >= backupAt) {
+    const advice =
+      mirror.plan === ownership.plan ? '' : ` The mirror is older than the last deployment, ${migrationAdvice}.`
+    return {
+      source: 'mirror',
+      step: `Use the mirror from ${describeMirror(mirror, Date.now())}. Later changes will be missing.${advice}`,
+    }
+  }
   const chosen = unit.sets.map((set) => {
     const newest = list.backups.find(({ service }) => service === set.service)
     const { epoch = 0, survey } = record.backups?.[unitNameOf(set)] ?? {}
@@ -261,8 +308,9 @@ async function describeLoss(
   })
   const oldest = chosen.reduce((a, b) => (b.at < a.at ? b : a))
   const isOutdated = (oldest.counter ?? 0) <= (record.failovers?.[unit.service]?.outdatedCounter ?? -1)
-  const advice = isOutdated
-    ? ' The backup is older than the last update, so run "up" afterwards to repeat any migration.'
-    : ''
-  return `Use the backup from ${describeBackup(oldest, Date.now())}. Later changes will be missing.${advice}`
+  const advice = isOutdated ? ` The backup is older than the last update, ${migrationAdvice}.` : ''
+  return {
+    source: 'backup',
+    step: `Use the backup from ${describeBackup(oldest, Date.now())}. Later changes will be missing.${advice}`,
+  }
 }
