@@ -177,7 +177,7 @@ Exits with status 0 if nothing is left on the host, 3 if something stays, and 1 
     `Names the data that was on the host, and asks for confirmation. Then offers to restore that data
 from its backups and to recreate the containers on other hosts; --restore accepts the offer.
 Otherwise, "compose up" starts the services with empty data. If the host returns, it is kept out
-until you readmit it.`,
+until you readmit it. With --restore, a standby first takes over if its mirror is newer than the backups.`,
   ],
   readmit: ['[--yes] HOST', 'Remove the old containers of an abandoned host, and use the host again'],
   forget: ['PROJECT [SERVICE...]', 'Give up the recorded hosts and data of services'],

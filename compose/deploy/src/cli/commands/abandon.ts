@@ -5,7 +5,7 @@
 
 import { print } from 'registrator/print'
 import { abandonedCheckId } from 'registry/abandoned-hosts'
-import { ageText, newestBackupTime } from 'registry/backup-reports'
+import { ageText, type BackupReport, newestBackupTime } from 'registry/backup-reports'
 import { nextIndex } from 'registry/client'
 import { entryService } from 'registry/entry-point'
 import { dataUnit } from 'registry/ownership'
@@ -26,6 +26,7 @@ import { markedHosts, markHost, unmarkHost } from '../../store/host-records.ts'
 import { readOwnerships } from '../../store/ownership-records.ts'
 import { inRegistry } from '../../store/records.ts'
 import { confirm } from '../confirmation.ts'
+import { takeOverFromMirrors, warnOfMirrors } from './abandon-mirrors.ts'
 import { acceptsRecreation, adviseDeployment, recreateProjects } from './abandon-recreation.ts'
 import { hostNamed, parseHostArguments } from './hosts.ts'
 import { table } from './tables.ts'
@@ -38,6 +39,12 @@ export async function abandon(cluster: Cluster, args: string[], open = resources
   const { name, isConfirmed } = parseHostArguments('abandon', args, ['yes', 'restore'])
   const { registry, log } = cluster
   const abandoned = await markedHosts(registry, 'abandoned')
+  const restores = args.includes('--restore')
+  if (restores && !abandoned.has(name)) {
+    await requireGone(cluster, name)
+    const members = new Hosts(cluster.hosts.all.filter((each) => !abandoned.has(each.name)))
+    await takeOverFromMirrors(open({ ...cluster, hosts: members }), name, isConfirmed).finally(() => members.close())
+  }
   const hosts = new Hosts(cluster.hosts.all.filter((each) => each.name !== name && !abandoned.has(each.name)))
   const resources = open({ ...cluster, hosts })
   const records = await resources.records.projects()
@@ -81,21 +88,9 @@ export async function abandon(cluster: Cluster, args: string[], open = resources
   })
   log(`Services on ${name}: ${services.join(', ') || 'none'}`)
   const reports = (await reportedBackups(cluster)).filter(({ host }) => host === name)
-  const rows = lost.map(({ project, service = '-', data }) => {
-    const sharing = lost.filter((other) => other.data === data && other.project === project)
-    const at = Math.max(
-      ...sharing.map((other) =>
-        newestBackupTime(reports.filter((each) => each.project === project && each.service === other.service)),
-      ),
-    )
-    return [project || '-', service, data, at > 0 ? `${ageText(Date.now() - at)} old` : 'no backup']
-  })
-  log(
-    rows.length === 0
-      ? `No named volume or data directory is recorded on ${name}.`
-      : `This data is on ${name}, and will start empty on another host unless you restore it:\n${table([['PROJECT', 'SERVICE', 'DATA', 'BACKUP'], ...rows])}`,
-  )
+  log(describeLostData(name, lost, reports))
   if (services.length > 0) log('The same applies to the anonymous volumes of these services.')
+  if (!restores && !abandoned.has(name)) await warnOfMirrors(resources, name)
   const { value: proxies } = await inRegistry(() => registry.catalog.service(entryService))
   if (advises && proxies.length > 0 && proxies.every(({ Node }) => Node === name))
     log(
@@ -133,7 +128,7 @@ export async function abandon(cluster: Cluster, args: string[], open = resources
     services.map((service) => service.split('/')[0] ?? ''),
     moves.map(([project]) => project),
   )
-  const recreates = args.includes('--restore') || (affected.length > 0 && (await acceptsRecreation(name, isConfirmed)))
+  const recreates = restores || (affected.length > 0 && (await acceptsRecreation(name, isConfirmed)))
   // An earlier run has removed the host from the records.
   const earlier = abandoned.has(name) ? [...records.keys()] : []
   if (recreates)
@@ -144,6 +139,21 @@ export async function abandon(cluster: Cluster, args: string[], open = resources
   await adviseDeployment(resources, affected)
   if (advises && isMember) print(`To remove its vote from the cluster, run "docker rollcall host remove ${name}".`)
   return Number(recreates && affected.length > 0)
+}
+
+function describeLostData(name: string, lost: ReturnType<typeof dataOnHost>, reports: readonly BackupReport[]): string {
+  const rows = lost.map(({ project, service = '-', data }) => {
+    const sharing = lost.filter((other) => other.data === data && other.project === project)
+    const at = Math.max(
+      ...sharing.map((other) =>
+        newestBackupTime(reports.filter((each) => each.project === project && each.service === other.service)),
+      ),
+    )
+    return [project || '-', service, data, at > 0 ? `${ageText(Date.now() - at)} old` : 'no backup']
+  })
+  return rows.length === 0
+    ? `No named volume or data directory is recorded on ${name}.`
+    : `This data is on ${name}, and will start empty on another host unless you restore it:\n${table([['PROJECT', 'SERVICE', 'DATA', 'BACKUP'], ...rows])}`
 }
 
 /** A host that only this machine cannot reach still serves its clients. */

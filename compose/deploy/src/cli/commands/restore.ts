@@ -2,12 +2,14 @@
 
 import { resolve } from 'node:path'
 import { print } from 'registrator/print'
+import { dataUnit } from 'registry/ownership'
 import type { Cluster } from '../../engine/cluster.ts'
 import { timeText } from '../../model/backups/backup-order.ts'
 import { unfinishedRestore, wholeProject } from '../../model/backups/backup-records.ts'
 import { messageOf } from '../../model/errors.ts'
 import { isProjectName } from '../../model/host-paths.ts'
 import { listOf } from '../../model/placement/wording.ts'
+import { describeNewerMirror } from '../../operations/failover/standby-mirror.ts'
 import { beginDeployment } from '../../operations/projects/deployment.ts'
 import { applyRestore } from '../../operations/restores/restore.ts'
 import { planRestore } from '../../operations/restores/restore-plan.ts'
@@ -61,6 +63,10 @@ export async function restore(cluster: Cluster, args: string[], resources = reso
       values.host === undefined
         ? undefined
         : deployment.reachableHost(hostNamed(resources, values.host).name, service ?? project, 'Choose another host.')
+    const concernsUnit = service === undefined || state.record.failovers?.[dataUnit]?.members?.includes(service)
+    const mirror =
+      concernsUnit && at === undefined && (await describeNewerMirror(resources, deployment.recovery, state))
+    if (mirror) deployment.warn(`${mirror}. To use the mirror, run "docker rollcall failover ${project}" instead.`)
     // Release 0.7.0 has recorded only the time of its choice.
     const resumedAt = unfinished && Date.parse(unfinished.at)
     const plan = await planRestore(resources, deployment, {

@@ -122,7 +122,7 @@ async function dataNotes({ records }: Resources, name: string, isLost: boolean, 
   })
   if (lines.length === 0 || !(isLost || isAlive)) return []
   const heading = isLost
-    ? `Warning: ${name} is down. This data comes from its last backup, unless a standby has taken over. Data without a backup is lost:`
+    ? `Warning: ${name} is down. This data comes from its last backup, unless a standby has taken over or has a newer mirror. Data without a backup is lost:`
     : 'This data moves, and its services stop during the copy. Data that no container mounts does not move, and stops the removal:'
   return [heading + lines.join('')]
 }
