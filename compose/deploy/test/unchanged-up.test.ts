@@ -72,6 +72,23 @@ describe('an unchanged up', () => {
       assertMentions(await expectShortcut(), 'shop-web-1', 'up to date', ...(settings?.failover ? ['port 80'] : []))
     })
 
+  it('repeats the warning about a low max-data-loss, but not the note about the default interval', async () => {
+    bench.settings = { failover: true, 'max-data-loss': '1m' }
+    assertMentions(await bench.apply({ db: { volumes: ['rows:/rows'] } }), 'every 15m')
+    const output = await expectShortcut()
+    assertMentions(output, 'up to date', 'max-data-loss of 1m')
+    assert.doesNotMatch(output, /every 15m/)
+  })
+
+  it('applies the default interval for a mirror after the upgrade of the last host', async () => {
+    bench.settings = { failover: true }
+    bench.setRelease('host3', 4)
+    await bench.apply({ db: { volumes: ['rows:/rows'] } })
+    assertMentions(await expectShortcut(), 'up to date')
+    bench.setRelease('host3', 5)
+    assertMentions(await bench.expect(up), 'every 15m')
+  })
+
   it('accepts the unstarted container of a scheduled job', async () => {
     await bench.apply({
       ...site(),
