@@ -40,6 +40,8 @@ async function copyAndSwap(
     return current
   }
   const untilStandbyHas = (outdatedCounter: number): Promise<void> => {
+    // The last reply may be from before the standby has begun to shut down.
+    const { peerState } = unit
     let readyAt = clock()
     return unit.until(() => {
       confirmed()
@@ -47,7 +49,7 @@ async function copyAndSwap(
       const obstacle = unit.ownObstacle || machine.peerObstacle
       if (obstacle === '') readyAt = clock()
       else if (clock() - readyAt > readinessTimeout) throw new Error(obstacle)
-      return obstacle === '' && unit.peerState.unpackedCounter > outdatedCounter
+      return obstacle === '' && unit.peerState !== peerState && unit.peerState.unpackedCounter > outdatedCounter
     })
   }
   await unit.read()
@@ -56,9 +58,11 @@ async function copyAndSwap(
   confirmed()
   let hasMirror = await catchUp(sendRound, clock)
   confirmed()
-  await untilStandbyHas(plan.data && !hasMirror ? await unit.backUp() : -1)
-  // A standby that has handed the unit over accepts rounds only after a backup.
-  hasMirror ||= await catchUp(sendRound, clock)
+  if (plan.data && !hasMirror) {
+    await untilStandbyHas(await unit.backUp())
+    // A standby that has handed the unit over accepts rounds only after a backup.
+    hasMirror = await catchUp(sendRound, clock)
+  }
   await untilStandbyHas(-1)
   await unit.whileStopped(async () => {
     const lastRound = hasMirror ? await sendRound?.() : undefined
