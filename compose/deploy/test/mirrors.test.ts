@@ -54,7 +54,7 @@ describe('the mirror of a unit', function () {
   })
 
   it('follows a file that becomes a directory, a single file, and a directory of the project', async () => {
-    put(bench.directory, { 'media/logo': 'deployed', 'counter.txt': '0' })
+    put(bench.directory, { 'media/index.html': 'deployed', 'counter.txt': '0' })
     await bench.protect(site({ web: { volumes: ['uploads:/uploads', './media:/media', './counter.txt:/counter'] } }))
     put(bench.pathOf('db', '/rows'), { file: null, 'file/inner': 'row', link: '->file' })
     bench.writeFile('web', '/counter', '7')
@@ -62,11 +62,11 @@ describe('the mirror of a unit', function () {
     await bench.untilRound()
     await loseOwner()
     assert.deepEqual(read(bench.pathOf('db', '/rows')), { 'file/inner': 'row', link: '->file' })
-    assert.deepEqual(read(bench.pathOf('web', '/media')), { logo: 'deployed', upload: 'picture' })
+    assert.deepEqual(read(bench.pathOf('web', '/media')), { 'index.html': 'deployed', upload: 'picture' })
     assert.equal(bench.readFile('web', '/counter'), '7')
-    put(bench.directory, { 'media/logo': 'redesigned' })
+    put(bench.directory, { 'media/index.html': 'redesigned' })
     await bench.expect('compose up -d')
-    assert.deepEqual(read(bench.pathOf('web', '/media')), { logo: 'redesigned', upload: 'picture' })
+    assert.deepEqual(read(bench.pathOf('web', '/media')), { 'index.html': 'redesigned', upload: 'picture' })
   })
 
   it('reports failing rounds, and disarms the standby when the backups are too old as well', async () => {
@@ -150,7 +150,7 @@ describe('the mirror of a unit', function () {
     addTable()
     const { files, root } = bench.contextOf('host2')
     const { DockerRootDir } = await bench.contextOf('host2').engine.info()
-    const key = `${files.repositories}/shop.db _rows ${DockerRootDir}/volumes/shop_rows/_data`
+    const key = `${files.repositories}/shop.db rows ${DockerRootDir}/volumes/shop_rows/_data`
     const directory = `${files.directory}/unpacked/.rollcall-standby-${hash('sha256', key).slice(0, 16)}`
     fs.cpSync(bench.pathOf('db', '/rows'), `${directory}/_data`, { recursive: true })
     files.write('unpacked/shop.json', { copies: { [directory.slice(root.length)]: { snapshot: 'a', bytes: 1 } } })

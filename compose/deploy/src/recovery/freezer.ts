@@ -68,7 +68,7 @@ class Cgroup {
   }
 }
 
-export interface Freeze {
+interface Freeze {
   /** Running, and not paused by Docker. */
   containers: readonly ContainerDetails[]
   limit: Millis

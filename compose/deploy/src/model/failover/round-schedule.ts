@@ -2,13 +2,13 @@
 import type { Millis } from 'registry/model'
 import { timing } from './ownership-machine.ts'
 
-export interface RoundLimits {
+interface RoundLimits {
   lossMax: Millis
   /** Replaces the budgets. */
   mirrorInterval: Millis | undefined
 }
 
-export interface MeasuredRound {
+interface MeasuredRound {
   duration: Millis
   pause: Millis
   /** The processor time. */
