@@ -4,6 +4,8 @@ import { hash, randomBytes } from 'node:crypto'
 import fs from 'node:fs'
 import { currentMirror, dataUnit } from 'registry/ownership'
 import { assertMentions } from '../../../test/mentions.ts'
+import { dataIdentityOf } from '../src/recovery/backups/data-identities.ts'
+import { dataItemsOf } from '../src/recovery/data-items.ts'
 import { put, read } from './file-site.ts'
 import { site, UnitBench } from './unit-bench.ts'
 
@@ -93,6 +95,32 @@ describe('the mirror of a unit', function () {
     await bench.expect('backup now shop')
     await loseOwner()
     assert.equal(bench.stored, 'later later')
+  })
+
+  it('makes room for the download of a newer backup', async () => {
+    await bench.protect()
+    bench.mirrorLinks.byteLimit = 0
+    await bench.pass(2)
+    await bench.expect('backup now shop')
+    Object.defineProperty(bench.space, 'host2', { get: () => (bench.mirrorCopiesOn('host2').length > 0 ? -1 : 1e9) })
+    await loseOwner()
+    assert.equal(bench.stored, 'later later')
+  })
+
+  it('keeps the identity of a directory inside another mount', async () => {
+    const web = { volumes: ['uploads:/uploads', './media:/media'] }
+    await bench.protect(
+      site({ web, scaler: { volumes: ['./media/small:/small'], labels: { 'rollcall.backup': '2m' } } }),
+    )
+    const identityOn = async (host: string) => {
+      const context = bench.contextOf(host)
+      const { items } = await dataItemsOf(context, [{ number: 1, mounts: bench.find('scaler')!.container.Mounts }])
+      return dataIdentityOf(context, items[0]!).id
+    }
+    const before = await identityOn('host1')
+    await loseOwner()
+    assert.notEqual(before, '')
+    assert.equal(await identityOn('host2'), before)
   })
 
   it('does not let an old backup take its place after it has armed the standby', async () => {

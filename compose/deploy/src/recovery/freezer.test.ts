@@ -112,6 +112,13 @@ describe('the freezer', () => {
     assert.equal(state(), 'THAWED')
   })
 
+  it('does not thaw a container that the user has just paused', async () => {
+    const { freezer, containers } = site()
+    put(base, { [file]: 'FROZEN' })
+    await assert.rejects(freezer.whileFrozen({ containers, limit: 60_000 }, async () => {}))
+    assert.equal(state(), 'FROZEN')
+  })
+
   it('waits for a health check that is due within the expected pause', async () => {
     const probedAgo = [9900, 10_050, 0]
     const { freezer, containers } = site({ Interval: 10e9 }, probedAgo)

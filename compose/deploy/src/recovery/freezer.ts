@@ -26,6 +26,8 @@ const guardDelay: Millis = 500
 const defaultProbe = { interval: 30_000, retries: 3 }
 const probeMargin: Millis = 100
 const probeWaitMax: Millis = 15_000
+/** The checks of several containers may leave no gap, and one failed check does no harm to a container with retries. */
+const sparedProbeWait: Millis = 2000
 
 class Cgroup {
   /** The file that freezes and thaws. */
@@ -97,13 +99,17 @@ export class Freezer {
   async whileFrozen(freeze: Freeze, work: (signal: AbortSignal) => Promise<void>): Promise<Millis> {
     const { containers, limit, expected = limit, keepsHealth } = freeze
     const cgroups = containers.map((each) => new Cgroup(this.#context.root, each))
-    const hasWaited = (start: Millis): boolean => performance.now() - start > probeWaitMax
     // The wait for a health check must not hold up the pauses of other projects.
     for (const start = performance.now(); ; await pause(100)) {
       const length = await this.#queues.run('', async () => {
         this.#guard ??= await this.#context.startThawGuard()
         const probes = await probesOf(this.#context, containers)
-        if (probes.some((probe) => isNear(probe, expected)) && !hasWaited(start)) return undefined
+        const waited = performance.now() - start
+        const isWorthWaiting = ({ spareFailures }: Probe): boolean =>
+          waited <
+          (keepsHealth && spareFailures > 0 ? Math.min(probeWaitMax, expected + sparedProbeWait) : probeWaitMax)
+        if (probes.some((probe) => isNear(probe, expected) && isWorthWaiting(probe))) return undefined
+        if (!cgroups.every(({ isThawed }) => isThawed)) throw new Error('a container was paused just before the copy')
         const allowed = keepsHealth ? Math.min(limit, ...probes.map(harmlessPauseOf)) : limit
         await this.#armGuard(cgroups, allowed)
         return freezeFor(cgroups, allowed, work).finally(() => this.#guard?.channel.write('\n').catch(() => {}))

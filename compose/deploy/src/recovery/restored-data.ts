@@ -26,6 +26,8 @@ import { copySelinuxLabel } from './selinux-labels.ts'
 /** `name` is the directory in the snapshot, and `subpath` leads from there to the item's data. */
 export type DownloadedItem = DataItem & { subpath?: string }
 
+export class NoRoomForRestore extends Error {}
+
 export class RestoredData {
   readonly #context: RecoveryContext
   /** By the path of the item. */
@@ -179,7 +181,7 @@ export class RestoredData {
         await askProcess(this.#context, 'dropCopies').catch(() => {})
       const usable = usableSpace(root + existing)
       if (needed > usable)
-        throw new Error(
+        throw new NoRoomForRestore(
           `the backup needs ${sizeText(needed)} in ${mountPoint} on ${host}, which can spare only ${sizeText(usable)}. Free some space, or choose another host with --host`,
         )
     }

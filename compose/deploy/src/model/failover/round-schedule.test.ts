@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { LossMeter, retryDelay, roundInterval } from './round-schedule.ts'
+import { LossMeter, retryDelay, roundInterval, smoothed } from './round-schedule.ts'
 
 const second = 1000
 const limits = { lossMax: 900 * second, mirrorInterval: undefined }
@@ -10,6 +10,18 @@ describe('the interval of the rounds', () => {
 
   it('keeps the pauses at 2 % of the time', () =>
     assert.equal(roundInterval(limits, { ...cheap, pause: 800 }), 40 * second))
+
+  it('spreads one long pause over the following rounds', () => {
+    const pauses = [300, 300, 1500, ...Array(60).fill(300)]
+    let average: number | undefined
+    const intervals = pauses.map((pause) => {
+      average = smoothed(average, pause)
+      return roundInterval(limits, { ...cheap, pause: average })
+    })
+    const sum = (values: number[]) => values.reduce((one, other) => one + other)
+    assert.equal(Math.max(...intervals), 22.5 * second)
+    assert.equal((sum(pauses) / sum(intervals)).toFixed(4), '0.0200')
+  })
 
   it('keeps all rounds of a host at a fifth of a core', () => {
     const hostCosts = [4000, 4000, 1000, 900]

@@ -13,7 +13,7 @@ interface MeasuredRound {
   pause: Millis
   /** The processor time. */
   cost: Millis
-  /** The processor time of the last round of each unit on this host, including this round. */
+  /** The processor time of each unit on this host, including this unit. */
   hostCosts: readonly Millis[]
 }
 
@@ -22,6 +22,7 @@ const pauseShare = 0.02
 const coreShare = 0.2
 /** The standby looks at its mirror this often. */
 export const standbyInterval: Millis = 5000
+const smoothedRounds = 8
 const retryDelayMax: Millis = 60_000
 
 /** From the beginning of a successful round to the beginning of the next round. */
@@ -37,6 +38,10 @@ export function roundInterval(
   // The services get at least half of the time.
   return Math.max(Math.min(wanted, allowed), 2 * pause)
 }
+
+/** The budgets hold on average, so that one slow round does not multiply the age of the mirror. The sum of the results approaches the sum of the values. */
+export const smoothed = (average: Millis | undefined, value: Millis): Millis =>
+  average === undefined ? value : average + (value - average) / smoothedRounds
 
 /** From the end of a failed round. A pause without a result keeps its budget. @param failures in a row */
 export const retryDelay = (failures: number, pause: Millis): Millis =>

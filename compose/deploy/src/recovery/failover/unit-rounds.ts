@@ -2,7 +2,7 @@
 import type { Millis } from 'registry/model'
 import type { MirrorProblem, MirrorState } from 'registry/ownership'
 import { unitNameOf } from '../../model/failover/failover-plan.ts'
-import { LossMeter, retryDelay, roundInterval } from '../../model/failover/round-schedule.ts'
+import { LossMeter, retryDelay, roundInterval, smoothed } from '../../model/failover/round-schedule.ts'
 import type { FailoverContext } from '../context.ts'
 import type { RoundOutcome, RoundRequest } from '../mirror/mirror-sender.ts'
 import type { PlanWithData } from '../mirror/unit-parts.ts'
@@ -17,7 +17,7 @@ export type SendRound = () => Promise<string>
 interface RoundServices {
   callWorker: CallWorker
   steps: BackgroundSteps
-  /** The processor time of each unit's last round, by project. All units of the host share this map. */
+  /** The processor time of each unit's rounds, smoothed, by project. All units of the host share this map. */
   roundCosts: Map<string, Millis>
 }
 
@@ -37,6 +37,8 @@ export class UnitRounds {
   #meter = new LossMeter()
   #problem: MirrorProblem | undefined
   #problemNotedAt: Millis = 0
+  /** Smoothed. */
+  #pause: Millis | undefined
   #failures = 0
   #failedAt: Millis = 0
   #isInterrupted = false
@@ -119,13 +121,16 @@ export class UnitRounds {
       this.#dueAt = now + retryDelay(this.#failures, pause)
       return outcome
     }
-    roundCosts.set(plan.project, cost)
-    // A round that had to catch up says nothing about the next round.
-    const duration = cost === 0 ? pause : now - start
-    const limits = { lossMax: plan.data.lossMax, mirrorInterval: plan.unit?.mirrorInterval }
-    const interval = roundInterval(limits, { duration, pause, cost, hostCosts: [...roundCosts.values()] })
+    // A round that had to catch up says little about the next round.
+    const duration = cost === undefined ? pause : now - start
+    if (cost !== undefined) roundCosts.set(plan.project, smoothed(roundCosts.get(plan.project) ?? 0, cost))
+    this.#pause = smoothed(this.#pause, pause)
+    const interval = roundInterval(
+      { lossMax: plan.data.lossMax, mirrorInterval: plan.unit?.mirrorInterval },
+      { duration, pause: this.#pause, cost: roundCosts.get(plan.project) ?? 0, hostCosts: [...roundCosts.values()] },
+    )
     const moment = now - confirmed.age
-    this.#dueAt = (cost === 0 ? moment : start) + interval
+    this.#dueAt = (cost === undefined ? moment : start) + Math.max(interval, 2 * pause)
     this.#meter.confirm(moment, this.#dueAt - moment + duration, now, this.#failures > 0 || this.#isInterrupted)
     this.#failures = 0
     this.#isInterrupted = false

@@ -15,6 +15,8 @@ export interface MirrorMoment {
   backupEpochs: Record<string, number>
   /** No later than the moment itself, by the standby's wall clock. */
   at: Millis
+  /** As in `RoundSummary`. */
+  innerOrigins: Record<string, string>
   pause: Millis
   /** What the owner has sent. */
   bytes: number

@@ -34,8 +34,8 @@ export interface RoundOutcome {
   /** Undefined after a failure. `age` is the time since the round's moment. */
   confirmed?: { id: string; age: Millis } | undefined
   pause: Millis
-  /** The processor time; 0 for a round that had to catch up. */
-  cost: Millis
+  /** The processor time. Undefined after a failure, and for a round that had to catch up. */
+  cost?: Millis | undefined
   problem?: Omit<MirrorProblem, 'since'> | undefined
 }
 
@@ -78,9 +78,9 @@ export class MirrorSender {
       this.cancel()
       this.#volumes = undefined
       const kind = error instanceof DataReplaced ? 'replaced' : 'failing'
-      if (!(error instanceof PauseTooLong)) return { pause: 0, cost: 0, problem: { kind, text: messageOf(error) } }
+      if (!(error instanceof PauseTooLong)) return { pause: 0, problem: { kind, text: messageOf(error) } }
       this.#lastPause = error.limit
-      return { pause: error.limit, cost: 0, problem: { kind, text: pauseAdvice(error.limit, request.plan) } }
+      return { pause: error.limit, problem: { kind, text: pauseAdvice(error.limit, request.plan) } }
     }
   }
 
@@ -112,7 +112,9 @@ export class MirrorSender {
     const start = clock()
     const { at, pause } = await round.run()
     this.#identify(request, parts.outer)
-    const id = await connection.call('commit', { delay: at - start, pause: Math.round(pause) })
+    const inner = parts.all.filter((part) => !parts.outer.includes(part))
+    const innerOrigins = Object.fromEntries(inner.map(({ key, item }) => [key, dataIdentityOf(this.#context, item).id]))
+    const id = await connection.call('commit', { delay: at - start, pause: Math.round(pause), innerOrigins })
     this.#confirmed = { id, keys, baseline: round.baseline }
     if (request.mayCheck && (await this.#checkIfDue(connection, originals, round.baseline)))
       return this.#send({ ...request, mayCheck: false })
@@ -121,7 +123,7 @@ export class MirrorSender {
     return {
       confirmed: { id, age: clock() - at },
       pause,
-      cost: followsRound ? (user + system) / 1000 : 0,
+      cost: followsRound ? (user + system) / 1000 : undefined,
       problem: text === undefined ? undefined : { kind: 'repaired', text },
     }
   }

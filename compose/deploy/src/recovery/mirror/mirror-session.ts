@@ -206,7 +206,7 @@ class MirrorSession implements MirrorOperations {
     else await copy.applyDirectly(round.id, ++round.passes, counted())
   }
 
-  async commit({ delay, pause }: RoundSummary): Promise<string> {
+  async commit({ delay, pause, innerOrigins }: RoundSummary): Promise<string> {
     const { id, beganAt, hasJournal, bytes } = this.#openRound
     const { plan, epoch } = this.#expected.sender
     const { records } = this.#mirror
@@ -215,7 +215,7 @@ class MirrorSession implements MirrorOperations {
     const at = Math.floor(Math.min(beganAt + Number(delay), this.#context.now()))
     records.saveMirror({
       ...records.mirror,
-      moment: { id, plan, epoch, backupEpochs: this.#backupEpochs, at, pause, bytes },
+      moment: { id, plan, epoch, backupEpochs: this.#backupEpochs, at, innerOrigins, pause, bytes },
     })
     this.#round = undefined
     this.#hasMoment = true

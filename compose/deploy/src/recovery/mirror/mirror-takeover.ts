@@ -53,7 +53,7 @@ export async function takeMirror(
   const inner = all.filter((part) => !outer.includes(part))
   await new RestoredData(context).provideMounts(
     project,
-    inner.map(({ item }) => ({ item, id: '' })),
+    inner.map(({ key, item }) => ({ item, id: records.mirror.moment?.innerOrigins[key] ?? '' })),
   )
   files.setSwapping(project, false)
 }

@@ -39,6 +39,8 @@ export interface RoundSummary {
   /** From the reply to `begin` until the moment that the round has copied. */
   delay: Millis
   pause: Millis
+  /** The IDs of the mounted directories inside the parts, by their keys. */
+  innerOrigins: Record<string, string>
 }
 
 export interface MirrorOperations {

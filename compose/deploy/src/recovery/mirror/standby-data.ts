@@ -4,6 +4,7 @@ import type { Millis } from 'registry/model'
 import { messageOf } from '../../model/errors.ts'
 import type { StandbyBackup, StandbyBackups } from '../backups/standby-backups.ts'
 import type { RecoveryContext } from '../context.ts'
+import { NoRoomForRestore } from '../restored-data.ts'
 import { removeUnpacked, unpackedFolder } from './first-copies.ts'
 import { Mirror } from './mirror.ts'
 import { type MirrorMoment, mirrorsFolder } from './mirror-records.ts'
@@ -91,14 +92,21 @@ export class StandbyData {
   async take(plan: PlanWithData, request: TakeoverRequest): Promise<Millis> {
     const { epoch, lastCopy, notBefore } = request
     const outdatedCounter = lastCopy && 'outdatedCounter' in lastCopy ? lastCopy.outdatedCounter : -1
-    if (!plan.unit) return this.#backups.restore(plan, outdatedCounter, notBefore)
+    const restore = (): Promise<Millis> => this.#backups.restore(plan, outdatedCounter, notBefore)
+    if (!plan.unit) return restore()
     const mirror = this.#mirrorOf(plan.project)
     this.refuseRounds(plan.project)
     return mirror.inTurn(async () => {
       const moment = await this.#momentToTake(mirror, plan, request)
       if (moment) return takeMirror(this.#context, mirror, plan, epoch).then(() => moment.at)
       if (lastCopy && 'round' in lastCopy) throw new Error('the mirror lacks the last round')
-      return this.#backups.restore(plan, outdatedCounter, notBefore)
+      await removeUnpacked(this.#context, plan.project)
+      return restore().catch(async (error) => {
+        // A mirror that only lacks the room for its journal may be newer than the backup.
+        if (!(error instanceof NoRoomForRestore) || (mirror.hasFailed && mirror.records.mirror.moment)) throw error
+        await mirror.removeCopies()
+        return restore()
+      })
     })
   }
 
