@@ -6,25 +6,15 @@ import { dirname, join } from 'node:path'
 import { installCliPlugins } from '../../test/docker/cli-plugins.ts'
 import { addresses, type Hosts, names, root } from '../../test/docker/hosts.ts'
 import { startSshServer, writeSshFiles } from '../../test/docker/ssh-servers.ts'
+import { delayCable } from './cable-delay.ts'
 
-/** The arguments of each script are the namespaces of the laptop and of the switch, the laptop's folder, and a round trip in milliseconds. */
+/** The arguments of each script are the namespaces of the laptop and of the switch. */
 const scripts = {
   connect: `ip netns add "$1"
     ip -n "$2" link add laptop type veth peer name cable netns "$1"
     ip -n "$2" link set laptop master br0 up
     ip -n "$1" address add 10.0.77.40/24 dev cable
     ip -n "$1" link set cable up`,
-  // Not every kernel has netem.
-  addDelay: `source scripts/tools/debian.sh && debian_need yes vde_switch:vde-switch wirefilter:vde-wirefilter
-    ip -n "$2" link add "delay$4" up type bridge
-    for side in near far; do ip -n "$2" tuntap add "$side$4" mode tap; done
-    ip -n "$2" link set "near$4" master "delay$4" up
-    ip -n "$2" link set "far$4" master br0 up
-    exec </dev/null >"$3/delay$4.log" 2>&1
-    ip netns exec "$2" vde_switch --daemon --hub --tap "near$4" --sock "$3/hub$4"
-    ip netns exec "$2" setsid -f sh -c 'sleep infinity | wirefilter -v "$0" -d "$1"' "$3/hub$4:tap://far$4" $(($4 / 2))`,
-  route: `if [ "$4" = 0 ]; then bridge=br0; else bridge=delay$4; fi
-    ip -n "$2" link set laptop master "$bridge"`,
   remove: '{ ip netns pids "$1"; ip netns pids "$2"; } | xargs -r kill -KILL || true; ip netns delete "$1" || true',
 }
 
@@ -56,8 +46,7 @@ export class Laptop {
   }
 
   setDelay(roundTrip: number): void {
-    if (roundTrip > 0 && !existsSync(join(this.folder, `hub${roundTrip}`))) this.#run(scripts.addDelay, roundTrip)
-    this.#run(scripts.route, roundTrip)
+    delayCable(this.#hosts, 'laptop', roundTrip)
     assert.ok(this.time(`: </dev/tcp/${addresses.host2}/22`) >= roundTrip / 1000, 'the delay has no effect')
   }
 
@@ -79,16 +68,7 @@ export class Laptop {
     this.#run(scripts.remove)
   }
 
-  #run(script: string, roundTrip = 0): void {
-    this.#hosts.must([
-      'bash',
-      '-ec',
-      script,
-      'laptop',
-      this.#namespace,
-      `${this.#hosts.set}-switch`,
-      this.folder,
-      `${roundTrip}`,
-    ])
+  #run(script: string): void {
+    this.#hosts.must(['bash', '-ec', script, 'laptop', this.#namespace, `${this.#hosts.set}-switch`])
   }
 }
