@@ -6,10 +6,13 @@
  */
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
+import { dataUnit } from 'registry/ownership'
 import { stepsOf } from '../manual/manual-page.ts'
 import { typeStep } from '../manual/type-step.ts'
 import { Project } from './deploy/project.ts'
 import { program } from './deploy/proxied-site.ts'
+import { untilMirrored } from './failover/mirror.ts'
+import { ownershipOf } from './failover/worker.ts'
 import { floatingAddress, siteName } from './host-loss/entry-cluster.ts'
 import { addresses, type HostName, names, root, skipAfterFailure, until } from './hosts.ts'
 import { LaptopCluster } from './laptop-cluster.ts'
@@ -107,11 +110,8 @@ describe('the quickstart', () => {
   it("continues the count after a power cut of the database's host", async () => {
     // Far more visits than the site checks could add to an empty database.
     await until('300 visits in a row succeed', () => visit(300))
-    const [saved, savedAt] = [visit(1), Date.now()]
-    await until('a scheduled backup has these visits', async () => {
-      const times = (await cluster.type('docker rollcall backup ls counter')).match(/\S+T\S+Z/g)
-      return times?.some((time) => Date.parse(time) > savedAt)
-    })
+    const saved = visit(1)
+    await untilMirrored(counter, ownershipOf(cluster, `counter/${dataUnit}`).standby as HostName)
     await until('the status gives the answer that the page awaits', async () => {
       assert.match(
         (await cluster.start('docker rollcall status').result).output,

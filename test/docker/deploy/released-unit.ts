@@ -4,8 +4,10 @@
  */
 import assert from 'node:assert/strict'
 import { dataUnit, type Ownership } from 'registry/ownership'
+import { recoveryImage, recoveryImageLabel } from '../../../compose/deploy/src/model/backups/recovery-plan.ts'
 import { recordedFile } from '../../released/releases.ts'
 import { AlertReceiver } from '../alert-receiver.ts'
+import { untilMirrored } from '../failover/mirror.ts'
 import { ownershipOf, untilOwnership } from '../failover/worker.ts'
 import { siteName } from '../host-loss/entry-cluster.ts'
 import { type HostName, until } from '../hosts.ts'
@@ -99,11 +101,13 @@ export class ReleasedUnit extends Project {
     return untilOwnership(this.cluster, `${this.name}/${dataUnit}`, { isArmed: true })
   }
 
-  /** Makes a backup, and waits until the standby has unpacked that backup. */
+  /** Makes a backup, and waits until the standby has the data on its disk: in a mirror, or up to release 0.8.0 as the unpacked backup. */
   async backUp(): Promise<void> {
     await this.cluster.type(`docker rollcall backup now ${this.name}`)
     await this.untilArmed()
     const standby = this.ownership().standby as HostName
+    const label = `docker inspect -f '{{index .Config.Labels "${recoveryImageLabel}"}}' ${recoveryImage}`
+    if (Number(this.cluster.hosts.type(standby, label)) >= 5) return untilMirrored(this, standby)
     const script = `for repository in /var/lib/rollcall-backups/${this.name}.*; do
       grep -rqF "$(ls -t $repository/snapshots | head -n 1)" /var/lib/rollcall-projects/.recovery/unpacked/*.json || exit 1
     done

@@ -4,6 +4,7 @@ import type { Ownership } from 'registry/ownership'
 import type { DeployCluster } from '../deploy/cluster.ts'
 import { Project } from '../deploy/project.ts'
 import { type HostName, until } from '../hosts.ts'
+import { untilMirrored } from './mirror.ts'
 import { untilOwnership } from './worker.ts'
 
 export function unitTests(cluster: DeployCluster): void {
@@ -78,9 +79,10 @@ export function unitTests(cluster: DeployCluster): void {
     await wiki.compose('up -d')
     await assertServes('host3', '3')
     await untilUnit({ isArmed: true })
+    await untilMirrored(wiki, 'host2')
     await wiki.compose('down --volumes')
     const leftovers =
-      "docker ps -aq --filter name=rollcall-standby-wiki; find /var/lib/rollcall-projects -name '.rollcall-standby-*'"
+      "docker ps -aq --filter name=rollcall-standby-wiki; find /var/lib/rollcall-projects -name '.rollcall-mirror-*' -o -path '*/mirrors/wiki.json'"
     assert.deepEqual([hosts.type('host2', leftovers), wiki.resources('network')], ['', []])
   })
 }

@@ -7,6 +7,7 @@ import { fullEffort } from '../../effort.ts'
 import { assertMentions } from '../../mentions.ts'
 import { psql } from '../deploy/database.ts'
 import { ProxiedSite } from '../deploy/proxied-site.ts'
+import { untilMirrored } from '../failover/mirror.ts'
 import { type Disruption, Gallery } from '../host-loss/gallery.ts'
 import { type HostName, names, skipAfterFailure, until } from '../hosts.ts'
 import { LaptopCluster } from '../laptop-cluster.ts'
@@ -86,15 +87,21 @@ describe('the journey of a site on three hosts', () => {
 
   it('runs the job on its schedule', untilJobHasRun)
 
-  it("continues on the standby after a power cut of the database's host, with all that the backup has", async () => {
+  it("continues on the standby after a power cut of the database's host, with writes that no backup has", async () => {
     await site.untilArmed()
     const { owner, standby } = site.roles()
     await cluster.moveAddressTo(owner)
     await cluster.untilProxiesReady()
     let savedRows: string[] = []
     const { lostSeconds } = await underVisitors(async () => {
-      savedRows = site.inventory().rows
       await backUp()
+      const backedUpAt = Date.now()
+      savedRows = await until('an upload follows the backup', () => {
+        const { rows } = site.inventory()
+        return rows.some((name) => Number(name) > backedUpAt) ? rows : undefined
+      })
+      await untilMirrored(site, standby)
+      assert.ok(site.backupOn(standby)!.at < backedUpAt, 'a scheduled backup may have the upload')
       hosts.hosts('kill', owner)
     })
     const rows = new Set(site.inventory().rows)

@@ -4,6 +4,7 @@ import { rollcallVersion } from 'registry/versions'
 import { assertMentions } from '../../mentions.ts'
 import { releases } from '../../released/releases.ts'
 import { ReleasedUnit } from '../deploy/released-unit.ts'
+import { untilMirrored } from '../failover/mirror.ts'
 import { type HostName, names, skipAfterFailure, until } from '../hosts.ts'
 import { LaptopCluster } from '../laptop-cluster.ts'
 
@@ -42,6 +43,27 @@ describe('an upgrade from the last release', () => {
     )
   }
 
+  /** Asserts that the upgrade causes no takeover, no restart of the site and no lost write. @param host '' for all hosts */
+  async function upgrade(host: string): Promise<void> {
+    const services = () => site.containers().filter(({ service, state }) => service !== 'report' && state === 'running')
+    const servicesBefore = services()
+    const { takeovers } = site.ownership()
+    await assertLossless(() => cluster.operate(`docker rollcall host upgrade --yes ${host}`))
+    assert.deepEqual(services(), servicesBefore)
+    assert.deepEqual(site.ownership().takeovers, takeovers)
+  }
+
+  /** Waits until the standby could take over by itself. Asserts that a handover keeps the files and the host name. */
+  async function handOver(): Promise<void> {
+    const identity = () => inDatabase('cat /etc/hostname; sha256sum /data/table /data/link')
+    const identityBefore = identity()
+    await site.untilArmed()
+    const { standby } = site.ownership()
+    await assertLossless(() => cluster.operate('docker rollcall failover --yes shop'))
+    assert.equal(owner(), standby)
+    assert.equal(identity(), identityBefore)
+  }
+
   it('begins with a site whose standby has a file with two names that has changed in place', async () => {
     assert.equal(await cluster.type('docker rollcall version'), version)
     await site.deploy({ schedule: '* * * * *' })
@@ -52,25 +74,29 @@ describe('an upgrade from the last release', () => {
     await cluster.untilProxiesReady()
   })
 
-  it('upgrades all hosts without a takeover, a restart of the site or a lost write', async () => {
-    const services = () => site.containers().filter(({ service }) => service !== 'report')
-    const servicesBefore = services()
+  it('upgrades the standby, which takes the site from a host of the release', async () => {
     await cluster.install()
     assert.equal(await cluster.type('docker rollcall version'), rollcallVersion)
-    await assertLossless(() => cluster.operate('docker rollcall host upgrade --yes'))
-    assert.deepEqual(sourceHashes(), new Set([hosts.must(['scripts/source-hash.sh']).trim()]))
-    assert.deepEqual(services(), servicesBefore)
-    assert.deepEqual(site.ownership().takeovers, [])
+    await upgrade(site.ownership().standby)
+    await handOver()
   })
 
-  it('hands the site over with its files and its host name, without a further command', async () => {
-    const identity = () => inDatabase('cat /etc/hostname; sha256sum /data/table /data/link')
-    const identityBefore = identity()
-    await site.untilArmed()
-    const { standby } = site.ownership()
-    await assertLossless(() => cluster.operate('docker rollcall failover --yes shop'))
-    assert.equal(owner(), standby)
-    assert.equal(identity(), identityBefore)
+  it('upgrades the third host, and hands the site back to a host of the release', async () => {
+    const releasedHost = site.ownership().takeovers[0]!.from
+    await upgrade(names.find((host) => host !== owner() && host !== releasedHost)!)
+    await handOver()
+    assert.equal(owner(), releasedHost)
+  })
+
+  it('upgrades all hosts, after which the standby has a mirror without a further command', async () => {
+    await upgrade('')
+    assert.deepEqual(sourceHashes(), new Set([hosts.must(['scripts/source-hash.sh']).trim()]))
+    await untilMirrored(site, site.ownership().standby as HostName)
+  })
+
+  it('hands the site over through the mirror, and gets a mirror on the former owner', async () => {
+    await handOver()
+    await untilMirrored(site, site.ownership().standby as HostName)
   })
 
   it('keeps the schedule of the job', async () => {

@@ -4,12 +4,13 @@
  */
 import assert from 'node:assert/strict'
 import { loadavg } from 'node:os'
+import { mirrorOn, untilMirrored } from '../failover/mirror.ts'
 import { type HostName, skipAfterFailure, until } from '../hosts.ts'
 import type { EntryCluster } from './entry-cluster.ts'
 import { type Disruption, Gallery } from './gallery.ts'
 
 /** In seconds. */
-const limits = { handover: 30, outage: 80, earlyTakeover: 40, lostWrites: 180, nextBackup: 120 }
+const limits = { handover: 30, outage: 80, earlyTakeover: 40, lostWrites: 45, nextMirror: 120 }
 const exceededLimits: string[] = []
 
 export function ordinarySiteTests(cluster: EntryCluster, megabytes: number): void {
@@ -87,7 +88,7 @@ function temporaryLossTests(site: Gallery): void {
     await prepareLoss(site, owner)
     let fencedAt = 0
     const disruption = await site.measure(async () => {
-      await backUp(site)
+      await untilRoundUnderVisitors(site)
       const lostAt = pullCable(cluster, owner)
       await until('the fence closes', () => reachableContainers(cluster, owner, running).length === 0)
       fencedAt = Date.now()
@@ -138,15 +139,14 @@ function temporaryLossTests(site: Gallery): void {
 function permanentLossTests(site: Gallery): void {
   const { cluster } = site
 
-  it('returns by itself if the owner is lost for good just before a backup is due', () =>
+  it('returns by itself if the owner is lost for good just before a round is due', () =>
     loseOwner(site, async (standby) => {
-      // The visitors must have written during the whole interval.
-      const since = Date.now()
-      await until('the next backup is almost due', () => {
-        const { at, interval } = site.backupOn(standby)!
-        const remaining = at + interval - Date.now()
-        return at > since && remaining < 4000
-      })
+      const roundTime = () => mirrorOn(site, standby).moment!.at
+      await untilRoundUnderVisitors(site)
+      const previous = roundTime()
+      await until('the next round arrives', () => roundTime() > previous)
+      const interval = roundTime() - previous
+      await until('the next round is almost due', () => Date.now() - roundTime() > interval - 4000)
     }))
 
   it('is protected again after a new host has joined, without a checkout', async () => {
@@ -158,7 +158,7 @@ function permanentLossTests(site: Gallery): void {
     reportLossless(disruption)
   })
 
-  it('returns by itself after the loss of the second owner', () => loseOwner(site, () => backUp(site)))
+  it('returns by itself after the loss of the second owner', () => loseOwner(site, () => untilRoundUnderVisitors(site)))
 }
 
 async function loseOwner(site: Gallery, untilMoment: (standby: HostName) => Promise<void>): Promise<void> {
@@ -176,18 +176,18 @@ async function loseOwner(site: Gallery, untilMoment: (standby: HostName) => Prom
     await until(`${owner} has failed`, () => / failed /.test(cluster.network.registry(standby, 'members').stdout))
     printStatus()
     await untilServed()
-    await until(`${third} has a new backup`, () => site.backupOn(third)!.at > lostAt)
+    await until(`${third} has a mirror`, () => mirrorOn(site, third).moment!.at > lostAt)
     const seconds = (Date.now() - site.ownership().takeovers[0]!.at) / 1000
-    reportTime('from the takeover to a backup on the third host', seconds, limits.nextBackup)
+    reportTime('from the takeover to a mirror on the third host', seconds, limits.nextMirror)
   })
   printStatus()
   reportTakeover(site, disruption, limits.outage)
   assert.equal(site.roles().owner, standby)
 }
 
-/** Only a backup that is made under visitors can show a row without its file, and the whole loss. */
-async function backUp({ cluster }: Gallery): Promise<void> {
-  await cluster.type('docker rollcall backup now gallery')
+/** Only a round that is made under visitors can show a row without its file, and the whole loss. */
+function untilRoundUnderVisitors(site: Gallery): Promise<void> {
+  return untilMirrored(site, site.roles().standby)
 }
 
 /** The host also gets the floating address, which is the worst case. */
