@@ -1,164 +1,75 @@
 /**
- * Cuts the power of a service's host, and measures the time until its successor runs: with Docker Swarm, and then with both kinds of failover.
- * Then measures the time until PostgreSQL accepts writes on its standby. All settings are defaults. Exits with status 1 if Rollcall's median
- * for a follower exceeds half of Swarm's, if an exclusive service needs more than 20 s, or if PostgreSQL needs more than four minutes.
+ * Measures failover on three Docker hosts, as root. Prints each figure as soon as it is known, and exits with status 1 if a figure misses
+ * its goal. docs/development/measurements.md describes the methods.
  *
- *   node scripts/bench/takeover.ts [--rounds 3] [--megabytes 1000]      as root
+ *   node scripts/bench/takeover.ts [--rounds 3] [--megabytes 1000]      services with failover labels, against Docker Swarm
+ *   node scripts/bench/takeover.ts [--idle MINUTES] [--row ROW]...      projects with `x-rollcall`, one after the other on one cluster
+ *
+ * `--idle` measures ten idle projects. `--row` measures PostgreSQL under load, in a power cut and in a handover. These are a row's defaults:
+ *
+ *   megabytes=250,minutes=12,file-system=ext4,round-trip=0
  */
 import assert from 'node:assert/strict'
 import { parseArgs } from 'node:util'
-import { DeployCluster } from '../../test/docker/deploy/cluster.ts'
-import { ballastRows, Database } from '../../test/docker/deploy/database.ts'
-import { Project } from '../../test/docker/deploy/project.ts'
-import { untilOwnership } from '../../test/docker/failover/worker.ts'
-import { addresses, type HostName, names, until } from '../../test/docker/hosts.ts'
+import { importPostgres } from '../../test/docker/deploy/database.ts'
+import { measureRow, type Row } from './takeover/database-row.ts'
+import { mountXfs, onHosts, pair, print, printRecoveryLogs } from './takeover/hosts.ts'
+import { measureIdleProjects } from './takeover/idle-projects.ts'
+import { measureLabelledServices } from './takeover/labelled-services.ts'
+
+function positiveNumber(name: string, text: string): number {
+  assert.ok(Number(text) > 0, `${name}: expected a positive number, received "${text}"`)
+  return Number(text)
+}
+
+function parseRow(text: string): Row {
+  const fields = { megabytes: '250', minutes: '12', 'file-system': 'ext4', 'round-trip': '0' }
+  for (const field of text.split(',')) {
+    const [key = '', value = ''] = field.split('=')
+    assert.ok(Object.hasOwn(fields, key), `--row: expected one of ${Object.keys(fields).join(', ')}, received "${key}"`)
+    Object.assign(fields, { [key]: value })
+  }
+  const { 'file-system': fileSystem, 'round-trip': roundTrip } = fields
+  assert.ok(
+    fileSystem === 'ext4' || fileSystem === 'xfs',
+    `file-system: expected ext4 or xfs, received "${fileSystem}"`,
+  )
+  assert.match(roundTrip, /^\d+$/, `round-trip: expected a number of milliseconds, received "${roundTrip}"`)
+  return {
+    megabytes: positiveNumber('megabytes', fields.megabytes),
+    minutes: positiveNumber('minutes', fields.minutes),
+    fileSystem,
+    roundTrip: Number(roundTrip),
+  }
+}
 
 const { values } = parseArgs({
-  options: { rounds: { type: 'string', default: '3' }, megabytes: { type: 'string', default: '1000' } },
+  options: {
+    rounds: { type: 'string', default: '3' },
+    megabytes: { type: 'string', default: '1000' },
+    idle: { type: 'string' },
+    row: { type: 'string', multiple: true, default: [] },
+  },
 })
-const rounds = Number(values.rounds)
-assert.ok(rounds >= 1, `--rounds: expected a positive number, received "${values.rounds}"`)
-const rows = ballastRows(Number(values.megabytes))
-assert.ok(rows >= 1, `--megabytes: expected a positive number, received "${values.megabytes}"`)
-const image = 'rollcall/redis'
-const exclusiveMax = 20
-const databaseMax = 240
+const rows = values.row.map(parseRow)
+const idleMinutes = values.idle === undefined ? undefined : positiveNumber('--idle', values.idle)
 
-/** The host on which a container of this name runs, and its start in milliseconds. */
-function untilRunning(
-  { hosts }: DeployCluster,
-  name: string,
-  candidates: readonly HostName[],
-): Promise<[HostName, number]> {
-  const start = `docker ps -q --filter name=^${name} | xargs -r docker inspect -f {{.State.StartedAt}}`
-  return until(`${name} runs`, () =>
-    candidates.map((host): [HostName, number] => [host, Date.parse(hosts.type(host, start))]).find(([, at]) => at > 0),
+if (rows.length === 0 && idleMinutes === undefined)
+  await measureLabelledServices(
+    positiveNumber('--rounds', values.rounds),
+    positiveNumber('--megabytes', values.megabytes),
   )
-}
-
-/** @returns the seconds until each service runs elsewhere */
-async function cutPower(cluster: DeployCluster, host: HostName, services: readonly string[]): Promise<number[]> {
-  const start = Date.now()
-  cluster.hosts.must(['scripts/hosts.sh', 'kill', host])
-  const times: number[] = []
-  for (const name of services)
-    times.push(
-      ((
-        await untilRunning(
-          cluster,
-          name,
-          names.filter((each) => each !== host),
-        )
-      )[1] -
-        start) /
-        1000,
-    )
-  cluster.boot(host)
-  return times
-}
-
-async function measureSwarm(cluster: DeployCluster): Promise<number[]> {
-  const { hosts } = cluster
-  await cluster.startHosts()
-  hosts.type('host1', `docker swarm init --advertise-addr ${addresses.host1}`)
-  const token = hosts.type('host1', 'docker swarm join-token -q manager')
-  for (const host of ['host2', 'host3'] as const)
-    hosts.type(host, `docker swarm join --token ${token} ${addresses.host1}`)
-  const options = `--constraint node.hostname!=host1 --entrypoint sleep --no-healthcheck --no-resolve-image`
-  hosts.type('host1', `docker service create -d --name worker ${options} ${image} 1d`)
-  const times: number[] = []
-  while (times.length < rounds) {
-    await until(
-      'Swarm has three managers',
-      () => hosts.type('host1', 'docker node ls').match(/Ready +Active +(Leader|Reachable)/g)?.length === 3,
-    )
-    const [host] = await untilRunning(cluster, 'worker', names)
-    times.push(...(await cutPower(cluster, host, ['worker'])))
-  }
-  return times
-}
-
-function makeLeader({ hosts, network }: DeployCluster, host: HostName): Promise<boolean> {
-  const id = new RegExp(`^${host} +(\\S+)`, 'm').exec(network.registry('host1', 'operator raft list-peers').stdout)?.[1]
-  return until(`${host} is the leader`, () => {
-    if (hosts.leader(host) !== host) network.registry(host, `operator raft transfer-leader -id=${id}`)
-    return hosts.leader(host) === host
-  })
-}
-
-/** @param role of the host that loses power @returns the medians of `"true"` and `exclusive` */
-async function measureRollcall(cluster: DeployCluster, role: 'follower' | 'leader'): Promise<[number, number]> {
-  const project = new Project(cluster, 'jobs')
-  const service = (mode: string): object => ({
-    ...{ image, entrypoint: 'sleep 1d', init: true, restart: 'always', healthcheck: { disable: true } },
-    labels: { 'rollcall.host': 'host2,host3', 'rollcall.failover': mode },
-  })
-  await cluster.untilRecovered()
-  project.write('compose.yml', { services: { plain: service('true'), exclusive: service('exclusive') } })
-  await project.compose('up -d')
-  const times: number[][] = []
-  while (times.length < rounds) {
-    await cluster.untilRecovered()
-    for (const name of ['plain', 'exclusive']) await untilOwnership(cluster, `jobs/${name}`, { isArmed: true })
-    const { plain, exclusive } = project.layout()
-    if (plain !== exclusive) await cluster.type('docker rollcall failover --yes jobs plain')
-    else {
-      await makeLeader(cluster, role === 'leader' ? (plain as HostName) : 'host1')
-      times.push(await cutPower(cluster, plain as HostName, ['jobs-plain', 'jobs-exclusive']))
+else
+  await onHosts(async (cluster) => {
+    await cluster.startConnected()
+    if (rows.some(({ fileSystem }) => fileSystem === 'xfs')) mountXfs(cluster)
+    if (rows.length > 0) for (const host of pair) importPostgres(cluster.hosts, host)
+    print('The cluster is ready.')
+    try {
+      for (const [index, row] of rows.entries()) await measureRow(cluster, `shop${index + 1}`, row)
+      if (idleMinutes !== undefined) await measureIdleProjects(cluster, idleMinutes)
+    } catch (error) {
+      printRecoveryLogs(cluster)
+      throw error
     }
-  }
-  const median = (mode: string, column: number): number =>
-    report(
-      `rollcall.failover: ${mode}, on the ${role}`,
-      times.map((each) => each[column] as number),
-    )
-  return [median('"true"', 0), median('exclusive', 1)]
-}
-
-async function measureDatabase(cluster: DeployCluster): Promise<number> {
-  const { hosts } = cluster
-  const shop = new Database(cluster, 'shop')
-  const labels = {
-    'rollcall.host': 'host2,host3',
-    'rollcall.failover': 'exclusive',
-    'rollcall.backup': '5m',
-    'rollcall.max-data-loss': '15m',
-  }
-  await cluster.untilRecovered()
-  await shop.start()
-  shop.addBallast(rows)
-  shop.write('compose.override.yml', { services: { db: { labels } } })
-  await shop.compose('up -d --wait')
-  await untilOwnership(cluster, 'shop/db', { owner: 'host2', isArmed: true })
-  const size = Number.parseInt(hosts.type('host2', 'docker exec shop-db-1 du -sBMB /tmp'), 10)
-  const start = Date.now()
-  hosts.must(['scripts/hosts.sh', 'kill', 'host2'])
-  const { at } = await until('the client writes again', () =>
-    shop.acknowledgements().find((each) => each.at > start + 10_000),
-  )
-  assert.equal(shop.query('select count(*) from ballast'), `${rows}`)
-  return report(`PostgreSQL with ${size} MB`, [(at - start) / 1000])
-}
-
-function report(title: string, times: number[]): number {
-  const median = times.toSorted((a, b) => a - b)[times.length >> 1] as number
-  console.log(`${title}: ${median.toFixed(1)} s (${times.map((each) => each.toFixed(1)).join(', ')})`)
-  return median
-}
-
-function onHosts<T>(measure: (cluster: DeployCluster) => Promise<T>): Promise<T> {
-  const cluster = new DeployCluster('bench-failover')
-  return measure(cluster).finally(() => cluster.stop())
-}
-
-const swarm = report('Swarm, on the follower', await onHosts(measureSwarm))
-await onHosts(async (cluster) => {
-  await cluster.startConnected()
-  const [plain, exclusive] = await measureRollcall(cluster, 'follower')
-  console.log(`"true" takes ${(plain / swarm).toFixed(2)} times as long as Swarm.`)
-  const [, exclusiveOnLeader] = await measureRollcall(cluster, 'leader')
-  const database = await measureDatabase(cluster)
-  process.exitCode = Number(
-    plain > swarm / 2 || Math.max(exclusive, exclusiveOnLeader) > exclusiveMax || database > databaseMax,
-  )
-})
+  })
