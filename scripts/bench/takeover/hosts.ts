@@ -39,19 +39,23 @@ export async function startCpuMeter(cluster: DeployCluster, host: HostName): Pro
   const start = performance.now()
   return async () => {
     let used = 0
-    for (const [id, total] of await cpuNanoseconds(cluster, host)) used += total - (before.get(id) ?? 0)
+    for (const [name, total] of await cpuNanoseconds(cluster, host)) {
+      const earlier = before.get(name) ?? 0
+      // A container that has restarted counts from zero.
+      used += total >= earlier ? total - earlier : total
+    }
     return (100 * used) / 1e6 / (performance.now() - start)
   }
 }
 
-/** By the ID of each running container. Includes the processes that have ended. */
+/** By the name of each running container. Includes the processes that have ended. */
 async function cpuNanoseconds({ network }: DeployCluster, host: HostName): Promise<Map<string, number>> {
   const totals = new Map<string, number>()
   for (const name of ['rollcall-recovery', 'rollcall-thaw']) {
     const url = `http://docker/containers/${name}/stats?stream=false&one-shot=true`
     const stats = JSON.parse(await network.type(host, `curl -sS --noproxy '*' --unix-socket /run/docker.sock '${url}'`))
     const total: number | undefined = stats.cpu_stats?.cpu_usage.total_usage
-    if (total) totals.set(stats.id, total)
+    if (total) totals.set(name, total)
   }
   return totals
 }
