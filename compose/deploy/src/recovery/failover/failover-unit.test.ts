@@ -58,7 +58,7 @@ class Pair {
     }
     const context = {
       ...{ host: name, now: () => this.now, clock: () => this.now, log: () => {} },
-      engine: { containers: { find: async () => running } },
+      engine: { find: async () => ({}), containers: { find: async () => running } },
       failoverFiles: { saveRole: onDisk, grantPermit: onDisk },
       fences: { check: async () => {}, set },
     }
@@ -71,7 +71,9 @@ class Pair {
       link: { send: (_address: string, datagram: Buffer) => void this.hosts[peer].unit.receive(datagram) },
       withAgent: (work: (client: object) => unknown) => work({ kv, agent: { members: async () => ({ value: [] }) } }),
       callWorker: (operation: string) =>
-        operation === 'newestBackup' && !host.hasHangingWorker ? onDisk({ epoch: 0, at: 0 }) : new Promise(() => {}),
+        operation === 'standBy' && !host.hasHangingWorker
+          ? onDisk({ backup: { epoch: 0, at: 0 } })
+          : new Promise(() => {}),
       onRoleChange: () => {},
       isShuttingDown: () => false,
       wake: () => {},

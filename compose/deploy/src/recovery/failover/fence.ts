@@ -5,6 +5,7 @@
  */
 import { type ExecFileException, execFile } from 'node:child_process'
 import { hash } from 'node:crypto'
+import { setImmediate as nextTurn } from 'node:timers/promises'
 import { promisify } from 'node:util'
 import type { Millis } from 'registry/model'
 
@@ -29,6 +30,9 @@ export interface Fences {
   ): Promise<void>
   remove(unit: string): Promise<void>
 }
+
+/** Linux limits an argument to 128 kB. */
+const batchLengthMax = 64_000
 
 const tableOf = (unit: string): string => `bridge rollcall_fence_${hash('sha256', unit).slice(0, 12)}`
 
@@ -101,8 +105,30 @@ export const checkCommands: readonly string[] = [
   `delete table ${tableOf('check')}`,
 ]
 
+/** Runs the transactions of one turn of the event loop together, because the start of nft costs more than its commands. */
+export function batching(run: (commands: readonly string[]) => Promise<void>): typeof run {
+  let open: { commands: string[]; count: number; result: Promise<void> } | undefined
+  return (commands) => {
+    if (open === undefined || open.commands.join().length > batchLengthMax) {
+      const all: string[] = []
+      const result = nextTurn().then(() => {
+        if (open?.commands === all) open = undefined
+        return run(all)
+      })
+      open = { commands: all, count: 0, result }
+    }
+    const batch = open
+    batch.commands.push(...commands)
+    batch.count++
+    // The fault of one unit must not close the fences of the other units.
+    return batch.result.catch((error) => (batch.count > 1 ? run(commands) : Promise.reject(error)))
+  }
+}
+
+const batchedNft = batching(nft)
+
 export const kernelFences: Fences = {
   check: () => nft(checkCommands, '. The fence requires Linux 5.4 and nftables on bridges'),
-  set: (...args) => nft(fenceCommands(...args)),
+  set: (...args) => batchedNft(fenceCommands(...args)),
   remove: (unit) => nft([`add table ${tableOf(unit)}`, `delete table ${tableOf(unit)}`]),
 }

@@ -23,6 +23,20 @@ const startTimeout: Millis = 15_000
 const nameOf = ({ Name }: ContainerDetails): string => Name.slice(1)
 const serviceOf = ({ Config }: ContainerDetails): string => composeIdentity(Config.Labels)?.service ?? ''
 
+/** Shorter than the interval of `inspect`. */
+const listLifetime: Millis = 700
+const recentLists = new WeakMap<FailoverContext, { at: Millis; list: Promise<ContainerSummary[]> }>()
+
+/** All units of a host share this list, because each list costs time for every container of the host. */
+function recentContainersOf(context: FailoverContext): Promise<ContainerSummary[]> {
+  const at = context.clock()
+  const recent = recentLists.get(context)
+  if (recent && at - recent.at < listLifetime) return recent.list
+  const list = context.engine.containers.list({})
+  recentLists.set(context, { at, list })
+  return list
+}
+
 export class UnitContainers {
   status: Facts['container']
   /** Includes the one-off containers that mount the unit's data. */
@@ -61,7 +75,7 @@ export class UnitContainers {
     const { containers, unit, service } = this.#plan
     const wasResuming = this.isResuming
     const members = await this.find()
-    const others = await this.#otherUsers(members)
+    const others = await this.#otherUsers(members, () => recentContainersOf(this.#context))
     if (containerIds !== state.containerIds) return
     this.macs = [...members, ...others]
       .flatMap(({ NetworkSettings }) => Object.values(NetworkSettings?.Networks ?? {}))
@@ -89,10 +103,13 @@ export class UnitContainers {
       others.some(({ Labels }) => composeIdentity(Labels)?.isOneOff === false)
   }
 
-  async #otherUsers(members: readonly ContainerDetails[]): Promise<ContainerSummary[]> {
+  async #otherUsers(
+    members: readonly ContainerDetails[],
+    list: () => Promise<ContainerSummary[]>,
+  ): Promise<ContainerSummary[]> {
     const { project, service } = this.#plan
     if (service !== dataUnit || members.length === 0) return []
-    return otherUsersOf(project, members, await this.#context.engine.containers.list({}))
+    return otherUsersOf(project, members, await list())
   }
 
   async grantPermits(): Promise<void> {
@@ -181,7 +198,7 @@ export class UnitContainers {
   async stop(): Promise<void> {
     const { containers } = this.#context.engine
     const members = await this.find()
-    await Promise.all((await this.#otherUsers(members)).map(({ Id }) => containers.stop(Id)))
+    await Promise.all((await this.#otherUsers(members, () => containers.list({}))).map(({ Id }) => containers.stop(Id)))
     const stops = new Map<ContainerDetails, Promise<void>>()
     for (const each of members.toReversed()) {
       const dependents = [...stops].flatMap(([other, stop]) => (this.#conditionOf(other, each) ? stop : []))

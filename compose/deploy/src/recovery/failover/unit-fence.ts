@@ -8,11 +8,16 @@ import type { UnitState } from './role-file.ts'
 
 /** How often an unchanged fence is set again, because a reload of the firewall removes the table. */
 const repairIntervals = { closed: 1000, open: 5000 }
+/** Each heartbeat extends the lease, but the kernel gets the extensions only this often. */
+const renewalInterval: Millis = 3000
+/** A fence with less time gets any extension at once. */
+const remainingMin: Millis = 7000
 
 export class UnitFence {
   /** The latest expiry that a running or failed call may have set. */
   latest: Millis = Infinity
   #applied: Millis | undefined
+  #lastCall = { at: -Infinity, macs: '' }
   readonly #context: FailoverContext
   readonly #steps: BackgroundSteps
   readonly #state: UnitState
@@ -39,26 +44,36 @@ export class UnitFence {
       this.latest = this.#applied = until
       return
     }
-    const isChanged = until !== this.#applied && !this.#steps.failures.has('set the fence')
-    this.#steps.attempt(
-      'set the fence',
-      isChanged ? 0 : repairIntervals[until < clock() ? 'closed' : 'open'],
-      async () => {
-        this.#state.hasFence = true
-        this.latest = Math.max(this.latest, until)
-        // In this order, a pause between the two readings can only close the fence earlier.
-        const from = now()
-        const start = clock()
-        await (addresses.length > 0
-          ? fences.set(this.#name, addresses, until - start, from, macs)
-          : fences.remove(this.#name))
-        if (addresses.length === 0) delete this.#state.hasFence
-        // The kernel counts from the moment of the call, which a busy host may have delayed.
-        const delay = clock() - start
-        const isPunctual = delay < timing.margin / 2
-        this.latest = isPunctual ? until : until + delay
-        this.#applied = isPunctual ? until : undefined
-      },
-    )
+    if (!this.#isDue(until, macs, clock())) return
+    this.#steps.attempt('set the fence', 0, async () => {
+      this.#lastCall = { at: clock(), macs: `${macs}` }
+      this.#state.hasFence = true
+      this.latest = Math.max(this.latest, until)
+      // In this order, a pause between the two readings can only close the fence earlier.
+      const from = now()
+      const start = clock()
+      await (addresses.length > 0
+        ? fences.set(this.#name, addresses, until - start, from, macs)
+        : fences.remove(this.#name))
+      if (addresses.length === 0) delete this.#state.hasFence
+      // The kernel counts from the moment of the call, which a busy host may have delayed.
+      const delay = clock() - start
+      const isPunctual = delay < timing.margin / 2
+      this.latest = isPunctual ? until : until + delay
+      this.#applied = isPunctual ? until : undefined
+    })
+  }
+
+  /** The intervals begin at the same times for all units, so that one call of nft serves all of them. */
+  #isDue(until: Millis, macs: readonly string[], now: Millis): boolean {
+    const applied = this.#applied
+    const hasBegun = (interval: Millis): boolean =>
+      Math.floor(now / interval) > Math.floor(this.#lastCall.at / interval)
+    const isRepairDue = hasBegun(repairIntervals[until < now ? 'closed' : 'open'])
+    if (this.#steps.failures.has('set the fence')) return isRepairDue
+    if (`${macs}` !== this.#lastCall.macs || applied === undefined) return true
+    if (until === applied) return isRepairDue
+    const isRenewal = until > applied && until - applied < remainingMin && applied - now >= remainingMin
+    return !isRenewal || hasBegun(renewalInterval)
   }
 }
