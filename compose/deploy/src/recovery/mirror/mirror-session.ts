@@ -64,8 +64,7 @@ export async function serveRounds(
       const request = await channel.receive<CallRequest>()
       const reply = await mirror.inTurn(async () => (closing.aborted ? undefined : dispatch(session, request)))
       if (reply === undefined) break
-      await channel.send(reply)
-      if (request[0] === 'commit') await settle()
+      await Promise.all([channel.send(reply), request[0] === 'commit' && settle()])
       // To close a connection with unread frames could destroy the reply.
       if (reply.error !== undefined) for await (const _ of channel.bytes(Infinity));
     }
