@@ -1,0 +1,185 @@
+/** The real sender and the real standby of one unit, on two directories. The unit has one container, and the standby has no backups. */
+import fs from 'node:fs'
+import type { Millis } from 'registry/model'
+import type { StandbyBackups } from '../../src/recovery/backups/standby-backups.ts'
+import type { RecoveryContext } from '../../src/recovery/context.ts'
+import type { Freezer } from '../../src/recovery/freezer.ts'
+import { MirrorRecords } from '../../src/recovery/mirror/mirror-records.ts'
+import { MirrorSender, type RoundOutcome, type RoundRequest } from '../../src/recovery/mirror/mirror-sender.ts'
+import { StandbyData, type StandbyState } from '../../src/recovery/mirror/standby-data.ts'
+import type { PlanWithData } from '../../src/recovery/mirror/unit-parts.ts'
+import { RecoveryFiles } from '../../src/recovery/recovery-files.ts'
+import { MirrorLinks } from '../mirror-links.ts'
+import { WatchedProcess } from './watched-process.ts'
+
+export class MirrorHost {
+  readonly name: string
+  readonly root: string
+  readonly logs: string[] = []
+  process = new WatchedProcess()
+  usableSpace: (path: string) => number = () => 1e12
+
+  constructor(base: string, name: string) {
+    this.name = name
+    this.root = `${base}/${name}`
+    this.install()
+  }
+
+  install(): void {
+    fs.mkdirSync(`${this.root}/srv`, { recursive: true })
+    new RecoveryFiles(this.root).saveSettings({ version: 1, password: 'password', targets: [] })
+  }
+}
+
+export class MirrorPair {
+  readonly owner: MirrorHost
+  readonly standby: MirrorHost
+  readonly links = new MirrorLinks()
+  readonly plan: PlanWithData
+  /** The clocks of both hosts. */
+  time: Millis = 0
+  /** The epoch of the ownership that the standby knows. */
+  epoch = 1
+  isFrozen = false
+  pauses = 0
+  /** Changes when the container restarts. */
+  containerStarts = 0
+  readonly #paths: readonly string[]
+  #sender: MirrorSender
+  #data: StandbyData
+
+  /** @param paths the hosts' paths that the container mounts */
+  constructor(base: string, paths: readonly string[]) {
+    this.owner = new MirrorHost(base, 'owner')
+    this.standby = new MirrorHost(base, 'standby')
+    this.plan = planOf(paths)
+    this.#paths = paths
+    this.#sender = this.#newSender()
+    this.#data = this.#newData()
+  }
+
+  /** Returns when the standby has applied the round, or has failed to do so. */
+  async round(request: Partial<RoundRequest> = {}): Promise<RoundOutcome> {
+    const standby = { name: 'standby', address: 'standby' }
+    const outcome = await this.owner.process.run(() =>
+      this.#sender.send({ plan: this.plan, epoch: 1, swaps: 0, standby, mayCheck: false, ...request }),
+    )
+    await this.#data.settled()
+    return outcome
+  }
+
+  async standBy(): Promise<StandbyState> {
+    const source = { owner: 'owner', epoch: this.epoch, swaps: 0, handoverIndex: 0 }
+    const ask = (): Promise<StandbyState> => this.standby.process.run(() => this.#data.standBy(this.plan, source))
+    await ask()
+    await this.#data.settled()
+    return ask().finally(() => this.#data.settled())
+  }
+
+  refuseRounds(): void {
+    this.standby.process.run(() => this.#data.refuseRounds('shop'))
+  }
+
+  /** @returns the time of the data */
+  take(): Promise<Millis> {
+    return this.standby.process.run(() => this.#data.take(this.plan, { epoch: 2, notBefore: 0 }))
+  }
+
+  /** The directory that has the standby's copy of this path as `tree`. */
+  copyDirectory(path: string): string {
+    const { root } = this.standby
+    return root + new MirrorRecords(new RecoveryFiles(root), 'shop').mirror.copies[path]?.directory
+  }
+
+  /** When the last daily check has ended. */
+  get checkedAt(): Millis | undefined {
+    return new MirrorRecords(new RecoveryFiles(this.owner.root), 'shop').check?.checkedAt
+  }
+
+  stop(host: MirrorHost): void {
+    host.process.isStopped = true
+    this.links.unplug(host.name)
+  }
+
+  /** Replaces the host's process. Call while no round is under way. @param whileDown runs between the two processes */
+  async restart(host: MirrorHost, whileDown?: () => void): Promise<void> {
+    this.stop(host)
+    await this.#data.settled()
+    whileDown?.()
+    host.process = new WatchedProcess()
+    if (host === this.owner) this.#sender = this.#newSender()
+    else this.#data = this.#newData()
+  }
+
+  async close(): Promise<void> {
+    this.stop(this.standby)
+    this.stop(this.owner)
+    await this.#data.settled()
+  }
+
+  #newSender(): MirrorSender {
+    const whileFrozen: Freezer['whileFrozen'] = async (_, work) => {
+      this.pauses++
+      this.isFrozen = true
+      try {
+        await work(new AbortController().signal)
+        return 1
+      } finally {
+        this.isFrozen = false
+      }
+    }
+    return new MirrorSender(this.#contextOf(this.owner), { whileFrozen } as Freezer, 'shop')
+  }
+
+  #newData(): StandbyData {
+    const backups: Partial<StandbyBackups> = {
+      newest: async () => undefined,
+      restore: () => Promise.reject(new Error('the standby has neither a mirror nor a backup')),
+    }
+    return new StandbyData(this.#contextOf(this.standby), backups as StandbyBackups)
+  }
+
+  #contextOf(host: MirrorHost): RecoveryContext {
+    const { name, root, process } = host
+    const network = this.links.networkOf(name)
+    const Mounts = this.#paths.map((Source) => ({ Type: 'bind', Source, RW: true }))
+    const engine = {
+      info: async () => ({ DockerRootDir: '/var/lib/docker' }),
+      containers: {
+        list: async () => (host === this.owner ? [{ Id: 'db', Labels: {}, Mounts }] : []),
+        find: async (Id: string) => ({ Id, State: { Status: 'running', StartedAt: `${this.containerStarts}` } }),
+      },
+    }
+    const context: Partial<RecoveryContext> = {
+      host: name,
+      root,
+      engine: engine as unknown as RecoveryContext['engine'],
+      files: new RecoveryFiles(root),
+      mirrorNetwork: { ...network, listen: (accept) => network.listen((socket) => process.run(() => accept(socket))) },
+      usableSpace: (path) => host.usableSpace(path),
+      now: () => this.time,
+      clock: () => this.time,
+      log: (_, message) => void (process.isStopped || host.logs.push(message)),
+    }
+    return context as RecoveryContext
+  }
+}
+
+function planOf(paths: readonly string[]): PlanWithData {
+  const Labels = {
+    'com.docker.compose.project': 'shop',
+    'com.docker.compose.service': 'db',
+    'com.docker.compose.oneoff': 'False',
+  }
+  const request = { Labels, HostConfig: { Binds: paths.map((path) => `${path}:${path}`) } }
+  const job = { project: 'shop', service: 'db', dataHost: 'owner', epoch: 1, pauseMax: 10_000 }
+  return {
+    id: 'plan-1',
+    project: 'shop',
+    service: '_data',
+    secret: 'secret',
+    containers: [{ name: 'shop-db-1', request, injectedFiles: [] }],
+    data: { lossMax: 60_000, volumes: [], jobs: [job] },
+    unit: { members: ['db'] },
+  } as unknown as PlanWithData
+}

@@ -1,0 +1,69 @@
+/**
+ * Treats a part of this process as a process of its own, which can stop at any file operation. The operations are the real ones. After the
+ * stop, each of them fails, so no error handler of the product can clean up. A program that has started already runs to its end.
+ */
+import { AsyncLocalStorage } from 'node:async_hooks'
+import childProcess from 'node:child_process'
+import fs from 'node:fs'
+import { syncBuiltinESMExports } from 'node:module'
+
+export interface FileOperation {
+  /** Of a function in `node:fs` or `node:child_process`, without `Sync`. */
+  name: string
+  args: unknown[]
+  /** False if the operation only reads. */
+  isChange: boolean
+}
+
+const reading = ['lstat', 'fstat', 'readdir', 'readlink', 'read', 'open', 'exists', 'readFile']
+const allocating = ['write', 'writeFile', 'mkdir', 'link', 'symlink', 'rename', 'copyFile']
+const changing = [...allocating, 'unlink', 'rmdir', 'rm', 'ftruncate', 'lchown', 'chmod', 'fsync', 'fdatasync']
+const current = new AsyncLocalStorage<WatchedProcess | undefined>()
+
+export class WatchedProcess {
+  isStopped = false
+  /** Whether each operation that needs space fails. */
+  isDiskFull = false
+  /** Runs before each operation, outside of the process. */
+  onOperation: (operation: FileOperation) => void = () => {}
+
+  run<T>(work: () => T): T {
+    return current.run(this, work)
+  }
+}
+
+/** @returns a function that ends the watching */
+export function watchFileOperations(): () => void {
+  const undoings = [
+    ...[...reading, ...changing].map((name) => watch(fs, `${name}Sync`, name, !reading.includes(name))),
+    watch(fs, 'fdatasync', 'fdatasync', true),
+    watch(fs.promises, 'open', 'open', true),
+    watch(fs.promises, 'copyFile', 'copyFile', true),
+    watch(childProcess, 'spawn', 'spawn', true),
+    watch(childProcess, 'execFileSync', 'execFile', true),
+  ]
+  syncBuiltinESMExports()
+  return () => {
+    for (const undo of undoings) undo()
+    syncBuiltinESMExports()
+  }
+}
+
+function watch(module: object, key: string, name: string, isChange: boolean): () => void {
+  const real = Reflect.get(module, key)
+  Reflect.set(module, key, (...args: unknown[]) => {
+    const caller = current.getStore()
+    if (caller === undefined) return real(...args)
+    const wasHealthy = !caller.isStopped && !caller.isDiskFull
+    if (!caller.isStopped) current.run(undefined, () => caller.onOperation({ name, args, isChange }))
+    if (!caller.isStopped && !(caller.isDiskFull && allocating.includes(name))) return real(...args)
+    const [file, bytes] = args
+    if (wasHealthy && name === 'writeFile' && Buffer.isBuffer(bytes))
+      current.run(undefined, () => real(file, bytes.subarray(0, bytes.length >> 1)))
+    if (caller.isStopped) throw new Error('the process has stopped')
+    // To create a directory that exists needs no space.
+    if (name === 'mkdir' && fs.existsSync(file as string)) return real(...args)
+    throw Object.assign(new Error(`ENOSPC: no space left on device, ${name}`), { code: 'ENOSPC' })
+  })
+  return () => Reflect.set(module, key, real)
+}
