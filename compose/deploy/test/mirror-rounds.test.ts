@@ -177,6 +177,23 @@ describe('the rounds of a mirror', () => {
     await goodRound()
   })
 
+  it('keep the mirror if a new directory gets the inode of a file during a listing', async () => {
+    fs.writeFileSync(`${data}/a`, '')
+    fs.linkSync(`${data}/a`, `${data}/b`)
+    await goodRound()
+    fs.mkdirSync(`${data}/z`)
+    fs.writeFileSync(`${data}/z/file`, '')
+    const reused = fs.statSync(`${data}/a`, { bigint: true }).ino
+    const own = fs.statSync(`${data}/z`, { bigint: true }).ino
+    // The file system chooses the inodes. The end of the watching restores this function.
+    const real = fs.fstatSync
+    Reflect.set(fs, 'fstatSync', (file: number, options: fs.StatOptions) => {
+      const stats = real(file, options)
+      return stats.ino === own && !pair.isFrozen ? Object.assign(stats, { ino: reused }) : stats
+    })
+    await goodRound()
+  })
+
   describe('are refused', () => {
     let listing: string[]
     beforeEach(async () => {

@@ -92,10 +92,12 @@ export async function listTree(top: string, excluded: readonly string[] = [], si
   const prefix = toBytes(top)
   const note = (source: Buffer, path: string, stats: BigIntStats): void => {
     const entry = listedEntryOf(source, path, stats)
-    const first = linked.get(entry.inode)
+    // Another entry may get the inode of a file that was deleted during the listing.
+    const key = `${entry.inode} ${typeOf(entry)}`
+    const first = linked.get(key)
     if (first) first.paths.push(path)
     else listing.push(entry)
-    if (!first && stats.nlink > 1 && !stats.isDirectory()) linked.set(entry.inode, entry)
+    if (!first && stats.nlink > 1 && !stats.isDirectory()) linked.set(key, entry)
   }
   const isWanted = (parent: string, name: string): boolean =>
     !(parent === '' ? isForeign(name) : name.startsWith(keptCopyPrefix)) && !skipped.has(`${prefix}${parent}/${name}`)
