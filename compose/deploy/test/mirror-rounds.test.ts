@@ -194,6 +194,17 @@ describe('the rounds of a mirror', () => {
     await goodRound()
   })
 
+  it('keep the mirror if a listing returns a name twice', async () => {
+    await goodRound()
+    fs.writeFileSync(`${data}/new`, 'new')
+    // A directory may return a name again that was removed and created meanwhile. The end of the watching restores this function.
+    const real = fs.readdirSync
+    Reflect.set(fs, 'readdirSync', (path: string, encoding: 'latin1') =>
+      real(path, encoding).flatMap((name) => (name === 'new' && !pair.isFrozen ? [name, name] : name)),
+    )
+    await goodRound()
+  })
+
   describe('are refused', () => {
     let listing: string[]
     beforeEach(async () => {

@@ -107,7 +107,8 @@ export async function listTree(top: string, excluded: readonly string[] = [], si
     try {
       const opened = pathOfDescriptor(directory)
       note(source, path, fs.fstatSync(directory, { bigint: true }))
-      for (const name of unlessVanished(prefix + path, () => fs.readdirSync(opened, 'latin1')) ?? [])
+      // A name that is removed and created meanwhile can appear twice.
+      for (const name of new Set(unlessVanished(prefix + path, () => fs.readdirSync(opened, 'latin1'))))
         if (isWanted(path, name)) await visit(toBuffer(`${opened}/${name}`), `${path}/${name}`)
     } finally {
       fs.closeSync(directory)
