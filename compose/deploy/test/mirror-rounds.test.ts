@@ -177,6 +177,42 @@ describe('the rounds of a mirror', () => {
     await goodRound()
   })
 
+  it('never remove the copy of a single file that is replaced during a pass', async () => {
+    await goodRound()
+    fs.writeFileSync(single, 'second')
+    letFilesSettle()
+    // The first opening flushes the file, and the second reads it.
+    let openings = 0
+    beforeOperation(
+      ({ name, args }) => name === 'open' && `${args[0]}` === single && ++openings === 2,
+      () => {
+        fs.writeFileSync(`${single}.new`, 'third')
+        fs.renameSync(`${single}.new`, single)
+      },
+    )
+    const copy = copyOf('/srv/single')
+    pair.standby.process.onOperation = () => void (fs.existsSync(copy) || pair.stop(pair.standby))
+    await pair.round()
+    await pair.restart(pair.standby)
+    await pair.take()
+    assert.equal(fs.readFileSync(`${pair.standby.root}/srv/single`, 'utf8'), 'third')
+  })
+
+  it('keep a file that is replaced during the pass of a unit without pauses', async () => {
+    for (const job of pair.plan.data.jobs) job.pauseMax = 0
+    await goodRound()
+    fs.writeFileSync(`${data}/table`, 'second')
+    beforeOperation(
+      ({ name, args }) => name === 'open' && `${args[0]}` === `${data}/table`,
+      () => {
+        fs.writeFileSync(`${data}/table.new`, 'third')
+        fs.renameSync(`${data}/table.new`, `${data}/table`)
+      },
+    )
+    assert.equal((await pair.round()).problem, undefined)
+    assert.ok(fs.existsSync(`${copyOf()}/table`))
+  })
+
   it('keep the mirror if a new directory gets the inode of a file during a listing', async () => {
     fs.writeFileSync(`${data}/a`, '')
     fs.linkSync(`${data}/a`, `${data}/b`)

@@ -126,6 +126,8 @@ export class TreePass {
     const file = openFile(top, path, listed.inode)
     if (file === undefined) {
       this.isDisturbed = true
+      // The file may only have been replaced or renamed.
+      if (before) return this.#put(writer, step, { ...before, stamp: '' })
       for (const name of listed.paths) await this.#remove(writer, name)
       return
     }
