@@ -241,6 +241,17 @@ describe('the rounds of a mirror', () => {
     await goodRound()
   })
 
+  it('keep the mirror if a path is too long for the standby', async () => {
+    await goodRound()
+    const before = writer.listing(data, false)
+    let path = data
+    while (path.length < 4060) path += `/${'d'.repeat(20)}`
+    fs.mkdirSync(path, { recursive: true })
+    assert.match(`${(await pair.round()).problem?.text}`, /too long/)
+    assert.notEqual((await pair.standBy()).moment, undefined)
+    assert.deepEqual(writer.listing(copyOf(), true), before)
+  })
+
   describe('are refused', () => {
     let listing: string[]
     beforeEach(async () => {

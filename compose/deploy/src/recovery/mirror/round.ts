@@ -10,6 +10,7 @@
 import fs from 'node:fs'
 import { promisify } from 'node:util'
 import type { Millis } from 'registry/model'
+import { toBuffer } from '../../helper/protocol.ts'
 import type { RecoveryContext } from '../context.ts'
 import { flushFileSystem, separateFlushesMax } from '../programs.ts'
 import {
@@ -70,6 +71,8 @@ const attemptsMax = 3
 const spooledInMemoryMax = 32e6
 /** A busy file that has grown by more is read before the pause too. */
 const postponedGrowthMax = 32e6
+/** In bytes. Linux allows 4,095, which must include the directory of the mirror. */
+const pathLengthMax = 3800
 
 export class Round {
   /** Follows the changes that were sent. */
@@ -178,6 +181,12 @@ export class Round {
     const { top, excluded, title } = this.#settings.originals[part] as Original
     const listing = await listTree(top, excluded, signal)
     if (listing.length === 0) throw new Error(`${title} does not exist on ${this.#context.host}`)
+    // The standby would fail only after it has confirmed the round.
+    const long = listing.flatMap(({ paths }) => paths).find((path) => path.length > pathLengthMax)
+    if (long !== undefined)
+      throw new Error(
+        `a path in ${title} is too long for the mirror: ${toBuffer(long.slice(0, 100))}… has ${long.length} bytes; expected at most ${pathLengthMax}. Shorten the path`,
+      )
     return listing
   }
 
