@@ -119,6 +119,17 @@ describe('the rounds of a mirror', () => {
         fs.renameSync(`${data}/log`, `${data}/log.1`)
         assertAtMost(await goodRound(), limit)
       })
+
+    it('of files that were rotated while the owner was down', async () => {
+      fs.writeFileSync(`${data}/log`, randomBytes(1e6))
+      fs.writeFileSync(`${data}/log.1`, randomBytes(1.1e6))
+      await goodRound()
+      await pair.restart(pair.owner)
+      fs.renameSync(`${data}/log.1`, `${data}/log.2`)
+      fs.renameSync(`${data}/log`, `${data}/log.1`)
+      fs.writeFileSync(`${data}/log`, '')
+      assertAtMost(await goodRound(), 100_000)
+    })
   })
 
   it('continue a first copy that was interrupted', async () => {

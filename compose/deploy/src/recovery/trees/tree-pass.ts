@@ -2,7 +2,7 @@
  * Compares a listing of the original with the tree that a copy has, and writes the changes for that copy. The resulting tree describes exactly
  * what the copy has after these changes, also if the original changes during the pass.
  *
- * A file continues the entry that had its inode, or else its path, or else its size and time. Any choice is correct, because the checksums
+ * A file continues the entry that had its inode, or else its size and time, or else its path. Any choice is correct, because the checksums
  * decide what is sent; a good choice saves the transfer of a renamed file.
  */
 import fs from 'node:fs'
@@ -227,13 +227,16 @@ function predecessorsOf(before: Tree, listing: Listing): Map<ListedEntry, Entry>
   }
   for (const listed of listing) {
     const entry = before.get(listed.paths[0])
-    if (entry?.inode === listed.inode) match(listed, entry)
+    if (entry?.inode === listed.inode || (entry?.inode === '' && versionOf(entry) === versionOf(listed)))
+      match(listed, entry)
   }
   matchFilesBy(({ inode }) => inode)
+  matchFilesBy(versionOf)
   for (const listed of listing) for (const path of listed.paths) match(listed, before.get(path))
-  matchFilesBy(({ size, mtime }) => `${size} ${mtime}`)
   return predecessors
 }
+
+const versionOf = ({ size, mtime }: Entry | ListedEntry): string => `${size} ${mtime}`
 
 /** Leaves out the entries of a directory that is removed or replaced as a whole. */
 function removedPaths(before: Tree, listing: Listing): string[] {
