@@ -172,6 +172,30 @@ describe('the rounds of a mirror', () => {
     assert.equal((await pair.standBy()).moment?.at, 60_000)
   })
 
+  it('copy a sparse file of a terabyte, and free the blocks that become holes', async () => {
+    const sparse = `${data}/sparse`
+    const textAt = (position: number): string =>
+      `${execFileSync('dd', [`if=${copyOf()}/sparse`, 'bs=1', 'count=4', `skip=${position}`, 'status=none'])}`
+    fs.writeFileSync(sparse, randomBytes(1e6))
+    fs.truncateSync(sparse, 1e12)
+    writeAt(sparse, 5e11, Buffer.from('half'))
+    assert.equal((await pair.round()).problem, undefined)
+    assert.equal(textAt(5e11), 'half')
+    await pair.restart(pair.owner)
+    fs.truncateSync(sparse, 0)
+    writeAt(sparse, 1e12 - 4, Buffer.from('last'))
+    const before = pair.links.sentBytes
+    assert.equal((await pair.round()).problem, undefined)
+    assertAtMost(pair.links.sentBytes - before, 100_000)
+    assert.equal(textAt(5e11), '\0\0\0\0')
+    assert.equal(textAt(1e12 - 4), 'last')
+    assertAtMost(fs.statSync(`${copyOf()}/sparse`).blocks * 512, 100_000)
+    await pair.round({ mayCheck: true })
+    pair.time += day
+    await pair.round({ mayCheck: true })
+    assert.equal(pair.checkedAt, day, 'the daily check needs further rounds for the holes')
+  })
+
   it('keep the last moment if the owner has no room for the changes of a pause', async () => {
     await goodRound()
     const before = writer.listing(data, false)

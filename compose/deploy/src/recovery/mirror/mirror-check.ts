@@ -11,13 +11,19 @@ import type { FileRange } from './round-protocol.ts'
 
 export type Difference = [part: number, path: string]
 
+/** `regions` counts the regions with data, because a reading skips large holes. */
+interface Portion {
+  range: FileRange
+  regions: number
+}
+
 /** A step reads about 256 MB, or this many small files. */
 const regionsPerStep = 1000
 
 export class MirrorCheck {
   readonly #differences = new Map<string, Difference>()
-  /** Undefined until the first step. The next range is last. */
-  #remaining: FileRange[] | undefined
+  /** Undefined until the first step. The next portion is last. */
+  #remaining: Portion[] | undefined
 
   /** After a difference, the check continues to its end at once. @returns the differing paths at the end, and otherwise undefined */
   async step(
@@ -29,19 +35,18 @@ export class MirrorCheck {
     const remaining = this.#remaining
     do {
       let count = 0
-      for (let regions = 0; count < remaining.length && regions < regionsPerStep; count++) {
-        const [, , first, end] = remaining.at(-1 - count) as FileRange
-        regions += end - first
-      }
-      await this.#compareContent(connection, originals, baseline, remaining.slice(remaining.length - count))
+      for (let regions = 0; count < remaining.length && regions < regionsPerStep; count++)
+        regions += (remaining.at(-1 - count) as Portion).regions
+      const ranges = remaining.slice(remaining.length - count).map(({ range }) => range)
+      await this.#compareContent(connection, originals, baseline, ranges)
       remaining.length -= count
     } while (remaining.length > 0 && this.#differences.size > 0)
     return remaining.length > 0 ? undefined : [...this.#differences.values()]
   }
 
-  /** @returns the ranges of all files */
-  async #compareMetadata(connection: MirrorConnection, { trees }: Baseline): Promise<FileRange[]> {
-    const ranges: FileRange[] = []
+  /** @returns the portions of all files */
+  async #compareMetadata(connection: MirrorConnection, { trees }: Baseline): Promise<Portion[]> {
+    const portions: Portion[] = []
     for (const [part, expected] of trees.entries()) {
       const found = await connection.describe(part, null)
       const expectedNames = firstNamesOf(expected)
@@ -52,11 +57,9 @@ export class MirrorCheck {
         const isEqual = one && other && hasSameMetadata(inSeconds(one), inSeconds(other))
         if (!isEqual || expectedNames.get(one) !== foundNames.get(other)) this.#note(part, path)
       }
-      for (const [{ size }, path] of expectedNames)
-        for (let first = 0; first * regionSize < size; first += regionsPerStep)
-          ranges.push([part, path, first, Math.min(first + regionsPerStep, Math.ceil(size / regionSize))])
+      for (const [entry, path] of expectedNames) portions.push(...portionsOf(part, path, entry))
     }
-    return ranges.reverse()
+    return portions.reverse()
   }
 
   async #compareContent(
@@ -71,13 +74,28 @@ export class MirrorCheck {
       if (!entry || !isFile(entry)) continue
       const inOriginal = await unchangedSums((originals[part] as Original).top, path, entry, seed, [first, end])
       for (const sums of [inMirror[at] ?? {}, inOriginal ?? entry.sums])
-        for (let region = first; region < end; region++) if (sums[region] !== entry.sums[region]) this.#note(part, path)
+        for (const region of [...regionsOf(sums), ...regionsOf(entry.sums)])
+          if (region >= first && region < end && sums[region] !== entry.sums[region]) this.#note(part, path)
     }
   }
 
   #note(part: number, path: string): void {
     this.#differences.set(`${part} ${path}`, [part, path])
   }
+}
+
+/** In ascending order. */
+const regionsOf = (sums: BlockSums): number[] => Object.keys(sums).map(Number)
+
+/** Together, the portions cover the whole file. */
+function portionsOf(part: number, path: string, { size, sums }: Entry): Portion[] {
+  if (size === 0) return []
+  const regions = regionsOf(sums)
+  const starts = [0, ...regions.filter((_, at) => at > 0 && at % regionsPerStep === 0)]
+  return starts.map((first, at) => ({
+    range: [part, path, first, starts[at + 1] ?? Math.ceil(size / regionSize)],
+    regions: Math.max(1, Math.min(regionsPerStep, regions.length - at * regionsPerStep)),
+  }))
 }
 
 /** Undefined if the file may have changed since the last round. */
