@@ -406,5 +406,19 @@ describe('the rounds of a mirror', () => {
       assert.match(text, /at \/table in the path \/srv\/data/)
       assert.deepEqual(kept, { table: former })
     })
+
+    it('and keep a differing file while the standby has no room to set it aside', async () => {
+      const table = `${copyOf()}/table`
+      changeBlocks(1, table)
+      const damaged = fs.readFileSync(table)
+      pair.standby.usableSpace = () => 1e6
+      pair.time += day
+      for (let round = 1; round <= 2; round++)
+        assert.match(`${(await pair.round({ mayCheck: true })).problem?.text}`, /no room to keep/)
+      assert.ok(fs.readFileSync(table).equals(damaged))
+      pair.standby.usableSpace = () => 1e12
+      assert.equal((await pair.round({ mayCheck: true })).problem?.kind, 'repaired')
+      assertEqualCopies()
+    })
   })
 })

@@ -246,8 +246,8 @@ export class MirrorSender {
       this.#records.saveCheck({ checkedAt: now() })
       return false
     }
-    this.#confirmed = undefined
     const directories = await connection.call('setAside', differences)
+    this.#confirmed = undefined
     const names = differences
       .slice(0, namedDifferencesMax)
       .map(([part, path]) => `${toBuffer(path).toString() || '/'} in ${originals[part]?.title}`)

@@ -171,13 +171,14 @@ class MirrorSession implements MirrorOperations {
 
   async setAside(files: [part: number, path: string][]): Promise<string[]> {
     const directories: string[] = []
-    this.#mirror.invalidate()
     for (const [part, own] of Map.groupBy(files, ([part]) => part)) {
       const { top } = this.#copyOf(part)
       const { item } = this.#parts[part] as UnitPart
       const paths = own.map(([, path]) => path)
       directories.push(...[(await setFilesAside(this.#context, this.#mirror.project, item, top, paths)) ?? []].flat())
     }
+    // An incomplete mirror gets repaired, so the files must be safe first.
+    this.#mirror.invalidate()
     return directories
   }
 
