@@ -24,7 +24,7 @@ const callNumbers: Partial<Record<NodeJS.Architecture, number[]>> = {
   arm64: [12, 9, 6, 15, 88, 33, 47],
 }
 
-/** The skipped attributes belong to the host or to its file system. */
+/** The skipped attributes belong to the host or to its file system. XFS shows root each ACL a second time, in its own format. */
 const program = String.raw`
 my ($llistxattr, $lgetxattr, $lsetxattr, $lremovexattr, $utimensat, $mknodat, $fallocate) = map { $_ + 0 } @ARGV;
 my ($AT_FDCWD, $AT_SYMLINK_NOFOLLOW, $UTIME_OMIT, $PUNCH_HOLE, $SEEK_DATA, $SEEK_HOLE) = (-100, 256, 2**30 - 2, 3, 3, 4);
@@ -36,7 +36,7 @@ sub names {
   my $length = syscall($llistxattr, $path, $buffer, length $buffer);
   return () if $length < 0 && $! == $EOPNOTSUPP;
   fail('list the attributes of') if $length < 0;
-  return sort grep { !/^(security\.(selinux|ima|evm)$|btrfs\.)/ } split /\0/, substr($buffer, 0, $length);
+  return sort grep { !/^(security\.(selinux|ima|evm)$|btrfs\.|trusted\.SGI_ACL_)/ } split /\0/, substr($buffer, 0, $length);
 }
 sub value {
   my $length = syscall($lgetxattr, $path, my $name = $_[0], $buffer, length $buffer);
