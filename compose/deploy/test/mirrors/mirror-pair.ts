@@ -102,10 +102,11 @@ export class MirrorPair {
   }
 
   /** Replaces the host's process. Call while no round is under way. @param whileDown runs between the two processes */
-  async restart(host: MirrorHost, whileDown?: () => void): Promise<void> {
+  async restart(host: MirrorHost, whileDown?: () => Promise<void>): Promise<void> {
     this.stop(host)
     await this.#data.settled()
-    whileDown?.()
+    host.process.release()
+    await whileDown?.()
     host.process = new WatchedProcess()
     if (host === this.owner) this.#sender = this.#newSender()
     else this.#data = this.#newData()
@@ -115,6 +116,7 @@ export class MirrorPair {
     this.stop(this.standby)
     this.stop(this.owner)
     await this.#data.settled()
+    this.standby.process.release()
   }
 
   #newSender(): MirrorSender {

@@ -27,6 +27,13 @@ export class WatchedProcess {
   /** Runs before each operation, outside of the process. */
   onOperation: (operation: FileOperation) => void = () => {}
 
+  readonly descriptors = new Set<number>()
+
+  /** Closes the files that the process has left open. Call when its work has ended. */
+  release(): void {
+    for (const descriptor of [...this.descriptors]) this.run(() => fs.closeSync(descriptor))
+  }
+
   run<T>(work: () => T): T {
     return current.run(this, work)
   }
@@ -35,6 +42,7 @@ export class WatchedProcess {
 /** @returns a function that ends the watching */
 export function watchFileOperations(): () => void {
   const undoings = [
+    followDescriptors(),
     ...[...reading, ...changing].map((name) => watch(fs, `${name}Sync`, name, !reading.includes(name))),
     watch(fs, 'fdatasync', 'fdatasync', true),
     watch(fs.promises, 'open', 'open', true),
@@ -44,9 +52,23 @@ export function watchFileOperations(): () => void {
   ]
   syncBuiltinESMExports()
   return () => {
-    for (const undo of undoings) undo()
+    for (const undo of undoings.reverse()) undo()
     syncBuiltinESMExports()
   }
+}
+
+function followDescriptors(): () => void {
+  const { openSync, closeSync } = fs
+  fs.openSync = (...args) => {
+    const descriptor = openSync(...args)
+    current.getStore()?.descriptors.add(descriptor)
+    return descriptor
+  }
+  fs.closeSync = (descriptor) => {
+    current.getStore()?.descriptors.delete(descriptor)
+    closeSync(descriptor)
+  }
+  return () => void Object.assign(fs, { openSync, closeSync })
 }
 
 function watch(module: object, key: string, name: string, isChange: boolean): () => void {

@@ -10,6 +10,8 @@ dice = random.Random(int(sys.argv[1]))
 large_size = int(sys.argv[2])
 is_root = os.getuid() == 0
 names = [b'a', b'b', b'c', b'd', b'e', b'f', b'-rf', b'two words', b'line\n', b'caf\xe9', 'caf\u00e9'.encode(), b'...', b'"\\', b'0', b'n' * 255]
+# XFS repeats the ACLs in its own format.
+host_attributes = {'security.selinux', 'trusted.SGI_ACL_FILE', 'trusted.SGI_ACL_DEFAULT'}
 CLOCK_REALTIME_COARSE = 5
 tops = []
 mappings = []
@@ -29,6 +31,7 @@ def pick(is_wanted=lambda mode: True, with_tops=True):
 
 def any_file(): return pick(stat.S_ISREG)
 def any_entry(): return pick(with_tops=False)
+def attributes_of(path): return sorted(set(os.listxattr(path, follow_symlinks=False)) - host_attributes)
 def is_plain(mode): return stat.S_ISREG(mode) or stat.S_ISDIR(mode)
 def is_within(path, top): return (path + b'/').startswith(top + b'/')
 def any_size(): return dice.choice([0, 1, 4095, 4096, 4097, dice.randrange(20_000), dice.randrange(600_000)])
@@ -168,7 +171,7 @@ def set_attribute():
 
 def remove_attribute():
     path = pick(is_plain)
-    os.removexattr(path, dice.choice([name for name in sorted(os.listxattr(path)) if name != 'security.selinux']))
+    os.removexattr(path, dice.choice(attributes_of(path)))
 
 
 def set_acl():
@@ -212,10 +215,7 @@ def listing(path, counts_links):
         if stat.S_ISLNK(stats.st_mode): content = os.readlink(each)
         if stat.S_ISREG(stats.st_mode):
             with open(each, 'rb') as file: content = f'{stats.st_size} {hashlib.sha1(file.read()).hexdigest()}'
-        attributes = {
-            name: os.getxattr(each, name, follow_symlinks=False).hex()
-            for name in sorted(os.listxattr(each, follow_symlinks=False)) if name != 'security.selinux'
-        }
+        attributes = {name: os.getxattr(each, name, follow_symlinks=False).hex() for name in attributes_of(each)}
         links = stats.st_nlink if counts_links and not stat.S_ISDIR(stats.st_mode) else len(same)
         lines.append(f'{each[len(top):]} {stat.filemode(stats.st_mode)} {stats.st_uid}:{stats.st_gid} {stats.st_mtime_ns} {content} {attributes} {links} of {same[0]}')
     return lines

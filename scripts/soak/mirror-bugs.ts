@@ -1,0 +1,57 @@
+/**
+ * Plants bugs in the mirror, one at a time, and runs histories until one fails. That seed must pass without the bug. Needs root.
+ * Exits with status 1 if a bug is not found.
+ *
+ *   node scripts/soak/mirror-bugs.ts [SEEDS [PART OF A BUG'S NAME]]      default: 1-40, and all bugs
+ */
+import { registerHooks } from 'node:module'
+import { sourceWith, urlOf } from '../../compose/deploy/test/histories/planted-bugs.ts'
+import type { FileSystem } from '../../compose/deploy/test/mirrors/loop-disk.ts'
+import { mirrorBugs } from '../../compose/deploy/test/mirrors/planted-bugs.ts'
+import { parseSeeds } from './seed-list.ts'
+
+const seeds = parseSeeds(process.argv[2] || '1-40')
+const plugin = new URL('../../compose/deploy/', import.meta.url).href
+const bugs = Object.entries(mirrorBugs).filter(([name]) => name.includes(process.argv[3] ?? ''))
+
+// Each bug gets its own copy of the modules, whose URLs end in `?NUMBER`.
+registerHooks({
+  resolve(specifier, context, next) {
+    const resolved = next(specifier, context)
+    const mark = /\?\d+$/.exec(context.parentURL ?? '')?.[0] ?? ''
+    return resolved.url.startsWith(plugin) ? { ...resolved, url: resolved.url + mark } : resolved
+  },
+  load(url, context, next) {
+    const [, bug] = bugs.find(([, each], number) => url === `${urlOf(each)}?${number}`) ?? []
+    return bug ? { format: 'module-typescript', source: sourceWith(bug), shortCircuit: true } : next(url, context)
+  },
+})
+
+/** @returns the first line of the failure, or '' */
+async function failureOf(seed: number, mark: string, fileSystem: FileSystem | undefined): Promise<string> {
+  const { runMirrorHistory } = await import(`${plugin}test/mirrors/mirror-history.ts${mark}`)
+  return runMirrorHistory(seed, { rounds: 15, fileSystem }).then(
+    () => '',
+    (error: Error) => error.message.split('\n')[0],
+  )
+}
+
+async function hunt(mark: string, fileSystem: FileSystem | undefined): Promise<string | undefined> {
+  for (const seed of seeds) {
+    const failure = await failureOf(seed, mark, fileSystem)
+    if (failure === '') continue
+    const control = await failureOf(seed, '', fileSystem)
+    if (control === '') return failure
+    console.log(`Also fails without the bug: ${control}`)
+  }
+  return undefined
+}
+
+let missed = 0
+for (const [number, [name, { fileSystem }]] of bugs.entries()) {
+  const failure = await hunt(`?${number}`, fileSystem)
+  if (failure === undefined) missed++
+  console.log(`${name}: ${failure ? `found by ${failure}` : 'NOT FOUND'}`)
+}
+console.log(`${bugs.length - missed} found, ${missed} missed`)
+process.exitCode = Number(missed > 0)
