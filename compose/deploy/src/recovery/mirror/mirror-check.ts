@@ -9,7 +9,7 @@ import type { MirrorConnection } from './mirror-connection.ts'
 import type { Baseline, Original } from './round.ts'
 import type { FileRange } from './round-protocol.ts'
 
-export type Difference = [part: number, path: string]
+type Difference = [part: number, path: string]
 
 /** `regions` counts the regions with data, because a reading skips large holes. */
 interface Portion {

@@ -48,7 +48,7 @@ export interface Baseline {
   trees: Tree[]
 }
 
-export interface RoundSettings {
+interface RoundSettings {
   originals: readonly Original[]
   connection: MirrorConnection
   /** Whether a round has just ended, so that the busy files have few changes. */

@@ -12,7 +12,7 @@ import type { Change, Source } from './changes.ts'
 import { type SystemCall, systemCalls } from './system-calls.ts'
 import { isDirectory, isFile, isSymbolicLink, type Metadata, typeOf } from './tree.ts'
 
-export interface ChangeTarget {
+interface ChangeTarget {
   /** The path of the copy in this container. */
   top: string
   /** A directory beside the copy. To repeat an interrupted call, pass the same directory with its content. The caller removes it. */
