@@ -66,6 +66,7 @@ class MirrorHistory {
   readonly #moments: string[][][] = []
   #ownerDisk: LoopDisk | undefined
   #standbyDisk: LoopDisk | undefined
+  #confirmedRounds = 0
   #hasLostPower = false
   /** Whether the standby has ended the connection since the last round. The owner notices that only in its next round. */
   #isDisconnected = false
@@ -155,6 +156,7 @@ class MirrorHistory {
     this.events.push(`  ${confirmed ? `confirmed ${pair.time - confirmed.age}` : problem?.text}`)
     if (fault === 'no fault') assert.equal(problem, undefined, `a round without a fault has failed: ${problem?.text}`)
     if (confirmed === undefined) return
+    this.#confirmedRounds++
     this.#confirmedAt = pair.time - confirmed.age
     assert.ok(this.#confirmedAt >= start, 'the round is older than its start')
   }
@@ -237,7 +239,8 @@ class MirrorHistory {
   async #repair(): Promise<void> {
     const pair = this.#pair
     pair.links.byteLimit = Infinity
-    if (this.#random.chance(0.2)) this.#cutPower()
+    // The first round has no journal, and so its own way to the disk.
+    if (this.#random.chance(this.#confirmedRounds === 1 ? 0.8 : 0.2)) this.#cutPower()
     this.#isDisconnected ||= pair.standby.process.isStopped
     for (const host of [pair.owner, pair.standby]) {
       if (host.process.isStopped)
