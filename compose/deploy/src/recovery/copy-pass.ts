@@ -12,12 +12,8 @@ import { archiveAttributes, copyAttributes } from './file-attributes.ts'
 import { updateBlocks } from './file-blocks.ts'
 import { Fingerprints, fingerprintOf } from './fingerprints.ts'
 import { ProgramFailure, runProgram } from './programs.ts'
+import { isForeign, keptCopyPrefix } from './trees/foreign-entries.ts'
 import { isTurnOver, nextTurn } from './turns.ts'
-
-/** At the top of a mount point: the file system's own directory, and what a move, a restore or a backup has put there. */
-export const foreignEntries = ['lost+found', '.rollcall-*']
-export const isForeign = (name: string): boolean => name === 'lost+found' || name.startsWith('.rollcall-')
-export const keptCopyPrefix = '.rollcall-backup-kept-'
 
 export interface CopyRules {
   /** Paths inside the original that are neither copied nor touched. */

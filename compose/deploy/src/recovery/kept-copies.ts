@@ -11,10 +11,10 @@ import { isWithin } from '../helper/protocol.ts'
 import { repositoryNameOf } from '../model/backups/recovery-plan.ts'
 import { messageOf } from '../model/errors.ts'
 import type { RecoveryContext } from './context.ts'
-import { keptCopyPrefix } from './copy-pass.ts'
 import { type DataItem, usersOf } from './data-items.ts'
 import { removePaths } from './programs.ts'
 import { StagedCopy } from './staged-copy.ts'
+import { keptCopyPrefix } from './trees/foreign-entries.ts'
 
 export interface KeptCopy {
   item: DataItem

@@ -7,9 +7,9 @@
 import fs, { type BigIntStats } from 'node:fs'
 import type { Millis } from 'registry/model'
 import { toBuffer, toBytes } from '../../helper/protocol.ts'
-import { isForeign, keptCopyPrefix } from '../copy-pass.ts'
 import { isTurnOver, nextTurn } from '../turns.ts'
 import type { BlockSums } from './block-sums.ts'
+import { isForeign, keptCopyPrefix } from './foreign-entries.ts'
 import { type SystemCall, systemCalls } from './system-calls.ts'
 
 /** What a copy keeps of an entry, apart from the content. Field names are sent and stored; never rename them. */
