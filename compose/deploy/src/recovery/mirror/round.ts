@@ -3,27 +3,12 @@
  *
  * Passes copy while the services run. If a listing then finds every entry as a pass has left it, the time before that listing is the moment,
  * and nothing is frozen. Otherwise a last pass reads the remaining files during a pause.
- *
- * A pass trusts the stamp of a file only if the file was flushed and has been quiet for a while. After a flush, even a write through mmap
- * updates the ctime. Stamps are compared for equality, so a step of the clock between rounds does no harm.
  */
-import fs from 'node:fs'
-import { promisify } from 'node:util'
 import type { Millis } from 'registry/model'
 import { toBuffer } from '../../helper/protocol.ts'
 import type { RecoveryContext } from '../context.ts'
-import { flushFileSystem, separateFlushesMax } from '../programs.ts'
-import {
-  type Entry,
-  isFile,
-  isKnown,
-  isUnchanged,
-  type ListedEntry,
-  type Listing,
-  listTree,
-  openFile,
-  type Tree,
-} from '../trees/tree.ts'
+import { settleListed } from '../trees/settled-stamps.ts'
+import { type Entry, isKnown, isUnchanged, type ListedEntry, type Listing, listTree, type Tree } from '../trees/tree.ts'
 import { type PassSettings, TreePass } from '../trees/tree-pass.ts'
 import type { MirrorConnection } from './mirror-connection.ts'
 import { Spool } from './spool.ts'
@@ -63,8 +48,6 @@ interface Moment {
   pause: Millis
 }
 
-/** Some file systems round their times. */
-const timeSlack: Millis = 2000
 /** After a longer pass, another pass copies what has changed meanwhile. */
 const shortPass: Millis = 2000
 const attemptsMax = 3
@@ -125,21 +108,13 @@ export class Round {
     const { connection, originals } = this.#settings
     const { top, hasReliableTimes } = originals[part] as Original
     const changed = listing.filter((listed) => !isKnown(this.#treeOf(part), listed))
-    const flush = { wall: Date.now(), monotonic: performance.now() }
-    const isQuiet = ({ changedAt }: ListedEntry): boolean => {
-      // The clock may have been set back since the flush.
-      flush.wall = Math.min(flush.wall, Date.now() - (performance.now() - flush.monotonic))
-      return hasReliableTimes && changedAt < flush.wall - timeSlack
-    }
-    const settled = new Set(changed.filter(isQuiet))
-    for (const listed of await flushListed(top, [...settled].filter(isFile))) settled.delete(listed)
-    const isSettled = (listed: ListedEntry): boolean => settled.has(listed) && isQuiet(listed)
+    const isSettled = await settleListed(top, hasReliableTimes ? changed : [])
     const isPostponed = (listed: ListedEntry, before: Entry): boolean =>
-      postpones && !settled.has(listed) && listed.size - before.size < postponedGrowthMax
+      postpones && !isSettled(listed) && listed.size - before.size < postponedGrowthMax
     const pass = this.#passOf(part, { listing, isSettled, isPostponed, signal: connection.signal })
     await connection.sendChanges(part, (sink) => pass.read(sink).then(() => pass.finish(sink)))
     this.baseline.trees[part] = pass.tree
-    return settled.size === changed.length
+    return changed.every(isSettled)
   }
 
   async #copyInPause(parts: readonly number[]): Promise<Moment> {
@@ -198,16 +173,4 @@ export class Round {
   #treeOf(part: number): Tree {
     return this.baseline.trees[part] as Tree
   }
-}
-
-/** @returns the files that could not be opened */
-async function flushListed(top: string, files: Listing): Promise<Listing> {
-  if (files.length > separateFlushesMax) return flushFileSystem(top).then(() => [])
-  const missed: ListedEntry[] = []
-  for (const listed of files) {
-    const file = openFile(top, listed.paths[0], listed.inode)
-    if (file === undefined) missed.push(listed)
-    else await promisify(fs.fdatasync)(file).finally(() => fs.closeSync(file))
-  }
-  return missed
 }
