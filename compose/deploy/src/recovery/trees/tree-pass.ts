@@ -13,6 +13,7 @@ import { type BlockSums, type ChangedBlocks, readSums } from './block-sums.ts'
 import { ChangeWriter, type Sink, type Source } from './changes.ts'
 import {
   type Entry,
+  entryOf,
   hasSameMetadata,
   isDirectory,
   isFile,
@@ -72,12 +73,13 @@ export class TreePass {
 
   /** Does everything that needs the original. Call `finish` next, and `close` in any case. */
   async read(sink: Sink): Promise<void> {
-    const { before, listing, signal } = this.#settings
+    const { signal } = this.#settings
     const writer = new ChangeWriter(sink)
-    const { steps, held } = planSteps(before, listing)
+    const { before, listing } = await this.#skipKnown()
+    const { steps, held } = planSteps(before, listing, this.#takenOf(before))
     const attributes = await this.#attributesOf(steps.filter((step) => step.before?.stamp !== step.listed.stamp))
     if (held.length > 0) await writer.add(['hold', held])
-    for (const path of removedPaths(before, listing)) await this.#remove(writer, path)
+    for (const path of removedPaths(before, listing, this.tree)) await this.#remove(writer, path)
     // A file may get its content under any of its names, so all directories come first.
     const directories = steps.filter(({ listed }) => isDirectory(listed))
     for (const step of [...directories, ...steps.filter(({ listed }) => !isDirectory(listed))]) {
@@ -101,6 +103,30 @@ export class TreePass {
     for (const { file } of this.#clones.splice(0)) fs.closeSync(file)
   }
 
+  /** Most entries are unchanged, and go straight to the resulting tree. @returns the rest of the tree and of the listing */
+  async #skipKnown(): Promise<{ before: Tree; listing: Listing }> {
+    const { before, listing, signal } = this.#settings
+    const changed: ListedEntry[] = []
+    for (const listed of listing) {
+      if (isTurnOver()) await nextTurn().then(() => signal?.throwIfAborted())
+      const entry = before.get(listed.paths[0])
+      if (entry?.stamp === listed.stamp && listed.paths.every((path) => before.get(path) === entry))
+        for (const path of listed.paths) this.tree.set(path, entry)
+      else changed.push(listed)
+    }
+    const rest = new Map<string, Entry>()
+    for (const [path, entry] of before) if (!this.tree.has(path)) rest.set(path, entry)
+    return { before: rest, listing: changed }
+  }
+
+  /** @returns the entries among these that continue unchanged under another of their names */
+  #takenOf(rest: Tree): Set<Entry> {
+    const candidates = new Set(rest.values())
+    const taken = new Set<Entry>()
+    for (const entry of this.tree.values()) if (candidates.has(entry)) taken.add(entry)
+    return taken
+  }
+
   async #attributesOf(steps: readonly Step[]): Promise<Map<Step, string | undefined>> {
     const { top, signal } = this.#settings
     const listing = steps.map(({ listed }) => listed)
@@ -116,12 +142,8 @@ export class TreePass {
     if (before && isFile(listed) && isPostponed?.(listed, before))
       return this.#put(writer, step, { ...before, stamp: '' })
     this.isDisturbed ||= attributes === undefined
-    const entry: Entry = {
-      ...metadataOf({ ...listed, attributes: attributes ?? '' }),
-      sums: noSums,
-      inode: listed.inode,
-      stamp: attributes !== undefined && isSettled(listed) ? listed.stamp : '',
-    }
+    const stamp = attributes !== undefined && isSettled(listed) ? listed.stamp : ''
+    const entry = entryOf({ ...listed, attributes: attributes ?? '' }, noSums, listed.inode, stamp)
     if (!isFile(listed)) return this.#put(writer, step, entry)
     const file = openFile(top, path, listed.inode)
     if (file === undefined) {
@@ -193,8 +215,8 @@ export class TreePass {
 }
 
 /** @returns a step for each listed entry, and the former paths of the entries that keep none of their names */
-function planSteps(before: Tree, listing: Listing): { steps: Step[]; held: string[] } {
-  const predecessors = predecessorsOf(before, listing)
+function planSteps(before: Tree, listing: Listing, taken: Set<Entry>): { steps: Step[]; held: string[] } {
+  const predecessors = predecessorsOf(before, listing, taken)
   const formerPaths = new Map<Entry, string>()
   const held: string[] = []
   const steps = listing.map((listed): Step => {
@@ -208,10 +230,9 @@ function planSteps(before: Tree, listing: Listing): { steps: Step[]; held: strin
   return { steps, held }
 }
 
-/** Each entry of the copy has at most one successor. */
-function predecessorsOf(before: Tree, listing: Listing): Map<ListedEntry, Entry> {
+/** Each entry of the copy has at most one successor. @param taken the entries that have a successor */
+function predecessorsOf(before: Tree, listing: Listing, taken: Set<Entry>): Map<ListedEntry, Entry> {
   const predecessors = new Map<ListedEntry, Entry>()
-  const taken = new Set<Entry>()
   const match = (listed: ListedEntry, entry: Entry | undefined): void => {
     if (!entry || predecessors.has(listed) || taken.has(entry)) return
     if (typeOf(entry) !== typeOf(listed) || entry.detail !== listed.detail) return
@@ -238,9 +259,10 @@ function predecessorsOf(before: Tree, listing: Listing): Map<ListedEntry, Entry>
 
 const versionOf = ({ size, mtime }: Entry | ListedEntry): string => `${size} ${mtime}`
 
-/** Leaves out the entries of a directory that is removed or replaced as a whole. */
-function removedPaths(before: Tree, listing: Listing): string[] {
+/** Leaves out the entries of a directory that is removed or replaced as a whole. @param unchanged the entries that `listing` leaves out */
+function removedPaths(before: Tree, listing: Listing, unchanged: Tree): string[] {
   const paths = new Set(listing.flatMap((listed) => listed.paths))
   const directories = new Set(listing.filter(isDirectory).map((listed) => listed.paths[0]))
-  return [...before.keys()].filter((path) => !paths.has(path) && directories.has(parentOf(path)))
+  const remains = (directory: string): boolean => directories.has(directory) || unchanged.has(directory)
+  return [...before.keys()].filter((path) => !paths.has(path) && remains(parentOf(path)))
 }

@@ -3,6 +3,8 @@
  *
  * A container can replace any directory with a link to the host's files, so the listing opens each entry through the descriptor of its
  * directory, and a file is read only if its inode is the listed inode.
+ *
+ * The strings of an entry are made with `join`. The result of a template would keep its parts alive, and take several times the memory.
  */
 import fs, { type BigIntStats } from 'node:fs'
 import type { Millis } from 'registry/model'
@@ -55,7 +57,9 @@ export interface ListedEntry extends Omit<Metadata, 'attributes'> {
 /** Each directory comes before its entries. */
 export type Listing = readonly ListedEntry[]
 
-const { O_RDONLY, O_NOFOLLOW, O_NONBLOCK, O_DIRECTORY, S_IFMT, S_IFREG, S_IFDIR, S_IFLNK } = fs.constants
+type Place = string | Buffer
+
+const { O_RDONLY, O_NOFOLLOW, O_NONBLOCK, O_DIRECTORY, S_IFMT, S_IFREG, S_IFDIR, S_IFLNK, S_IFSOCK } = fs.constants
 /** Opens no device and no pipe. */
 const O_PATH = 0o10000000
 /** EAGAIN asks the holder of a lease, such as Samba, to give the lease up. */
@@ -77,6 +81,12 @@ export const metadataOf = ({ mode, uid, gid, mtime, size, detail, attributes }: 
   attributes,
 })
 
+/** Names each field, because an object that a spread has made takes more memory. */
+export function entryOf(metadata: Metadata, sums: BlockSums, inode: string, stamp: string): Entry {
+  const { mode, uid, gid, mtime, size, detail, attributes } = metadata
+  return { mode, uid, gid, mtime, size, detail, attributes, sums, inode, stamp }
+}
+
 export const hasSameMetadata = (one: Metadata, other: Metadata): boolean =>
   (['mode', 'uid', 'gid', 'mtime', 'size', 'detail', 'attributes'] as const).every((key) => one[key] === other[key])
 
@@ -90,60 +100,73 @@ export async function listTree(top: string, excluded: readonly string[] = [], si
   const linked = new Map<string, ListedEntry>()
   const skipped = new Set(excluded.map(toBytes))
   const prefix = toBytes(top)
-  const note = (source: Buffer, path: string, stats: BigIntStats): void => {
+  const note = (source: Place, path: string, stats: BigIntStats): void => {
     const entry = listedEntryOf(source, path, stats)
-    // Another entry may get the inode of a file that was deleted during the listing.
-    const key = `${entry.inode} ${typeOf(entry)}`
-    const first = linked.get(key)
+    const first = linked.size > 0 ? linked.get(entry.inode) : undefined
     if (first) first.paths.push(path)
     else listing.push(entry)
-    if (!first && stats.nlink > 1 && !stats.isDirectory()) linked.set(key, entry)
+    if (!first && stats.nlink > 1n && !isDirectory(entry)) linked.set(entry.inode, entry)
   }
   const isWanted = (parent: string, name: string): boolean =>
-    !(parent === '' ? isForeign(name) : name.startsWith(keptCopyPrefix)) && !skipped.has(`${prefix}${parent}/${name}`)
-  async function visitDirectory(source: Buffer, path: string): Promise<void> {
+    !(parent === '' ? isForeign(name) : name.startsWith(keptCopyPrefix)) &&
+    !(skipped.size > 0 && skipped.has(`${prefix}${parent}/${name}`))
+  /** Is synchronous, because a promise for each file would be slow. @returns whether the entry is a directory, which is left to the caller */
+  function visit(source: Place, path: string): boolean | undefined {
+    return unlessVanished(prefix + path, () => {
+      const stats = fs.lstatSync(source, { bigint: true })
+      const type = Number(stats.mode) & S_IFMT
+      if (type !== S_IFDIR && type !== S_IFSOCK) note(source, path, stats)
+      return type === S_IFDIR
+    })
+  }
+  async function visitDirectory(source: Place, path: string): Promise<void> {
     const directory = unlessVanished(prefix + path, () => fs.openSync(source, O_RDONLY | O_DIRECTORY | O_NOFOLLOW))
     if (directory === undefined) return
     try {
       const opened = pathOfDescriptor(directory)
       note(source, path, fs.fstatSync(directory, { bigint: true }))
-      // A name that is removed and created meanwhile can appear twice.
-      for (const name of new Set(unlessVanished(prefix + path, () => fs.readdirSync(opened, 'latin1'))))
-        if (isWanted(path, name)) await visit(toBuffer(`${opened}/${name}`), `${path}/${name}`)
+      for (const name of unlessVanished(prefix + path, () => fs.readdirSync(opened, 'latin1')) ?? []) {
+        if (isTurnOver()) await nextTurn()
+        signal?.throwIfAborted()
+        if (!isWanted(path, name)) continue
+        const place = placeOf(`${opened}/${name}`)
+        const inner = [path, name].join('/')
+        if (visit(place, inner)) await visitDirectory(place, inner)
+      }
     } finally {
       fs.closeSync(directory)
     }
   }
-  async function visit(source: Buffer, path: string): Promise<void> {
-    if (isTurnOver()) await nextTurn()
-    signal?.throwIfAborted()
-    const stats = unlessVanished(prefix + path, () => fs.lstatSync(source, { bigint: true }))
-    if (stats?.isDirectory()) await visitDirectory(source, path)
-    else if (stats && !stats.isSocket()) unlessVanished(prefix + path, () => note(source, path, stats))
-  }
-  await visit(toBuffer(prefix), '')
+  signal?.throwIfAborted()
+  if (visit(placeOf(prefix), '')) await visitDirectory(placeOf(prefix), '')
   return listing
 }
 
-function listedEntryOf(source: Buffer, path: string, stats: BigIntStats): ListedEntry {
-  const inode = `${stats.dev} ${stats.ino}`
+/** Node encodes a string as UTF-8, so only a path in ASCII can do without a buffer. */
+const placeOf = (path: string): Place => (/[\x80-\xff]/.test(path) ? toBuffer(path) : path)
+
+function listedEntryOf(source: Place, path: string, stats: BigIntStats): ListedEntry {
+  const mode = Number(stats.mode)
+  const type = mode & S_IFMT
   return {
     paths: [path],
-    mode: Number(stats.mode),
+    mode,
     uid: Number(stats.uid),
     gid: Number(stats.gid),
     mtime: `${stats.mtimeNs}`,
-    size: stats.isFile() ? Number(stats.size) : 0,
-    detail: stats.isSymbolicLink() ? fs.readlinkSync(source, 'latin1') : stats.rdev > 0n ? `${stats.rdev}` : '',
-    inode,
+    size: type === S_IFREG ? Number(stats.size) : 0,
+    detail: type === S_IFLNK ? fs.readlinkSync(source, 'latin1') : stats.rdev > 0n ? `${stats.rdev}` : '',
+    inode: inodeOf(stats),
     stamp: stampOf(stats),
     changedAt: Number(stats.ctimeMs),
     allocated: Number(stats.blocks) * 512,
   }
 }
 
+const inodeOf = ({ dev, ino }: BigIntStats): string => [dev, ino].join(' ')
+
 /** Sizes and mtimes alone would miss writes. */
-export const stampOf = ({ dev, ino, ctimeNs, size }: BigIntStats): string => `${dev} ${ino} ${ctimeNs} ${size}`
+export const stampOf = ({ dev, ino, ctimeNs, size }: BigIntStats): string => [dev, ino, ctimeNs, size].join(' ')
 
 /** Whether the original is certain to equal the tree. */
 export const isUnchanged = (tree: Tree, listing: Listing): boolean =>
@@ -172,7 +195,7 @@ export function openFile(top: string, path: string, inode: string | undefined): 
   if (handle === undefined) return undefined
   try {
     const stats = fs.fstatSync(handle, { bigint: true })
-    if (!stats.isFile() || (inode !== undefined && `${stats.dev} ${stats.ino}` !== inode)) return undefined
+    if (!stats.isFile() || (inode !== undefined && inodeOf(stats) !== inode)) return undefined
     return unlessVanished(source, () => fs.openSync(pathOfDescriptor(handle), O_RDONLY | O_NONBLOCK))
   } finally {
     fs.closeSync(handle)
