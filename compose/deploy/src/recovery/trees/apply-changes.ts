@@ -31,18 +31,12 @@ const nanosecondsPerSecond = 1_000_000_000n
 /** @param changes ends with the message `null` */
 export async function applyChanges(target: ChangeTarget, changes: Channel): Promise<void> {
   const writer = new CopyWriter(target)
-  try {
-    for (let change = await changes.receive<Change | null>(); change; change = await changes.receive()) {
-      if (isTurnOver()) await nextTurn()
-      await writer.apply(change, changes)
-    }
-  } finally {
-    writer.closeFile()
-  }
+  await writer.applyAll(changes)
   await writer.finish()
 }
 
-class CopyWriter {
+/** Applies the changes of one pass in several batches. Call `finish` after the last batch, and `closeFile` to abandon the pass. */
+export class CopyWriter {
   readonly #target: ChangeTarget
   /** The paths that are known to be directories. */
   readonly #directories = new Set<string>()
@@ -53,6 +47,19 @@ class CopyWriter {
 
   constructor(target: ChangeTarget) {
     this.#target = target
+  }
+
+  /** @param changes ends with the message `null` */
+  async applyAll(changes: Channel): Promise<void> {
+    try {
+      for (let change = await changes.receive<Change | null>(); change; change = await changes.receive()) {
+        if (isTurnOver()) await nextTurn()
+        await this.apply(change, changes)
+      }
+    } catch (error) {
+      this.closeFile()
+      throw error
+    }
   }
 
   async apply(change: Change, input: Channel): Promise<void> {
@@ -73,6 +80,7 @@ class CopyWriter {
   /** A write or a new owner clears capabilities and special bits, and each new entry changes its directory, so the metadata comes last. */
   async finish(): Promise<void> {
     const { top, scratch, isDurable } = this.#target
+    this.closeFile()
     const calls = this.#holes.map(([path, ...range]): SystemCall => ['hole', toBytes(top) + path, ...range])
     await systemCalls(calls.splice(0))
     for (const [path, metadata] of this.#metadata) {

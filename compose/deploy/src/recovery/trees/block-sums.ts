@@ -27,7 +27,7 @@ interface FileReading {
   signal?: AbortSignal | undefined
 }
 
-const blockSize = 4096
+export const blockSize = 4096
 const blocksPerRegion = 64
 /** Fits the processor's cache. */
 export const regionSize = blockSize * blocksPerRegion
@@ -78,12 +78,12 @@ export async function readSums(
 }
 
 /** Pads the last block with zeros. @returns the number of bytes that the file has in this region */
-function load({ file, size }: FileReading, position: number): number {
+export function load({ file, size }: FileReading, position: number, buffer = content): number {
   const wanted = Math.min(regionSize, size - position)
   let length = 0
   for (let count = 1; count > 0 && length < wanted; length += count)
-    count = fs.readSync(file, content, length, wanted - length, position + length)
-  content.fill(0, length, Math.ceil(wanted / blockSize) * blockSize)
+    count = fs.readSync(file, buffer, length, wanted - length, position + length)
+  buffer.fill(0, length, Math.ceil(wanted / blockSize) * blockSize)
   return wanted
 }
 
@@ -105,7 +105,7 @@ function changesIn(position: number, length: number): ChangedBlocks[] {
 }
 
 /** Skips the regions of a very sparse file that are holes now, and were zeros before. */
-async function regionsToRead({ file, size, regions, signal }: FileReading, before: BlockSums): Promise<number[]> {
+export async function regionsToRead({ file, size, regions, signal }: FileReading, before: BlockSums): Promise<number[]> {
   const [first, limit] = regions ?? [0, Infinity]
   const end = Math.min(limit, Math.ceil(size / regionSize))
   const within = (from: number, to: number): number[] => {
