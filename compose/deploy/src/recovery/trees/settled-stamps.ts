@@ -10,7 +10,7 @@ import type { Millis } from 'registry/model'
 import { flushFileSystem, separateFlushesMax } from '../programs.ts'
 import { isFile, type ListedEntry, type Listing, openFile } from './tree.ts'
 
-export type IsSettled = (listed: ListedEntry) => boolean
+export type IsSettled = (entry: Pick<ListedEntry, 'changedAt'>) => boolean
 
 /** Some file systems round their times. */
 const timeSlack: Millis = 2000
@@ -23,7 +23,7 @@ export async function settleAll(top: string): Promise<IsSettled> {
 }
 
 /** Flushes only the quiet files among these entries, unless they are many. No other entry is settled. */
-export async function settleListed(top: string, entries: Listing): Promise<IsSettled> {
+export async function settleListed(top: string, entries: Listing): Promise<(listed: ListedEntry) => boolean> {
   const isQuiet = quietUntilNow()
   const flushed = new Set(entries.filter(isQuiet))
   const files = [...flushed].filter(isFile)

@@ -1,18 +1,18 @@
 /**
  * Describes a file or a directory with all its entries. A path is a string of bytes: '' for the top, and otherwise `/NAME/…`.
  *
- * A container can replace any directory with a link to the host's files, so the listing opens each entry through the descriptor of its
- * directory, and a file is read only if its inode is the listed inode.
+ * A container can replace any directory with a link to the host's files, so a file is read only if its inode is the listed inode.
  *
  * The strings of an entry are made with `join`. The result of a template would keep its parts alive, and take several times the memory.
  */
 import fs, { type BigIntStats } from 'node:fs'
 import type { Millis } from 'registry/model'
 import { toBuffer, toBytes } from '../../helper/protocol.ts'
-import { isTurnOver, nextTurn } from '../turns.ts'
 import type { BlockSums } from './block-sums.ts'
-import { isForeign, keptCopyPrefix } from './foreign-entries.ts'
 import { type SystemCall, systemCalls } from './system-calls.ts'
+import { type FoundEntry, pathOfDescriptor, unlessVanished, walkTree } from './walk.ts'
+
+export { pathOfDescriptor }
 
 /** What a copy keeps of an entry, apart from the content. Field names are sent and stored; never rename them. */
 export interface Metadata {
@@ -57,19 +57,14 @@ export interface ListedEntry extends Omit<Metadata, 'attributes'> {
 /** Each directory comes before its entries. */
 export type Listing = readonly ListedEntry[]
 
-type Place = string | Buffer
-
-const { O_RDONLY, O_NOFOLLOW, O_NONBLOCK, O_DIRECTORY, S_IFMT, S_IFREG, S_IFDIR, S_IFLNK, S_IFSOCK } = fs.constants
+const { O_RDONLY, O_NOFOLLOW, O_NONBLOCK, S_IFMT, S_IFREG, S_IFDIR, S_IFLNK } = fs.constants
 /** Opens no device and no pipe. */
 const O_PATH = 0o10000000
-/** EAGAIN asks the holder of a lease, such as Samba, to give the lease up. */
-const passingErrors = ['ENOENT', 'ENOTDIR', 'ELOOP', 'EINVAL', 'EAGAIN']
 
 export const typeOf = ({ mode }: Pick<Metadata, 'mode'>): number => mode & S_IFMT
 export const isFile = (entry: Pick<Metadata, 'mode'>): boolean => typeOf(entry) === S_IFREG
 export const isDirectory = (entry: Pick<Metadata, 'mode'>): boolean => typeOf(entry) === S_IFDIR
 export const isSymbolicLink = (entry: Pick<Metadata, 'mode'>): boolean => typeOf(entry) === S_IFLNK
-export const pathOfDescriptor = (descriptor: number): string => `/proc/${process.pid}/fd/${descriptor}`
 
 export const metadataOf = ({ mode, uid, gid, mtime, size, detail, attributes }: Metadata): Metadata => ({
   mode,
@@ -98,64 +93,31 @@ export const hasSameMetadata = (one: Metadata, other: Metadata): boolean =>
 export async function listTree(top: string, excluded: readonly string[] = [], signal?: AbortSignal): Promise<Listing> {
   const listing: ListedEntry[] = []
   const linked = new Map<string, ListedEntry>()
-  const skipped = new Set(excluded.map(toBytes))
-  const prefix = toBytes(top)
-  const note = (source: Place, path: string, stats: BigIntStats): void => {
-    const entry = listedEntryOf(source, path, stats)
+  const note = (found: FoundEntry): undefined => {
+    const entry = listedEntryOf(found)
     const first = linked.size > 0 ? linked.get(entry.inode) : undefined
-    if (first) first.paths.push(path)
+    if (first) first.paths.push(found.path)
     else listing.push(entry)
-    if (!first && stats.nlink > 1n && !isDirectory(entry)) linked.set(entry.inode, entry)
+    if (!first && found.stats.nlink > 1n && !isDirectory(entry)) linked.set(entry.inode, entry)
   }
-  const isWanted = (parent: string, name: string): boolean =>
-    !(parent === '' ? isForeign(name) : name.startsWith(keptCopyPrefix)) &&
-    !(skipped.size > 0 && skipped.has(`${prefix}${parent}/${name}`))
-  /** Is synchronous, because a promise for each file would be slow. @returns whether the entry is a directory, which is left to the caller */
-  function visit(source: Place, path: string): boolean | undefined {
-    return unlessVanished(prefix + path, () => {
-      const stats = fs.lstatSync(source, { bigint: true })
-      const type = Number(stats.mode) & S_IFMT
-      if (type !== S_IFDIR && type !== S_IFSOCK) note(source, path, stats)
-      return type === S_IFDIR
-    })
+  const directory = (found: FoundEntry, visitEntries: () => Promise<void>): Promise<void> => {
+    note(found)
+    return visitEntries()
   }
-  async function visitDirectory(source: Place, path: string): Promise<void> {
-    const directory = unlessVanished(prefix + path, () => fs.openSync(source, O_RDONLY | O_DIRECTORY | O_NOFOLLOW))
-    if (directory === undefined) return
-    try {
-      const opened = pathOfDescriptor(directory)
-      note(source, path, fs.fstatSync(directory, { bigint: true }))
-      for (const name of unlessVanished(prefix + path, () => fs.readdirSync(opened, 'latin1')) ?? []) {
-        if (isTurnOver()) await nextTurn()
-        signal?.throwIfAborted()
-        if (!isWanted(path, name)) continue
-        const place = placeOf(`${opened}/${name}`)
-        const inner = [path, name].join('/')
-        if (visit(place, inner)) await visitDirectory(place, inner)
-      }
-    } finally {
-      fs.closeSync(directory)
-    }
-  }
-  signal?.throwIfAborted()
-  if (visit(placeOf(prefix), '')) await visitDirectory(placeOf(prefix), '')
+  await walkTree({ top, excluded, isStrict: false, signal }, { directory, other: note })
   return listing
 }
 
-/** Node encodes a string as UTF-8, so only a path in ASCII can do without a buffer. */
-const placeOf = (path: string): Place => (/[\x80-\xff]/.test(path) ? toBuffer(path) : path)
-
-function listedEntryOf(source: Place, path: string, stats: BigIntStats): ListedEntry {
+export function listedEntryOf({ path, stats, target }: FoundEntry): ListedEntry {
   const mode = Number(stats.mode)
-  const type = mode & S_IFMT
   return {
     paths: [path],
     mode,
     uid: Number(stats.uid),
     gid: Number(stats.gid),
     mtime: `${stats.mtimeNs}`,
-    size: type === S_IFREG ? Number(stats.size) : 0,
-    detail: type === S_IFLNK ? fs.readlinkSync(source, 'latin1') : stats.rdev > 0n ? `${stats.rdev}` : '',
+    size: isFile({ mode }) ? Number(stats.size) : 0,
+    detail: stats.rdev > 0n ? `${stats.rdev}` : target,
     inode: inodeOf(stats),
     stamp: stampOf(stats),
     changedAt: Number(stats.ctimeMs),
@@ -163,7 +125,7 @@ function listedEntryOf(source: Place, path: string, stats: BigIntStats): ListedE
   }
 }
 
-const inodeOf = ({ dev, ino }: BigIntStats): string => [dev, ino].join(' ')
+export const inodeOf = ({ dev, ino }: BigIntStats): string => [dev, ino].join(' ')
 
 /** Sizes and mtimes alone would miss writes. */
 export const stampOf = ({ dev, ino, ctimeNs, size }: BigIntStats): string => [dev, ino, ctimeNs, size].join(' ')
@@ -199,15 +161,5 @@ export function openFile(top: string, path: string, inode: string | undefined): 
     return unlessVanished(source, () => fs.openSync(pathOfDescriptor(handle), O_RDONLY | O_NONBLOCK))
   } finally {
     fs.closeSync(handle)
-  }
-}
-
-function unlessVanished<T>(path: string, read: () => T): T | undefined {
-  try {
-    return read()
-  } catch (error) {
-    const { code = '', message } = error as NodeJS.ErrnoException
-    if (passingErrors.includes(code)) return undefined
-    throw new Error(`cannot read ${toBuffer(path)}: ${message.replace(/,.*/s, '')}`, { cause: error })
   }
 }
