@@ -158,22 +158,26 @@ describe('a staged copy', () => {
     assert.ok(written() - bytes < 1e6, `${written() - bytes} bytes`)
     assert.deepEqual(
       stamps().flatMap((line) => (before.includes(line) ? [] : line.split(' ')[0])),
-      ['.', './a', './a/table'],
+      ['./a/table'],
     )
   })
 
-  it('writes blocks after the freeze, as far as they fit in memory', async () => {
-    put(`${base}/data`, { table: large('a') })
-    const copy = await precopied()
-    put(`${base}/data`, { table: `b${large('a').slice(2)}b` })
-    await copy.begin({ ...rules, spareMemory: { bytes: 4096 } })
-    await copy.finalPass()
-    const outline = () => fs.readFileSync(`${base}/staging/data/table`, 'utf8').replace(/a+/, 'a')
-    assert.equal(outline(), copy.hasReflinks ? 'a' : 'ab')
-    put(`${base}/data`, { table: large('c') })
-    await copy.complete()
-    assert.equal(outline(), 'bab')
-  })
+  for (const [moment, bytes, duringFreeze] of [
+    ['after the freeze if they fit', 10_000, 'a'],
+    ['during the freeze if they do not fit', 4096, 'bab'],
+  ] as const)
+    it(`writes blocks ${moment} in memory`, async () => {
+      put(`${base}/data`, { table: large('a') })
+      const copy = await precopied()
+      put(`${base}/data`, { table: `b${large('a').slice(2)}b` })
+      await copy.begin({ ...rules, spareMemory: { bytes } })
+      await copy.finalPass()
+      const outline = () => fs.readFileSync(`${base}/staging/data/table`, 'utf8').replace(/a+/, 'a')
+      assert.equal(outline(), copy.hasReflinks ? 'a' : duringFreeze)
+      put(`${base}/data`, { table: large('c') })
+      await copy.complete()
+      assert.equal(outline(), 'bab')
+    })
 
   it('follows files that grow, shrink, get holes, and gain or lose names', async () => {
     put(`${base}/data`, Object.fromEntries([...'pqrstu'].map((name) => [name, large(name)])))
@@ -209,14 +213,26 @@ describe('a staged copy', () => {
     assert.equal(python(list, `${base}/staging/data`), python(list))
   })
 
-  it('recovers from an abandoned pass, and from the loss of copied files', async () => {
-    put(`${base}/data`, { 'a/table': large('a'), 'b/table': large('b') })
-    const copy = await precopied()
-    shell('mv a c; mv b a')
-    await copy.finalPass()
-    await copy.rest()
-    shell('mv a b; mv c a; rm -r ../staging/data/cold ../staging/data/empty')
-    await finish(copy)
+  for (const bytes of [1e9, 0])
+    it(`recovers from an abandoned pass with ${bytes} bytes of memory, and from the loss of copied files`, async () => {
+      put(`${base}/data`, { 'a/table': large('a'), 'b/table': large('b') })
+      const copy = await precopied()
+      shell('mv a c; mv b a')
+      await copy.begin({ ...rules, spareMemory: { bytes } })
+      await copy.finalPass()
+      await copy.rest()
+      shell('mv a b; mv c a; rm -r ../staging/data/cold ../staging/data/empty')
+      await finish(copy)
+    })
+
+  it('keeps links, attributes and the times of directories across the slices of a large pass', async () => {
+    python("for n in range(4500): open(f'a/{n}', 'w').write(str(n))")
+    python("for p in '.', 'a', 'a/0', 'a/999': os.setxattr(p, 'user.name', p.encode())")
+    shell('ln a/0 b/same')
+    await finish(await precopied())
+    const list =
+      "for p in '.', 'a', 'b', 'b/same', 'a/999': s = os.stat(p); print(s.st_mtime_ns, s.st_nlink, os.listxattr(p))"
+    assert.equal(python(list, `${base}/staging/data`), python(list))
   })
 
   it('reads nothing through a link that replaces a directory during a pass', async () => {

@@ -1,20 +1,35 @@
 /**
  * A local copy of a file or directory that is brought up to date in passes, so that each pass costs only what has changed.
  *
- * A pass skips a file whose inode and ctime are those that the previous pass has noted. Sizes and mtimes would miss writes. A pass notes
- * only ctimes that are older than the last flush, after which even a write through mmap updates the ctime. Later passes compare for
- * equality, so a step of the clock between backups does no harm.
+ * A pass skips a file whose inode and ctime are those that the previous pass has noted, and notes only settled stamps. The copy is written
+ * by the same code as a mirror.
  */
-import fs, { type BigIntStats } from 'node:fs'
+import fs from 'node:fs'
 import { posix } from 'node:path'
-import type { Millis } from 'registry/model'
-import { applyPass } from './apply-pass.ts'
-import { below, CopyPass, type CopyRules } from './copy-pass.ts'
+import { PassThrough } from 'node:stream'
+import { Channel } from '../helper/channel.ts'
+import { toBuffer, toBytes } from '../helper/protocol.ts'
+import { CopyPass } from './copy-pass.ts'
 import { Fingerprints } from './fingerprints.ts'
+import { LocalFiles, type LocalSettings } from './local-files.ts'
 import { removePaths, runProgram } from './programs.ts'
+import { CopyWriter } from './trees/apply-changes.ts'
+import { type IsSettled, quietUntilNow, settleAll } from './trees/settled-stamps.ts'
 
-/** Some file systems round their times. */
-const timeSlack: Millis = 2000
+export interface CopyRules extends Pick<LocalSettings, 'requireRoom'> {
+  /** Paths inside the original that are neither copied nor touched. */
+  excluded: readonly string[]
+  /** Whether each write after a flush updates the ctime. Otherwise a pass compares the content of all files. */
+  hasReliableTimes: boolean
+  /** For changes that are written after the freeze. The copies of one freeze share it. */
+  spareMemory: { bytes: number }
+}
+
+interface Batch {
+  changes: Buffer
+  endsSlice: boolean
+}
+
 const btrfsType = 0x9123683e
 
 export class StagedCopy {
@@ -22,18 +37,23 @@ export class StagedCopy {
   readonly hasReflinks: boolean
   readonly #original: string
   readonly #directory: string
+  readonly #top: string
   readonly #scratch: string
   #rules!: CopyRules
   #clonePaths: string[] | undefined
   #known = new Fingerprints()
-  #flush = { wall: 0, monotonic: 0 }
+  #isSettled: IsSettled = () => false
   #precopyCount = 0
-  #finalPass: CopyPass | undefined
+  /** The changes that the last pass has left to `complete`. */
+  #batches: Batch[] = []
+  #writer: CopyWriter | undefined
+  #lastPass: { fingerprints: Fingerprints; largeClones: readonly string[] } | undefined
 
   /** @param directory only this object changes it. The copy gets the name of the original */
   constructor(original: string, directory: string) {
     this.#original = original
     this.#directory = directory
+    this.#top = `${directory}/${posix.basename(original)}`
     this.#scratch = `${directory}/.rollcall-pass`
     this.hasReflinks = fs.lstatSync(original).dev === fs.statSync(directory).dev && hasReflinks(directory)
   }
@@ -49,66 +69,88 @@ export class StagedCopy {
   /** Copies while the service runs. */
   async precopy(): Promise<void> {
     if (this.#precopyCount++ > 0) await this.#flushOriginal()
-    await this.#apply(await this.#read(false))
+    await this.#read(false)
+    await this.complete()
   }
 
   /** Call while nothing writes to the original. */
   async finalPass(signal?: AbortSignal): Promise<void> {
-    this.#finalPass = await this.#read(true, signal)
+    await this.#read(true, signal)
   }
 
-  /** Call after the freeze. */
+  /** Call after the freeze. Never reads the original. */
   async complete(): Promise<void> {
-    await this.#apply(this.#finalPass as CopyPass)
+    for (const batch of this.#batches.splice(0)) await this.#apply(batch)
+    await removePaths([this.#scratch])
+    this.#known = this.#lastPass?.fingerprints ?? new Fingerprints()
   }
 
   /** Call between backups. Removes the clones of busy files, because each write to a shared block fragments the original. */
   async rest(): Promise<void> {
-    const pass = this.#finalPass
-    this.#finalPass = undefined
+    const pass = this.#lastPass
+    this.#writer?.closeFile()
+    this.#writer = undefined
+    this.#batches = []
+    this.#lastPass = undefined
     if (fs.existsSync(this.#scratch)) await removePaths([this.#scratch])
     else if (pass && this.#precopyCount > 0)
-      for (const path of pass.largeClones) await fs.promises.unlink(below(this.#directory, path))
+      for (const path of pass.largeClones) await fs.promises.unlink(toBuffer(toBytes(this.#top) + path))
   }
 
   /** Frees the space of the copy. */
   clear(): Promise<void> {
-    return removePaths([`${this.#directory}/${posix.basename(this.#original)}`])
+    return removePaths([this.#top])
   }
 
   async #flushOriginal(): Promise<void> {
-    const flush = { wall: Date.now(), monotonic: performance.now() }
-    if (this.#rules.hasReliableTimes) await runProgram(['sync', '--file-system', this.#original])
-    this.#flush = flush
+    this.#isSettled = this.#rules.hasReliableTimes ? await settleAll(this.#original) : quietUntilNow()
   }
 
-  async #read(isFinal: boolean, signal?: AbortSignal): Promise<CopyPass> {
-    const flush = this.#flush
-    const isSettled = ({ ctimeMs }: BigIntStats): boolean => {
-      // The clock may have been set back since the flush.
-      flush.wall = Math.min(flush.wall, Date.now() - (performance.now() - flush.monotonic))
-      return ctimeMs < flush.wall - timeSlack
+  /** A scattered write can wait for the disk, so the final pass holds as many changes in memory as it may. */
+  async #read(isFinal: boolean, signal?: AbortSignal): Promise<void> {
+    const { excluded, hasReliableTimes, requireRoom } = this.#rules
+    const spareMemory = isFinal ? this.#rules.spareMemory : { bytes: 0 }
+    const add = async (batch: Batch): Promise<void> => {
+      this.#batches.push(batch)
+      spareMemory.bytes -= batch.changes.length
+      while (spareMemory.bytes < 0) {
+        const oldest = this.#batches.shift() as Batch
+        spareMemory.bytes += oldest.changes.length
+        await this.#apply(oldest)
+      }
     }
     fs.mkdirSync(this.#scratch, 0o700)
+    const files = new LocalFiles({ scratch: this.#scratch, clonePaths: this.#clonePaths ?? [], requireRoom })
     const pass = new CopyPass({
-      ...this.#rules,
-      original: this.#original,
-      directory: this.#directory,
-      scratch: this.#scratch,
-      clonePaths: this.#clonePaths ?? [],
-      known: this.#known,
-      isSettled,
-      isFinal,
+      top: this.#original,
+      excluded,
+      isStrict: isFinal,
       signal,
+      copy: toBytes(this.#top),
+      files,
+      known: this.#known,
+      hasReliableTimes,
+      isSettled: this.#isSettled,
+      sink: (changes) => add({ changes, endsSlice: false }),
+      endSlice: (changes) => add({ changes, endsSlice: true }),
     })
-    await pass.run()
-    return pass
+    await pass.run().catch((error) => {
+      this.#writer?.closeFile()
+      throw error
+    })
+    this.#lastPass = { fingerprints: pass.fingerprints, largeClones: files.largeClones }
   }
 
-  async #apply(pass: CopyPass): Promise<void> {
-    this.#known = new Fingerprints()
-    await applyPass(pass)
-    this.#known = pass.fingerprints
+  /** The end of a slice sets the mtimes, after which the copy no longer shows what an abandoned pass has changed. */
+  async #apply({ changes, endsSlice }: Batch): Promise<void> {
+    if (endsSlice) this.#known = new Fingerprints()
+    const stream = new PassThrough()
+    stream.write(changes)
+    this.#writer ??= new CopyWriter({ top: this.#top, scratch: this.#scratch, isDurable: false })
+    await this.#writer.applyAll(new Channel(stream.end('null\n'), stream))
+    if (!endsSlice) return
+    await this.#writer.finish()
+    this.#writer = undefined
   }
 
   /**

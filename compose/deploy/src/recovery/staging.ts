@@ -12,12 +12,12 @@ import { sizeText } from '../model/data-places.ts'
 import type { ContainerDetails } from '../model/docker-shapes.ts'
 import { messageOf } from '../model/errors.ts'
 import type { RecoveryContext } from './context.ts'
-import type { CopyRules } from './copy-pass.ts'
 import { type DataItem, hasReliableTimes } from './data-items.ts'
 import { Freezer, PauseTooLong } from './freezer.ts'
 import { KeptCopies, type KeptCopy } from './kept-copies.ts'
 import { diskUsage, removePaths } from './programs.ts'
 import type { Upload } from './restic.ts'
+import type { CopyRules } from './staged-copy.ts'
 import { foreignEntries, isForeign } from './trees/foreign-entries.ts'
 
 export class NoRoomForCopy extends Error {}
