@@ -235,6 +235,19 @@ describe('a staged copy', () => {
     assert.equal(python(list, `${base}/staging/data`), python(list))
   })
 
+  it('copies a file whose extended attribute does not fit the file system of the copy', async function () {
+    const other = fs.mkdtempSync('/dev/shm/staged-copy-')
+    try {
+      put(other, { 'data/file': 'content' })
+      const program = "try: os.setxattr('data/file', 'user.large', b'x' * 60000)\nexcept OSError: print('unsupported')"
+      if (python(program, other) !== '') this.skip()
+      await precopied(new StagedCopy(`${other}/data`, `${base}/staging`), false)
+      assert.deepEqual(read(`${base}/staging/data`), { file: 'content' })
+    } finally {
+      fs.rmSync(other, { recursive: true })
+    }
+  })
+
   it('reads nothing through a link that replaces a directory during a pass', async () => {
     put(base, { 'host/file': 'host', 'host/later': 'host', 'data/a/later': 'mine' })
     const copy = new StagedCopy(`${base}/data`, `${base}/staging`)

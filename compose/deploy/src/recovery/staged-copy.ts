@@ -146,7 +146,12 @@ export class StagedCopy {
     if (endsSlice) this.#known = new Fingerprints()
     const stream = new PassThrough()
     stream.write(changes)
-    this.#writer ??= new CopyWriter({ top: this.#top, scratch: this.#scratch, isDurable: false })
+    this.#writer ??= new CopyWriter({
+      top: this.#top,
+      scratch: this.#scratch,
+      isDurable: false,
+      skipsRefusedAttributes: true,
+    })
     await this.#writer.applyAll(new Channel(stream.end('null\n'), stream))
     if (!endsSlice) return
     await this.#writer.finish()

@@ -19,6 +19,8 @@ interface ChangeTarget {
   scratch: string
   /** Whether the result must be on the disk at the end. */
   isDurable: boolean
+  /** Whether to leave out the extended attributes that the file system refuses, instead of failing. */
+  skipsRefusedAttributes?: boolean
 }
 
 /** The changes are invalid, or the copy is not what the changes assume. */
@@ -91,7 +93,8 @@ export class CopyWriter {
       const mtime = BigInt(metadata.mtime)
       const nanoseconds = ((mtime % nanosecondsPerSecond) + nanosecondsPerSecond) % nanosecondsPerSecond
       const seconds = (mtime - nanoseconds) / nanosecondsPerSecond
-      calls.push(['write', toBytes(top) + path, `${seconds}`, `${nanoseconds}`, metadata.attributes])
+      const call = this.#target.skipsRefusedAttributes ? 'offer' : 'write'
+      calls.push([call, toBytes(top) + path, `${seconds}`, `${nanoseconds}`, metadata.attributes])
     }
     await systemCalls(calls)
     if (isDurable) await this.#flush()

@@ -8,12 +8,12 @@ import { runProgram } from '../programs.ts'
 /**
  * Extended attributes have the form `NAME=VALUE,…`, with hexadecimal names and values, in the order of the names.
  * - `read` returns the attributes, or `gone` unless the path has this inode.
- * - `write` replaces the attributes, and sets the time.
+ * - `write` replaces the attributes, and sets the time. `offer` does the same, but leaves out each attribute that the file system refuses.
  * - `ranges` returns `START END …` for the parts of a file that are no holes.
  */
 export type SystemCall =
   | [name: 'read', path: string, inode: string]
-  | [name: 'write', path: string, seconds: string, nanoseconds: string, attributes: string]
+  | [name: 'write' | 'offer', path: string, seconds: string, nanoseconds: string, attributes: string]
   | [name: 'node', path: string, mode: number, device: string]
   | [name: 'hole', path: string, position: number, length: number]
   | [name: 'ranges', path: string]
@@ -30,7 +30,7 @@ my ($llistxattr, $lgetxattr, $lsetxattr, $lremovexattr, $utimensat, $mknodat, $f
 my ($AT_FDCWD, $AT_SYMLINK_NOFOLLOW, $UTIME_OMIT, $PUNCH_HOLE, $SEEK_DATA, $SEEK_HOLE) = (-100, 256, 2**30 - 2, 3, 3, 4);
 my ($ENXIO, $EOPNOTSUPP) = (6, 95);
 my $buffer = "\0" x 65536;
-my $path;
+my ($path, $isOffer);
 sub fail { die "cannot $_[0] $path: $!\n" }
 sub names {
   my $length = syscall($llistxattr, $path, $buffer, length $buffer);
@@ -55,7 +55,7 @@ my %calls = (
       syscall($lremovexattr, $path, $name) == 0 or fail("remove the attribute $name of");
     }
     for my $name (keys %wanted) {
-      syscall($lsetxattr, $path, $name, $wanted{$name}, length $wanted{$name}, 0) == 0 or fail("set the attribute $name of");
+      syscall($lsetxattr, $path, $name, $wanted{$name}, length $wanted{$name}, 0) == 0 or $isOffer or fail("set the attribute $name of");
     }
     my $times = pack 'q4', 0, $UTIME_OMIT, $_[0], $_[1];
     syscall($utimensat, $AT_FDCWD, $path, $times, $AT_SYMLINK_NOFOLLOW) == 0 or fail('set the time of');
@@ -86,7 +86,8 @@ my %calls = (
 while (my $line = <STDIN>) {
   my ($name, $hexadecimalPath, @arguments) = split ' ', $line;
   $path = pack 'H*', $hexadecimalPath;
-  print $calls{$name}->(@arguments), "\n";
+  $isOffer = $name eq 'offer';
+  print $calls{$isOffer ? 'write' : $name}->(@arguments), "\n";
 }`
 
 /** No argument but the path may contain white space. @returns the result of each call @throws ProgramFailure */
