@@ -27,7 +27,7 @@ export interface FoundEntry {
   target: string
 }
 
-export interface Visitor {
+interface Visitor {
   directory(found: FoundEntry, visitEntries: () => Promise<void>): Promise<void>
   other(found: FoundEntry): Promise<void> | undefined
 }
