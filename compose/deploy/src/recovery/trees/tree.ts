@@ -93,12 +93,14 @@ export const hasSameMetadata = (one: Metadata, other: Metadata): boolean =>
 export async function listTree(top: string, excluded: readonly string[] = [], signal?: AbortSignal): Promise<Listing> {
   const listing: ListedEntry[] = []
   const linked = new Map<string, ListedEntry>()
+  // Another entry may get the inode of a file that was deleted during the listing.
+  const keyOf = (entry: ListedEntry): string => `${entry.inode} ${typeOf(entry)}`
   const note = (found: FoundEntry): undefined => {
     const entry = listedEntryOf(found)
-    const first = linked.size > 0 ? linked.get(entry.inode) : undefined
+    const first = linked.size > 0 ? linked.get(keyOf(entry)) : undefined
     if (first) first.paths.push(found.path)
     else listing.push(entry)
-    if (!first && found.stats.nlink > 1n && !isDirectory(entry)) linked.set(entry.inode, entry)
+    if (!first && found.stats.nlink > 1n && !isDirectory(entry)) linked.set(keyOf(entry), entry)
   }
   const directory = (found: FoundEntry, visitEntries: () => Promise<void>): Promise<void> => {
     note(found)

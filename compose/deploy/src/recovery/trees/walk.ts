@@ -60,7 +60,8 @@ export async function walkTree({ top, excluded, isStrict, signal }: WalkSettings
       const opened = pathOfDescriptor(directory)
       const stats = fs.fstatSync(directory, { bigint: true })
       await visitor.directory({ path, source, stats, target: '' }, async () => {
-        for (const name of attempt(path, () => fs.readdirSync(opened, 'latin1')) ?? []) {
+        // A name that is removed and created meanwhile can appear twice.
+        for (const name of new Set(attempt(path, () => fs.readdirSync(opened, 'latin1')))) {
           if (isTurnOver()) await nextTurn()
           const visiting = isWanted(path, name) && visit(nativePath(`${opened}/${name}`), [path, name].join('/'))
           if (visiting) await visiting
