@@ -102,9 +102,19 @@ describe('the mirror of a unit', function () {
     bench.mirrorLinks.byteLimit = 0
     await bench.pass(2)
     await bench.expect('backup now shop')
-    Object.defineProperty(bench.space, 'host2', { get: () => (bench.mirrorCopiesOn('host2').length > 0 ? -1 : 1e9) })
+    Object.defineProperty(bench.space, 'host2', { get: () => (bench.mirrorCopiesOn('host2').length > 0 ? 1 : 1e9) })
     await loseOwner()
     assert.equal(bench.stored, 'later later')
+  })
+
+  it('takes the place of a newer backup if the disk is full', async () => {
+    await bench.protect()
+    bench.mirrorLinks.byteLimit = 0
+    await bench.pass(2)
+    await bench.expect('backup now shop')
+    bench.space.host2 = 0
+    await loseOwner()
+    assert.equal(bench.stored, 'saved saved')
   })
 
   it('keeps the identity of a directory inside another mount', async () => {

@@ -136,8 +136,11 @@ export class StandbyData {
     if (lastCopy) return 'round' in lastCopy && lastCopy.round === moment.id ? moment : undefined
     const swaps = Math.min(...plan.data.jobs.map((job) => (moment.backupEpochs[job.service] ?? -Infinity) - job.epoch))
     const backup = await this.#backups.newest(plan).catch(() => undefined)
-    const isNewest = !backup || swaps > backup.epoch || (swaps === backup.epoch && moment.at >= backup.at)
-    return swaps >= 0 && isNewest ? moment : undefined
+    // On a full disk, the download could fail even after the removal of the mirror. Only an automatic takeover limits the mirror's age.
+    const replacesBackup = notBefore > 0 && moment.plan === plan.id && mirror.isDiskFull
+    const isBest =
+      !backup || swaps > backup.epoch || (swaps === backup.epoch && (moment.at >= backup.at || replacesBackup))
+    return swaps >= 0 && isBest ? moment : undefined
   }
 
   #open(plan: PlanWithData, { owner, epoch }: MirrorSource): Gate {
