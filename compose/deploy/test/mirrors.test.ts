@@ -88,6 +88,18 @@ describe('the mirror of a unit', function () {
     assert.equal((await mirror())?.problem, undefined)
   })
 
+  it('has no published age while the standby lacks it', async () => {
+    await bench.protect()
+    for (const directory of bench.mirrorCopiesOn('host2')) fs.rmSync(directory, { recursive: true })
+    bench.mirrorLinks.byteLimit = 0
+    await bench.pass(7)
+    assert.equal((await mirror())?.loss, 0)
+    bench.mirrorLinks.byteLimit = Infinity
+    await bench.untilRound()
+    await bench.pass(3)
+    assert.equal((await mirror())?.loss, 15_000)
+  })
+
   it('gives way to a newer backup', async () => {
     await bench.protect()
     bench.mirrorLinks.byteLimit = 0

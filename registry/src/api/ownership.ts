@@ -60,7 +60,7 @@ export interface MirrorState {
   /** Release 0.8.0 keeps unknown fields, so the state counts only for this epoch and this standby. */
   epoch: number
   standby: string
-  /** The greatest age that the mirror has reached lately; 0 until the standby has confirmed a round. */
+  /** The greatest age that the mirror has reached lately; 0 while the standby has no round. */
   loss: Millis
   problem?: MirrorProblem | undefined
 }

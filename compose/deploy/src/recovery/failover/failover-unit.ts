@@ -187,7 +187,7 @@ export class FailoverUnit {
     const reply = this.machine.answer(heartbeat, now, this.#facts())
     if (reply.isPromise) delete this.#state.writesEnd
     this.#noteRole()
-    const copies = this.#standby?.peerState(this.#state.swaps)
+    const copies = this.#standby?.peerState(this.machine.saved.epoch, this.#state.swaps)
     const state = { unpackedCounter: 0, ...copies, isShuttingDown: this.#services.isShuttingDown() }
     const send = (): void =>
       this.#services.link.send(peer.address, signed(secret, { sender, host, state, reply, epoch: heartbeat.epoch }))
@@ -369,7 +369,9 @@ export class FailoverUnit {
     const isHandingOver = handoverIndex === undefined ? undefined : current.isHandingOver
     const isDue =
       handoverIndex === index || isHandingOver !== current.isHandingOver || `${stopped}` !== `${current.stopped}`
-    const mirror = this.rounds?.state
+    const measured = this.rounds?.state
+    // The standby may have lost the rounds that it has confirmed.
+    const mirror = measured && !this.peerState.hasMirror ? { ...measured, loss: 0 } : measured
     // The age of a mirror that no takeover would use is not worth a write.
     const textOfMirror = (state: MirrorState | undefined): string =>
       JSON.stringify({ ...state, loss: current.isArmed ? state?.loss : 0 })

@@ -11,6 +11,8 @@ export interface PeerState {
   unpackedCounter: number
   /** Release 0.8.0 has no mirror, and does not send this field. */
   acceptsRounds?: boolean
+  /** Whether a takeover could start from a round of the present plan and epoch. */
+  hasMirror?: boolean
   isShuttingDown: boolean
 }
 

@@ -56,9 +56,10 @@ export class UnitStandby {
   }
 
   /** @param swaps how often the owner has changed under the plan */
-  peerState(swaps: number): Pick<PeerState, 'unpackedCounter' | 'acceptsRounds'> {
+  peerState(epoch: number, swaps: number): Omit<PeerState, 'isShuttingDown'> {
     const { backup, acceptsRounds } = this.#state
-    return { unpackedCounter: backup?.epoch === swaps ? backup.counter : 0, acceptsRounds }
+    const hasMirror = this.#mirrorTimeIn(epoch) !== undefined
+    return { unpackedCounter: backup?.epoch === swaps ? backup.counter : 0, acceptsRounds, hasMirror }
   }
 
   /** Why this host must not start from its copies; '' if it may. @param writesEnd when the owner has stopped writing at the latest, by the wall clock */
