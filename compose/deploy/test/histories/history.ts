@@ -1,5 +1,6 @@
 /** Runs the random history of one seed. On doubles, a seed always gives the same history. */
 import type { Driver } from './driver.ts'
+import { checkOldData } from './failover-actions.ts'
 import type { FailoverDriver } from './failover-driver.ts'
 import { beginWithFailover, failoverSteps } from './failover-steps.ts'
 import { begin, type Step, steps } from './steps.ts'
@@ -9,6 +10,7 @@ interface Outline<D extends Driver> {
   begin(user: User<D>): Promise<void>
   steps: Record<string, Step<User<D>>>
   lastStep: string
+  afterStep?(user: User<D>): void
 }
 
 /** Ends with a restore, and closes the driver. @returns `User.counts` @throws Error with the seed and the history */
@@ -17,13 +19,18 @@ export const runHistory = (driver: Driver, seed: number, length = 10): Promise<U
 
 /** Like `runHistory`, but ends with a promised takeover. */
 export const runFailoverHistory = (driver: FailoverDriver, seed: number, length = 10): Promise<User['counts']> =>
-  run(new User(driver, seed), seed, length, { begin: beginWithFailover, steps: failoverSteps, lastStep: 'takeover' })
+  run(new User(driver, seed), seed, length, {
+    begin: beginWithFailover,
+    steps: failoverSteps,
+    lastStep: 'takeover',
+    afterStep: checkOldData,
+  })
 
 async function run<D extends Driver>(
   user: User<D>,
   seed: number,
   length: number,
-  { begin, steps, lastStep }: Outline<D>,
+  { begin, steps, lastStep, afterStep }: Outline<D>,
 ): Promise<User['counts']> {
   try {
     await begin(user)
@@ -36,6 +43,7 @@ async function run<D extends Driver>(
       user.count(name)
       user.write()
       await steps[name]!.run(user)
+      afterStep?.(user)
     }
     return user.counts
   } catch (cause) {

@@ -39,6 +39,8 @@ export class Model {
   readonly moments: Moment[] = []
   /** The data that exists, by source. */
   readonly data = new Map<string, { stamp: string; host: string }>()
+  /** The data that a host must keep under another name, because it may have writes that exist nowhere else. */
+  oldData: { source: string; stamp: string; host: string }[] = []
   /** When each origin appeared, unless a restore has replaced its data since. */
   readonly newOrigins = new Map<string, number>()
   readonly clockErrors: Record<string, number> = {}
@@ -49,7 +51,7 @@ export class Model {
   missing: Container[] = []
   /** What `rollback --with-data` must undo. Undefined if the rules leave that open. */
   lastUp: { before: Moment; hasFailed: boolean } | undefined
-  /** The index of the first moment after the last restore. */
+  /** The index of the first moment after the last restore, or after another change that no takeover may undo. */
   lastRestore = 0
   #writes = 0
 

@@ -49,6 +49,36 @@ export const plantedBugs: Record<string, PlantedBug> = {
     replace: 'true',
     needsFailover: true,
   },
+  'mirror: a round of the former plan arms the standby': {
+    file: 'recovery/failover/unit-standby.ts',
+    find: 'moment?.plan === this.#plan.id && moment.epoch === epoch ? moment.at : undefined',
+    replace: 'moment?.at',
+    needsFailover: true,
+  },
+  'mirror: the old data of a takeover with a loss is reused': {
+    file: 'recovery/failover/unit-standby.ts',
+    find: ' && latest.loss === 0',
+    replace: '',
+    needsFailover: true,
+  },
+  'mirror: a handover skips its last round': {
+    file: 'recovery/failover/handover.ts',
+    find: 'await unit.whileStopped(async () => {\n    const lastRound = hasMirror ? await sendRound?.() : undefined',
+    replace: 'const lastRound = hasMirror ? await sendRound?.() : undefined\n  await unit.whileStopped(async () => {',
+    needsFailover: true,
+  },
+  'mirror: a round has no journal': {
+    file: 'recovery/mirror/mirror-session.ts',
+    find: 'if (round.hasJournal) await copy.journal',
+    replace: 'if (false) await copy.journal',
+    needsFailover: true,
+  },
+  'mirror: a takeover from a backup ignores the limit': {
+    file: 'recovery/backups/standby-backups.ts',
+    find: 'at < notBefore',
+    replace: 'false',
+    needsFailover: true,
+  },
 }
 
 export const urlOf = ({ file }: PlantedBug): URL => new URL(`../../src/${file}`, import.meta.url)

@@ -247,6 +247,7 @@ async function prune(user: User): Promise<void> {
   user.log.push('$ docker volume prune --all')
   user.driver.prune()
   user.model.destroy((source) => source.startsWith('v') && !used.includes(source))
+  user.model.oldData = user.model.oldData.filter(({ source }) => !source.startsWith('v'))
 }
 
 function move(user: User): Promise<void> {

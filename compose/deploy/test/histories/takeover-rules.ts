@@ -1,8 +1,13 @@
 /** The rules for one power cut: what `status` has said about the loss of the host must come true. */
 import assert from 'node:assert/strict'
 import type { LossEffect } from 'registry/overview'
+import type { Takeover } from 'registry/ownership'
 import type { Container } from './driver.ts'
+import type { FailoverDriver } from './failover-driver.ts'
 import { contains, type Model, type Moment, mountsOf, named } from './model.ts'
+
+/** In seconds. An owner that is cut off, but still has power, writes for this long. A promise for a mirror includes that time. */
+const lastPromise = 15
 
 /** A job without data belongs to no unit, and a stopped service without data has no armed standby. */
 const isProtected = ({ mounts, isRunning }: Container): boolean => isRunning || mounts.length > 0
@@ -18,17 +23,19 @@ export const versionsOf = (containers: Container[]): string[] =>
 
 export class TakeoverRules {
   readonly #model: Model
+  readonly #driver: FailoverDriver
   readonly #host: string
   readonly #effects: LossEffect[]
   readonly #cutAt: number
   readonly #lost: Container[]
 
   /** Call before the power cut. */
-  constructor(model: Model, host: string, effects: LossEffect[], now: number) {
+  constructor(model: Model, driver: FailoverDriver, host: string, effects: LossEffect[]) {
     this.#model = model
+    this.#driver = driver
     this.#host = host
     this.#effects = effects
-    this.#cutAt = now
+    this.#cutAt = driver.now()
     this.#lost = model.present.containers.filter((each) => each.host === host)
     for (const { service, isRunning } of this.#lost)
       assert.ok(!isRunning || this.#effectOn(service), `status omits that ${service} runs on ${host}`)
@@ -50,8 +57,12 @@ export class TakeoverRules {
     return results.every(Boolean)
   }
 
-  /** Checks the images and the data, and updates the model's data. @returns whether another host has the data now */
-  checkResult(after: Container[]): boolean {
+  /**
+   * Checks the images and the data, and updates the model's data.
+   * @param report what the hosts say about their last takeover
+   * @returns whether another host has the data now
+   */
+  checkResult(after: Container[], report: Takeover | undefined): boolean {
     const model = this.#model
     const moved = after.filter(({ service, host }) => host !== this.#host && named(this.#lost, service))
     const members = moved.filter(({ mounts }) => mounts.length > 0)
@@ -65,10 +76,12 @@ export class TakeoverRules {
       members.every((each) => each.host === host),
       'the members are on several hosts',
     )
-    const { data } = this.#momentOf(members)
+    const moment = this.#momentOf(members)
+    this.#checkReport(report ?? assert.fail('the hosts report no takeover'), moment, members)
+    for (const { source, stamp } of mountsOf(this.#lost)) model.oldData.push({ source, stamp, host: this.#host })
     const isMounted = (inner: string): boolean => mountsOf(members).some(({ source }) => contains(source, inner))
     model.destroy(isMounted)
-    for (const [source, { stamp }] of data) if (isMounted(source)) model.data.set(source, { stamp, host })
+    for (const [source, { stamp }] of moment.data) if (isMounted(source)) model.data.set(source, { stamp, host })
     return true
   }
 
@@ -79,7 +92,7 @@ export class TakeoverRules {
       moments.findLast(({ data }) => mounts.every(({ source, stamp }) => stamp === (data.get(source)?.stamp ?? ''))) ??
       assert.fail(`no moment had ${mounts.map(({ source, stamp }) => `${source}=${stamp}`).join(' ')}`)
     const loss = (this.#cutAt - moment.until) / 1000
-    assert.ok(moment.index >= lastRestore, `the data is from moment ${moment.index}, before the last restore`)
+    assert.ok(moment.index >= lastRestore, `the data is from moment ${moment.index}, before the last restore or update`)
     for (const { service, image } of members) {
       const { DataLossSeconds = Infinity } = this.#effectOn(service) ?? {}
       assert.ok(loss <= DataLossSeconds, `${service} has lost ${loss} seconds; status promised ${DataLossSeconds}`)
@@ -87,6 +100,20 @@ export class TakeoverRules {
       assert.equal(image, writer, `${service} has ${image}, but ${writer} wrote its data`)
     }
     return moment
+  }
+
+  /** The data is at least as new as the report says, and the report is within the promise. */
+  #checkReport({ backupAt, loss }: Takeover, moment: Moment, members: Container[]): void {
+    assert.ok(backupAt < moment.until, `the data is from moment ${moment.index}, but the hosts report a later time`)
+    assert.ok(loss >= this.#cutAt - backupAt, `the hosts report a loss of only ${loss} ms`)
+    const age = this.#driver.secondsBetween(backupAt, this.#cutAt)
+    for (const { service } of members) {
+      const { DataLossSeconds = Infinity, FromMirror } = this.#effectOn(service) ?? {}
+      assert.ok(
+        !FromMirror || age + lastPromise <= DataLossSeconds,
+        `the data of ${service} was ${age} seconds old; status promised ${DataLossSeconds - lastPromise} and the last promise`,
+      )
+    }
   }
 
   #effectOn(service: string): LossEffect | undefined {
