@@ -17,8 +17,8 @@ export const mirrorBugs: Record<string, PlantedBug> = {
     replace: 'if (false)',
   },
   'a pass trusts a stamp without a flush': {
-    file: 'recovery/mirror/round.ts',
-    find: '[...settled].filter(isFile)',
+    file: 'recovery/trees/settled-stamps.ts',
+    find: '[...flushed].filter(isFile)',
     replace: '[]',
   },
   'a split hard link stays shared': {

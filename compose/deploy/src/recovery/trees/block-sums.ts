@@ -18,7 +18,7 @@ export interface ChangedBlocks {
   bytes: Buffer | undefined
 }
 
-interface FileReading {
+export interface FileReading {
   file: number
   /** If the file shrinks meanwhile, the rest counts as zeros. */
   size: number
