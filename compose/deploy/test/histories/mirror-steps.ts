@@ -130,8 +130,8 @@ async function eraseMirror(user: FailoverUser): Promise<void> {
 
 /** The standby loses its mirror after the owner has lost its power. @param backupAt the takeover must have the writes until this time */
 export function interruptWithoutMirror(user: FailoverUser, backupAt: number): Promise<void> {
-  const DataLossSeconds = (user.driver.now() - backupAt) / 1000
-  return interruptAndErase(user, ({ FromMirror, ...effect }) => ({ ...effect, DataLossSeconds }))
+  const backupAge = (): number => (user.driver.now() - backupAt) / 1000
+  return interruptAndErase(user, ({ FromMirror, ...effect }) => ({ ...effect, DataLossSeconds: backupAge() }))
 }
 
 /** No takeover may happen, and the services return with their host. */
