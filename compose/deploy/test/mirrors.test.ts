@@ -100,6 +100,16 @@ describe('the mirror of a unit', function () {
     assert.equal((await mirror())?.loss, 15_000)
   })
 
+  it('does not keep a handover waiting if neither rounds nor backups work', async () => {
+    await bench.protect()
+    bench.restic.intercept = (call) => call === 'verify host2' && Promise.reject(new Error('a pack is damaged'))
+    await bench.advance(10 * minute)
+    await bench.untilRound()
+    await bench.pass(6)
+    bench.mirrorLinks.byteLimit = 0
+    assertMentions(await bench.during(bench.expect('failover --yes shop', 1)), 'neither rounds nor backups')
+  })
+
   it('gives way to a newer backup', async () => {
     await bench.protect()
     bench.mirrorLinks.byteLimit = 0

@@ -46,10 +46,14 @@ async function copyAndSwap(
     return unit.until(() => {
       confirmed()
       if (clock() > deadline) throw new Error(`${standby} was not ready in time`)
-      const obstacle = unit.ownObstacle || machine.peerObstacle
+      const { acceptsRounds, unpackedCounter } = unit.peerState
+      // A standby of release 0.8.0 may need a long time to unpack the backup.
+      const isMissing = acceptsRounds !== undefined && unpackedCounter <= outdatedCounter
+      const shortage = isMissing ? `${standby} can use neither rounds nor backups. Run "docker rollcall status"` : ''
+      const obstacle = unit.ownObstacle || (machine.peerObstacle === '' ? shortage : machine.peerObstacle)
       if (obstacle === '') readyAt = clock()
       else if (clock() - readyAt > readinessTimeout) throw new Error(obstacle)
-      return obstacle === '' && unit.peerState !== peerState && unit.peerState.unpackedCounter > outdatedCounter
+      return obstacle === '' && unit.peerState !== peerState && unpackedCounter > outdatedCounter
     })
   }
   await unit.read()
