@@ -7,7 +7,7 @@
  *
  * `--idle` measures ten idle projects. `--row` measures PostgreSQL under load, in a power cut and in a handover. These are a row's defaults:
  *
- *   megabytes=250,minutes=12,file-system=ext4,round-trip=0
+ *   megabytes=250,minutes=12,file-system=ext4,round-trip=0,power-cut=yes
  */
 import assert from 'node:assert/strict'
 import { parseArgs } from 'node:util'
@@ -23,19 +23,21 @@ function positiveNumber(name: string, text: string): number {
 }
 
 function parseRow(text: string): Row {
-  const fields = { megabytes: '250', minutes: '12', 'file-system': 'ext4', 'round-trip': '0' }
+  const fields = { megabytes: '250', minutes: '12', 'file-system': 'ext4', 'round-trip': '0', 'power-cut': 'yes' }
   for (const field of text.split(',')) {
     const [key = '', value = ''] = field.split('=')
     assert.ok(Object.hasOwn(fields, key), `--row: expected one of ${Object.keys(fields).join(', ')}, received "${key}"`)
     Object.assign(fields, { [key]: value })
   }
-  const { 'file-system': fileSystem, 'round-trip': roundTrip } = fields
+  const { 'file-system': fileSystem, 'round-trip': roundTrip, 'power-cut': powerCut } = fields
   assert.ok(
     fileSystem === 'ext4' || fileSystem === 'xfs',
     `file-system: expected ext4 or xfs, received "${fileSystem}"`,
   )
   assert.match(roundTrip, /^\d+$/, `round-trip: expected a number of milliseconds, received "${roundTrip}"`)
+  assert.match(powerCut, /^(yes|no)$/, `power-cut: expected yes or no, received "${powerCut}"`)
   return {
+    hasPowerCut: powerCut === 'yes',
     megabytes: positiveNumber('megabytes', fields.megabytes),
     minutes: positiveNumber('minutes', fields.minutes),
     fileSystem,

@@ -21,6 +21,8 @@ export interface Row {
   fileSystem: FileSystem
   /** Between the standby and the other hosts, in milliseconds. */
   roundTrip: number
+  /** After a power cut, all data travels again before the handover. */
+  hasPowerCut: boolean
 }
 
 /** In seconds. */
@@ -57,13 +59,15 @@ export async function measureRow(cluster: DeployCluster, name: string, row: Row)
   await untilProtected(shop, owner, standby)
   if (roundTrip > 0) await delayStandby(cluster, roundTrip)
   const rounds = await measureLoad(shop, minutes, goals)
-  await measurePowerCut(shop, rounds, goals)
-  cluster.boot(owner)
-  shop.assertIntact(standby)
-  print('The database and the uploads are intact.')
-  await cluster.untilRecovered()
-  await untilProtected(shop, standby, owner)
-  await measureHandover(shop, goals)
+  if (row.hasPowerCut) {
+    await measurePowerCut(shop, rounds, goals)
+    cluster.boot(owner)
+    shop.assertIntact(standby)
+    print('The database and the uploads are intact.')
+    await cluster.untilRecovered()
+    await untilProtected(shop, standby, owner)
+  }
+  await measureHandover(shop, row.hasPowerCut ? owner : standby, goals)
   delayCable(cluster.hosts, standby, 0)
   await shop.compose('down --volumes')
 }
@@ -205,14 +209,14 @@ async function measurePowerCut(shop: Shop, rounds: readonly Round[], goals: Goal
   assert.ok(lostSeconds <= loss / 1000, 'the visitor has lost more than Rollcall reports')
 }
 
-async function measureHandover(shop: Shop, goals: Goals): Promise<void> {
+async function measureHandover(shop: Shop, successor: HostName, goals: Goals): Promise<void> {
   const start = Date.now() - 1000
   print(await shop.cluster.type(`docker rollcall failover --yes ${shop.name} 2>&1`))
   const end = Date.now()
   await until('the visitor writes again', () => shop.acknowledgements(end).length > 0)
   printFigure('Time without a write in the handover', longestGap(shop, start), 's', goals.handover)
   const acknowledged = shop.acknowledgements(start)
-  const uploads = shop.uploads(owner)
+  const uploads = shop.uploads(successor)
   assert.deepEqual(
     acknowledged.filter(({ upload }) => upload !== undefined && !uploads.has(upload)),
     [],
