@@ -119,6 +119,22 @@ describe('the mirror of a unit', function () {
     assert.equal(bench.stored, 'later later')
   })
 
+  it("gives way to a backup from after an update, although the owner's clock is behind", async () => {
+    bench.clockErrors.host1 = -2 * minute
+    await bench.protect()
+    bench.mirrorLinks.byteLimit = 0
+    await bench.apply(site({ db: { image: 'db:2' } }))
+    bench.store('migrated')
+    await bench.untilRoles('host1 host2 armed')
+    // The double of restic dates each arrival by the sender's clock.
+    for (const path of fs.globSync(`${bench.contextOf('host2').files.repositories}/*/snapshots/*`)) {
+      const arrival = new Date(fs.statSync(path).mtimeMs + 2 * minute)
+      fs.utimesSync(path, arrival, arrival)
+    }
+    await loseOwner()
+    assert.equal(bench.stored, 'migrated migrated')
+  })
+
   it('makes room for the download of a newer backup', async () => {
     await bench.protect()
     bench.mirrorLinks.byteLimit = 0

@@ -17,6 +17,8 @@ export interface StandbyBackup {
   counter: number
   /** No later than the arrival on this host. */
   at: Millis
+  /** The same time by this host's clock alone, which can be a little too late. */
+  localTime: Millis
 }
 
 type ReceivedSnapshot = Snapshot & { uploadDuration: Millis }
@@ -41,7 +43,7 @@ export class StandbyBackups {
     const snapshots = await this.#newestMoment(jobs)
     if (snapshots === undefined) return undefined
     const epoch = Math.min(...snapshots.map((each, at) => each.epoch - (jobs[at] as BackupJob).epoch))
-    return { epoch, counter: snapshots[0]?.counter ?? 0, at: this.#timeOf(jobs, snapshots) }
+    return { epoch, counter: snapshots[0]?.counter ?? 0, ...this.#timesOf(jobs, snapshots) }
   }
 
   /**
@@ -56,7 +58,7 @@ export class StandbyBackups {
     const snapshots = await this.#newestMoment(data.jobs)
     if (snapshots === undefined) throw new Error('there is no backup')
     if ((snapshots[0]?.counter ?? 0) <= outdatedCounter) throw new Error('the last backup is incomplete')
-    const at = this.#timeOf(data.jobs, snapshots)
+    const { at } = this.#timesOf(data.jobs, snapshots)
     const age = ageText(context.now() - at)
     if (at < notBefore)
       throw new Error(`the mirror is unusable, and the backup is ${age} old. Run "docker rollcall restore ${project}"`)
@@ -116,12 +118,16 @@ export class StandbyBackups {
   }
 
   /** The owner's clock may be ahead, but it still tells how long the copy and the upload took. */
-  #timeOf(jobs: readonly BackupJob[], snapshots: readonly ReceivedSnapshot[]): Millis {
-    const times = snapshots.map(({ id, at, uploadDuration }, position) => {
+  #timesOf(
+    jobs: readonly BackupJob[],
+    snapshots: readonly ReceivedSnapshot[],
+  ): Pick<StandbyBackup, 'at' | 'localTime'> {
+    const times = snapshots.map(({ id, uploadDuration }, position) => {
       const arrival = fs.statSync(`${this.#directoryOf(jobs[position] as BackupJob)}/${id}`).mtimeMs
-      return Math.min(at, Math.round(arrival - uploadDuration))
+      return Math.round(arrival - uploadDuration)
     })
-    return Math.min(...times)
+    const localTime = Math.min(...times)
+    return { at: Math.min(localTime, ...snapshots.map(({ at }) => at)), localTime }
   }
 
   #directoryOf(job: BackupJob): string {

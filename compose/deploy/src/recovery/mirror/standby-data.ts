@@ -138,8 +138,10 @@ export class StandbyData {
     const backup = await this.#backups.newest(plan).catch(() => undefined)
     // On a full disk, the download could fail even after the removal of the mirror. Only an automatic takeover limits the mirror's age.
     const replacesBackup = notBefore > 0 && moment.plan === plan.id && mirror.isDiskFull
+    // A round of another plan may be from before a migration, so the owner's clock must not make a later backup look older.
+    const backupAt = (moment.plan === plan.id ? backup?.at : backup?.localTime) ?? 0
     const isBest =
-      !backup || swaps > backup.epoch || (swaps === backup.epoch && (moment.at >= backup.at || replacesBackup))
+      !backup || swaps > backup.epoch || (swaps === backup.epoch && (moment.at >= backupAt || replacesBackup))
     return swaps >= 0 && isBest ? moment : undefined
   }
 
