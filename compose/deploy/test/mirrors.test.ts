@@ -321,6 +321,16 @@ describe('the mirror of a unit', function () {
       await bench.untilRound()
     })
 
+    it('sets its copy aside when the standby starts from a backup of the new data', async () => {
+      await bench.expect('backup now shop')
+      bench.cutPower('host1')
+      await bench.during(bench.expect('failover --yes shop'))
+      await bench.pass(6)
+      assert.equal(bench.stored, 'empty later')
+      assert.deepEqual(bench.mirrorCopiesOn('host2'), [])
+      assert.deepEqual(bench.allContents('host2').sort(), ['empty', 'later', 'saved'])
+    })
+
     it('sets its former copy aside when the user accepts the new data', async () => {
       await bench.expect('protect --accept-data shop')
       await bench.untilRoles('host1 host2 armed')

@@ -4,12 +4,15 @@ import { posix } from 'node:path'
 import { flushPaths } from '../../helper/moves/renames.ts'
 import { toBuffer, toBytes } from '../../helper/protocol.ts'
 import { changeId } from '../../model/moves/move-paths.ts'
+import { dataIdentityOf } from '../backups/data-identities.ts'
 import type { RecoveryContext } from '../context.ts'
 import type { DataItem } from '../data-items.ts'
 import { createOldPlace } from '../old-data.ts'
 import { pathOfDescriptor } from '../trees/tree.ts'
 import { openInCopy } from './copy-reading.ts'
-import type { MirrorCopy } from './mirror-copy.ts'
+import type { Mirror } from './mirror.ts'
+import { MirrorCopy } from './mirror-copy.ts'
+import { type PlanWithData, unitPartsOf } from './unit-parts.ts'
 
 /** For a copy whose original has been replaced by other data. */
 export async function setCopyAside(
@@ -24,6 +27,18 @@ export async function setCopyAside(
   fs.renameSync(top, root + oldCopy)
   flushPaths(posix.dirname(root + oldCopy), posix.dirname(top))
   log('warn', `${item.title} has other data now, so its former mirror is in ${oldCopy}. To delete it: ${removal}`)
+}
+
+/** Call in turn, after a takeover from a backup. If a directory was replaced, the mirror may be the last copy of its former data. */
+export async function setOtherDataAside(context: RecoveryContext, mirror: Mirror, plan: PlanWithData): Promise<void> {
+  for (const { item } of (await unitPartsOf(context, plan, [])).outer) {
+    const record = mirror.records.mirror.copies[item.place.path]
+    const { id } = dataIdentityOf(context, item)
+    if (!record?.origin || id === '' || id === record.origin) continue
+    const copy = new MirrorCopy(context, record.directory)
+    mirror.invalidate()
+    if (copy.exists) await setCopyAside(context, plan.project, item, copy)
+  }
 }
 
 /** Copies the files among these paths, because the mirror still needs their other blocks. @returns the host's directory, unless there was no file */

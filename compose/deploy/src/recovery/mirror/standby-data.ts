@@ -11,6 +11,7 @@ import { type MirrorMoment, mirrorsFolder } from './mirror-records.ts'
 import { type ExpectedRounds, serveRounds } from './mirror-session.ts'
 import { takeMirror } from './mirror-takeover.ts'
 import { authenticating } from './round-protocol.ts'
+import { setOtherDataAside } from './set-aside.ts'
 import type { PlanWithData } from './unit-parts.ts'
 
 /** The owner whose rounds a standby accepts. */
@@ -101,12 +102,16 @@ export class StandbyData {
       if (moment) return takeMirror(this.#context, mirror, plan, epoch).then(() => moment.at)
       if (lastCopy && 'round' in lastCopy) throw new Error('the mirror lacks the last round')
       await removeUnpacked(this.#context, plan.project)
-      return restore().catch(async (error) => {
+      const backupAt = await restore().catch(async (error) => {
         // A mirror that only lacks the room for its journal may be newer than the backup.
         if (!(error instanceof NoRoomForRestore) || (mirror.hasFailed && mirror.records.mirror.moment)) throw error
         await mirror.removeCopies()
         return restore()
       })
+      await setOtherDataAside(this.#context, mirror, plan).catch((error) =>
+        this.#context.log('warn', `cannot keep the mirror of project ${plan.project}: ${messageOf(error)}`),
+      )
+      return backupAt
     })
   }
 
