@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict'
 import { hash, randomBytes } from 'node:crypto'
 import fs from 'node:fs'
+import { dirname, relative } from 'node:path'
 import { currentMirror, dataUnit } from 'registry/ownership'
 import { assertMentions } from '../../../test/mentions.ts'
 import { dataIdentityOf } from '../src/recovery/backups/data-identities.ts'
@@ -133,6 +134,21 @@ describe('the mirror of a unit', function () {
     }
     await loseOwner()
     assert.equal(bench.stored, 'migrated migrated')
+  })
+
+  it('follows a path of the standby that leads to another place', async () => {
+    put(bench.directory, { 'media/index.html': 'deployed' })
+    await bench.protect(site({ web: { volumes: ['uploads:/uploads', './media:/media'] } }))
+    const root = bench.rootOf('host2')
+    const path = root + bench.pathOf('web', '/media').slice(bench.rootOf('host1').length)
+    fs.mkdirSync(`${root}/srv/large/media`, { recursive: true })
+    fs.mkdirSync(dirname(path), { recursive: true })
+    fs.symlinkSync(relative(dirname(path), `${root}/srv/large/media`), path)
+    await bench.untilRound()
+    await bench.untilRoles('host1 host2 armed')
+    await loseOwner()
+    assert.equal(bench.stored, 'later later')
+    assert.equal(bench.readFile('web', '/media/index.html'), 'deployed')
   })
 
   it('makes room for the download of a newer backup', async () => {

@@ -5,6 +5,7 @@ import type { Duplex } from 'node:stream'
 import type { Millis } from 'registry/model'
 import { type CallRequest, dispatch } from '../../helper/calls.ts'
 import { Channel } from '../../helper/channel.ts'
+import type { InspectedVolume } from '../../model/docker-shapes.ts'
 import type { RecoveryContext } from '../context.ts'
 import { rootOwnerOf } from '../data-items.ts'
 import { flushFileSystem, flushFiles } from '../programs.ts'
@@ -82,6 +83,7 @@ class MirrorSession implements MirrorOperations {
   readonly #channel: Channel
   readonly #closing: AbortSignal
   #parts: (UnitPart & { copy: MirrorCopy })[] = []
+  #volumes: InspectedVolume[] = []
   #backupEpochs: Greeting['backupEpochs'] = {}
   #entries: AsyncIterator<DescribedEntry> | undefined
   #round: OpenRound | undefined
@@ -112,7 +114,8 @@ class MirrorSession implements MirrorOperations {
       throw new Error(
         `${host} maps users differently (userns-remap) than the owner, so the services would not own their files`,
       )
-    const { outer, lacked } = await unitPartsOf(context, plan, await futureVolumes(context, plan))
+    this.#volumes = await futureVolumes(context, plan)
+    const { outer, lacked } = await unitPartsOf(context, plan, this.#volumes)
     if (lacked !== undefined) throw new Error(`on ${host}, ${lacked}`)
     if (`${outer.map(({ key }) => key)}` !== `${greeting.parts.map(({ key }) => key)}`)
       throw new Error(
@@ -185,6 +188,7 @@ class MirrorSession implements MirrorOperations {
   async begin(): Promise<void> {
     if (this.#parts.length === 0) throw new Error('the round has no greeting')
     await this.#mirror.settle()
+    await this.#requireSamePlaces()
     const hasJournal = this.#mirror.records.mirror.moment !== undefined
     if (this.#hasMoment && !hasJournal) throw new Error(`the mirror on ${this.#context.host} has become incomplete`)
     const id = randomBytes(8).toString('hex')
@@ -220,6 +224,16 @@ class MirrorSession implements MirrorOperations {
     this.#round = undefined
     this.#hasMoment = true
     return id
+  }
+
+  /** A takeover renames the copies, which fails after a new link or mount on their paths. The next greeting begins new copies. */
+  async #requireSamePlaces(): Promise<void> {
+    const placesOf = (parts: readonly UnitPart[]): string =>
+      JSON.stringify(parts.map(({ item: { place } }) => [place.path, place.mountPoint]))
+    const { outer } = await unitPartsOf(this.#context, this.#expected.plan, this.#volumes)
+    if (placesOf(outer) === placesOf(this.#parts)) return
+    this.#mirror.invalidate()
+    throw new Error(`a mount of the unit leads to another place on ${this.#context.host} than before`)
   }
 
   get #openRound(): OpenRound {
