@@ -269,6 +269,18 @@ describe('the mirror of a unit', function () {
       assert.equal(bench.stored, 'third third')
     })
 
+    it('keeps the old data if a directory is replaced before the first round', async () => {
+      await bench.protect()
+      await handOver()
+      const rows = bench.pathOf('db', '/rows')
+      fs.renameSync(rows, `${rows}.unmounted`)
+      put(rows, { file: 'empty' })
+      await bench.pass(30)
+      assert.equal(await bench.roles(), 'host2 host1 unarmed')
+      assert.equal((await mirror())?.problem?.kind, 'replaced')
+      assert.deepEqual(bench.allContents('host1'), ['later', 'later'])
+    })
+
     it('can be handed back at once', async () => {
       await bench.protect()
       await handOver()

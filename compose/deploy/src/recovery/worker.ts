@@ -19,7 +19,7 @@ import { type HostSurvey, type SurveyRequest, surveyHost } from './host-survey.t
 import { ScheduledJobs } from './jobs/scheduled-jobs.ts'
 import { sharingClient, type WithAgent } from './local-agent.ts'
 import { MirrorRecords } from './mirror/mirror-records.ts'
-import { MirrorSender, type RoundOutcome, type RoundRequest } from './mirror/mirror-sender.ts'
+import { MirrorSender, noteSources, type RoundOutcome, type RoundRequest } from './mirror/mirror-sender.ts'
 import { type MirrorSource, StandbyData, type StandbyState, type TakeoverRequest } from './mirror/standby-data.ts'
 import type { PlanWithData } from './mirror/unit-parts.ts'
 import { retireContainers } from './old-data.ts'
@@ -145,8 +145,10 @@ export class RecoveryWorker {
     this.#standby.refuseRounds(project)
   }
 
-  takeData(plan: PlanWithData, request: TakeoverRequest): Promise<Millis> {
-    return this.#standby.take(plan, request)
+  async takeData(plan: PlanWithData, request: TakeoverRequest): Promise<Millis> {
+    const at = await this.#standby.take(plan, request)
+    if (plan.unit) await noteSources(this.#context, plan, request.epoch - plan.epoch)
+    return at
   }
 
   removeMirror(project: string): Promise<void> {

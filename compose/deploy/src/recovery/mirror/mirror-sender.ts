@@ -261,6 +261,18 @@ export class MirrorSender {
   }
 }
 
+/** For a new owner, whose first round may be far off. Remembers which directories are behind the mounts. Never fails. */
+export async function noteSources(context: RecoveryContext, plan: PlanWithData, swaps: number): Promise<void> {
+  try {
+    const sources: MirrorSources = {}
+    for (const { job, item } of (await unitPartsOf(context, plan, [])).outer)
+      sources[dataKeyOf(item)] = { backupEpoch: job.epoch + swaps, id: dataIdentityOf(context, item).id }
+    new MirrorRecords(context.files, plan.project).saveSources(sources)
+  } catch (error) {
+    context.log('warn', `cannot record the directories of project ${plan.project}: ${messageOf(error)}`)
+  }
+}
+
 function pauseAdvice(limit: Millis, { data }: PlanWithData): string {
   const text = `reading the changed files would pause the services for more than ${formatDuration(limit)}`
   return data.jobs.some(({ pauseMax }) => pauseMax === limit)
