@@ -36,7 +36,7 @@ export interface TakeoverRequest {
   epoch: number
   /** After a handover, what the last copy must be. */
   lastCopy?: { round: string } | { outdatedCounter: number } | undefined
-  /** Older data would lose too much. */
+  /** Older data would lose too much. 0 for a takeover that a user has commanded. */
   notBefore: Millis
 }
 
@@ -139,10 +139,13 @@ export class StandbyData {
     const { moment } = mirror
     if (moment === undefined || moment.at < notBefore) return undefined
     if (lastCopy) return 'round' in lastCopy && lastCopy.round === moment.id ? moment : undefined
+    // Only a user's command may start the containers on the data of another plan.
+    const isAutomatic = notBefore > 0
+    if (isAutomatic && moment.plan !== plan.id) return undefined
     const swaps = Math.min(...plan.data.jobs.map((job) => (moment.backupEpochs[job.service] ?? -Infinity) - job.epoch))
     const backup = await this.#backups.newest(plan).catch(() => undefined)
     // On a full disk, the download could fail even after the removal of the mirror. Only an automatic takeover limits the mirror's age.
-    const replacesBackup = notBefore > 0 && moment.plan === plan.id && mirror.isDiskFull
+    const replacesBackup = isAutomatic && mirror.isDiskFull
     // A round of another plan may be from before a migration, so the owner's clock must not make a later backup look older.
     const backupAt = (moment.plan === plan.id ? backup?.at : backup?.localTime) ?? 0
     const isBest =
