@@ -170,8 +170,11 @@ export class BackupBench extends RollingBench {
     this.killProcess(host)
     const [context, connect] = [this.contextOf(host), async () => this.agentOf(host)]
     const worker = new RecoveryWorker(context, connect)
-    const call: CallWorker = async (name, ...args) =>
-      Reflect.apply(worker[name], worker, JSON.parse(JSON.stringify(args)))
+    const call: CallWorker = async (name, ...args) => {
+      const result = await Reflect.apply(worker[name], worker, JSON.parse(JSON.stringify(args)))
+      // Work takes no simulated time. Otherwise the load of this machine would decide the intervals of the rounds.
+      return name === 'sendRound' ? { ...result, pause: 0, cost: result.cost && 0 } : result
+    }
     const process = new RecoveryProcess({ ...context, ...this.failoverPartsOf(host) }, call, connect)
     await process.start()
     const server = await serveControl(context.files, process.requests)
