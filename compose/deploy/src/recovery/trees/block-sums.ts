@@ -105,7 +105,10 @@ function changesIn(position: number, length: number): ChangedBlocks[] {
 }
 
 /** Skips the regions of a very sparse file that are holes now, and were zeros before. */
-export async function regionsToRead({ file, size, regions, signal }: FileReading, before: BlockSums): Promise<number[]> {
+export async function regionsToRead(
+  { file, size, regions, signal }: FileReading,
+  before: BlockSums,
+): Promise<number[]> {
   const [first, limit] = regions ?? [0, Infinity]
   const end = Math.min(limit, Math.ceil(size / regionSize))
   const within = (from: number, to: number): number[] => {
