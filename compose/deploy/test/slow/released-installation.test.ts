@@ -7,6 +7,7 @@ import { lost } from '../../../../test/released/differences.ts'
 import type { RecordedInstallation } from '../../../../test/released/recorded-deployment.ts'
 import { recorded, releases } from '../../../../test/released/releases.ts'
 import { readSettings } from '../../src/cli/access/settings.ts'
+import { MirrorRecords } from '../../src/recovery/mirror/mirror-records.ts'
 import { readJob } from '../../src/store/job-records.ts'
 import { read, removeSites, Site } from '../file-site.ts'
 import { RecordedBench } from '../recorded-bench.ts'
@@ -46,35 +47,46 @@ for (const { commit } of releases) {
     this.timeout(300_000)
     let bench: RecordedBench
     useRealRestic()
-    beforeEach(async () => {
+    beforeEach(() => {
       bench = new RecordedBench(
         recording,
         resticOnDirectories(({ url }) => bench.receivedRepository(url)),
       )
-      await bench.load(dataUnit)
     })
     afterEach(() => bench.close())
 
-    it('keeps its standby armed, and its key unchanged', async () => {
-      await bench.pass(30)
-      assert.deepEqual(
-        await bench.ownership(dataUnit),
-        JSON.parse(recording.keys['rollcall/deploy/failover/shop/_data']!),
-      )
+    it('keeps its standby armed, and adds only the mirror to its key', async () => {
+      await bench.load(dataUnit)
+      const before = JSON.parse(recording.keys['rollcall/deploy/failover/shop/_data']!)
+      for (let seconds = 0; seconds < 30; seconds++) {
+        await bench.pass(1)
+        const { serial, changedAt, mirror, ...rest } = await bench.ownership(dataUnit)
+        assert.deepEqual({ ...rest, serial: before.serial, changedAt: before.changedAt }, before)
+      }
+      const { mirror } = await bench.ownership(dataUnit)
+      assert.deepEqual(mirror, { epoch: before.epoch, standby: 'host2', loss: 15_000 })
       assert.deepEqual(bench.problems, [])
     })
 
-    it('fails over with the data of the backup', async () => {
-      await bench.pass(10)
-      bench.cutPower('host1')
-      await bench.pass(200)
-      assert.deepEqual(Object.keys(read(bench.pathIn('host2', 'web', '/uploads'))), uploads)
-      assert.equal(bench.textIn('host2', 'report', '/reports/runs'), '1\n')
-      assert.equal(bench.containerOn('host2', 'db')?.isRunning, true)
-      assert.equal(bench.containerOn('host2', 'report')?.isRunning, false)
-    })
+    for (const source of ['backup', 'mirror'])
+      it(`fails over with the data of the ${source}`, async () => {
+        if (source === 'backup') bench.mirrorLinks.byteLimit = 0
+        await bench.load(dataUnit)
+        await bench.pass(10)
+        const { moment } = new MirrorRecords(bench.contextOf('host2').files, 'shop').mirror
+        assert.equal(moment !== undefined, source === 'mirror')
+        bench.cutPower('host1')
+        await bench.pass(200)
+        const [takeover] = (await bench.ownership(dataUnit)).takeovers
+        assert.equal(takeover!.backupAt === moment?.at, source === 'mirror')
+        assert.deepEqual(Object.keys(read(bench.pathIn('host2', 'web', '/uploads'))), uploads)
+        assert.equal(bench.textIn('host2', 'report', '/reports/runs'), '1\n')
+        assert.equal(bench.containerOn('host2', 'db')?.isRunning, true)
+        assert.equal(bench.containerOn('host2', 'report')?.isRunning, false)
+      })
 
     it('runs its job at the next scheduled time, and keeps the earlier run', async () => {
+      await bench.load(dataUnit)
       const job = async () => (await readJob(bench.agent.client, { project: 'shop', service: 'report' })).state!
       const { nextAt, runs } = await job()
       bench.time = nextAt
