@@ -14,7 +14,7 @@ import type { Resources } from '../resources/resources.ts'
 
 /** The engine's response to one request to start an exec instance. */
 interface StartReply {
-  /** False if the response tells by itself that no pause has prevented the start. */
+  /** Whether the response may mean that runc refused the exec because the container was frozen. */
   mayBeRefusal: boolean
   /** What follows the headers. */
   output: Readable

@@ -43,7 +43,7 @@ export class CopyPass {
   readonly fingerprints = new Fingerprints()
   readonly #settings: CopyPassSettings
   readonly #writer: ChangeWriter
-  /** For each original with several names. `inode` is that of the copy, unless the pass replaces the copy. */
+  /** The first path of each file with hard links. `inode` is the copy's inode, unless the pass replaces the copy. */
   readonly #firstNames = new Map<string, { path: string; inode: bigint | undefined }>()
   /** Names that share a file in the copy may have become separate files. Only the first name may use the shared file. */
   readonly #usedInodes = new Set<bigint>()

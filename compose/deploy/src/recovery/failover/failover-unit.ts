@@ -476,7 +476,7 @@ export class FailoverUnit {
   #sendHeartbeat(now: Millis): void {
     const peer = this.#peer
     const { host } = this.#context
-    // A new owner waits for the reply that the former owner is fenced.
+    // A new owner cannot start until a reply confirms that the former owner is fenced.
     const isHurried = this.machine.isStopping || !this.machine.saved.isActive
     const interval = isHurried ? timing.heartbeat / 4 : timing.heartbeat
     const heartbeat = now - this.#heartbeatAt >= interval && this.machine.heartbeat(now, this.#facts())

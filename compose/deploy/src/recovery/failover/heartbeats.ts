@@ -7,7 +7,7 @@ const heartbeatPort = 8001
 
 /** What the owner needs to know of its standby for a handover. */
 export interface PeerState {
-  /** Of the owner's newest backup that the standby has; 0 if there is none. Release 0.8.0 counts only a backup that it has unpacked. */
+  /** The counter of the newest backup on the standby, or 0. Release 0.8.0 counts only unpacked backups. */
   unpackedCounter: number
   /** Release 0.8.0 has no mirror, and does not send this field. */
   acceptsRounds?: boolean

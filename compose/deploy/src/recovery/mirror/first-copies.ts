@@ -19,7 +19,7 @@ const unpackedSchema = z.object({
   copies: z.record(z.string().check(z.regex(/\/\.rollcall-standby-\w{16}$/)), z.unknown()),
 })
 
-/** @param mayReuseData whether the data that this host has handed over is no longer needed as a copy of its own */
+/** @param mayReuseData whether the data from before a handover may become the mirror */
 export async function adoptOldData(
   context: RecoveryContext,
   { project, records }: Mirror,

@@ -1,5 +1,5 @@
 /**
- * The standby's copy of one volume or path, in a directory of its own on the file system where a takeover needs the data.
+ * The standby's copy of one volume or path, in a separate directory on the file system of its future mount.
  *
  *   tree             the copy
  *   journal-ID/N     the changes of pass N of the round ID, until they are applied and on the disk
