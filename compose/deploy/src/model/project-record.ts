@@ -1,6 +1,7 @@
 /** The records of projects and volumes, which `store/records.ts` keeps in the registry. Field names are stored; never rename them. */
 
 import type { BackupAssignment, RestoreRecord, UpdateMark } from './backups/backup-records.ts'
+import { type DataModes, dataModesAt, type HostDataModes } from './data-modes.ts'
 import type { ContainerSummary, Volume } from './docker-shapes.ts'
 import type { FailoverAssignment } from './failover/failover-records.ts'
 import type { FailoverSettings } from './failover/project-settings.ts'
@@ -80,6 +81,8 @@ export interface ProjectRecord {
   move?: MoveRecord
   /** While this is set, only `restore` may change the project. */
   restore?: RestoreRecord
+  /** From `x-rollcall.data` at the last deployment. */
+  dataModes?: DataModes | undefined
   /** By the name of the repository. */
   backups?: Record<string, BackupAssignment>
   /** The highest epoch of the backups. Outlasts `backups`. */
@@ -121,3 +124,6 @@ export const emptyProjectRecord = (): ProjectRecord => ({
 /** 0 if the project is not known to have had backups. */
 export const highestEpochOf = ({ backupEpoch = 0, backups = {} }: ProjectRecord): number =>
   Math.max(backupEpoch, ...Object.values(backups).map(({ epoch }) => epoch))
+
+export const dataModesOn = (project: string, record: ProjectRecord, host: string): HostDataModes | undefined =>
+  dataModesAt({ project, adoptedDirectory: record.adoptedDirectories[host] }, record.dataModes)

@@ -9,6 +9,7 @@ import { isWithin } from '../helper/protocol.ts'
 import type { MountList } from '../model/backups/mount-list.ts'
 import { directoryNameOf } from '../model/backups/snapshots.ts'
 import { type DataKind, dataKindOf } from '../model/data-kinds.ts'
+import { type DataMode, modeOfMount } from '../model/data-modes.ts'
 import { deviceOf, isSystemPath } from '../model/data-places.ts'
 import type { ContainerSummary, InspectedVolume, MountPoint } from '../model/docker-shapes.ts'
 import { composeIdentity } from '../model/labels.ts'
@@ -25,9 +26,11 @@ export interface DataItem {
   volume?: string | undefined
   /** How Docker lists a mount of this item. */
   source: string
+  /** Undefined for ordinary data, and for a single file. */
+  mode?: Exclude<DataMode, 'shared'> | undefined
 }
 
-/** `skipped` explains each writable mount that may hold data, but belongs to the host or to another system. */
+/** `skipped` explains each writable mount that may hold data, but belongs to the host or to another system. Shared data is in neither list. */
 export async function dataItemsOf(
   { root, engine }: RecoveryContext,
   containers: readonly MountList[],
@@ -36,10 +39,11 @@ export async function dataItemsOf(
   const found: DataItem[] = []
   const skipped = new Set<string>()
   const table = new MountTable(root)
-  for (const { number, mounts } of containers.toSorted((one, other) => one.number - other.number))
+  for (const { number, mounts, modes } of containers.toSorted((one, other) => one.number - other.number))
     for (const mount of mounts.toSorted(byDestination)) {
       const { Type, Name = '', Source, Destination, RW } = mount
-      if (!RW || (Type !== 'volume' && Type !== 'bind')) continue
+      const mode = modeOfMount(modes, mount)
+      if (!RW || (Type !== 'volume' && Type !== 'bind') || mode === 'shared') continue
       const title =
         Type === 'bind'
           ? `the path ${Source}`
@@ -72,6 +76,7 @@ export async function dataItemsOf(
           place,
           volume: path === undefined ? Name : undefined,
           source: volume?.Mountpoint ?? Source,
+          ...(mode && place.type !== 'file' && { mode }),
         })
       }
     }

@@ -119,7 +119,10 @@ async function retire(
     project,
     old.map(({ Id }) => Id),
   )
-  const { items } = await dataItemsOf(context, old.map(mountListOf))
+  const { items } = await dataItemsOf(
+    context,
+    old.map((each) => mountListOf(each)),
+  )
   const others = all.filter((each) => !old.includes(each) && !fenced.includes(each))
   const unshared: DataItem[] = []
   for (const item of items)

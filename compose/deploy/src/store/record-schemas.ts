@@ -116,6 +116,7 @@ export const projectSchema = (project: string): z.ZodMiniType =>
     outdatedContainers: z.optional(z.record(containerId, text)),
     move: z.optional(z.lazy(() => moveSchema(project))),
     restore: z.optional(restore),
+    dataModes: z.optional(textMap),
     backups: z.optional(z.record(text, assignment)),
     backupEpoch: z.optional(z.int()),
     updateMarks: z.optional(z.array(updateMark)),

@@ -3,6 +3,7 @@
  * Field names are stored; never rename them. Pure.
  */
 import type { Millis } from 'registry/model'
+import type { HostDataModes } from '../data-modes.ts'
 import { isProjectName, projectsDirectory } from '../host-paths.ts'
 
 export const recoveryDirectory = `${projectsDirectory}/.recovery`
@@ -89,6 +90,8 @@ export interface BackupJob extends DataSet {
   receiver?: { name: string; address: string } | undefined
   /** After a takeover or a change of the mounts, the epoch from which the password for the receiver is derived. */
   secretEpoch?: number | undefined
+  /** Of the whole project, on the host that has this job. */
+  dataModes?: HostDataModes | undefined
 }
 
 export interface ReceivedBackup extends DataSet {

@@ -7,6 +7,7 @@ import { dataUnit } from 'registry/ownership'
 import { sourcesOf, sourcesOverlap } from '../backups/backed-up-containers.ts'
 import type { MountList } from '../backups/mount-list.ts'
 import type { BackupJob } from '../backups/recovery-plan.ts'
+import type { HostDataModes } from '../data-modes.ts'
 import type { ContainerRequest, ContainerSummary, MountPoint, MountRequest, Volume } from '../docker-shapes.ts'
 import { projectsDirectory } from '../host-paths.ts'
 import { composeIdentity } from '../labels.ts'
@@ -34,6 +35,8 @@ export interface FailoverPlan {
   unit?: UnitSettings | undefined
   /** The read-only paths that this host had when the plan was made. Plans of release 0.8.0 and earlier lack this field. */
   readOnlyPaths?: ReadOnlyPath[] | undefined
+  /** Of the whole project, on this host. */
+  dataModes?: HostDataModes | undefined
 }
 
 export interface ReadOnlyPath {
@@ -101,7 +104,7 @@ export function otherUsersOf(
 }
 
 /** Includes the mounts from `volumes_from`. @param service undefined for all members */
-export function plannedMounts({ containers }: FailoverPlan, service?: string): MountList[] {
+export function plannedMounts({ containers, dataModes }: FailoverPlan, service?: string): MountList[] {
   const mountsOf = (request: ContainerRequest): MountPoint[] => {
     const inherited = (request.HostConfig.VolumesFrom ?? []).flatMap((entry) => {
       const [name, mode] = entry.split(':')
@@ -118,7 +121,7 @@ export function plannedMounts({ containers }: FailoverPlan, service?: string): M
   }
   return containers.flatMap(({ request }) => {
     const { number = 1, service: own } = composeIdentity(request.Labels) ?? {}
-    return (service ?? own) === own ? { number, mounts: mountsOf(request) } : []
+    return (service ?? own) === own ? { number, mounts: mountsOf(request), modes: dataModes } : []
   })
 }
 

@@ -38,6 +38,7 @@ const keys = [
   'backup',
   'max-data-loss',
   'mirror-interval',
+  'data',
   'prune-images',
   'max-build-cache',
 ]

@@ -12,6 +12,7 @@ import { defaultBackupOf } from '../../model/failover/service-defaults.ts'
 import { composeIdentity } from '../../model/labels.ts'
 import { union } from '../../model/lists.ts'
 import type { HostContainer } from '../../model/observed-record.ts'
+import { dataModesOn } from '../../model/project-record.ts'
 import { isJob } from '../../model/revision.ts'
 import type { ProjectState } from '../projects/project-state.ts'
 import { containersOf } from '../projects/project-state.ts'
@@ -51,7 +52,8 @@ export function backedUpData(state: ProjectState, hosts: readonly Host[]): Backe
     if (policy === undefined || host === undefined) continue
     const sources = union(...containers.map(({ container }) => sourcesOf(container, { writableOnly: true })))
     const mounts = dataMountsIn(containers)
-    const lists = containers.map(({ container }) => mountListOf(container))
+    const modes = dataModesOn(state.name, state.record, host.name)
+    const lists = containers.map(({ container }) => mountListOf(container, modes))
     const dataHost = hasDataPerHost(state, service) ? host.name : ''
     if (sources.length > 0 || policy.isExplicit)
       found.push({ project: state.name, service, dataHost, host, policy, sources, mounts, lists })

@@ -10,6 +10,7 @@ import { backupPolicyOf } from '../../model/backups/backup-policy.ts'
 import type { BackupAssignment } from '../../model/backups/backup-records.ts'
 import { type RecoveryPlan, readableTargets, repositoryNameOf } from '../../model/backups/recovery-plan.ts'
 import type { Completed } from '../../model/completed-step.ts'
+import { dataSettingsOf } from '../../model/data-settings.ts'
 import { messageOf, Refusal } from '../../model/errors.ts'
 import { failoverBackups, settingsKey } from '../../model/failover/project-settings.ts'
 import {
@@ -19,7 +20,7 @@ import {
 } from '../../model/failover/service-defaults.ts'
 import { union } from '../../model/lists.ts'
 import type { HostContainer } from '../../model/observed-record.ts'
-import { highestEpochOf } from '../../model/project-record.ts'
+import { dataModesOn, highestEpochOf } from '../../model/project-record.ts'
 import { changeSettings, readSettings, settingsVersion } from '../../resources/backups/backup-settings.ts'
 import { imagesLabel, namedUsesOf, withVersion } from '../../resources/images/image-uses.ts'
 import { keptNameOf } from '../../resources/images/kept-images.ts'
@@ -65,6 +66,7 @@ export class ProjectBackups {
     const hasMirrorDefault = await usesMirrorDefault(recovery, state.record, model.project)
     const record = state.record.services[service]
     if (record === undefined) return
+    state.record.dataModes = dataSettingsOf(model.project, model.directory).modes
     const wasRecorded = hasRecordedMirrorDefault(state.record)
     Object.assign(record, serviceDefaultsOf(model, service, hasMirrorDefault))
     this.#beginsMirrorDefault ||= hasMirrorDefault && !wasRecorded && hasRecordedMirrorDefault(state.record)
@@ -246,12 +248,13 @@ export class ProjectBackups {
 
   #planOf(host: Host, data: readonly BackedUpData[]): RecoveryPlan {
     const { name: project, record } = this.#deployment.state
+    const dataModes = dataModesOn(project, record, host.name)
     const jobs = data.flatMap((each) => {
       const assignment = record.backups?.[repositoryNameOf(each)] as BackupAssignment
       const { service, dataHost, epoch, secretEpoch, isNew, revision, receiver } = assignment
       const { interval, pauseMax } = each.policy
       return each.host === host
-        ? { project, service, dataHost, epoch, secretEpoch, isNew, interval, pauseMax, revision, receiver }
+        ? { project, service, dataHost, epoch, secretEpoch, isNew, interval, pauseMax, revision, receiver, dataModes }
         : []
     })
     const received = Object.values(record.backups ?? {}).flatMap(({ service, dataHost, epoch, receiver }) =>

@@ -19,6 +19,7 @@ import { unitLabel } from '../../model/failover/failover-policy.ts'
 import { readOnlyPathsOf } from '../../model/failover/start-requirements.ts'
 import { hostnameToKeep, keepHostname } from '../../model/hostnames.ts'
 import { union } from '../../model/lists.ts'
+import { dataModesOn } from '../../model/project-record.ts'
 import { requestedMounts } from '../../model/requested-project.ts'
 import type { ContainerSpecification, KeptMount } from '../../model/revision.ts'
 import { isJob } from '../../model/revision.ts'
@@ -94,13 +95,17 @@ export async function prepareHosts(
     const inherited = union(...copies.map(({ request }) => [...fixedAddressesOf(request), ...inheritedBy(request)]))
     for (const { request } of copies) request.Labels[addressLabels.inherited] = `${inherited}`
   }
-  const data = unit.hasData ? { lossMax: unit.policy.lossMax ?? 0, volumes, jobs, outdatedCounter } : undefined
   const secret = randomBytes(32).toString('hex')
   return new Map(
     prepared.map(({ host, containers, readOnlyPaths }) => {
       const peers = prepared.flatMap((other) => (other.host === host ? [] : other.peer))
       const containerIds = host === owner ? base.containerIds : []
-      return [host, { ...base, containerIds, containers, peers, secret, data, readOnlyPaths }]
+      const dataModes = dataModesOn(state.name, state.record, host.name)
+      const ownJobs = jobs.map((job) => ({ ...job, dataModes }))
+      const data = unit.hasData
+        ? { lossMax: unit.policy.lossMax ?? 0, volumes, jobs: ownJobs, outdatedCounter }
+        : undefined
+      return [host, { ...base, containerIds, containers, peers, secret, data, readOnlyPaths, dataModes }]
     }),
   )
 }

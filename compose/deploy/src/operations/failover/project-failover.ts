@@ -235,6 +235,7 @@ export class ProjectFailover {
       state.record.services[service]?.defaultBackup,
       ...(unit.members ? [policy, jobs, dependencies.toSorted(), hasData && imagesHashOf(state)] : []),
       ...keptHostnamesOf(state, unit).values(),
+      ...Object.entries(state.record.dataModes ?? {}).sort(),
     ])
   }
 

@@ -29,8 +29,9 @@ export function inheritIdentity(context: RecoveryContext, item: DataItem, origin
   if (ownId !== '') context.files.write(fileOf(item), { ownId, id: origin.id || ownId, isNew: origin.isNew })
 }
 
-/** A deployment may replace a single file, so only directories have an ID. */
-function ownIdOf({ root, host }: RecoveryContext, { place }: DataItem): string {
+/** A deployment may replace a single file, and a user may replace disposable data, so neither has an ID. */
+function ownIdOf({ root, host }: RecoveryContext, { place, mode }: DataItem): string {
+  if (mode === 'disposable') return ''
   const stats = fs.lstatSync(root + place.path, { bigint: true, throwIfNoEntry: false })
   const isRecognizable = stats?.isDirectory() && stats.birthtimeNs > 0n && stableInodes.test(place.fileSystem)
   return isRecognizable ? shortHash(`${host} ${stats?.ino} ${stats?.birthtimeNs}`) : ''

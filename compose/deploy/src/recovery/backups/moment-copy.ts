@@ -168,7 +168,7 @@ async function observe(
   const { engine, files, host, root } = context
   const { project, service } = job
   if (files.isSwapping(project)) throw new Error(`a restore of project ${project} is unfinished. Run the restore again`)
-  const present = containersOfService(all, project, service).map(mountListOf)
+  const present = containersOfService(all, project, service).map((each) => mountListOf(each, job.dataModes))
   const own = present.length > 0 ? present : await prunedJobMounts(context, job, all)
   if (own.length === 0) throw new Error(`${service} has no container on ${host}. Run "docker rollcall compose up -d"`)
   const { items, skipped } = await dataItemsOf(context, own)
