@@ -1,0 +1,63 @@
+/** Notices when the number of files in one mount decides the length of a pause, and names the line that takes the mount out of the pause. */
+import fs from 'node:fs'
+import { posix } from 'node:path'
+import type { Millis } from 'registry/model'
+import { isWithin } from '../helper/protocol.ts'
+import { settingsKey } from '../model/failover/project-settings.ts'
+import { pathOnHost } from '../model/host-paths.ts'
+import { isAnonymousVolume } from '../model/observed-record.ts'
+import type { RecoveryContext } from './context.ts'
+import type { DataItem } from './data-items.ts'
+
+export interface MountCost {
+  item: DataItem
+  /** All entries, whether or not they have changed. */
+  files: number
+  /** The part of the pause in which these entries were listed. */
+  duration: Millis
+}
+
+/** From about this pause of a backup, the pauses of a mirror lengthen the interval of its rounds. */
+const noticedPauseMin: Millis = 500
+const filesMin = 20_000
+/** A database with many tables has many files too, and edits them. */
+const databaseTargets = /postgres|pgdata|mysql|mariadb|mongo|clickhouse|elasticsearch|opensearch|influx|cassandra/i
+const databaseFiles = ['PG_VERSION', 'ibdata1', 'WiredTiger', 'nodes', 'CURRENT']
+
+/**
+ * @param pause the measured pause, or its limit if the pause was too long
+ * @returns a clause in lower case and the remedy, without a final period; undefined unless one mount dominates the pause
+ */
+export function crowdedMountOf(
+  context: RecoveryContext,
+  project: string,
+  costs: readonly MountCost[],
+  pause: Millis,
+): string | undefined {
+  const crowded = costs.find(({ files, duration }) => files >= filesMin && duration > pause / 2)
+  if (pause < noticedPauseMin || !crowded || holdsDatabase(context, crowded.item)) return undefined
+  const { item, files } = crowded
+  const key = settingKeyOf(context, project, item)
+  const remedy = key
+    ? `add "${key}: write-once" to ${settingsKey}.data`
+    : `give the volume a name, and mark it as write-once in ${settingsKey}.data`
+  // A rounded number keeps the text the same from one pause to the next.
+  const count = Number(files.toPrecision(1)).toLocaleString('en-US')
+  return `the pause is mostly spent on the roughly ${count} files in ${item.title}. If these files are added and deleted, but not edited, ${remedy}`
+}
+
+const holdsDatabase = ({ root }: RecoveryContext, { name, place }: DataItem): boolean =>
+  databaseTargets.test(name) ||
+  databaseFiles.some((file) => fs.lstatSync(`${root}${place.path}/${file}`, { throwIfNoEntry: false }))
+
+/** As the Compose file names the mount. Undefined for an anonymous volume. */
+function settingKeyOf({ files }: RecoveryContext, project: string, item: DataItem): string | undefined {
+  const { volume, source, place } = item
+  if (volume && isAnonymousVolume(volume)) return undefined
+  if (volume) return volume.startsWith(`${project}_`) ? volume.slice(project.length + 1) : volume
+  // A volume that stands for a directory has the key of that directory.
+  const path = /\/volumes\/[^/]+\/_data$/.test(source) ? place.path : source
+  const adoptedDirectory = files.plan(project)?.adoptedDirectory
+  const directory = pathOnHost({ project, adoptedDirectory }, { path: '.', isData: true })
+  return isWithin(path, directory) ? `./${posix.relative(directory, path)}` : path
+}
