@@ -82,7 +82,12 @@ export async function dataItemsOf(
     }
   const isInside = ({ place: { path } }: DataItem, at: number): boolean =>
     found.some(({ place }, other) => (place.path === path ? other < at : isWithin(path, place.path)))
-  return { items: found.filter((item, at) => !isInside(item, at)), skipped: [...skipped] }
+  // Symbolic links can put mounts with different modes inside each other.
+  const withCommonMode = ({ mode, ...item }: DataItem): DataItem =>
+    mode && found.every((other) => other.mode === mode || !isWithin(other.place.path, item.place.path))
+      ? { ...item, mode }
+      : item
+  return { items: found.filter((item, at) => !isInside(item, at)).map(withCommonMode), skipped: [...skipped] }
 }
 
 /** Touches the path only if it is on a disk of the host. */

@@ -83,14 +83,14 @@ export class UnitRounds {
       if (this.#problem?.kind === 'failing') this.#problem = undefined
     }
     if (!this.#isHeld && this.#context.clock() >= this.#dueAt)
-      steps.attempt(purpose, 0, async () => void (await this.#send(true)))
+      steps.attempt(purpose, 0, async () => void (await this.#send('scheduled')))
   }
 
   /** Runs the work while no scheduled round begins. */
   async whileHeld<T>(work: (send: SendRound) => Promise<T>): Promise<T> {
     const send = async (): Promise<string> => {
       await this.#services.steps.settled(purpose)
-      const { confirmed, problem } = await this.#send(false)
+      const { confirmed, problem } = await this.#send('handover')
       if (confirmed) return confirmed.id
       throw new Error(problem?.text)
     }
@@ -101,14 +101,19 @@ export class UnitRounds {
     })
   }
 
-  async #send(mayCheck: boolean): Promise<RoundOutcome> {
+  async #send(occasion: 'scheduled' | 'handover'): Promise<RoundOutcome> {
     const { clock } = this.#context
     const { callWorker, roundCosts } = this.#services
     const plan = this.#plan
     const target = this.#target
     if (target === undefined) throw new Error('the standby does not accept rounds')
     const start = clock()
-    const outcome = await callWorker('sendRound', { ...target, plan, mayCheck })
+    const outcome = await callWorker('sendRound', {
+      ...target,
+      plan,
+      mayCheck: occasion === 'scheduled',
+      isThorough: occasion === 'handover',
+    })
     const { confirmed, pause, cost, problem } = outcome
     // The round was cancelled.
     if (target !== this.#target && !confirmed) return outcome

@@ -3,10 +3,11 @@
  * must each file of the original that has not changed since its last reading. A check advances in small steps between the rounds.
  */
 import fs from 'node:fs'
-import { type BlockSums, readSums, regionSize } from '../trees/block-sums.ts'
+import { type BlockSums, coarseSums, readSums, regionSize } from '../trees/block-sums.ts'
 import { type Entry, hasSameMetadata, isFile, openFile, stampOf, type Tree } from '../trees/tree.ts'
 import type { MirrorConnection } from './mirror-connection.ts'
-import type { Baseline, Original } from './round.ts'
+import type { Original } from './originals.ts'
+import type { Baseline } from './round.ts'
 import type { FileRange } from './round-protocol.ts'
 
 type Difference = [part: number, path: string]
@@ -65,15 +66,19 @@ export class MirrorCheck {
   async #compareContent(
     connection: MirrorConnection,
     originals: readonly Original[],
-    { seed, trees }: Baseline,
+    { seed, trees, writeOnceTrees }: Baseline,
     ranges: FileRange[],
   ): Promise<void> {
     const inMirror = await connection.call('checksums', seed, ranges)
     for (const [at, [part, path, first, end]] of ranges.entries()) {
       const entry = trees[part]?.get(path)
       if (!entry || !isFile(entry)) continue
+      const writeOnceTree = writeOnceTrees.get(part)
       const inOriginal = await unchangedSums((originals[part] as Original).top, path, entry, seed, [first, end])
-      for (const sums of [inMirror[at] ?? {}, inOriginal ?? entry.sums])
+      // A file of several portions may have been edited between their readings.
+      if (inOriginal && first === 0 && end * regionSize >= entry.size) writeOnceTree?.unread.delete(entry)
+      const found = [inMirror[at] ?? {}, ...(inOriginal ? [inOriginal] : [])]
+      for (const sums of writeOnceTree ? found.map(coarseSums) : found)
         for (const region of [...regionsOf(sums), ...regionsOf(entry.sums)])
           if (region >= first && region < end && sums[region] !== entry.sums[region]) this.#note(part, path)
     }

@@ -2,8 +2,9 @@
 import type { Duplex } from 'node:stream'
 import { type Reply, type Result, resultOf } from '../../helper/calls.ts'
 import { Channel, ChannelClosed } from '../../helper/channel.ts'
+import { coarseSums } from '../trees/block-sums.ts'
 import type { Sink } from '../trees/changes.ts'
-import type { Entry, Tree } from '../trees/tree.ts'
+import { type Entry, entryOf, type Tree } from '../trees/tree.ts'
 import type { MirrorOperations } from './round-protocol.ts'
 
 export class MirrorConnection {
@@ -50,12 +51,12 @@ export class MirrorConnection {
   }
 
   /** What the mirror has on its disk. @param seed null leaves the checksums empty */
-  async describe(part: number, seed: string | null): Promise<Tree> {
+  async describe(part: number, seed: string | null, isCoarse = false): Promise<Tree> {
     const tree = new Map<string, Entry>()
     await this.call('describe', part, seed)
     for (let page = await this.call('nextEntries'); page.length > 0; page = await this.call('nextEntries'))
       for (const [paths, metadata, sums] of page) {
-        const entry = { ...metadata, sums, inode: '', stamp: '' }
+        const entry = entryOf(metadata, { sums: isCoarse ? coarseSums(sums) : sums, inode: '', stamp: '', links: 0 })
         for (const path of paths) tree.set(path, entry)
       }
     return tree

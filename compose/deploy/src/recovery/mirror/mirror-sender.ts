@@ -3,20 +3,22 @@ import { randomBytes } from 'node:crypto'
 import { formatDuration } from 'registry/duration'
 import type { Millis } from 'registry/model'
 import type { MirrorProblem } from 'registry/ownership'
-import { MountTable } from '../../helper/files/mount-table.ts'
-import { isWithin, toBuffer } from '../../helper/protocol.ts'
+import { toBuffer } from '../../helper/protocol.ts'
 import { dataKeyOf } from '../../model/backups/snapshots.ts'
 import type { ContainerDetails, InspectedVolume } from '../../model/docker-shapes.ts'
 import { messageOf } from '../../model/errors.ts'
 import { manifestsTextOf } from '../backed-up-manifests.ts'
 import { dataIdentityOf } from '../backups/data-identities.ts'
 import type { RecoveryContext } from '../context.ts'
-import { hasReliableTimes, rootOwnerOf, usersOf } from '../data-items.ts'
+import { crowdedMountOf, type MountCost } from '../crowded-mounts.ts'
+import { rootOwnerOf, usersOf } from '../data-items.ts'
 import { type Freezer, PauseTooLong } from '../freezer.ts'
+import { WriteOnceTree } from '../trees/write-once-tree.ts'
 import { MirrorCheck } from './mirror-check.ts'
 import { MirrorConnection } from './mirror-connection.ts'
 import { MirrorRecords, type MirrorSources } from './mirror-records.ts'
-import { type Baseline, type Original, Round } from './round.ts'
+import { type Original, originalOf } from './originals.ts'
+import { type Baseline, Round } from './round.ts'
 import { type Greeting, secured } from './round-protocol.ts'
 import { type PlanWithData, type UnitPart, type UnitParts, unitPartsOf } from './unit-parts.ts'
 
@@ -28,13 +30,15 @@ export interface RoundRequest {
   standby: { name: string; address: string }
   /** Whether a part of the daily check may follow the round. */
   mayCheck: boolean
+  /** Whether the round must also find the write-once files that were edited. */
+  isThorough?: boolean
 }
 
 export interface RoundOutcome {
   /** Undefined after a failure. `age` is the time since the round's moment. */
   confirmed?: { id: string; age: Millis } | undefined
   pause: Millis
-  /** The processor time. Undefined after a failure, and for a round that had to catch up. */
+  /** The processor time. Undefined after a failure, and for a round that had to catch up or to examine all write-once files. */
   cost?: Millis | undefined
   problem?: Omit<MirrorProblem, 'since'> | undefined
 }
@@ -62,6 +66,7 @@ export class MirrorSender {
   #volumes: { plan: string; inspected: InspectedVolume[] } | undefined
   #check: MirrorCheck | undefined
   #lastPause: Millis | undefined
+  #lastCosts: readonly MountCost[] = []
   #cancellations = 0
 
   constructor(context: RecoveryContext, freezer: Freezer, project: string) {
@@ -80,7 +85,8 @@ export class MirrorSender {
       const kind = error instanceof DataReplaced ? 'replaced' : 'failing'
       if (!(error instanceof PauseTooLong)) return { pause: 0, problem: { kind, text: messageOf(error) } }
       this.#lastPause = error.limit
-      return { pause: error.limit, problem: { kind, text: pauseAdvice(error.limit, request.plan) } }
+      const crowded = crowdedMountOf(this.#context, request.plan.project, this.#lastCosts, error.limit)
+      return { pause: error.limit, problem: { kind, text: pauseAdvice(error.limit, request.plan, crowded) } }
     }
   }
 
@@ -97,17 +103,22 @@ export class MirrorSender {
     const cancellations = this.#cancellations
     const parts = await this.#findParts(request)
     const greeting = this.#identify(request, parts.outer)
-    const originals = parts.outer.map((part) => this.#originalOf(part, parts))
-    const key = JSON.stringify([request.plan.id, request.epoch, request.standby, greeting])
+    const originals = parts.outer.map((part) => originalOf(this.#context, part, parts))
+    const keys = JSON.stringify([greeting.parts, originals.map(({ mode }) => mode)])
+    const key = JSON.stringify([request.plan.id, request.epoch, request.standby, keys, greeting.backupEpochs])
     const followsRound = this.#session?.key === key
     if (cancellations !== this.#cancellations) throw new Error('the round was cancelled')
     const connection = followsRound ? (this.#session as Session).connection : this.#connect(request, key)
-    const keys = JSON.stringify(greeting.parts)
     const baseline =
-      followsRound && this.#confirmed ? this.#confirmed.baseline : await this.#greet(connection, request, parts, keys)
+      followsRound && this.#confirmed
+        ? this.#confirmed.baseline
+        : await this.#greet(connection, request, parts, originals, keys)
     const whileQuiet = (work: (signal?: AbortSignal) => Promise<void>): Promise<Millis | undefined> =>
       this.#whileQuiet(parts, originals, work)
-    const round = new Round(this.#context, { originals, connection, followsRound, whileQuiet }, baseline)
+    const beginsCheck = request.mayCheck && this.#check === undefined && this.#isCheckDue()
+    const extent = request.isThorough ? 'exact' : beginsCheck ? 'all' : 'changes'
+    const round = new Round(this.#context, { originals, connection, followsRound, extent, whileQuiet }, baseline)
+    this.#lastCosts = round.costs
     await connection.call('begin')
     const start = clock()
     const { at, pause } = await round.run()
@@ -116,14 +127,19 @@ export class MirrorSender {
     const innerOrigins = Object.fromEntries(inner.map(({ key, item }) => [key, dataIdentityOf(this.#context, item).id]))
     const id = await connection.call('commit', { delay: at - start, pause: Math.round(pause), innerOrigins })
     this.#confirmed = { id, keys, baseline: round.baseline }
-    if (request.mayCheck && (await this.#checkIfDue(connection, originals, round.baseline)))
+    for (const tree of baseline.writeOnceTrees.values()) tree.confirm()
+    if (beginsCheck) this.#check = new MirrorCheck()
+    if (request.mayCheck && (await this.#continueCheck(connection, originals, round.baseline)))
       return this.#send({ ...request, mayCheck: false })
     const { user, system } = process.cpuUsage(usage)
     const text = this.#records.check?.difference
     return {
       confirmed: { id, age: clock() - at },
       pause,
-      cost: followsRound ? (user + system) / 1000 : undefined,
+      cost:
+        followsRound && (extent === 'changes' || baseline.writeOnceTrees.size === 0)
+          ? (user + system) / 1000
+          : undefined,
       problem: text === undefined ? undefined : { kind: 'repaired', text },
     }
   }
@@ -158,19 +174,6 @@ export class MirrorSender {
     return { parts: identified, backupEpochs }
   }
 
-  #originalOf({ item: { title, place } }: UnitPart, { all }: UnitParts): Original {
-    const { root } = this.#context
-    const excluded = place.mountsBelow.length === 0 ? [] : new MountTable(root).networkPointsBelow(place.path)
-    return {
-      title,
-      top: root + place.path,
-      excluded: excluded.map((point) => root + point),
-      hasReliableTimes: hasReliableTimes(place),
-      mayHaveReflinks: ['xfs', 'btrfs'].includes(place.fileSystem),
-      isFrozen: all.some(({ job, item }) => job.pauseMax > 0 && isWithin(item.place.path, place.path)),
-    }
-  }
-
   #connect({ plan, epoch, standby }: RoundRequest, key: string): MirrorConnection {
     const { mirrorNetwork, host } = this.#context
     const sender = { project: plan.project, plan: plan.id, epoch, owner: host }
@@ -185,6 +188,7 @@ export class MirrorSender {
     connection: MirrorConnection,
     request: RoundRequest,
     { outer }: UnitParts,
+    originals: readonly Original[],
     keys: string,
   ): Promise<Baseline> {
     const id = await connection.call('greet', {
@@ -195,18 +199,22 @@ export class MirrorSender {
     if (this.#confirmed?.id === id && this.#confirmed.keys === keys) return this.#confirmed.baseline
     this.#confirmed = undefined
     this.#check = undefined
-    const baseline: Baseline = { seed: randomBytes(8).toString('hex'), trees: [] }
-    for (const part of outer.keys()) baseline.trees.push(await connection.describe(part, baseline.seed))
+    const baseline: Baseline = { seed: randomBytes(8).toString('hex'), trees: [], writeOnceTrees: new Map() }
+    for (const [part, { mode }] of originals.entries()) {
+      const described = await connection.describe(part, baseline.seed, mode === 'write-once')
+      if (mode === 'write-once') baseline.writeOnceTrees.set(part, new WriteOnceTree(described))
+      baseline.trees.push(baseline.writeOnceTrees.get(part)?.entries ?? described)
+    }
     return baseline
   }
 
   async #whileQuiet(
-    { all, outer }: UnitParts,
+    { all }: UnitParts,
     originals: readonly Original[],
     work: (signal?: AbortSignal) => Promise<void>,
   ): Promise<Millis | undefined> {
     const { engine } = this.#context
-    const items = outer.filter((_, at) => originals[at]?.isFrozen).map(({ item }) => item)
+    const items = originals.filter(({ isFrozen }) => isFrozen).map(({ item }) => item)
     const findWriters = async (): Promise<ContainerDetails[]> => {
       const users = await usersOf(this.#context, await engine.containers.list({}), items, { writersOnly: true })
       return (await Promise.all(users.map(({ Id }) => engine.containers.find(Id)))).flatMap((each) => each ?? [])
@@ -228,18 +236,21 @@ export class MirrorSender {
     return hasChanged ? undefined : result.value
   }
 
+  #isCheckDue(): boolean {
+    const now = this.#context.now()
+    const { check } = this.#records
+    if (check === undefined) this.#records.saveCheck({ checkedAt: now })
+    return check !== undefined && Math.abs(now - check.checkedAt) >= checkInterval
+  }
+
   /** @returns whether the mirror needs a repair */
-  async #checkIfDue(
+  async #continueCheck(
     connection: MirrorConnection,
     originals: readonly Original[],
     baseline: Baseline,
   ): Promise<boolean> {
     const { now, log } = this.#context
-    const { check } = this.#records
-    if (check === undefined) this.#records.saveCheck({ checkedAt: now() })
-    if (check === undefined || Math.abs(now() - check.checkedAt) < checkInterval) return false
-    this.#check ??= new MirrorCheck()
-    const differences = await this.#check.step(connection, originals, baseline)
+    const differences = await this.#check?.step(connection, originals, baseline)
     if (differences === undefined) return false
     this.#check = undefined
     if (differences.length === 0) {
@@ -250,7 +261,7 @@ export class MirrorSender {
     this.#confirmed = undefined
     const names = differences
       .slice(0, namedDifferencesMax)
-      .map(([part, path]) => `${toBuffer(path).toString() || '/'} in ${originals[part]?.title}`)
+      .map(([part, path]) => `${toBuffer(path).toString() || '/'} in ${originals[part]?.item.title}`)
     const rest = differences.length > names.length ? ` and ${differences.length - names.length} more` : ''
     const kept = directories.length > 0 ? `. The standby keeps its former files in ${directories.join(', ')}` : ''
     const difference = `the mirror differed from the original at ${names.join(', ')}${rest}${kept}`
@@ -273,8 +284,9 @@ export async function noteSources(context: RecoveryContext, plan: PlanWithData, 
   }
 }
 
-function pauseAdvice(limit: Millis, { data }: PlanWithData): string {
+function pauseAdvice(limit: Millis, { data }: PlanWithData, crowdedMount: string | undefined): string {
   const text = `reading the changed files would pause the services for more than ${formatDuration(limit)}`
+  if (crowdedMount) return `${text}, and ${crowdedMount}`
   return data.jobs.some(({ pauseMax }) => pauseMax === limit)
     ? `${text}. Raise the label rollcall.backup.max-pause, or keep the data on XFS or btrfs`
     : `${text}, which would make a container unhealthy. Raise the interval or the retries of its health check`

@@ -2,35 +2,38 @@
  * One round: brings the mirror to one moment of the originals.
  *
  * Passes copy while the services run. If a listing then finds every entry as a pass has left it, the time before that listing is the moment,
- * and nothing is frozen. Otherwise a last pass reads the remaining files during a pause.
+ * and nothing is frozen. Otherwise a last pass reads the remaining files during a pause. Write-once data has one pass before
+ * all of that, and one pass after it.
  */
 import type { Millis } from 'registry/model'
-import { toBuffer } from '../../helper/protocol.ts'
 import type { RecoveryContext } from '../context.ts'
+import type { MountCost } from '../crowded-mounts.ts'
 import { settleListed } from '../trees/settled-stamps.ts'
-import { type Entry, isKnown, isUnchanged, type ListedEntry, type Listing, listTree, type Tree } from '../trees/tree.ts'
+import {
+  type Entry,
+  isKnown,
+  isUnchanged,
+  type ListedEntry,
+  type Listing,
+  listTop,
+  listTree,
+  type Tree,
+} from '../trees/tree.ts'
 import { type PassSettings, TreePass } from '../trees/tree-pass.ts'
+import type { ScanExtent } from '../trees/write-once-scan.ts'
+import type { WriteOnceTree } from '../trees/write-once-tree.ts'
 import type { MirrorConnection } from './mirror-connection.ts'
+import { missingOriginal, type Original, requireShortPaths } from './originals.ts'
 import { Spool } from './spool.ts'
-
-/** A volume or path on the owner. */
-export interface Original {
-  title: string
-  /** Paths in this container. */
-  top: string
-  excluded: readonly string[]
-  /** Whether each write after a flush updates the ctime. Otherwise each round reads all files. */
-  hasReliableTimes: boolean
-  mayHaveReflinks: boolean
-  /** False if the user has turned the pause off. */
-  isFrozen: boolean
-}
+import { sendWriteOnceChanges } from './write-once-pass.ts'
 
 /** What the mirror has. */
 export interface Baseline {
   seed: string
   /** In the order of the originals. */
   trees: Tree[]
+  /** By the position of the original. These trees have the entries of `trees`, and all rounds of a baseline share them. */
+  writeOnceTrees: Map<number, WriteOnceTree>
 }
 
 interface RoundSettings {
@@ -38,6 +41,8 @@ interface RoundSettings {
   connection: MirrorConnection
   /** Whether a round has just ended, so that the busy files have few changes. */
   followsRound: boolean
+  /** Of the first scan of write-once data. */
+  extent: ScanExtent
   /** Runs the work while no container writes. @returns the length of the pause, or undefined if a container has started or stopped meanwhile */
   whileQuiet(work: (signal?: AbortSignal) => Promise<void>): Promise<Millis | undefined>
 }
@@ -54,30 +59,51 @@ const attemptsMax = 3
 const spooledInMemoryMax = 32e6
 /** A busy file that has grown by more is read before the pause too. */
 const postponedGrowthMax = 32e6
-/** In bytes. Linux allows 4,095, which must include the directory of the mirror. */
-const pathLengthMax = 3800
 
 export class Round {
   /** Follows the changes that were sent. */
   readonly baseline: Baseline
+  /** What the listings of the last pause have cost. */
+  readonly costs: MountCost[] = []
   readonly #context: RecoveryContext
   readonly #settings: RoundSettings
 
-  constructor(context: RecoveryContext, settings: RoundSettings, { seed, trees }: Baseline) {
+  constructor(context: RecoveryContext, settings: RoundSettings, baseline: Baseline) {
     this.#context = context
     this.#settings = settings
-    this.baseline = { seed, trees: [...trees] }
+    this.baseline = { ...baseline, trees: [...baseline.trees] }
   }
 
   /** Sends the changes. The caller begins and commits the round. */
   async run(): Promise<Moment> {
     const { originals } = this.#settings
     const frozen = [...originals.keys()].filter((part) => originals[part]?.isFrozen)
+    await this.#passWriteOnceEarly()
     const moment = (await this.#copyWithoutPause(frozen)) ?? (await this.#copyInPause(frozen))
     // A row of the frozen data may name a file that was written just before the pause.
-    for (const part of originals.keys())
-      if (!frozen.includes(part)) await this.#passLive(part, await this.#list(part), false)
+    for (const [part, { mode, isFrozen }] of originals.entries())
+      if (mode === 'write-once') await this.#passWriteOnce(part, false, 'changes')
+      else if (!isFrozen) await this.#passLive(part, await this.#list(part), false)
     return moment
+  }
+
+  /** The mirror may lack a file that is created and deleted between two passes, so a long pass is repeated. */
+  async #passWriteOnceEarly(): Promise<void> {
+    const { writeOnceTrees } = this.baseline
+    for (const tree of writeOnceTrees.values()) tree.rollBack(this.#context.clock())
+    for (let attempt = 1, duration = Infinity; attempt <= attemptsMax && duration > shortPass; attempt++) {
+      const extent = attempt === 1 ? this.#settings.extent : 'changes'
+      duration = 0
+      for (const part of writeOnceTrees.keys()) duration += await this.#passWriteOnce(part, true, extent)
+    }
+  }
+
+  #passWriteOnce(part: number, isBeforeMoment: boolean, extent: ScanExtent): Promise<Millis> {
+    const { connection, originals } = this.#settings
+    const { seed, writeOnceTrees } = this.baseline
+    const original = originals[part] as Original
+    const tree = writeOnceTrees.get(part) as WriteOnceTree
+    return sendWriteOnceChanges(this.#context, { connection, part, original, tree, seed, isBeforeMoment, extent })
   }
 
   /** @returns undefined if the originals keep changing */
@@ -126,8 +152,9 @@ export class Round {
       const read = async (limit?: AbortSignal): Promise<void> => {
         const signal = AbortSignal.any([connection.signal, ...(limit ? [limit] : [])])
         at = this.#context.clock()
+        this.costs.length = 0
         for (const part of parts) {
-          const listing = await this.#list(part, signal)
+          const listing = await this.#listInPause(part, signal)
           const clones = limit !== undefined && (originals[part] as Original).mayHaveReflinks
           const pass = this.#passOf(part, { listing, isSettled: () => false, clones, signal })
           const spool = new Spool(this.#context, spareMemory)
@@ -152,16 +179,21 @@ export class Round {
     throw new Error('containers kept starting or stopping during the pause, or a program of the host changes the data')
   }
 
+  /** The limit of the pause may end the listing, so the number of files comes from the baseline. */
+  async #listInPause(part: number, signal: AbortSignal): Promise<Listing> {
+    const { item } = this.#settings.originals[part] as Original
+    const start = performance.now()
+    return this.#list(part, signal).finally(() =>
+      this.costs.push({ item, files: this.#treeOf(part).size, duration: performance.now() - start }),
+    )
+  }
+
   async #list(part: number, signal = this.#settings.connection.signal): Promise<Listing> {
-    const { top, excluded, title } = this.#settings.originals[part] as Original
-    const listing = await listTree(top, excluded, signal)
-    if (listing.length === 0) throw new Error(`${title} does not exist on ${this.#context.host}`)
-    // The standby would fail only after it has confirmed the round.
-    const long = listing.flatMap(({ paths }) => paths).find((path) => path.length > pathLengthMax)
-    if (long !== undefined)
-      throw new Error(
-        `a path in ${title} is too long for the mirror: ${toBuffer(long.slice(0, 100))}… has ${long.length} bytes; expected at most ${pathLengthMax}. Shorten the path`,
-      )
+    const original = this.#settings.originals[part] as Original
+    const { top, excluded, mode } = original
+    const listing = await (mode === 'disposable' ? listTop(top) : listTree(top, excluded, signal))
+    if (listing.length === 0) throw missingOriginal(this.#context, original)
+    requireShortPaths(original, listing)
     return listing
   }
 

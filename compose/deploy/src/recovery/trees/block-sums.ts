@@ -2,6 +2,7 @@
  * Finds the blocks of a file that differ from a copy, without reading that copy. Each block of 4 kB has a checksum of 64 bits, so the
  * checksums of a gigabyte take about 3 MB of memory. XXH64 is several times faster than SHA-256, and its speed decides the length of a pause.
  */
+import { hash } from 'node:crypto'
 import fs from 'node:fs'
 import xxhash from 'xxhash-wasm'
 import { isTurnOver, nextTurn } from '../turns.ts'
@@ -24,6 +25,8 @@ export interface FileReading {
   size: number
   /** The first region, and the region after the last. Default: the whole file. */
   regions?: readonly [number, number]
+  /** Whether the checksums are those of `coarseSums`, so that a changed region differs in all of its blocks. */
+  isCoarse?: boolean | undefined
   signal?: AbortSignal | undefined
 }
 
@@ -67,15 +70,26 @@ export async function readSums(
     const length = load(reading, region * regionSize)
     const count = Math.ceil(length / blockSize)
     for (let at = 0; at < count; at++) present[at] = h64Raw(blocks[at] as Buffer, key) ^ sumOfZeros
-    const text = present.subarray(0, count).some(Boolean) ? presentBytes.toString('base64', 0, count * 8) : undefined
+    const fine = present.subarray(0, count).some(Boolean) ? presentBytes.toString('base64', 0, count * 8) : undefined
+    const text = fine !== undefined && reading.isCoarse ? coarseSum(fine) : fine
     if (text === before[region] && text !== undefined) sums[region] = before[region] as string
     else if (text !== undefined) sums[region] = text
     if (text === before[region] || onChange === undefined) continue
-    formerBytes.fill(0).write(before[region] ?? '', 'base64')
+    if (reading.isCoarse && region in before) for (let at = 0; at < count; at++) former[at] = ~(present[at] as bigint)
+    else formerBytes.fill(0).write(before[region] ?? '', 'base64')
     for (const change of changesIn(region * regionSize, length)) await onChange(change)
   }
   return sums
 }
+
+/** One checksum for each region, which takes a twentieth of the memory. */
+export function coarseSums(sums: BlockSums): BlockSums {
+  const coarse: Record<number, string> = {}
+  for (const [region, text] of Object.entries(sums)) coarse[Number(region)] = coarseSum(text)
+  return coarse
+}
+
+const coarseSum = (text: string): string => hash('sha256', text, 'base64').slice(0, 12)
 
 /** Pads the last block with zeros. @returns the number of bytes that the file has in this region */
 export function load({ file, size }: FileReading, position: number, buffer = content): number {

@@ -32,7 +32,11 @@ export interface PassSettings {
   top: string
   before: Tree
   listing: Listing
+  /** Set if the listing covers only these paths of `before`, and new paths. The other entries remain, and the resulting tree lacks them. */
+  scope?: ReadonlySet<string>
   seed: string
+  /** As in `FileReading`. */
+  isCoarse?: boolean
   /** Whether any later change will give the entry another stamp. */
   isSettled(listed: ListedEntry): boolean
   /** Whether to leave the content of a changed file to a later pass. */
@@ -79,7 +83,8 @@ export class TreePass {
     const { steps, held } = planSteps(before, listing, this.#takenOf(before))
     const attributes = await this.#attributesOf(steps.filter((step) => step.before?.stamp !== step.listed.stamp))
     if (held.length > 0) await writer.add(['hold', held])
-    for (const path of removedPaths(before, listing, this.tree)) await this.#remove(writer, path)
+    for (const path of removedPaths(before, listing, (each) => this.#outside(each) ?? this.tree.get(each)))
+      await this.#remove(writer, path)
     // A file may get its content under any of its names, so all directories come first.
     const directories = steps.filter(({ listed }) => isDirectory(listed))
     for (const step of [...directories, ...steps.filter(({ listed }) => !isDirectory(listed))]) {
@@ -95,7 +100,7 @@ export class TreePass {
     for (const { step, entry, file } of this.#clones) await this.#put(writer, step, entry, file, undefined)
     for (const path of this.#disturbedDirectories)
       if (!this.#putDirectories.has(path))
-        await writer.add(['put', path, metadataOf(this.tree.get(path) as Entry), 'kept'])
+        await writer.add(['put', path, metadataOf((this.#outside(path) ?? this.tree.get(path)) as Entry), 'kept'])
     await writer.flush()
   }
 
@@ -105,7 +110,7 @@ export class TreePass {
 
   /** Most entries are unchanged, and go straight to the resulting tree. @returns the rest of the tree and of the listing */
   async #skipKnown(): Promise<{ before: Tree; listing: Listing }> {
-    const { before, listing, signal } = this.#settings
+    const { before, listing, scope, signal } = this.#settings
     const changed: ListedEntry[] = []
     for (const listed of listing) {
       if (isTurnOver()) await nextTurn().then(() => signal?.throwIfAborted())
@@ -115,7 +120,7 @@ export class TreePass {
       else changed.push(listed)
     }
     const rest = new Map<string, Entry>()
-    for (const [path, entry] of before) if (!this.tree.has(path)) rest.set(path, entry)
+    for (const path of scope ?? before.keys()) if (!this.tree.has(path)) rest.set(path, before.get(path) as Entry)
     return { before: rest, listing: changed }
   }
 
@@ -124,7 +129,16 @@ export class TreePass {
     const candidates = new Set(rest.values())
     const taken = new Set<Entry>()
     for (const entry of this.tree.values()) if (candidates.has(entry)) taken.add(entry)
+    const { before, scope } = this.#settings
+    if (scope && ![...candidates].every(isDirectory))
+      for (const [path, entry] of before) if (candidates.has(entry) && !scope.has(path)) taken.add(entry)
     return taken
+  }
+
+  /** The entry at this path, if the listing does not cover the path. */
+  #outside(path: string): Entry | undefined {
+    const { before, scope } = this.#settings
+    return scope && !scope.has(path) ? before.get(path) : undefined
   }
 
   async #attributesOf(steps: readonly Step[]): Promise<Map<Step, string | undefined>> {
@@ -142,8 +156,9 @@ export class TreePass {
     if (before && isFile(listed) && isPostponed?.(listed, before))
       return this.#put(writer, step, { ...before, stamp: '' })
     this.isDisturbed ||= attributes === undefined
+    const { inode, links } = listed
     const stamp = attributes !== undefined && isSettled(listed) ? listed.stamp : ''
-    const entry = entryOf({ ...listed, attributes: attributes ?? '' }, noSums, listed.inode, stamp)
+    const entry = entryOf({ ...listed, attributes: attributes ?? '' }, { sums: noSums, inode, stamp, links })
     if (!isFile(listed)) return this.#put(writer, step, entry)
     const file = openFile(top, path, listed.inode)
     if (file === undefined) {
@@ -165,6 +180,7 @@ export class TreePass {
   /** Writes nothing if the copy has the entry already. @param file has the content, unless `entry` has its checksums */
   async #put(writer: ChangeWriter, step: Step, entry: Entry, file?: number, signal?: AbortSignal): Promise<void> {
     const { listed, before, path, source } = step
+    const { seed, isCoarse } = this.#settings
     let isAnnounced = false
     const announce = async (): Promise<void> => {
       if (isAnnounced) return
@@ -179,7 +195,7 @@ export class TreePass {
     }
     if (source !== 'kept' || !before || !hasSameMetadata(before, entry)) await announce()
     if (file !== undefined)
-      entry.sums = await readSums(this.#settings.seed, { file, size: entry.size, signal }, before?.sums, addBlocks)
+      entry.sums = await readSums(seed, { file, size: entry.size, isCoarse, signal }, before?.sums, addBlocks)
     for (const name of listed.paths) {
       this.tree.set(name, entry)
       if (name === path || (before && this.#settings.before.get(name) === before)) continue
@@ -259,10 +275,10 @@ function predecessorsOf(before: Tree, listing: Listing, taken: Set<Entry>): Map<
 
 const versionOf = ({ size, mtime }: Entry | ListedEntry): string => `${size} ${mtime}`
 
-/** Leaves out the entries of a directory that is removed or replaced as a whole. @param unchanged the entries that `listing` leaves out */
-function removedPaths(before: Tree, listing: Listing, unchanged: Tree): string[] {
+/** Leaves out the entries of a directory that is removed or replaced as a whole. @param unchangedAt finds the entries that `listing` leaves out */
+function removedPaths(before: Tree, listing: Listing, unchangedAt: (path: string) => Entry | undefined): string[] {
   const paths = new Set(listing.flatMap((listed) => listed.paths))
   const directories = new Set(listing.filter(isDirectory).map((listed) => listed.paths[0]))
-  const remains = (directory: string): boolean => directories.has(directory) || unchanged.has(directory)
+  const remains = (directory: string): boolean => directories.has(directory) || unchangedAt(directory) !== undefined
   return [...before.keys()].filter((path) => !paths.has(path) && remains(parentOf(path)))
 }

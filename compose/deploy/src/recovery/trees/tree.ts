@@ -10,7 +10,7 @@ import type { Millis } from 'registry/model'
 import { toBuffer, toBytes } from '../../helper/protocol.ts'
 import type { BlockSums } from './block-sums.ts'
 import { type SystemCall, systemCalls } from './system-calls.ts'
-import { type FoundEntry, pathOfDescriptor, unlessVanished, walkTree } from './walk.ts'
+import { type FoundEntry, pathOfDescriptor, unlessVanished, type VisitEntries, walkTree } from './walk.ts'
 
 export { pathOfDescriptor }
 
@@ -37,6 +37,8 @@ export interface Entry extends Metadata {
   inode: string
   /** Set if any later change gives the original another stamp, and otherwise ''. */
   stamp: string
+  /** The number of the original's hard links; 0 if unknown. */
+  links: number
 }
 
 /** By path. The names of one file share their entry. */
@@ -48,6 +50,7 @@ export interface ListedEntry extends Omit<Metadata, 'attributes'> {
   /** `DEVICE INODE`. */
   inode: string
   stamp: string
+  links: number
   /** By the wall clock. */
   changedAt: Millis
   /** The bytes on the disk. */
@@ -77,9 +80,9 @@ export const metadataOf = ({ mode, uid, gid, mtime, size, detail, attributes }: 
 })
 
 /** Names each field, because an object that a spread has made takes more memory. */
-export function entryOf(metadata: Metadata, sums: BlockSums, inode: string, stamp: string): Entry {
+export function entryOf(metadata: Metadata, { sums, inode, stamp, links }: Omit<Entry, keyof Metadata>): Entry {
   const { mode, uid, gid, mtime, size, detail, attributes } = metadata
-  return { mode, uid, gid, mtime, size, detail, attributes, sums, inode, stamp }
+  return { mode, uid, gid, mtime, size, detail, attributes, sums, inode, stamp, links }
 }
 
 export const hasSameMetadata = (one: Metadata, other: Metadata): boolean =>
@@ -91,23 +94,37 @@ export const hasSameMetadata = (one: Metadata, other: Metadata): boolean =>
  * @param excluded paths in this container that are not touched
  */
 export async function listTree(top: string, excluded: readonly string[] = [], signal?: AbortSignal): Promise<Listing> {
-  const listing: ListedEntry[] = []
-  const linked = new Map<string, ListedEntry>()
-  // Another entry may get the inode of a file that was deleted during the listing.
-  const keyOf = (entry: ListedEntry): string => `${entry.inode} ${typeOf(entry)}`
-  const note = (found: FoundEntry): undefined => {
-    const entry = listedEntryOf(found)
-    const first = linked.size > 0 ? linked.get(keyOf(entry)) : undefined
-    if (first) first.paths.push(found.path)
-    else listing.push(entry)
-    if (!first && found.stats.nlink > 1n && !isDirectory(entry)) linked.set(keyOf(entry), entry)
-  }
-  const directory = (found: FoundEntry, visitEntries: () => Promise<void>): Promise<void> => {
-    note(found)
+  const builder = new ListingBuilder()
+  const directory = (found: FoundEntry, visitEntries: VisitEntries): Promise<void> => {
+    builder.add(found)
     return visitEntries()
   }
-  await walkTree({ top, excluded, isStrict: false, signal }, { directory, other: note })
-  return listing
+  await walkTree({ top, excluded, isStrict: false, signal }, { directory, other: (found) => builder.add(found) })
+  return builder.listing
+}
+
+/** Lists only the directory itself, as if it were empty. */
+export async function listTop(top: string): Promise<Listing> {
+  const builder = new ListingBuilder()
+  const add = (found: FoundEntry): undefined => builder.add(found)
+  const settings = { top, excluded: [], isStrict: false, signal: undefined }
+  await walkTree(settings, { directory: async (found) => add(found), other: add })
+  return builder.listing
+}
+
+/** Joins the names of each file that has hard links. */
+export class ListingBuilder {
+  readonly listing: ListedEntry[] = []
+  readonly #linked = new Map<string, ListedEntry>()
+
+  add(found: FoundEntry): undefined {
+    const entry = listedEntryOf(found)
+    const first = this.#linked.get(entry.inode)
+    // Another entry may get the inode of a file that was deleted during the listing.
+    if (first && typeOf(first) === typeOf(entry)) return void first.paths.push(found.path)
+    this.listing.push(entry)
+    if (entry.links > 1 && !isDirectory(entry)) this.#linked.set(entry.inode, entry)
+  }
 }
 
 export function listedEntryOf({ path, stats, target }: FoundEntry): ListedEntry {
@@ -122,6 +139,7 @@ export function listedEntryOf({ path, stats, target }: FoundEntry): ListedEntry 
     detail: stats.rdev > 0n ? `${stats.rdev}` : target,
     inode: inodeOf(stats),
     stamp: stampOf(stats),
+    links: Number(stats.nlink),
     changedAt: Number(stats.ctimeMs),
     allocated: Number(stats.blocks) * 512,
   }

@@ -27,8 +27,13 @@ export interface FoundEntry {
   target: string
 }
 
+/** @param chooseNames gives the names to visit. Default: all names in the directory */
+export type VisitEntries = (chooseNames?: (readNames: () => string[]) => readonly string[]) => Promise<void>
+
 interface Visitor {
-  directory(found: FoundEntry, visitEntries: () => Promise<void>): Promise<void>
+  /** Whether to pass over a directory without opening it. */
+  skips?(path: string, stats: BigIntStats): boolean
+  directory(found: FoundEntry, visitEntries: VisitEntries): Promise<void>
   other(found: FoundEntry): Promise<void> | undefined
 }
 
@@ -49,7 +54,7 @@ export async function walkTree({ top, excluded, isStrict, signal }: WalkSettings
     const stats = attempt(path, () => fs.lstatSync(source, { bigint: true }))
     const type = Number(stats?.mode) & S_IFMT
     if (stats === undefined || type === S_IFSOCK) return undefined
-    if (type === S_IFDIR) return visitDirectory(source, path)
+    if (type === S_IFDIR) return visitor.skips?.(path, stats) ? undefined : visitDirectory(source, path)
     const target = type === S_IFLNK ? attempt(path, () => fs.readlinkSync(source, 'latin1')) : ''
     return target === undefined ? undefined : visitor.other({ path, source, stats, target })
   }
@@ -59,9 +64,10 @@ export async function walkTree({ top, excluded, isStrict, signal }: WalkSettings
     try {
       const opened = pathOfDescriptor(directory)
       const stats = fs.fstatSync(directory, { bigint: true })
-      await visitor.directory({ path, source, stats, target: '' }, async () => {
+      const readNames = (): string[] => attempt(path, () => fs.readdirSync(opened, 'latin1')) ?? []
+      await visitor.directory({ path, source, stats, target: '' }, async (chooseNames = readNames) => {
         // A name that is removed and created meanwhile can appear twice.
-        for (const name of new Set(attempt(path, () => fs.readdirSync(opened, 'latin1')))) {
+        for (const name of new Set(chooseNames(readNames))) {
           if (isTurnOver()) await nextTurn()
           const visiting = isWanted(path, name) && visit(nativePath(`${opened}/${name}`), [path, name].join('/'))
           if (visiting) await visiting
