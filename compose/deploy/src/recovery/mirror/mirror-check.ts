@@ -4,7 +4,8 @@
  */
 import fs from 'node:fs'
 import { type BlockSums, coarseSums, readSums, regionSize } from '../trees/block-sums.ts'
-import { type Entry, hasSameMetadata, isFile, openFile, stampOf, type Tree } from '../trees/tree.ts'
+import { type Entry, hasSameMetadata, isFile, type Metadata, openFile, stampOf, type Tree } from '../trees/tree.ts'
+import type { WriteOnceTree } from '../trees/write-once-tree.ts'
 import type { MirrorConnection } from './mirror-connection.ts'
 import type { Original } from './originals.ts'
 import type { Baseline } from './round.ts'
@@ -25,6 +26,8 @@ export class MirrorCheck {
   readonly #differences = new Map<string, Difference>()
   /** Undefined until the first step. The next portion is last. */
   #remaining: Portion[] | undefined
+  /** By the part, the paths of write-once data that the check has not reached. To list all of them at once would delay the rounds. */
+  readonly #unexamined = new Map<number, string[]>()
 
   /** After a difference, the check continues to its end at once. @returns the differing paths at the end, and otherwise undefined */
   async step(
@@ -34,21 +37,27 @@ export class MirrorCheck {
   ): Promise<Difference[] | undefined> {
     this.#remaining ??= await this.#compareMetadata(connection, baseline)
     const remaining = this.#remaining
+    const isFinished = (): boolean => remaining.length === 0 && this.#unexamined.size === 0
     do {
+      if (remaining.length === 0) remaining.push(...(await this.#examineNext(connection, baseline)))
       let count = 0
       for (let regions = 0; count < remaining.length && regions < regionsPerStep; count++)
         regions += (remaining.at(-1 - count) as Portion).regions
       const ranges = remaining.slice(remaining.length - count).map(({ range }) => range)
       await this.#compareContent(connection, originals, baseline, ranges)
       remaining.length -= count
-    } while (remaining.length > 0 && this.#differences.size > 0)
-    return remaining.length > 0 ? undefined : [...this.#differences.values()]
+    } while (!isFinished() && this.#differences.size > 0)
+    return isFinished() ? [...this.#differences.values()] : undefined
   }
 
-  /** @returns the portions of all files */
-  async #compareMetadata(connection: MirrorConnection, { trees }: Baseline): Promise<Portion[]> {
+  /** @returns the portions of all files, except for write-once data */
+  async #compareMetadata(connection: MirrorConnection, { trees, writeOnceTrees }: Baseline): Promise<Portion[]> {
     const portions: Portion[] = []
     for (const [part, expected] of trees.entries()) {
+      if (writeOnceTrees.has(part)) {
+        this.#unexamined.set(part, [...expected.keys()])
+        continue
+      }
       const found = await connection.describe(part, null)
       const expectedNames = firstNamesOf(expected)
       const foundNames = firstNamesOf(found)
@@ -61,6 +70,24 @@ export class MirrorCheck {
       for (const [entry, path] of expectedNames) portions.push(...portionsOf(part, path, entry))
     }
     return portions.reverse()
+  }
+
+  /** Compares the metadata of some write-once entries, but not their hard links. @returns the portions of the files among them */
+  async #examineNext(connection: MirrorConnection, { writeOnceTrees }: Baseline): Promise<Portion[]> {
+    const [next] = this.#unexamined
+    if (next === undefined) return []
+    const [part, unexamined] = next
+    const { entries } = writeOnceTrees.get(part) as WriteOnceTree
+    const paths = unexamined.splice(-regionsPerStep).filter((path) => entries.has(path))
+    if (unexamined.length === 0) this.#unexamined.delete(part)
+    const found = await connection.call('examine', part, paths)
+    return paths.flatMap((path, at) => {
+      const entry = entries.get(path) as Entry
+      const [metadata, names = []] = found[at] ?? []
+      if (!metadata || !hasSameMetadata(inSeconds(entry), inSeconds(metadata))) this.#note(part, path)
+      for (const name of names) if (!entries.has(`${path}/${name}`)) this.#note(part, `${path}/${name}`)
+      return portionsOf(part, path, entry)
+    })
   }
 
   async #compareContent(
@@ -129,4 +156,4 @@ function firstNamesOf(tree: Tree): Map<Entry, string> {
 }
 
 /** The mirror's file system may round its times. */
-const inSeconds = (entry: Entry): Entry => ({ ...entry, mtime: entry.mtime.slice(0, -9) })
+const inSeconds = (entry: Metadata): Metadata => ({ ...entry, mtime: entry.mtime.slice(0, -9) })

@@ -10,12 +10,13 @@ import type { RecoveryContext } from '../context.ts'
 import { rootOwnerOf } from '../data-items.ts'
 import { flushFileSystem, flushFiles } from '../programs.ts'
 import type { BlockSums } from '../trees/block-sums.ts'
-import { describeCopy, openInCopy, sumsOf } from './copy-reading.ts'
+import { describeCopy, examineInCopy, openInCopy, sumsOf } from './copy-reading.ts'
 import { adoptOldData } from './first-copies.ts'
 import type { Mirror } from './mirror.ts'
 import { copyDirectoryOf, MirrorCopy } from './mirror-copy.ts'
 import type {
   DescribedEntry,
+  ExaminedEntry,
   FileRange,
   Greeting,
   MirrorOperations,
@@ -163,6 +164,10 @@ class MirrorSession implements MirrorOperations {
       size += 200 + value[1].size / 400
     }
     return page
+  }
+
+  examine(part: number, paths: string[]): Promise<(ExaminedEntry | null)[]> {
+    return examineInCopy(this.#copyOf(part).top, paths)
   }
 
   async checksums(seed: string, ranges: FileRange[]): Promise<BlockSums[]> {

@@ -32,6 +32,9 @@ export interface Greeting {
 
 export type DescribedEntry = [paths: string[], metadata: Metadata, sums: BlockSums]
 
+/** `names` is empty except for a directory. */
+export type ExaminedEntry = [metadata: Metadata, names: string[]]
+
 /** The regions of a file from `first` to before `end`. */
 export type FileRange = [part: number, path: string, first: number, end: number]
 
@@ -50,6 +53,8 @@ export interface MirrorOperations {
   describe(part: number, seed: string | null): Promise<void>
   /** Empty at the end. */
   nextEntries(): Promise<DescribedEntry[]>
+  /** Reads only these entries of the copy. Null stands for a missing entry. */
+  examine(part: number, paths: string[]): Promise<(ExaminedEntry | null)[]>
   checksums(seed: string, ranges: FileRange[]): Promise<BlockSums[]>
   /** Copies these files to where `prune` finds them, and declares the mirror incomplete. @returns the directories of the copies */
   setAside(files: [part: number, path: string][]): Promise<string[]>

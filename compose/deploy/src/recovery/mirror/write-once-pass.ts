@@ -7,9 +7,10 @@
 import type { Millis } from 'registry/model'
 import { parentOf } from '../../helper/protocol.ts'
 import type { RecoveryContext } from '../context.ts'
+import { slicesOf } from '../trees/listing-slices.ts'
 import { quietUntilNow, settleListed } from '../trees/settled-stamps.ts'
 import { isDirectory, type ListedEntry, type Listing } from '../trees/tree.ts'
-import { TreePass } from '../trees/tree-pass.ts'
+import { type PassSettings, TreePass } from '../trees/tree-pass.ts'
 import { type ScanExtent, WriteOnceScan } from '../trees/write-once-scan.ts'
 import { type WriteOnceTree, youthDuration } from '../trees/write-once-tree.ts'
 import type { MirrorConnection } from './mirror-connection.ts'
@@ -31,7 +32,7 @@ const rereadSizeMax = 32e6
 
 /** @returns the time after the scan, which another pass would mostly save */
 export async function sendWriteOnceChanges(context: RecoveryContext, settings: WriteOncePass): Promise<Millis> {
-  const { connection, part, original, tree, seed, isBeforeMoment } = settings
+  const { connection, original, tree, isBeforeMoment } = settings
   const { top, excluded } = original
   const { signal } = connection
   const start = context.clock()
@@ -44,38 +45,46 @@ export async function sendWriteOnceChanges(context: RecoveryContext, settings: W
   const scanEnd = performance.now()
   requireShortPaths(original, listing)
   if (!isBeforeMoment) for (const path of deleted) unfinished.add(parentOf(path))
-  const scope = scopeOf(tree, listing, isBeforeMoment ? deleted : [])
-  if (listing.length > 0 || scope.size > 0) {
-    const isFlushed = await settleListed(top, listing)
-    const isSettled = (listed: ListedEntry): boolean =>
-      isDirectory(listed) ? isQuiet(listed) && !unfinished.has(listed.paths[0]) : isFlushed(listed)
-    const isPostponed = (listed: ListedEntry): boolean =>
-      isBeforeMoment && listed.size > rereadSizeMax && !isSettled(listed)
-    const before = tree.entries
-    const pass = new TreePass({ top, before, scope, listing, seed, isCoarse: true, isSettled, isPostponed, signal })
-    await connection.sendChanges(part, (sink) => pass.read(sink).then(() => pass.finish(sink)))
-    for (const path of scope) if (!pass.tree.has(path)) tree.set(path, undefined)
-    for (const [path, entry] of pass.tree) tree.set(path, entry)
-    for (const { paths } of listing)
-      for (const path of paths.filter((each) => !pass.tree.has(each))) listAgain(tree, parentOf(path))
-    noteYoungFiles(tree, listing, context.clock())
+  const isFlushed = await settleListed(top, listing)
+  const isSettled = (listed: ListedEntry): boolean =>
+    isDirectory(listed) ? isQuiet(listed) && !unfinished.has(listed.paths[0]) : isFlushed(listed)
+  const removed = isBeforeMoment ? deleted.flatMap((path) => [path, ...tree.descendantsOf(path)]) : []
+  const removedEntries = removed.flatMap((path) => tree.entries.get(path) ?? [])
+  for (const slice of slicesOf(listing, removedEntries)) {
+    await sendSlice(settings, slice.listing, slice.deletes ? removed : [], isSettled)
+    noteYoungFiles(tree, slice.listing, context.clock())
   }
   if (isBeforeMoment) tree.ageFiles(start)
   tree.isUncompared = false
   return performance.now() - scanEnd
 }
 
-/** The known paths that the pass may change. A file that has taken the place of a directory is an addition. */
-function scopeOf(tree: WriteOnceTree, listing: Listing, deleted: readonly string[]): Set<string> {
-  const scope = new Set<string>()
-  const add = (path: string, withDescendants: boolean): void => {
-    if (!tree.entries.has(path)) return
-    scope.add(path)
-    if (withDescendants) for (const each of tree.descendantsOf(path)) scope.add(each)
-  }
-  for (const path of deleted) add(path, true)
-  for (const listed of listing) for (const path of listed.paths) add(path, !isDirectory(listed))
-  return scope
+async function sendSlice(
+  { connection, part, original, tree, seed, isBeforeMoment }: WriteOncePass,
+  listing: Listing,
+  removed: readonly string[],
+  isSettled: PassSettings['isSettled'],
+): Promise<void> {
+  // A file that has taken the place of a directory is an addition.
+  const replaced = listing.flatMap((listed) =>
+    isDirectory(listed) ? listed.paths : listed.paths.flatMap((path) => [path, ...tree.descendantsOf(path)]),
+  )
+  const scope = new Set([...removed, ...replaced].filter((path) => tree.entries.has(path)))
+  const pass = new TreePass({
+    top: original.top,
+    before: tree.entries,
+    scope,
+    listing,
+    seed,
+    isCoarse: true,
+    isSettled,
+    isPostponed: (listed) => isBeforeMoment && listed.size > rereadSizeMax && !isSettled(listed),
+    signal: connection.signal,
+  })
+  await connection.sendChanges(part, (sink) => pass.read(sink).then(() => pass.finish(sink)))
+  for (const path of scope) if (!pass.tree.has(path)) tree.set(path, undefined)
+  for (const [path, entry] of pass.tree) tree.set(path, entry)
+  for (const path of listing.flatMap(({ paths }) => paths)) if (!pass.tree.has(path)) listAgain(tree, parentOf(path))
 }
 
 /** For a directory with a file that the pass could not open. */
