@@ -359,6 +359,15 @@ describe('the mirror of a unit', function () {
       assert.deepEqual(bench.allContents('host2').sort(), ['empty', 'later', 'saved'])
     })
 
+    it('keeps its copy although the download of the new data needs that room', async () => {
+      await bench.expect('backup now shop')
+      const { id } = bench.momentOn('host2')!
+      Object.defineProperty(bench.space, 'host2', { get: () => (bench.mirrorCopiesOn('host2').length > 0 ? 1 : 1e9) })
+      bench.cutPower('host1')
+      assertMentions(await bench.during(bench.expect('failover --yes shop', 1)), 'Free some space')
+      assert.equal(bench.momentOn('host2')?.id, id)
+    })
+
     it('sets its former copy aside when the user accepts the new data', async () => {
       await bench.expect('protect --accept-data shop')
       await bench.untilRoles('host1 host2 armed')

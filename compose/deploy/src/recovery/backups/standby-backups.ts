@@ -46,6 +46,12 @@ export class StandbyBackups {
     return { epoch, counter: snapshots[0]?.counter ?? 0, ...this.#timesOf(jobs, snapshots) }
   }
 
+  /** The IDs of the directories in the backup that `restore` would use. */
+  async dataIds(plan: PlanWithData): Promise<string[]> {
+    const snapshots = (await this.#newestMoment(plan.data.jobs)) ?? []
+    return snapshots.flatMap(({ data = {} }) => Object.values(data).map(({ id }) => id))
+  }
+
   /**
    * Replaces whatever this host has in the containers' mounts, and keeps that under another name.
    * @param outdatedCounter the backup must have a higher counter

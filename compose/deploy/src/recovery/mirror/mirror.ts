@@ -59,8 +59,9 @@ export class Mirror {
       this.#failure = ''
     } catch (error) {
       this.#failure = `${host} cannot apply a round to its mirror: ${messageOf(error)}`
-      if (!record.moment || /no space left|quota exceeded/i.test(this.#failure))
+      if (/no space left|quota exceeded/i.test(this.#failure))
         throw new Error(`${this.#failure}. Free some space`, { cause: error })
+      if (!record.moment) throw new Error(this.#failure, { cause: error })
       log('error', `${this.project}: ${this.#failure}. The next round compares all files`)
       this.invalidate()
       throw new Error(this.#failure, { cause: error })

@@ -105,6 +105,9 @@ export class StandbyData {
       const backupAt = await restore().catch(async (error) => {
         // A mirror that only lacks the room for its journal may be newer than the backup.
         if (!(error instanceof NoRoomForRestore) || (mirror.hasFailed && mirror.records.mirror.moment)) throw error
+        // The mirror may be the last copy of a directory that was replaced.
+        const ids = ['', ...(await this.#backups.dataIds(plan))]
+        if (Object.values(mirror.records.mirror.copies).some(({ origin }) => !ids.includes(origin))) throw error
         await mirror.removeCopies()
         return restore()
       })
