@@ -26,6 +26,10 @@ export interface ComposeProject {
   parentPaths?: string[]
   /** Not from Compose: the numbers that a service's containers will have, if those have gaps. See `predictContainerNumbers`. */
   containerNumbers?: Record<string, number[]>
+  /** Not from Compose: what the keys of `x-rollcall.data` with a variable or `~` stand for. See `expandDataKeys`. */
+  expandedDataKeys?: Record<string, string>
+  /** Not from Compose: set if the services of inactive profiles are missing, because one of them is invalid. */
+  lacksProfiles?: boolean
 }
 
 export interface ComposeService {
@@ -36,6 +40,8 @@ export interface ComposeService {
   container_name?: string
   profiles?: string[]
   labels?: Record<string, string>
+  command?: string[] | null
+  environment?: Record<string, string | null>
   scale?: number
   deploy?: {
     mode?: string
