@@ -63,7 +63,7 @@ async function create(
   const { service, number, isOneOff, directory } = identity
   const project = requestedProject(read?.project ?? { name: identity.project, services: {} }, identity, request)
   const model = { project, directory }
-  const placement = (await deployment.place(model, [service]))[service]
+  const placement = (await deployment.place(model, [service], read))[service]
   const plannedHost = (!isOneOff && placement?.replicas[number]) || placement?.host || ''
   const host = deployment.reachableHost(requiredHost?.name ?? plannedHost, service)
   const predecessor = isOneOff ? undefined : predecessorOf(deployment, identity)

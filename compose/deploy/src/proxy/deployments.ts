@@ -5,6 +5,7 @@
 import { statSync } from 'node:fs'
 import { messageOf } from '../model/errors.ts'
 import type { ComposeIdentity } from '../model/labels.ts'
+import type { ComposeProject } from '../model/placement/compose-project.ts'
 import { SerialQueues } from '../model/serial-queues.ts'
 import type { FileSource } from '../operations/projects/deployed-files.ts'
 import type { Deployment } from '../operations/projects/deployment.ts'
@@ -12,7 +13,7 @@ import { beginDeployment } from '../operations/projects/deployment.ts'
 import type { ProjectModel } from '../operations/projects/project-planner.ts'
 import type { Resources } from '../resources/resources.ts'
 import { readProject } from './docker-cli.ts'
-import { modelWith, readVariables } from './variables.ts'
+import { expandDataKeys, modelWith, readVariables } from './variables.ts'
 
 const idleTimeout = 5000
 
@@ -101,9 +102,14 @@ export class Deployments {
       ...files.flatMap((file) => ['-f', file]),
       ...environmentFiles.flatMap((file) => ['--env-file', file]),
     ]
+    const readExpanded = async (): Promise<ComposeProject> => {
+      const read = await readProject(options, directory)
+      await expandDataKeys(read, directory, environmentFiles)
+      return read
+    }
     const model =
       models?.get(key) ??
-      Promise.all([readProject(options, directory), readVariables(directory, environmentFiles)]).then(
+      Promise.all([readExpanded(), readVariables(directory, environmentFiles)]).then(
         ([read, variables]) => modelWith(read, directory, variables),
         (error) => {
           this.#resources.log(

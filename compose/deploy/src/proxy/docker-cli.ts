@@ -117,8 +117,11 @@ export async function readProject(
   const readAll = (...flags: string[]): Promise<ComposeProject> =>
     lenientConfig([...options, '--profile=*'], flags, input).catch(async () => {
       const enabled = await lenientConfig(options, flags, input).catch(() => undefined)
-      if (enabled && named.every((name) => name in enabled.services)) return enabled
-      return lenientConfig(options, [...flags, ...Object.keys(enabled?.services ?? {}), ...named], input)
+      const selected =
+        enabled && named.every((name) => name in enabled.services)
+          ? enabled
+          : await lenientConfig(options, [...flags, ...Object.keys(enabled?.services ?? {}), ...named], input)
+      return { ...selected, lacksProfiles: true }
     })
   const [project, directory] = await Promise.all([readAll(), location])
   const mayHaveParentPaths = Object.values(project.services)

@@ -1,7 +1,9 @@
 /** Asks Compose for variables, by letting Compose interpolate them. `config --environment` is missing from older releases. */
 import { existsSync, readFileSync, statSync } from 'node:fs'
+import { homedir } from 'node:os'
 import { typedTruth } from 'registry/typed-values'
 import { checkedDefault } from '../model/backups/backup-policy.ts'
+import { givenDataKeys } from '../model/data-settings.ts'
 import { Refusal } from '../model/errors.ts'
 import { failoverBackups, settingsOf } from '../model/failover/project-settings.ts'
 import type { ComposeProject } from '../model/placement/compose-project.ts'
@@ -28,9 +30,37 @@ export async function readVariables(directory: string, files: readonly string[])
   const { env } = process
   if (!env.COMPOSE_ENV_FILES && ![...files, '.env', `${directory}/.env`].some(maySetVariables))
     return Object.fromEntries(names.flatMap((name) => (env[name] ? [[name, env[name]]] : [])))
-  const labels = Object.fromEntries(names.map((name) => [name, `\${${name}:-}`]))
+  const texts = Object.fromEntries(names.map((name) => [name, `\${${name}:-}`]))
+  const values = await interpolate(texts, 'variables', directory, files)
+  return Object.fromEntries(Object.entries(values).filter(([, value]) => value !== ''))
+}
+
+/**
+ * Sets `expandedDataKeys`. Compose expands variables and `~` in the source of a mount, but not in the key that repeats the source.
+ * @param files the `--env-file`s
+ */
+export async function expandDataKeys(
+  project: ComposeProject,
+  directory: string,
+  files: readonly string[],
+): Promise<void> {
+  const keys = givenDataKeys(project).filter((key) => /^~|\$/.test(key))
+  if (keys.length === 0) return
+  const texts = Object.fromEntries(keys.map((key, at) => [`key${at}`, key]))
+  const hasVariables = keys.some((key) => key.includes('$'))
+  const values = hasVariables ? await interpolate(texts, project.name, directory, files) : texts
+  const expanded = keys.map((key, at) => [key, (values[`key${at}`] ?? '').replace(/^~\/?/, () => `${homedir()}/`)])
+  project.expandedDataKeys = Object.fromEntries(expanded)
+}
+
+async function interpolate(
+  labels: Record<string, string>,
+  project: string,
+  directory: string,
+  files: readonly string[],
+): Promise<Record<string, string>> {
   const options = [
-    '--project-name=variables',
+    `--project-name=${project}`,
     '--file=-',
     // A project from Git or from a registry has no directory.
     ...(existsSync(directory) ? [`--project-directory=${directory}`] : []),
@@ -41,7 +71,7 @@ export async function readVariables(directory: string, files: readonly string[])
     [],
     JSON.stringify({ services: { variables: { image: 'none', labels } } }),
   )
-  return Object.fromEntries(Object.entries(services.variables?.labels ?? {}).filter(([, value]) => value !== ''))
+  return services.variables?.labels ?? {}
 }
 
 /** Only Compose knows the syntax of an env file. A named pipe must stay unread. */

@@ -8,7 +8,7 @@ import type { ComposeProject } from '../../model/placement/compose-project.ts'
 import { setReplicaCount } from '../../model/requested-project.ts'
 import type { ProjectModel } from '../../operations/projects/project-planner.ts'
 import { lenientConfig, readProject } from '../../proxy/docker-cli.ts'
-import { modelWith, readVariables } from '../../proxy/variables.ts'
+import { expandDataKeys, modelWith, readVariables } from '../../proxy/variables.ts'
 import { commitOf } from '../../resources/files/checkout.ts'
 import { type ComposeArguments, isSet, requestedScales } from './compose-arguments.ts'
 
@@ -54,6 +54,7 @@ export async function readLocalProject(parsed: ComposeArguments, input: string |
       named,
     ),
   ])
+  await expandDataKeys(project, directory, environmentFiles)
   for (const [name, count] of requestedScales(parsed)) {
     const service = project.services[name]
     if (service !== undefined) setReplicaCount(service, count)

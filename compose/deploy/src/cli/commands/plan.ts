@@ -2,6 +2,7 @@
 
 import { print } from 'registrator/print'
 import type { Cluster } from '../../engine/cluster.ts'
+import { dataSettingsOf } from '../../model/data-settings.ts'
 import type { Placement } from '../../model/placement/placement-shapes.ts'
 import { unsupportedKeys } from '../../model/placement/unsupported.ts'
 import { describeRevision } from '../../model/revision.ts'
@@ -123,6 +124,7 @@ export async function previewProject(resources: Resources, local: LocalProject):
   const standbys = await plannedStandbys(resources, recovery, { planner, state }, local, local.services, services)
   const errors = [
     ...unsupportedKeys({ ...local.project, services: selected(local.project.services) }),
+    ...dataSettingsOf(local.project, local.directory).faults,
     ...(await backupObstacles(resources, recovery, local, selected(services)).finally(() => recovery.close())),
     ...obstaclesIn(standbys),
     ...conflicts

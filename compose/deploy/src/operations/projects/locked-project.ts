@@ -4,6 +4,7 @@
  */
 import type { Host } from '../../engine/hosts.ts'
 import type { Completed } from '../../model/completed-step.ts'
+import { dataSettingsOf } from '../../model/data-settings.ts'
 import type { ContainerSummary } from '../../model/docker-shapes.ts'
 import { Refusal } from '../../model/errors.ts'
 import { unitsWith } from '../../model/failover/failover-records.ts'
@@ -121,11 +122,20 @@ export class LockedProject {
     )
   }
 
-  /** Places the whole project. @throws Refusal if one of `services` is unsupported, has a conflict or needs an unreachable host */
-  place(model: ProjectModel, services: readonly string[]): Promise<Record<string, ServicePlacement>> {
+  /**
+   * Places the whole project.
+   * @param declared the project as its file has it, if `model` has the mounts of a request
+   * @throws Refusal if one of `services` is unsupported, has a conflict or needs an unreachable host
+   */
+  place(
+    model: ProjectModel,
+    services: readonly string[],
+    declared: ProjectModel = model,
+  ): Promise<Record<string, ServicePlacement>> {
     return this.#queues.run('placement', async () => {
       const selected = Object.entries(model.project.services).filter(([name]) => services.includes(name))
       const unsupported = unsupportedKeys({ ...model.project, services: Object.fromEntries(selected) })
+      unsupported.push(...dataSettingsOf(declared.project, declared.directory).faults)
       if (unsupported.length > 0) throw new Refusal(unsupported.join('\n'))
       const placement = await this.planner.place(model)
       const conflicts = placement.conflicts.filter((conflict) =>
