@@ -17,6 +17,9 @@ export type DataModes = Readonly<Record<string, DataMode>>
 /** By the name of the volume, or by the path that containers mount on one host. */
 export type HostDataModes = Readonly<Record<string, DataMode>>
 
+/** Whether no copy of the mount has its files. */
+export const leavesOutFiles = (mode: DataMode | undefined): boolean => mode === 'disposable' || mode === 'shared'
+
 /** Undefined without any mode, so that the plans of other projects keep their hashes. */
 export function dataModesAt(place: ProjectPlace, modes: DataModes = {}): HostDataModes | undefined {
   const entries = Object.entries(modes).map(([key, mode]) => {

@@ -1,6 +1,7 @@
 /** The volumes and paths that the services of a Compose file mount, by the names that `x-rollcall.data` uses. Pure. */
 import { posix } from 'node:path'
 import { type DataKind, dataKindOf } from './data-kinds.ts'
+import type { DataMode, DataModes } from './data-modes.ts'
 import { deviceOf, isSystemPath } from './data-places.ts'
 import { databaseAt } from './database-data.ts'
 import { union } from './lists.ts'
@@ -57,10 +58,17 @@ export function declaredMountsOf(project: ComposeProject, directory: string): De
 
 export const isWritten = ({ uses }: DeclaredMount): boolean => uses.some(({ isWritable }) => isWritable)
 
+export const modeOfDeclared = (modes: DataModes | undefined, { keys }: DeclaredMount): DataMode | undefined =>
+  keys.map((key) => modes?.[key]).find(Boolean)
+
+/** Such as "the volume uploads". */
+export const describeMount = ({ name, volumeNames }: DeclaredMount): string =>
+  `the ${volumeNames.includes(name) ? 'volume' : 'path'} ${name}`
+
 /** The name as a key of `x-rollcall.data`, with the quotes and escapes that a Compose file needs. */
 export function dataKeyText({ name }: Pick<DeclaredMount, 'name'>): string {
   const isPlain = /^(\.\.?\/|[a-z/])[\w./-]*$/i.test(name) && !/^(true|false|null)$/i.test(name)
-  return isPlain ? name : JSON.stringify(name.replaceAll('$', () => '$$'))
+  return isPlain ? name : `'${name.replace(/[$']/g, '$&$&')}'`
 }
 
 const keysOf = (project: ComposeProject, directory: string, entry: Entry): string[] =>

@@ -60,6 +60,8 @@ export interface UncoveredData {
   reason: 'no-label' | 'no-container' | 'remote'
   /** Such as "the volume shop_data". */
   titles: string[]
+  /** The lines for `x-rollcall.data` that would end the warning, such as `cache: disposable`. */
+  lines?: string[] | undefined
 }
 
 export type RecordedContainer = Pick<ContainerSummary, 'Id' | 'Names' | 'Image' | 'Created' | 'Labels'> & {

@@ -11,6 +11,7 @@ import { requestedMounts, requestedProject, sharedContainers } from '../model/re
 import { createOn } from '../operations/create-container.ts'
 import { addLogRotation } from '../operations/log-rotation.ts'
 import type { Deployment } from '../operations/projects/deployment.ts'
+import { sharedDataWarnings } from '../operations/projects/mode-warnings.ts'
 import type { ProjectModel } from '../operations/projects/project-planner.ts'
 import { noSuchImage, type ProvidedImage } from '../resources/images/images.ts'
 import { plannedHosts } from '../resources/images/project-images.ts'
@@ -83,6 +84,7 @@ async function create(
   if (!isOneOff) await deployment.history.attempt(service, imageName, imageId, host.name)
   if (!isOneOff) deployment.revisions.noteCreation(service, read)
   if (!isOneOff && read) await deployment.backups.noteModel(service, read)
+  if (!isOneOff && read) noteModes(context, deployment, read, service)
   await provideMounts(context, deployment, host, model, service, request)
   if (!isOneOff && identity.project !== '') await addLogRotation(deployment, host, request)
   if (predecessor !== undefined) warnOfChangedPaths(deployment, service, predecessor, request)
@@ -117,6 +119,13 @@ async function create(
   if (rollout === undefined && predecessor?.State === 'running' && (await wantsRolling()))
     created.Warnings = [...(created.Warnings ?? []), 'Only "docker rollcall compose up -d" updates without downtime']
   return created
+}
+
+/** Without an announced command, nothing tells that Compose has succeeded, so a new container counts as deployed. */
+function noteModes({ deployments }: ProxyContext, deployment: Deployment, model: ProjectModel, service: string): void {
+  const isAnnounced = deployments.announcement?.project.name === model.project.name
+  deployment.modes.note(model, { services: [service], phase: isAnnounced ? 'creating' : 'deployed' })
+  if (!isAnnounced) for (const warning of sharedDataWarnings(model, [service])) deployment.warn(warning)
 }
 
 /** Plain Compose would keep a container that is recreated only because failover begins or ends, so its data keeps its host name. */

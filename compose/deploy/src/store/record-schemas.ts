@@ -39,7 +39,7 @@ const service = z.object({
   formerData: z.optional(
     z.array(z.object({ host: text, source: z.union([dockerName, normalPath]), target: z.optional(text) })),
   ),
-  uncoveredData: z.optional(z.array(z.object({ reason: text, titles: texts }))),
+  uncoveredData: z.optional(z.array(z.object({ reason: text, titles: texts, lines: z.optional(texts) }))),
 })
 
 const dataIdentity = z.object({ key: text, id: text.check(z.regex(/^[0-9a-f]*$/)), isNew: z.boolean() })

@@ -7,7 +7,7 @@ warnings about data name dropped paths, and cost an unchanged up no helper:
 warnings about data name only the anonymous volume of a renamed service, also while its host is down:
   - - 'Warning: db no longer mounts the anonymous volume at /data1, whose data stays on host2. To get the data back, copy it from the volume ID. If you no longer need it, run "docker volume rm ID" on host2.'
 warnings about data name each volume and path that no backup covers, if the project has backups:
-  - - "Warning: no backup covers the path /srv/app2 and the anonymous volume at /data3, to which web writes. Give web the label rollcall.backup=1h, or rollcall.backup=off if it needs no backup."
-    - "Warning: no backup covers the volume shop_nas, to which web writes. Backups leave out network shares, devices and volumes of other drivers, so back the data up in another way."
+  - - 'Warning: no backup covers the path /srv/app2 and the anonymous volume at /data3, to which web writes. Give web the label rollcall.backup=1h, or rollcall.backup=off if it needs no backup. If the data may be lost, like a cache, add "/srv/app2: disposable" to x-rollcall.data.'
+    - 'Warning: no backup covers the volume shop_nas, to which web writes. Backups leave out network shares, devices and volumes of other drivers, so back the data up in another way. If every host can mount the data, add "nas: shared" to x-rollcall.data.'
 warnings about data name a volume that only a job writes, until a service with backups mounts it:
-  - - "Warning: no backup covers the volume shop_dumps, to which dump writes. dump has no lasting container. Also mount the data, writable, in a service with backups, or give dump the label rollcall.backup=off."
+  - - 'Warning: no backup covers the volume shop_dumps, to which dump writes. dump has no lasting container. Also mount the data, writable, in a service with backups, or give dump the label rollcall.backup=off. If the data may be lost, like a cache, add "dumps: disposable" to x-rollcall.data.'

@@ -2,6 +2,7 @@
 import { ageText, newestBackupTime } from 'registry/backup-reports'
 import { timeText } from '../../model/backups/backup-order.ts'
 import { backupPolicyOf, intervalText } from '../../model/backups/backup-policy.ts'
+import { dataSettingsOf } from '../../model/data-settings.ts'
 import { defaultBackupOf, serviceDefaultsOf } from '../../model/failover/service-defaults.ts'
 import { dataMountsOf } from '../../model/placement/project-data.ts'
 import { servicesWithData } from '../../operations/backups/backup-obstacles.ts'
@@ -28,10 +29,15 @@ export async function plannedBackups(
   const timeOf = (name: string): number => newestBackupTime(reports.filter(({ service }) => service === name))
   const written = dataMountsOf(project, directory).filter(({ isWritable }) => isWritable)
   const keysOf = (name: string): string[] => written.flatMap(({ service, key }) => (service === name ? key : []))
-  const withData = servicesWithData(local)
+  const { modes = {} } = dataSettingsOf(project, directory)
+  const hasOnlySharedData = (name: string): boolean =>
+    keysOf(name).length > 0 &&
+    keysOf(name).every((key) => modes[key] === 'shared') &&
+    !project.services[name]?.volumes?.some(({ type, source }) => type === 'volume' && !source)
+  const withData = servicesWithData(local).filter((name) => !hasOnlySharedData(name))
   const entries = local.services.flatMap((name): [string, PlannedBackup][] => {
     const defaultBackup = defaultBackupOf(serviceDefaultsOf(local, name, hasMirrorDefault))
-    const policy = backupPolicyOf(project.services[name]?.labels, defaultBackup)
+    const policy = hasOnlySharedData(name) ? undefined : backupPolicyOf(project.services[name]?.labels, defaultBackup)
     const covering = withData.filter(
       (other) => keysOf(name).length > 0 && keysOf(name).every((key) => keysOf(other).includes(key)),
     )

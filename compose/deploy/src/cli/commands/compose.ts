@@ -16,7 +16,7 @@ import type { ProxyContext } from '../../proxy/call.ts'
 import { runDocker } from '../../proxy/docker-cli.ts'
 import { createProxy, type DockerProxy } from '../../proxy/proxy.ts'
 import { type ComposeArguments, creatingCommands, isSet, parseComposeArguments } from './compose-arguments.ts'
-import { warnOfFormerData, warnOfUncoveredData } from './data-warnings.ts'
+import { recordModes, warnOfFormerData, warnOfUncoveredData } from './data-warnings.ts'
 import { type LocalProject, readInput, readLocalProject } from './local-project.ts'
 import { withoutPipes } from './piped-files.ts'
 import { planProject, previewProject } from './plan.ts'
@@ -167,6 +167,7 @@ export async function changeProject(
   const warnOfData = (): Promise<void> =>
     deployments.change(local.project.name, async (deployment) => {
       await deployment.observe()
+      recordModes(deployment, local)
       warnOfUncoveredData(deployment, local)
       await warnOfFormerData(context, deployment, local, before)
     })

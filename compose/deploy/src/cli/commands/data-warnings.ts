@@ -3,8 +3,10 @@ import type { Client } from 'registry/client'
 import { messageOf } from '../../model/errors.ts'
 import { type HostContainer, serviceRecordIn } from '../../model/observed-record.ts'
 import type { ProjectRecord } from '../../model/project-record.ts'
+import type { Deployment } from '../../operations/projects/deployment.ts'
 import { formerDataOf, formerDataText, recordFormerData, unusedData } from '../../operations/projects/former-data.ts'
 import type { LockedProject } from '../../operations/projects/locked-project.ts'
+import { postponedModeWarnings } from '../../operations/projects/mode-warnings.ts'
 import type { ProjectModel } from '../../operations/projects/project-planner.ts'
 import { observeProject } from '../../operations/projects/project-state.ts'
 import { sendersOf, uncoveredData, uncoveredDataText } from '../../operations/projects/uncovered-data.ts'
@@ -32,6 +34,12 @@ export async function warnOfFormerData(
   } catch (error) {
     deployment.warn(`cannot look for data that the services no longer mount: ${messageOf(error)}`)
   }
+}
+
+/** Call when Compose has deployed the services, and before `warnOfUncoveredData`. */
+export function recordModes(deployment: Deployment, model: ProjectModel & { services: string[] }): void {
+  const changes = deployment.modes.note(model, { services: model.services, phase: 'deployed' })
+  for (const warning of postponedModeWarnings(changes)) deployment.warnEachTime(warning)
 }
 
 export function warnOfUncoveredData(deployment: LockedProject, model: ProjectModel): void {

@@ -16,6 +16,8 @@ import {
   plannedStandbys,
   type UnitChoice,
 } from '../../operations/failover/standby-choices.ts'
+import { type ModeChange, modeChanges } from '../../operations/projects/mode-changes.ts'
+import { modeWarnings, postponedModeWarnings } from '../../operations/projects/mode-warnings.ts'
 import { pendingSteps } from '../../operations/projects/pending-work.ts'
 import { ProjectPlanner } from '../../operations/projects/project-planner.ts'
 import type { ProjectState } from '../../operations/projects/project-state.ts'
@@ -33,6 +35,7 @@ import { type Resources, resourcesOf } from '../../resources/resources.ts'
 import { UsageError } from '../command-line.ts'
 import { backupTables, plannedBackups } from './backup-table.ts'
 import { parseComposeArguments } from './compose-arguments.ts'
+import { dataTables, plannedData } from './data-table.ts'
 import { failoverTables, plannedFailover } from './failover-table.ts'
 import { type LocalProject, readInput, readLocalProject } from './local-project.ts'
 import { withoutPipes } from './piped-files.ts'
@@ -66,6 +69,8 @@ export async function plan(cluster: Cluster, args: string[], resources = resourc
   const { revision, ...changes } = await previewChanges(resources, { ...local, state, placed, configHashes })
   const warnings = [...placement.warnings, ...changes.warnings]
   const backups = await plannedBackups(resources, local, placement.hasMirrorDefault)
+  const data = plannedData(placement.modes)
+  const changesModes = data.some(({ mode, currentMode }) => mode !== currentMode)
   if (format === 'json') {
     const services = changes.services.map((each) => ({
       ...each,
@@ -75,10 +80,10 @@ export async function plan(cluster: Cluster, args: string[], resources = resourc
       failover: plannedFailover(standbys.find(({ service, members = [service] }) => members.includes(each.service))),
     }))
     const running = revision ? { number: revision.number, by: revision.by, at: revision.at } : null
-    const hasChanges = changeSections(changes.services).length > 0
+    const hasChanges = changeSections(changes.services).length > 0 || changesModes
     print(
       JSON.stringify(
-        { project: local.project.name, revision: running, hasChanges, pending, services, warnings, errors },
+        { project: local.project.name, revision: running, hasChanges, pending, services, data, warnings, errors },
         undefined,
         2,
       ),
@@ -92,9 +97,10 @@ export async function plan(cluster: Cluster, args: string[], resources = resourc
         table,
         ...failoverTables(standbys),
         ...backupTables(backups),
+        ...dataTables(data),
         ...(steps ? [`"up" would check: ${steps}`] : []),
         ...origin,
-        ...(sections.length > 0 || errors.length > 0 ? sections : ['Nothing would change.']),
+        ...(sections.length > 0 || changesModes || errors.length > 0 ? sections : ['Nothing would change.']),
       ].join('\n\n'),
     )
   }
@@ -110,6 +116,7 @@ interface PlacementPreview {
   state: ProjectState
   standbys: UnitChoice[]
   hasMirrorDefault: boolean
+  modes: ModeChange[]
   warnings: string[]
   errors: string[]
 }
@@ -122,6 +129,11 @@ export async function previewProject(resources: Resources, local: LocalProject):
   const usedHosts = Object.values(selected(services)).flatMap(({ replicas }) => Object.values(replicas))
   const recovery = new RecoveryHosts(resources)
   const standbys = await plannedStandbys(resources, recovery, { planner, state }, local, local.services, services)
+  const modes = modeChanges(state, local, { services: local.services, phase: 'deployed' })
+  const dataWarnings = [
+    ...(await modeWarnings(recovery, local, selected(services), standbys)),
+    ...postponedModeWarnings(modes),
+  ]
   const errors = [
     ...unsupportedKeys({ ...local.project, services: selected(local.project.services) }),
     ...dataSettingsOf(local.project, local.directory).faults,
@@ -148,7 +160,8 @@ export async function previewProject(resources: Resources, local: LocalProject):
     state,
     standbys,
     hasMirrorDefault: await usesMirrorDefault(recovery, state.record, local.project),
-    warnings: [...warnings, ...versions, ...failoverWarnings(state, local, standbys)],
+    modes,
+    warnings: [...warnings, ...versions, ...failoverWarnings(state, local, standbys), ...dataWarnings],
     errors,
   }
 }

@@ -14,6 +14,7 @@ import {
 } from '../../operations/failover/standby-choices.ts'
 import { unableJobHost } from '../../operations/jobs/job-plans.ts'
 import type { LockedProject } from '../../operations/projects/locked-project.ts'
+import { modeWarnings } from '../../operations/projects/mode-warnings.ts'
 import type { ProjectWithRevisions } from '../../operations/revisions/project-revisions.ts'
 import type { ProxyContext } from '../../proxy/call.ts'
 import { isPerHostVolume } from '../../proxy/resource-routes.ts'
@@ -74,6 +75,7 @@ async function checkedPlacement(
   if (obstacles.length > 0) throw new Refusal(obstacles.join('\n'))
   if (command !== 'up') return { placed, standbys }
   for (const warning of failoverWarnings(state, local, standbys)) deployment.warn(warning)
+  for (const warning of await modeWarnings(recovery, local, selected, standbys)) deployment.warnEachTime(warning)
   context.images.composeLabels.outdatedIds = outdatedContainers(state, local).map(({ container }) => container.Id)
   return { placed, standbys }
 }

@@ -13,7 +13,7 @@ import type { ProxyContext } from '../../proxy/call.ts'
 import { unknownSummary } from '../../proxy/container-directory.ts'
 import { readDeployKeys } from '../../store/deploy-keys.ts'
 import { type ComposeArguments, isSet } from './compose-arguments.ts'
-import { warnOfFormerData, warnOfUncoveredData } from './data-warnings.ts'
+import { recordModes, warnOfFormerData, warnOfUncoveredData } from './data-warnings.ts'
 import type { LocalProject } from './local-project.ts'
 import { type PlacedProject, placeAndAnnounce, requireChangeable } from './project-checks.ts'
 import { rolloutOf, runRollout } from './rolling-up.ts'
@@ -126,6 +126,7 @@ async function recordContainers(
     await deployment.observe()
   }
   for (const service of local.services) await deployment.backups.noteModel(service, local)
+  recordModes(deployment, local)
   await context.volumes.confirmAdoption(
     state.containers.filter(
       ({ container: { Labels } }) =>

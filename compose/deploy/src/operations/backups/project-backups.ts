@@ -10,7 +10,6 @@ import { backupPolicyOf } from '../../model/backups/backup-policy.ts'
 import type { BackupAssignment } from '../../model/backups/backup-records.ts'
 import { type RecoveryPlan, readableTargets, repositoryNameOf } from '../../model/backups/recovery-plan.ts'
 import type { Completed } from '../../model/completed-step.ts'
-import { dataSettingsOf } from '../../model/data-settings.ts'
 import { messageOf, Refusal } from '../../model/errors.ts'
 import { failoverBackups, settingsKey } from '../../model/failover/project-settings.ts'
 import {
@@ -66,7 +65,6 @@ export class ProjectBackups {
     const hasMirrorDefault = await usesMirrorDefault(recovery, state.record, model.project)
     const record = state.record.services[service]
     if (record === undefined) return
-    state.record.dataModes = dataSettingsOf(model.project, model.directory).modes
     const wasRecorded = hasRecordedMirrorDefault(state.record)
     Object.assign(record, serviceDefaultsOf(model, service, hasMirrorDefault))
     this.#beginsMirrorDefault ||= hasMirrorDefault && !wasRecorded && hasRecordedMirrorDefault(state.record)

@@ -21,6 +21,7 @@ import { recoverReplacements } from '../updates/recovery.ts'
 import { DeployedFiles } from './deployed-files.ts'
 import { LockedProject } from './locked-project.ts'
 import { containersOf, observeProject, type ProjectState, refreshProject } from './project-state.ts'
+import { RecordedModes } from './recorded-modes.ts'
 import { unprotectedServices } from './requested-protection.ts'
 
 /** Takes the lock, and records the containers and data that the project has already. */
@@ -64,6 +65,7 @@ export class Deployment extends LockedProject {
   readonly failover: ProjectFailover
   readonly backups: ProjectBackups
   readonly jobs: ProjectJobs
+  readonly modes: RecordedModes
   /** The services of which a client has stopped a container. */
   readonly stoppedServices = new Set<string>()
   /** After `end`: the services that may lack their backups or their standby, unless a warning has said so. */
@@ -85,6 +87,7 @@ export class Deployment extends LockedProject {
     this.failover = new ProjectFailover(resources, this)
     this.backups = new ProjectBackups(resources, this)
     this.jobs = new ProjectJobs(resources, this)
+    this.modes = new RecordedModes(resources, this)
   }
 
   /** Records the result, removes the copies that no container needs any more, and releases the lock. Never fails. */

@@ -1,7 +1,10 @@
 /** The writable data that no backup covers, in a project with backups. Only a host knows which paths are network mounts. Pure. */
 import { backupLabel, backupPolicyOf } from '../../model/backups/backup-policy.ts'
 import { dataKindOf } from '../../model/data-kinds.ts'
+import { type DataMode, leavesOutFiles } from '../../model/data-modes.ts'
 import { deviceOf, isSystemPath } from '../../model/data-places.ts'
+import { dataSettingsKey, dataSettingsOf, obstacleToMode } from '../../model/data-settings.ts'
+import { dataKeyText, declaredMountsOf, modeOfDeclared } from '../../model/declared-mounts.ts'
 import type { MountPoint } from '../../model/docker-shapes.ts'
 import { composeIdentity } from '../../model/labels.ts'
 import { union } from '../../model/lists.ts'
@@ -13,11 +16,14 @@ import type { UncoveredData } from '../../model/project-record.ts'
 import type { ProjectModel } from './project-planner.ts'
 import { containersOf, type ProjectState } from './project-state.ts'
 
-/** By service. Leaves out the services that turn their backups off. */
+/** By service. Leaves out the services that turn their backups off, and disposable and shared data. */
 export function uncoveredData(state: ProjectState, model: ProjectModel): Map<string, UncoveredData[]> {
   const { project, directory } = model
   const senders = sendersOf(state, model)
-  const written = dataMountsOf(project, directory).filter((mount) => mount.isWritable && storageOf(model, mount))
+  const needsBackup = ({ key }: Mount): boolean => !leavesOutFiles(state.record.dataModes?.[key])
+  const written = dataMountsOf(project, directory).filter(
+    (mount) => mount.isWritable && storageOf(model, mount) && needsBackup(mount),
+  )
   const saved = written.filter((mount) => senders.includes(mount.service) && storageOf(model, mount) === 'local')
   const isCovered = ({ key, source }: Mount): boolean =>
     saved.some((outer) => outer.key === key || (outer.source && source && contains(outer.source, source)))
@@ -34,14 +40,18 @@ export function uncoveredData(state: ProjectState, model: ProjectModel): Map<str
       volumes.length + Object.keys(paths).length > 0
     if (!mayWrite || (backupLabel in labels && !backupPolicyOf(labels))) continue
     const own = written.filter((mount) => mount.service === service && !isCovered(mount))
-    const titlesIn = (storage: Storage): string[] =>
-      own.filter((mount) => storageOf(model, mount) === storage).map(describeData)
+    const local = own.filter((mount) => storageOf(model, mount) === 'local')
+    const remote = own.filter((mount) => storageOf(model, mount) === 'remote')
     const anonymous = anonymousVolumesOf(state, service)
       .filter(({ Name }) => !savedVolumes.includes(Name))
       .map(({ Destination }) => `the anonymous volume at ${Destination}`)
     const entries: UncoveredData[] = [
-      { reason: isDeployed ? 'no-label' : 'no-container', titles: union(titlesIn('local'), anonymous) },
-      { reason: 'remote', titles: titlesIn('remote') },
+      {
+        reason: isDeployed ? 'no-label' : 'no-container',
+        titles: union(local.map(describeData), anonymous),
+        lines: linesFor(model, local, 'disposable'),
+      },
+      { reason: 'remote', titles: remote.map(describeData), lines: linesFor(model, remote, 'shared') },
     ]
     if (own.length + anonymous.length > 0)
       found.set(
@@ -52,14 +62,27 @@ export function uncoveredData(state: ProjectState, model: ProjectModel): Map<str
   return found
 }
 
-export function uncoveredDataText(service: string, { reason, titles }: UncoveredData): string {
+export function uncoveredDataText(service: string, { reason, titles, lines = [] }: UncoveredData): string {
   const remedies: Record<UncoveredData['reason'], string> = {
     'no-label': `Give ${service} the label ${backupLabel}=1h, or ${backupLabel}=off if it needs no backup.`,
     'no-container': `${service} has no lasting container. Also mount the data, writable, in a service with backups, or give ${service} the label ${backupLabel}=off.`,
     remote:
       'Backups leave out network shares, devices and volumes of other drivers, so back the data up in another way.',
   }
-  return `no backup covers ${listOf(titles)}, to which ${service} writes. ${remedies[reason] ?? ''}`
+  const text = `no backup covers ${listOf(titles)}, to which ${service} writes. ${remedies[reason] ?? ''}`
+  if (lines.length === 0) return text
+  const condition = reason === 'remote' ? 'If every host can mount the data' : 'If the data may be lost, like a cache'
+  return `${text} ${condition}, add ${listOf(lines.map((line) => `"${line}"`))} to ${dataSettingsKey}.`
+}
+
+/** Never suggests giving up a database, or data that the user has called write-once. */
+function linesFor({ project, directory }: ProjectModel, uncovered: readonly Mount[], mode: DataMode): string[] {
+  const { modes } = dataSettingsOf(project, directory)
+  return declaredMountsOf(project, directory)
+    .filter(({ keys }) => uncovered.some(({ key }) => keys.includes(key)))
+    .filter((mount) => !mount.uses.some(({ database }) => database) && !modeOfDeclared(modes, mount))
+    .filter((mount) => !obstacleToMode(mount, mode))
+    .map((mount) => `${dataKeyText(mount)}: ${mode}`)
 }
 
 /** The services that have a container and backups. */
