@@ -10,3 +10,6 @@ const systemPaths = [
 
 /** Whether a mount of this path of the host is never data, even if it is writable. */
 export const isNeverData = (path: string): boolean => systemPaths.some((pattern) => pattern.test(path))
+
+/** Where a host keeps the writable mounts of a project's directory, unless the project was adopted there. */
+export const defaultDataDirectory = (project: string): string => `/var/lib/rollcall-projects/${project}/files`

@@ -59,6 +59,7 @@ export interface ClusterApi extends SelfApi, Pick<MembersApi, 'members' | 'leade
       | 'replacedContainers'
       | 'scheduledJobs'
       | 'security'
+      | 'uncopiedMounts'
     >
   readonly local: Pick<LocalApi, 'services'>
   readonly notices: Pick<NoticesApi, 'own'>
@@ -184,6 +185,7 @@ export function* clusterStateSteps(
     hidesHosts: hidesHosts(catalog),
     replaced: api.view.replacedContainers(),
     ownerships: api.view.ownerships(),
+    uncopied: api.view.uncopiedMounts(),
     history: api.view.deployments().map(({ deployment }) => deployment),
   }
   const hosts: HostState[] = []

@@ -70,6 +70,7 @@ import type { Sha256 } from './secrets.ts'
 import { readSnapshot, SnapshotReader, type StoreState, writeSnapshot } from './snapshot.ts'
 import { eventsOf, type StateChange } from './state-changes.ts'
 import { applyTransaction, readTransaction } from './txn.ts'
+import { readUncopiedMounts, type UncopiedMounts } from './uncopied-mounts.ts'
 import type { CatalogView, EventRows, Indexed, KeysSnapshot, Location, StateExport, StoreView, Topic } from './view.ts'
 import { Watchers } from './watchers.ts'
 import { WriteDeduplication } from './write-deduplication.ts'
@@ -421,6 +422,10 @@ export class Store implements StoreView {
 
   ownerships(): ReadonlyMap<string, Ownership> {
     return readOwnerships(this)
+  }
+
+  uncopiedMounts(): UncopiedMounts {
+    return readUncopiedMounts(this)
   }
 
   scheduledJobs(): (JobName & JobState)[] {

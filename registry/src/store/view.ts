@@ -38,6 +38,7 @@ import type { NetworkPeers } from './network/network-peers.ts'
 import type { NoticeList } from './notices.ts'
 import type { ReadOperation } from './operation.ts'
 import type { ReplacementProgress } from './replacement.ts'
+import type { UncopiedMounts } from './uncopied-mounts.ts'
 
 /**
  * An answer and its index, which is returned as `X-Consul-Index` and used by blocking queries. At least 1. It moves whenever
@@ -261,6 +262,8 @@ export interface StoreView extends KeyReads, CatalogReads, SessionReads, Coordin
   replacedContainers(): ReadonlySet<string>
   /** The hosts of the services with failover, by `PROJECT/SERVICE`. Watch `deploymentTopics`. */
   ownerships(): ReadonlyMap<string, Ownership>
+  /** The mounts that need no backup, because they are disposable or shared. */
+  uncopiedMounts(): UncopiedMounts
   scheduledJobs(): (JobName & JobState)[]
   /** Whether registrators check the TCP ports of containers that have no check. */
   readonly hasDefaultChecks: boolean

@@ -4,6 +4,7 @@
  */
 import { recoveryService } from 'registry/backup-reports'
 import { textOf } from 'registry/client'
+import { projectRecordsPrefix } from 'registry/deployments'
 import { type OverviewShape, projectOverview } from 'registry/overview'
 import { ownershipPrefix } from 'registry/ownership'
 import { replacedPrefix } from 'registry/replaced-containers'
@@ -32,7 +33,7 @@ export async function overviewOf({ agent, engines, time }: ProjectBench): Promis
     sites.node.apply(reportCommand(name, own.map(reportOf)))
     if (isDown) sites.fail(name)
   }
-  for (const prefix of [ownershipPrefix, replacedPrefix])
+  for (const prefix of [ownershipPrefix, projectRecordsPrefix, replacedPrefix])
     for (const pair of (await agent.client.kv.list(prefix)).value)
       await sites.node.request('PUT', `/v1/kv/${pair.Key}`, textOf(pair))
   return projectOverview(sites.status().Overview!, 'shop')

@@ -39,6 +39,7 @@ import type { NoticeList } from '../../store/notices.ts'
 import type { Operation, OperationError, OperationResult, ReadOperation } from '../../store/operation.ts'
 import { hiddenToken } from '../../store/prepared-queries.ts'
 import type { ReplacementProgress } from '../../store/replacement.ts'
+import type { UncopiedMounts } from '../../store/uncopied-mounts.ts'
 import type {
   CatalogView,
   EventRows,
@@ -113,6 +114,11 @@ export class RestrictedView implements StoreView {
   /** A reason can name any host. */
   ownerships(): ReadonlyMap<string, Ownership> {
     return this.#rows.readsCatalog ? this.#view.ownerships() : new Map()
+  }
+
+  /** The names only remove warnings about the mounts in the reports. */
+  uncopiedMounts(): UncopiedMounts {
+    return this.#view.uncopiedMounts()
   }
 
   scheduledJobs(): (JobName & JobState)[] {

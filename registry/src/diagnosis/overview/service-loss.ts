@@ -5,7 +5,7 @@ import { lossDurationText } from '../../api/ownership.ts'
 import type { Millis, NodeName } from '../../model.ts'
 import type { HostState } from '../cluster-state.ts'
 import { backupCoverage, hasUploads } from '../projects/backup-coverage.ts'
-import { isEntryPoint, isServing } from '../projects/container-conditions.ts'
+import { isEntryPoint, isServing, withoutUncopiedMounts } from '../projects/container-conditions.ts'
 import { mirrorLoss } from '../projects/mirror-loss.ts'
 import type { ProjectService } from '../projects/project-state.ts'
 import { type HostBackup, hasFutureDate, writtenData } from '../projects/service-backups.ts'
@@ -82,7 +82,8 @@ function dataLoss(reports: readonly HostBackup[], now: Millis): Millis {
 function replicas({ containers }: ProjectService): Loss {
   if (containers.some(({ isBasic }) => isBasic))
     return uncertain('health and data are unknown until all hosts are upgraded')
-  if (writtenData(containers).length > 0) return uncertain('the other replicas have separate data')
+  if (writtenData(containers.map(withoutUncopiedMounts)).length > 0)
+    return uncertain('the other replicas have separate data')
   return { Outcome: 'continues', Text: 'will keep running on another host' }
 }
 

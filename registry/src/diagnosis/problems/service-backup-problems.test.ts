@@ -5,6 +5,7 @@ import { completed } from '../../../test/completed.ts'
 import { mounted, reported } from '../../../test/reported-containers.ts'
 import { PageReader } from '../../../test/web/page-reader.ts'
 import { type BackupReport, backupMeta, readBackupReports, recoveryService } from '../../api/backup-reports.ts'
+import { projectRecordsPrefix } from '../../api/deployments.ts'
 import { replacedKey } from '../../api/replaced-containers.ts'
 import { projectFamilies } from '../../http/endpoints/agent/project-metrics.ts'
 import { prometheusPage } from '../../http/endpoints/agent/prometheus-page.ts'
@@ -123,6 +124,27 @@ describe('the backups of services', () => {
       JSON.stringify({ Node: 'host2', SkipNodeUpdate: true, Check }),
     )
     assertMentions(problems(), 'overdue', 'future date')
+  })
+
+  it('are not expected for disposable and shared data, which may also be on several hosts', async () => {
+    const { reader, db, tell, row, whatIf, problems } = shop()
+    const sources = ['my_shop_cache', '/mnt/media', '/var/lib/rollcall-projects/my_shop/files/tmp', '/srv/shop/tmp']
+    const cache = reported('cache', { mounts: sources.flatMap((each) => mounted(each).mounts!) })
+    reader.report({ host1: [{ ...cache, id: 'other' }], host2: [db], host3: [cache] })
+    tell('host2', {})
+    const record = (text: string) => reader.node.request('PUT', `/v1/kv/${projectRecordsPrefix}my_shop`, text)
+    const dataModes = { 'volume:my_shop_cache': 'disposable', 'path:/mnt/media': 'shared', 'project:tmp': 'disposable' }
+    const adoptedDirectories = { host3: '/srv/shop' }
+    await record(JSON.stringify({ dataModes, adoptedDirectories }))
+    assert.equal(row('cache'), undefined)
+    assert.deepEqual(whatIf('host3'), [])
+    assert.deepEqual(problems(), [])
+    await record(JSON.stringify({ dataModes: { ...dataModes, 'path:/mnt/media': 'write-once' }, adoptedDirectories }))
+    assertMentions(row('cache').Text, 'no backup of the path /mnt/media is')
+    for (const damaged of ['{"dataModes"', '{"dataModes":null,"adoptedDirectories":[1]}', '["dataModes"]']) {
+      await record(damaged)
+      assertMentions(row('cache').Text, 'my_shop_cache')
+    }
   })
 
   it('cover each volume and path separately, also through an outer directory', () => {

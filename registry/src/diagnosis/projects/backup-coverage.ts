@@ -1,6 +1,6 @@
 /** Which backups have the data of a service. Each volume and path counts separately, because services share data. */
 import { newestBackupTime } from '../../api/backup-reports.ts'
-import { isData } from './container-conditions.ts'
+import { isData, withoutUncopiedMounts } from './container-conditions.ts'
 import type { ProjectService } from './project-state.ts'
 import { type HostBackup, type HostMount, writtenData } from './service-backups.ts'
 
@@ -11,10 +11,10 @@ interface BackupCoverage {
   uncovered: string[]
 }
 
-/** Undefined for a service without data. */
+/** Undefined for a service without data, or with only disposable and shared data and no backups. */
 export function backupCoverage(service: ProjectService, all: readonly ProjectService[]): BackupCoverage | undefined {
   if (hasUploads(service)) return { parts: [service.backups], uncovered: [] }
-  const data = writtenData(service.containers)
+  const data = writtenData(service.containers.map(withoutUncopiedMounts))
   if (data.length === 0) return undefined
   const senders = all.filter(hasUploads).sort((one, other) => oldestFirst(other.backups, one.backups))
   const parts = data.map((mount) => senders.find((sender) => covers(sender, mount, service))?.backups ?? [])
@@ -27,7 +27,7 @@ export function backupCoverage(service: ProjectService, all: readonly ProjectSer
 /** Whether a backup is known to be set up although no host reports an upload. The agents do not see the labels. */
 export const lacksReport = (service: ProjectService): boolean =>
   !hasUploads(service) &&
-  service.containers.some(({ mounts }) => mounts.some(isData)) &&
+  service.containers.map(withoutUncopiedMounts).some(({ mounts }) => mounts.some(isData)) &&
   (service.ownership !== undefined || service.backups.some(({ isSilent }) => !isSilent))
 
 export const hasUploads = ({ backups }: ProjectService): boolean => backups.some(({ kind }) => kind === 'upload')

@@ -20,6 +20,8 @@ export interface ContainerState extends ReportedContainer {
   condition: ContainerCondition
   /** The host has told only the container's name and whether it runs. */
   isBasic: boolean
+  /** The sources of the project's disposable and shared mounts. */
+  uncopiedSources?: ReadonlySet<string> | undefined
 }
 
 export function conditionOf({ state, health, end, phase, isJob }: ReportedContainer): ContainerCondition {
@@ -50,6 +52,12 @@ export const isEntryPoint = ({ ports, urls }: ReportedContainer): boolean =>
 
 export const isData = ({ type, source, isWritable }: Mount): boolean =>
   isWritable && (type === 'volume' || (type === 'bind' && !isNeverData(source)))
+
+/** The container without its disposable and shared mounts, whose loss on one host does no harm. */
+export const withoutUncopiedMounts = (container: ContainerState): ContainerState => ({
+  ...container,
+  mounts: container.mounts.filter(({ source }) => !container.uncopiedSources?.has(source.replace(/\/$/, ''))),
+})
 
 /** `healthy`, `exited with status 1`. */
 export function conditionText(container: ContainerState): string {

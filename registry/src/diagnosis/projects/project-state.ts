@@ -14,6 +14,7 @@ import { type HostProjects, type ProjectContainer, readProjects } from '../../ap
 import { mapSteps, type Steps } from '../../lib/steps.ts'
 import { type NodeName, privateNetworkService, type ServiceName } from '../../model.ts'
 import { type HostReport, isReportCurrent, reportOf } from '../../store/container-reports.ts'
+import type { UncopiedMounts } from '../../store/uncopied-mounts.ts'
 import type { HostState } from '../cluster-state.ts'
 import { type ContainerState, conditionOf, isActive, isServing } from './container-conditions.ts'
 import { memberOwnerships, type UnitOwnership } from './failover-units.ts'
@@ -68,13 +69,14 @@ interface ProjectFacts {
   replaced?: ReadonlySet<string>
   /** By `PROJECT/UNIT`. */
   ownerships?: ReadonlyMap<string, Ownership>
+  uncopied?: UncopiedMounts
 }
 
 /** The projects, sorted by name. @param hosts sorted by name */
 export function* projectStateSteps(
   hosts: readonly HostState[],
   reports: readonly HostReport[],
-  { hasLeader, hidesHosts, history = [], replaced, ownerships }: ProjectFacts,
+  { hasLeader, hidesHosts, history = [], replaced, ownerships, uncopied }: ProjectFacts,
 ): Steps<ProjectState[]> {
   const announced = hosts.flatMap(({ node, instances }) => {
     const network = instances.find(({ service }) => service.name === privateNetworkService)
@@ -100,9 +102,12 @@ export function* projectStateSteps(
   const states: ProjectState[] = []
   for (const name of [...new Set(all.flatMap(({ projects }) => projects))].sort(collator.compare)) {
     const members = all.filter(({ projects }) => projects.includes(name))
-    const containers = members.flatMap((host) =>
-      host.containers.filter((each) => each.project === name && !replaced?.has(each.id) && !hasSuccessor(each)),
-    )
+    const uncopiedSources = uncopied?.get(name)
+    const containers = members
+      .flatMap((host) =>
+        host.containers.filter((each) => each.project === name && !replaced?.has(each.id) && !hasSuccessor(each)),
+      )
+      .map((each) => (uncopiedSources?.size ? { ...each, uncopiedSources } : each))
     const listing = announced
       .filter(({ projects }) => projects.includes(name))
       .map(({ host, containers }) => ({ host, containers: containers.filter(({ project }) => project === name) }))

@@ -9,6 +9,7 @@ import {
   isIdle,
   isRecovering,
   isServing,
+  withoutUncopiedMounts,
 } from './container-conditions.ts'
 import { dependencyFinder } from './dependency-graph.ts'
 import type { ProjectService } from './project-state.ts'
@@ -145,6 +146,6 @@ function isOut({ fault, containers, isJob }: ProjectService): boolean {
 export function splitData({ containers, isJob, fault }: ProjectService): ContainerState[] {
   // The label reaches the hosts one after the other.
   if (isJob || fault?.kind === 'moving' || containers.some(({ hasDataPerHost }) => hasDataPerHost)) return []
-  const withData = containers.filter(({ mounts }) => mounts.some(isData))
+  const withData = containers.map(withoutUncopiedMounts).filter(({ mounts }) => mounts.some(isData))
   return new Set(withData.map(({ host }) => host)).size > 1 ? withData : []
 }
