@@ -4,6 +4,7 @@
  */
 import { defaultDataDirectory } from '../api/data-paths.ts'
 import { projectRecordsPrefix } from '../api/deployments.ts'
+import { parseJsonText } from '../formats/json-text.ts'
 import type { KeyReads } from './view.ts'
 
 /** By project: the names of the volumes, and the paths on the hosts. */
@@ -33,7 +34,7 @@ function sourcesIn(project: string, text: string): string[] {
 
 function fieldsIn(text: string): Record<string, unknown> {
   try {
-    return { ...JSON.parse(text) }
+    return { ...(parseJsonText(text) as object) }
   } catch {
     return {}
   }
