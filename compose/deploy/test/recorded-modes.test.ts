@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import fs from 'node:fs'
 import { dataUnit } from 'registry/ownership'
-import { assertMentions } from '../../../test/mentions.ts'
+import { assertMentions, mentioning } from '../../../test/mentions.ts'
 import { matchSnapshot } from '../../../test/snapshot.ts'
 import { plan } from '../src/cli/commands/plan.ts'
 import { resourcesOf } from '../src/resources/resources.ts'
@@ -145,13 +145,18 @@ describe('the modes of x-rollcall.data', () => {
       return { ...project, 'x-rollcall': bench.settings }
     }
 
-    /** With a stand-in for Docker that only prints the project. @returns the standard output */
-    async function planned(project: object, ...args: string[]): Promise<string> {
+    /** `docker compose config` then prints the project. */
+    function standInForDocker(project: object): void {
       const docker = `${bench.directory}/docker`
       fs.mkdirSync(bench.directory, { recursive: true })
       fs.writeFileSync(`${docker}.json`, JSON.stringify(project))
       fs.writeFileSync(docker, '#!/bin/sh\ncase "$*" in *--format=json*) cat "$0.json" ;; esac\n', { mode: 0o755 })
       process.env.DOCKER_CLI_PLUGIN_ORIGINAL_CLI_COMMAND = docker
+    }
+
+    /** @returns the output */
+    async function planned(project: object, ...args: string[]): Promise<string> {
+      standInForDocker(project)
       const words = ['--project-directory', bench.directory, ...args]
       await bench.run((cluster, open) => plan(cluster, words, open(cluster)))
       return bench.log.join('\n')
@@ -167,6 +172,24 @@ describe('the modes of x-rollcall.data', () => {
       ])
       mark({ cache: 'shared' })
       assertMentions(await planned(withShare()), 'Error: x-rollcall.data', 'local volume')
+    })
+
+    it('are checked and recorded through the context', async () => {
+      const upThroughContext = (): Promise<unknown> => {
+        const project = withShare()
+        standInForDocker(project)
+        const { directory, clock } = bench
+        return bench.command((client, _context, { server }) =>
+          performCommand({ project, directory, client, server, clock }, ['up'], ['web']),
+        )
+      }
+      mark({ nas: 'shared', cach: 'disposable' })
+      await assert.rejects(upThroughContext(), mentioning('"cach"'))
+      assert.equal(bench.stateOf('web'), 'missing')
+      mark({ nas: 'shared', cache: 'disposable' })
+      await upThroughContext()
+      assertMentions(bench.log, 'neither backed up nor fenced')
+      assert.deepEqual(await recorded(), { ...disposableCache, 'volume:shop_nas': 'shared' })
     })
 
     it('make each up say that the share has no protection', async () => {

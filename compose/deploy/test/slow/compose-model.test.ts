@@ -2,12 +2,13 @@
 import assert from 'node:assert/strict'
 import { execFileSync, spawn } from 'node:child_process'
 import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { homedir, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { root } from '../../../../test/architecture/source.ts'
 import { parseComposeArguments } from '../../src/cli/commands/compose-arguments.ts'
 import { readLocalProject } from '../../src/cli/commands/local-project.ts'
 import { withoutPipes } from '../../src/cli/commands/piped-files.ts'
+import { dataSettingsOf } from '../../src/model/data-settings.ts'
 import { put } from '../file-site.ts'
 
 const file = (services: Record<string, object>) =>
@@ -92,6 +93,49 @@ for (const release of ['2', 'newest'])
         directory: join(folder, 'prod'),
         isRolling: true,
         removesFiles: true,
+      })
+    })
+
+    describe('with x-rollcall.data', () => {
+      /** Mounts each source in a service of the profile `tools`, and calls it disposable. */
+      function withData(sources: string[], keys: object = {}): string {
+        const volumes = sources.map((source, at) => `${source}:/data${at}`)
+        const { services } = JSON.parse(file({ web: {}, tool: { profiles: ['tools'], volumes, ...keys } }))
+        const data = Object.fromEntries(sources.map((source) => [source, 'disposable']))
+        return JSON.stringify({ name: 'shop', services, 'x-rollcall': { data } })
+      }
+
+      async function markedKeys(line: string): Promise<string[]> {
+        const { project, directory } = await read(line)
+        const { modes = {}, faults } = dataSettingsOf(project, directory)
+        assert.deepEqual(faults, [])
+        return Object.keys(modes)
+      }
+
+      it('expands a key like the source of a mount, also in an inactive profile', async () => {
+        put(folder, {
+          '.env': 'LIBRARY=./library',
+          'prod.env': 'LIBRARY=/srv/library/',
+          'compose.yaml': withData([`\${LIBRARY}`, '~/cache', './a$$b', './$COMPOSE_PROJECT_NAME']),
+        })
+        const home = `path:${join(homedir(), 'cache')}`
+        assert.deepEqual(await markedKeys('up web'), [home, 'project:a$b', 'project:library', 'project:shop'])
+        assert.ok((await markedKeys('--env-file prod.env up')).includes('path:/srv/library'))
+      })
+
+      it('expands a key with the variables of both directories', async () => {
+        put(folder, {
+          '.env': 'COMPOSE_FILE=prod/a.yml\nONE=./one',
+          'prod/.env': 'ONE=./hidden\nTWO=./two',
+          'prod/a.yml': withData(['$ONE', '$TWO']),
+        })
+        assert.deepEqual(await markedKeys('up'), ['project:one', 'project:two'])
+      })
+
+      it('accepts the key for an inactive profile that lacks its env_file', async () => {
+        put(folder, { 'compose.yaml': withData(['./drafts'], { env_file: 'missing.env' }) })
+        const { project, directory } = await read('up')
+        assert.deepEqual(dataSettingsOf(project, directory).faults, [])
       })
     })
 

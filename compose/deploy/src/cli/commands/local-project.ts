@@ -54,7 +54,11 @@ export async function readLocalProject(parsed: ComposeArguments, input: string |
       named,
     ),
   ])
-  await expandDataKeys(project, directory, environmentFiles)
+  // Without `-f`, Compose also reads the `.env` of the directory in which it starts, and prefers its values.
+  const readsBoth =
+    !givenFiles && environmentFiles.length === 0 && !process.env.COMPOSE_ENV_FILES && directory !== start
+  const bothFiles = [directory, start].map((each) => join(each, '.env')).filter((file) => readsBoth && existsSync(file))
+  await expandDataKeys(project, directory, [...environmentFiles, ...bothFiles])
   for (const [name, count] of requestedScales(parsed)) {
     const service = project.services[name]
     if (service !== undefined) setReplicaCount(service, count)
