@@ -26,7 +26,7 @@ interface ScanSettings {
   signal: AbortSignal | undefined
 }
 
-export interface Differences {
+interface Differences {
   /** The entries that are new or may have changed, each with all of its known names. */
   listing: Listing
   /** The paths that only the copy has, without the paths below them. */
