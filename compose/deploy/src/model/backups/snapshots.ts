@@ -43,6 +43,8 @@ export interface SnapshotFacts extends Partial<MomentFacts> {
   sizes: Record<string, number>
   /** Whether the snapshot describes deployed files. */
   hasManifests?: boolean | undefined
+  /** The names of the directories whose entries were left out as disposable. Release 0.8.0 ignores this tag. */
+  disposable?: string[] | undefined
 }
 
 export interface Snapshot extends SnapshotFacts {
@@ -73,6 +75,7 @@ export function tagsOf(facts: SnapshotFacts): string[] {
     interval,
     services: facts.services?.join('+'),
     'before-update': facts.isBeforeUpdate || undefined,
+    disposable: facts.disposable?.join('+'),
   }
   return [
     ownTag,
@@ -112,6 +115,7 @@ export function snapshotOf({ id, time, tags }: ResticSnapshot): Snapshot | undef
     rootOwner: values.root ?? '0.0',
     sizes: byDirectory('size:', Number),
     ...(values.manifests === 'true' && { hasManifests: true }),
+    ...(values.disposable && { disposable: values.disposable.split('+') }),
     ...(Number.isSafeInteger(moment.counter) && moment),
   }
 }
