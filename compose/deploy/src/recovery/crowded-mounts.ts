@@ -37,16 +37,20 @@ export function crowdedMountOf(
   const crowded = costs.find(({ files, duration }) => files >= filesMin && duration > pause / 2)
   if (pause < noticedPauseMin || !crowded || holdsDatabase(context, crowded.item)) return undefined
   const { item, files } = crowded
-  const key = settingKeyOf(context, project, item)
-  const remedy = key
-    ? `add "${key}: write-once" to ${settingsKey}.data`
-    : `give the volume a name, and mark it as write-once in ${settingsKey}.data`
   // A rounded number keeps the text the same from one pause to the next.
   const count = Number(files.toPrecision(1)).toLocaleString('en-US')
-  return `the pause is mostly spent on the roughly ${count} files in ${item.title}. If these files are added and deleted, but not edited, ${remedy}`
+  return `the pause is mostly spent on the roughly ${count} files in ${item.title}. If these files are added and deleted, but not edited, ${writeOnceRemedyOf(context, project, item)}`
 }
 
-const holdsDatabase = ({ root }: RecoveryContext, { name, place }: DataItem): boolean =>
+/** A clause in lower case with the line to add. */
+export function writeOnceRemedyOf(context: RecoveryContext, project: string, item: DataItem): string {
+  const key = settingKeyOf(context, project, item)
+  return key
+    ? `add "${key}: write-once" to ${settingsKey}.data`
+    : `give the volume a name, and mark it as write-once in ${settingsKey}.data`
+}
+
+export const holdsDatabase = ({ root }: RecoveryContext, { name, place }: DataItem): boolean =>
   databaseTargets.test(name) ||
   databaseFiles.some((file) => fs.lstatSync(`${root}${place.path}/${file}`, { throwIfNoEntry: false }))
 
