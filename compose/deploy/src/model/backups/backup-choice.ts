@@ -108,6 +108,9 @@ function historyOf(data: WantedData, { backups, mountedKeys, now }: ChoiceReques
 export const isOtherData = ({ key }: WantedData, { identity, subpath }: StoredData): boolean =>
   identity !== undefined && identity.key + subpath !== key
 
+/** Such a directory is empty in the backup, so it does not matter whether it has replaced another directory. */
+const isDisposable = ({ backup, name }: StoredData): boolean => backup.disposable?.includes(name) === true
+
 const ofCluster = (history: readonly StoredData[], member: Backup | undefined): StoredData[] =>
   history.filter(({ backup }) => backup.otherCluster === member?.otherCluster)
 
@@ -152,6 +155,7 @@ function newestOf<Data extends WantedData>(
   const newestOfEach = (all: StoredData[][]): StoredData[] => all.map(([first]) => first as StoredData)
   if (newest.backup.otherCluster && clusters.length > 0)
     ask(`several other clusters have backups of ${data.title}`, [newest, ...newestOfEach(clusters)])
+  if (isDisposable(newest)) return own
   const earlier = own.find((each) => each.identity?.key === data.key)
   if (earlier && isOtherData(data, newest) && earlier.identity?.id !== newest.identity?.id)
     ask(`the newest backup has other data in place of ${data.title}`, [newest, earlier])
@@ -179,7 +183,8 @@ function sameDataCount(history: readonly StoredData[]): number {
   const follows = (newer: StoredData, older: StoredData): boolean =>
     newer.identity?.id && older.identity?.id
       ? newer.identity.id === older.identity.id
-      : newer.backup.epoch === older.backup.epoch ||
+      : isDisposable(newer) ||
+        newer.backup.epoch === older.backup.epoch ||
         !newer.backup.isNew ||
         newer.backup.service !== older.backup.service
   // An outer directory has its own identity, so each entry is compared with the last entry of the same depth.

@@ -108,6 +108,39 @@ describe('the choice of a backup', () => {
     assert.ok(kept([...regular, counted(201, 90_000)]).includes(90_000))
   })
 
+  it('keeps the backups from before a new mode as long as the later backups of the same data', () => {
+    const day = 24
+    const replaced = counted(9, 1, {
+      epoch: 3,
+      isNew: true,
+      data: { data: { key: 'shop_data', id: 'b', isNew: true } },
+    })
+    const afterChange = counted(8, 20 * day, { epoch: 2, sizes: { data: 1, cache: 0 }, disposable: ['cache'] })
+    const beforeChange = [7, 6, 5].map((counter) =>
+      counted(counter, 40 * day - counter, { epoch: 1, sizes: { data: 1, cache: 1 } }),
+    )
+    const expired = (all: Backup[]) =>
+      expiredSnapshots(
+        all.map((each) => ({ ...each, id: '' })),
+        'own',
+        now,
+      )
+    assert.deepEqual(expired([replaced, afterChange, ...beforeChange]), [])
+    assert.equal(expired([replaced, { ...afterChange, disposable: undefined }, ...beforeChange]).length, 2)
+  })
+
+  it('asks no question about a disposable directory that has replaced another directory', () => {
+    const former = counted(1, 3)
+    const facts = {
+      epoch: Math.floor(now / 1000),
+      isNew: true,
+      data: { data: { key: 'shop_data', id: '', isNew: true } },
+    }
+    assert.throws(() => chooseBackup([former, counted(2, 1, facts)], undefined, now), mentioning('--at'))
+    const emptied = counted(2, 1, { ...facts, disposable: ['data'] })
+    assert.equal(chooseBackup([former, emptied], undefined, now), emptied)
+  })
+
   it('reads back the tags of format 2, whatever the paths on the host', () => {
     const {
       project: _,
@@ -118,6 +151,7 @@ describe('the choice of a backup', () => {
     } = counted(4, 0, {
       services: ['db', 'web'],
       isBeforeUpdate: true,
+      disposable: ['cache', 'tmp@2'],
       data: { data: { key: '/srv/a,b=c: 100% größe', id: 'ab', isNew: true } },
     })
     assert.ok(tagsOf(facts).every((tag) => /^[^\s,=]+=[^\s,=]+$/.test(tag)))

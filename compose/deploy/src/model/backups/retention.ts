@@ -28,7 +28,24 @@ export function expiredSnapshots(all: readonly Snapshot[], cluster: string | und
     ...newestOfEach(day, 7),
     ...newestOfEach(7 * day, 4),
     ...ranked.filter(({ isBeforeUpdate }) => isBeforeUpdate).slice(0, keptRevisionsMax),
-    ...former.filter((group) => group.some(({ at }) => present - at < formerDataAge)).flat(),
+    ...recentGroups(former, present).flat(),
   ])
   return ranked.filter((each) => !kept.has(each))
+}
+
+/** A new mode of a mount divides the backups of the same data into two groups, and the older group then stays as long as the newer group. */
+function recentGroups(groups: readonly Snapshot[][], present: Millis): Snapshot[][] {
+  const recent: Snapshot[][] = []
+  for (const [position, group] of groups.entries()) {
+    const newer = groups[position - 1]
+    const continues = newer && newer === recent.at(-1) && hasOtherModes(newer[0] as Snapshot, group[0] as Snapshot)
+    if (continues || group.some(({ at }) => present - at < formerDataAge)) recent.push(group)
+  }
+  return recent
+}
+
+/** A snapshot has no directory for shared data. */
+function hasOtherModes(newer: Snapshot, older: Snapshot): boolean {
+  const contentOf = ({ sizes, disposable }: Snapshot): string => JSON.stringify([Object.keys(sizes).sort(), disposable])
+  return !newer.isNew && contentOf(newer) !== contentOf(older)
 }
