@@ -55,6 +55,7 @@ const assignment = z.object({
   hash: text,
   secretEpoch: z.optional(z.int()),
   mounts: z.optional(texts),
+  modes: z.optional(texts),
   survey: z.optional(z.object({ data: z.record(text, dataIdentity), skipped: texts })),
 })
 

@@ -20,6 +20,8 @@ export interface BackupAssignment extends Omit<DataSet, 'project'> {
   sentImages?: string | undefined
   /** `TARGET=SOURCE` for each mount that may hold data. Undefined if release 0.7.0 has made the assignment. */
   mounts?: string[] | undefined
+  /** `TARGET=MODE` for each of these mounts that has a mode. */
+  modes?: string[] | undefined
   /** What the host has found behind these mounts. */
   survey?: DataSurvey | undefined
 }

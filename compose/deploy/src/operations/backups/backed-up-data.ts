@@ -6,7 +6,8 @@ import { type BackupPolicy, backupPolicyOf } from '../../model/backups/backup-po
 import { type MountList, mountListOf } from '../../model/backups/mount-list.ts'
 import type { DataSet } from '../../model/backups/recovery-plan.ts'
 import { mayHoldData } from '../../model/data-kinds.ts'
-import type { ContainerSummary } from '../../model/docker-shapes.ts'
+import { type HostDataModes, modeOfMount } from '../../model/data-modes.ts'
+import type { ContainerSummary, MountPoint } from '../../model/docker-shapes.ts'
 import { isInUnit } from '../../model/failover/failover-policy.ts'
 import { defaultBackupOf } from '../../model/failover/service-defaults.ts'
 import { composeIdentity } from '../../model/labels.ts'
@@ -20,10 +21,12 @@ import { containersOf } from '../projects/project-state.ts'
 export interface BackedUpData extends DataSet {
   host: Host
   policy: BackupPolicy
-  /** The names of the volumes, and the paths. */
+  /** The names of the volumes, and the paths. Without shared data. */
   sources: string[]
   /** The result of `dataMountsIn`. */
   mounts: string[]
+  /** `TARGET=MODE` for each of these mounts that has a mode. */
+  modes: string[]
   lists: MountList[]
 }
 
@@ -50,13 +53,16 @@ export function backedUpData(state: ProjectState, hosts: readonly Host[]): Backe
     const policy = backupPolicyOf(Labels, defaultBackupOf(state.record.services[service], Labels))
     const host = hosts.find(({ name }) => name === newest.host)
     if (policy === undefined || host === undefined) continue
-    const sources = union(...containers.map(({ container }) => sourcesOf(container, { writableOnly: true })))
+    const hostModes = dataModesOn(state.name, state.record, host.name)
+    const allMounts = containers.flatMap(({ container }) => container.Mounts ?? [])
+    const unshared = allMounts.filter((mount) => modeOfMount(hostModes, mount) !== 'shared')
+    const sources = union(sourcesOf({ Mounts: unshared }, { writableOnly: true }))
     const mounts = dataMountsIn(containers)
-    const modes = dataModesOn(state.name, state.record, host.name)
-    const lists = containers.map(({ container }) => mountListOf(container, modes))
+    const modes = modesOf(allMounts, hostModes)
+    const lists = containers.map(({ container }) => mountListOf(container, hostModes))
     const dataHost = hasDataPerHost(state, service) ? host.name : ''
-    if (sources.length > 0 || policy.isExplicit)
-      found.push({ project: state.name, service, dataHost, host, policy, sources, mounts, lists })
+    if (sources.length > 0 || (policy.isExplicit && unshared.length === allMounts.length))
+      found.push({ project: state.name, service, dataHost, host, policy, sources, mounts, modes, lists })
   }
   const labels = containersOf(state).map(({ container }) => container.Labels)
   const members = found.filter(
@@ -81,6 +87,14 @@ export function backedUpData(state: ProjectState, hosts: readonly Host[]): Backe
     (each, at) => each.policy.isExplicit || !ranked.slice(0, at).some((other) => covers(other, each)),
   )
 }
+
+const modesOf = (mounts: readonly MountPoint[], modes: HostDataModes | undefined): string[] =>
+  union(
+    mounts.filter(mayHoldData).flatMap((mount) => {
+      const mode = modeOfMount(modes, mount)
+      return mode ? `${mount.Destination}=${mode}` : []
+    }),
+  ).sort()
 
 /** `TARGET=SOURCE` for each mount that may hold data. */
 export const dataMountsIn = (containers: readonly HostContainer[]): string[] =>

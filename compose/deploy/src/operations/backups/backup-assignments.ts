@@ -31,7 +31,8 @@ interface SurveyedData extends BackedUpData {
   survey: DataSurvey
   /** Whether the data is where it was, and was not restored. */
   staysInPlace: boolean
-  hasSameMounts: boolean
+  /** Whether the mounts are the same, and the backups leave out the same mounts as before. */
+  hasSameContent: boolean
   isNew: boolean
 }
 
@@ -66,13 +67,13 @@ export async function assignBackups(
   const highestEpoch = highestEpochOf(state.record)
   const newEpoch = nextEpoch(Date.now(), highestEpoch)
   for (const each of data) {
-    const { service, dataHost, host, policy, mounts, former, survey, staysInPlace, isNew } = each
+    const { service, dataHost, host, policy, mounts, modes, former, survey, staysInPlace, isNew } = each
     // The backups of shared data are only comparable within one epoch.
     const sharing = inStartOrder([each], (one) =>
       data.filter((other) => other.host === host && sourcesOverlap(one.sources, other.sources)),
     )
     const continues = sharing.every(
-      (other) => other.staysInPlace && other.hasSameMounts && other.former?.epoch === former?.epoch,
+      (other) => other.staysInPlace && other.hasSameContent && other.former?.epoch === former?.epoch,
     )
     const hash = latest?.services[service]?.hash ?? ''
     const kept = hosts.all.find((other) => other !== host && other.name === former?.receiver?.name)
@@ -97,6 +98,7 @@ export async function assignBackups(
       isNew: continues && former ? former.isNew : isNew,
       revision: former?.hash === hash ? former.revision : (latest?.number ?? 0),
       mounts,
+      ...(modes.length > 0 && { modes }),
       survey,
     }
     if (receiver && (!staysInPlace || receiver !== kept))
@@ -116,7 +118,7 @@ async function surveyData(
   data: BackedUpData,
   facts: AssignmentFacts,
 ): Promise<SurveyedData> {
-  const { service, host, mounts, lists } = data
+  const { service, host, mounts, modes, lists } = data
   const former = state.record.backups?.[repositoryNameOf(data)]
   const isRestored = facts.restoredServices.includes(service)
   const staysInPlace = former?.host === host.name && !isRestored
@@ -138,9 +140,15 @@ async function surveyData(
       skipped,
     }
   }
-  const known = staysInPlace && hasSameMounts && !facts.surveysAll ? former.survey : undefined
-  return { ...data, former, survey: known ?? (await ask()), staysInPlace, hasSameMounts, isNew }
+  const formerModes = former?.modes ?? []
+  const isUnchanged = staysInPlace && hasSameMounts && `${formerModes}` === `${modes}`
+  const known = isUnchanged && !facts.surveysAll ? former.survey : undefined
+  // A backup with an empty directory must not arm a standby for data that is no longer disposable.
+  const hasSameContent = hasSameMounts && `${omissionsIn(formerModes)}` === `${omissionsIn(modes)}`
+  return { ...data, former, survey: known ?? (await ask()), staysInPlace, hasSameContent, isNew }
 }
+
+const omissionsIn = (modes: readonly string[]): string[] => modes.filter((each) => !each.endsWith('=write-once'))
 
 /** A restore prefers the receiver, so the receiver should be able to run the same images, and should have all of a backup. */
 async function chooseReceiver(

@@ -1,6 +1,7 @@
 /** Finds, before any change, why the backups that a project asks for could not be made. */
 import { backupPolicyOf } from '../../model/backups/backup-policy.ts'
 import { readableTargets } from '../../model/backups/recovery-plan.ts'
+import { dataSettingsOf } from '../../model/data-settings.ts'
 import { settingsOf } from '../../model/failover/project-settings.ts'
 import type { ServicePlacement } from '../../model/placement/placement-shapes.ts'
 import { dataMountsOf } from '../../model/placement/project-data.ts'
@@ -9,14 +10,22 @@ import { type RecoveryHosts, unableHost } from '../../resources/backups/recovery
 import type { Resources } from '../../resources/resources.ts'
 import type { ProjectModel } from '../projects/project-planner.ts'
 
-/** The services that write to a volume or path of the Compose file. Only its container shows the volumes of an image. */
-export function servicesWithData({ project, directory }: ProjectModel): string[] {
-  const writers = dataMountsOf(project, directory).flatMap(({ service, isWritable }) => (isWritable ? service : []))
+/** The services that write to a volume or path of the Compose file that is not shared. Only its container shows the volumes of an image. */
+export function servicesWithData(model: ProjectModel): string[] {
+  const { project } = model
+  const writers = writtenMountsOf(model).flatMap(({ service, isShared }) => (isShared ? [] : service))
   return Object.keys(project.services).filter(
     (name) =>
       writers.includes(name) ||
       project.services[name]?.volumes?.some(({ type, source }) => type === 'volume' && !source),
   )
+}
+
+function writtenMountsOf({ project, directory }: ProjectModel): { service: string; isShared: boolean }[] {
+  const { modes } = dataSettingsOf(project, directory)
+  return dataMountsOf(project, directory)
+    .filter(({ isWritable }) => isWritable)
+    .map(({ service, key }) => ({ service, isShared: modes?.[key] === 'shared' }))
 }
 
 export async function backupObstacles(
@@ -26,9 +35,10 @@ export async function backupObstacles(
   placed: Record<string, ServicePlacement>,
 ): Promise<string[]> {
   const withData = servicesWithData(model)
+  const withSharedData = writtenMountsOf(model).flatMap(({ service, isShared }) => (isShared ? service : []))
   const senders = Object.entries(placed).flatMap(([service, { replicas }]) => {
     const policy = backupPolicyOf(model.project.services[service]?.labels, model.defaultBackup)
-    return policy && (policy.isExplicit || withData.includes(service))
+    return policy && (withData.includes(service) || (policy.isExplicit && !withSharedData.includes(service)))
       ? Object.values(replicas).map((host) => ({ service, host }))
       : []
   })
