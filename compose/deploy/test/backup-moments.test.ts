@@ -89,7 +89,7 @@ describe('the backups of a project', () => {
     assert.deepEqual(await notices(), [])
     const task = { job: { pauseMax: 10_000, interval: minute } }
     const textsFor = (pause: number) =>
-      uploadNotices(task as never, { skipped: [], pause } as never, 0, '').map(({ text }) => text)
+      uploadNotices(task as never, { skipped: [], advice: [], pause } as never, 0, '').map(({ text }) => text)
     assert.deepEqual(textsFor(6000), [])
     assertMentions(textsFor(8000), '8.0 s', '10s', 'rollcall.backup.max-pause')
   })

@@ -2,15 +2,26 @@
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { placeOf } from '../src/helper/moves/survey.ts'
+import type { BackupJob } from '../src/model/backups/recovery-plan.ts'
+import type { ContainerDetails } from '../src/model/docker-shapes.ts'
 import type { RecoveryContext } from '../src/recovery/context.ts'
 import type { DataItem } from '../src/recovery/data-items.ts'
+import type { Freezer } from '../src/recovery/freezer.ts'
 import { RecoveryFiles } from '../src/recovery/recovery-files.ts'
 import { type StagedBackup, type StagedSource, Stagings } from '../src/recovery/staging.ts'
 
 export class StagingSite {
   readonly root: string
   readonly context: RecoveryContext
-  readonly stagings: Stagings
+  stagings: Stagings
+  /** Backs up /srv/data as write-once data. */
+  readonly job: BackupJob = {
+    ...{ project: 'shop', service: 'db', dataHost: '', epoch: 1, isNew: true, revision: 1 },
+    ...{ interval: 60_000, pauseMax: 1, dataModes: { '/srv/data': 'write-once' } },
+  }
+  /** Runs in place of a pause. @returns the length of the pause */
+  freeze = (work: (signal: AbortSignal) => Promise<void>): Promise<number> =>
+    work(new AbortController().signal).then(() => 0)
   space = 1e12
 
   constructor(root: string) {
@@ -24,18 +35,27 @@ export class StagingSite {
     }
     this.root = root
     this.context = context as RecoveryContext
-    this.stagings = new Stagings(this.context)
+    this.stagings = this.#newStagings()
+  }
+
+  /** As after a restart of the process. */
+  restart(): Promise<void> {
+    this.stagings = this.#newStagings()
+    return this.stagings.start()
   }
 
   source(name: string, path = `/srv/${name}`, mode: StagedSource['mode'] = 'frozen'): StagedSource {
     return {
       mode,
+      job: this.job,
       item: { name, title: `the path ${path}`, place: placeOf(this.root, path), source: path } as DataItem,
     }
   }
 
-  stage(sources: StagedSource[]): Promise<StagedBackup> {
-    return this.stagings.stage({ project: 'shop', sources, excluded: [], writers: [], limit: 1 })
+  /** @param hasWriter whether `freeze` runs */
+  stage(sources: StagedSource[], { hasWriter = false, limit = 1 } = {}): Promise<StagedBackup> {
+    const writers = hasWriter ? [{} as ContainerDetails] : []
+    return this.stagings.stage({ project: 'shop', sources, excluded: [], writers, limit })
   }
 
   /** Stages /srv/data. `path` is where restic would read it. */
@@ -47,5 +67,10 @@ export class StagingSite {
 
   copies(): string[] {
     return execFileSync('find', [this.root, '-name', '.rollcall-backup-*'], { encoding: 'utf8' }).match(/.+/g) ?? []
+  }
+
+  #newStagings(): Stagings {
+    const freezer: Pick<Freezer, 'whileFrozen'> = { whileFrozen: (_, work) => this.freeze(work) }
+    return new Stagings(this.context, freezer as Freezer)
   }
 }

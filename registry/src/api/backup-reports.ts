@@ -38,7 +38,7 @@ export interface BackupReport {
 export interface BackupNotice {
   /**
    * - `omitted`: the backup leaves out a writable mount.
-   * - `slow`: the pause or the duration approaches its limit, or services had to be frozen separately.
+   * - `slow`: the pause or the duration approaches its limit, services had to be frozen separately, or a mount needs another setting or place.
    * - `vanished`: the repository has vanished with the earlier backups.
    * - `clock`: a backup has a future date.
    */

@@ -5,6 +5,7 @@
  * slices, so that a backup of millions of files fits a small host.
  */
 import fs, { type BigIntStats } from 'node:fs'
+import type { Millis } from 'registry/model'
 import { nameOf, toBuffer, toBytes } from '../helper/protocol.ts'
 import { Fingerprints, fingerprintOf } from './fingerprints.ts'
 import type { LocalFiles } from './local-files.ts'
@@ -37,10 +38,15 @@ interface Parent {
 
 const { O_RDONLY, O_NOFOLLOW, O_NONBLOCK } = fs.constants
 const sliceSize = 2000
+const largeFileMin = 1e6
 const comparedFields = ['mode', 'uid', 'gid', 'mtimeNs'] as const
 
 export class CopyPass {
   readonly fingerprints = new Fingerprints()
+  /** The entries that the pass has visited so far. */
+  entryCount = 0
+  /** The time that the content of large files has taken, which does not depend on the number of entries. */
+  contentDuration: Millis = 0
   readonly #settings: CopyPassSettings
   readonly #writer: ChangeWriter
   /** The first path of each file with hard links. `inode` is the copy's inode, unless the pass replaces the copy. */
@@ -109,6 +115,7 @@ export class CopyPass {
 
   /** @returns the entry of the copy */
   async #enter(path: string): Promise<BigIntStats | undefined> {
+    this.entryCount++
     if (this.#changed.length + this.#links.length >= sliceSize) await this.#endSlice()
     if (!this.#parent.isInCopy) return undefined
     this.#parent.surplus.delete(nameOf(path))
@@ -127,6 +134,7 @@ export class CopyPass {
     const open = (): number => fs.openSync(found.source, O_RDONLY | O_NOFOLLOW | O_NONBLOCK)
     const file = unlessVanished(toBytes(top) + path, open, isStrict)
     if (file === undefined) return undefined
+    const start = performance.now()
     try {
       const opened = fs.fstatSync(file, { bigint: true })
       if (!opened.isFile() || opened.ino !== stats.ino) return this.#noteVanished(path)
@@ -151,6 +159,7 @@ export class CopyPass {
       return source
     } finally {
       fs.closeSync(file)
+      if (stats.size >= largeFileMin) this.contentDuration += performance.now() - start
     }
   }
 

@@ -46,11 +46,15 @@ export class KeptCopies {
     this.#context = context
   }
 
-  /** Each link in `staging/NAME` to a directory `.rollcall-backup-NAME-*` records a copy. Every release keeps this layout. */
-  async removeAll(): Promise<void> {
+  /**
+   * Each link in `staging/NAME` to a directory `.rollcall-backup-NAME-*` records a copy. Every release keeps this layout.
+   * @param spared a NAME that stays
+   */
+  async removeAll(spared?: string): Promise<void> {
     this.#idle.clear()
     const parent = `${this.#context.files.directory}/staging`
     for (const name of fs.existsSync(parent) ? fs.readdirSync(parent) : []) {
+      if (name === spared) continue
       const copies = fs
         .readdirSync(`${parent}/${name}`, { withFileTypes: true })
         .filter((entry) => entry.isSymbolicLink())

@@ -10,6 +10,7 @@ import { PassThrough } from 'node:stream'
 import { Channel } from '../helper/channel.ts'
 import { toBuffer, toBytes } from '../helper/protocol.ts'
 import { CopyPass } from './copy-pass.ts'
+import type { MountCost } from './crowded-mounts.ts'
 import { Fingerprints } from './fingerprints.ts'
 import { LocalFiles, type LocalSettings } from './local-files.ts'
 import { removePaths, runProgram } from './programs.ts'
@@ -35,6 +36,8 @@ const btrfsType = 0x9123683e
 export class StagedCopy {
   /** Even so, a single file may refuse to be cloned. */
   readonly hasReflinks: boolean
+  /** The number of entries, and the time that the final pass has spent on them. Also describes a pass that was abandoned. */
+  cost: Omit<MountCost, 'item'> = { files: 0, duration: 0 }
   readonly #original: string
   readonly #directory: string
   readonly #top: string
@@ -62,6 +65,7 @@ export class StagedCopy {
   async begin(rules: CopyRules): Promise<void> {
     this.#rules = rules
     this.#precopyCount = 0
+    this.cost = { files: 0, duration: 0 }
     this.#clonePaths ??= await this.#createClonePaths()
     await this.#flushOriginal()
   }
@@ -134,10 +138,16 @@ export class StagedCopy {
       sink: (changes) => add({ changes, endsSlice: false }),
       endSlice: (changes) => add({ changes, endsSlice: true }),
     })
-    await pass.run().catch((error) => {
+    const start = performance.now()
+    try {
+      await pass.run()
+    } catch (error) {
       this.#writer?.closeFile()
       throw error
-    })
+    } finally {
+      const duration = isFinal ? performance.now() - start - pass.contentDuration : 0
+      this.cost = { files: Math.max(this.cost.files, pass.entryCount), duration }
+    }
     this.#lastPass = { fingerprints: pass.fingerprints, largeClones: files.largeClones }
   }
 

@@ -1,32 +1,38 @@
-/**
- * Copies the data of a backup as it was at one moment, and builds the directories from which restic uploads it. Such a directory has a
- * link for each source, to the directory that holds the source's copy, or the source itself.
- */
+/** Copies the data of a backup as it was at one moment, and tells restic where to read each item. */
 import fs from 'node:fs'
 import { posix } from 'node:path'
 import { formatDuration } from 'registry/duration'
 import type { Millis } from 'registry/model'
 import { placeOf } from '../helper/moves/survey.ts'
-import { isWithin } from '../helper/protocol.ts'
+import { isWithin, toBuffer } from '../helper/protocol.ts'
+import type { BackupJob } from '../model/backups/recovery-plan.ts'
 import { sizeText } from '../model/data-places.ts'
 import type { ContainerDetails } from '../model/docker-shapes.ts'
 import { messageOf } from '../model/errors.ts'
+import { BackupViews, type View, type ViewedItem } from './backup-views.ts'
 import type { RecoveryContext } from './context.ts'
+import { crowdedMountOf, holdsDatabase, writeOnceRemedyOf } from './crowded-mounts.ts'
 import { type DataItem, hasReliableTimes } from './data-items.ts'
+import { createEmptyCopy } from './empty-copy.ts'
 import { Freezer, PauseTooLong } from './freezer.ts'
 import { KeptCopies, type KeptCopy } from './kept-copies.ts'
-import { diskUsage, removePaths } from './programs.ts'
-import type { Upload } from './restic.ts'
+import { type LinkedData, LinkTrees, linksFolder } from './links/link-trees.ts'
+import { diskUsage } from './programs.ts'
 import type { CopyRules } from './staged-copy.ts'
-import { foreignEntries, isForeign } from './trees/foreign-entries.ts'
+import { isForeign } from './trees/foreign-entries.ts'
 
 export class NoRoomForCopy extends Error {}
 
-export interface StagedSource {
-  item: DataItem
-  /** `unfrozen` is copied outside the pause, unless it is large or the disk lacks room. With `live`, restic reads the original. */
-  mode: 'frozen' | 'unfrozen' | 'live'
-}
+/**
+ * - `frozen` is copied during the pause.
+ * - `unfrozen` is copied outside the pause, unless it is large or the disk lacks room.
+ * - `linked` gets a tree of hard links outside the pause, if possible.
+ * - `empty` gets a copy without entries.
+ * - With `live`, restic reads the original.
+ */
+export type StagedSource =
+  | { item: DataItem; mode: 'frozen' | 'unfrozen' | 'empty' | 'live' }
+  | { item: DataItem; mode: 'linked'; job: BackupJob }
 
 interface StagingRequest {
   project: string
@@ -39,12 +45,22 @@ interface StagingRequest {
   limit: Millis
 }
 
-type View = Pick<Upload, 'cwd' | 'paths' | 'excluded' | 'isLive'>
+/** What one backup holds until its release. The maps are by the path of the original. */
+interface StagedParts {
+  copies: KeptCopy[]
+  /** A text explains why the item has no tree. */
+  links: Map<string, LinkedData | string>
+  emptyCopies: Map<string, string>
+  sizes: Map<string, number>
+  views: BackupViews
+}
 
 export interface StagedBackup {
   at: Millis
   pause: Millis
-  sizeOf(item: DataItem): number
+  sizeOf(source: StagedSource): number
+  /** What the user should know about this source, as texts of `BackupNotice`. */
+  noticesOf(source: StagedSource): string[]
   /**
    * The directory for one repository's snapshot. A further call for that repository returns the same directory.
    * @param files the text of additional files, by relative path
@@ -59,19 +75,29 @@ const shortPass: Millis = 10_000
 const passesMax = 3
 const deferredBytesMax = 24e6
 const unfrozenSizeMax = 100e6
+/** After a shorter pause, the number of files is not worth a notice. */
+const noticedPauseMin: Millis = 1000
 
 export class Stagings {
   readonly #context: RecoveryContext
   readonly #copies: KeptCopies
+  readonly #links: LinkTrees
   readonly #freezer: Freezer
 
   constructor(context: RecoveryContext, freezer = new Freezer(context)) {
     this.#context = context
     this.#freezer = freezer
     this.#copies = new KeptCopies(context)
+    this.#links = new LinkTrees(context)
   }
 
-  /** Removes what an earlier process has left. */
+  /** Removes the copies of an earlier process, and takes over its hard links. */
+  async start(): Promise<void> {
+    await this.#copies.removeAll(linksFolder)
+    await this.#links.load()
+  }
+
+  /** Removes everything that an earlier process has left. */
   cleanUp(): Promise<void> {
     return this.#copies.removeAll()
   }
@@ -81,43 +107,76 @@ export class Stagings {
     return this.#copies.trim(projects)
   }
 
-  dropIdle(): Promise<void> {
-    return this.#copies.dropIdle()
+  /** Drops the hard links that none of these backups needs. */
+  trimLinks(jobs: readonly BackupJob[]): Promise<void> {
+    return this.#links.trim(jobs)
+  }
+
+  /** Frees as much space as possible. */
+  async dropIdle(): Promise<void> {
+    await this.#copies.dropIdle()
+    await this.#links.freeDeletedFiles()
   }
 
   /** Freezes the writers once. Calls must not overlap. @throws NoRoomForCopy */
   async stage(request: StagingRequest): Promise<StagedBackup> {
     const { project, sources, excluded } = request
-    const sizes = new Map<string, number>()
-    for (const path of new Set(sources.map(({ item }) => item.place.path)))
-      sizes.set(path, await diskUsage(this.#context.root + path, excluded))
+    const views = new BackupViews(this.#context, excluded)
+    const parts: StagedParts = { copies: [], links: new Map(), emptyCopies: new Map(), sizes: new Map(), views }
+    const { copies, sizes } = parts
     const sizeOf = ({ place }: DataItem): number => sizes.get(place.path) ?? 0
-    const itemsOf = (mode: StagedSource['mode']): DataItem[] =>
-      sources.flatMap((source) => (source.mode === mode ? source.item : []))
-    const copies: KeptCopy[] = []
     try {
-      for (const item of outermost(itemsOf('frozen'))) copies.push(this.#copies.take(project, item, sizeOf(item)))
+      await this.#createEmptyCopies(parts, itemsOf(sources, 'empty'))
+      await this.#link(parts, request)
+      await this.#measure(parts, request)
+      for (const item of outermost(itemsOf(sources, 'frozen')))
+        copies.push(this.#copies.take(project, item, sizeOf(item)))
       await this.#makeRoom(copies)
-      const { at, pause } = await this.#copyFrozen(copies, request)
-      for (const item of outermost(itemsOf('unfrozen').filter((each) => sizeOf(each) <= unfrozenSizeMax)))
+      const moment = await this.#copyFrozen(parts, request)
+      for (const item of outermost(itemsOf(sources, 'unfrozen').filter((each) => sizeOf(each) <= unfrozenSizeMax)))
         if (!copies.some((copy) => covers(copy.item, item)))
           copies.push(...(await this.#copyUnfrozen(item, sizeOf(item), request)))
-      return { at, pause, sizeOf, ...this.#viewsOf(copies, excluded) }
+      return this.#backupOf(parts, moment)
     } catch (error) {
-      for (const copy of copies)
-        await (error instanceof PauseTooLong ? this.#copies.keep(copy) : this.#copies.drop(copy))
+      const advice = error instanceof PauseTooLong ? this.#pauseAdvice(copies, request) : undefined
+      await this.#release(parts, (copy) => (advice ? this.#copies.keep(copy) : this.#copies.drop(copy)))
       if (/no space left|quota exceeded/i.test(messageOf(error)))
         throw new NoRoomForCopy(`a disk of ${this.#context.host} became full during the copy. Free some space`, {
           cause: error,
         })
-      throw error instanceof PauseTooLong ? new Error(pauseAdvice(request.limit)) : error
+      throw advice ? new Error(advice) : error
+    }
+  }
+
+  async #createEmptyCopies({ emptyCopies, views }: StagedParts, items: readonly DataItem[]): Promise<void> {
+    for (const path of new Set(items.map(({ place }) => place.path)))
+      emptyCopies.set(path, await createEmptyCopy(this.#context.root + path, views.createDirectory('empty')))
+  }
+
+  async #link({ links }: StagedParts, { sources, excluded }: StagingRequest): Promise<void> {
+    const linked = sources.filter((source) => source.mode === 'linked')
+    for (const [path, group] of Map.groupBy(linked, ({ item }) => item.place.path)) {
+      const jobs = group.map(({ job }) => job)
+      const data = await this.#links.open((group[0] as StagedSource).item, jobs, excluded)
+      links.set(path, data)
+      if (typeof data !== 'string') await data.update('all')
+    }
+  }
+
+  /** The pass over a tree of hard links has counted its data already. */
+  async #measure({ links, sizes }: StagedParts, { sources, excluded }: StagingRequest): Promise<void> {
+    for (const { item, mode } of sources) {
+      const { path } = item.place
+      if (mode === 'empty' || sizes.has(path) || (mode === 'linked' && completeTreeOf(links.get(path)))) continue
+      sizes.set(path, await diskUsage(this.#context.root + path, excluded))
     }
   }
 
   async #copyFrozen(
-    copies: readonly KeptCopy[],
+    { copies, links }: StagedParts,
     { writers, limit, excluded }: StagingRequest,
   ): Promise<Pick<StagedBackup, 'at' | 'pause'>> {
+    const trees = [...links.values()].flatMap((data) => completeTreeOf(data) ?? [])
     const { now } = this.#context
     const spareMemory = { bytes: deferredBytesMax }
     for (const copy of copies)
@@ -128,6 +187,8 @@ export class Stagings {
       for (const { content } of early) await content.precopy()
       duration = performance.now() - start
     }
+    // The earlier passes may have taken long, and a file that is created and deleted from now on may be missing.
+    for (const tree of trees) await tree.update('changes')
     let at = now()
     let pause = 0
     const work = async (signal?: AbortSignal): Promise<void> => {
@@ -136,6 +197,7 @@ export class Stagings {
     }
     if (writers.length === 0 || copies.length === 0) await work()
     else pause = await this.#freezer.whileFrozen({ containers: writers, limit }, work)
+    for (const tree of trees) await tree.update('additions')
     for (const { content } of copies) await content.complete()
     return { at, pause }
   }
@@ -160,86 +222,110 @@ export class Stagings {
   }
 
   #rulesOf(
-    { directory }: KeptCopy,
+    copy: KeptCopy,
     excluded: readonly string[],
     hasReliableTimes: boolean,
     spareMemory = { bytes: 0 },
   ): CopyRules {
-    return { excluded, hasReliableTimes, spareMemory, requireRoom: (bytes) => this.#requireRoom(directory, bytes) }
+    return { excluded, hasReliableTimes, spareMemory, requireRoom: (bytes) => this.#requireRoom([copy], bytes) }
   }
 
   /** A pass keeps the outdated files until its end, so even a kept copy may need its whole size again. */
   async #makeRoom(copies: readonly KeptCopy[]): Promise<void> {
     for (const group of Map.groupBy(copies, (copy) => copy.device).values()) {
-      const { directory } = group[0] as KeptCopy
       const needed = group.reduce((sum, { content, size }) => sum + (content.hasReflinks ? 1 : size), 0)
-      await this.#requireRoom(directory, needed).catch(async () => {
+      await this.#requireRoom(group, needed).catch(async () => {
         for (const { content } of group) await content.clear()
-        await this.#requireRoom(directory, needed)
+        await this.#requireRoom(group, needed)
       })
     }
   }
 
-  /** Gives up the idle copies on the disk if necessary. @returns the usable space */
-  async #requireRoom(directory: string, needed: number): Promise<number> {
+  /** Gives up the idle copies on the disk of these copies if necessary. @returns the usable space */
+  async #requireRoom(copies: readonly KeptCopy[], needed: number): Promise<number> {
     const { root, host, usableSpace } = this.#context
+    const { directory } = copies[0] as KeptCopy
     const { dev } = fs.statSync(directory)
     if (needed > usableSpace(directory)) await this.#copies.dropIdle(({ device }) => device === dev)
     const usable = usableSpace(directory)
     if (needed <= usable) return usable
     throw new NoRoomForCopy(
-      `the temporary copy needs ${sizeText(needed)} in ${placeOf(root, directory.slice(root.length)).mountPoint} on ${host}, which can spare only ${sizeText(usable)}. Free some space. If the service writes each file only once, set the label rollcall.backup.max-pause to 0, which needs no copy`,
+      `the temporary copy needs ${sizeText(needed)} in ${placeOf(root, directory.slice(root.length)).mountPoint} on ${host}, which can spare only ${sizeText(usable)}. Free some space${this.#writeOnceAdvice(copies, ({ size }) => size)}`,
     )
   }
 
-  #viewsOf(copies: readonly KeptCopy[], excluded: readonly string[]): Pick<StagedBackup, 'view' | 'release'> {
-    const views = new Map<string, View>()
-    const directories: string[] = []
-    let released: Promise<void> | undefined
+  #pauseAdvice(copies: readonly KeptCopy[], { limit }: StagingRequest): string {
+    const failure = `copying the changed files would pause the service for more than ${formatDuration(limit)}, so the backup was cancelled`
+    const remedy = 'the label rollcall.backup.max-pause, or keep the data on XFS or btrfs'
+    const crowding = copies.map((copy) => this.#crowdingOf(copy, limit)).find(Boolean)
+    return crowding
+      ? `${failure}: ${crowding}. Otherwise raise ${remedy}`
+      : `${failure}. Raise ${remedy}${this.#writeOnceAdvice(copies, ({ content }) => content.cost.duration)}`
+  }
+
+  /** A further sentence about the copy with the highest cost; '' for a database or a single file. */
+  #writeOnceAdvice(copies: readonly KeptCopy[], costOf: (copy: KeptCopy) => number): string {
+    const { item, project } = copies.reduce((one, other) => (costOf(other) > costOf(one) ? other : one))
+    if (item.place.type !== 'directory' || holdsDatabase(this.#context, item)) return ''
+    return `. If the files in ${item.title} are added and deleted, but not edited, ${writeOnceRemedyOf(this.#context, project, item)}`
+  }
+
+  #crowdingOf({ item, project, content }: KeptCopy, pause: Millis): string | undefined {
+    return crowdedMountOf(this.#context, project, [{ item, ...content.cost }], pause)
+  }
+
+  #backupOf(parts: StagedParts, { at, pause }: Pick<StagedBackup, 'at' | 'pause'>): StagedBackup {
+    const { copies, links, views } = parts
+    const noticesOf = ({ item, mode }: StagedSource): string[] => {
+      if (mode === 'linked') return unlinkedNotices(item, links.get(item.place.path))
+      const copy = copies.find((each) => each.item.place.path === item.place.path)
+      const crowding = copy && mode === 'frozen' && pause >= noticedPauseMin && this.#crowdingOf(copy, pause)
+      return crowding ? [crowding] : []
+    }
     const view: StagedBackup['view'] = (repository, sources, files) => {
-      const present = views.get(repository)
-      if (present) return present
-      const result: View = { cwd: this.#createViewDirectory(repository), paths: [], excluded: [], isLive: false }
-      directories.push(result.cwd)
-      for (const { item, mode } of sources) this.#link(result, item, mode === 'live' ? [] : copies, excluded)
-      for (const [path, text] of Object.entries(files)) {
-        fs.mkdirSync(posix.dirname(`${result.cwd}/${path}`), { recursive: true, mode: 0o700 })
-        fs.writeFileSync(`${result.cwd}/${path}`, text, { mode: 0o600 })
-      }
-      result.paths.push(...new Set(Object.keys(files).map((path) => path.replace(/\/.*/, ''))))
-      views.set(repository, result)
-      return result
+      const items = sources.map((source) => viewedItemOf(parts, source))
+      return views.viewOf(repository, items, files)
     }
-    const release = async (): Promise<void> => {
-      await removePaths(directories).catch((error) => this.#context.log('warn', messageOf(error)))
-      for (const copy of copies) await this.#copies.keep(copy)
-    }
-    return { view, release: () => (released ??= release()) }
+    let released: Promise<void> | undefined
+    const release = (): Promise<void> => (released ??= this.#release(parts, (copy) => this.#copies.keep(copy)))
+    return { at, pause, sizeOf: (source) => sizeIn(parts, source), noticesOf, view, release }
   }
 
-  /** restic finds the previous snapshot by its paths, so the name differs only while another backup uses the usual name. */
-  #createViewDirectory(repository: string): string {
-    const { files } = this.#context
-    let path = `staging/${repository}`
-    for (let number = 2; fs.existsSync(`${files.directory}/${path}`); number++) path = `staging/${repository}~${number}`
-    return files.folder(path)
+  async #release({ copies, links, views }: StagedParts, releaseCopy: (copy: KeptCopy) => Promise<void>): Promise<void> {
+    for (const data of links.values()) if (typeof data !== 'string') data.release()
+    await views.remove()
+    for (const copy of copies) await releaseCopy(copy)
   }
+}
 
-  #link(view: View, item: DataItem, copies: readonly KeptCopy[], excluded: readonly string[]): void {
-    const original = this.#context.root + item.place.path
-    const copy = copies.find((each) => covers(each.item, item))
-    const path = `${item.name}/${posix.basename(original)}`
-    fs.symlinkSync(posix.dirname(copy ? pathInCopy(copy, item) : original), `${view.cwd}/${item.name}`)
-    view.paths.push(path)
-    view.isLive ||= copy === undefined
-    if (copy?.item.place.path === item.place.path) return
-    // restic compares these patterns before it touches a file.
-    const literal = (rest: string): string => `${view.cwd}/${path}${rest}`.replace(/[*?[\]\\]/g, '\\$&')
-    view.excluded.push(
-      ...foreignEntries.map((name) => literal('/') + name),
-      ...excluded.filter((point) => isWithin(point, original)).map((point) => literal(point.slice(original.length))),
-    )
+const itemsOf = (sources: readonly StagedSource[], mode: StagedSource['mode']): DataItem[] =>
+  sources.flatMap((source) => (source.mode === mode ? source.item : []))
+
+const completeTreeOf = (data: LinkedData | string | undefined): LinkedData | undefined =>
+  typeof data === 'object' && data.reading.obstacle === '' ? data : undefined
+
+function sizeIn({ links, sizes }: StagedParts, { item: { place }, mode }: StagedSource): number {
+  if (mode === 'empty') return 0
+  const data = links.get(place.path)
+  return sizes.get(place.path) ?? (typeof data === 'object' ? data.reading.bytes : 0)
+}
+
+function viewedItemOf({ copies, links, emptyCopies }: StagedParts, { item, mode }: StagedSource): ViewedItem {
+  const { path } = item.place
+  if (mode === 'empty') return { item, copy: emptyCopies.get(path), omitted: [] }
+  if (mode === 'linked') {
+    const tree = completeTreeOf(links.get(path))
+    const omitted = tree && [...tree.reading.omitted].map((each) => `${toBuffer(each)}`)
+    return { item, copy: tree?.top, omitted }
   }
+  const copy = mode === 'live' ? undefined : copies.find((each) => covers(each.item, item))
+  return { item, copy: copy && pathInCopy(copy, item), omitted: copy?.item.place.path === path ? [] : undefined }
+}
+
+function unlinkedNotices({ title }: DataItem, data: LinkedData | string | undefined): string[] {
+  const obstacle = typeof data === 'object' ? data.reading.obstacle : data
+  if (!obstacle) return []
+  return [`the backup reads ${title} directly, and may lack files that are deleted or renamed meanwhile: ${obstacle}`]
 }
 
 /** Whether a copy of `outer` includes `inner`. */
@@ -255,6 +341,3 @@ function pathInCopy({ item, directory }: KeptCopy, { place, title }: DataItem): 
   if (fs.existsSync(path) && fs.realpathSync(path) === path) return path
   throw new Error(`${title} was removed or replaced during the copy. Run "docker rollcall backup now" for the project`)
 }
-
-const pauseAdvice = (limit: Millis): string =>
-  `copying the changed files would pause the service for more than ${formatDuration(limit)}, so the backup was cancelled. Raise the label rollcall.backup.max-pause, or keep the data on XFS or btrfs. If the service writes each file only once, set that label to 0`

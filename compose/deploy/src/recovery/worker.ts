@@ -63,7 +63,7 @@ export class RecoveryWorker {
   /** Undoes what a killed process has left. */
   async cleanUp(): Promise<void> {
     await thawLeftovers(this.#context)
-    await this.#stagings.cleanUp()
+    await this.#stagings.start()
   }
 
   /** Never returns. Call after `cleanUp` and `reload`. */
@@ -76,6 +76,7 @@ export class RecoveryWorker {
       repeat(context, 'start the backups', 5000, async () => void this.startDue()),
       repeat(context, 'run the scheduled jobs', 2000, async () => this.#jobs.startSteps()),
       repeat(context, 'remove unneeded copies', 3000, () => this.#stagings.trim(this.#scheduler.projects)),
+      repeat(context, 'remove unneeded hard links', 3000, () => this.trimLinks()),
       repeat(context, 'report to the agent', 2000, () => this.report()),
       repeat(context, 'look for replaced containers', 500, async () => {
         index = await this.followCluster(index)
@@ -105,6 +106,10 @@ export class RecoveryWorker {
 
   transferProgress(): string {
     return transferProgress()
+  }
+
+  trimLinks(): Promise<void> {
+    return this.#stagings.trimLinks(this.#scheduler.jobs)
   }
 
   dropCopies(): Promise<void> {

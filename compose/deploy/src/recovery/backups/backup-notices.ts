@@ -12,12 +12,13 @@ const nearLimit = 0.7
 /** @param duration 0 for a first backup, which uploads all data @param separation why the service was frozen apart from the others */
 export function uploadNotices(
   { job, target }: UploadTask,
-  { skipped, pause }: ServiceCopy,
+  { skipped, pause, advice }: ServiceCopy,
   duration: Millis,
   separation: string,
 ): BackupNotice[] {
   const { pauseMax, interval } = job
   const slow = [
+    ...advice,
     pause > pauseMax * nearLimit &&
       `the pause took ${(pause / 1000).toFixed(1)} s, and backups fail at ${intervalText(pauseMax)}. Raise the label rollcall.backup.max-pause, or keep the data on XFS or btrfs`,
     duration > interval / 2 &&

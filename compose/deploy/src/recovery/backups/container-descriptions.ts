@@ -10,6 +10,8 @@ import {
   type BackedUpContainers,
   restoredWith,
 } from '../../model/backups/backed-up-containers.ts'
+import type { BackupJob } from '../../model/backups/recovery-plan.ts'
+import { modeOfMount } from '../../model/data-modes.ts'
 import type { ContainerSummary, NetworkDetails } from '../../model/docker-shapes.ts'
 import { hidePermit } from '../../model/failover/failover-plan.ts'
 import type { ProjectPlace } from '../../model/host-paths.ts'
@@ -32,7 +34,7 @@ export const filesDirectoryOf = (path: string): string => `.rollcall-files-${has
 export async function describeService(
   { engine, root }: RecoveryContext,
   place: ProjectPlace,
-  service: string,
+  { service, dataModes }: Pick<BackupJob, 'service' | 'dataModes'>,
   all: readonly ContainerSummary[],
   data: readonly DataItem[],
 ): Promise<ServiceDescription> {
@@ -64,6 +66,7 @@ export async function describeService(
   const files: DataItem[] = []
   const table = new MountTable(root)
   for (const { path, source, isData } of containers.flatMap(({ projectMounts }) => projectMounts)) {
+    if (modeOfMount(dataModes, { Type: 'bind', Source: source }) === 'shared') continue
     if (isData || Object.hasOwn(content.files, path) || table.isOnNetwork(table.resolve(source))) continue
     const item = { name: filesDirectoryOf(path), title: `the path ${source}`, place: placeOf(root, source), source }
     if (item.place.type !== 'file' && item.place.type !== 'directory') continue

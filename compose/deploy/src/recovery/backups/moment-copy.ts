@@ -29,6 +29,8 @@ export interface ServiceCopy {
   pause: Millis
   /** Explains each mount that the backup leaves out. */
   skipped: string[]
+  /** Names each mount that would be better off with another setting or place. */
+  advice: string[]
 }
 
 export interface MomentCopy {
@@ -41,9 +43,9 @@ interface Observation {
   job: BackupJob
   items: DataItem[]
   skipped: string[]
-  /** The running containers that can change the items. */
+  /** The running containers that can change the ordinary items. */
   writers: ContainerDetails[]
-  /** Changes when a container starts or stops, or when an item is replaced. */
+  /** Changes when such a container starts or stops, or when an item is replaced that is not disposable. */
   signature: string
   description?: ServiceDescription | undefined
 }
@@ -72,10 +74,10 @@ export async function copyMoment(
       )
     if (observations.length === 0) return { services, release: async () => {} }
     for (const each of observations.filter(({ job }) => containersOfService(all, project, job.service).length > 0))
-      each.description = await describeService(context, place, each.job.service, all, each.items).catch(
+      each.description = await describeService(context, place, each.job, all, each.items).catch(
         (error) => void each.skipped.push(`the description of the containers is unavailable (${messageOf(error)})`),
       )
-    const frozen = observations.filter(({ job }) => job.pauseMax > 0)
+    const frozen = observations.filter(isFrozen)
     const writers = frozen.flatMap((each) => each.writers).filter(({ State }) => State.Status !== 'paused')
     const sources = observations.flatMap(sourcesToStage)
     const table = new MountTable(root)
@@ -109,8 +111,18 @@ export async function copyMoment(
   throw new Error(`the containers of project ${project} kept starting or stopping during the copy`)
 }
 
+const isKept = ({ mode }: DataItem): boolean => mode !== 'disposable'
+
+const isFrozen = ({ job, items }: Observation): boolean => job.pauseMax > 0 && items.some(({ mode }) => !mode)
+
+function sourceOf(job: BackupJob, item: DataItem): StagedSource {
+  if (item.mode === 'write-once') return { item, mode: 'linked', job }
+  if (item.mode === 'disposable') return { item, mode: 'empty' }
+  return { item, mode: job.pauseMax > 0 ? 'frozen' : 'live' }
+}
+
 const sourcesToStage = ({ job, items, description }: Observation): StagedSource[] => [
-  ...items.map((item): StagedSource => ({ item, mode: job.pauseMax > 0 ? 'frozen' : 'live' })),
+  ...items.map((item) => sourceOf(job, item)),
   ...(description?.files ?? []).map((item): StagedSource => ({ item, mode: 'unfrozen' })),
 ]
 
@@ -123,7 +135,8 @@ function serviceCopyOf(
   const { files, host, root } = context
   const { job, items, skipped, description } = observation
   const { project, service, epoch, isNew, revision, interval } = job
-  const manifests = manifestsTextOf(root, project, items)
+  const keptItems = items.filter(isKept)
+  const manifests = manifestsTextOf(root, project, keptItems)
   const at = staged.at - (staged.at % 1000)
   const facts: SnapshotFacts = {
     ...shared,
@@ -135,21 +148,23 @@ function serviceCopyOf(
     host,
     cluster: files.settings()?.cluster ?? '',
     services: files.plan(project)?.services ?? [],
-    sizes: Object.fromEntries(items.map((item) => [item.name, staged.sizeOf(item)])),
+    sizes: Object.fromEntries(items.map((item) => [item.name, staged.sizeOf(sourceOf(job, item))])),
     data: Object.fromEntries(items.map((item) => [item.name, dataIdentityOf(context, item)])),
     hasManifests: manifests !== undefined,
+    disposable: items.flatMap((item) => (isKept(item) ? [] : item.name)),
   }
   const view = staged.view(repositoryNameOf(job), sourcesToStage(observation), {
     ...(manifests && { [manifestsFile]: manifests }),
     ...(description && { [containersFile]: JSON.stringify({ format: storedFormat, service, ...description.content }) }),
   })
-  const pause = job.pauseMax > 0 ? staged.pause : 0
+  const pause = isFrozen(observation) ? staged.pause : 0
   return {
     upload: { ...view, at, host, tags: tagsOf(facts) },
     counter: shared.counter ?? 0,
     bytes: sizeOf(facts),
     pause,
     skipped,
+    advice: items.flatMap((item) => staged.noticesOf(sourceOf(job, item))),
   }
 }
 
@@ -176,13 +191,15 @@ async function observe(
     throw new Error(
       `${service} has no data that can be backed up${skipped.map((each) => `: ${each}`).join('')}. Set its label rollcall.backup to "off"`,
     )
-  const missing = items.find(({ place }) => place.type === 'missing')
+  const keptItems = items.filter(isKept)
+  const missing = keptItems.find(({ place }) => place.type === 'missing')
   if (missing) throw new Error(`${missing.title} does not exist on ${host}`)
-  const users = await usersOf(context, all, items, { writersOnly: true })
+  const ordinaryItems = items.filter(({ mode }) => !mode)
+  const users = await usersOf(context, all, ordinaryItems, { writersOnly: true })
   const details = (await Promise.all(users.map(({ Id }) => engine.containers.find(Id)))).flatMap((each) => each ?? [])
   const signature = JSON.stringify([
     details.map(({ Id, State }) => [Id, State.Status, State.StartedAt]).sort(),
-    items.map(({ place }) => [place.path, `${lstatSync(root + place.path, { bigint: true }).ino}`]),
+    keptItems.map(({ place }) => [place.path, `${lstatSync(root + place.path, { bigint: true }).ino}`]),
   ])
   const writers = details.filter(({ State }) => /^(running|paused)$/.test(State.Status))
   return { job, items, skipped: union(skipped, innerNetworkMounts(root, items)), writers, signature }
@@ -203,6 +220,7 @@ async function prunedJobMounts(
 export function innerNetworkMounts(root: string, items: readonly DataItem[]): string[] {
   const table = new MountTable(root)
   return items
+    .filter(isKept)
     .flatMap(({ place }) => table.networkPointsBelow(place.path))
     .map((point) => `the path ${point} is on a network mount`)
 }

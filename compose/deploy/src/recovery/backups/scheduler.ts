@@ -3,7 +3,7 @@
 import { existsSync, readdirSync } from 'node:fs'
 import type { BackupNotice, BackupReport } from 'registry/backup-reports'
 import type { Millis } from 'registry/model'
-import type { BackupChange, DataSet, ReceivedBackup } from '../../model/backups/recovery-plan.ts'
+import type { BackupChange, BackupJob, DataSet, ReceivedBackup } from '../../model/backups/recovery-plan.ts'
 import { repositoryNameOf } from '../../model/backups/recovery-plan.ts'
 import { messageOf } from '../../model/errors.ts'
 import { union } from '../../model/lists.ts'
@@ -45,6 +45,10 @@ export class Scheduler {
   /** The projects whose data this host backs up. */
   get projects(): string[] {
     return union(this.#uploads.map(({ project }) => project))
+  }
+
+  get jobs(): BackupJob[] {
+    return union(this.#uploads.map(({ job }) => job))
   }
 
   /**

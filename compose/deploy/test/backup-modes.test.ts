@@ -1,0 +1,154 @@
+/** Backups of projects with `x-rollcall.data`. `staged-modes.test.ts` has the details of the copies. */
+import assert from 'node:assert/strict'
+import fs from 'node:fs'
+import { syncBuiltinESMExports } from 'node:module'
+import { mock } from 'node:test'
+import type { Backup } from '../src/model/backups/backup-order.ts'
+import { Freezer } from '../src/recovery/freezer.ts'
+import { listBackups } from '../src/resources/backups/backup-list.ts'
+import { RecoveryHosts } from '../src/resources/backups/recovery-hosts.ts'
+import { put, read } from './file-site.ts'
+import { ProjectBench } from './project-bench.ts'
+import type { ProjectFile } from './project-file.ts'
+
+const file: ProjectFile = {
+  db: { host: 'host2', backup: '5m', volumes: ['rows:/rows'] },
+  web: { host: 'host2', backup: '5m', volumes: ['uploads:/uploads', 'cache:/cache'] },
+}
+
+describe('the backups of mounts with a mode', () => {
+  let bench: ProjectBench
+  beforeEach(() => {
+    bench = new ProjectBench()
+    bench.settings = { data: { uploads: 'write-once', cache: 'disposable' } }
+  })
+  afterEach(() => {
+    mock.restoreAll()
+    syncBuiltinESMExports()
+    bench.close()
+  })
+
+  async function backUp(service = 'web'): Promise<Backup> {
+    await bench.expect('backup now shop')
+    let newest: Backup | undefined
+    await bench.run(async (cluster, open) => {
+      const recovery = new RecoveryHosts(open(cluster))
+      const { backups } = await listBackups(cluster, recovery, { project: 'shop', record: undefined })
+      newest = backups.find((each) => each.service === service)
+      await recovery.close()
+      return 0
+    })
+    return newest!
+  }
+  async function deploy(): Promise<void> {
+    await bench.apply(file)
+    bench.writeFile('db', '/rows/file', 'row')
+    bench.writeFile('web', '/uploads/photo', 'photo')
+    bench.writeFile('web', '/cache/page', 'page')
+  }
+  const trees = (host: string): string[] =>
+    fs
+      .readdirSync(bench.rootOf(host), { recursive: true, encoding: 'utf8' })
+      .filter((path) => /kept-links-\w+$/.test(path))
+  const trim = (host: string) => bench.processes.get(host)?.worker.trimLinks()
+
+  it('freeze only the writers of ordinary data, and restore a file that was deleted during the upload', async () => {
+    await deploy()
+    const freezes = mock.method(Freezer.prototype, 'whileFrozen')
+    bench.restic.intercept = (call) =>
+      call.startsWith('upload') && put(bench.pathOf('web', '/uploads'), { photo: null })
+    const { sizes, disposable } = await backUp()
+    const frozen = freezes.mock.calls.flatMap((call) => call.arguments[0].containers.map(({ Name }) => Name))
+    assert.deepEqual(frozen, ['/shop-db-1'])
+    assert.deepEqual({ size: sizes.cache, disposable }, { size: 0, disposable: ['cache'] })
+    await bench.expect('restore --yes shop')
+    assert.deepEqual(read(bench.pathOf('web', '/uploads')), { photo: 'photo' })
+    assert.deepEqual(read(bench.pathOf('web', '/cache')), {})
+    assert.deepEqual(bench.leftovers('host2'), [])
+    await trim('host2')
+    assert.deepEqual(trees('host2'), [])
+  })
+
+  it('freeze nothing without ordinary data', async () => {
+    await bench.apply({ web: file.web! })
+    const freezes = mock.method(Freezer.prototype, 'whileFrozen')
+    await backUp()
+    assert.equal(freezes.mock.callCount(), 0)
+  })
+
+  it('continue after a disposable directory was deleted or replaced, and restore without a question', async () => {
+    await deploy()
+    await backUp()
+    const cache = bench.pathOf('web', '/cache')
+    fs.renameSync(cache, `${cache}.old`)
+    assert.deepEqual((await backUp()).disposable, ['cache'])
+    fs.mkdirSync(cache, { recursive: true })
+    await backUp()
+    await bench.expect('restore --yes shop')
+  })
+
+  it('begin an epoch for a change of disposable, but not of write-once, and the data is not new', async () => {
+    bench.settings = {}
+    await deploy()
+    const ordinary = await backUp()
+    const change = async (data: object): Promise<Backup> => {
+      bench.settings = { data }
+      await bench.apply(file)
+      return backUp()
+    }
+    assert.equal((await change({ uploads: 'write-once' })).epoch, ordinary.epoch)
+    const emptied = await change({ cache: 'disposable' })
+    const complete = await change({})
+    assert.ok(ordinary.epoch < emptied.epoch && emptied.epoch < complete.epoch)
+    assert.deepEqual([emptied.isNew, complete.isNew], [false, false])
+    assert.deepEqual(complete.data, ordinary.data)
+    await bench.expect('restore --yes shop')
+    assert.equal(bench.readFile('web', '/cache/page'), 'page')
+  })
+
+  const endings: Record<string, () => Promise<unknown>> = {
+    'the mode is removed': () => {
+      bench.settings = {}
+      return bench.apply(file)
+    },
+    'the data moves': async () => {
+      await bench.apply({ ...file, web: { backup: '5m', volumes: file.web!.volumes! } })
+      await bench.expect('move --yes shop web host3')
+      assert.equal(bench.readFile('web', '/uploads/photo'), 'photo')
+    },
+    'the project goes down': () => bench.expect('compose down'),
+  }
+  for (const [ending, cause] of Object.entries(endings))
+    it(`keep the hard links through a restart, until ${ending}`, async () => {
+      await deploy()
+      await backUp()
+      await bench.startProcess('host2')
+      await trim('host2')
+      assert.equal(trees('host2').length, 1)
+      await cause()
+      await trim('host2')
+      assert.deepEqual(trees('host2'), [])
+    })
+
+  it('leave out shared data without a warning, and a service with only shared data gets no backup', async () => {
+    const mountInfo = `${fs.readFileSync('/proc/self/mountinfo', 'utf8')}1 1 0:1 / ${bench.rootOf('host2')}/mnt/media rw - nfs4 nas:/media rw\n`
+    const { readFileSync } = fs
+    mock.method(fs, 'readFileSync', (path: string, options: never) =>
+      path === '/proc/self/mountinfo' ? mountInfo : readFileSync(path, options),
+    )
+    syncBuiltinESMExports()
+    put(bench.rootOf('host2'), { 'mnt/media/film': 'film' })
+    bench.settings = { data: { '/mnt/media': 'shared' } }
+    const output = await bench.apply({
+      db: { ...file.db, volumes: ['rows:/rows', '/mnt/media:/media'] },
+      player: { host: 'host2', backup: '5m', volumes: ['/mnt/media:/media'] },
+    })
+    assert.doesNotMatch(output, /gets no backup|not in the backup/)
+    assert.deepEqual(Object.keys((await backUp('db')).sizes), ['rows'])
+    const uploads = (await bench.reports()).filter(({ kind }) => kind === 'upload')
+    assert.deepEqual(
+      uploads.map(({ service, notices }) => ({ service, notices })),
+      [{ service: 'db', notices: undefined }],
+    )
+  })
+})
