@@ -10,6 +10,7 @@ import { RecoveryHosts } from '../src/resources/backups/recovery-hosts.ts'
 import { put, read } from './file-site.ts'
 import { ProjectBench } from './project-bench.ts'
 import type { ProjectFile } from './project-file.ts'
+import { site, UnitBench } from './unit-bench.ts'
 
 const file: ProjectFile = {
   db: { host: 'host2', backup: '5m', volumes: ['rows:/rows'] },
@@ -150,5 +151,34 @@ describe('the backups of mounts with a mode', () => {
       uploads.map(({ service, notices }) => ({ service, notices })),
       [{ service: 'db', notices: undefined }],
     )
+  })
+})
+
+describe('a standby that has only backups', () => {
+  let bench: UnitBench
+  beforeEach(() => {
+    bench = new UnitBench()
+  })
+  afterEach(() => bench.close())
+
+  it('is not armed by a backup from the time when the data was disposable', async () => {
+    const settings = { failover: true, 'takeover-after': '20s', backup: '2m' }
+    bench.mirrorLinks.byteLimit = 0
+    bench.settings = { ...settings, data: { uploads: 'disposable' } }
+    await bench.apply(site())
+    bench.store('saved')
+    await bench.advance(60_000)
+    await bench.untilRoles('host1 host2 armed')
+    bench.restic.intercept = (call) => call.startsWith('upload') && assert.fail('the upload is lost')
+    bench.settings = settings
+    await bench.type('compose up -d')
+    await bench.pass(10)
+    assert.equal(await bench.roles(), 'host1 host2 unarmed')
+    bench.restic.intercept = () => {}
+    await bench.advance(120_000)
+    await bench.untilRoles('host1 host2 armed')
+    bench.cutPower('host1')
+    await bench.pass(200)
+    assert.equal(bench.stored, 'saved saved')
   })
 })

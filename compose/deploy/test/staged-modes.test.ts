@@ -49,7 +49,10 @@ describe('the staging of mounts with a mode', () => {
   const backUp = async () => (await stage()).release()
   const links = (path: string): number => fs.lstatSync(`${data}/${path}`).nlink
   /** Makes all present stamps count as settled. */
-  const settle = () => mock.method(Date, 'now', () => new Date().getTime() + 60_000)
+  function settle(): void {
+    const { now } = Date
+    mock.method(Date, 'now', () => now() + 60_000)
+  }
 
   describe('write-once data', () => {
     it('needs no room and no pause, and stays although the service deletes and renames files', async () => {

@@ -188,7 +188,7 @@ export class Stagings {
       duration = performance.now() - start
     }
     // The earlier passes may have taken long, and a file that is created and deleted from now on may be missing.
-    for (const tree of trees) await tree.update('changes')
+    if (writers.length > 0) for (const tree of trees) await tree.update('changes')
     let at = now()
     let pause = 0
     const work = async (signal?: AbortSignal): Promise<void> => {

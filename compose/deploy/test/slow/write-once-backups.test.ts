@@ -4,7 +4,8 @@ import { execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import fs from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
+import { assertMentions } from '../../../../test/mentions.ts'
 import { until } from '../../../../test/until.ts'
 import { toBytes } from '../../src/helper/protocol.ts'
 import { type Repository, ResticProgram } from '../../src/recovery/restic.ts'
@@ -12,6 +13,7 @@ import type { StagedBackup, StagedSource } from '../../src/recovery/staging.ts'
 import { systemCalls } from '../../src/recovery/trees/system-calls.ts'
 import { listTree, metadataOf, readAttributes } from '../../src/recovery/trees/tree.ts'
 import { put, read } from '../file-site.ts'
+import { LoopDisk } from '../mirrors/loop-disk.ts'
 import { StagingSite } from '../staging-site.ts'
 
 interface Summary {
@@ -126,6 +128,37 @@ describe('restic with mounts that have a mode', function () {
     assert.deepEqual(read(await download((await backUp(linked())).id)), { 'a1-kept': 'kept' })
     const { id } = await upload(slow, sources)
     assert.deepEqual(read(await download(id)), before)
+  })
+
+  it('keeps the links on the disk of the data, unless a container can reach them or a file allows no link', async function () {
+    if (process.getuid?.() !== 0) this.skip()
+    const disk = `${site.root}/mnt/disk`
+    fs.mkdirSync(disk, { recursive: true })
+    const loopDisk = new LoopDisk(`${site.root}/image`, disk, 'ext4')
+    const containers: object[] = []
+    site.context.engine = { containers: { list: async () => containers } } as never
+    async function noticesOf(path: string): Promise<string[]> {
+      const source = site.source('data', path, 'linked')
+      const backup = await site.stage([source])
+      const { id } = await upload(backup, [source])
+      assert.ok(Object.values(read(dirname(await download(id)))).includes('photo'))
+      return backup.noticesOf(source)
+    }
+    try {
+      put(disk, { 'library/photos/photo': 'photo' })
+      assertMentions(await noticesOf('/mnt/disk'), 'mount point')
+      assertMentions(await noticesOf('/mnt'), '/mnt/disk')
+      assert.deepEqual(await noticesOf('/mnt/disk/library/photos'), [])
+      assert.deepEqual(site.copies().map(dirname), [disk])
+      put(disk, { 'library/photos/fixed': 'immutable' })
+      execFileSync('chattr', ['+i', `${disk}/library/photos/fixed`])
+      assertMentions(await noticesOf('/mnt/disk/library/photos'), '"fixed"', 'EPERM')
+      containers.push({ Names: ['/files'], Labels: {}, Mounts: [{ Type: 'bind', Source: '/mnt/disk', RW: true }] })
+      assertMentions(await noticesOf('/mnt/disk/library/photos'), 'the container files')
+      assert.deepEqual(site.copies(), [])
+    } finally {
+      await loopDisk.unmount()
+    }
   })
 
   it('has the whole file of each row in twenty backups of an application that uploads, renames and deletes', async () => {

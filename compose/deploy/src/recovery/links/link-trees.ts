@@ -73,13 +73,12 @@ export class LinkTrees {
 
   /** Takes over the trees of an earlier process. */
   async load(): Promise<void> {
-    const { files } = this.#context
-    const parent = `${files.directory}/${folder}`
+    const parent = `${this.#context.files.directory}/${folder}`
     const entries = fs.existsSync(parent) ? fs.readdirSync(parent, { withFileTypes: true }) : []
     for (const { name: id } of entries.filter((entry) => entry.isSymbolicLink())) {
       const directory = fs.readlinkSync(`${parent}/${id}`)
       if (posix.basename(directory) !== nameOf(id)) continue
-      const record = files.readIfIntact<TreeRecord>(`${folder}/${id}.json`, recordSchema)
+      const record = this.#recordOf(id)
       if (record) this.#add(id, directory, record)
       else await this.#remove(id, directory)
     }
@@ -131,6 +130,15 @@ export class LinkTrees {
       await this.#whileIdle(id, (table) =>
         this.#isInPlace(kept, table) ? this.#tidy(kept, table) : this.#remove(id, kept.directory),
       )
+  }
+
+  /** A record of a newer release must not prevent the start. */
+  #recordOf(id: string): TreeRecord | undefined {
+    try {
+      return this.#context.files.readIfIntact<TreeRecord>(`${folder}/${id}.json`, recordSchema)
+    } catch {
+      return undefined
+    }
   }
 
   #read(id: string, tree: LinkTree, excluded: readonly string[]): LinkedData {
