@@ -217,6 +217,15 @@ describe('the staging of mounts with a mode', () => {
         assert.deepEqual(site.copies(), [])
       })
 
+    it('replaces the copy that the data had as ordinary data', async () => {
+      await (await stage('frozen')).release()
+      await backUp()
+      assert.deepEqual(
+        site.copies().filter((path) => !path.includes('-links-')),
+        [],
+      )
+    })
+
     it('keeps its links during an upload', async () => {
       const { path } = await stage()
       const files = read(data)

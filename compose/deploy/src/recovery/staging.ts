@@ -125,6 +125,9 @@ export class Stagings {
     const parts: StagedParts = { copies: [], links: new Map(), emptyCopies: new Map(), sizes: new Map(), views }
     const { copies, sizes } = parts
     const sizeOf = ({ place }: DataItem): number => sizes.get(place.path) ?? 0
+    // The data may have been ordinary data until now.
+    const uncopied = [...itemsOf(sources, 'linked'), ...itemsOf(sources, 'empty')].map(({ place }) => place.path)
+    if (uncopied.length > 0) await this.#copies.dropIdle(({ item }) => uncopied.includes(item.place.path))
     try {
       await this.#createEmptyCopies(parts, itemsOf(sources, 'empty'))
       await this.#link(parts, request)

@@ -14,7 +14,7 @@ import { type ListedEntry, listedEntryOf, readAttributes } from '../trees/tree.t
 import { type FoundEntry, nativePath, unlessVanished, type VisitEntries, walkTree } from '../trees/walk.ts'
 import { isTurnOver, nextTurn } from '../turns.ts'
 
-export interface LinkPassSettings {
+interface LinkPassSettings {
   /** The original directory. This and the next two fields are paths in this container. */
   top: string
   tree: string
@@ -32,7 +32,7 @@ export interface LinkPassSettings {
   mayRemove(path: string): boolean
   /** Called for each entry that the original has, unless the pass leaves the entry out. */
   onFound(path: string): void
-  /** Called after many new or changed directories. @throws Error to end the pass */
+  /** Called after many new directories. @throws Error to end the pass */
   requireRoom(): void
 }
 
@@ -63,6 +63,7 @@ export class LinkPass {
   readonly #countedInodes = new Set<bigint>()
   /** The directories whose metadata the pass has yet to set. Only a complete directory has a fingerprint. */
   readonly #slice: { listed: ListedEntry; fingerprint: bigint | undefined }[] = []
+  #newDirectoryCount = 0
   #parent: Parent = { surplus: new Set(), outcomes: new Set() }
 
   constructor(settings: LinkPassSettings) {
@@ -83,7 +84,7 @@ export class LinkPass {
   }
 
   async #visitDirectory(found: FoundEntry, visitEntries: VisitEntries): Promise<void> {
-    const { known, isQuick, requireRoom } = this.#settings
+    const { known, isQuick } = this.#settings
     const { path, stats } = found
     const fingerprint = fingerprintOf(path, stats)
     if (isQuick && known.has(fingerprint)) {
@@ -103,9 +104,7 @@ export class LinkPass {
     if (outcome === 'changed' || outcomes.has('changed') || !known.has(fingerprint))
       this.#slice.push({ listed, fingerprint: isTrusted ? fingerprint : undefined })
     else if (isTrusted) this.fingerprints.add(fingerprint)
-    if (this.#slice.length < sliceSize) return
-    requireRoom()
-    await this.#endSlice()
+    if (this.#slice.length >= sliceSize) await this.#endSlice()
   }
 
   async #subdirectoriesOf(path: string): Promise<string[]> {
@@ -158,6 +157,7 @@ export class LinkPass {
     if (present?.isDirectory()) return 'unchanged'
     if (present && this.#settings.held) return this.#noteOtherType(path)
     if (present) this.#remove(path)
+    if (++this.#newDirectoryCount % sliceSize === 0) this.#settings.requireRoom()
     // A running upload must not find the directory with another owner.
     const unfinished = `${this.#settings.scratch}/directory`
     createDirectory(unfinished, listed)
