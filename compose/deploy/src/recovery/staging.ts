@@ -75,8 +75,6 @@ const shortPass: Millis = 10_000
 const passesMax = 3
 const deferredBytesMax = 24e6
 const unfrozenSizeMax = 100e6
-/** After a shorter pause, the number of files is not worth a notice. */
-const noticedPauseMin: Millis = 1000
 
 export class Stagings {
   readonly #context: RecoveryContext
@@ -282,7 +280,7 @@ export class Stagings {
     const noticesOf = ({ item, mode }: StagedSource): string[] => {
       if (mode === 'linked') return unlinkedNotices(item, links.get(item.place.path))
       const copy = copies.find((each) => each.item.place.path === item.place.path)
-      const crowding = copy && mode === 'frozen' && pause >= noticedPauseMin && this.#crowdingOf(copy, pause)
+      const crowding = copy && mode === 'frozen' && this.#crowdingOf(copy, pause)
       return crowding ? [crowding] : []
     }
     const view: StagedBackup['view'] = (repository, sources, files) => {

@@ -1,7 +1,7 @@
 /** Divides the changes of a large tree among several passes, because a pass takes memory on both hosts for each of its entries. Pure. */
 import { type Entry, isDirectory, type ListedEntry, type Listing } from './tree.ts'
 
-export interface ListingSlice {
+interface ListingSlice {
   listing: Listing
   /** Whether this pass removes the deleted entries. The slice then has the files that may be their new names. */
   deletes: boolean
