@@ -8,6 +8,7 @@
  */
 import type { BigIntStats } from 'node:fs'
 import { readFileSync } from 'node:fs'
+import type { NetworkFacts } from '../model/shared-data.ts'
 
 /** A new version only adds fields and requests, so that any plugin works with any host. Version 2 adds checkouts and reports. */
 export const protocolVersion = 2
@@ -30,6 +31,8 @@ export interface HostPath {
   exists: boolean
   hasData: boolean
   identity?: string | undefined
+  /** Release 0.8.0 lacks this field. */
+  network?: NetworkFacts | undefined
 }
 
 export interface Owner {

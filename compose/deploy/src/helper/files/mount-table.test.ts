@@ -29,4 +29,24 @@ describe('the table of mounts', () => {
         ['/mnt/pool/app', ['/mnt/pool']],
       )
     })
+
+  function mountOnHost(line: string): void {
+    fs.mkdirSync(`${root}/proc/1`, { recursive: true })
+    fs.writeFileSync(`${root}/proc/1/mountinfo`, `1 0 8:1 / / rw shared:1 - ext4 /dev/sda1 rw\n${line}`)
+  }
+
+  it('knows a share that has not propagated into the container', () => {
+    mountOnHost('2 1 0:2 /my\\040films /mnt/pool rw shared:2 - nfs4 nas:/export rw\n')
+    const table = tableWith()
+    assert.deepEqual(table.shareOf('/mnt/pool/app'), { fileSystem: 'nfs4', source: 'nas:/export/my films/app' })
+    assert.equal(table.resolve('/mnt/pool/app'), '/mnt/pool/app')
+    assert.deepEqual(table.networkPointsBelow('/mnt'), ['/mnt/pool'])
+  })
+
+  it('avoids a share that only the container still has, but does not count it as mounted', () => {
+    mountOnHost('')
+    const table = tableWith('nfs4')
+    assert.equal(table.isOnNetwork('/mnt/pool/app'), true)
+    assert.equal(table.shareOf('/mnt/pool/app'), undefined)
+  })
 })

@@ -30,7 +30,8 @@ import {
 } from '../protocol.ts'
 import { applySteps, recover, setOwner } from './apply.ts'
 import { changesOf } from './changes.ts'
-import { examinePath, resolveBelow } from './examine.ts'
+import { resolveBelow } from './examine.ts'
+import { examineHostPaths } from './host-paths.ts'
 import { Manifest } from './manifest.ts'
 import { planSteps } from './plan.ts'
 import { hashOf, Tree } from './tree.ts'
@@ -45,7 +46,7 @@ export async function serve(channel: Channel, base: string, flush: Flush): Promi
     for (;;) {
       const request = await channel.receive<Request>()
       if (request.action === 'examine') {
-        await channel.send(request.paths.map((path) => examinePath(`${base}/${request.root}`, path)))
+        await channel.send(examineHostPaths(`${base}/${request.root}`, request.paths))
       } else if (request.action === 'synchronize') {
         // With userns-remap, older versions of runc open the source of a mount as the container's root.
         setOwner(`${base}/project`, { uid: 0, gid: request.rootGroup })

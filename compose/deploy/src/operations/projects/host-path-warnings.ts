@@ -1,5 +1,6 @@
 /** Warns about the paths that a new container mounts from its host, and that Docker would replace with an empty directory. */
 import type { Host } from '../../engine/hosts.ts'
+import { MountTable } from '../../helper/files/mount-table.ts'
 import { isSystemPath } from '../../model/data-places.ts'
 import { union } from '../../model/lists.ts'
 import { mountsOf } from '../../model/placement/project-data.ts'
@@ -70,6 +71,9 @@ const needsContent = ({ name, isWritable }: MountedPath): boolean =>
   !isWritable || (!isSystemPath(name) && hasLocalFiles(name))
 
 function hasLocalFiles(path: string): boolean {
+  // This machine may be a host, or may mount the same share.
+  const table = process.platform === 'linux' ? new MountTable('') : undefined
+  if (table?.isOnNetwork(path)) return false
   const stats = localStats(path)
   return stats !== undefined && (stats.isFile() || (stats.isDirectory() && hasLocalData(path)))
 }

@@ -6,6 +6,7 @@ import type { JobName } from 'registry/scheduled-jobs'
 import { createWithNetworks, injectFiles } from '../../engine/container-creation.ts'
 import type { Engine } from '../../engine/engine.ts'
 import { Channel, ChannelClosed } from '../../helper/channel.ts'
+import { MountTable } from '../../helper/files/mount-table.ts'
 import type { ContainerDetails, ContainerSummary } from '../../model/docker-shapes.ts'
 import { messageOf } from '../../model/errors.ts'
 import { projectsDirectory } from '../../model/host-paths.ts'
@@ -90,13 +91,14 @@ export class RunContainers {
   /** Docker would create an empty replacement. */
   async #requireMounts(): Promise<void> {
     const { engine, root } = this.#context
+    const table = new MountTable(root)
     const isPerHost = this.#plan.request.Labels['rollcall.data'] === 'per-host'
     for (const { type, source, read_only } of requestedMounts(this.#plan.request)) {
       if (type === 'volume' && source && !(await engine.volumes.find(source)))
         throw new Error(`the volume ${source} is missing`)
       const mustExist = read_only ? source.startsWith(`${projectsDirectory}/`) : !isPerHost && !isNeverData(source)
-      if (type === 'bind' && mustExist && !fs.existsSync(pathBelow(root, source)))
-        throw new Error(`${source} is missing`)
+      if (type !== 'bind' || !mustExist || table.isOnNetwork(table.resolve(source))) continue
+      if (!fs.existsSync(pathBelow(root, source))) throw new Error(`${source} is missing`)
     }
   }
 

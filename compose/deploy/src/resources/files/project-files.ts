@@ -18,6 +18,7 @@ import { directoryOf, pathOnHost, projectsDirectory, splitParents } from '../../
 import type { ManifestEntry } from '../../model/moves/move-record.ts'
 import type { ProjectMount } from '../../model/placement/project-data.ts'
 import type { KeptMount } from '../../model/revision.ts'
+import type { NetworkFacts } from '../../model/shared-data.ts'
 import { CopyProgress } from '../copy-progress.ts'
 import { checkoutOf } from './checkout.ts'
 import { FileHelpers } from './file-helpers.ts'
@@ -43,6 +44,8 @@ export interface PathFacts {
   hasData: boolean
   /** Whether the path is the very same file or directory as on the user's machine, because the plugin runs on this host. */
   isLocal: boolean
+  /** Undefined for a host of release 0.8.0. */
+  network?: NetworkFacts | undefined
 }
 
 interface MountCopyOptions {
@@ -292,8 +295,10 @@ async function examine(
 ): Promise<PathFacts[]> {
   await channel.send({ action: 'examine', root, paths } satisfies Request)
   const facts = (await channel.receive<HostPath[]>()).map(async ({ identity, ...rest }, at) => {
+    // A path on a network mount has no identity, and this machine may be that host.
+    if (identity === undefined) return { ...rest, isLocal: false }
     const local = await stat(localPaths[at] ?? '', { bigint: true }).then(identityOf, () => undefined)
-    return { ...rest, isLocal: local !== undefined && local === identity }
+    return { ...rest, isLocal: local === identity }
   })
   return Promise.all(facts)
 }
