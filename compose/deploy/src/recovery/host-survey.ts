@@ -42,6 +42,12 @@ export function surveyHost(root: string, { paths, withListeners }: SurveyRequest
   return survey
 }
 
+/** The paths that are not on a network mount. The trigger of an automount counts as a network mount. */
+export function unmountedShares(root: string, paths: readonly string[]): string[] {
+  const table = new MountTable(root)
+  return paths.filter((path) => table.shareOf(table.resolve(path)) === undefined)
+}
+
 /** Of IPv6, only the sockets for all addresses count. */
 function listenersIn(file: string): PublishedPort[] {
   const sockets = startOf(file).matchAll(/^ *\d+: (\w{8}|0{32}):(\w{4}) \S+ (\w\w) /gm)

@@ -15,7 +15,7 @@ import { Scheduler } from './backups/scheduler.ts'
 import { StandbyBackups } from './backups/standby-backups.ts'
 import type { RecoveryContext } from './context.ts'
 import { Freezer, thawLeftovers } from './freezer.ts'
-import { type HostSurvey, type SurveyRequest, surveyHost } from './host-survey.ts'
+import { type HostSurvey, type SurveyRequest, surveyHost, unmountedShares } from './host-survey.ts'
 import { ScheduledJobs } from './jobs/scheduled-jobs.ts'
 import { sharingClient, type WithAgent } from './local-agent.ts'
 import { MirrorRecords } from './mirror/mirror-records.ts'
@@ -183,6 +183,10 @@ export class RecoveryWorker {
 
   surveyHost(request: SurveyRequest): HostSurvey {
     return surveyHost(this.#context.root, request)
+  }
+
+  unmountedShares(paths: readonly string[]): string[] {
+    return unmountedShares(this.#context.root, paths)
   }
 
   async startDue(): Promise<void> {
