@@ -3,6 +3,7 @@
 import { posix } from 'node:path'
 import { pathOnHost } from './host-paths.ts'
 import { highestEpochOf, type ProjectRecord, type VolumeRecord } from './project-record.ts'
+import { sharedIn } from './shared-data.ts'
 
 interface RecordedData {
   /** Such as "volume shop_data", or an absolute path on the host. */
@@ -12,13 +13,17 @@ interface RecordedData {
   service: string | undefined
 }
 
+/** Without shared data, which other hosts have too. */
 export function dataOnHost(
   projects: ReadonlyMap<string, ProjectRecord>,
   volumes: ReadonlyMap<string, VolumeRecord>,
   host: string,
 ): RecordedData[] {
-  const present = [...volumes].flatMap(([name, { hosts }]) => (hosts[host] ? [name] : []))
-  const mounted = [...projects].flatMap(([project, { services, adoptedDirectories }]) =>
+  const shared = [...projects.values()].flatMap(({ dataModes }) => sharedIn(dataModes))
+  const present = [...volumes].flatMap(([name, { hosts }]) =>
+    hosts[host] && !shared.includes(`volume:${name}`) ? [name] : [],
+  )
+  const mounted = [...projects].flatMap(([project, { services, adoptedDirectories, dataModes }]) =>
     Object.entries(services).flatMap(([service, { volumes, paths }]) => {
       const pathOf = (key: string): string => {
         const path = key.slice(key.indexOf(':') + 1)
@@ -27,7 +32,9 @@ export function dataOnHost(
       }
       return [
         ...volumes.filter((name) => present.includes(name)).map((name) => `volume ${name}`),
-        ...Object.keys(paths).flatMap((key) => (paths[key]?.includes(host) ? [pathOf(key)] : [])),
+        ...Object.keys(paths).flatMap((key) =>
+          paths[key]?.includes(host) && dataModes?.[key] !== 'shared' ? [pathOf(key)] : [],
+        ),
       ].map((data) => ({ data, project, service }))
     }),
   )

@@ -11,6 +11,7 @@ import type { NewContainer } from '../resources/networks/networks.ts'
 import type { Resources } from '../resources/resources.ts'
 import { type ProvideImage, requestOn } from './container-request.ts'
 import type { ProjectWithFailover } from './failover/project-failover.ts'
+import { provideShares } from './relocation/shares.ts'
 
 /**
  * Gives the container its networks and addresses. Creates one container at a time on each host, so that no two get the same address.
@@ -42,7 +43,7 @@ export interface CreationOptions {
   edit?(request: ContainerRequest): void
 }
 
-/** The host must have the container's volumes, data and files. Does not start the container. */
+/** The host must have the container's local volumes, data and files. Does not start the container. */
 export async function createFromSpecification(
   resources: Resources,
   deployment: ProjectWithFailover,
@@ -52,6 +53,7 @@ export async function createFromSpecification(
 ): Promise<ContainerOnHost> {
   const { service, number } = identityOfSpecification(specification)
   const { state } = deployment
+  await provideShares(resources, deployment, host, specification)
   const request = await requestOn(deployment, specification, host, provideImage)
   edit?.(request)
   if (!overlapsPredecessor) serviceRecordIn(state.record, service).replicas[number] = host.name

@@ -4,6 +4,7 @@ import { posix } from 'node:path'
 import { setAside } from '../helper/moves/renames.ts'
 import { placeOf } from '../helper/moves/survey.ts'
 import { mountListOf } from '../model/backups/mount-list.ts'
+import type { HostDataModes } from '../model/data-modes.ts'
 import { quoted, sharedWithHost } from '../model/data-places.ts'
 import type { ContainerSummary } from '../model/docker-shapes.ts'
 import { otherUsersOf } from '../model/failover/failover-plan.ts'
@@ -11,6 +12,7 @@ import { isInUnit } from '../model/failover/failover-policy.ts'
 import { composeIdentity } from '../model/labels.ts'
 import { changeId, oldCopyPath } from '../model/moves/move-paths.ts'
 import type { MovedItem } from '../model/moves/move-record.ts'
+import { isSharedPath, sharedIn } from '../model/shared-data.ts'
 import type { RecoveryContext } from './context.ts'
 import { type DataItem, dataItemsOf, usersOf } from './data-items.ts'
 import { withHostLock } from './host-lock.ts'
@@ -74,12 +76,14 @@ export async function prepareSettingAside(
 /**
  * Removes containers that a restore has replaced, ends their backups, and sets their data aside. Also finishes an interrupted call, even without `ids`.
  * @param ids at least twelve digits of each. Only the project's containers count
+ * @param modes in addition to those in this host's plans
  * @returns the commands that remove the old data
  */
 export async function retireContainers(
   context: RecoveryContext,
   project: string,
   ids: readonly string[],
+  modes?: HostDataModes,
 ): Promise<string[]> {
   const { engine, files } = context
   const isReplaced = ({ Id, Labels }: ContainerSummary): boolean =>
@@ -88,13 +92,28 @@ export async function retireContainers(
   const hasWork =
     files.retiring(project).length > 0 || (ids.length > 0 && (await engine.containers.list({})).some(isReplaced))
   // The plugin's helper and the worker may both have learned of the replacement.
-  return hasWork ? withHostLock(files, () => retire(context, project, isReplaced), `retirement-${project}.lock`) : []
+  return hasWork
+    ? withHostLock(files, () => retire(context, project, isReplaced, modes), `retirement-${project}.lock`)
+    : []
+}
+
+/** What any plan of this host calls shared. While a share is unmounted, only the plans tell its mount point from local data. */
+async function sharedModesOf(
+  { files, failoverFiles }: RecoveryContext,
+  project: string,
+  givenModes: HostDataModes | undefined,
+): Promise<HostDataModes> {
+  const units = (await failoverFiles.units()).filter((name) => name.startsWith(`${project}.`))
+  const plans = await Promise.all(units.map((name) => failoverFiles.plan(name)))
+  const known = [...plans, ...(files.plan(project)?.jobs ?? [])].map((each) => each?.dataModes)
+  return Object.fromEntries([givenModes, ...known].flatMap((modes) => sharedIn(modes)).map((name) => [name, 'shared']))
 }
 
 async function retire(
   context: RecoveryContext,
   project: string,
   isReplaced: (container: ContainerSummary) => boolean,
+  givenModes: HostDataModes | undefined,
 ): Promise<string[]> {
   const { engine, files, root, log } = context
   const all = await engine.containers.list({})
@@ -103,11 +122,13 @@ async function retire(
     files.setRetiring(project, [])
     return []
   }
+  const modes = await sharedModesOf(context, project, givenModes)
   // The fence of a unit opens when its members are gone.
   const fenced = otherUsersOf(
     project,
     old.filter(({ Labels }) => isInUnit(Labels)),
     all,
+    modes,
   ).filter(({ Labels }) => composeIdentity(Labels)?.isOneOff !== false)
   await Promise.all([
     ...old.map(({ Id }) => engine.containers.stopAndHold(Id)),
@@ -121,11 +142,12 @@ async function retire(
   )
   const { items } = await dataItemsOf(
     context,
-    old.map((each) => mountListOf(each)),
+    old.map((each) => mountListOf(each, modes)),
   )
   const others = all.filter((each) => !old.includes(each) && !fenced.includes(each))
   const unshared: DataItem[] = []
-  for (const item of items)
+  // A symbolic link can lead to the mount point of a share.
+  for (const item of items.filter(({ place }) => !isSharedPath(modes, place.path)))
     if (!sharedWithHost.test(item.place.path) && (await usersOf(context, others, [item])).length === 0)
       unshared.push(item)
   const removals: string[] = []

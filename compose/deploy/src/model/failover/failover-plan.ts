@@ -13,6 +13,7 @@ import { projectsDirectory } from '../host-paths.ts'
 import { composeIdentity } from '../labels.ts'
 import { requestedMounts } from '../requested-project.ts'
 import type { InjectedFile } from '../revision.ts'
+import { isSharedMount } from '../shared-data.ts'
 
 export interface FailoverPlan {
   id: string
@@ -37,6 +38,8 @@ export interface FailoverPlan {
   readOnlyPaths?: ReadOnlyPath[] | undefined
   /** Of the whole project, on this host. */
   dataModes?: HostDataModes | undefined
+  /** The volumes whose data is on a share. `data.volumes` leaves them out. */
+  sharedVolumes?: Volume[] | undefined
 }
 
 export interface ReadOnlyPath {
@@ -87,13 +90,15 @@ interface UnitSettings {
 
 export const membersOf = ({ unit, service }: FailoverPlan): string[] => unit?.members ?? [service]
 
-/** The containers of `compose run` and `docker run` that mount the members' data, and those that plain Compose has put in a member's place. */
+/** The containers of `compose run` and `docker run` that mount the members' data, and those that plain Compose has put in a member's place. Shared data does not count. */
 export function otherUsersOf(
   project: string,
   members: readonly Pick<ContainerSummary, 'Id' | 'Mounts'>[],
   all: readonly ContainerSummary[],
+  modes: HostDataModes | undefined,
 ): ContainerSummary[] {
-  const sources = members.flatMap((each) => sourcesOf(each, { writableOnly: true }))
+  const Mounts = members.flatMap((each) => each.Mounts ?? []).filter((mount) => !isSharedMount(modes, mount))
+  const sources = sourcesOf({ Mounts }, { writableOnly: true })
   return all.filter((each) => {
     const identity = composeIdentity(each.Labels)
     if (members.some(({ Id }) => Id === each.Id) || each.Labels['rollcall.helper']) return false

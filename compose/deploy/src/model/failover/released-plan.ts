@@ -5,7 +5,8 @@ import type { Volume } from '../docker-shapes.ts'
 import type { FailoverPlan, PlannedContainer } from './failover-plan.ts'
 
 /** Field names are stored; never rename them. */
-interface ReleasedPlan extends Pick<FailoverPlan, 'id' | 'project' | 'service' | 'epoch' | 'isExclusive'> {
+interface ReleasedPlan
+  extends Pick<FailoverPlan, 'id' | 'project' | 'service' | 'epoch' | 'isExclusive' | 'dataModes' | 'sharedVolumes'> {
   containerId?: string | undefined
   peer?: { name: string; address: string; secret: string } | undefined
   container?: PlannedContainer | undefined

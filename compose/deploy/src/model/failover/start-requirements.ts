@@ -4,7 +4,8 @@ import type { ContainerRequest, Volume } from '../docker-shapes.ts'
 import { union } from '../lists.ts'
 import type { PublishedPort } from '../placement/ports.ts'
 import { requestedMounts } from '../requested-project.ts'
-import { type PlannedContainer, permitsDirectory } from './failover-plan.ts'
+import { boundPathOf, isSharedPath } from '../shared-data.ts'
+import { type FailoverPlan, type PlannedContainer, permitsDirectory } from './failover-plan.ts'
 
 /** The container's own image, and its image volumes. */
 export function imagesOf({ Image, HostConfig }: ContainerRequest): string[] {
@@ -25,6 +26,15 @@ export function publishedPortsOf({ name, request: { HostConfig } }: PlannedConta
       })),
     )
     .filter(({ port }) => port > 0)
+}
+
+/** The paths of the host that must be on a network mount. */
+export function sharedPathsOf({ containers, dataModes, sharedVolumes = [] }: FailoverPlan): string[] {
+  const binds = containers.flatMap(({ request }) => requestedMounts(request)).filter(({ type }) => type === 'bind')
+  return union(
+    binds.map(({ source }) => source).filter((path) => isSharedPath(dataModes, path)),
+    sharedVolumes.flatMap((volume) => boundPathOf(volume) ?? []),
+  )
 }
 
 /** The paths of the host that the containers only read. Leaves out the permits and the paths within the data, which a takeover provides. */

@@ -14,7 +14,10 @@ import { settingsOf } from './project-settings.ts'
 
 type Project = Pick<PlacementInput, 'project' | 'directory'>
 
-/** @param anonymousVolumes only a container shows the volumes that its image declares */
+/**
+ * Shared data counts too, so that marking a mount recreates no container.
+ * @param anonymousVolumes only a container shows the volumes that its image declares
+ */
 export function dataMembersOf({ project, directory }: Project, anonymousVolumes: readonly string[] = []): string[] {
   const withData = dataMountsOf(project, directory).map(({ service }) => service)
   const tied = referenceTiesOf({ project }).flatMap(({ services }) => services)

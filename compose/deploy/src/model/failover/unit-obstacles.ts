@@ -7,10 +7,11 @@ import type { ComposeService } from '../placement/compose-project.ts'
 import { hostState, usesHardware } from '../placement/drained-hosts.ts'
 import { type Group, replicaCountOf } from '../placement/groups.ts'
 import type { PlacementInput } from '../placement/placement-shapes.ts'
-import { contains, dataMountsOf, type Mount } from '../placement/project-data.ts'
+import { contains, localMountsOf, type Mount, mountsOf } from '../placement/project-data.ts'
 import { networksOf } from '../placement/project-networks.ts'
 import { foreignContainersOf, requirementsOf } from '../placement/requirements.ts'
 import { describeData, listOf } from '../placement/wording.ts'
+import { declaredVolume, isNetworkVolume, sharingLines } from '../shared-data.ts'
 import { inStartOrder } from '../start-order.ts'
 import { type FailoverPolicy, failoverLabel, lossLabel } from './failover-policy.ts'
 import { unitTitle } from './failover-records.ts'
@@ -33,8 +34,12 @@ type Cause = [reason: string, advice?: string]
 export const obstacleText = ({ subject, reason, addition }: UnitObstacle): string =>
   `${subject} cannot fail over, because ${reason}.${addition ? ` ${addition.join('\n  ')}` : ''}`
 
+/** Shared data does not count. */
 export const hasDataIn = ({ project, directory, anonymousVolumes }: PlacementInput, name: string): boolean =>
-  anonymousVolumes.includes(name) || dataMountsOf(project, directory).some(({ service }) => service === name)
+  anonymousVolumes.includes(name) || localMountsOf(project, directory).some(({ service }) => service === name)
+
+export const hasSharedDataIn = ({ project, directory }: PlacementInput, name: string): boolean =>
+  mountsOf(project, directory).some(({ service, key }) => service === name && project.sharedData?.includes(key))
 
 /** @param groups the placement groups that contain the members */
 export function inherentObstacles(question: StandbyQuestion, groups: readonly Group[]): UnitObstacle[] {
@@ -46,6 +51,8 @@ export function inherentObstacles(question: StandbyQuestion, groups: readonly Gr
     ...(hasDataIn(input, name) ? causesInData(question, name, mounts) : []),
     ...causesInPlacement(input, name),
   ]
+  const unmarked = (members ?? [service]).flatMap((name) => unmarkedVolumeObstacles(input, name, mounts))
+  if (members === undefined && unmarked.length > 0) return unmarked
   if (members === undefined)
     return causesOf(service)
       .slice(0, 1)
@@ -68,9 +75,25 @@ export function inherentObstacles(question: StandbyQuestion, groups: readonly Gr
     if (obstacles.slice(at + 1).some(({ addition }) => `${addition}` === `${obstacle.addition}`))
       delete obstacle.addition
   return [
+    ...unmarked,
     ...obstacles,
     ...(members.some((name) => hasDataIn(input, name)) ? settingObstacles(question, unitTitle(members)) : []),
   ]
+}
+
+function unmarkedVolumeObstacles(
+  { project, directory }: PlacementInput,
+  name: string,
+  all: readonly Mount[],
+): UnitObstacle[] {
+  return all
+    .filter(({ service, kind }) => service === name && kind === 'volume')
+    .filter((mount) => isNetworkVolume(declaredVolume(project, mount.name)))
+    .map((mount) => ({
+      subject: name,
+      reason: `${describeData(mount)} belongs to another system`,
+      addition: ['If every host has the data, add:', ...sharingLines(project, directory, mount)],
+    }))
 }
 
 function* causesInService(
@@ -156,6 +179,7 @@ function* causesInData(question: StandbyQuestion, name: string, all: readonly Mo
     const { key, kind, source = '' } = mount
     const covers = (other: Mount): boolean =>
       other.isWritable && (other.key === key || Boolean(other.source && source && contains(other.source, source)))
+    if (kind === 'volume' && isNetworkVolume(declaredVolume(input.project, mount.name))) continue
     if (!all.some(covers))
       yield [
         `no backup has ${describeData(mount)}, which it only reads`,

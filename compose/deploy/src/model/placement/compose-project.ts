@@ -22,6 +22,10 @@ export interface ComposeProject {
   'x-rollcall'?: unknown
   /** Not from Compose: the services that fail over together, and so share a host. */
   unitMembers?: string[] | undefined
+  /** Not from Compose: the keys of the data that every host has. */
+  sharedData?: string[] | undefined
+  /** Not from Compose: set if the project was rebuilt from containers, and so lacks `x-rollcall`. */
+  isFromContainers?: true
   /** Not from Compose: the bind mounts that the file writes as `../PATH`, as absolute paths. See `parentPathsOf`. */
   parentPaths?: string[]
   /** Not from Compose: the numbers that a service's containers will have, if those have gaps. See `predictContainerNumbers`. */

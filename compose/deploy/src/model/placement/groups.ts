@@ -1,7 +1,7 @@
 /** Divides a project into groups of services that must share a host. Pure. */
 import type { ComposeService } from './compose-project.ts'
 import type { PlacementInput } from './placement-shapes.ts'
-import { dataMountsOf, type Mount, sharesData } from './project-data.ts'
+import { localMountsOf, type Mount, sharesData } from './project-data.ts'
 import { networksOf } from './project-networks.ts'
 import {
   type Requirement,
@@ -17,7 +17,7 @@ export interface Group {
   /** Why all containers of the group share a host. Empty for a service whose replicas can spread. */
   ties: Tie[]
   requirements: Requirement[]
-  /** The data of the services, including data that each host has separately. */
+  /** The data of the services, including data that each host has separately. Without shared data. */
   mounts: Mount[]
 }
 
@@ -35,7 +35,7 @@ export interface Tie {
 
 export function groupsOf(input: PlacementInput, policy: TunnelPolicy): Group[] {
   const { services } = input.project
-  const mounts = dataMountsOf(input.project, input.directory)
+  const mounts = localMountsOf(input.project, input.directory)
   const unique = mounts.filter(({ service }) => services[service]?.labels?.['rollcall.data'] !== 'per-host')
   const ties = [...dataTiesOf(unique), ...referenceTiesOf(input), ...networkTiesOf(input, policy), ...unitTiesOf(input)]
   let sets = Object.keys(services).map((name) => [name])

@@ -36,6 +36,8 @@ export interface PlacementInput {
   existing?: Record<string, ReplicaHosts>
   /** The hosts that hold each data item, by `DataItem.key`. New data has no entry. */
   data: Record<string, string[]>
+  /** The keys in `data` whose hosts all have the path on a network mount, so that any of these hosts will do. */
+  networkData?: string[]
   /** The services whose existing containers have anonymous volumes, which Compose passes on to their replacements. */
   anonymousVolumes: string[]
   /** The networks that exist already, by Docker's name. */

@@ -76,6 +76,11 @@ export function dataMountsOf(project: ComposeProject, directory: string): Mount[
   return mountsOf(project, directory).filter((mount, _, all) => isData(mount, all))
 }
 
+/** The data that belongs to one host. Needs `ComposeProject.sharedData`. */
+export function localMountsOf(project: ComposeProject, directory: string): Mount[] {
+  return dataMountsOf(project, directory).filter(({ key }) => !project.sharedData?.includes(key))
+}
+
 /** Whether both mounts are of one volume, or one mount sees what is written through the other. */
 export function sharesData(a: Mount, b: Mount): boolean {
   if (a.source === undefined || b.source === undefined) return a.kind === 'volume' && a.key === b.key

@@ -51,7 +51,8 @@ export function requirementsOf(
 
   for (const mount of mounts) {
     const hosts = input.data[mount.key] ?? []
-    if (hosts.length > 0) add('data', hosts, `${describeData(mount)} is on ${listOf(hosts)}`, moveAdvice(input, name))
+    const kind = input.networkData?.includes(mount.key) ? 'other' : 'data'
+    if (hosts.length > 0) add(kind, hosts, `${describeData(mount)} is on ${listOf(hosts)}`, moveAdvice(input, name))
   }
   // Whether an unreachable or removed host has the data is unknown, so assume that it has.
   const silent = [...new Set(Object.values(input.previous[name] ?? {}))].filter(

@@ -23,6 +23,7 @@ import { dataModesOn } from '../../model/project-record.ts'
 import { requestedMounts } from '../../model/requested-project.ts'
 import type { ContainerSpecification, KeptMount } from '../../model/revision.ts'
 import { isJob } from '../../model/revision.ts'
+import { isSharedPath } from '../../model/shared-data.ts'
 import { keptNameOf } from '../../resources/images/kept-images.ts'
 import type { Resources } from '../../resources/resources.ts'
 import { requestFor } from '../../resources/volumes/volumes.ts'
@@ -65,7 +66,9 @@ export async function prepareHosts(
   const [{ host: owner }] = unit.originals
   const mounts = members.flatMap(({ specification }) => requestedMounts(specification.request))
   const names = union(mounts.flatMap(({ type, source }) => (type === 'volume' ? source : [])))
-  const volumes = await Promise.all(names.map(async (name) => requestFor(await owner.engine.volumes.inspect(name))))
+  const allVolumes = await Promise.all(names.map(async (name) => requestFor(await owner.engine.volumes.inspect(name))))
+  const sharedVolumes = allVolumes.filter(({ Name }) => state.record.dataModes?.[`volume:${Name}`] === 'shared')
+  const volumes = allVolumes.filter((volume) => !sharedVolumes.includes(volume))
   const prepared: { host: Host; peer: Peer; containers: PlannedContainer[]; readOnlyPaths: ReadOnlyPath[] }[] = []
   for (const host of hosts)
     try {
@@ -78,10 +81,12 @@ export async function prepareHosts(
               jobs.map((job) => ({ ...job, epoch: job.secretEpoch ?? job.epoch })),
             )
           : []
+      const modes = dataModesOn(state.name, state.record, host.name)
+      const paths = readOnlyPathsOf(containers, volumes).filter((path) => !isSharedPath(modes, path))
       prepared.push({
         host,
         containers,
-        readOnlyPaths: await presentPaths(resources, host, readOnlyPathsOf(containers, volumes)),
+        readOnlyPaths: await presentPaths(resources, host, paths),
         peer: { name: host.name, address: addresses[host.name] as string, credentials },
       })
     } catch (error) {
@@ -105,7 +110,7 @@ export async function prepareHosts(
       const data = unit.hasData
         ? { lossMax: unit.policy.lossMax ?? 0, volumes, jobs: ownJobs, outdatedCounter }
         : undefined
-      return [host, { ...base, containerIds, containers, peers, secret, data, readOnlyPaths, dataModes }]
+      return [host, { ...base, containerIds, containers, peers, secret, data, readOnlyPaths, dataModes, sharedVolumes }]
     }),
   )
 }
@@ -142,6 +147,7 @@ export function ownerPlanOf({ state }: ProjectWithRevisions, unit: RunningUnit, 
     containers: [],
     peers: [],
     secret: '',
+    dataModes: dataModesOn(state.name, state.record, originals[0].host.name),
     unit: members && { members, jobs, conditions, dependencies, takeoverAfter, mirrorInterval, standby, stopped },
   }
 }

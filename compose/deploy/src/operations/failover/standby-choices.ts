@@ -8,7 +8,7 @@ import { mirrorIntervalMax, settingsKey } from '../../model/failover/project-set
 import { defaultBackupOf, type ServiceDefaults, serviceDefaultsOf } from '../../model/failover/service-defaults.ts'
 import { chooseStandbys, type StandbyChoice, type StandbyQuestion } from '../../model/failover/standby-choice.ts'
 import { dataMembersOf, serviceSettingsOf } from '../../model/failover/unit-members.ts'
-import { excessiveLoss, hasDataIn, obstacleText } from '../../model/failover/unit-obstacles.ts'
+import { excessiveLoss, hasDataIn, hasSharedDataIn, obstacleText } from '../../model/failover/unit-obstacles.ts'
 import { union } from '../../model/lists.ts'
 import type { PlacementInput, ServicePlacement } from '../../model/placement/placement-shapes.ts'
 import { fixedPortsOf } from '../../model/placement/ports.ts'
@@ -44,12 +44,21 @@ export async function standbyChoices(
   hostsWithoutMirrors: readonly string[] = [],
 ): Promise<UnitChoice[]> {
   const { value: voters } = await inRegistry(() => registry.status.peers())
+  const knowingModes = await recovery.knowingMirrors()
+  const hostsWithoutModes = (await recovery.capable()).flatMap((host) => (knowingModes.includes(host) ? [] : host.name))
   const choices: UnitChoice[] = []
   for (const unit of unitsOf(input, services)) {
     const { service, members, policy } = unit
     const able = await ableHosts(recovery, unit)
     const capable = hosts.all.filter((host) => able.includes(host) || hosts.failureOf(host)).map(({ name }) => name)
-    const choice = chooseStandbys({ ...unit, input, voters: voters.length, capable, hostsWithoutMirrors })
+    const choice = chooseStandbys({
+      ...unit,
+      input,
+      voters: voters.length,
+      capable,
+      hostsWithoutMirrors,
+      hostsWithoutModes,
+    })
     if (choice.isInherent && !policy.isExplicit) continue
     const former = [
       record.failovers?.[service]?.standby,
@@ -88,8 +97,12 @@ function unitsOf(input: PlacementInput, services: ReadonlyMap<string, ServiceDef
     }
     // After an `up` of only some members, the more careful settings apply.
     const lossMax = Math.min(...settings.map((each) => each.lossMax))
-    const takeoverAfter =
-      writers.length > 0 ? Math.max(...settings.map((each) => each.takeoverAfter)) : timing.promise.exclusive
+    // No fence keeps the former owner from a share, so a unit with shared data waits just as long.
+    const hasAnyData =
+      writers.length > 0 || (service === dataUnit && entries.some(([name]) => hasSharedDataIn(input, name)))
+    const takeoverAfter = hasAnyData
+      ? Math.max(...settings.map((each) => each.takeoverAfter))
+      : timing.promise.exclusive
     const intervals = service === dataUnit ? settings.flatMap((each) => each.mirrorInterval ?? []) : []
     const shortest = Math.min(...intervals)
     // Another member may have brought a `max-data-loss` that the interval cannot keep.
@@ -127,6 +140,22 @@ export async function plannedStandbys(
   const hostsWithoutMirrors = (await recovery.lackingMirrors()).map(({ name }) => name)
   const choices = await standbyChoices(resources, recovery, state, input, services, hostsWithoutMirrors)
   return choices.filter(({ service, members = [service] }) => members.some((name) => selected.includes(name)))
+}
+
+/** Compares the shares of each unit's owner with those of its standby and its spare host. */
+export async function shareWarnings(
+  planner: ProjectPlanner,
+  model: ProjectModel,
+  choices: readonly UnitChoice[],
+  placed: Record<string, ServicePlacement>,
+): Promise<string[]> {
+  const project = { ...model.project, sharedData: planner.sharedDataOf(model) }
+  const warnings: string[] = []
+  for (const { service, members = [service], standby, spare } of choices) {
+    const [owner = ''] = members.flatMap((name) => placed[name]?.host ?? [])
+    warnings.push(...(await planner.shares.compare({ ...model, project }, members, owner, [standby, spare])))
+  }
+  return warnings
 }
 
 export const obstaclesIn = (choices: readonly UnitChoice[]): string[] =>

@@ -42,8 +42,12 @@ export async function jobHostsOf(
   const [unit] = unitsWith(state.record, service)
   if (unit) return union([host.name], unit[1].preparedHosts)
   const { hosts } = chooseStandbys({
-    // Each run gets new anonymous volumes.
-    input: { ...input, anonymousVolumes: input.anonymousVolumes.filter((name) => name !== service) },
+    // Each run gets new anonymous volumes. Only a unit checks the shares of other hosts, so shared data counts as local.
+    input: {
+      ...input,
+      project: { ...input.project, sharedData: [] },
+      anonymousVolumes: input.anonymousVolumes.filter((name) => name !== service),
+    },
     service,
     members: [service],
     policy: { isExclusive: false, isExplicit: true, lossMax: undefined },

@@ -27,6 +27,8 @@ export interface DataLocation {
   inPlaceOn?: string[]
   /** The host on which the plugin runs, if the project directory there has the data. Other hosts would get a copy. */
   localHost?: string
+  /** Set if several hosts have the path, and all of them on a network mount. */
+  isOnNetwork?: boolean
 }
 
 interface SearchedProject {
@@ -116,6 +118,7 @@ class DataSearch {
   async #findPath(item: DataItem): Promise<DataLocation> {
     const { directory, record } = this.#project
     const location = { hosts: [] as string[], inPlaceOn: [] as string[] }
+    const networkHosts: string[] = []
     let localHost: string | undefined
     const searches = this.#reachable.map(async (host) => {
       const hasChosenDirectory =
@@ -127,12 +130,18 @@ class DataSearch {
       const isLocal = sameDirectory?.isLocal === true
       if (usual?.hasData || (samePath?.hasData && !isLocal)) location.hosts.push(host.name)
       if (!usual?.hasData && (samePath?.hasData || isLocal)) location.inPlaceOn.push(host.name)
+      if (usual?.network?.share) networkHosts.push(host.name)
       if (samePath?.hasData && isLocal) localHost ??= host.name
     })
     await Promise.all(searches)
     location.hosts.sort()
     const subject = item.kind === 'project' ? `./${item.name}` : item.name
-    return this.#unrecorded(subject, { ...location, ...(localHost && { localHost }) })
+    const isOnNetwork = networkHosts.length > 1 && networkHosts.length === location.hosts.length
+    return this.#unrecorded(subject, {
+      ...location,
+      ...(localHost && { localHost }),
+      ...(isOnNetwork && { isOnNetwork }),
+    })
   }
 
   #noteFailure(): void {

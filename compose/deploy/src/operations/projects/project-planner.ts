@@ -1,6 +1,7 @@
 /** Gathers the facts that placement needs, once for each command, and calls the pure planner. Changes nothing in the cluster. */
 
 import type { Located } from '../../engine/inventory.ts'
+import { dataSettingsOf } from '../../model/data-settings.ts'
 import type { ContainerSummary, EngineInfo } from '../../model/docker-shapes.ts'
 import { standbyPortsOn } from '../../model/failover/failover-records.ts'
 import { settingsOf } from '../../model/failover/project-settings.ts'
@@ -17,6 +18,7 @@ import type { HostFacts, Placement, PlacementInput, ReplicaHosts } from '../../m
 import { clashOf, fixedPortsOf } from '../../model/placement/ports.ts'
 import { type DataItem, dataOf } from '../../model/placement/project-data.ts'
 import type { ProjectRecord, VolumeRecord } from '../../model/project-record.ts'
+import { sharedIn } from '../../model/shared-data.ts'
 import { checkoutIdOf, hasLocalData } from '../../resources/files/checkout.ts'
 import { checkSources } from '../../resources/files/sources.ts'
 import type { NetworkSurvey } from '../../resources/networks/networks.ts'
@@ -26,6 +28,7 @@ import { inRegistry } from '../../store/records.ts'
 import { checkOwnership } from './data-ownership.ts'
 import { type DataLocation, searchData } from './data-search.ts'
 import type { ProjectState } from './project-state.ts'
+import { ShareSurvey } from './share-survey.ts'
 
 /** A project and the directory that its relative paths refer to. */
 export interface ProjectModel {
@@ -46,6 +49,7 @@ export interface ProjectModel {
 }
 
 export class ProjectPlanner {
+  readonly shares: ShareSurvey
   readonly #resources: Resources
   readonly #state: ProjectState
   readonly #data = new Map<string, DataLocation>()
@@ -59,15 +63,17 @@ export class ProjectPlanner {
   constructor(resources: Resources, state: ProjectState) {
     this.#resources = resources
     this.#state = state
+    this.shares = new ShareSurvey(resources, state, (host) => this.usesDirectoryInPlace(host))
   }
 
   /** Calls must not overlap. Data that is missing or cannot be looked for counts as a conflict. */
   async place(model: ProjectModel): Promise<Placement> {
     this.#selectedServices = model.services ?? this.#selectedServices
     const { faults, ...input } = await this.inputOf({ ...model, project: this.#withoutIdlePorts(model.project) })
+    const { sharedData } = input.project
     const placement = placeProject(input)
     for (const [name, { replicas }] of Object.entries(placement.services)) this.#planned[name] = replicas
-    const mounts = await this.#checkMounts(model, placement.services)
+    const mounts = await this.#checkMounts({ ...model, project: { ...model.project, sharedData } }, placement.services)
     return {
       services: placement.services,
       conflicts: [...this.ambiguities(), ...faults, ...mounts.conflicts, ...placement.conflicts],
@@ -89,9 +95,10 @@ export class ProjectPlanner {
 
   /** Calls must not overlap. */
   async inputOf({ project, directory }: ProjectModel): Promise<PlacementInput & { faults: Placement['conflicts'] }> {
+    const sharedData = this.sharedDataOf({ project, directory })
     const [{ hosts, networks }, located, all] = await Promise.all([
       this.survey(),
-      this.locate(dataOf(project, directory), directory),
+      this.locate(dataOf(project, directory), directory, sharedData),
       namesOtherContainers(project) ? this.#resources.inventory.containers() : [],
     ])
     const previous: PlacementInput['previous'] = {}
@@ -125,7 +132,7 @@ export class ProjectPlanner {
       ? dataMembersOf({ project, directory }, anonymousVolumes)
       : project.unitMembers
     return {
-      project: { ...project, unitMembers },
+      project: { ...project, unitMembers, sharedData },
       directory,
       hosts,
       networks,
@@ -133,11 +140,17 @@ export class ProjectPlanner {
       preferences,
       existing,
       data: Object.fromEntries(located.filter(({ hosts }) => hosts.length > 0).map(({ key, hosts }) => [key, hosts])),
+      networkData: located.flatMap(({ key, isOnNetwork }) => (isOnNetwork ? key : [])),
       anonymousVolumes,
       containers: containerHosts(project, all),
       architectures: await this.#imageArchitectures(project, hosts),
       faults: located.flatMap(({ services, fault }) => (fault ? [{ services, message: fault }] : [])),
     }
+  }
+
+  /** The keys of the data that every host has. Without a Compose file, the modes of the last deployment apply. */
+  sharedDataOf({ project, directory }: ProjectModel): string[] {
+    return sharedIn(project.isFromContainers ? this.#state.record.dataModes : dataSettingsOf(project, directory).modes)
   }
 
   /** The services of which Compose could keep the wrong container. */
@@ -151,8 +164,13 @@ export class ProjectPlanner {
     return [...services].map(([message, service]) => ({ services: [service], message }))
   }
 
-  /** Searches for each item once, unless the search ends in a fault. Calls must not overlap. */
-  async locate(items: readonly DataItem[], directory: string): Promise<(DataItem & DataLocation)[]> {
+  /** Searches for each item once, unless the search ends in a fault. Leaves out the shared data. Calls must not overlap. */
+  async locate(
+    all: readonly DataItem[],
+    directory: string,
+    sharedData: readonly string[] = sharedIn(this.#state.record.dataModes),
+  ): Promise<(DataItem & DataLocation)[]> {
+    const items = all.filter(({ key }) => !sharedData.includes(key))
     const unknown = items.filter(({ key }) => !this.#data.has(key) || this.#data.get(key)?.fault !== undefined)
     const locations =
       unknown.length === 0 ? [] : await searchData(this.#resources, { ...this.#state, directory }, unknown, items)
@@ -202,6 +220,7 @@ export class ProjectPlanner {
     const [projects, volumes] = await this.#readRecords()
     const services = this.#selectedServices ?? Object.keys(project.services)
     const existingData = [...this.#data].flatMap(([key, { hosts }]) => (hosts.length > 0 ? key : []))
+    existingData.push(...(project.sharedData ?? []))
     const checkout = checkoutIdOf(directory)
     const result = checkOwnership({
       project,
@@ -221,7 +240,8 @@ export class ProjectPlanner {
       result.conflicts.push(...faults.map((message) => ({ services: [name], message })))
       result.warnings.push(...warnings)
     }
-    return result
+    const shares = await this.shares.check({ project, directory }, services, placed)
+    return { conflicts: [...result.conflicts, ...shares.conflicts], warnings: [...result.warnings, ...shares.warnings] }
   }
 
   /** A service that the command does not start must not take the port of a service that the command starts. */

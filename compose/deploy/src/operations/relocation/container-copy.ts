@@ -5,6 +5,7 @@ import { pathOnHost } from '../../model/host-paths.ts'
 import { union } from '../../model/lists.ts'
 import { dataPathsOf } from '../../model/observed-record.ts'
 import { contains, type ProjectMount } from '../../model/placement/project-data.ts'
+import { sharedIn } from '../../model/shared-data.ts'
 import { namedUsesOf, withVersion } from '../../resources/images/image-uses.ts'
 import type { Resources } from '../../resources/resources.ts'
 import type { CreationOptions } from '../create-container.ts'
@@ -13,6 +14,7 @@ import type { ProjectWithFailover } from '../failover/project-failover.ts'
 import type { ProjectState } from '../projects/project-state.ts'
 import { requirePaths } from './mounted-paths.ts'
 import type { Original } from './original.ts'
+import { provideShares } from './shares.ts'
 import { specificationOf } from './specification.ts'
 
 interface CopyOptions extends Pick<CreationOptions, 'name' | 'overlapsPredecessor' | 'edit'> {
@@ -20,7 +22,7 @@ interface CopyOptions extends Pick<CreationOptions, 'name' | 'overlapsPredecesso
   companions?: Map<string, string>
 }
 
-/** Gives the target the image and the read-only files, while the original keeps running. */
+/** Gives the target the image, the shared volumes and the read-only files, while the original keeps running. */
 export async function prepareCopy(
   resources: Resources,
   deployment: ProjectWithFailover,
@@ -30,6 +32,8 @@ export async function prepareCopy(
   const { host, projectMounts } = original
   const { state } = deployment
   const { images, files } = resources
+  if (sharedIn(state.record.dataModes).length > 0)
+    await provideShares(resources, deployment, target, await specificationOf(original))
   await requirePaths(resources, deployment, target, hostPathsOf(state, original), host)
   for (const use of await namedUsesOf(host, original.summary))
     await images.provideVersion(target, await withVersion(use))

@@ -32,7 +32,7 @@ export function modelOfRequests(
   containers: readonly ModelledContainer[],
 ): ProjectModel {
   const serviceOf = ({ request }: ModelledContainer): string => composeIdentity(request.Labels)?.service ?? ''
-  let project: ComposeProject = { name, services: {} }
+  let project: ComposeProject = { name, services: {}, isFromContainers: true }
   for (const [service, replicas] of Map.groupBy(containers, serviceOf)) {
     const { request } = replicas.at(-1) as ModelledContainer
     project = requestedProject(project, { service, number: replicas.length, isOneOff: false }, request)

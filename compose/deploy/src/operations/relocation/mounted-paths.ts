@@ -7,9 +7,11 @@ import { Refusal } from '../../model/errors.ts'
 import { pathOnHost } from '../../model/host-paths.ts'
 import { union } from '../../model/lists.ts'
 import { listOf } from '../../model/placement/wording.ts'
+import { dataModesOn } from '../../model/project-record.ts'
 import { requestedMounts } from '../../model/requested-project.ts'
 import type { ContainerSpecification } from '../../model/revision.ts'
 import { identityOfSpecification } from '../../model/revision.ts'
+import { isSharedPath } from '../../model/shared-data.ts'
 import type { Resources } from '../../resources/resources.ts'
 import type { LockedProject } from '../projects/locked-project.ts'
 
@@ -34,7 +36,7 @@ export function mountsOn(
   return { number, mounts }
 }
 
-/** Docker would replace a missing path with an empty directory. */
+/** Docker would replace a missing path with an empty directory. `provideShares` checks the shared paths. */
 export async function requireHostPaths(
   resources: Resources,
   deployment: LockedProject,
@@ -48,7 +50,13 @@ export async function requireHostPaths(
       RW || written.some((each) => `${Source}/`.startsWith(`${each}/`)) ? [] : Source,
     ),
   )
-  await requirePaths(resources, deployment, host, paths)
+  const modes = dataModesOn(deployment.state.name, deployment.state.record, host.name)
+  await requirePaths(
+    resources,
+    deployment,
+    host,
+    paths.filter((path) => !isSharedPath(modes, path)),
+  )
   const data = specifications.flatMap(({ projectMounts }) => projectMounts).filter(({ isData }) => isData)
   if (data.length > 0) await deployment.adoptions.verify(host, undefined, data)
 }

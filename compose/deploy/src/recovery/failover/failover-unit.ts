@@ -23,6 +23,7 @@ import { BackgroundSteps } from './background-steps.ts'
 import { type HeartbeatLink, type PeerState, signed, verified } from './heartbeats.ts'
 import { missingPlaceholders, startPlaceholder } from './placeholder.ts'
 import { RoleFile, type UnitState } from './role-file.ts'
+import { ShareChecks } from './share-checks.ts'
 import { StandbyChecks } from './standby-checks.ts'
 import { Takeover } from './takeover.ts'
 import { UnitContainers } from './unit-containers.ts'
@@ -67,6 +68,7 @@ export class FailoverUnit {
   readonly #containers: UnitContainers
   readonly #fence: UnitFence
   readonly #checks: StandbyChecks
+  readonly #shares: ShareChecks
   readonly #takeover: Takeover
   readonly #tickListeners = new Set<() => void>()
   /** Undefined for a unit without data. */
@@ -104,11 +106,13 @@ export class FailoverUnit {
     this.#standby = data && new UnitStandby(context, services.callWorker, { ...plan, data })
     this.rounds = unit && data && new UnitRounds(context, { ...services, steps: this.#steps }, { ...plan, data })
     this.#checks = new StandbyChecks(context, plan, services.callWorker)
+    this.#shares = new ShareChecks(context, plan, services.callWorker)
     this.#takeover = new Takeover(context, {
       ...services,
       plan,
       machine: this.machine,
       containers: this.#containers,
+      shares: this.#shares,
       file: this.#file,
       steps: this.#steps,
       read: () => this.read(),
@@ -542,6 +546,7 @@ export class FailoverUnit {
     }
     if (this.#isSpare) this.#standby?.forget()
     else await this.#standby?.update(this.#mirrored, this.#state.swaps)
+    await this.#shares.requireAvailable()
     await this.#checks.requireStartable(this.machine.current?.stopped)
     this.#hasPlaceholder = true
     this.#steps.failures.delete('start')

@@ -10,12 +10,14 @@ import { timeLimit } from '../local-agent.ts'
 import type { CallWorker } from '../worker-process.ts'
 import type { BackgroundSteps } from './background-steps.ts'
 import type { RoleFile, UnitState } from './role-file.ts'
+import type { ShareChecks } from './share-checks.ts'
 import type { UnitContainers } from './unit-containers.ts'
 
 interface UnitParts {
   plan: FailoverPlan
   machine: OwnershipMachine
   containers: UnitContainers
+  shares: ShareChecks
   file: RoleFile
   steps: BackgroundSteps
   withAgent: WithAgent
@@ -79,7 +81,7 @@ export class Takeover {
   /** Is repeated until all containers have started, also after an interruption. A container that has run keeps its data, which is newer than any copy. */
   async run(): Promise<void> {
     const { host, now, clock, log } = this.#context
-    const { plan, machine, containers, file, steps } = this.#unit
+    const { plan, machine, containers, shares, file, steps } = this.#unit
     const { epoch } = machine.saved
     const { data } = plan
     const isCurrent = (): boolean => machine.current?.epoch === epoch && !machine.current.isSuspended
@@ -92,6 +94,7 @@ export class Takeover {
     Object.assign(this.#state, { stopped, handoverIndex: undefined })
     if ((await containers.find()).length === 0) {
       if (await this.#awaitsDependency().catch(() => false)) return
+      await shares.provide()
       this.#unit.forgetPlaceholders()
       if (data && this.#state.restoredIn !== epoch) {
         const lastCopy = isLossless ? (lastRound ? { round: lastRound } : { outdatedCounter }) : undefined
@@ -104,6 +107,8 @@ export class Takeover {
     }
     try {
       await file.save()
+      // A restore can take long enough for a share to go away.
+      await shares.provide()
       if (!(await containers.start('all'))) return
     } catch (error) {
       if (!isReturn) await containers.removeUnlessStarted()

@@ -107,9 +107,9 @@ export class UnitContainers {
     members: readonly ContainerDetails[],
     list: () => Promise<ContainerSummary[]>,
   ): Promise<ContainerSummary[]> {
-    const { project, service } = this.#plan
+    const { project, service, dataModes } = this.#plan
     if (service !== dataUnit || members.length === 0) return []
-    return otherUsersOf(project, members, await list())
+    return otherUsersOf(project, members, await list(), dataModes)
   }
 
   async grantPermits(): Promise<void> {

@@ -142,6 +142,15 @@ export class Volumes {
     await this.adopt(host.name, existing ?? (await host.engine.volumes.create(request)))
   }
 
+  /** For a volume whose data is on a share. Any host may have such a volume, and loses no data with it. */
+  async provideShared(host: Host, wanted: Volume): Promise<void> {
+    if ((await host.engine.volumes.find(wanted.Name)) === undefined)
+      await this.#records.changeVolume(wanted.Name, (record) =>
+        record?.hosts[host.name] ? { ...record, hosts: { ...record.hosts, [host.name]: 'planned' } } : record,
+      )
+    await this.provide(host, wanted, true)
+  }
+
   /** Changes no volume. @throws PluginError if a host of the volume is unreachable, or if it is unclear which copy is meant */
   async planRemoval(name: string, intent: RemovalIntent): Promise<{ removed: VolumeCopy[]; kept: VolumeCopy[] }> {
     const [found, records] = await Promise.all([this.#copies(name), this.#records.volumes('consistent')])
