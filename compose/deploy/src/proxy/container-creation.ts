@@ -62,7 +62,8 @@ async function create(
   read: ProjectModel | undefined,
 ): Promise<CreatedContainer> {
   const { service, number, isOneOff, directory } = identity
-  const project = requestedProject(read?.project ?? { name: identity.project, services: {} }, identity, request)
+  const declared = read?.project ?? { name: identity.project, services: {}, isFromContainers: true }
+  const project = requestedProject(declared, identity, request)
   const model = { project, directory }
   const placement = (await deployment.place(model, [service], read))[service]
   const plannedHost = (!isOneOff && placement?.replicas[number]) || placement?.host || ''

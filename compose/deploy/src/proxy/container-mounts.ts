@@ -37,10 +37,13 @@ export async function provideMounts(
   record.volumes = union(record.volumes, names)
   await deployment.save()
   const isPerHost = request.Labels['rollcall.data'] === 'per-host'
+  const sharedData = deployment.planner.sharedDataOf({ project, directory })
   for (const name of names) {
     const { driver, driver_opts } = Object.values(project.volumes ?? {}).find((volume) => volume.name === name) ?? {}
     const options = { ...(driver && { Driver: driver }), ...(driver_opts && { DriverOpts: driver_opts }) }
-    await context.volumes.provide(host, { ...requestedVolume(request, name), ...options }, isPerHost)
+    const volume = { ...requestedVolume(request, name), ...options }
+    if (sharedData.includes(`volume:${name}`)) await context.volumes.provideShared(host, volume)
+    else await context.volumes.provide(host, volume, isPerHost)
   }
   const kept = identity?.isOneOff ? await deployment.files.deployedFromElsewhere(host, directory, files) : []
   if (kept.length > 0)
