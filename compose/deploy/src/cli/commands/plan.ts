@@ -14,6 +14,7 @@ import {
   failoverWarnings,
   obstaclesIn,
   plannedStandbys,
+  shareWarnings,
   type UnitChoice,
 } from '../../operations/failover/standby-choices.ts'
 import { type ModeChange, modeChanges } from '../../operations/projects/mode-changes.ts'
@@ -161,7 +162,13 @@ export async function previewProject(resources: Resources, local: LocalProject):
     standbys,
     hasMirrorDefault: await usesMirrorDefault(recovery, state.record, local.project),
     modes,
-    warnings: [...warnings, ...versions, ...failoverWarnings(state, local, standbys), ...dataWarnings],
+    warnings: [
+      ...warnings,
+      ...versions,
+      ...failoverWarnings(state, local, standbys),
+      ...dataWarnings,
+      ...(await shareWarnings(planner, local, standbys, services)),
+    ],
     errors,
   }
 }

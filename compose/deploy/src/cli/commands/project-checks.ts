@@ -11,6 +11,7 @@ import {
   obstaclesIn,
   outdatedContainers,
   plannedStandbys,
+  shareWarnings,
 } from '../../operations/failover/standby-choices.ts'
 import { unableJobHost } from '../../operations/jobs/job-plans.ts'
 import type { LockedProject } from '../../operations/projects/locked-project.ts'
@@ -76,6 +77,7 @@ async function checkedPlacement(
   if (command !== 'up') return { placed, standbys }
   for (const warning of failoverWarnings(state, local, standbys)) deployment.warn(warning)
   for (const warning of await modeWarnings(recovery, local, selected, standbys)) deployment.warnEachTime(warning)
+  for (const warning of await shareWarnings(deployment.planner, local, standbys, placed)) deployment.warn(warning)
   context.images.composeLabels.outdatedIds = outdatedContainers(state, local).map(({ container }) => container.Id)
   return { placed, standbys }
 }
