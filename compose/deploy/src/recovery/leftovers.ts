@@ -4,11 +4,13 @@ import { posix } from 'node:path'
 import { MountTable } from '../helper/files/mount-table.ts'
 import { isWithin } from '../helper/protocol.ts'
 import { dataSetsIn, repositoriesDirectory } from '../model/backups/recovery-plan.ts'
+import type { HostDataModes } from '../model/data-modes.ts'
 import { deviceOf } from '../model/data-places.ts'
 import type { InspectedVolume } from '../model/docker-shapes.ts'
 import { directoryOf } from '../model/host-paths.ts'
 import { union } from '../model/lists.ts'
 import { projectOfOldCopy } from '../model/moves/move-paths.ts'
+import { isSharedPath } from '../model/shared-data.ts'
 import type { RecoveryContext } from './context.ts'
 import { diskUsage, removePaths } from './programs.ts'
 
@@ -24,6 +26,8 @@ export interface LeftoverSearch {
   /** The places of the project's data. Old data is beside or directly inside such a path. */
   paths: string[]
   includesRepositories: boolean
+  /** Nothing in a shared path is old data, even while the share is unmounted. */
+  modes?: HostDataModes | undefined
 }
 
 type Located = Omit<Leftover, 'size'> & { path: string }
@@ -55,7 +59,7 @@ export function leftoverOperations(context: RecoveryContext) {
 /** Leaves out the data that a container mounts. Touches no network mount. */
 async function locate(
   context: RecoveryContext,
-  { project, paths, includesRepositories }: LeftoverSearch,
+  { project, paths, includesRepositories, modes }: LeftoverSearch,
 ): Promise<Located[]> {
   const { root, engine, files } = context
   const table = new MountTable(root)
@@ -68,7 +72,7 @@ async function locate(
   const used = resolved([...mounts.map(({ Source }) => Source), ...devices])
   const places = resolved([...paths, ...devices, `${directoryOf(project)}/files`])
   const oldPaths = union(places, places.map(posix.dirname))
-    .filter((directory) => !table.isOnNetwork(directory))
+    .filter((directory) => !table.isOnNetwork(directory) && !isSharedPath(modes, directory))
     .flatMap((directory) =>
       entriesOf(root + directory).flatMap((name) =>
         projectOfOldCopy(name) === project ? posix.join(directory, name) : [],

@@ -25,6 +25,7 @@ import type {
 } from '../model/backups/recovery-plan.ts'
 import { dataSetsIn, repositoryNameOf } from '../model/backups/recovery-plan.ts'
 import type { DataIdentity, Snapshot } from '../model/backups/snapshots.ts'
+import type { HostDataModes } from '../model/data-modes.ts'
 import type { InspectedVolume, NetworkRequest } from '../model/docker-shapes.ts'
 import { type FailoverPlan, unitNameOf } from '../model/failover/failover-plan.ts'
 import type { StoredPlan } from '../model/failover/released-plan.ts'
@@ -254,7 +255,8 @@ function restoreOperations(channel: Channel, context: RecoveryContext, restored:
       restored.provideMounts(project, mounts),
     swap: (project: string) => restored.swap(project),
     discard: () => restored.discard(),
-    retire: (project: string, ids: readonly string[]) => retireContainers(context, project, ids),
+    retire: (project: string, ids: readonly string[], modes?: HostDataModes | null) =>
+      retireContainers(context, project, ids, modes ?? undefined),
     async archive(source: BackupSource, set: DataSet, id: string): Promise<void> {
       for await (const chunk of restic.archive(repositoryAt(context, source, set), id)) await channel.sendFrame(chunk)
     },

@@ -155,7 +155,8 @@ export class ProjectBackups {
         continue
       }
       if (state.otherContainers.some(({ value }) => ids.includes(value.Id))) {
-        const removals = await this.#deployment.recovery.call(host, 'retire', state.name, ids)
+        const modes = dataModesOn(state.name, state.record, host.name)
+        const removals = await this.#deployment.recovery.call(host, 'retire', state.name, ids, modes)
         if (removals.length > 0)
           log([`When you no longer need the old data, run as root on ${name}:`, ...removals].join('\n  '))
       }

@@ -3,6 +3,7 @@ import type { Host } from '../../engine/hosts.ts'
 import { messageOf, Refusal } from '../../model/errors.ts'
 import { pathOnHost } from '../../model/host-paths.ts'
 import { union } from '../../model/lists.ts'
+import { dataModesOn } from '../../model/project-record.ts'
 import type { LeftoverSearch } from '../../recovery/leftovers.ts'
 import type { Resources } from '../../resources/resources.ts'
 import { readRevisions } from '../../store/revision-records.ts'
@@ -30,7 +31,12 @@ export async function prunableOf(resources: Resources, deployment: LockedProject
   const isRemoved = !isDeployed && !hasData
   const searches = (await recovery.knowingJobs()).map((host): [Host, LeftoverSearch] => [
     host,
-    { project, paths: dataPathsOn(state, host), includesRepositories: isRemoved },
+    {
+      project,
+      paths: dataPathsOn(state, host),
+      includesRepositories: isRemoved,
+      modes: dataModesOn(project, record, host.name),
+    },
   ])
   // After `down`, only the image records know which versions belong to the data.
   const images =
