@@ -57,8 +57,9 @@ async function provideImagesAndVolumes({ client, project }: ComposeRun, services
     const path = `/images/create?fromImage=${image.replace(':', '&tag=')}`
     if (!(await client.find(`/images/${image}/json`))) await client.stream({ method: 'POST', path }).then(text)
   }
-  for (const [key, { name }] of Object.entries(project.volumes ?? {})) {
+  for (const [key, { name, driver, driver_opts }] of Object.entries(project.volumes ?? {})) {
     const Labels = { 'com.docker.compose.project': project.name, 'com.docker.compose.volume': key }
-    if (!(await client.find(`/volumes/${name}`))) await client.call('POST', '/volumes/create', { Name: name, Labels })
+    const request = { Name: name, Labels, Driver: driver, DriverOpts: driver_opts }
+    if (!(await client.find(`/volumes/${name}`))) await client.call('POST', '/volumes/create', request)
   }
 }

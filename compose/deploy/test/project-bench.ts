@@ -45,6 +45,8 @@ export class ProjectBench extends FailoverBench {
   file: ProjectFile = {}
   /** The value of `x-rollcall`. */
   settings: unknown
+  /** The drivers and options of volumes, by their keys in the Compose file. */
+  volumeKeys: Record<string, { driver?: string; driver_opts?: Record<string, string> }> = {}
   /** Runs when a container of the project starts. */
   program = (_service: string, _container: ContainerDouble): void => {}
   /** Runs when Compose has sent its last request, while the plugin still holds the project's lock. */
@@ -200,6 +202,7 @@ export class ProjectBench extends FailoverBench {
   #compose(args: string[]): Promise<number> {
     const project = resolvedProject('shop', this.directory, this.file)
     if (this.settings !== undefined) project['x-rollcall'] = this.settings
+    for (const [key, volume] of Object.entries(project.volumes ?? {})) Object.assign(volume, this.volumeKeys[key])
     const named = args.filter((word) => word in this.file)
     const services = named.length > 0 ? named : Object.keys(this.file)
     const compose: Compose = async (run) => {
