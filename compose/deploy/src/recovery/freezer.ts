@@ -10,6 +10,7 @@ import type { ContainerDetails } from '../model/docker-shapes.ts'
 import { composeIdentity } from '../model/labels.ts'
 import { SerialQueues } from '../model/serial-queues.ts'
 import type { RecoveryContext } from './context.ts'
+import { waitsOnlyForShare } from './share-waits.ts'
 
 export class PauseTooLong extends Error {
   readonly limit: Millis
@@ -28,12 +29,19 @@ const probeMargin: Millis = 100
 const probeWaitMax: Millis = 15_000
 /** The checks of several containers may leave no gap, and one failed check does no harm to a container with retries. */
 const sparedProbeWait: Millis = 2000
+/** How often a freeze that does not finish looks for the cause. */
+const shareWaitInterval: Millis = 200
 
 class Cgroup {
   /** The file that freezes and thaws. */
   readonly file: string
+  readonly #root: string
+  readonly #container: ContainerDetails
 
-  constructor(root: string, { Id, Name, State }: ContainerDetails) {
+  constructor(root: string, container: ContainerDetails) {
+    const { Id, Name, State } = container
+    this.#root = root
+    this.#container = container
     const lines = readFileSync(`${root}/proc/${State.Pid}/cgroup`, 'utf8')
     // A container with its own init system runs in a cgroup below the container's cgroup.
     const pathOf = (controller: string): string | undefined =>
@@ -58,6 +66,10 @@ class Cgroup {
   get isFrozen(): boolean {
     if (!this.#isVersion2) return readFileSync(this.file, 'utf8').trim() === 'FROZEN'
     return !this.isThawed && /^frozen 1$/m.test(readFileSync(this.file.replace(/freeze$/, 'events'), 'utf8'))
+  }
+
+  get waitsForShare(): boolean {
+    return waitsOnlyForShare(this.#root, this.#container)
   }
 
   freeze(): void {
@@ -149,15 +161,10 @@ async function freezeFor(
   }, limit)
   process.on('exit', thaw)
   try {
-    for (let waiting = cgroups; waiting.length > 0; waiting = waiting.filter(({ isFrozen }) => !isFrozen)) {
-      deadline.signal.throwIfAborted()
-      // With cgroup v1, a process that was busy freezes only at another write.
-      for (const cgroup of waiting) cgroup.freeze()
-      await pause(1)
-    }
+    const blocked = await freezeAll(cgroups, deadline.signal)
     await work(deadline.signal)
     if (performance.now() - start > limit) throw new PauseTooLong(limit)
-    if (!cgroups.every(({ isFrozen }) => isFrozen))
+    if (!cgroups.every((each) => (blocked.includes(each) ? !each.isThawed : each.isFrozen)))
       throw new Error('another program has ended the freeze during the copy')
     return performance.now() - start
   } finally {
@@ -165,6 +172,22 @@ async function freezeFor(
     thaw()
     process.off('exit', thaw)
   }
+}
+
+/** @returns the cgroups that cannot freeze completely, because they wait for the server of a share */
+async function freezeAll(cgroups: readonly Cgroup[], signal: AbortSignal): Promise<readonly Cgroup[]> {
+  let examinedAt = performance.now()
+  for (let waiting = cgroups; waiting.length > 0; waiting = waiting.filter(({ isFrozen }) => !isFrozen)) {
+    signal.throwIfAborted()
+    if (performance.now() - examinedAt >= shareWaitInterval) {
+      if (waiting.every(({ waitsForShare }) => waitsForShare)) return waiting
+      examinedAt = performance.now()
+    }
+    // With cgroup v1, a process that was busy freezes only at another write.
+    for (const cgroup of waiting) cgroup.freeze()
+    await pause(1)
+  }
+  return []
 }
 
 /** A health check fails in a frozen container. */
