@@ -64,7 +64,7 @@ async function create(
   const { service, number, isOneOff, directory } = identity
   const declared = read?.project ?? { name: identity.project, services: {}, isFromContainers: true }
   const project = requestedProject(declared, identity, request)
-  const model = { project, directory }
+  const model = { project, directory, isOneOff }
   const placement = (await deployment.place(model, [service], read))[service]
   const plannedHost = (!isOneOff && placement?.replicas[number]) || placement?.host || ''
   const host = deployment.reachableHost(requiredHost?.name ?? plannedHost, service)

@@ -40,9 +40,10 @@ export async function placeAndAnnounce(
 ): Promise<PlacedProject> {
   await deployment.planner.countContainers(local)
   const scales = scaleOptions(parsed, local)
-  const { placed, standbys } = await checkedPlacement(context, deployment, local, parsed.command)
+  const model = { ...local, isOneOff: parsed.command === 'run' }
+  const { placed, standbys } = await checkedPlacement(context, deployment, model, parsed.command)
   const hosts = hostsOf(placed, local.services)
-  const preparation = new Preparation(context, local, parsed, hosts)
+  const preparation = new Preparation(context, model, parsed, hosts)
   await preparation.check(deployment)
   await deployment.revisions.storeFirst()
   context.deployments.announcement = { ...local, hosts, prepare: () => preparation.run({ withImages: true }) }

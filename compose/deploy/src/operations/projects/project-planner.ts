@@ -36,6 +36,8 @@ export interface ProjectModel {
   directory: string
   /** The services that the command may change, if the command is known. */
   services?: string[] | undefined
+  /** Set if the command only runs a one-off container. */
+  isOneOff?: boolean
   /** The result of `commitOf` when the project was read. */
   commit?: string | undefined
   /** ROLLCALL_ROLLING is set. */
@@ -211,10 +213,8 @@ export class ProjectPlanner {
     return this.#records
   }
 
-  async #checkMounts(
-    { project, directory }: ProjectModel,
-    placed: Placement['services'],
-  ): Promise<Omit<Placement, 'services'>> {
+  async #checkMounts(model: ProjectModel, placed: Placement['services']): Promise<Omit<Placement, 'services'>> {
+    const { project, directory } = model
     const state = this.#state
     if (state.name === '') return { conflicts: [], warnings: [] }
     const [projects, volumes] = await this.#readRecords()
@@ -240,7 +240,7 @@ export class ProjectPlanner {
       result.conflicts.push(...faults.map((message) => ({ services: [name], message })))
       result.warnings.push(...warnings)
     }
-    const shares = await this.shares.check({ project, directory }, services, placed)
+    const shares = await this.shares.check(model, services, placed)
     return { conflicts: [...result.conflicts, ...shares.conflicts], warnings: [...result.warnings, ...shares.warnings] }
   }
 
