@@ -19,7 +19,8 @@ export const filesFlag = '-protocol=1'
 export type TreeName = 'project' | 'adopted'
 
 export type Request =
-  | { action: 'examine'; root: 'host' | 'adopted'; paths: readonly string[] }
+  /** Release 0.8.0 ignores `projectDirectory`, and touches every network mount. */
+  | { action: 'examine'; root: 'host' | 'adopted'; paths: readonly string[]; projectDirectory?: string | undefined }
   | { action: 'synchronize'; tree: TreeName; rootGroup: number }
   | { action: 'remove-if-empty'; project: string }
   /** Since version 2. The response has the absolute paths of the data mounts in the project's adopted directory. */

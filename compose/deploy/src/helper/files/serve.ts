@@ -46,7 +46,7 @@ export async function serve(channel: Channel, base: string, flush: Flush): Promi
     for (;;) {
       const request = await channel.receive<Request>()
       if (request.action === 'examine') {
-        await channel.send(examineHostPaths(`${base}/${request.root}`, request.paths))
+        await channel.send(examineHostPaths(`${base}/${request.root}`, request.paths, request.projectDirectory))
       } else if (request.action === 'synchronize') {
         // With userns-remap, older versions of runc open the source of a mount as the container's root.
         setOwner(`${base}/project`, { uid: 0, gid: request.rootGroup })

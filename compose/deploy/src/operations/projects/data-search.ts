@@ -130,7 +130,7 @@ class DataSearch {
       const isLocal = sameDirectory?.isLocal === true
       if (usual?.hasData || (samePath?.hasData && !isLocal)) location.hosts.push(host.name)
       if (!usual?.hasData && (samePath?.hasData || isLocal)) location.inPlaceOn.push(host.name)
-      if (usual?.network?.share) networkHosts.push(host.name)
+      if (usual?.hasData && usual.network?.share) networkHosts.push(host.name)
       if (samePath?.hasData && isLocal) localHost ??= host.name
     })
     await Promise.all(searches)
@@ -194,7 +194,8 @@ class DataSearch {
       const paths: string[] = []
       const facts = new Promise(setImmediate).then(() => {
         this.#batches.delete(host)
-        return this.#resources.files.examine(host, paths)
+        const { directory } = this.#project
+        return this.#resources.files.examine(host, paths, paths.includes(directory) ? directory : undefined)
       })
       batch = { paths, facts }
       this.#batches.set(host, batch)

@@ -82,10 +82,10 @@ export class ProjectFiles {
     this.#progress = new CopyProgress(process.stderr, (line) => cluster.log(line))
   }
 
-  /** Looks at absolute paths of the host. Changes nothing. */
-  async examine(host: Host, paths: readonly string[]): Promise<PathFacts[]> {
+  /** Looks at absolute paths of the host. Changes nothing. @param projectDirectory its network mount may be touched */
+  async examine(host: Host, paths: readonly string[], projectDirectory?: string): Promise<PathFacts[]> {
     if (paths.length === 0) return []
-    return this.converse(host, this.#examiner, (channel) => examine(channel, 'host', paths, paths))
+    return this.converse(host, this.#examiner, (channel) => examine(channel, 'host', paths, paths, projectDirectory))
   }
 
   /** The paths in an adopted directory that have received files of the project. */
@@ -292,8 +292,9 @@ async function examine(
   root: 'host' | 'adopted',
   paths: readonly string[],
   localPaths: readonly string[],
+  projectDirectory?: string,
 ): Promise<PathFacts[]> {
-  await channel.send({ action: 'examine', root, paths } satisfies Request)
+  await channel.send({ action: 'examine', root, paths, projectDirectory } satisfies Request)
   const facts = (await channel.receive<HostPath[]>()).map(async ({ identity, ...rest }, at) => {
     // A path on a network mount has no identity, and this machine may be that host.
     if (identity === undefined) return { ...rest, isLocal: false }
