@@ -4,6 +4,7 @@ import { DeployCluster } from '../deploy/cluster.ts'
 import { groupsOn, shortTimeout } from '../deploy/groups.ts'
 import { dataTests } from '../failover/data.ts'
 import { neighbourTests } from '../failover/neighbours.ts'
+import { shareTests } from '../failover/shares.ts'
 import { unitTests } from '../failover/unit.ts'
 
 describe('failover', () => {
@@ -15,4 +16,5 @@ describe('failover', () => {
   group('of a database', dataTests, shortTimeout)
   group('of a unit', unitTests)
   group('beside other projects', neighbourTests)
+  group('with a share', shareTests)
 })
