@@ -10,7 +10,7 @@ import type { ContainerDetails } from '../model/docker-shapes.ts'
 import { composeIdentity } from '../model/labels.ts'
 import { SerialQueues } from '../model/serial-queues.ts'
 import type { RecoveryContext } from './context.ts'
-import { waitsOnlyForShare } from './share-waits.ts'
+import { waitsOnlyForShare } from './shares/share-waits.ts'
 
 export class PauseTooLong extends Error {
   readonly limit: Millis

@@ -40,7 +40,7 @@ export async function startRecoveryContainer(engine: Engine, socket: string): Pr
       UsernsMode: 'host',
       CgroupnsMode: 'host',
       CapDrop: ['ALL'],
-      // SYS_PTRACE lets `share-waits.ts` read where the threads of a container wait.
+      // SYS_PTRACE lets `shares/share-waits.ts` read where the threads of a container wait.
       CapAdd: ['CHOWN', 'DAC_OVERRIDE', 'FOWNER', 'FSETID', ...fileCapabilities, 'NET_ADMIN', 'SYS_PTRACE'],
       SecurityOpt: ['no-new-privileges', 'label=disable'],
       LogConfig: { Type: 'json-file', Config: { 'max-size': '10m', 'max-file': '3' } },

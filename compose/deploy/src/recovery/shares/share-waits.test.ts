@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import fs from 'node:fs'
 import { tmpdir } from 'node:os'
-import { put } from '../../test/file-site.ts'
-import type { ContainerDetails } from '../model/docker-shapes.ts'
+import { put } from '../../../test/file-site.ts'
+import type { ContainerDetails } from '../../model/docker-shapes.ts'
 import { waitsOnlyForShare } from './share-waits.ts'
 
 describe('a container that does not freeze', () => {

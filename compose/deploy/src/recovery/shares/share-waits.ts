@@ -3,9 +3,9 @@
  * Such a thread is as good as frozen: it stops before it runs any further code of the container. Reads only /proc.
  */
 import { readdirSync, readFileSync } from 'node:fs'
-import { MountTable } from '../helper/files/mount-table.ts'
-import { isLocalFuse } from '../model/data-kinds.ts'
-import type { ContainerDetails } from '../model/docker-shapes.ts'
+import { MountTable } from '../../helper/files/mount-table.ts'
+import { isLocalFuse } from '../../model/data-kinds.ts'
+import type { ContainerDetails } from '../../model/docker-shapes.ts'
 
 interface Thread {
   state: string
