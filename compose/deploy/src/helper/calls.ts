@@ -57,10 +57,13 @@ export async function exchange(channel: Channel, request: CallRequest, frames?: 
   return channel.receive()
 }
 
-/** Greets, and answers one request after the other until the channel closes. @param endsAtError throws an error instead of sending it */
+/**
+ * Greets with the names of the operations, and answers one request after the other until the channel closes. Release 0.8.0 greets with `ready`.
+ * @param endsAtError throws an error instead of sending it
+ */
 export async function serveCalls(channel: Channel, table: object, { endsAtError = false } = {}): Promise<void> {
   try {
-    await channel.send('ready')
+    await channel.send(Object.keys(table))
     for (;;) {
       const request = await channel.receive<CallRequest>()
       await channel.send(await (endsAtError ? run : dispatch)(table, request))

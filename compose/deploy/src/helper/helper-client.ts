@@ -74,6 +74,12 @@ export class HelperClient<Operations extends OperationTable<Operations>> {
     }
   }
 
+  /** False for any operation on a host of release 0.8.0 or earlier. */
+  async announces(name: keyof Operations): Promise<boolean> {
+    const { version: greeting } = await this.open()
+    return Array.isArray(greeting) && greeting.includes(name)
+  }
+
   /** Starts the helper ahead of its first request, which reports any failure. */
   prepare(): void {
     this.open().catch(() => {})
