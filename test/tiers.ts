@@ -47,6 +47,7 @@ export const testRows: readonly TestRow[] = [
   ['compose/deploy/test/restores', 'ci', 'deploy', 120],
   ['compose/deploy/test/failover-histories', 'ci', 'deploy', 20],
   ['compose/deploy/test/shared-{data,failover}', 'ci', 'deploy', 20],
+  ['compose/deploy/test/marked-{moves,restores}', 'ci', 'deploy', 15],
   ['compose/deploy/test/mirror-power-cuts', 'ci', 'deploy', 60],
   ['compose/deploy/test/{checkouts,drain,move,open-cluster}', 'ci', 'deploy', 15],
   ['compose/deploy/test/{backup-moments,project-protection,restore-faults}', 'ci', 'deploy', 15],

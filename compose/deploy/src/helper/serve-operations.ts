@@ -7,9 +7,10 @@ import type { Channel } from './channel.ts'
 import type { ImageItem } from './images/local-images.ts'
 import { LocalImages } from './images/local-images.ts'
 import { contentOf, type LocalMount, listFiles } from './local-files.ts'
-import { receiveArchive, sendArchive } from './moves/archive.ts'
+import { type ArchivedItem, receiveArchive, sendArchive } from './moves/archive.ts'
+import { EarlyCopies } from './moves/early-copies.ts'
 import { discard, publish, removeStaging, reserve, setAside } from './moves/renames.ts'
-import { contentAt, placeOf } from './moves/survey.ts'
+import { contentAt, placeOf, untouchedPlaceOf } from './moves/survey.ts'
 import { PeerLink } from './peer-link.ts'
 import type { Owner } from './protocol.ts'
 import { toBytes } from './protocol.ts'
@@ -17,7 +18,7 @@ import { revisionOperations } from './revisions/revision-directory.ts'
 
 export type Operations = ReturnType<typeof operationsOf>
 
-export type TransferItem = MovedItem | ImageItem
+export type TransferItem = ArchivedItem | ImageItem
 
 const stallTimeout = 120_000
 const reportInterval = 4e6
@@ -42,8 +43,9 @@ function operationsOf(channel: Channel, root: string, peer: PeerLink) {
 }
 
 function transferOperations(channel: Channel, root: string, peer: PeerLink, images: LocalImages) {
+  const earlyCopies = new EarlyCopies()
   const send = (link: Channel, item: TransferItem, advance?: (bytes: number) => void): Promise<unknown> =>
-    'image' in item ? images.send(link, item, advance) : sendArchive(link, root, item, advance)
+    'image' in item ? images.send(link, item, advance) : sendArchive(link, root, item, earlyCopies, advance)
   const receive = (link: Channel, item: TransferItem): Promise<void> =>
     'image' in item ? images.receive(link) : receiveArchive(link, root, item)
   return {
@@ -71,6 +73,8 @@ function transferOperations(channel: Channel, root: string, peer: PeerLink, imag
 
 const moveOperations = (channel: Channel, root: string) => ({
   places: (paths: readonly string[]) => paths.map((path) => placeOf(root, path)),
+  /** A helper that has this operation also knows `MovedItem.mode`. */
+  untouchedPlaces: (paths: readonly string[]) => paths.map((path) => untouchedPlaceOf(root, path)),
   measure: (path: string) => contentAt(root + path),
   reserve: (item: MovedItem, rootGroup: number) => reserve(root, item, rootGroup),
   publish: (items: readonly MovedItem[]) => publish(root, items.map(checkedItem)),

@@ -17,6 +17,8 @@ export interface MountRequest {
   Target: string
   ReadOnly?: boolean
   VolumeOptions?: {
+    NoCopy?: boolean
+    Subpath?: string
     Labels?: Labels | null
     DriverConfig?: { Name?: string; Options?: Record<string, string> | null } | null
   } | null

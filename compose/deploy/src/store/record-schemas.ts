@@ -160,6 +160,7 @@ function moveSchema(project: string): z.ZodMiniType {
     inner: z.array(z.object({ to: normalPath, isFile: z.boolean() })),
     oldCopy: z.optional(normalPath),
     volume: z.optional(dockerName),
+    mode: z.optional(text),
     manifests: z.optional(z.object({ from: manifest, to: manifest })),
   })
   const container = z.object({

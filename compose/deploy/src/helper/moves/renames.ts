@@ -18,7 +18,10 @@ const staysAtMountPoint = /^(lost\+found$|\.rollcall-)/
 /** Docker creates no container whose mounts are missing. @param rootGroup the host's group that a container sees as root */
 export function reserve(root: string, item: MovedItem, rootGroup: number): void {
   // The user may have taken a long time to confirm the plan.
-  if (!placeOf(root, item.to).isEmpty) throw new Error(`${item.to} is no longer empty`)
+  const { isEmpty, mountPoint } = placeOf(root, item.to)
+  const hasOnlyOldCopies =
+    item.mode === 'disposable' && mountPoint === item.to && !hasEntries(root + item.to, staysAtMountPoint)
+  if (!isEmpty && !hasOnlyOldCopies) throw new Error(`${item.to} is no longer empty`)
   if (item.manifests) {
     const project = posix.dirname(root + item.manifests.to.file)
     fs.mkdirSync(project, { recursive: true })
@@ -29,9 +32,11 @@ export function reserve(root: string, item: MovedItem, rootGroup: number): void 
     fs.mkdirSync(root + (isFile ? posix.dirname(to) : to), { recursive: true })
     if (isFile) fs.appendFileSync(root + to, '')
   }
+  // Keeps Docker from filling a volume before the commit point.
+  if (item.mode === 'disposable') fs.mkdirSync(`${root}${item.to}/rollcall-placeholder`, { recursive: true })
 }
 
-/** @returns false, before any change, if a copy has vanished */
+/** Each call gives a disposable directory the attributes of its original again. @returns false, before any change, if a copy has vanished */
 export function publish(root: string, items: readonly MovedItem[]): boolean {
   if (!items.every(({ staging }) => fs.existsSync(`${root}${staging}/verified`))) return false
   for (const item of items) {
@@ -41,12 +46,12 @@ export function publish(root: string, items: readonly MovedItem[]): boolean {
     const manifest = JSON.parse(fs.readFileSync(`${staging}/verified`, 'utf8'))
     if (item.manifests) addManifestPart(root, item.manifests.to, manifest)
     if (!fs.existsSync(staged)) continue
-    const isMountPoint = isWithin(staging, to)
-    // Once entries of a mount point have been renamed, its empty files are data.
+    const keepsDirectory = isWithin(staging, to) || item.mode === 'disposable'
+    // Once entries have been renamed into the directory, its empty files are data.
     if (!fs.existsSync(`${staging}/attributes`) && !vacate(root, item)) {
       throw new Error(`${item.to} is no longer empty. Move its content elsewhere, and run the command again`)
     }
-    if (isMountPoint) {
+    if (keepsDirectory) {
       const tar = (cwd: string, ...args: string[]) =>
         execFileSync('tar', [...tarOptions, `--file=${staging}/attributes`, ...args], { cwd })
       if (!fs.statSync(`${staging}/attributes`, { throwIfNoEntry: false })?.size)

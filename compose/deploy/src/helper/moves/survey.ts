@@ -58,8 +58,21 @@ export function placeOf(root: string, requested: string): Place {
   }
 }
 
-/** Skips sockets, which tar does not copy, and the files that a running service removes in the meantime. */
-export function contentAt(top: string): Content {
+/** Like `placeOf`, but knows a path on a network mount only from the mount table, and takes it for a directory with content. */
+export function untouchedPlaceOf(root: string, requested: string): Place {
+  const mounts = new MountTable(root)
+  const path = mounts.resolve(requested)
+  if (!mounts.isOnNetwork(path)) return placeOf(root, path)
+  const { point: mountPoint, fileSystem } = mounts.mountOf(path)
+  const space = { device: 0, freeBytes: 0, freeInodes: null }
+  return { path, type: 'directory', isEmpty: false, existing: path, mountPoint, fileSystem, mountsBelow: [], ...space }
+}
+
+/**
+ * Skips sockets, which tar does not copy, and the files that a running service removes in the meantime.
+ * @param only the entries to visit, as byte strings that start with `.`, with their parents
+ */
+export function contentAt(top: string, only?: readonly string[]): Content {
   const content = { bytes: 0, inodes: 0, isSource: true }
   const hash = createHash('sha256')
   const firstNames = new Map<bigint, string>()
@@ -78,11 +91,11 @@ export function contentAt(top: string): Content {
       content.bytes += Number(blocks) * 512
       content.inodes++
       if (!stats.isDirectory()) content.isSource &&= isSource(top + path)
-      else for (const name of fs.readdirSync(file, 'latin1').sort()) visit(`${path}/${name}`)
+      else if (!only) for (const name of fs.readdirSync(file, 'latin1').sort()) visit(`${path}/${name}`)
     } catch (error) {
       if (path === '' || (error as NodeJS.ErrnoException).code !== 'ENOENT') throw error
     }
   }
-  visit('')
+  for (const name of only ?? ['.']) visit(name.slice(1))
   return { ...content, digest: hash.digest('base64') }
 }

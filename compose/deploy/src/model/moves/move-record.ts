@@ -46,6 +46,8 @@ export interface MovedItem {
   /** Where the data on the source is set aside. Undefined if it stays in place. */
   oldCopy?: string
   volume?: string
+  /** The copy of disposable data has only the mounted directories and files. Write-once data is copied before the stop. */
+  mode?: 'disposable' | 'write-once'
   /** For a path of the project. */
   manifests?: { from: ManifestEntry; to: ManifestEntry }
 }

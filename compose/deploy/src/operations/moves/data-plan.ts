@@ -4,12 +4,14 @@ import { posix } from 'node:path'
 import { isNeverData } from 'registry/data-paths'
 import type { Content, Place } from '../../helper/moves/survey.ts'
 import { dataKindOf, isLocalFuse, isNetworkFileSystem } from '../../model/data-kinds.ts'
+import type { DataMode } from '../../model/data-modes.ts'
 import { deviceOf, hostLogs, quoted, sharedWithHost, sizeText } from '../../model/data-places.ts'
 import type { InspectedVolume } from '../../model/docker-shapes.ts'
 import { oldCopyPath, stagingPath } from '../../model/moves/move-paths.ts'
 import type { MovedItem } from '../../model/moves/move-record.ts'
 import { isAnonymousVolume } from '../../model/observed-record.ts'
 import { contains } from '../../model/placement/project-data.ts'
+import { hasReliableTimes } from '../../recovery/data-items.ts'
 
 /** A path or a volume that the containers mount, as both hosts have it now. */
 export interface SurveyedMount {
@@ -24,6 +26,10 @@ export interface SurveyedMount {
   manifests?: MovedItem['manifests']
   /** Whether the path is in a directory of the user that Rollcall has adopted: `directory` if it is that directory or above it. */
   adopted?: 'directory' | 'below' | undefined
+  isProjectDirectory?: boolean
+  /** Whether no container of the move writes through this path. */
+  isReadOnly?: boolean
+  mode?: DataMode | undefined
 }
 
 interface DataPlanInput {
@@ -54,7 +60,7 @@ export function planData(input: DataPlanInput): DataPlan {
       else plan.conflicts.push(`${title} is part of ${outer.title} on ${input.source}, but not on ${input.target}.`)
       continue
     }
-    const exception = exceptionOf(input, mount)
+    const exception = mount.mode === 'shared' ? sharedExceptionOf(input, mount) : exceptionOf(input, mount)
     const conflict = exception ? exception.conflict : copyConflictOf(input, mount)
     if (conflict) plan.conflicts.push(conflict)
     else if (exception) plan.notes.push(exception.note)
@@ -63,11 +69,46 @@ export function planData(input: DataPlanInput): DataPlan {
   return plan
 }
 
+interface Exception {
+  note: string
+  conflict: string | false
+}
+
+/** Shared data is never copied, wherever it lies. */
+function sharedExceptionOf(input: DataPlanInput, mount: SurveyedMount): Exception {
+  const { source, target } = input
+  const { title, from, to, volume } = mount
+  const kind = dataKindOf({ volume: volume?.from })
+  const ofVolume = kind !== 'local' && exceptionOf(input, mount)
+  if (ofVolume) return ofVolume
+  const places = [
+    { host: source, place: from },
+    { host: target, place: to },
+  ]
+  // Without the share, the service on the source may have written to the local disk.
+  const lacking = places.find(({ place }) => !isNetworkFileSystem(place.fileSystem) && (place === to || !place.isEmpty))
+  const remedy =
+    lacking?.place === to
+      ? `Mount the share at ${to.path} on ${target}.`
+      : `Mount the share at ${from.path} on ${source}, or remove the setting from x-rollcall.data and run \`up\`.`
+  return {
+    note: `${title} is shared, and is neither copied nor changed. ${target} has a network mount (${to.fileSystem}) at ${to.mountPoint}.`,
+    conflict: lacking
+      ? `${title} is shared, but is not on a network mount on ${lacking.host}. ${remedy}`
+      : definitionConflictOf(input, mount),
+  }
+}
+
+function definitionConflictOf({ target }: DataPlanInput, { title, volume }: SurveyedMount): string | false {
+  if (volume?.to === undefined) return false
+  const [from, to] = [volume.from, volume.to].map((each) => JSON.stringify([each.Driver, each.Options ?? {}]))
+  return from !== to && `${title} exists on ${target} with another driver or other options.`
+}
+
 /** Undefined if the mount is copied. */
-function exceptionOf(
-  { source, target, dockerRoot }: DataPlanInput,
-  { title, isData, source: path, from, to, volume, manifests }: SurveyedMount,
-): { note: string; conflict: string | false } | undefined {
+function exceptionOf(input: DataPlanInput, mount: SurveyedMount): Exception | undefined {
+  const { source, target, dockerRoot } = input
+  const { title, isData, source: path, from, to, volume, manifests } = mount
   const kind = dataKindOf({
     volume: volume?.from,
     paths: [path, from.path],
@@ -80,11 +121,8 @@ function exceptionOf(
   })
   if (volume !== undefined) {
     const { Driver, Options } = volume.from
-    const definitions = [volume.from, volume.to ?? volume.from].map((each) =>
-      JSON.stringify([each.Driver, each.Options ?? {}]),
-    )
-    if (definitions[0] !== definitions[1])
-      return { note: '', conflict: `${title} exists on ${target} with another driver or other options.` }
+    const conflict = definitionConflictOf(input, mount)
+    if (conflict) return { note: '', conflict }
     if (kind === 'driver') {
       const lack = !volume.to && `Make the volume available on ${target}.`
       return exception(`has the driver ${Driver}`, `The driver provides it on ${target}.`, lack)
@@ -120,7 +158,7 @@ function exceptionOf(
   return exception(isSystem ? 'is a system path' : 'is read-only', `The service uses the path of ${target}.`, lack)
 }
 
-function copyConflictOf({ source, target }: DataPlanInput, mount: SurveyedMount): string | undefined {
+function copyConflictOf({ source, target, mounts }: DataPlanInput, mount: SurveyedMount): string | undefined {
   const { title, from, to } = mount
   const volume = plainVolumeOf(mount)
   if (from.type === 'missing') return `${title} does not exist on ${source}.`
@@ -138,6 +176,8 @@ function copyConflictOf({ source, target }: DataPlanInput, mount: SurveyedMount)
   if (isNetworkFileSystem(to.fileSystem))
     return `${title} would be written to a network mount (${to.fileSystem}) on ${target}.`
   if (to.isEmpty && (to.type === 'missing' || from.type === 'directory')) return undefined
+  const canSetAside = to.type === 'directory' && !sharedWithHost.test(to.path) && !mount.isProjectDirectory
+  if (canSetAside && copyModeOf(mounts, mount) === 'disposable') return undefined
   const refusal = `${title} exists on ${target} already, and a move never overwrites data.`
   if (sharedWithHost.test(to.path))
     return `${refusal} If the service only reads the path, mount it read-only. Otherwise rename it on ${target}, unless that host needs it.`
@@ -152,8 +192,9 @@ function copyConflictOf({ source, target }: DataPlanInput, mount: SurveyedMount)
 const plainVolumeOf = ({ volume }: SurveyedMount): string | undefined =>
   volume && deviceOf(volume.from) === undefined ? volume.from.Name : undefined
 
-function itemOf({ id }: DataPlanInput, mount: SurveyedMount, number: number): MovedItem {
+function itemOf({ id, mounts }: DataPlanInput, mount: SurveyedMount, number: number): MovedItem {
   const { title, from, to, manifests, adopted } = mount
+  const mode = copyModeOf(mounts, mount)
   const volume = plainVolumeOf(mount)
   const oldCopy = oldCopyPath(from.path, from.mountPoint === from.path, id, volume)
   return {
@@ -167,11 +208,36 @@ function itemOf({ id }: DataPlanInput, mount: SurveyedMount, number: number): Mo
     ...(adopted !== 'directory' && !sharedWithHost.test(from.path) && { oldCopy }),
     ...(volume && { volume }),
     ...(manifests && { manifests }),
+    ...(mode && { mode }),
   }
+}
+
+/** Undefined if the mount is copied as ordinary data. */
+function copyModeOf(mounts: readonly SurveyedMount[], { from, mode }: SurveyedMount): MovedItem['mode'] {
+  // Symbolic links can put data of another mode inside a directory.
+  const hasOtherData = mounts.some(
+    (each) =>
+      contains(from.path, each.from.path) && each.from.type !== 'file' && !each.isReadOnly && each.mode !== mode,
+  )
+  if (from.type !== 'directory' || hasOtherData || mode === 'shared') return undefined
+  return mode === 'write-once' && !hasReliableTimes(from) ? undefined : mode
+}
+
+/** The disposable data that the target has already. Each `from` is a path of the target, which the move sets aside. */
+export function displacedItems({ id, mounts }: DataPlanInput, items: readonly MovedItem[]): MovedItem[] {
+  return items.flatMap((item) => {
+    const { to } = mounts.find(({ from }) => from.path === item.from) as SurveyedMount
+    const oldCopy = oldCopyPath(to.path, to.mountPoint === to.path, id, item.volume)
+    return item.mode === 'disposable' && !to.isEmpty ? { ...item, from: to.path, oldCopy } : []
+  })
 }
 
 /** The name of the volume that keeps the old copy of a volume. */
 export const oldVolumeOf = ({ oldCopy = '' }: MovedItem): string => posix.basename(posix.dirname(oldCopy))
+
+/** The command that deletes the old copy of an item. */
+export const removalOf = (item: MovedItem): string =>
+  item.volume ? `docker volume rm ${oldVolumeOf(item)}` : `rm -r ${quoted(item.oldCopy ?? '')}`
 
 /** Where the old copy of an item is, and the command that puts it back. */
 export function restoreAdvice(item: MovedItem, isSetAside: boolean): string {

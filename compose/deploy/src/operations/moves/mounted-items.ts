@@ -1,5 +1,6 @@
 import { posix } from 'node:path'
 import type { Host } from '../../engine/hosts.ts'
+import { modeOfMount } from '../../model/data-modes.ts'
 import { deviceOf, isSystemPath } from '../../model/data-places.ts'
 import type { ContainerDetails } from '../../model/docker-shapes.ts'
 import { Refusal } from '../../model/errors.ts'
@@ -7,6 +8,7 @@ import { pathOnHost } from '../../model/host-paths.ts'
 import { composeIdentity, mountsInLabels, mountsLabel } from '../../model/labels.ts'
 import type { MovedItem } from '../../model/moves/move-record.ts'
 import { contains } from '../../model/placement/project-data.ts'
+import { dataModesOn } from '../../model/project-record.ts'
 import type { MoveContext } from './mover.ts'
 
 /** The items whose place on this host corresponds to a mount of the containers, which may be on either host of the move. */
@@ -25,11 +27,15 @@ export async function mountedItems(
     (error) => (error instanceof Refusal ? undefined : Promise.reject(error)),
   )
   const onHost = (path: string): string => pathOnHost({ project, adoptedDirectory }, { path, isData: true })
-  const mounts: { path: string; volume?: string }[] = dataMounts.map(({ path }) => ({ path: onHost(path) }))
+  const modes = dataModesOn(project, record, host.name)
+  const mounts: { path: string; volume?: string }[] = dataMounts
+    .map(({ path }) => ({ path: onHost(path) }))
+    .filter(({ path }) => modes?.[path] !== 'shared')
   const written = containers.flatMap((each) => each.Mounts ?? []).filter(({ Type, RW }) => Type === 'bind' && RW)
   for (const { Config, Mounts } of containers) {
     const directory = Config.Labels?.[mountsLabel] ? undefined : composeIdentity(Config.Labels)?.directory
     for (const { Type, Name = '', Source } of Mounts ?? []) {
+      if (modeOfMount(modes, { Type, Name, Source }) === 'shared') continue
       const volume = Type === 'volume' ? await host.engine.volumes.find(Name) : undefined
       const device = volume && deviceOf(volume)
       if (volume) mounts.push(device ? { path: device } : { path: volume.Mountpoint, volume: volume.Name })

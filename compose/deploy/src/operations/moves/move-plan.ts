@@ -4,7 +4,9 @@ import { containerRootOf } from '../../engine/container-root.ts'
 import type { Host } from '../../engine/hosts.ts'
 import type { HostDisk } from '../../helper/host-disk.ts'
 import type { Content, Place } from '../../helper/moves/survey.ts'
+import { modeOfMount } from '../../model/data-modes.ts'
 import { deviceOf, hostLogs, isSystemPath, sizeText } from '../../model/data-places.ts'
+import { Refusal } from '../../model/errors.ts'
 import { pathOnHost } from '../../model/host-paths.ts'
 import { union } from '../../model/lists.ts'
 import { changeId } from '../../model/moves/move-paths.ts'
@@ -12,6 +14,7 @@ import type { MovedItem, MoveRecord } from '../../model/moves/move-record.ts'
 import { dataPathsOf, isAnonymousVolume } from '../../model/observed-record.ts'
 import { contains } from '../../model/placement/project-data.ts'
 import { listOf } from '../../model/placement/wording.ts'
+import { dataModesOn } from '../../model/project-record.ts'
 import { sharedContainers } from '../../model/requested-project.ts'
 import { inStartOrder } from '../../model/start-order.ts'
 import { manifestEntryOf } from '../../resources/files/project-files.ts'
@@ -19,7 +22,7 @@ import type { Resources } from '../../resources/resources.ts'
 import type { ProjectState } from '../projects/project-state.ts'
 import { copyRequest } from '../relocation/copy-request.ts'
 import type { Original } from '../relocation/original.ts'
-import { planData, type SurveyedMount, spaceConflicts } from './data-plan.ts'
+import { displacedItems, planData, type SurveyedMount, spaceConflicts } from './data-plan.ts'
 
 interface MoveRequest {
   service: string
@@ -35,11 +38,15 @@ export interface MovePlan {
   originals: Original[]
   /** In the order of `record.items`. */
   contents: Content[]
+  /** The disposable data that the target has already. */
+  displaced: MovedItem[]
   lines: string[]
   conflicts: string[]
 }
 
 type UnsurveyedMount = Omit<SurveyedMount, 'from' | 'to'> & { destination: string }
+
+const noContent: Content = { bytes: 0, inodes: 0, isSource: false, digest: '' }
 
 export async function planMove(
   resources: Resources,
@@ -54,24 +61,21 @@ export async function planMove(
     Promise.all([source, target].map(containerRootOf)),
   ])
   const found = await mountsOf(state, request, targetRoot)
+  const modeNotes = await dropUnknownModes(found, [source, target], diskOf)
   const [from, to] = await Promise.all([
-    diskOf(source).call(
-      'places',
-      found.map((mount) => mount.source),
-    ),
-    diskOf(target).call(
-      'places',
-      found.map((mount) => mount.destination),
-    ),
+    placesOf(diskOf(source), found, 'source'),
+    placesOf(diskOf(target), found, 'destination'),
   ])
   const mounts = found.map((mount, at) => ({ ...mount, from: from[at] as Place, to: to[at] as Place }))
   const id = changeId(state.name, Date.now())
-  const { items, notes, conflicts } = planData({ id, source: source.name, target: target.name, mounts, dockerRoot })
+  const input = { id, source: source.name, target: target.name, mounts, dockerRoot }
+  const { items, notes, conflicts } = planData(input)
+  const displaced = displacedItems(input, items)
 
   const copies: { item: MovedItem; to: Place; content: Content }[] = []
   for (const item of items) {
     const mount = mounts.find((each) => each.from.path === item.from) as SurveyedMount
-    const content = await diskOf(source).call('measure', item.from)
+    const content = item.mode === 'disposable' ? noContent : await diskOf(source).call('measure', item.from)
     // The user's code and settings stay where the user edits them.
     if (mount.adopted && content.isSource) delete item.oldCopy
     copies.push({ item, to: mount.to, content })
@@ -97,11 +101,10 @@ export async function planMove(
   }))
   const lines = [
     `Stop ${listOf(containers.map(({ name }) => name))} on ${source.name}.`,
-    ...copies.map(({ item, content }) => {
-      const places = item.volume ? '' : ` from ${item.from} on ${source.name} to ${item.to} on ${target.name}`
-      return `Copy ${item.title} (${sizeText(content.bytes)})${places}. The old copy stays ${item.oldCopy ? 'under another name' : 'in place'}.`
-    }),
+    ...copies.map(({ item, content }) => describeCopy(request, item, content)),
+    ...displaced.map(({ title }) => `Keep the present content of ${title} on ${target.name} under another name.`),
     ...notes,
+    ...modeNotes,
     `Start ${listOf(containers.flatMap(({ name, wasRunning }) => (wasRunning ? name : []))) || 'no container'} on ${target.name}.`,
   ]
   const record: MoveRecord = {
@@ -115,7 +118,54 @@ export async function planMove(
     volumes,
     paths,
   }
-  return { record, originals, contents: copies.map(({ content }) => content), lines, conflicts }
+  return { record, originals, contents: copies.map(({ content }) => content), displaced, lines, conflicts }
+}
+
+function describeCopy({ source, target }: MoveRequest, item: MovedItem, { bytes }: Content): string {
+  const { title, volume, from, to, mode, oldCopy } = item
+  const oldPlace = `The old copy stays ${oldCopy ? 'under another name' : 'in place'}.`
+  if (mode === 'disposable')
+    return `${title} is disposable, and starts empty on ${target.name}, with the same owner and mode. ${oldPlace}`
+  const places = volume ? '' : ` from ${from} on ${source.name} to ${to} on ${target.name}`
+  const timing =
+    mode === 'write-once' ? ' It is write-once, so it is copied before the stop, and only its changes afterwards.' : ''
+  return `Copy ${title} (${sizeText(bytes)})${places}.${timing} ${oldPlace}`
+}
+
+/** Makes the mounts ordinary data if a host is of release 0.8.0 or earlier. @returns what the user must know @throws Refusal for shared data */
+async function dropUnknownModes(
+  mounts: readonly UnsurveyedMount[],
+  hosts: readonly Host[],
+  diskOf: (host: Host) => HostDisk,
+): Promise<string[]> {
+  const marked = mounts.filter(({ mode }) => mode !== undefined)
+  for (const host of marked.length > 0 ? hosts : []) {
+    if (await diskOf(host).announces('untouchedPlaces')) continue
+    const shared = marked.find(({ mode }) => mode === 'shared')
+    if (shared)
+      throw new Refusal(
+        `${host.name} is too old to move a service with ${shared.title}, which is shared. Run "docker rollcall host upgrade".`,
+      )
+    for (const mount of marked) delete mount.mode
+    return [`${host.name} is too old for x-rollcall.data, so all data is copied after the stop.`]
+  }
+  return []
+}
+
+/** In the order of the mounts. The server of a share may hang. */
+function placesOf(
+  disk: HostDisk,
+  mounts: readonly UnsurveyedMount[],
+  side: 'source' | 'destination',
+): Promise<Place[]> {
+  const paths = mounts.map((mount) => mount[side])
+  if (!mounts.some(({ mode }) => mode === 'shared')) return disk.call('places', paths)
+  return Promise.all(
+    mounts.map(async (mount) => {
+      const [place] = await disk.call(mount.mode === 'shared' ? 'untouchedPlaces' : 'places', [mount[side]])
+      return place as Place
+    }),
+  )
 }
 
 /** Leaves out the read-only files of the project, which `prepareCopy` copies. */
@@ -130,6 +180,7 @@ async function mountsOf(
   )
   const projectMounts = originals.flatMap((each) => each.projectMounts)
   const placeOn = ({ name }: Host) => ({ project, adoptedDirectory: record.adoptedDirectories[name] })
+  const modes = dataModesOn(project, record, source.name)
   const volumes = union(all.flatMap(({ Type, Name = '' }) => (Type === 'volume' ? Name : []))).map(async (name) => {
     const from = await source.engine.volumes.inspect(name)
     const to = await target.engine.volumes.find(name)
@@ -144,21 +195,24 @@ async function mountsOf(
       source: isLocal ? (device ?? from.Mountpoint) : '/',
       destination: isLocal ? (device ?? `${targetRoot}/volumes/${name}/_data`) : '/',
       volume: { from, to },
+      mode: modeOfMount(modes, { Type: 'volume', Name: name, Source: '' }),
     }
   })
   const binds = union(all.flatMap(({ Type, Source }) => (Type === 'bind' ? posix.resolve(Source) : []))).flatMap(
     (path): UnsurveyedMount[] => {
       const mount = projectMounts.find((each) => each.source === path)
       const isData = written.some((each) => contains(each, path) || contains(path, each))
-      if (mount === undefined) return [{ title: `the path ${path}`, source: path, destination: path, isData }]
+      const mode = modeOfMount(modes, { Type: 'bind', Source: path })
+      const facts = { source: path, mode, isReadOnly: !written.some((each) => posix.resolve(each) === path) }
+      if (mount === undefined) return [{ ...facts, title: `the path ${path}`, destination: path, isData }]
       if (!mount.isData) return []
       const directory = record.adoptedDirectories[source.name]
       const adopted = directory === undefined ? undefined : contains(path, directory) ? 'directory' : 'below'
       const manifests = { from: manifestEntryOf(placeOn(source), mount), to: manifestEntryOf(placeOn(target), mount) }
-      const title = mount.path === '.' ? 'the project directory' : `the path ./${mount.path}`
-      return [
-        { title, source: path, destination: pathOnHost(placeOn(target), mount), isData: true, manifests, adopted },
-      ]
+      const isProjectDirectory = mount.path === '.'
+      const title = isProjectDirectory ? 'the project directory' : `the path ./${mount.path}`
+      const destination = pathOnHost(placeOn(target), mount)
+      return [{ ...facts, title, destination, isData: true, manifests, adopted, isProjectDirectory }]
     },
   )
   return [...(await Promise.all(volumes)), ...binds]

@@ -2,7 +2,8 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { containerRootOf } from '../../engine/container-root.ts'
 import type { Host } from '../../engine/hosts.ts'
 import type { HostDisk } from '../../helper/host-disk.ts'
-import { quoted } from '../../model/data-places.ts'
+import { fillFromImage } from '../../helper/image-content.ts'
+import type { ArchivedItem } from '../../helper/moves/archive.ts'
 import type { ContainerDetails, ContainerRequest } from '../../model/docker-shapes.ts'
 import { HostUnreachable, messageOf, PluginError, Refusal } from '../../model/errors.ts'
 import { hostnameToKeep, keepHostname } from '../../model/hostnames.ts'
@@ -27,7 +28,7 @@ import { inRegistry } from '../../store/records.ts'
 import type { ProjectWithFailover } from '../failover/project-failover.ts'
 import { createCopy, prepareCopy } from '../relocation/container-copy.ts'
 import { listeningPorts, untilReady } from '../updates/readiness.ts'
-import { oldVolumeOf, restoreAdvice } from './data-plan.ts'
+import { oldVolumeOf, removalOf, restoreAdvice } from './data-plan.ts'
 import { mountedItems } from './mounted-items.ts'
 import type { MovePlan } from './move-plan.ts'
 
@@ -108,7 +109,7 @@ export class Mover implements MoveActions {
   async prepare(): Promise<void> {
     const { resources, deployment, diskOf, signal } = this.#context
     const { id, items, volumes, containers } = this.#move
-    const { originals } = this.#plan as MovePlan
+    const { originals, displaced } = this.#plan as MovePlan
     const source = this.#host('source') as Host
     const target = this.#host('target') as Host
     resources.log(`Preparing ${target.name}`)
@@ -121,6 +122,7 @@ export class Mover implements MoveActions {
         Labels: { ...request.Labels, [moveLabel]: id },
       })
     }
+    for (const item of displaced) await this.#displace(target, item)
     const { gid } = await containerRootOf(target)
     for (const item of items) await diskOf(target).call('reserve', item, gid)
     const companions = new Map<string, string>()
@@ -129,7 +131,7 @@ export class Mover implements MoveActions {
       const container = containers[at] as MovedContainer
       container.ports = await listeningPorts({ host: source, id: container.id })
       const edit = (request: ContainerRequest): void => {
-        markRequest(request, id)
+        markRequest(request, id, this.#disposableVolumes())
         keepHostname(request, hostnameToKeep(original.details, labels))
       }
       const copy = await createCopy(resources, deployment, original, target, { companions, edit })
@@ -143,14 +145,39 @@ export class Mover implements MoveActions {
           `${source.name} cannot connect to a temporary port of ${target.name}, so the data passes through this machine`,
         )
     }
+    for (const item of items.filter(({ mode }) => mode === 'write-once')) await this.#transfer(item, 'early')
     signal.throwIfAborted()
   }
 
-  async copy(): Promise<void> {
+  /** An undone move does not put this data back, because it is disposable. */
+  async #displace(target: Host, item: MovedItem): Promise<void> {
+    const { resources, diskOf } = this.#context
+    if (item.volume) await target.engine.volumes.create({ Name: oldVolumeOf(item) })
+    if (!(await diskOf(target).call('setAside', item)))
+      throw new Refusal(`cannot set ${item.title} aside on ${target.name}, because ${item.oldCopy} exists`)
+    resources.log(`Set ${item.title} on ${target.name} aside. To delete it, run as root there: ${removalOf(item)}`)
+  }
+
+  #disposableVolumes(): string[] {
+    return this.#move.items.flatMap(({ mode, volume }) => (mode === 'disposable' && volume) || [])
+  }
+
+  async #transfer(item: MovedItem, pass: ArchivedItem['pass']): Promise<void> {
     const { resources, diskOf, signal } = this.#context
+    const source = diskOf(this.#host('source') as Host)
+    const target = diskOf(this.#host('target') as Host)
+    const send = (advance: (bytes: number) => void): Promise<void> =>
+      source.copyTo(target, { ...item, ...(pass && { pass }) }, advance, signal)
+    if (pass === 'rest') resources.log(`Copying the changes to ${item.title}`)
+    if (pass === 'rest' || item.mode === 'disposable') return send(() => {})
+    const bytes = this.#plan?.contents[this.#move.items.indexOf(item)]?.bytes ?? 0
+    await new CopyProgress(process.stderr, resources.log).track(item.title, bytes, send)
+  }
+
+  async copy(): Promise<void> {
+    const { resources, signal } = this.#context
     const { items, containers } = this.#move
     const source = this.#host('source') as Host
-    const target = this.#host('target') as Host
     for (const { id, name } of containers.toReversed()) {
       resources.log(`Stopping ${name} on ${source.name}`)
       await this.#context.deployment.confirmLock()
@@ -161,12 +188,7 @@ export class Mover implements MoveActions {
       return (await Promise.all(all)).map(({ State }) => State.Running || State.StartedAt)
     }
     const stopped = await states()
-    const progress = new CopyProgress(process.stderr, resources.log)
-    for (const [at, item] of items.entries()) {
-      await progress.track(item.title, this.#plan?.contents[at]?.bytes ?? 0, (advance) =>
-        diskOf(source).copyTo(diskOf(target), item, advance, signal),
-      )
-    }
+    for (const item of items) await this.#transfer(item, item.mode === 'write-once' ? 'rest' : undefined)
     if ((await states()).some((state, at) => state === true || state !== stopped[at]))
       throw new Refusal(`another program has started ${this.#move.service} on ${source.name} during the copy`)
     signal.throwIfAborted()
@@ -178,7 +200,23 @@ export class Mover implements MoveActions {
     resources.log(`Switching to ${this.#move.target}`)
     const { items } = this.#move
     if (target === undefined || (await this.#provenItems(target, 'to')).length < items.length) return false
-    return diskOf(target).call('publish', items)
+    if (!(await diskOf(target).call('publish', items))) return false
+    if (this.#disposableVolumes().length > 0) await this.#fillDisposableVolumes(target)
+    return true
+  }
+
+  async #fillDisposableVolumes(target: Host): Promise<void> {
+    const { deployment, diskOf } = this.#context
+    for (const container of this.#move.containers) {
+      const copy = await this.#copyOf(target, container)
+      if (copy === undefined) continue
+      await fillFromImage(target, copy, this.#disposableVolumes()).catch((error) => {
+        if (error instanceof HostUnreachable) throw error
+        deployment.warn(`the disposable volumes of ${container.name} lack the files of its image: ${messageOf(error)}`)
+      })
+    }
+    // Undoes Docker's change of the owner and the mode.
+    await diskOf(target).call('publish', this.#move.items)
   }
 
   async start(): Promise<void> {
@@ -362,8 +400,7 @@ export class Mover implements MoveActions {
       this.#leftItems.set(item, `no container of the move mounts ${item.from}, so the path stays on ${source.name}.`)
     }
     const [old] = await disk.call('places', [oldCopy])
-    if (old?.type !== 'missing')
-      this.removals.add(volume ? `docker volume rm ${oldVolumeOf(item)}` : `rm -r ${quoted(oldCopy)}`)
+    if (old?.type !== 'missing') this.removals.add(removalOf(item))
   }
 
   /** The items that may be changed on the host. Data on the source counts only if its container has a replacement on the target. */
@@ -420,14 +457,18 @@ export class Mover implements MoveActions {
   }
 }
 
-/** Docker would fill the volumes, which are still empty, with the files of the image. */
-function markRequest({ Labels, HostConfig }: ContainerRequest, id: string): void {
+/**
+ * Docker would fill the volumes, which are still empty, with the files of the image.
+ * @param disposable these volumes have a placeholder instead, because they need the files each time that they start empty
+ */
+function markRequest({ Labels, HostConfig }: ContainerRequest, id: string, disposable: readonly string[]): void {
   Labels[moveLabel] = id
   for (const mount of HostConfig.Mounts ?? [])
-    if (mount.Type === 'volume') mount.VolumeOptions = Object.assign(mount.VolumeOptions ?? {}, { NoCopy: true })
+    if (mount.Type === 'volume' && !disposable.includes(mount.Source ?? ''))
+      mount.VolumeOptions = Object.assign(mount.VolumeOptions ?? {}, { NoCopy: true })
   HostConfig.Binds &&= HostConfig.Binds.map((bind) => {
     const [source = '', target, options] = bind.split(':')
-    return source.startsWith('/') || options?.includes('nocopy')
+    return source.startsWith('/') || disposable.includes(source) || options?.includes('nocopy')
       ? bind
       : `${source}:${target}:${options || 'rw'},nocopy`
   })

@@ -1,0 +1,36 @@
+/**
+ * Docker copies the image's files into an empty volume only while it creates a container. It then also gives the volume the owner and the
+ * mode of the image's directory, so the caller must set those afterwards.
+ */
+import type { Host } from '../engine/hosts.ts'
+import type { ContainerDetails, MountRequest } from '../model/docker-shapes.ts'
+import { createHelper } from './helper-container.ts'
+
+/** Fills those of the volumes that the existing container mounts, by creating a container of the same image that never starts. */
+export async function fillFromImage(
+  host: Host,
+  container: ContainerDetails,
+  volumes: readonly string[],
+): Promise<void> {
+  const Mounts = (container.Mounts ?? []).flatMap(({ Name = '', Destination }): MountRequest[] =>
+    volumes.includes(Name) && copiesImage(container, Name)
+      ? [{ Type: 'volume', Source: Name, Target: Destination }]
+      : [],
+  )
+  if (Mounts.length === 0) return
+  const name = `rollcall-fill-${container.Name.slice(1)}`
+  const id = await createHelper(host, {
+    name,
+    image: container.Image,
+    program: ['true'],
+    Mounts,
+    replacesPredecessor: true,
+  })
+  await host.engine.containers.discard(id)
+}
+
+function copiesImage({ HostConfig: { Binds, Mounts } }: ContainerDetails, volume: string): boolean {
+  const { NoCopy, Subpath } = Mounts?.find(({ Source }) => Source === volume)?.VolumeOptions ?? {}
+  const options = Binds?.find((bind) => bind.startsWith(`${volume}:`))?.split(':')[2] ?? ''
+  return !NoCopy && !Subpath && !options.includes('nocopy')
+}
