@@ -18,6 +18,7 @@ import { inheritIdentity } from './backups/data-identities.ts'
 import type { RecoveryContext } from './context.ts'
 import { askProcess } from './control.ts'
 import { type DataItem, rootOwnerOf, runningUserOf } from './data-items.ts'
+import { type EmptyDirectory, emptyDirectoriesOf } from './empty-directories.ts'
 import { movedItemOf, prepareSettingAside } from './old-data.ts'
 import { removePaths, runProgram } from './programs.ts'
 import type { Repository } from './restic.ts'
@@ -25,6 +26,13 @@ import { copySelinuxLabel } from './selinux-labels.ts'
 
 /** `name` is the directory in the snapshot, and `subpath` leads from there to the item's data. */
 export type DownloadedItem = DataItem & { subpath?: string }
+
+interface SwappedData {
+  /** The commands that remove the old data. */
+  removals: string[]
+  /** For `restoreOwners`. Release 0.8.0 has neither. */
+  emptyDirectories?: EmptyDirectory[]
+}
 
 export class NoRoomForRestore extends Error {}
 
@@ -112,8 +120,8 @@ export class RestoredData {
     }
   }
 
-  /** @returns the commands that remove the old data, or why nothing was changed @throws Error if the data may be incomplete */
-  async swap(project: string): Promise<{ removals: string[] } | { refusal: string }> {
+  /** @returns `refusal` if nothing was changed @throws Error if the data may be incomplete */
+  async swap(project: string): Promise<SwappedData | { refusal: string }> {
     const { root, files, now } = this.#context
     const downloads = [...this.#downloads.values()]
     const items = downloads.map(({ item }) => item)
@@ -140,7 +148,7 @@ export class RestoredData {
     for (const { item, id } of this.#origins.values()) inheritIdentity(this.#context, item, { id, isNew: false })
     files.setSwapping(project, false)
     await this.discard()
-    return { removals: steps.map(({ removal }) => removal) }
+    return { removals: steps.map(({ removal }) => removal), emptyDirectories: emptyDirectoriesOf(root, items) }
   }
 
   async discard(): Promise<void> {

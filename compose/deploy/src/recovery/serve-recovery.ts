@@ -38,6 +38,7 @@ import { innerNetworkMounts } from './backups/moment-copy.ts'
 import type { RecoveryContext } from './context.ts'
 import { askProcess } from './control.ts'
 import { type DataItem, dataItemsOf, usersOf } from './data-items.ts'
+import { type EmptyDirectory, restoreOwners } from './empty-directories.ts'
 import { withHostLock } from './host-lock.ts'
 import { removeJobFiles, savedOutput, saveJobPlan } from './jobs/job-files.ts'
 import { containerOutput, runContainersOf } from './jobs/run-containers.ts'
@@ -254,6 +255,7 @@ function restoreOperations(channel: Channel, context: RecoveryContext, restored:
     provideMounts: (project: string, mounts: readonly { item: DataItem; id?: string }[]) =>
       restored.provideMounts(project, mounts),
     swap: (project: string) => restored.swap(project),
+    restoreOwners: (directories: readonly EmptyDirectory[]) => restoreOwners(context.root, directories),
     discard: () => restored.discard(),
     retire: (project: string, ids: readonly string[], modes?: HostDataModes | null) =>
       retireContainers(context, project, ids, modes ?? undefined),

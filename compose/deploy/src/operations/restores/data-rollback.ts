@@ -18,7 +18,7 @@ import type { ProjectWithFiles } from '../projects/deployed-files.ts'
 import { mountsOn } from '../relocation/mounted-paths.ts'
 import { inspectProject, type Original } from '../relocation/original.ts'
 import type { RollbackPlan } from '../revisions/rollback-plan.ts'
-import { requireAllData, requireFeasible, usersToStop } from './restore-obstacles.ts'
+import { requireAllData, requireContent, requireFeasible, usersToStop } from './restore-obstacles.ts'
 import { findBackups, planData, type RestorePlan } from './restore-plan.ts'
 import type { RestoreTarget } from './restore-targets.ts'
 import { dataLines, keptLines, restoredTimes } from './restore-text.ts'
@@ -52,6 +52,7 @@ export async function planDataRollback(
   plan.restored = plan.restored.filter((each) => !plan.lacked.includes(each))
   // An interrupted rollback must end, even if its data was lost with a host.
   if (plan.restored.length === 0 && record.restore === undefined) {
+    requireContent(deployment.state, plan)
     const next = list.revisions.find(({ number }) => number > target.number)
     const guess = own.find(
       (each) => !mark && at === undefined && each.revision <= target.number && each.at <= Date.parse(next?.at ?? ''),

@@ -101,8 +101,17 @@ export function requireKnownService(
   if (!hasBackups) throw noBackup(state, service, isComplete)
 }
 
+/** @throws Refusal if the chosen backups have nothing but empty directories in place of the present data */
+export function requireContent({ name }: ProjectState, { restored, spared }: RestorePlan): void {
+  if (restored.length > 0 || spared.length === 0) return
+  throw new Refusal(
+    `the backup has no content of ${listOf(spared.map(({ title }) => title))}, which was disposable at the time. To list the other backups, run "docker rollcall backup ls ${name}". Choose one with --at.`,
+  )
+}
+
 /** Call if a place with backups could not be read, and if the present data must not stay by accident. @throws Refusal */
-export function requireAllData({ unobservedHosts }: ProjectState, { lacked }: RestorePlan): void {
+export function requireAllData({ unobservedHosts }: ProjectState, plan: RestorePlan): void {
+  const lacked = plan.lacked.filter(({ isDisposable }) => !isDisposable)
   if (lacked.length === 0) return
   const advice = unobservedHosts.map((host) => ` ${abandonAdvice(host)}`).join('')
   throw new Refusal(
@@ -163,7 +172,7 @@ async function requireFiles(
   for (const mount of specifications.flatMap(({ projectMounts }) => projectMounts)) {
     const source = pathOnHost(place, mount)
     const isMissing = lacked.some(
-      (each) => each.host === host && each.key === source && each.item.place.type === 'missing',
+      (each) => each.host === host && each.key === source && !each.isDisposable && each.item.place.type === 'missing',
     )
     if (isMissing && (mount.path === '.' || posix.extname(mount.path) !== '' || !written.includes(source)))
       throw new NeedsDeployment(`no backup has the project's files in ${source}`)

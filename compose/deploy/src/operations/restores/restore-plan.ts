@@ -5,7 +5,7 @@ import type { Host } from '../../engine/hosts.ts'
 import { sourcesOf } from '../../model/backups/backed-up-containers.ts'
 import { chooseBackups } from '../../model/backups/backup-choice.ts'
 import { type Backup, momentOf } from '../../model/backups/backup-order.ts'
-import type { NetworkRequest } from '../../model/docker-shapes.ts'
+import type { InspectedVolume, NetworkRequest } from '../../model/docker-shapes.ts'
 import { messageOf, Refusal } from '../../model/errors.ts'
 import { union } from '../../model/lists.ts'
 import type { RecordedContainer } from '../../model/project-record.ts'
@@ -18,8 +18,15 @@ import { hasRecoveryProcess } from '../backups/host-processes.ts'
 import type { ProjectWithFiles } from '../projects/deployed-files.ts'
 import { containersOf } from '../projects/project-state.ts'
 import type { Original } from '../relocation/original.ts'
+import { lacksContent, requireShares } from './marked-data.ts'
 import { type MissingVolume, missingVolumes, NeedsDeployment, type Recreation } from './recreation.ts'
-import { noBackup, requireAllData, requireKnownService, withDeploymentSteps } from './restore-obstacles.ts'
+import {
+  noBackup,
+  requireAllData,
+  requireContent,
+  requireKnownService,
+  withDeploymentSteps,
+} from './restore-obstacles.ts'
 import {
   isInPlace,
   type RestoreTarget,
@@ -48,6 +55,10 @@ export interface RestorePlan {
   restored: RestoredItem[]
   /** The data of the services that no backup has. */
   lacked: LocatedData[]
+  /** The data that stays, because it is no longer disposable, and its backup is empty. */
+  spared: LocatedData[]
+  /** The titles of the shared mounts. */
+  shared: string[]
   /** The latest time that the user accepts for a backup. */
   at: Millis | undefined
   /** The containers that use the data, in the order in which they start. */
@@ -135,6 +146,7 @@ export async function planRestore(
     const command = chosenBefore.length > 0 ? undefined : commandFor
     const plan = await planData(resources, { ...facts, backups }, targets, { at, command })
     if (resumed && service === undefined && at === undefined && !isComplete) requireAllData(state, plan)
+    requireContent(state, plan)
     if (!plan.restored.some((each) => service === undefined || each.services.includes(service)))
       throw noBackup(state, service, isComplete)
     plan.service = service
@@ -159,26 +171,28 @@ export async function planData(
 ): Promise<RestorePlan> {
   const planned = union(targets.flatMap(({ recreation }) => recreation ?? []))
   const volumes = await missingVolumes(resources, planned)
-  const wanted = await locateData(deployment, targets, (host) =>
-    volumes.flatMap((each) => (each.host === host ? each.planned : [])),
-  )
+  const plannedVolumes = (host: Host): InspectedVolume[] =>
+    volumes.flatMap((each) => (each.host === host ? each.planned : []))
+  const shared = await requireShares(deployment, targets, plannedVolumes)
+  const wanted = await locateData(deployment, targets, plannedVolumes)
   const mountedKeys = union(
     wanted.map(({ key }) => key),
     ...containersOf(deployment.state).map(({ container }) => sourcesOf(container)),
   )
-  const restored = await restoredItemsOf(
-    deployment,
-    targets,
-    wanted,
-    chooseBackups(wanted, { ...choice, backups, mountedKeys, now: Date.now() }),
+  const choices = chooseBackups(wanted, { ...choice, backups, mountedKeys, now: Date.now() })
+  const withoutContent = [...choices].flatMap(([data, chosen]) =>
+    lacksContent(chosen) && !data.isDisposable && !data.item.place.isEmpty ? data : [],
   )
+  for (const data of withoutContent) choices.delete(data)
+  const restored = await restoredItemsOf(deployment, targets, wanted, choices)
+  const spared = withoutContent.filter(({ item }) => !restored.some((each) => each.item === item))
   const recreations = planned.filter(({ services }) =>
-    restored.some((each) => each.services.some((name) => services.has(name))),
+    [...restored, ...spared].some((each) => each.services.some((name) => services.has(name))),
   )
   const dropped = planned.flatMap((each) => (recreations.includes(each) ? [] : [...each.services.keys()]))
   const lacked = wanted.filter(
     ({ item, services }) =>
-      !restored.some((each) => each.item === item) && !services.every((name) => dropped.includes(name)),
+      ![...restored, ...spared].some((each) => each.item === item) && !services.every((name) => dropped.includes(name)),
   )
   const notes = dropped.map((name) => `${name} has no backup, and is not created.`)
   return {
@@ -186,6 +200,8 @@ export async function planData(
     at: choice.at,
     restored,
     lacked,
+    spared,
+    shared,
     recreations,
     notes,
     stopped: [],

@@ -6,6 +6,7 @@ import { describeBackup, momentOf, timeText } from '../../model/backups/backup-o
 import { union } from '../../model/lists.ts'
 import { abandonAdvice, listOf } from '../../model/placement/wording.ts'
 import type { ProjectState } from '../projects/project-state.ts'
+import { lacksContent } from './marked-data.ts'
 import type { RestorePlan } from './restore-plan.ts'
 import type { LocatedData, RestoredItem } from './restored-items.ts'
 
@@ -92,6 +93,23 @@ export function dataLines(plan: RestorePlan, now: Millis): string[] {
       (each) =>
         `No backup has ${titlesOf([each])}, which ${each.item.place.type === 'missing' ? 'starts empty' : 'stays as it is'}.${plan.at === undefined ? '' : ' Backups after the time of --at do not count.'}`,
     ),
+    ...modeLines(plan),
+  ]
+}
+
+function modeLines({ restored, spared, shared }: RestorePlan): string[] {
+  return [
+    ...restored
+      .filter(({ choice }) => lacksContent(choice))
+      .map(
+        (each) =>
+          `Start ${titlesOf([each])} empty, with its owner and mode. It was disposable when the backup was made.`,
+      ),
+    ...spared.map(
+      (each) =>
+        `Leave ${titlesOf([each])} as it is. It was disposable when the backup was made, so the backup has none of its content.`,
+    ),
+    ...shared.map((title) => `Leave ${title} as it is. Shared data is never restored, even if the backup has it.`),
   ]
 }
 

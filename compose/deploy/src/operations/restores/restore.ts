@@ -3,6 +3,8 @@
  * commands, and no restart policy starts a container. A repeated restore begins again with the download, and sets aside whatever it finds.
  */
 
+import type { Host } from '../../engine/hosts.ts'
+import { fillFromImage } from '../../helper/image-content.ts'
 import { isWithin } from '../../helper/protocol.ts'
 import { sourcesOf, sourcesOverlap } from '../../model/backups/backed-up-containers.ts'
 import { isOtherData } from '../../model/backups/backup-choice.ts'
@@ -18,6 +20,7 @@ import { listOf } from '../../model/placement/wording.ts'
 import { requestedMounts } from '../../model/requested-project.ts'
 import type { KeptImage, KeptMount } from '../../model/revision.ts'
 import { jsonLabel } from '../../model/stored-json.ts'
+import type { EmptyDirectory } from '../../recovery/empty-directories.ts'
 import { withAnyCopy } from '../../resources/backups/backup-list.ts'
 import type { ProvidedImage } from '../../resources/images/images.ts'
 import type { Predecessor } from '../../resources/networks/inheritance.ts'
@@ -31,6 +34,7 @@ import { containersOf } from '../projects/project-state.ts'
 import { inspectProject } from '../relocation/original.ts'
 import { startContainer } from '../revisions/rollback.ts'
 import { discard } from '../updates/replacement.ts'
+import { lacksContent } from './marked-data.ts'
 import { type Recreation, specificationsOf } from './recreation.ts'
 import type { RestorePlan } from './restore-plan.ts'
 import { restoredHosts, restoredTimes } from './restore-text.ts'
@@ -42,6 +46,12 @@ interface RestoreOptions {
   predecessors?: ReadonlyMap<string, Predecessor>
   /** Replaces the stopped containers, after the data is complete and before anything starts. */
   rollback?: { revision: number; replaceContainers(): Promise<void> }
+}
+
+interface Swap {
+  /** Why no data was changed. */
+  refusal?: string
+  emptyDirectories: Map<Host, EmptyDirectory[]>
 }
 
 /** The data is in place, but a container does not become ready. */
@@ -79,11 +89,13 @@ export async function applyRestore(
   let refusal: string | undefined
   try {
     await stopContainers(resources, deployment, plan)
-    refusal = await swapData(resources, deployment, plan, !isResumed && plan.recreations.length === 0)
+    const swap = await swapData(resources, deployment, plan, !isResumed && plan.recreations.length === 0)
+    refusal = swap.refusal
     for (const { host, request } of plan.networks) await resources.networks.create(request, [host])
     for (const recreation of plan.recreations)
       await createContainers(resources, deployment, recreation, predecessors, plan.hostnames)
     if (refusal === undefined) await options.rollback?.replaceContainers()
+    for (const [host, directories] of swap.emptyDirectories) await prepareEmptyData(deployment, plan, host, directories)
     await deployment.observe()
     for (const { host, summary } of plan.stopped)
       if (state.containers.some(({ container }) => container.Id === summary.Id))
@@ -292,21 +304,24 @@ async function stopContainers(
         await discard({ host, id: each.container.Id })
 }
 
-/** @param canGiveUp whether the project is still as it was @returns why no data was changed */
+/** @param canGiveUp whether the project is still as it was */
 async function swapData(
   { log }: Resources,
   deployment: Deployment,
   { restored, lacked }: RestorePlan,
   canGiveUp: boolean,
-): Promise<string | undefined> {
+): Promise<Swap> {
   const { recovery } = deployment
+  const emptyDirectories: Swap['emptyDirectories'] = new Map()
   for (const [host, items] of Map.groupBy(restored, (each) => each.host)) {
     await deployment.confirmLock()
     const result = await recovery.call(host, 'swap', deployment.state.name)
     if ('refusal' in result) {
-      if (canGiveUp && host === restored[0]?.host) return `${host.name}: ${result.refusal}`
+      if (canGiveUp && host === restored[0]?.host)
+        return { refusal: `${host.name}: ${result.refusal}`, emptyDirectories }
       throw new Refusal(`${host.name}: ${result.refusal}`)
     }
+    if (result.emptyDirectories?.length) emptyDirectories.set(host, result.emptyDirectories)
     if (result.removals.length > 0)
       log([`When you no longer need the previous data, run as root on ${host.name}:`, ...result.removals].join('\n  '))
     const included = items
@@ -321,7 +336,24 @@ async function swapData(
     if (included.length + empty.length > 0 && (await recovery.current()).includes(host))
       await recovery.call(host, 'provideMounts', deployment.state.name, [...included, ...empty])
   }
-  return undefined
+  return { emptyDirectories }
+}
+
+/** Call when all containers exist. Disposable volumes get the files of the image, as at a first start, and keep the owner of the backup. */
+async function prepareEmptyData(
+  { recovery }: Deployment,
+  { restored, stopped }: RestorePlan,
+  host: Host,
+  directories: readonly EmptyDirectory[],
+): Promise<void> {
+  const volumes = restored.flatMap(
+    (each) => (each.host === host && lacksContent(each.choice) && each.item.volume) || [],
+  )
+  // A rollback may have replaced the container.
+  for (const { details } of stopped.filter((each) => each.host === host))
+    if (volumes.length > 0 && (await host.engine.containers.find(details.Id)))
+      await fillFromImage(host, details, volumes)
+  await recovery.call(host, 'restoreOwners', directories)
 }
 
 async function createContainers(

@@ -5,9 +5,11 @@ import { type DataChoice, isOtherData, type WantedData } from '../../model/backu
 import { type Backup, momentOf, rankBackups } from '../../model/backups/backup-order.ts'
 import { type MountList, mountListOf } from '../../model/backups/mount-list.ts'
 import { dataKeyOf, directoryNameOf } from '../../model/backups/snapshots.ts'
+import { modeOfMount } from '../../model/data-modes.ts'
 import type { InspectedVolume } from '../../model/docker-shapes.ts'
 import { pathOnHost } from '../../model/host-paths.ts'
 import { union } from '../../model/lists.ts'
+import { dataModesOn } from '../../model/project-record.ts'
 import type { DataItem } from '../../recovery/data-items.ts'
 import { serviceOf } from '../backups/backed-up-data.ts'
 import type { LockedProject } from '../projects/locked-project.ts'
@@ -19,6 +21,8 @@ export interface LocatedData extends WantedData {
   host: Host
   item: DataItem
   services: string[]
+  /** By the present settings. */
+  isDisposable: boolean
 }
 
 export interface RestoredItem extends LocatedData {
@@ -37,7 +41,7 @@ export function backupsOf(
   return rankBackups(union(own.map(({ choice }) => choice.backup)), Date.now())
 }
 
-/** Includes the mounts that lie inside other mounts. @param plannedVolumes the volumes that a host does not have yet */
+/** Includes the mounts that lie inside other mounts, but no shared data. @param plannedVolumes the volumes that a host does not have yet */
 export async function locateData(
   { state, recovery }: LockedProject,
   targets: readonly RestoreTarget[],
@@ -45,8 +49,16 @@ export async function locateData(
 ): Promise<LocatedData[]> {
   const found = new Map<string, LocatedData>()
   for (const { service, host, dataHost, mounts: lists, keepsPresentData } of targets) {
-    const locate = async (some: readonly MountList[]): Promise<DataItem[]> =>
-      (await recovery.call(host, 'locate', some, plannedVolumes(host))).items
+    const modes = dataModesOn(state.name, state.record, host.name)
+    const locate = async (some: readonly MountList[]): Promise<DataItem[]> => {
+      // A host of release 0.8.0 ignores the modes.
+      const unshared = some.map(({ number, mounts }) => ({
+        number,
+        mounts: mounts.filter((mount) => modeOfMount(modes, mount) !== 'shared'),
+        modes,
+      }))
+      return (await recovery.call(host, 'locate', unshared, plannedVolumes(host))).items
+    }
     const items = await locate(lists)
     for (const mount of lists.flatMap(({ mounts }) => mounts))
       if (mount.RW && mount.Type === 'bind' && !items.some(({ source }) => source === mount.Source))
@@ -61,6 +73,7 @@ export async function locateData(
         item,
         mounts: [],
         services: [],
+        isDisposable: (item.mode ?? modes?.[dataKeyOf(item)]) === 'disposable' && item.place.type !== 'file',
       }
       found.set(where, data)
       if (!data.services.includes(service)) data.services.push(service)
