@@ -14,6 +14,7 @@ import type { BackupOutcome } from './backups/backup-runs.ts'
 import { Scheduler } from './backups/scheduler.ts'
 import { StandbyBackups } from './backups/standby-backups.ts'
 import type { RecoveryContext } from './context.ts'
+import { type EmptyDirectory, emptyDirectoriesOf, restoreOwners } from './empty-directories.ts'
 import { Freezer, thawLeftovers } from './freezer.ts'
 import { type HostSurvey, type SurveyRequest, surveyHost, unmountedShares } from './host-survey.ts'
 import { ScheduledJobs } from './jobs/scheduled-jobs.ts'
@@ -21,7 +22,7 @@ import { sharingClient, type WithAgent } from './local-agent.ts'
 import { MirrorRecords } from './mirror/mirror-records.ts'
 import { MirrorSender, noteSources, type RoundOutcome, type RoundRequest } from './mirror/mirror-sender.ts'
 import { type MirrorSource, StandbyData, type StandbyState, type TakeoverRequest } from './mirror/standby-data.ts'
-import type { PlanWithData } from './mirror/unit-parts.ts'
+import { type PlanWithData, unitPartsOf } from './mirror/unit-parts.ts'
 import { retireContainers } from './old-data.ts'
 import { copyPlaceholderProgram } from './placeholder-program.ts'
 import { repeat } from './repeat.ts'
@@ -154,6 +155,19 @@ export class RecoveryWorker {
     const at = await this.#standby.take(plan, request)
     if (plan.unit) await noteSources(this.#context, plan, request.epoch - plan.epoch)
     return at
+  }
+
+  /** Call after `takeData`. */
+  async emptyDirectories(plan: PlanWithData): Promise<EmptyDirectory[]> {
+    const { outer } = await unitPartsOf(this.#context, plan, [])
+    return emptyDirectoriesOf(
+      this.#context.root,
+      outer.map(({ item }) => item),
+    )
+  }
+
+  restoreOwners(directories: readonly EmptyDirectory[]): void {
+    restoreOwners(this.#context.root, directories)
   }
 
   removeMirror(project: string): Promise<void> {

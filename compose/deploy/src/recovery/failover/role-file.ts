@@ -3,6 +3,7 @@ import type { Index, Millis } from 'registry/model'
 import { type FailoverPlan, unitNameOf } from '../../model/failover/failover-plan.ts'
 import type { SavedRole } from '../../model/failover/ownership-machine.ts'
 import { SerialQueues } from '../../model/serial-queues.ts'
+import type { EmptyDirectory } from '../empty-directories.ts'
 import type { FailoverFiles } from './failover-files.ts'
 
 /** Field names are stored; never rename them. */
@@ -24,6 +25,8 @@ export interface UnitState extends SavedRole {
   /** The epochs in which a takeover has restored the data, and has created the container. */
   restoredIn?: number | undefined
   createdIn?: number | undefined
+  /** Set from the restore of the data until the new containers may start. */
+  emptyDirectories?: EmptyDirectory[] | undefined
   /** Set while the kernel may have a table for the service. */
   hasFence?: true | undefined
 }

@@ -78,6 +78,15 @@ export class Takeover {
     return false
   }
 
+  /** A container that has started may have chosen another owner. */
+  async #restoreOwners(): Promise<void> {
+    const { emptyDirectories = [] } = this.#state
+    if (emptyDirectories.length === 0) return
+    const members = await this.#unit.containers.find()
+    if (members.every(({ State }) => State.Status === 'created'))
+      await this.#unit.callWorker('restoreOwners', emptyDirectories)
+  }
+
   /** Is repeated until all containers have started, also after an interruption. A container that has run keeps its data, which is newer than any copy. */
   async run(): Promise<void> {
     const { host, now, clock, log } = this.#context
@@ -100,12 +109,16 @@ export class Takeover {
         const lastCopy = isLossless ? (lastRound ? { round: lastRound } : { outdatedCounter }) : undefined
         const notBefore = this.#claim?.epoch === epoch ? this.#claim.notBefore : 0
         const backupAt = await this.#unit.callWorker('takeData', { ...plan, data }, { epoch, lastCopy, notBefore })
-        Object.assign(this.#state, { backupAt, restoredIn: epoch })
+        const emptyDirectories = await this.#unit.callWorker('emptyDirectories', { ...plan, data })
+        Object.assign(this.#state, { backupAt, restoredIn: epoch, emptyDirectories })
       }
+      // Creating the containers changes the owners of empty volumes.
+      if (this.#state.emptyDirectories?.length) await file.save()
       if (!isCurrent()) return
       await containers.create(epoch)
     }
     try {
+      await this.#restoreOwners()
       await file.save()
       // A restore can take long enough for a share to go away.
       await shares.provide()
@@ -115,6 +128,7 @@ export class Takeover {
       throw error
     }
     steps.failures.delete('start')
+    this.#state.emptyDirectories = undefined
     containers.replace([...this.#state.containerIds])
     containers.isResuming = false
     const { current, index } = machine
