@@ -134,4 +134,6 @@ export class ResticDouble implements Restic {
   }
 }
 
-const copy = (from: string, to: string): void => fs.cpSync(from, to, { recursive: true, verbatimSymlinks: true })
+/** With a filter, Node also copies the modes of directories. */
+const copy = (from: string, to: string): void =>
+  fs.cpSync(from, to, { recursive: true, verbatimSymlinks: true, filter: () => true })
