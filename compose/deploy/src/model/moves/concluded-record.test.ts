@@ -6,7 +6,7 @@ import type { MovedContainer, MovedItem, MoveRecord } from './move-record.ts'
 import type { Outcome } from './steps.ts'
 
 /** `db` moves with `./data`, which stays in place in an adopted directory. `backup` and `report` have no containers. */
-function concluded(outcome: Outcome): ProjectRecord {
+function concluded(outcome: Outcome, dataModes?: ProjectRecord['dataModes']): ProjectRecord {
   const move: MoveRecord = {
     ...{ id: 'ID', service: 'db', source: 'old', target: 'new', step: 'retiring' },
     containers: [{ id: '1', service: 'db', number: 1 } as MovedContainer],
@@ -20,7 +20,7 @@ function concluded(outcome: Outcome): ProjectRecord {
     report: { replicas: { 1: 'old' }, volumes: ['rows'], paths: {} },
     web: { replicas: { 1: 'old' }, volumes: [], paths: { 'path:/data': ['old'] } },
   }
-  const record = { ...emptyProjectRecord(), services, adoptedDirectories: { old: '/srv/shop' }, move }
+  const record = { ...emptyProjectRecord(), services, adoptedDirectories: { old: '/srv/shop' }, move, dataModes }
   concludeIn(record, move, outcome)
   assert.equal('move' in record, false)
   return record
@@ -34,6 +34,10 @@ describe('the record after a move', () => {
     const record = concluded('moved')
     assert.deepEqual(hostsIn(record), ['new new', 'new new', 'new', 'old old'])
     assert.deepEqual([record.adoptedDirectories, record.outdatedDirectories], [{}, ['old']])
+  })
+
+  it('leaves a service on the source if it has only a shared volume in common', () => {
+    assert.deepEqual(concluded('moved', { 'volume:rows': 'shared' }).services.report?.replicas, { 1: 'old' })
   })
 
   it('has the source again if the move is undone', () => {

@@ -15,6 +15,7 @@ export function concludeIn(record: ProjectRecord, move: MoveRecord, outcome: Out
   if (outcome === 'undone') return
   record.containers = record.containers.filter(({ Id }) => !containers.some(({ id }) => id === Id))
   const isMoved = (key: string): boolean => move.paths.some((each) => contains(asPath(each), asPath(key)))
+  const movedVolumes = localVolumesOf(record, move)
   // A service without containers may share the data.
   for (const { paths, volumes, replicas } of Object.values(record.services)) {
     const keys = Object.keys(paths).filter((key) => isMoved(key) && paths[key]?.includes(source))
@@ -23,7 +24,7 @@ export function concludeIn(record: ProjectRecord, move: MoveRecord, outcome: Out
         paths[key]?.filter((host) => host !== source),
         [target],
       )
-    if (keys.length === 0 && !volumes.some((name) => move.volumes.includes(name))) continue
+    if (keys.length === 0 && !volumes.some((name) => movedVolumes.includes(name))) continue
     for (const [number, host] of Object.entries(replicas)) if (host === source) replicas[Number(number)] = target
   }
   if (items.some(({ manifests, oldCopy }) => manifests && !oldCopy))
@@ -31,6 +32,10 @@ export function concludeIn(record: ProjectRecord, move: MoveRecord, outcome: Out
   if (items.some(({ manifests }) => manifests) && projectPathsOn(record, source).length === 0)
     delete record.adoptedDirectories[source]
 }
+
+/** The source still has a shared volume, and other services may go on using it there. */
+export const localVolumesOf = ({ dataModes }: ProjectRecord, { volumes }: MoveRecord): string[] =>
+  volumes.filter((name) => dataModes?.[`volume:${name}`] !== 'shared')
 
 export function movedVolume(record: VolumeRecord, { source, target }: MoveRecord): VolumeRecord {
   const { [source]: _, ...others } = record.hosts

@@ -88,7 +88,11 @@ export async function planMove(
 
   const copied = mounts.filter((mount) => items.some((item) => contains(item.from, mount.from.path)))
   const volumes = mounts.flatMap(({ volume }) => volume?.from.Name ?? [])
-  const paths = union(...originals.map(({ summary, identity }) => dataPathsOf(summary, identity.directory)))
+  const isShared = (key: string): boolean =>
+    state.record.dataModes?.[key] === 'shared' ||
+    mounts.some(({ mode, source: path }) => mode === 'shared' && key === `path:${path}`)
+  const keys = union(...originals.map(({ summary, identity }) => dataPathsOf(summary, identity.directory)))
+  const paths = keys.filter((key) => !isShared(key))
   conflicts.push(...(await otherUsers(resources, state, request, copied)))
   const containers = originals.map(({ summary, name, identity, details }) => ({
     id: summary.Id,

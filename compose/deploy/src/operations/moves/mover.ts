@@ -9,7 +9,7 @@ import { HostUnreachable, messageOf, PluginError, Refusal } from '../../model/er
 import { hostnameToKeep, keepHostname } from '../../model/hostnames.ts'
 import { projectLabel } from '../../model/labels.ts'
 import { union } from '../../model/lists.ts'
-import { concludeIn, movedVolume } from '../../model/moves/concluded-record.ts'
+import { concludeIn, localVolumesOf, movedVolume } from '../../model/moves/concluded-record.ts'
 import {
   type MovedContainer,
   type MovedItem,
@@ -365,7 +365,8 @@ export class Mover implements MoveActions {
 
   async conclude(outcome: Outcome): Promise<void> {
     const { resources, deployment } = this.#context
-    const { source, target, volumes } = this.#move
+    const { source, target } = this.#move
+    const volumes = localVolumesOf(deployment.state.record, this.#move)
     const abandoned = await markedHosts(resources.registry, 'abandoned')
     for (const name of outcome === 'moved' ? volumes.filter((name) => !isAnonymousVolume(name)) : []) {
       await resources.records.changeVolume(name, (record) => record && movedVolume(record, this.#move))

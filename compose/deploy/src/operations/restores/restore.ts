@@ -273,11 +273,12 @@ async function commit(
     for (const name of union(
       mounts.flatMap(({ type, source }) => (type === 'volume' && !isAnonymousVolume(source) ? source : [])),
     )) {
+      const isShared = record.dataModes?.[`volume:${name}`] === 'shared'
       const request = requestFor(await recreation.host.engine.volumes.inspect(name))
       await records.changeVolume(name, (stored) => ({
         request,
         ...stored,
-        hosts: { [recreation.host.name]: 'created' },
+        hosts: { ...(isShared && stored?.hosts), [recreation.host.name]: 'created' },
         adoptedHosts: undefined,
       }))
     }
