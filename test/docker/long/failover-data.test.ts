@@ -3,6 +3,7 @@
 import { DeployCluster } from '../deploy/cluster.ts'
 import { groupsOn, shortTimeout } from '../deploy/groups.ts'
 import { dataTests } from '../failover/data.ts'
+import { disposableTests } from '../failover/disposable.ts'
 import { neighbourTests } from '../failover/neighbours.ts'
 import { shareTests } from '../failover/shares.ts'
 import { unitTests } from '../failover/unit.ts'
@@ -15,6 +16,7 @@ describe('failover', () => {
 
   group('of a database', dataTests, shortTimeout)
   group('of a unit', unitTests)
+  group('of disposable data', disposableTests)
   group('beside other projects', neighbourTests)
   group('with a share', shareTests)
 })
