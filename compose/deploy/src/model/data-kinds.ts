@@ -41,6 +41,9 @@ export function dataKindOf({ volume, paths = [], fileSystem = '', isSpecial = fa
 export const mayHoldData = ({ Type, Source, RW }: MountPoint): boolean =>
   RW && (Type === 'volume' || (Type === 'bind' && !isSystemPath(Source)))
 
+/** On other file systems, a write through mmap may leave the ctime unchanged. */
+export const updatesCtime = (fileSystem: string): boolean => ['ext4', 'xfs', 'btrfs'].includes(fileSystem)
+
 export const isLocalFuse = (fileSystem: string): boolean => localFuse.test(fileSystem)
 
 export const isNetworkFileSystem = (fileSystem: string): boolean =>

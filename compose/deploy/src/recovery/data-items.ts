@@ -8,7 +8,7 @@ import { type Place, placeOf } from '../helper/moves/survey.ts'
 import { isWithin } from '../helper/protocol.ts'
 import type { MountList } from '../model/backups/mount-list.ts'
 import { directoryNameOf } from '../model/backups/snapshots.ts'
-import { type DataKind, dataKindOf } from '../model/data-kinds.ts'
+import { type DataKind, dataKindOf, updatesCtime } from '../model/data-kinds.ts'
 import { type DataMode, modeOfMount } from '../model/data-modes.ts'
 import { deviceOf, isSystemPath } from '../model/data-places.ts'
 import type { ContainerSummary, InspectedVolume, MountPoint } from '../model/docker-shapes.ts'
@@ -146,9 +146,8 @@ export async function runningUserOf(context: RecoveryContext, items: readonly Da
   return users.find(({ State }) => /^(running|paused|restarting)$/.test(State))?.Names[0]?.slice(1)
 }
 
-/** On other file systems, a write through mmap may leave the ctime unchanged. */
 export const hasReliableTimes = ({ fileSystem, mountsBelow }: Place): boolean =>
-  ['ext4', 'xfs', 'btrfs'].includes(fileSystem) && mountsBelow.length === 0
+  updatesCtime(fileSystem) && mountsBelow.length === 0
 
 /** Without one-off containers, and without a successor that has not started. */
 export const containersOfService = (

@@ -4,6 +4,7 @@ import { hash } from 'node:crypto'
 import fs from 'node:fs'
 import { posix } from 'node:path'
 import { removeAcls, stagedPathOf } from '../helper/moves/archive.ts'
+import { type EmptyDirectory, emptyDirectoriesOf } from '../helper/moves/empty-directories.ts'
 import { publish } from '../helper/moves/renames.ts'
 import { placeOf } from '../helper/moves/survey.ts'
 import { isWithin } from '../helper/protocol.ts'
@@ -18,7 +19,6 @@ import { inheritIdentity } from './backups/data-identities.ts'
 import type { RecoveryContext } from './context.ts'
 import { askProcess } from './control.ts'
 import { type DataItem, rootOwnerOf, runningUserOf } from './data-items.ts'
-import { type EmptyDirectory, emptyDirectoriesOf } from './empty-directories.ts'
 import { movedItemOf, prepareSettingAside } from './old-data.ts'
 import { removePaths, runProgram } from './programs.ts'
 import type { Repository } from './restic.ts'
@@ -148,7 +148,11 @@ export class RestoredData {
     for (const { item, id } of this.#origins.values()) inheritIdentity(this.#context, item, { id, isNew: false })
     files.setSwapping(project, false)
     await this.discard()
-    return { removals: steps.map(({ removal }) => removal), emptyDirectories: emptyDirectoriesOf(root, items) }
+    const emptyDirectories = emptyDirectoriesOf(
+      root,
+      items.map(({ place }) => place.path),
+    )
+    return { removals: steps.map(({ removal }) => removal), emptyDirectories }
   }
 
   async discard(): Promise<void> {

@@ -8,13 +8,13 @@ import { type BackupReport, backupMeta, recoveryService } from 'registry/backup-
 import { type Client, nextIndex } from 'registry/client'
 import type { Millis } from 'registry/model'
 import { replacedPrefix } from 'registry/replaced-containers'
+import { type EmptyDirectory, emptyDirectoriesOf, restoreOwners } from '../helper/moves/empty-directories.ts'
 import type { BackupChange } from '../model/backups/recovery-plan.ts'
 import { SerialQueues } from '../model/serial-queues.ts'
 import type { BackupOutcome } from './backups/backup-runs.ts'
 import { Scheduler } from './backups/scheduler.ts'
 import { StandbyBackups } from './backups/standby-backups.ts'
 import type { RecoveryContext } from './context.ts'
-import { type EmptyDirectory, emptyDirectoriesOf, restoreOwners } from './empty-directories.ts'
 import { Freezer, thawLeftovers } from './freezer.ts'
 import { type HostSurvey, type SurveyRequest, surveyHost, unmountedShares } from './host-survey.ts'
 import { ScheduledJobs } from './jobs/scheduled-jobs.ts'
@@ -162,7 +162,7 @@ export class RecoveryWorker {
     const { outer } = await unitPartsOf(this.#context, plan, [])
     return emptyDirectoriesOf(
       this.#context.root,
-      outer.map(({ item }) => item),
+      outer.map(({ item }) => item.place.path),
     )
   }
 

@@ -3,7 +3,7 @@
 import { posix } from 'node:path'
 import { isNeverData } from 'registry/data-paths'
 import type { Content, Place } from '../../helper/moves/survey.ts'
-import { dataKindOf, isLocalFuse, isNetworkFileSystem } from '../../model/data-kinds.ts'
+import { dataKindOf, isLocalFuse, isNetworkFileSystem, updatesCtime } from '../../model/data-kinds.ts'
 import type { DataMode } from '../../model/data-modes.ts'
 import { deviceOf, hostLogs, quoted, sharedWithHost, sizeText } from '../../model/data-places.ts'
 import type { InspectedVolume } from '../../model/docker-shapes.ts'
@@ -11,7 +11,6 @@ import { oldCopyPath, stagingPath } from '../../model/moves/move-paths.ts'
 import type { MovedItem } from '../../model/moves/move-record.ts'
 import { isAnonymousVolume } from '../../model/observed-record.ts'
 import { contains } from '../../model/placement/project-data.ts'
-import { hasReliableTimes } from '../../recovery/data-items.ts'
 
 /** A path or a volume that the containers mount, as both hosts have it now. */
 export interface SurveyedMount {
@@ -220,7 +219,7 @@ function copyModeOf(mounts: readonly SurveyedMount[], { from, mode }: SurveyedMo
       contains(from.path, each.from.path) && each.from.type !== 'file' && !each.isReadOnly && each.mode !== mode,
   )
   if (from.type !== 'directory' || hasOtherData || mode === 'shared') return undefined
-  return mode === 'write-once' && !hasReliableTimes(from) ? undefined : mode
+  return mode === 'write-once' && !updatesCtime(from.fileSystem) ? undefined : mode
 }
 
 /** The disposable data that the target has already. Each `from` is a path of the target, which the move sets aside. */

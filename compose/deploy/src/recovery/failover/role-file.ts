@@ -1,9 +1,9 @@
 /** Keeps this host's state for one unit on the disk, and knows how much of that state a restarted process would find. */
 import type { Index, Millis } from 'registry/model'
+import type { EmptyDirectory } from '../../helper/moves/empty-directories.ts'
 import { type FailoverPlan, unitNameOf } from '../../model/failover/failover-plan.ts'
 import type { SavedRole } from '../../model/failover/ownership-machine.ts'
 import { SerialQueues } from '../../model/serial-queues.ts'
-import type { EmptyDirectory } from '../empty-directories.ts'
 import type { FailoverFiles } from './failover-files.ts'
 
 /** Field names are stored; never rename them. */

@@ -3,9 +3,8 @@
  * what the service or a job once set. So a takeover and a restore note both before they create containers, and set them again afterwards.
  */
 import fs from 'node:fs'
-import { hasEntries } from '../helper/files/examine.ts'
-import { flushPaths } from '../helper/moves/renames.ts'
-import type { DataItem } from './data-items.ts'
+import { hasEntries } from '../files/examine.ts'
+import { flushPaths } from './renames.ts'
 
 /** Field names are stored; never rename them. */
 export interface EmptyDirectory {
@@ -16,8 +15,8 @@ export interface EmptyDirectory {
   mode: number
 }
 
-export const emptyDirectoriesOf = (root: string, items: readonly DataItem[]): EmptyDirectory[] =>
-  items.flatMap(({ place: { path } }) => {
+export const emptyDirectoriesOf = (root: string, paths: readonly string[]): EmptyDirectory[] =>
+  paths.flatMap((path) => {
     const stats = fs.lstatSync(root + path, { throwIfNoEntry: false })
     if (!stats?.isDirectory() || hasEntries(root + path)) return []
     return { path, uid: stats.uid, gid: stats.gid, mode: stats.mode & 0o7777 }
