@@ -111,6 +111,21 @@ describe('a move', () => {
     })
   })
 
+  it('takes a disposable mount point there and back', async () => {
+    for (const host of ['host1', 'host2']) {
+      put(bench.rootOf(host), { 'srv/disk/file': host })
+      mounts.set(`${bench.rootOf(host)}/srv/disk`, 'ext4')
+    }
+    fs.rmSync(`${bench.rootOf('host2')}/srv/disk/file`)
+    await deploy({ '/srv/disk': 'disposable' }, ['/srv/disk:/cache'])
+    fs.chmodSync(bench.pathOf('web', '/cache'), 0o2770)
+    await move()
+    assert.deepEqual(directoryOf(bench, 'web', '/cache'), { entries: [], mode: '2770' })
+    await bench.expect('move --yes shop web host1')
+    assert.equal(bench.readFile('web', '/cache/file'), undefined)
+    assert.deepEqual(filesOn('host1', 'file'), ['host1'])
+  })
+
   it('keeps the mounts inside a disposable directory', async () => {
     put(bench.directory, { 'tmp/a/settings.conf': 'settings' })
     const volumes = ['./tmp:/tmp', './tmp/a/settings.conf:/settings.conf:ro', './tmp/b:/pages:ro']

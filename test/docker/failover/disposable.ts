@@ -60,7 +60,7 @@ export function disposableTests(cluster: DeployCluster): void {
     await untilArmed('host3')
     await untilMirrored(gallery, 'host2')
     hosts.hosts('kill', 'host3')
-    await until('host2 has taken over', () => gallery.containers(['host2'])[0]?.state === 'running', 120_000)
+    await until('host2 has taken over', () => gallery.containers(['host2'])[0]?.state === 'running')
     cluster.boot('host3')
     await cluster.untilRecovered()
     await untilArmed('host2')
@@ -74,10 +74,7 @@ export function disposableTests(cluster: DeployCluster): void {
       "docker volume inspect -f '{{.Mountpoint}}' $(docker volume create gallery_cache)",
     )
     hosts.type('host3', `touch ${oldCache}/stale`)
-    assert.match(
-      await cluster.type('docker rollcall move --yes gallery web host3'),
-      /copied before the stop/,
-    )
+    assert.match(await cluster.type('docker rollcall move --yes gallery web host3'), /copied before the stop/)
     await assertStartsEmpty('host3')
   })
 
@@ -93,7 +90,10 @@ export function disposableTests(cluster: DeployCluster): void {
   })
 
   it("gets the image's owner from Docker alone, if its volume is empty at the creation of a container", async () => {
-    hosts.type('host2', 'docker rm $(docker create -v gallery_spool:/spool $(docker inspect -f {{.Image}} gallery-web-1))')
+    hosts.type(
+      'host2',
+      'docker rm $(docker create -v gallery_spool:/spool $(docker inspect -f {{.Image}} gallery-web-1))',
+    )
     assert.equal(run('host2', 'stat -c "%u:%g %a" /spool'), '0:0 755')
     await gallery.compose('down --volumes')
   })
