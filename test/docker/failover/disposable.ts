@@ -13,6 +13,7 @@ export function disposableTests(cluster: DeployCluster): void {
   const directories = '/cache /spool /thumbnails'
   const run = (host: HostName, words: string, user = '1234') =>
     hosts.type(host, `docker exec --user ${user} gallery-web-1 sh -c '${words}'`)
+  const setOwners = () => run('host2', `chown 1234:4321 ${directories} /photos && chmod 2750 ${directories}`, 'root')
   const untilArmed = (owner: HostName) => untilOwnership(cluster, 'gallery/_data', { owner, isArmed: true })
 
   async function deploy(failover: object): Promise<void> {
@@ -49,7 +50,7 @@ export function disposableTests(cluster: DeployCluster): void {
 
   it('starts empty after a handover, with the owner that the service has set', async () => {
     await deploy({ failover: true, 'takeover-after': '20s' })
-    run('host2', `chown 1234:4321 ${directories} /photos && chmod 2750 ${directories}`, 'root')
+    setOwners()
     run('host2', 'echo photo >/photos/first && touch /cache/page /thumbnails/small')
     await untilArmed('host2')
     await cluster.type('docker rollcall failover --yes gallery')
@@ -69,6 +70,8 @@ export function disposableTests(cluster: DeployCluster): void {
 
   it('starts empty after a move, and sets an old cache aside', async () => {
     await deploy({})
+    // Compose has created the container again.
+    setOwners()
     const oldCache = hosts.type(
       'host3',
       "docker volume inspect -f '{{.Mountpoint}}' $(docker volume create gallery_cache)",
