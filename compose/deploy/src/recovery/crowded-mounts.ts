@@ -3,6 +3,7 @@ import fs from 'node:fs'
 import { posix } from 'node:path'
 import type { Millis } from 'registry/model'
 import { isWithin } from '../helper/protocol.ts'
+import { dataKeyText } from '../model/declared-mounts.ts'
 import { settingsKey } from '../model/failover/project-settings.ts'
 import { pathOnHost } from '../model/host-paths.ts'
 import { isAnonymousVolume } from '../model/observed-record.ts'
@@ -44,9 +45,9 @@ export function crowdedMountOf(
 
 /** A clause in lower case with the line to add. */
 export function writeOnceRemedyOf(context: RecoveryContext, project: string, item: DataItem): string {
-  const key = settingKeyOf(context, project, item)
+  const key = composeNameOf(context, project, item)
   return key
-    ? `add "${key}: write-once" to ${settingsKey}.data`
+    ? `add "${dataKeyText({ name: key })}: write-once" to ${settingsKey}.data`
     : `give the volume a name, and mark it as write-once in ${settingsKey}.data`
 }
 
@@ -55,7 +56,7 @@ export const holdsDatabase = ({ root }: RecoveryContext, { name, place }: DataIt
   databaseFiles.some((file) => fs.lstatSync(`${root}${place.path}/${file}`, { throwIfNoEntry: false }))
 
 /** As the Compose file names the mount. Undefined for an anonymous volume. */
-function settingKeyOf({ files }: RecoveryContext, project: string, item: DataItem): string | undefined {
+function composeNameOf({ files }: RecoveryContext, project: string, item: DataItem): string | undefined {
   const { volume, source, place } = item
   if (volume && isAnonymousVolume(volume)) return undefined
   if (volume) return volume.startsWith(`${project}_`) ? volume.slice(project.length + 1) : volume

@@ -11,7 +11,7 @@ import { contains, localMountsOf, type Mount, mountsOf } from '../placement/proj
 import { networksOf } from '../placement/project-networks.ts'
 import { foreignContainersOf, requirementsOf } from '../placement/requirements.ts'
 import { describeData, listOf } from '../placement/wording.ts'
-import { declaredVolume, isNetworkVolume, settingKeyOf, sharingLines } from '../shared-data.ts'
+import { declaredVolume, isNetworkVolume, sharingAdvice } from '../shared-data.ts'
 import { inStartOrder } from '../start-order.ts'
 import { type FailoverPolicy, failoverLabel, lossLabel } from './failover-policy.ts'
 import { unitTitle } from './failover-records.ts'
@@ -92,7 +92,7 @@ function unmarkedVolumeObstacles(
     .map((mount) => ({
       subject: name,
       reason: `${describeData(mount)} belongs to another system`,
-      addition: ['If every host has the data, add:', ...sharingLines(settingKeyOf(project, directory, mount))],
+      addition: sharingAdvice(project, directory, mount),
     }))
 }
 
