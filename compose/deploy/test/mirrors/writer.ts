@@ -1,4 +1,5 @@
 /** Runs `writer.py`. The calls are synchronous, so that a change can happen between any two file operations of the product. */
+import assert from 'node:assert/strict'
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import fs from 'node:fs'
@@ -49,4 +50,13 @@ export class Writer {
     if (error !== undefined) throw new Error(`writer.py: ${error}`)
     return result
   }
+}
+
+/** @param failure the first line of the error */
+export function assertSameListing(original: readonly string[], mirror: readonly string[], failure: string): void {
+  const differences = [
+    ...original.filter((line) => !mirror.includes(line)).map((line) => `original: ${line}`),
+    ...mirror.filter((line) => !original.includes(line)).map((line) => `mirror:   ${line}`),
+  ]
+  if (differences.length > 0) assert.fail(`${failure}\n${differences.join('\n')}`)
 }
