@@ -12,8 +12,10 @@ import { ownershipOf, untilOwnership } from '../../../test/docker/failover/worke
 import { addresses, type HostName, until } from '../../../test/docker/hosts.ts'
 import { delayCable } from '../cable-delay.ts'
 import { median } from '../median.ts'
-import { owner, print, printFigure, standby, startCpuMeter } from './hosts.ts'
-import { type FileSystem, Shop } from './shop.ts'
+import { owner, print, printFigure, printPeakMemory, standby, startCpuMeter } from './hosts.ts'
+import { PhotoLibrary } from './photo-library.ts'
+import { checkBackupMoments, checkMirrorMoments } from './photo-moments.ts'
+import { type FileSystem, type Photos, Shop } from './shop.ts'
 
 export interface Row {
   megabytes: number
@@ -23,13 +25,16 @@ export interface Row {
   roundTrip: number
   /** After a power cut, all data travels again before the handover. */
   hasPowerCut: boolean
+  photos: Photos
+  /** How many rounds and how many backups have their photos checked, after the measurement of the load. */
+  moments: { mirror: number; backup: number }
 }
 
 /** In seconds. */
 interface Goals {
   possibleLoss?: number
   takeover?: number
-  handover?: number
+  handover?: number | undefined
 }
 
 interface Round extends MirrorMoment {
@@ -44,30 +49,45 @@ const goalsBySize: Record<number, Goals> = {
   5000: { possibleLoss: 240 },
 }
 const pollInterval = 100
-/** The first round of a large database can outlast `until`. */
-const firstRoundTimeout = 15 * 60_000
+/** The first round of a large database or library can outlast `until`. */
+const firstRoundTimeout = 60 * 60_000
 
 export async function measureRow(cluster: DeployCluster, name: string, row: Row): Promise<void> {
-  const { megabytes, minutes, fileSystem, roundTrip } = row
-  const goals = (fileSystem === 'ext4' && roundTrip === 0 && goalsBySize[megabytes]) || {}
-  const shop = new Shop(cluster, name, megabytes, fileSystem)
+  const { megabytes, minutes, fileSystem, roundTrip, photos, moments } = row
+  const goals: Goals = (fileSystem === 'ext4' && roundTrip === 0 && goalsBySize[megabytes]) || {}
+  const shop = new Shop(cluster, name, megabytes, fileSystem, photos)
+  const library = photos.count > 0 ? new PhotoLibrary(shop) : undefined
   print(`== ${megabytes} MB on ${fileSystem}, ${minutes} minutes, ${roundTrip} ms of added round trip`)
+  if (library) print(`With ${photos.count} photos in the ${photos.layout} layout`)
   shop.fill()
   print('The database is filled.')
   await shop.deploy()
   print('The site is deployed.')
   await untilProtected(shop, owner, standby)
+  printPeakMemory(cluster, 'after the first copy')
   if (roundTrip > 0) await delayStandby(cluster, roundTrip)
+  const start = Date.now()
   const rounds = await measureLoad(shop, minutes, goals)
+  if (library) printPhotoRates(library, start)
+  printPeakMemory(cluster, 'after the load')
+  await checkMirrorMoments(shop, moments.mirror)
+  await checkBackupMoments(shop, moments.backup)
+  await untilOwnership(cluster, shop.unit, { owner, standby, isArmed: true })
   if (row.hasPowerCut) {
-    await measurePowerCut(shop, rounds, goals)
+    await measurePowerCut(shop, library, rounds, goals)
     cluster.boot(owner)
     shop.assertIntact(standby)
     print('The database and the uploads are intact.')
+    await library?.startLoad()
     await cluster.untilRecovered()
     await untilProtected(shop, standby, owner)
   }
-  await measureHandover(shop, row.hasPowerCut ? owner : standby, goals)
+  const successor = row.hasPowerCut ? owner : standby
+  // A handover examines every photo, so the goal for the size of the database does not apply.
+  await measureHandover(shop, successor, library ? { ...goals, handover: undefined } : goals)
+  library?.stopLoad()
+  library?.checkLiveData('After the handover', successor, 0)
+  printPeakMemory(cluster, 'after the handover')
   delayCable(cluster.hosts, standby, 0)
   await shop.compose('down --volumes')
 }
@@ -78,6 +98,7 @@ async function untilProtected(shop: Shop, from: HostName, to: HostName): Promise
     assert.ok(Date.now() - start < firstRoundTimeout, `${to} has no mirror`)
     await setTimeout(pollInterval)
   }
+  printFigure(`First copy to ${to}`, (Date.now() - start) / 1000, 's')
   await untilOwnership(shop.cluster, shop.unit, { owner: from, standby: to, isArmed: true })
   await until('the visitor writes', () => shop.acknowledgements(start).length > 0)
   print(`${to} has a mirror, and is armed.`)
@@ -173,6 +194,13 @@ function printRounds(rounds: readonly Round[], duration: number): void {
   printFigure('Largest round', Math.max(0, ...sizes), 'MB')
 }
 
+function printPhotoRates(library: PhotoLibrary, since: number): void {
+  const events = library.events(since)
+  const seconds = (Date.now() - since) / 1000
+  for (const kind of ['stored', 'deleted'])
+    printFigure(`Photos ${kind}`, events.filter(({ event }) => event === kind).length / seconds, 'a second')
+}
+
 function printSizes(shop: Shop, time: 'start' | 'end'): void {
   // `du` fails if a file disappears, and still prints the total.
   const megabytes = (host: HostName, directories: string[]): number =>
@@ -185,7 +213,12 @@ function printSizes(shop: Shop, time: 'start' | 'end'): void {
 }
 
 /** Cuts the power shortly before the next round is due, when the loss is greatest. */
-async function measurePowerCut(shop: Shop, rounds: readonly Round[], goals: Goals): Promise<void> {
+async function measurePowerCut(
+  shop: Shop,
+  library: PhotoLibrary | undefined,
+  rounds: readonly Round[],
+  goals: Goals,
+): Promise<void> {
   const { hosts } = shop.cluster
   const recentAges = rounds.slice(-3).map(({ previousAge }) => previousAge)
   const dueAge = recentAges.length > 0 ? Math.min(...recentAges) - 500 : 0
@@ -196,6 +229,7 @@ async function measurePowerCut(shop: Shop, rounds: readonly Round[], goals: Goal
   const cutAt = Date.now()
   hosts.must(['scripts/hosts.sh', 'kill', owner])
   const killedAt = Date.now()
+  library?.stopLoad()
   printFigure('Age of the mirror at the power cut', (cutAt - (mirrorOn(shop, standby).moment?.at ?? 0)) / 1000, 's')
   const { at } = await until('the visitor writes again', () => shop.acknowledgements(killedAt)[0])
   printFigure('Until the site is back', (at - cutAt) / 1000, 's', goals.takeover)
@@ -207,6 +241,7 @@ async function measurePowerCut(shop: Shop, rounds: readonly Round[], goals: Goal
   printFigure('Lost writes', lostSeconds, 's', goals.possibleLoss)
   printFigure('Loss that Rollcall reports', loss / 1000, 's')
   assert.ok(lostSeconds <= loss / 1000, 'the visitor has lost more than Rollcall reports')
+  library?.checkLiveData('After the power cut', standby, Math.max(0, ...recentAges))
 }
 
 async function measureHandover(shop: Shop, successor: HostName, goals: Goals): Promise<void> {

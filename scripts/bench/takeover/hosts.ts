@@ -1,4 +1,5 @@
 /** The hosts of the failover benchmark, and its output. The user and the visitor are on host1, which never fails. */
+import assert from 'node:assert/strict'
 import { appendFileSync } from 'node:fs'
 import { DeployCluster } from '../../../test/docker/deploy/cluster.ts'
 import type { HostName } from '../../../test/docker/hosts.ts'
@@ -58,6 +59,21 @@ async function cpuNanoseconds({ network }: DeployCluster, host: HostName): Promi
     if (total) totals.set(name, total)
   }
   return totals
+}
+
+/** The host's ID of the worker of the recovery process. */
+export function workerOn({ hosts }: DeployCluster, host: HostName): number {
+  const processes = hosts.type(host, 'docker top rollcall-recovery -o pid,args')
+  const [, id] = /^(\d+) .*recovery\.mjs work /m.exec(processes) ?? assert.fail(`${host} has no worker:\n${processes}`)
+  return Number(id)
+}
+
+/** Since the start of each worker, and without its child processes, such as restic. */
+export function printPeakMemory(cluster: DeployCluster, time: string): void {
+  for (const host of pair) {
+    const kibibytes = cluster.hosts.type(host, `awk '/VmHWM/ { print $2 }' /proc/${workerOn(cluster, host)}/status`)
+    printFigure(`Peak memory of the worker of ${host}, ${time}`, (Number(kibibytes) * 1024) / 1e6, 'MB')
+  }
 }
 
 export function printRecoveryLogs({ hosts }: DeployCluster): void {

@@ -1,4 +1,7 @@
-/** The programs in site/ as a project with `x-rollcall`: PostgreSQL, a web server and a worker in one unit, and a visitor on host1. */
+/**
+ * The programs in site/ as a project with `x-rollcall`: PostgreSQL, a web server and a worker in one unit, and a visitor on host1.
+ * With photos, the unit also has a library with write-once data, and host1 has a photographer.
+ */
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { dataUnit } from 'registry/ownership'
@@ -8,6 +11,7 @@ import { Project } from '../../../test/docker/deploy/project.ts'
 import { program } from '../../../test/docker/deploy/proxied-site.ts'
 import { type HostName, root } from '../../../test/docker/hosts.ts'
 import { createVolume, owner, pair, xfsDirectory } from './hosts.ts'
+import type { Layout } from './site/photo-paths.ts'
 
 export type FileSystem = 'ext4' | 'xfs'
 
@@ -17,17 +21,25 @@ export interface Acknowledgement {
   upload?: number
 }
 
-const siteDirectory = `${root}/scripts/bench/takeover/site`
-const programs = '/usr/lib/postgresql/*/bin'
+export interface Photos {
+  /** At the start. With 0, the shop has no library. */
+  count: number
+  layout: Layout
+}
+
+export const siteDirectory = `${root}/scripts/bench/takeover/site`
+export const postgresPrograms = '/usr/lib/postgresql/*/bin'
 const environment = { PGDATA: '/tmp/postgres', PGHOST: '127.0.0.1', PGUSER: 'shop', PGDATABASE: 'postgres' }
 
 export class Shop extends Project {
   readonly unit: string = `${this.name}/${dataUnit}`
+  readonly photos: Photos
   readonly #rows: number
   readonly #fileSystem: FileSystem
 
-  constructor(cluster: DeployCluster, name: string, megabytes: number, fileSystem: FileSystem) {
+  constructor(cluster: DeployCluster, name: string, megabytes: number, fileSystem: FileSystem, photos: Photos) {
     super(cluster, name)
+    this.photos = photos
     this.#rows = ballastRows(megabytes)
     this.#fileSystem = fileSystem
   }
@@ -35,26 +47,34 @@ export class Shop extends Project {
   /** Creates the data on the owner. */
   fill(): void {
     const { hosts } = this.cluster
+    const { count, layout } = this.photos
     const data = this.#createSource('data')
     this.#createSource('uploads')
     const options = `--rm -i --network none -u nobody -e SERVICE_IGNORE=1 -e PGDATA=${environment.PGDATA} -v ${data}:/tmp`
-    hosts.type(owner, `docker run ${options} postgres sh -s ${this.#rows} <${siteDirectory}/fill.sh && sync`)
-    const path = this.#fileSystem === 'xfs' ? data : `${hosts.disk(owner)}/data/volumes/${data}`
-    assert.equal(hosts.type(owner, `findmnt -nfo FSTYPE -T ${path}`), this.#fileSystem)
+    hosts.type(owner, `docker run ${options} postgres sh -s ${this.#rows} ${count} <${siteDirectory}/fill.sh`)
+    if (count > 0) {
+      const directory = this.#directoryOf(this.#createSource('photos'))
+      hosts.type(owner, `${process.execPath} ${siteDirectory}/fill-photos.ts ${directory} ${layout} ${count}`)
+    }
+    hosts.type(owner, 'sync')
+    assert.equal(hosts.type(owner, `findmnt -nfo FSTYPE -T ${this.#directoryOf(data)}`), this.#fileSystem)
   }
 
   async deploy(): Promise<void> {
     const common = { restart: 'unless-stopped', labels: { 'rollcall.host': pair.join() } }
-    const node = (file: string, ...args: string[]) => {
-      this.write(file, readFileSync(`${siteDirectory}/${file}`, 'utf8'))
-      return {
-        ...common,
-        image: program('').image,
-        init: true,
-        user: 'root',
-        entrypoint: ['node', `/${file}`, ...args],
-      }
-    }
+    const node = (file: string, ...args: string[]) => ({
+      ...common,
+      image: program('').image,
+      init: true,
+      user: 'root',
+      entrypoint: ['node', `/${file}`, ...args],
+    })
+    const sourceMounts = (...files: string[]): string[] =>
+      files.map((file) => {
+        this.write(file, readFileSync(`${siteDirectory}/${file}`, 'utf8'))
+        return `./${file}:/${file}:ro`
+      })
+    const clientLabels = { 'rollcall.host': 'host1', 'rollcall.failover': 'false' }
     const uploads = `${this.#sourceOf('uploads')}:/uploads`
     const services = {
       db: {
@@ -62,28 +82,45 @@ export class Shop extends Project {
         image: 'postgres',
         user: 'nobody',
         // The image has neither a directory for sockets nor the JIT compiler.
-        command: ['sh', '-c', `exec ${programs}/postgres -h '*' -k '' -c jit=off`],
+        command: ['sh', '-c', `exec ${postgresPrograms}/postgres -h '*' -k '' -c jit=off`],
         stop_signal: 'SIGINT',
         environment,
         volumes: [`${this.#sourceOf('data')}:/tmp`],
-        healthcheck: { test: `${programs}/pg_isready`, interval: '5s', timeout: '5s', retries: 5, start_period: '60s' },
+        healthcheck: {
+          test: `${postgresPrograms}/pg_isready`,
+          interval: '5s',
+          timeout: '5s',
+          retries: 5,
+          start_period: '60s',
+        },
       },
       web: {
         ...node('web.ts', `${this.#rows}`),
-        volumes: ['./web.ts:/web.ts:ro', uploads],
+        volumes: [...sourceMounts('web.ts', 'connection.ts'), uploads],
         depends_on: { db: { condition: 'service_healthy' } },
       },
-      worker: { ...node('worker.ts'), volumes: ['./worker.ts:/worker.ts:ro', uploads] },
-      visitor: {
-        ...node('visitor.ts'),
-        volumes: ['./visitor.ts:/visitor.ts:ro'],
-        labels: { 'rollcall.host': 'host1', 'rollcall.failover': 'false' },
+      worker: { ...node('worker.ts'), volumes: [...sourceMounts('worker.ts'), uploads] },
+      visitor: { ...node('visitor.ts'), volumes: sourceMounts('visitor.ts'), labels: clientLabels },
+    }
+    const { count, layout } = this.photos
+    const photos = this.#sourceOf('photos')
+    const photoServices = {
+      library: {
+        ...node('library.ts', layout),
+        volumes: [...sourceMounts('library.ts', 'connection.ts', 'photo-paths.ts'), `${photos}:/photos`],
+        depends_on: services.web.depends_on,
+      },
+      photographer: {
+        ...node('photographer.ts', `${count}`),
+        volumes: sourceMounts('photographer.ts'),
+        labels: clientLabels,
       },
     }
+    const hasPhotos = count > 0
     this.write('compose.yml', {
-      'x-rollcall': { failover: true, 'takeover-after': '20s' },
-      services,
-      volumes: this.#fileSystem === 'xfs' ? {} : { data: {}, uploads: {} },
+      'x-rollcall': { failover: true, 'takeover-after': '20s', ...(hasPhotos && { data: { [photos]: 'write-once' } }) },
+      services: { ...services, ...(hasPhotos && photoServices) },
+      volumes: this.#fileSystem === 'xfs' ? {} : { data: {}, uploads: {}, ...(hasPhotos && { photos: {} }) },
     })
     await this.compose('up -d')
   }
@@ -102,10 +139,10 @@ export class Shop extends Project {
   /** Checks every table and index, the number of articles, and that each upload with a row has its whole file. */
   assertIntact(host: HostName): void {
     const { hosts } = this.cluster
-    hosts.type(host, `docker exec ${this.name}-db-1 sh -c '${programs}/pg_amcheck --heapallindexed'`)
+    hosts.type(host, `docker exec ${this.name}-db-1 sh -c '${postgresPrograms}/pg_amcheck --heapallindexed'`)
     assert.equal(this.#query(host, 'SELECT count(*) FROM articles'), `${this.#rows}`)
     const uploads = this.uploads(host)
-    const directory = this.#mountOf(host, 'web', '/uploads')
+    const directory = this.mountOf(host, 'web', '/uploads')
     const files = new Set(hosts.type(host, `find ${directory} -size 4000c -printf '%f\\n'`).split('\n').map(Number))
     assert.deepEqual(
       [...uploads].filter((name) => !files.has(name)),
@@ -113,12 +150,18 @@ export class Shop extends Project {
     )
   }
 
-  /** The host's paths of the database and of the uploads. */
+  /** The host's paths of the database, the uploads and the photos. */
   dataDirectories(host: HostName): string[] {
-    return [this.#mountOf(host, 'db', '/tmp'), this.#mountOf(host, 'web', '/uploads')]
+    const photos = this.photos.count > 0 ? [this.mountOf(host, 'library', '/photos')] : []
+    return [this.mountOf(host, 'db', '/tmp'), this.mountOf(host, 'web', '/uploads'), ...photos]
   }
 
-  #mountOf(host: HostName, service: string, target: string): string {
+  /** Whether a host keeps the data with that name at this path. */
+  isPathOf(name: string, path: string): boolean {
+    return path === this.#sourceOf(name) || path.endsWith(`/${this.name}_${name}/_data`)
+  }
+
+  mountOf(host: HostName, service: string, target: string): string {
     const format = `{{range .Mounts}}{{if eq .Destination "${target}"}}{{.Source}}{{end}}{{end}}`
     return this.cluster.hosts.type(host, `docker inspect -f '${format}' ${this.name}-${service}-1`)
   }
@@ -130,6 +173,11 @@ export class Shop extends Project {
   /** As the Compose file names the data. Docker's volumes are on the file system of this machine. */
   #sourceOf(name: string): string {
     return this.#fileSystem === 'xfs' ? `${xfsDirectory}/${this.name}/${name}` : name
+  }
+
+  /** The owner's path. */
+  #directoryOf(source: string): string {
+    return this.#fileSystem === 'xfs' ? source : `${this.cluster.hosts.disk(owner)}/data/volumes/${source}/_data`
   }
 
   /** @returns the source for `docker run -v` */

@@ -2,7 +2,7 @@
 # Creates a database with ROWS articles, of which four fill a page. restic compresses their random digits to half the size.
 # The settings apply only here. They avoid the write-ahead log, which therefore starts as small as in a new database.
 #
-#   fill.sh ROWS
+#   fill.sh ROWS PHOTOS
 set -eu
 PATH=$(echo /usr/lib/postgresql/*/bin):$PATH
 initdb --username shop --no-sync
@@ -13,5 +13,7 @@ CREATE EXTENSION amcheck
 CREATE TABLE uploads (name bigint PRIMARY KEY)
 CREATE TABLE articles AS SELECT id, 0 AS views, encode(gen_random_bytes(976), 'hex') AS body FROM generate_series(1, $1) id
 ALTER TABLE articles ADD PRIMARY KEY (id)
-VACUUM ANALYZE articles
+CREATE TABLE photos (id bigint PRIMARY KEY, size int, stored_at bigint, checksum text)
+INSERT INTO photos SELECT id, 1000 + id % 3000, 0 FROM generate_series(1, $2) id
+VACUUM ANALYZE articles, photos
 END
