@@ -164,7 +164,9 @@ export class MirrorSender {
     const identified = parts.map(({ key, job, item }) => {
       const source = { backupEpoch: job.epoch + swaps, id: dataIdentityOf(this.#context, item).id }
       const before = known[dataKeyOf(item)]
-      if (before?.backupEpoch === source.backupEpoch && before.id !== '' && before.id !== source.id)
+      const isRecognizable =
+        before?.backupEpoch === source.backupEpoch && before.id !== '' && item.mode !== 'disposable'
+      if (isRecognizable && before.id !== source.id)
         throw new DataReplaced(`${item.title} on ${this.#context.host} is no longer the directory that had the data`)
       sources[dataKeyOf(item)] = source
       return { key, origin: source.id }
