@@ -36,7 +36,7 @@
 #   scripts/soak.sh histories [SEEDS [--on doubles] [--steps N] [--failover]]  random histories of a project on doubles with the real restic, each restore or takeover compared with a model (default 1-200)
 #   scripts/soak.sh docker-histories [SEEDS [--steps N]]  the same on three Docker hosts (default 1-10, with 5 steps; as root)
 #   scripts/soak.sh history-bugs [SEEDS [NAME]]  the histories find each planted bug, and after how many seeds
-#   scripts/soak.sh mirrors [SEEDS [--on ext4|xfs] [--rounds N]]  random changes, crashes and full disks, each mirror compared with its original (default 1-200; --on adds power cuts, as root)
+#   scripts/soak.sh mirrors [SEEDS [--on ext4|xfs] [--rounds N] [--data ordinary|modes]]  random changes, uploads, settings, crashes and full disks, each mirror compared with its original (default 1-200; --on adds power cuts, as root)
 #   scripts/soak.sh mirror-bugs [SEEDS [NAME]]  those histories find each planted bug (default 1-40; as root)
 #   scripts/soak.sh deploy-speed [ROUNDS [--only PATTERN]]  `up`, `ps`, `logs` and `exec` for ten services with the plugin over ssh, and on one engine with Docker's ssh:// (default 5; as root)
 #   scripts/soak.sh updates [PROGRAM]  ten updates, broken versions and a drain under load, behind nginx and Traefik 3, or that program (as root)

@@ -6,8 +6,7 @@
  */
 import { registerHooks } from 'node:module'
 import { sourceWith, urlOf } from '../../compose/deploy/test/histories/planted-bugs.ts'
-import type { FileSystem } from '../../compose/deploy/test/mirrors/loop-disk.ts'
-import { mirrorBugs } from '../../compose/deploy/test/mirrors/planted-bugs.ts'
+import { mirrorBugs, type PlantedBug } from '../../compose/deploy/test/mirrors/planted-bugs.ts'
 import { parseSeeds } from './seed-list.ts'
 
 const seeds = parseSeeds(process.argv[2] || '1-40')
@@ -28,19 +27,19 @@ registerHooks({
 })
 
 /** @returns the first line of the failure, or '' */
-async function failureOf(seed: number, mark: string, fileSystem: FileSystem | undefined): Promise<string> {
-  const { runMirrorHistory } = await import(`${plugin}test/mirrors/mirror-history.ts${mark}`)
-  return runMirrorHistory(seed, { rounds: 15, fileSystem }).then(
+async function failureOf(seed: number, mark: string, { fileSystem, data }: PlantedBug): Promise<string> {
+  const { mirrorHistories } = await import(`${plugin}test/mirrors/history-kinds.ts${mark}`)
+  return mirrorHistories[data ?? 'ordinary'](seed, { rounds: 15, fileSystem }).then(
     () => '',
     (error: Error) => error.message.split('\n')[0],
   )
 }
 
-async function hunt(mark: string, fileSystem: FileSystem | undefined): Promise<string | undefined> {
+async function hunt(mark: string, bug: PlantedBug): Promise<string | undefined> {
   for (const seed of seeds) {
-    const failure = await failureOf(seed, mark, fileSystem)
+    const failure = await failureOf(seed, mark, bug)
     if (failure === '') continue
-    const control = await failureOf(seed, '', fileSystem)
+    const control = await failureOf(seed, '', bug)
     if (control === '') return failure
     console.log(`Also fails without the bug: ${control}`)
   }
@@ -48,8 +47,8 @@ async function hunt(mark: string, fileSystem: FileSystem | undefined): Promise<s
 }
 
 let missed = 0
-for (const [number, [name, { fileSystem }]] of bugs.entries()) {
-  const failure = await hunt(`?${number}`, fileSystem)
+for (const [number, [name, bug]] of bugs.entries()) {
+  const failure = await hunt(`?${number}`, bug)
   if (failure === undefined) missed++
   console.log(`${name}: ${failure ? `found by ${failure}` : 'NOT FOUND'}`)
 }

@@ -1,11 +1,13 @@
 /**
  * Runs random histories of a mirror, and continues after a failed seed. Exits with status 1 if a seed has failed.
  *
- *   node scripts/soak/mirrors.ts [--seeds 1-200] [--rounds 20] [--on ext4|xfs]      --on needs root
+ *   node scripts/soak/mirrors.ts [--seeds 1-200] [--rounds 20] [--on ext4|xfs] [--data ordinary|modes]     --on needs root
+ *
+ * Each seed runs both kinds of history, unless `--data` names one.
  */
 import assert from 'node:assert/strict'
 import { parseArgs } from 'node:util'
-import { runMirrorHistory } from '../../compose/deploy/test/mirrors/mirror-history.ts'
+import { mirrorHistories } from '../../compose/deploy/test/mirrors/history-kinds.ts'
 import { parseSeeds } from './seed-list.ts'
 
 const { values } = parseArgs({
@@ -13,6 +15,7 @@ const { values } = parseArgs({
     seeds: { type: 'string', default: '1-200' },
     rounds: { type: 'string', default: '20' },
     on: { type: 'string' },
+    data: { type: 'string' },
   },
 })
 const fileSystem = values.on
@@ -22,18 +25,21 @@ assert.ok(
   `--on: expected ext4 or xfs, received "${fileSystem}"`,
 )
 assert.ok(rounds >= 1, `--rounds: expected a positive number, received "${values.rounds}"`)
+const kinds = Object.entries(mirrorHistories).filter(([kind]) => kind === (values.data ?? kind))
+assert.ok(kinds.length > 0, `--data: expected ordinary or modes, received "${values.data}"`)
 
 const seeds = parseSeeds(values.seeds)
 let failed = 0
-for (const seed of seeds) {
-  const start = performance.now()
-  try {
-    await runMirrorHistory(seed, { rounds, fileSystem })
-    console.log(`seed ${seed} passed in ${Math.round(performance.now() - start)} ms`)
-  } catch (error) {
-    failed++
-    console.log((error as Error).message)
+for (const seed of seeds)
+  for (const [kind, run] of kinds) {
+    const start = performance.now()
+    try {
+      await run(seed, { rounds, fileSystem })
+      console.log(`${kind}, seed ${seed} passed in ${Math.round(performance.now() - start)} ms`)
+    } catch (error) {
+      failed++
+      console.log(`${kind}, ${(error as Error).message}`)
+    }
   }
-}
-console.log(`${seeds.length - failed} passed, ${failed} failed`)
+console.log(`${seeds.length * kinds.length - failed} passed, ${failed} failed`)
 process.exitCode = Number(failed > 0)

@@ -4,6 +4,7 @@ import fs from 'node:fs'
 import { join } from 'node:path'
 import { byEffort } from '../../../test/effort.ts'
 import { runMirrorHistory } from './mirrors/mirror-history.ts'
+import { runUploadHistory } from './mirrors/upload-history.ts'
 
 for (const fileSystem of ['ext4', 'xfs'] as const)
   describe(`a mirror on ${fileSystem} that loses its power`, () => {
@@ -14,7 +15,11 @@ for (const fileSystem of ['ext4', 'xfs'] as const)
       execFileSync('bash', ['-c', install], { cwd: join(import.meta.dirname, '../../..') })
     })
 
-    for (let seed = 1; seed <= byEffort(2, 8); seed++)
+    for (let seed = 1; seed <= byEffort(1, 5); seed++)
       it(`always equals the moment of its record, with seed ${seed}`, () =>
         runMirrorHistory(seed, { rounds: 15, fileSystem }))
+
+    for (let seed = 1; seed <= byEffort(1, 3); seed++)
+      it(`has the file of each row in write-once data, with seed ${seed}`, () =>
+        runUploadHistory(seed, { rounds: 15, fileSystem }))
   })

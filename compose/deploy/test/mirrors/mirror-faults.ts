@@ -26,7 +26,7 @@ export type Fault = (typeof faults)[number] | 'lost reply'
 /** What the services do during a round. */
 interface Services {
   /** Runs before each file operation of the owner. */
-  onOperation(): void
+  onOperation(operation: FileOperation): void
   /** The container has restarted during the pause. */
   onRestart(): void
 }
@@ -109,14 +109,14 @@ export class MirrorFaults {
     const stopsAt = fault === 'owner stops' ? random.between(1, 600) : 0
     let mayRestart = fault === 'container restarts'
     let count = 0
-    pair.owner.process.onOperation = () => {
+    pair.owner.process.onOperation = (operation) => {
       if (++count === stopsAt) pair.stop(pair.owner)
       if (pair.isFrozen && mayRestart && random.chance(0.05)) {
         mayRestart = false
         pair.containerStarts++
         services.onRestart()
       }
-      services.onOperation()
+      services.onOperation(operation)
     }
   }
 

@@ -1,6 +1,7 @@
 /** The real sender and the real standby of one unit, on two directories. The unit has one container, and the standby has no backups. */
 import fs from 'node:fs'
 import type { Millis } from 'registry/model'
+import type { HostDataModes } from '../../src/model/data-modes.ts'
 import type { StandbyBackups } from '../../src/recovery/backups/standby-backups.ts'
 import type { RecoveryContext } from '../../src/recovery/context.ts'
 import type { Freezer } from '../../src/recovery/freezer.ts'
@@ -10,7 +11,7 @@ import { StandbyData, type StandbyState } from '../../src/recovery/mirror/standb
 import type { PlanWithData } from '../../src/recovery/mirror/unit-parts.ts'
 import { RecoveryFiles } from '../../src/recovery/recovery-files.ts'
 import { MirrorLinks } from '../mirror-links.ts'
-import { WatchedProcess } from './watched-process.ts'
+import { type FileOperation, outsideOfProcesses, WatchedProcess } from './watched-process.ts'
 
 export class MirrorHost {
   readonly name: string
@@ -25,6 +26,11 @@ export class MirrorHost {
     this.install()
   }
 
+  /** Also watches the later processes of this host. */
+  watch(watcher: (operation: FileOperation) => void): void {
+    this.process.watcher = watcher
+  }
+
   install(): void {
     fs.mkdirSync(`${this.root}/srv`, { recursive: true })
     new RecoveryFiles(this.root).saveSettings({ version: 1, password: 'password', targets: [] })
@@ -35,16 +41,19 @@ export class MirrorPair {
   readonly owner: MirrorHost
   readonly standby: MirrorHost
   readonly links = new MirrorLinks()
-  readonly plan: PlanWithData
+  plan: PlanWithData
   /** The clocks of both hosts. */
   time: Millis = 0
   /** The epoch of the ownership that the standby knows. */
   epoch = 1
   isFrozen = false
   pauses = 0
+  /** Runs at the last instant before a pause, and at the first instant after it. */
+  onPause: (phase: 'begins' | 'has ended') => void = () => {}
   /** Changes when the container restarts. */
   containerStarts = 0
   readonly #paths: readonly string[]
+  #plans = 1
   #sender: MirrorSender
   #data: StandbyData
 
@@ -56,6 +65,16 @@ export class MirrorPair {
     this.#paths = paths
     this.#sender = this.#newSender()
     this.#data = this.#newData()
+  }
+
+  /** By the mounted path. */
+  get modes(): HostDataModes {
+    return this.plan.dataModes ?? {}
+  }
+
+  /** Gives both hosts a new plan. The standby accepts its rounds after the next `standBy`. */
+  setModes(dataModes: HostDataModes): void {
+    this.plan = { ...this.plan, id: `plan-${++this.#plans}`, dataModes }
   }
 
   /** Returns when the standby has applied the round, or has failed to do so. */
@@ -91,6 +110,10 @@ export class MirrorPair {
     return root + new MirrorRecords(new RecoveryFiles(root), 'shop').mirror.copies[path]?.directory
   }
 
+  hasCopy(path: string): boolean {
+    return path in new MirrorRecords(new RecoveryFiles(this.standby.root), 'shop').mirror.copies
+  }
+
   /** When the last daily check has ended. */
   get checkedAt(): Millis | undefined {
     return new MirrorRecords(new RecoveryFiles(this.owner.root), 'shop').check?.checkedAt
@@ -107,7 +130,9 @@ export class MirrorPair {
     await this.#data.settled()
     host.process.release()
     await whileDown?.()
+    const { watcher } = host.process
     host.process = new WatchedProcess()
+    host.watch(watcher)
     if (host === this.owner) this.#sender = this.#newSender()
     else this.#data = this.#newData()
   }
@@ -122,12 +147,14 @@ export class MirrorPair {
   #newSender(): MirrorSender {
     const whileFrozen: Freezer['whileFrozen'] = async (_, work) => {
       this.pauses++
+      outsideOfProcesses(() => this.onPause('begins'))
       this.isFrozen = true
       try {
         await work(new AbortController().signal)
         return 1
       } finally {
         this.isFrozen = false
+        outsideOfProcesses(() => this.onPause('has ended'))
       }
     }
     return new MirrorSender(this.#contextOf(this.owner), { whileFrozen } as Freezer, 'shop')

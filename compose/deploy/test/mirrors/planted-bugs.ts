@@ -1,13 +1,15 @@
 /** Bugs that the histories of a mirror must find. `scripts/soak.sh mirror-bugs` plants each bug while it loads the product. */
 import type { FileSystem } from './loop-disk.ts'
 
-interface PlantedBug {
+export interface PlantedBug {
   /** Below `compose/deploy/src`. */
   file: string
   find: string
   replace: string
   /** Set if only a power cut reaches the bug. */
   fileSystem?: FileSystem
+  /** Set if only a history with modes reaches the bug. */
+  data?: 'modes'
 }
 
 export const mirrorBugs: Record<string, PlantedBug> = {
@@ -53,5 +55,101 @@ export const mirrorBugs: Record<string, PlantedBug> = {
     find: 'if (isDurable) await this.#flush()',
     replace: '',
     fileSystem: 'ext4',
+  },
+  'deletions are applied after the pause': {
+    file: 'recovery/mirror/write-once-pass.ts',
+    find: 'isBeforeMoment ? deleted : []',
+    replace: 'deleted',
+    data: 'modes',
+  },
+  'a deletion that was seen after the pause is forgotten': {
+    file: 'recovery/mirror/write-once-pass.ts',
+    find: 'unfinished.add(parentOf(path))',
+    replace: ';',
+    data: 'modes',
+  },
+  'no pass follows the pause': {
+    file: 'recovery/mirror/round.ts',
+    find: "await this.#passWriteOnce(part, false, 'changes')",
+    replace: ';',
+    data: 'modes',
+  },
+  'no file is revisited': {
+    file: 'recovery/mirror/write-once-pass.ts',
+    find: 'tree.noteChange(path, now)',
+    replace: ';',
+    data: 'modes',
+  },
+  'a file is revisited for only half a minute': {
+    file: 'recovery/trees/write-once-tree.ts',
+    find: 'examinedAt - changedAt >= youthDuration',
+    replace: 'examinedAt - changedAt >= 30_000',
+    data: 'modes',
+  },
+  'a file is revisited for ever': {
+    file: 'recovery/mirror/write-once-pass.ts',
+    find: 'tree.ageFiles(start)',
+    replace: ';',
+    data: 'modes',
+  },
+  'a failed round is not undone': {
+    file: 'recovery/mirror/round.ts',
+    find: 'tree.rollBack(this.#context.clock())',
+    replace: ';',
+    data: 'modes',
+  },
+  'a file that was replaced under its name is overlooked': {
+    file: 'recovery/trees/write-once-scan.ts',
+    find: 'if (count <= this.#spareFiles) {',
+    replace: 'if (false) {',
+    data: 'modes',
+  },
+  'each round lists all write-once data': {
+    file: 'recovery/mirror/write-once-pass.ts',
+    find: 'tree.isUncompared || !original.hasReliableDirectories',
+    replace: 'true',
+    data: 'modes',
+  },
+  'a handover overlooks late edits': {
+    file: 'recovery/mirror/mirror-sender.ts',
+    find: "request.isThorough ? 'exact'",
+    replace: "request.isThorough ? 'changes'",
+    data: 'modes',
+  },
+  'the daily check overlooks late edits': {
+    file: 'recovery/mirror/mirror-sender.ts',
+    find: "beginsCheck ? 'all'",
+    replace: "beginsCheck ? 'changes'",
+    data: 'modes',
+  },
+  'a new mode keeps the baseline': {
+    file: 'recovery/mirror/mirror-sender.ts',
+    find: ', originals.map(({ mode }) => mode)]',
+    replace: ']',
+    data: 'modes',
+  },
+  'data that becomes disposable counts as replaced': {
+    file: 'recovery/mirror/mirror-sender.ts',
+    find: " && item.mode !== 'disposable'",
+    replace: '',
+    data: 'modes',
+  },
+  'the pause lists write-once data': {
+    file: 'recovery/mirror/originals.ts',
+    find: 'isFrozen: mode === undefined &&',
+    replace: "isFrozen: mode !== 'disposable' &&",
+    data: 'modes',
+  },
+  'disposable data is copied': {
+    file: 'recovery/mirror/round.ts',
+    find: "mode === 'disposable' ?",
+    replace: 'false ?',
+    data: 'modes',
+  },
+  'shared data is copied': {
+    file: 'recovery/data-items.ts',
+    find: " || mode === 'shared'",
+    replace: '',
+    data: 'modes',
   },
 }

@@ -15,7 +15,7 @@ export interface FileOperation {
   isChange: boolean
 }
 
-const reading = ['lstat', 'fstat', 'readdir', 'readlink', 'read', 'open', 'exists', 'readFile']
+const reading = ['stat', 'lstat', 'fstat', 'readdir', 'opendir', 'readlink', 'read', 'open', 'exists', 'readFile']
 const allocating = ['write', 'writeFile', 'mkdir', 'link', 'symlink', 'rename', 'copyFile']
 const changing = [...allocating, 'unlink', 'rmdir', 'rm', 'ftruncate', 'lchown', 'chmod', 'fsync', 'fdatasync']
 const current = new AsyncLocalStorage<WatchedProcess | undefined>()
@@ -27,6 +27,9 @@ export class WatchedProcess {
   /** Runs before each operation, outside of the process. */
   onOperation: (operation: FileOperation) => void = () => {}
 
+  /** Like `onOperation`, but for an observer that outlasts the faults. */
+  watcher: (operation: FileOperation) => void = () => {}
+
   readonly descriptors = new Set<number>()
 
   /** Closes the files that the process has left open. Call when its work has ended. */
@@ -37,6 +40,18 @@ export class WatchedProcess {
   run<T>(work: () => T): T {
     return current.run(this, work)
   }
+}
+
+/** Runs work of the test while a watched process is calling. */
+export const outsideOfProcesses = (work: () => void): void => current.run(undefined, work)
+
+/** The absolute paths among the arguments. Resolves a path that begins with a descriptor. */
+export function pathsOf({ name, args }: FileOperation): string[] {
+  const candidates = name.startsWith('write') || name === 'read' ? args.slice(0, 1) : args.flat()
+  return candidates
+    .flatMap((each) => (typeof each === 'string' || Buffer.isBuffer(each) ? `${each}` : []))
+    .filter((path) => path.startsWith('/'))
+    .map((path) => path.replace(/^\/proc\/\d+\/fd\/\d+/, (descriptor) => fs.readlinkSync(descriptor)))
 }
 
 /** @returns a function that ends the watching */
@@ -77,7 +92,12 @@ function watch(module: object, key: string, name: string, isChange: boolean): ()
     const caller = current.getStore()
     if (caller === undefined) return real(...args)
     const wasHealthy = !caller.isStopped && !caller.isDiskFull
-    if (!caller.isStopped) current.run(undefined, () => caller.onOperation({ name, args, isChange }))
+    const operation = { name, args, isChange }
+    if (!caller.isStopped)
+      outsideOfProcesses(() => {
+        caller.watcher(operation)
+        caller.onOperation(operation)
+      })
     if (!caller.isStopped && !(caller.isDiskFull && allocating.includes(name))) return real(...args)
     const [file, bytes] = args
     if (wasHealthy && name === 'writeFile' && Buffer.isBuffer(bytes))

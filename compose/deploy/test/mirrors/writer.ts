@@ -26,6 +26,11 @@ export class Writer {
     return this.#call('change', tops, count, only)
   }
 
+  /** Afterwards, any change gives a file another ctime. */
+  waitForNewCtime(): void {
+    this.change([], 0)
+  }
+
   /** A line for each entry. @param countsLinks whether a further name outside of `top` is a difference */
   listing(top: string, countsLinks: boolean): string[] {
     return this.#call('listing', top, countsLinks)
