@@ -3,6 +3,8 @@
  * Exits with status 1 if a bug is not found.
  *
  *   node scripts/soak/mirror-bugs.ts [SEEDS [PART OF A BUG'S NAME]]      default: 1-40, and all bugs
+ *
+ * The name `modes` selects the bugs of write-once, disposable and shared data.
  */
 import { registerHooks } from 'node:module'
 import { sourceWith, urlOf } from '../../compose/deploy/test/histories/planted-bugs.ts'
@@ -11,7 +13,8 @@ import { parseSeeds } from './seed-list.ts'
 
 const seeds = parseSeeds(process.argv[2] || '1-40')
 const plugin = new URL('../../compose/deploy/', import.meta.url).href
-const bugs = Object.entries(mirrorBugs).filter(([name]) => name.includes(process.argv[3] ?? ''))
+const wanted = process.argv[3] ?? ''
+const bugs = Object.entries(mirrorBugs).filter(([name, { data }]) => name.includes(wanted) || data === wanted)
 
 // Each bug gets its own copy of the modules, whose URLs end in `?NUMBER`.
 registerHooks({
