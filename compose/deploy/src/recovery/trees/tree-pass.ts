@@ -70,6 +70,8 @@ export class TreePass {
   /** The directories whose time the changes disturb, and the directories whose metadata the changes set. */
   readonly #disturbedDirectories = new Set<string>()
   readonly #putDirectories = new Set<string>()
+  /** The entries of the copy that a step continues. */
+  readonly #continued = new Set<Entry>()
 
   constructor(settings: PassSettings) {
     this.#settings = settings
@@ -81,6 +83,7 @@ export class TreePass {
     const writer = new ChangeWriter(sink)
     const { before, listing } = await this.#skipKnown()
     const { steps, held } = planSteps(before, listing, this.#takenOf(before))
+    for (const step of steps) if (step.before) this.#continued.add(step.before)
     const attributes = await this.#attributesOf(steps.filter((step) => step.before?.stamp !== step.listed.stamp))
     if (held.length > 0) await writer.add(['hold', held])
     for (const path of removedPaths(before, listing, (each) => this.#outside(each) ?? this.tree.get(each)))
@@ -165,7 +168,7 @@ export class TreePass {
       this.isDisturbed = true
       // The file may only have been replaced or renamed.
       if (before) return this.#put(writer, step, { ...before, stamp: '' })
-      for (const name of listed.paths) await this.#remove(writer, name)
+      for (const name of listed.paths) if (!this.#keepLink(name)) await this.#remove(writer, name)
       return
     }
     try {
@@ -175,6 +178,19 @@ export class TreePass {
     } finally {
       fs.closeSync(file)
     }
+  }
+
+  /**
+   * For a vanished file whose entry also has a name outside of the scope. A row of the moment may still name the file.
+   * @returns whether the copy keeps the file under this name
+   */
+  #keepLink(path: string): boolean {
+    const { before, scope } = this.#settings
+    const entry = before.get(path)
+    if (!scope || !entry || !isFile(entry) || this.#continued.has(entry)) return false
+    entry.stamp = ''
+    this.tree.set(path, entry)
+    return true
   }
 
   /** Writes nothing if the copy has the entry already. @param file has the content, unless `entry` has its checksums */
