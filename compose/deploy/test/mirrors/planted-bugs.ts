@@ -58,14 +58,20 @@ export const mirrorBugs: Record<string, PlantedBug> = {
   },
   'deletions are applied after the pause': {
     file: 'recovery/mirror/write-once-pass.ts',
-    find: 'isBeforeMoment ? deleted : []',
-    replace: 'deleted',
+    find: 'isBeforeMoment ? deleted.flatMap',
+    replace: 'true ? deleted.flatMap',
     data: 'modes',
   },
   'a deletion that was seen after the pause is forgotten': {
     file: 'recovery/mirror/write-once-pass.ts',
     find: 'unfinished.add(parentOf(path))',
     replace: ';',
+    data: 'modes',
+  },
+  'a hard link that vanishes after the pause leaves the mirror': {
+    file: 'recovery/trees/tree-pass.ts',
+    find: '!this.#keepLink(name)',
+    replace: 'true',
     data: 'modes',
   },
   'no pass follows the pause': {
