@@ -102,12 +102,18 @@ export class MirrorCheck {
       if (!entry || !isFile(entry)) continue
       const writeOnceTree = writeOnceTrees.get(part)
       const inOriginal = await unchangedSums((originals[part] as Original).top, path, entry, seed, [first, end])
-      // A file of several portions may have been edited between their readings.
-      if (inOriginal && first === 0 && end * regionSize >= entry.size) writeOnceTree?.unread.delete(entry)
-      const found = [inMirror[at] ?? {}, ...(inOriginal ? [inOriginal] : [])]
-      for (const sums of writeOnceTree ? found.map(coarseSums) : found)
-        for (const region of [...regionsOf(sums), ...regionsOf(entry.sums)])
-          if (region >= first && region < end && sums[region] !== entry.sums[region]) this.#note(part, path)
+      const differs = (found: BlockSums): boolean => {
+        const sums = writeOnceTree ? coarseSums(found) : found
+        const regions = [...regionsOf(sums), ...regionsOf(entry.sums)]
+        return regions.some((region) => region >= first && region < end && sums[region] !== entry.sums[region])
+      }
+      if (differs(inMirror[at] ?? {})) this.#note(part, path)
+      if (inOriginal === undefined) continue
+      if (!differs(inOriginal)) {
+        // A file of several portions may have been edited between their readings.
+        if (first === 0 && end * regionSize >= entry.size) writeOnceTree?.unread.delete(entry)
+      } else if (writeOnceTree?.unread.has(entry)) writeOnceTree.readAgain(path)
+      else this.#note(part, path)
     }
   }
 

@@ -65,6 +65,13 @@ export class WriteOnceTree {
     this.#young.set(path, now)
   }
 
+  /** For an unread file that turns out to be edited. The next scan lists the file, and then notes the time of the change. */
+  readAgain(path: string): void {
+    const entry = this.#entries.get(path) as Entry
+    entry.stamp = ''
+    this.#young.set(path, Infinity)
+  }
+
   /** @param examinedAt when a scan has begun whose changes are noted */
   ageFiles(examinedAt: Millis): void {
     for (const [path, changedAt] of this.#young) if (examinedAt - changedAt >= youthDuration) this.#young.delete(path)
