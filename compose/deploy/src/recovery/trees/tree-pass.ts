@@ -163,7 +163,7 @@ export class TreePass {
     const stamp = attributes !== undefined && isSettled(listed) ? listed.stamp : ''
     const entry = entryOf({ ...listed, attributes: attributes ?? '' }, { sums: noSums, inode, stamp, links })
     if (!isFile(listed)) return this.#put(writer, step, entry)
-    const file = openFile(top, path, listed.inode)
+    const file = openFile(top, path, listed.inode) ?? this.#openOtherName(listed)
     if (file === undefined) {
       this.isDisturbed = true
       // The file may only have been replaced or renamed.
@@ -178,6 +178,16 @@ export class TreePass {
     } finally {
       fs.closeSync(file)
     }
+  }
+
+  /** A file that has lost one of its names must still reach the copy under its other names. */
+  #openOtherName({ paths, inode }: ListedEntry): number | undefined {
+    this.isDisturbed = true
+    for (const path of paths) {
+      const file = openFile(this.#settings.top, path, inode)
+      if (file !== undefined) return file
+    }
+    return undefined
   }
 
   /**
