@@ -74,6 +74,18 @@ export const mirrorBugs: Record<string, PlantedBug> = {
     replace: 'true',
     data: 'modes',
   },
+  'a file is read only under its first name': {
+    file: 'recovery/trees/tree-pass.ts',
+    find: ' ?? this.#openOtherName(listed)',
+    replace: '',
+    data: 'modes',
+  },
+  'the daily check reports an edit that a link has hidden': {
+    file: 'recovery/mirror/mirror-check.ts',
+    find: 'writeOnceTree?.unread.has(entry)',
+    replace: 'false',
+    data: 'modes',
+  },
   'no pass follows the pause': {
     file: 'recovery/mirror/round.ts',
     find: "await this.#passWriteOnce(part, false, 'changes')",
