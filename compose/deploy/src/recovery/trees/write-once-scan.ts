@@ -128,7 +128,7 @@ export class WriteOnceScan {
     this.#expected.delete(path)
     if (known && extent === 'exact' && this.#tree.unread.delete(known)) known.stamp = ''
     if (known?.stamp === stampOf(stats)) return
-    const isUnread = known && extent !== 'exact' && hasOnlyOtherLinks(known, stats)
+    const isUnread = known && extent !== 'exact' && !this.#tree.isYoung(path) && hasOnlyOtherLinks(known, stats)
     if (!isUnread || !isQuiet({ changedAt: Number(stats.ctimeMs) })) return this.#builder.add(found)
     Object.assign(known, { stamp: stampOf(stats), links: Number(stats.nlink) })
     this.#tree.unread.add(known)

@@ -38,6 +38,10 @@ export class WriteOnceTree {
     return this.#young.keys()
   }
 
+  isYoung(path: string): boolean {
+    return this.#young.has(path)
+  }
+
   subdirectoriesOf(path: string): ReadonlySet<string> {
     return this.#subdirectories.get(path) ?? noPaths
   }
