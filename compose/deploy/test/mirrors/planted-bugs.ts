@@ -68,24 +68,6 @@ export const mirrorBugs: Record<string, PlantedBug> = {
     replace: ';',
     data: 'modes',
   },
-  'a hard link that vanishes after the pause leaves the mirror': {
-    file: 'recovery/trees/tree-pass.ts',
-    find: '!this.#keepLink(name)',
-    replace: 'true',
-    data: 'modes',
-  },
-  'a file is read only under its first name': {
-    file: 'recovery/trees/tree-pass.ts',
-    find: ' ?? this.#openOtherName(listed)',
-    replace: '',
-    data: 'modes',
-  },
-  'the daily check reports an edit that a link has hidden': {
-    file: 'recovery/mirror/mirror-check.ts',
-    find: 'writeOnceTree?.unread.has(entry)',
-    replace: 'false',
-    data: 'modes',
-  },
   'no pass follows the pause': {
     file: 'recovery/mirror/round.ts',
     find: "await this.#passWriteOnce(part, false, 'changes')",
@@ -167,6 +149,24 @@ export const mirrorBugs: Record<string, PlantedBug> = {
   'shared data is copied': {
     file: 'recovery/data-items.ts',
     find: " || mode === 'shared'",
+    replace: '',
+    data: 'modes',
+  },
+  'the daily check reports an edit that a link has hidden': {
+    file: 'recovery/mirror/mirror-check.ts',
+    find: 'writeOnceTree?.unread.has(entry)',
+    replace: 'false',
+    data: 'modes',
+  },
+  'a hard link that vanishes after the pause leaves the mirror': {
+    file: 'recovery/trees/tree-pass.ts',
+    find: '!this.#keepLink(name)',
+    replace: 'true',
+    data: 'modes',
+  },
+  'a file is read only under its first name': {
+    file: 'recovery/trees/tree-pass.ts',
+    find: ' ?? this.#openOtherName(listed)',
     replace: '',
     data: 'modes',
   },

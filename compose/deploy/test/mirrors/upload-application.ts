@@ -93,6 +93,11 @@ export class UploadApplication {
     return [...this.#edit()]
   }
 
+  rewriteRows(): string[] {
+    this.#saveRows()
+    return ['rewrite the rows']
+  }
+
   finishRequests(): string[] {
     const requests = [...this.#requests.keys()]
     this.#requests.clear()

@@ -20,6 +20,8 @@ import { assertSameListing, Writer } from './writer.ts'
 interface Load {
   atOperation: number
   aroundPause: number
+  /** Whether the database never rests, so that the round needs a pause even if all ctimes look old. */
+  isDatabaseBusy?: boolean
 }
 
 const database = '/srv/database'
@@ -113,7 +115,11 @@ class UploadHistory implements History {
     this.#work(random.between(0, 30))
     this.#wait(random.pick([0, 10_000, 10_000, 30_000, 55_000, 130_000]) as Millis)
     this.#work(random.between(0, 10))
-    const load = { atOperation: random.pick([0, 0.01, 0.04]) as number, aroundPause: 0.7 }
+    const load = {
+      atOperation: random.pick([0, 0.01, 0.04]) as number,
+      aroundPause: 0.7,
+      isDatabaseBusy: random.chance(0.4),
+    }
     await this.#round(fault, load, { mayCheck: true })
   }
 
@@ -179,6 +185,9 @@ class UploadHistory implements History {
     await this.#round('no fault', noLoad, {}, false, true)
     this.#isIdle = false
     assert.equal(pair.pauses, pauses, 'an idle round has paused the services')
+    // No file is young, and no later change of a directory makes up for a change that the first round overlooks.
+    await this.#round('no fault', { atOperation: 0, aroundPause: 1, isDatabaseBusy: true }, {}, false, true)
+    await this.#round('no fault', noLoad, {})
   }
 
   /** @param isExact whether write-once data must equal its original afterwards @param isSettled whether the ctimes look old */
@@ -195,6 +204,8 @@ class UploadHistory implements History {
     this.events.push(`round with ${isSettled ? 'settled' : 'fresh'} files, ${fault}, ${JSON.stringify(request)}`)
     const onOperation = (operation: FileOperation): void => {
       if (pair.isFrozen) return
+      const isListingRows = operation.name === 'readdir' && pathsOf(operation)[0] === pair.owner.root + database
+      if (load.isDatabaseBusy && isListingRows) this.#change(() => this.#application.rewriteRows())
       // A file may vanish just when the owner turns to it.
       const visited = this.#application.rowAt(pathsOf(operation)[0])
       if (visited && random.chance(3 * load.atOperation)) this.#change(() => this.#application.deleteAtOnce(visited))
