@@ -31,7 +31,8 @@ export function assertHasFile(copy: string, photo: Photo, round: RoundRecord, at
   const content = fs.readFileSync(copy + path)
   // An edit or a new use of the path breaks the promise of write-once data, so the mirror may have either version.
   const isEdited = file.writtenAt > at || (file.lateEditAt ?? -1) > round.examinedAt
-  if (isEdited || round.replaced.has(photo)) return
+  const isEditUnseen = file.writtenAt >= round.start && removedAt <= round.end
+  if (isEdited || isEditUnseen || round.replaced.has(photo)) return
   assert.ok(content.length >= file.content.length, `${row} names a truncated file`)
   assert.ok(content.equals(file.content), `${row} names a file with other content`)
 }
