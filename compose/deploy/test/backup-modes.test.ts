@@ -88,6 +88,23 @@ describe('the backups of mounts with a mode', () => {
     await bench.expect('restore --yes shop')
   })
 
+  for (const source of ['cache', './cache'])
+    it(`continue after up has replaced the deleted disposable mount ${source}`, async () => {
+      const changed = { ...file, web: { ...file.web, volumes: ['uploads:/uploads', `${source}:/cache`] } }
+      bench.settings = { data: { [source]: 'disposable' } }
+      await bench.apply(changed)
+      bench.writeFile('web', '/uploads/photo', 'photo')
+      bench.writeFile('web', '/cache/page', 'page')
+      const cache = bench.pathOf('web', '/cache')
+      await bench.expect('compose down')
+      fs.rmSync(cache, { recursive: true })
+      bench.engineOf('host2').volumes.delete('shop_cache')
+      await bench.apply(changed)
+      assert.equal(bench.readFile('web', '/uploads/photo'), 'photo')
+      assert.equal(bench.readFile('web', '/cache/page'), undefined)
+      assert.deepEqual((await backUp()).disposable, ['cache'])
+    })
+
   it('begin an epoch for a change of disposable, but not of write-once, and the data is not new', async () => {
     bench.settings = {}
     await deploy()

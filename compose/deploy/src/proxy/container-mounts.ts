@@ -42,6 +42,8 @@ export async function provideMounts(
     const { driver, driver_opts } = Object.values(project.volumes ?? {}).find((volume) => volume.name === name) ?? {}
     const options = { ...(driver && { Driver: driver }), ...(driver_opts && { DriverOpts: driver_opts }) }
     const volume = { ...requestedVolume(request, name), ...options }
+    if (deployment.state.record.dataModes?.[`volume:${name}`] === 'disposable')
+      await context.volumes.acceptLoss(host, name)
     if (sharedData.includes(`volume:${name}`)) await context.volumes.provideShared(host, volume)
     else await context.volumes.provide(host, volume, isPerHost)
   }

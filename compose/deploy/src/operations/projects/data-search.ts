@@ -53,9 +53,12 @@ export async function searchData(
     key.startsWith('project:') &&
     allItems.some((other) => key !== other.key && (other.key === 'project:.' || key.startsWith(`${other.key}/`)))
   return Promise.all(
-    items.map((item) =>
-      item.kind === 'volume' ? search.volume(item, volumes.get(item.name)) : search.path(item, !isNested(item)),
-    ),
+    items.map((item) => {
+      const mustExist = !isNested(item) && project.record.dataModes?.[item.key] !== 'disposable'
+      return item.kind === 'volume'
+        ? search.volume(item, volumes.get(item.name), mustExist)
+        : search.path(item, mustExist)
+    }),
   )
 }
 
@@ -74,11 +77,12 @@ class DataSearch {
     this.#noteFailure()
   }
 
-  async volume(item: DataItem, record: VolumeRecord | undefined): Promise<DataLocation> {
+  async volume(item: DataItem, record: VolumeRecord | undefined, mustExist: boolean): Promise<DataLocation> {
     const copies = await this.#resources.hosts.collect<InspectedVolume>(`/volumes/${encodeURIComponent(item.name)}`)
     this.#noteFailure()
     const recorded = Object.keys(record?.hosts ?? {})
     if (recorded.length > 0) {
+      if (!mustExist) return { hosts: recorded }
       const lost = (await this.#resources.hosts.reachable()).find(
         (host) => record?.hosts[host.name] === 'created' && !copies.some((copy) => copy.host === host),
       )

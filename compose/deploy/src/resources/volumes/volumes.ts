@@ -144,11 +144,16 @@ export class Volumes {
 
   /** For a volume whose data is on a share. Any host may have such a volume, and loses no data with it. */
   async provideShared(host: Host, wanted: Volume): Promise<void> {
-    if ((await host.engine.volumes.find(wanted.Name)) === undefined)
-      await this.#records.changeVolume(wanted.Name, (record) =>
+    await this.acceptLoss(host, wanted.Name)
+    await this.provide(host, wanted, true)
+  }
+
+  /** Lets `provide` create the volume again if the host no longer has the volume. */
+  async acceptLoss(host: Host, name: string): Promise<void> {
+    if ((await host.engine.volumes.find(name)) === undefined)
+      await this.#records.changeVolume(name, (record) =>
         record?.hosts[host.name] ? { ...record, hosts: { ...record.hosts, [host.name]: 'planned' } } : record,
       )
-    await this.provide(host, wanted, true)
   }
 
   /** Changes no volume. @throws PluginError if a host of the volume is unreachable, or if it is unclear which copy is meant */
