@@ -124,6 +124,27 @@ describe('the backups of mounts with a mode', () => {
     assert.equal(bench.readFile('web', '/cache/page'), 'page')
   })
 
+  it('give no advice about a pause that was measured with other modes', async () => {
+    const noticeKinds = async (): Promise<string[]> =>
+      (await bench.reports()).flatMap(({ service, notices = [] }) =>
+        service === 'web' ? notices.map(({ kind }) => kind) : [],
+      )
+    bench.settings = {}
+    await deploy()
+    mock.method(Freezer.prototype, 'whileFrozen', async (_: unknown, work: (signal: AbortSignal) => Promise<void>) => {
+      await work(new AbortController().signal)
+      return 9000
+    })
+    await backUp()
+    await bench.apply(file)
+    assert.deepEqual(await noticeKinds(), ['slow'])
+    bench.settings = { data: { uploads: 'write-once' } }
+    await bench.apply(file)
+    assert.deepEqual(await noticeKinds(), [])
+    await backUp()
+    assert.deepEqual(await noticeKinds(), ['slow'])
+  })
+
   const endings: Record<string, () => Promise<unknown>> = {
     'the mode is removed': () => {
       bench.settings = {}

@@ -243,7 +243,7 @@ export class BackupRuns {
     const { at } = copy.upload
     const { latestAt } = this.#history.stateOf(repositoryKey)
     const notices = uploadNotices(task, copy, latestAt === undefined ? 0 : now() - startedAt, separation)
-    this.#history.note(repositoryKey, { latestAt: Math.max(latestAt ?? 0, at), notices })
+    this.#history.note(repositoryKey, { latestAt: Math.max(latestAt ?? 0, at), notices, dataModes: task.job.dataModes })
     const previous = this.#history.stateOf(key)
     // A gap after a failure says nothing about the next gap, and neither does a backup that was made early.
     const spacing = Math.max(task.interval, previous.at > 0 && !previous.failure ? at - previous.at : 0)

@@ -1,6 +1,7 @@
 /** Runs the backups and verifications of this host's plans when they are due. Needs neither the agent nor a quorum. */
 
 import { existsSync, readdirSync } from 'node:fs'
+import { isDeepStrictEqual } from 'node:util'
 import type { BackupNotice, BackupReport } from 'registry/backup-reports'
 import type { Millis } from 'registry/model'
 import type { BackupChange, BackupJob, DataSet, ReceivedBackup } from '../../model/backups/recovery-plan.ts'
@@ -216,7 +217,10 @@ export class Scheduler {
 
   #noticesOf(task: UploadTask): BackupNotice[] {
     const state = this.#history.stateOf(task.repositoryKey)
-    return [...repositoryNotices(task, state, this.#context.host, this.#context.now()), ...(state.notices ?? [])]
+    // Advice about the speed may name a line that the user has added since.
+    const hasSameModes = isDeepStrictEqual(state.dataModes, task.job.dataModes)
+    const ofUpload = (state.notices ?? []).filter(({ kind }) => hasSameModes || kind !== 'slow')
+    return [...repositoryNotices(task, state, this.#context.host, this.#context.now()), ...ofUpload]
   }
 
   /** Makes a backup due at once if its repository has vanished. Requests to a further target may cost money, so only an upload looks there. */

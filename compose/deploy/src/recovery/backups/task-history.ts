@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs'
 import type { BackupNotice } from 'registry/backup-reports'
 import type { Millis } from 'registry/model'
+import type { HostDataModes } from '../../model/data-modes.ts'
 import { messageOf } from '../../model/errors.ts'
 import type { RecoveryContext } from '../context.ts'
 
@@ -28,6 +29,8 @@ export interface TaskState {
   latestAt?: Millis
   /** About the last successful upload. */
   notices?: BackupNotice[]
+  /** The modes with which the last successful upload was made. */
+  dataModes?: HostDataModes | undefined
 }
 
 const file = 'history.json'
