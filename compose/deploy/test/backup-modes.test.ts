@@ -220,3 +220,22 @@ describe('a standby that has only backups', () => {
     assert.equal(bench.stored, 'saved saved')
   })
 })
+
+describe('the mirror of a unit with disposable data', () => {
+  let bench: UnitBench
+  beforeEach(() => {
+    bench = new UnitBench()
+  })
+  afterEach(() => bench.close())
+
+  it('is updated while the disposable directory is missing', async () => {
+    bench.settings = { failover: true, 'takeover-after': '20s', data: { './cache': 'disposable' } }
+    await bench.protect(site({ web: { volumes: ['uploads:/uploads', './cache:/cache'] } }))
+    fs.rmSync(bench.pathOf('web', '/cache'), { recursive: true })
+    await bench.untilRound()
+    bench.cutPower('host1')
+    await bench.pass(200)
+    assert.equal(bench.stored, 'later later')
+    assert.deepEqual(read(bench.pathOf('web', '/cache')), {})
+  })
+})

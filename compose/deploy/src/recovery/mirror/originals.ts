@@ -1,4 +1,5 @@
 /** Describes the volumes and paths that the owner copies to the mirror. */
+import fs from 'node:fs'
 import { MountTable } from '../../helper/files/mount-table.ts'
 import { isWithin, toBuffer } from '../../helper/protocol.ts'
 import type { RecoveryContext } from '../context.ts'
@@ -27,14 +28,15 @@ const pathLengthMax = 3800
 /** A pool of disks such as mergerfs reports the time of only one disk's directory. */
 const reliableDirectories = /^(ext4|xfs|btrfs|zfs|f2fs|bcachefs|tmpfs)$/
 
-export function originalOf({ root }: RecoveryContext, { item }: UnitPart, { all }: UnitParts): Original {
+export function originalOf(context: RecoveryContext, { item }: UnitPart, { all }: UnitParts): Original {
+  const { root } = context
   const { place } = item
   const excluded = place.mountsBelow.length === 0 ? [] : new MountTable(root).networkPointsBelow(place.path)
   const included = all.filter((part) => isWithin(part.item.place.path, place.path))
   const mode = included.every((part) => part.item.mode === item.mode) ? item.mode : undefined
   return {
     item,
-    top: root + place.path,
+    top: mode === 'disposable' && place.type === 'missing' ? createStandIn(context) : root + place.path,
     excluded: excluded.map((point) => root + point),
     mode,
     hasReliableTimes: hasReliableTimes(place),
@@ -42,6 +44,13 @@ export function originalOf({ root }: RecoveryContext, { item }: UnitPart, { all 
     mayHaveReflinks: ['xfs', 'btrfs'].includes(place.fileSystem),
     isFrozen: mode === undefined && included.some(({ job }) => job.pauseMax > 0),
   }
+}
+
+/** An empty directory as Docker would create it. A deleted cache must not stop the rounds of the unit's other data. */
+function createStandIn({ files }: RecoveryContext): string {
+  const path = `${files.directory}/empty-directory`
+  if (fs.mkdirSync(path, { recursive: true }) !== undefined) fs.chmodSync(path, 0o755)
+  return path
 }
 
 export const missingOriginal = ({ host }: RecoveryContext, { item }: Original): Error =>
