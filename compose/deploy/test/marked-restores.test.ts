@@ -138,3 +138,37 @@ describe('an empty volume', () => {
     assert.deepEqual(directoryOf(bench, 'web', '/spool'), { entries: ['seed'], mode: '2770' })
   })
 })
+
+describe('a deployed file in a disposable directory', function () {
+  this.timeout(90_000)
+  const file = { web: { volumes: ['rows:/rows', './tmp:/tmp'] } }
+  let bench: UnitBench
+  beforeEach(async () => {
+    bench = new UnitBench()
+    bench.settings = { failover: true, 'takeover-after': '20s', data: { './tmp': 'disposable' } }
+    put(bench.directory, { 'tmp/.htaccess': 'deny' })
+    await bench.apply(file)
+    await bench.advance(60_000)
+    await bench.untilRoles('host1 host2 armed')
+    await bench.untilRound()
+  })
+  afterEach(() => bench.close())
+
+  async function assertReturnsWithUp(): Promise<void> {
+    assert.deepEqual(directoryOf(bench, 'web', '/tmp').entries, [])
+    await bench.apply(file)
+    assert.equal(bench.readFile('web', '/tmp/.htaccess'), 'deny')
+  }
+
+  it('returns with the next deployment after a takeover', async () => {
+    bench.cutPower('host1')
+    await bench.untilRoles('host2 host1 unarmed')
+    await assertReturnsWithUp()
+  })
+
+  it('returns with the next deployment after a restore', async () => {
+    await bench.expect('backup now shop')
+    await bench.during(bench.expect('restore --yes shop'))
+    await assertReturnsWithUp()
+  })
+})

@@ -23,7 +23,11 @@ export function manifestEntryOf(project: string, { source }: Pick<DataItem, 'sou
 export function manifestsTextOf(root: string, project: string, items: readonly DataItem[]): string | undefined {
   const parts = items.flatMap((item) => {
     const entry = manifestEntryOf(project, item)
-    return entry ? [[item.name, manifestPartOf(root, entry)]] : []
+    if (entry === undefined) return []
+    const part = manifestPartOf(root, entry)
+    // The copy has no entries, so the next deployment must write its files again.
+    if (item.mode === 'disposable') part.copies = part.copies.filter(([path]) => path === '')
+    return [[item.name, part]]
   })
   return parts.length === 0 ? undefined : JSON.stringify(Object.fromEntries(parts))
 }

@@ -135,8 +135,7 @@ function serviceCopyOf(
   const { files, host, root } = context
   const { job, items, skipped, description } = observation
   const { project, service, epoch, isNew, revision, interval } = job
-  const keptItems = items.filter(isKept)
-  const manifests = manifestsTextOf(root, project, keptItems)
+  const manifests = manifestsTextOf(root, project, items)
   const at = staged.at - (staged.at % 1000)
   const facts: SnapshotFacts = {
     ...shared,
