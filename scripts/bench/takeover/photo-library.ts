@@ -28,6 +28,8 @@ interface PhotoEvent {
 
 export class PhotoLibrary {
   readonly #shop: Shop
+  /** The photos that a check of the live data has reported. Their rows stay in the database. */
+  readonly #reported = new Set<number>()
 
   constructor(shop: Shop) {
     this.#shop = shop
@@ -54,7 +56,10 @@ export class PhotoLibrary {
   checkLiveData(title: string, host: HostName, roundLength: number): Verdict {
     const shop = this.#shop
     const rows = `docker exec ${shop.name}-db-1 sh -c '${psql} -c "COPY photos TO STDOUT CSV"'`
-    return this.#judge(title, this.#check(host, rows, shop.mountOf(host, 'library', '/photos')), roundLength)
+    const check = this.#check(host, rows, shop.mountOf(host, 'library', '/photos'))
+    const faults = check.faults.filter(({ id }) => !this.#reported.has(id))
+    for (const { id } of faults) this.#reported.add(id)
+    return this.#judge(title, { ...check, faults }, roundLength)
   }
 
   /** Starts PostgreSQL on the copy, which recovers as after a power cut. */
