@@ -6,7 +6,7 @@ import type { Host } from '../engine/hosts.ts'
 import type { ContainerDetails, MountRequest } from '../model/docker-shapes.ts'
 import { createHelper } from './helper-container.ts'
 
-/** Fills those of the volumes that the existing container mounts, by creating a container of the same image that never starts. */
+/** Creates a temporary container, so that Docker copies the image's files into these volumes. Skips the volumes that `container` does not mount. */
 export async function fillFromImage(
   host: Host,
   container: ContainerDetails,

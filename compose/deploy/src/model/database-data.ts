@@ -1,4 +1,4 @@
-/** Recognizes the data directories of common databases, by the image and the path in the container. Knows no embedded database. Pure. */
+/** Recognizes the data directories of common databases, by the image and the path in the container. Does not recognize embedded databases such as SQLite. Pure. */
 import { posix } from 'node:path'
 import type { ComposeService } from './placement/compose-project.ts'
 import { contains } from './placement/project-data.ts'

@@ -2,8 +2,8 @@
  * The mounts of the host, whose root directory is mounted at `root`. Any call on a network mount can wait forever for its server, so
  * this table tells where a path lies without such a call.
  *
- * Later mounts do not always propagate into a container, so the table has two views: that of this container, and that of the host's
- * first process. A path is on a network mount if either view says so.
+ * Later mounts do not always propagate into a container, so the table reads the mounts of this container and the mounts of the
+ * host's PID 1. A path counts as a network mount if it is a network mount in either list.
  */
 import { readFileSync } from 'node:fs'
 import { posix } from 'node:path'

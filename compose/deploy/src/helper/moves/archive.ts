@@ -12,7 +12,7 @@ import { type EarlyCopies, keepOnly } from './early-copies.ts'
 import { type ManifestPart, manifestPartOf } from './manifest-part.ts'
 import { contentAt } from './survey.ts'
 
-/** The pass `early` runs beside the service. The pass `rest` completes that copy, and begins with a frame that lists the files to keep. */
+/** The pass `early` runs before the service stops. The pass `rest` completes that copy, and begins with a frame that lists the files to keep. */
 export type ArchivedItem = MovedItem & { pass?: 'early' | 'rest' }
 
 interface Trailer {
