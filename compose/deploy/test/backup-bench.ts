@@ -68,7 +68,10 @@ export class BackupBench extends RollingBench {
   constructor(world?: BackupBench['world']) {
     super(composeDouble('5.5'))
     this.world = world ?? { time: Date.now(), targets: this.rootOf('targets') }
-    this.restic = new ResticDouble(this.world.targets)
+    this.restic = new ResticDouble(this.world.targets, (path) => {
+      const host = Object.keys(this.clockErrors).find((name) => path.startsWith(`${this.rootOf(name)}/`))
+      return this.time + (this.clockErrors[host ?? ''] ?? 0)
+    })
     this.isRolling = false
     this.checksData = false
     for (const [at, engine] of this.engines.entries()) {

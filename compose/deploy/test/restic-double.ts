@@ -17,10 +17,12 @@ export class ResticDouble implements Restic {
   /** By `ADDRESS:PORT`. */
   readonly servers = new Map<string, RestServerSettings>()
   readonly #directory: string
+  readonly #clockAt: (path: string) => number
 
-  /** @param directory holds the repositories of further targets */
-  constructor(directory: string) {
+  /** @param directory holds the repositories of further targets @param clockAt the time on the host that has this path */
+  constructor(directory: string, clockAt = (_path: string) => Date.now()) {
     this.#directory = directory
+    this.#clockAt = clockAt
   }
 
   readonly startRestServer: StartRestServer = async (settings) => {
@@ -62,15 +64,24 @@ export class ResticDouble implements Restic {
     signal?.throwIfAborted()
     const id = randomBytes(8).toString('hex')
     for (const each of paths) copy(join(cwd, each), `${path}/data/${id}/${each}`)
-    fs.writeFileSync(`${path}/snapshots/${id}`, JSON.stringify({ id, time: new Date(at), tags }))
-    // The time of the arrival, on the test's clock.
-    fs.utimesSync(`${path}/snapshots/${id}`, new Date(at), new Date(at))
+    this.#saveSnapshot(path as string, { id, time: new Date(at).toISOString(), tags })
+  }
+
+  async copy(repository: Repository, source: Repository, ids: readonly string[]): Promise<void> {
+    const path = await this.#open('copy', repository)
+    const from = this.#pathOf('copy', source)
+    const present = snapshotsAt(path).map(({ id, original }) => original ?? id)
+    for (const snapshot of snapshotsAt(from).filter(({ id }) => ids.includes(id))) {
+      const { original = snapshot.id } = snapshot
+      if (present.includes(original)) continue
+      const id = randomBytes(8).toString('hex')
+      copy(`${from}/data/${snapshot.id}`, `${path}/data/${id}`)
+      this.#saveSnapshot(path, { ...snapshot, id, original })
+    }
   }
 
   async list(repository: Repository): Promise<ResticSnapshot[]> {
-    const folder = `${await this.#open('list', repository)}/snapshots`
-    const ids = fs.existsSync(folder) ? fs.readdirSync(folder) : []
-    return ids.map((id) => JSON.parse(fs.readFileSync(`${folder}/${id}`, 'utf8')))
+    return snapshotsAt(await this.#open('list', repository))
   }
 
   async read(repository: Repository, id: string, path: string): Promise<string> {
@@ -108,6 +119,14 @@ export class ResticDouble implements Restic {
     await this.#open('unlock', repository)
   }
 
+  /** The time of the file is the arrival, on the test's clock. */
+  #saveSnapshot(path: string, snapshot: ResticSnapshot): void {
+    const file = `${path}/snapshots/${snapshot.id}`
+    const arrival = new Date(this.#clockAt(path))
+    fs.writeFileSync(file, JSON.stringify(snapshot))
+    fs.utimesSync(file, arrival, arrival)
+  }
+
   async #open(operation: string, repository: Repository): Promise<string> {
     this.calls.push(`${operation} ${repository.title}`)
     await this.intercept(`${operation} ${repository.title}`)
@@ -132,6 +151,11 @@ export class ResticDouble implements Restic {
       throw new Error(`the backup password does not open the repository on ${title}`)
     return path
   }
+}
+
+function snapshotsAt(path: string): ResticSnapshot[] {
+  const ids = fs.existsSync(`${path}/snapshots`) ? fs.readdirSync(`${path}/snapshots`) : []
+  return ids.map((id) => JSON.parse(fs.readFileSync(`${path}/snapshots/${id}`, 'utf8')))
 }
 
 /** With a filter, Node also copies the modes of directories. */

@@ -12,7 +12,8 @@ export const recoveryService = 'rollcall-recovery'
 
 /** One place to which a host uploads the data of one service, or a repository that the host verifies. Times are by the wall clock. */
 export interface BackupReport {
-  kind: 'upload' | 'verification'
+  /** `history` is the verification of a repository that no longer gets backups, until the host has passed its backups on. */
+  kind: 'upload' | 'verification' | 'history'
   project: string
   service: string
   /** The host that has the data, if the service has separate data on several hosts. Otherwise ''. */
@@ -30,6 +31,8 @@ export interface BackupReport {
   failure: string
   /** For an upload, the greatest age that the newest backup at the target reaches, as last measured. Version 0.7.0 does not measure it. */
   lossWindow?: Millis
+  /** For a verification or a history, the time of the oldest backup in the repository. Absent before the first backup, and up to version 0.8.0. */
+  oldestAt?: Millis
   /** Absent if there are none. */
   notices?: BackupNotice[]
 }
@@ -41,17 +44,20 @@ export interface BackupNotice {
    * - `slow`: the pause or the duration approaches its limit, services had to be frozen separately, or a mount needs another setting or place.
    * - `vanished`: the repository has vanished with the earlier backups.
    * - `clock`: a backup has a future date.
+   * - `full`: the receiver refuses the uploads, because it lacks room.
+   * - `thinned`: the receiver has deleted recent backups early, to make room.
+   * - `stranded`: the host cannot pass a history on to the receiver.
    */
-  kind: 'omitted' | 'slow' | 'vanished' | 'clock'
+  kind: 'omitted' | 'slow' | 'vanished' | 'clock' | 'full' | 'thinned' | 'stranded'
   /** A clause in lower case, which sentences with the remedy may follow. It has no final period. */
   text: string
 }
 
 /** Follows the rows of the reports, and refers to them by position. Version 0.7.0 skips it as an invalid report. */
 type NoticeRow = [kind: BackupNotice['kind'], text: string, positions: number[]]
-type Field = Exclude<keyof BackupReport, 'notices' | 'lossWindow'>
+type Field = Exclude<keyof BackupReport, 'notices' | 'lossWindow' | 'oldestAt'>
 
-/** In the order of a row. `lossWindow` may follow. */
+/** In the order of a row. The values of `optionalFields` may follow, with null for an absent value. */
 const fieldTypes: Record<Field, string> = {
   kind: 'string',
   project: 'string',
@@ -65,8 +71,17 @@ const fieldTypes: Record<Field, string> = {
   since: 'number',
 }
 const fields = Object.keys(fieldTypes) as Field[]
+const optionalFields = ['lossWindow', 'oldestAt'] as const
 /** The most urgent kind is first. */
-const noticeKinds: readonly unknown[] = ['vanished', 'clock', 'slow', 'omitted'] satisfies BackupNotice['kind'][]
+const noticeKinds: readonly unknown[] = [
+  'full',
+  'vanished',
+  'stranded',
+  'clock',
+  'thinned',
+  'slow',
+  'omitted',
+] satisfies BackupNotice['kind'][]
 const prefix = 'backups'
 const failureLengthMax = 400
 const noticeLengthMax = 600
@@ -78,15 +93,17 @@ export function backupMeta(reports: readonly BackupReport[]): Meta {
   const sorted = reports
     .toSorted((one, other) => rank(one) - rank(other))
     .map((report) => ({ ...report, failure: report.failure.slice(0, failureLengthMax) }))
-  const rows = [
-    ...sorted.map((report) => fields.map((field) => report[field]).concat(report.lossWindow ?? [])),
-    ...noticeRows(sorted),
-  ]
+  const rows = [...sorted.map(rowOf), ...noticeRows(sorted)]
     .map((row) => JSON.stringify(row))
     // Meta limits bytes.
     .map((row) => row.replace(/[^ -~]/g, (each) => `\\u${each.charCodeAt(0).toString(16).padStart(4, '0')}`))
   while (rows.join().length > metaCapacity()) rows.pop()
   return textAsMeta(prefix, rows.join())
+}
+
+function rowOf(report: BackupReport): unknown[] {
+  const row = [...fields, ...optionalFields].map((field) => report[field])
+  return row.slice(0, row.findLastIndex((value) => value !== undefined) + 1)
 }
 
 /** Stores each text once, because the reports for all targets repeat it. */
@@ -113,8 +130,10 @@ export function readBackupReports(meta: Meta | null | undefined): BackupReport[]
       .flatMap((row, position) => {
         if (!fields.every((field, at) => typeof row?.[at] === fieldTypes[field])) return []
         const report = Object.fromEntries(fields.map((field, at) => [field, row[at]])) as unknown as BackupReport
-        const lossWindow = row[fields.length]
-        if (typeof lossWindow === 'number' && lossWindow >= 0 && lossWindow < 1e14) report.lossWindow = lossWindow
+        for (const [at, field] of optionalFields.entries()) {
+          const value = row[fields.length + at]
+          if (typeof value === 'number' && value >= 0 && value < 1e14) report[field] = value
+        }
         const notices = allNotices.flatMap(([kind, text, positions]) =>
           positions.includes(position) ? { kind, text } : [],
         )

@@ -1,5 +1,6 @@
 /** The records of projects and volumes, which `store/records.ts` keeps in the registry. Field names are stored; never rename them. */
 
+import type { Millis } from 'registry/model'
 import type { BackupAssignment, RestoreRecord, UpdateMark } from './backups/backup-records.ts'
 import { type DataModes, dataModesAt, type HostDataModes } from './data-modes.ts'
 import type { ContainerSummary, Volume } from './docker-shapes.ts'
@@ -87,6 +88,8 @@ export interface ProjectRecord {
   dataModes?: DataModes | undefined
   /** By the name of the repository. */
   backups?: Record<string, BackupAssignment>
+  /** From `x-rollcall.keep-backups` at the last deployment, or its default. */
+  keepBackups?: Millis
   /** The highest epoch of the backups. Outlasts `backups`. */
   backupEpoch?: number
   /** Oldest first. */

@@ -1,6 +1,6 @@
 /** How restic reaches each kind of repository. */
 import { hash } from 'node:crypto'
-import { existsSync } from 'node:fs'
+import { existsSync, statSync } from 'node:fs'
 import type { BackupJob, BackupSettings, BackupSource, DataSet, FurtherTarget } from '../model/backups/recovery-plan.ts'
 import { readableTargets, repositoryNameOf } from '../model/backups/recovery-plan.ts'
 import { type Snapshot, snapshotOf } from '../model/backups/snapshots.ts'
@@ -8,6 +8,7 @@ import type { RecoveryContext } from './context.ts'
 import type { RecoveryFiles } from './recovery-files.ts'
 import { restServerPort } from './rest-server.ts'
 import type { Repository } from './restic.ts'
+import { isLocal } from './restic-process.ts'
 
 export function requireSettings({ files, host }: RecoveryContext): BackupSettings {
   const settings = files.settings()
@@ -55,9 +56,18 @@ function targetAt(context: RecoveryContext, url: string): FurtherTarget {
   return target
 }
 
-/** Without the snapshots of other programs. */
-export const snapshotsIn = async ({ restic }: RecoveryContext, repository: Repository): Promise<Snapshot[]> =>
-  (await restic.list(repository)).flatMap((each) => snapshotOf(each) ?? [])
+/** Without the snapshots of other programs. rest-server lets no sender replace a file, so the time of a snapshot's file is its arrival. */
+export async function snapshotsIn({ restic }: RecoveryContext, repository: Repository): Promise<Snapshot[]> {
+  const snapshots = (await restic.list(repository)).flatMap((each) => snapshotOf(each) ?? [])
+  if (!isLocal(repository)) return snapshots
+  return snapshots.flatMap((snapshot) => {
+    const file = statSync(`${repository.url}/snapshots/${snapshot.id}`, { throwIfNoEntry: false })
+    return file ? { ...snapshot, arrivedAt: Math.floor(file.mtimeMs) } : []
+  })
+}
+
+export const hasLocalRepository = ({ files }: RecoveryContext, set: DataSet): boolean =>
+  existsSync(`${files.repositories}/${repositoryNameOf(set)}/config`)
 
 /** This small repository proves a target's password. restic cannot list a target's repositories, so the tags of its snapshots name them. */
 export const indexName = 'password-check'

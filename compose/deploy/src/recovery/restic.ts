@@ -31,18 +31,21 @@ export interface Upload {
   signal?: AbortSignal | undefined
 }
 
-/** restic adds the summary since version 0.17. */
-type ListedSnapshot = ResticSnapshot & { summary?: { backup_end: string } }
-
 export interface Restic {
-  /** Creates the repository unless it exists. @returns the ID of the repository */
-  prepare(repository: Repository): Promise<string>
+  /**
+   * Creates the repository unless it exists.
+   * @param model a repository with the same password. The new repository divides files in the same way, so copied snapshots share its data
+   * @returns the ID of the repository
+   */
+  prepare(repository: Repository, model?: Repository): Promise<string>
   /** Whether a receiving host says that the repository does not exist. Starts no process, and never fails. */
   isMissing(repository: Repository): Promise<boolean>
   /** Creates no snapshot unless all files were read. Skips a file whose inode, size, mtime and ctime are unchanged. */
   upload(repository: Repository, upload: Upload): Promise<void>
+  /** Adds these snapshots of a repository with the same password to a local repository, under new IDs. Skips those that were copied before. */
+  copy(repository: Repository, source: Repository, ids: readonly string[], signal?: AbortSignal): Promise<void>
   /** Empty if the repository does not exist. */
-  list(repository: Repository): Promise<ListedSnapshot[]>
+  list(repository: Repository): Promise<ResticSnapshot[]>
   /** The content of one file of a snapshot. */
   read(repository: Repository, id: string, path: string): Promise<string>
   /** Writes the content of one directory of a snapshot. */
@@ -93,8 +96,12 @@ export class ResticProgram implements Restic {
     this.#settings = { ...defaults, ...settings }
   }
 
-  async prepare(repository: Repository): Promise<string> {
-    const create = (): Promise<string> => this.#request(repository, ['init', '--json'])
+  async prepare(repository: Repository, model?: Repository): Promise<string> {
+    const init = (): Promise<string> => this.#request(repository, ['init', '--json'])
+    const create = (): Promise<string> =>
+      model
+        ? this.#request(withSource(repository, model), ['init', '--json', '--copy-chunker-params']).catch(init)
+        : init()
     return JSON.parse(await this.#request(repository, ['cat', 'config']).catch(onFailure('missing', create))).id
   }
 
@@ -116,7 +123,12 @@ export class ResticProgram implements Restic {
     await (isLive ? run.catch(onFailure('incomplete', () => {})) : run)
   }
 
-  async list(repository: Repository): Promise<ListedSnapshot[]> {
+  async copy(repository: Repository, source: Repository, ids: readonly string[], signal?: AbortSignal): Promise<void> {
+    for (let at = 0; at < ids.length; at += idsPerRun)
+      await this.#change(withSource(repository, source), ['copy', ...ids.slice(at, at + idsPerRun)], { signal })
+  }
+
+  async list(repository: Repository): Promise<ResticSnapshot[]> {
     return JSON.parse(await this.#request(repository, ['snapshots', '--json']).catch(onFailure('missing', () => '[]')))
   }
 
@@ -212,6 +224,17 @@ export class ResticProgram implements Restic {
     return run
   }
 }
+
+/** restic takes the credentials of both repositories from the same variables, so at most one of them may be remote. */
+const withSource = (repository: Repository, { url, password, environment }: Repository): Repository => ({
+  ...repository,
+  environment: {
+    ...environment,
+    ...repository.environment,
+    RESTIC_FROM_REPOSITORY: url,
+    RESTIC_FROM_PASSWORD: password,
+  },
+})
 
 /** Asks rest-server for the repository's configuration file. Undefined for other kinds of repository, and without a response. */
 async function probeReceiver({ url, environment = {} }: Repository): Promise<http.IncomingMessage | undefined> {

@@ -61,6 +61,7 @@ import type { RestServer } from './rest-server.ts'
 import { type DownloadedItem, onlyEntryOf, RestoredData } from './restored-data.ts'
 import { Stagings } from './staging.ts'
 import { transferProgress } from './transfer-progress.ts'
+import { saveKeepFor } from './upkeep/project-retention.ts'
 
 export type RecoveryOperations = ReturnType<typeof planOperations> &
   ReturnType<typeof restoreOperations> &
@@ -160,6 +161,7 @@ function planOperations(context: RecoveryContext, process: ProcessControl) {
           (each) => repositoryNameOf(each) === repositoryNameOf(set) && each.epoch === set.epoch,
         )?.credential
       if (networks.length > 0) files.saveNetworks(project, networks)
+      if (plan.keepFor !== undefined) saveKeepFor(files, project, plan.keepFor)
       files.savePlan(project, plan)
       files.setSwapping(project, false)
       await reconcileProcess()

@@ -55,7 +55,7 @@ export class RecoveryWorker {
     this.#freezer = new Freezer(context)
     this.#stagings = new Stagings(context, this.#freezer)
     this.#scheduler = new Scheduler(context, this.#stagings)
-    this.#standby = new StandbyData(context, new StandbyBackups(context, (job) => this.#scheduler.damageOf(job)))
+    this.#standby = new StandbyData(context, new StandbyBackups(context, (job) => this.#scheduler.upkeep.damageOf(job)))
     this.#withAgent = sharingClient(connect)
     this.#jobs = new ScheduledJobs(context, this.#withAgent)
     this.#startedAt = context.now()
@@ -72,7 +72,7 @@ export class RecoveryWorker {
     const context = this.#context
     let index = 0
     return Promise.all([
-      this.#scheduler.removeStaleLocks(),
+      this.#scheduler.upkeep.removeStaleLocks(),
       repeat(context, 'receive backups', 1000, () => this.receive()),
       repeat(context, 'start the backups', 5000, async () => void this.startDue()),
       repeat(context, 'run the scheduled jobs', 2000, async () => this.#jobs.startSteps()),
@@ -90,7 +90,7 @@ export class RecoveryWorker {
   }
 
   receive(): Promise<void> {
-    return this.#scheduler.serve()
+    return this.#scheduler.upkeep.serve()
   }
 
   backUpNow(names: readonly string[], isForStandby: boolean): Promise<Record<string, BackupOutcome>> {

@@ -119,6 +119,7 @@ export const projectSchema = (project: string): z.ZodMiniType =>
     restore: z.optional(restore),
     dataModes: z.optional(textMap),
     backups: z.optional(z.record(text, assignment)),
+    keepBackups: z.optional(z.number().check(z.positive())),
     backupEpoch: z.optional(z.int()),
     updateMarks: z.optional(z.array(updateMark)),
     failovers: z.optional(z.record(text.check(z.regex(/^\w[\w.-]*$/)), failover)),

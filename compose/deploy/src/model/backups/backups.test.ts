@@ -5,7 +5,6 @@ import { unsupportedKeys } from '../placement/unsupported.ts'
 import { chooseBackups } from './backup-choice.ts'
 import type { Backup } from './backup-order.ts'
 import { backupPolicyOf, checkedDefault, meantBackupLabel } from './backup-policy.ts'
-import { expiredSnapshots } from './retention.ts'
 import { directoryNameOf, snapshotOf, tagsOf } from './snapshots.ts'
 
 const hour = 3_600_000
@@ -86,47 +85,6 @@ describe('the choice of a backup', () => {
       assert.equal(chooseBackup([released, newest], undefined, now), newest)
     const afterTakeover = backup(1, 2)
     assert.equal(chooseBackup([newest, afterTakeover], undefined, now), afterTakeover)
-  })
-
-  it('thins out old backups, but keeps the highest counters, backups before updates and those of other clusters', () => {
-    const kept = (all: Backup[], at = now) => {
-      const snapshots = all.map((each) => ({ ...each, id: `${each.counter}` }))
-      const expired = expiredSnapshots(snapshots, 'own', at)
-      return snapshots.flatMap((each) => (expired.includes(each) ? [] : (now - each.at) / hour))
-    }
-    // Two backups a day for 50 days. `now` is the start of a Thursday.
-    const regular = Array.from({ length: 100 }, (_, at) => counted(200 - at, 1 + 12 * at))
-    const ages = [1, 13, 25, 49, 73, 97, 121, 145, 241, 409]
-    assert.deepEqual(kept(regular), ages)
-    assert.deepEqual(kept(regular, now + 9000 * hour), ages)
-    const special = [
-      counted(3, -720),
-      counted(2, 2000, { isBeforeUpdate: true }),
-      counted(1, 3000, { cluster: 'other' }),
-    ]
-    assert.deepEqual(kept([...regular, ...special]), [...ages, -720, 2000, 3000])
-    assert.ok(kept([...regular, counted(201, 90_000)]).includes(90_000))
-  })
-
-  it('keeps the backups from before a new mode as long as the later backups of the same data', () => {
-    const day = 24
-    const replaced = counted(9, 1, {
-      epoch: 3,
-      isNew: true,
-      data: { data: { key: 'shop_data', id: 'b', isNew: true } },
-    })
-    const afterChange = counted(8, 20 * day, { epoch: 2, sizes: { data: 1, cache: 0 }, disposable: ['cache'] })
-    const beforeChange = [7, 6, 5].map((counter) =>
-      counted(counter, 40 * day - counter, { epoch: 1, sizes: { data: 1, cache: 1 } }),
-    )
-    const expired = (all: Backup[]) =>
-      expiredSnapshots(
-        all.map((each) => ({ ...each, id: '' })),
-        'own',
-        now,
-      )
-    assert.deepEqual(expired([replaced, afterChange, ...beforeChange]), [])
-    assert.equal(expired([replaced, { ...afterChange, disposable: undefined }, ...beforeChange]).length, 2)
   })
 
   it('asks no question about a disposable directory that has replaced another directory', () => {

@@ -100,10 +100,21 @@ export interface ReceivedBackup extends DataSet {
   credential?: string | undefined
 }
 
+/** Backups that go to another host, while this host may have a repository with their history. */
+export interface HeldBackup extends DataSet {
+  epoch: number
+  /** Where the history belongs. Undefined if no other host receives the backups. */
+  receiver?: { name: string; address: string } | undefined
+}
+
 /** The part of one host in the backups of one project. */
 export interface RecoveryPlan {
   jobs: BackupJob[]
   received: ReceivedBackup[]
+  /** A host also holds the history of each of its jobs. */
+  held?: HeldBackup[] | undefined
+  /** The value of `x-rollcall.keep-backups`. Undefined keeps the host's former value. */
+  keepFor?: Millis | undefined
   /** All services of the project that have backups, on any host. */
   services?: string[] | undefined
   /** As in `ProjectPlace`. */
@@ -117,4 +128,4 @@ export type BackupSource =
   | { kind: 'host'; name: string; url: string; user: string; secret: string; password: string }
 
 /** After a takeover, these replace the service's entries in the plan of its project. Not stored. */
-export type BackupChange = Pick<DataSet, 'project' | 'service'> & Pick<RecoveryPlan, 'jobs' | 'received'>
+export type BackupChange = Pick<DataSet, 'project' | 'service'> & Pick<RecoveryPlan, 'jobs' | 'received' | 'held'>

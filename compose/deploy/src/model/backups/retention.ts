@@ -1,51 +1,159 @@
-/** Decides which snapshots of a repository are deleted. restic's own policies would trust the clock of the sender. Pure. */
+/**
+ * Decides which snapshots of a repository are deleted. Pure.
+ *
+ * Each period keeps its first backup, so no later upload can displace that backup, whatever its date and tags say. The periods follow the
+ * times of arrival. The sender's dates can only keep further backups, which matters after a copy of the repository has lost those times.
+ */
+import { rfc3339Time } from 'registry/go-time'
 import type { Millis } from 'registry/model'
 import { keptRevisionsMax } from '../revision.ts'
 import { newestFirst, type Snapshot } from './snapshots.ts'
 
-const day: Millis = 86_400_000
-const formerDataAge: Millis = 28 * day
+export interface RetentionFacts {
+  cluster: string | undefined
+  /** The value of `x-rollcall.keep-backups`. */
+  keepFor: Millis
+  /** The time that has certainly passed since this reading of the clock. Negative for the future. */
+  ageOf(time: Millis): Millis
+  /** The newest snapshot at the last successful verification. */
+  verifiedId?: string | undefined
+  /** The IDs of the snapshots that each copy of a history has added. Another host states their times, so they displace no other snapshots. */
+  imports?: readonly (readonly string[])[] | undefined
+}
+
+interface Retention {
+  expired: Snapshot[]
+  /** The further snapshots that may be deleted to make room, in the order of their deletion. */
+  dense: Snapshot[]
+}
+
+interface Period {
+  /** The greatest length. */
+  length: Millis
+  nameOf(time: Millis): number | string
+}
+
+/** Snapshots with the times that one clock has given them, the oldest first. */
+type Timeline = { snapshot: Snapshot; time: Millis }[]
+
+const hour: Millis = 3_600_000
+const day: Millis = 24 * hour
+const week: Millis = 7 * day
 /** 1970 began on a Thursday. */
 const firstMonday: Millis = 4 * day
+const newestCount = 3
+export const defaultKeepFor: Millis = 30 * day
+
+const hours: Period = { length: hour, nameOf: (time) => Math.floor(time / hour) }
+const days: Period = { length: day, nameOf: (time) => Math.floor(time / day) }
+const weeks: Period = { length: week, nameOf: (time) => Math.floor((time - firstMonday) / week) }
+const months: Period = {
+  length: 31 * day,
+  nameOf: (time) => rfc3339Time(time).slice(0, 'YYYY-MM'.length),
+}
 
 /** Never includes a snapshot of another cluster. */
-export function expiredSnapshots(all: readonly Snapshot[], cluster: string | undefined, now: Millis): Snapshot[] {
+export function retentionOf(all: readonly Snapshot[], facts: RetentionFacts): Retention {
+  const { cluster, ageOf, verifiedId } = facts
   const ranked = all.filter((each) => !each.cluster || each.cluster === cluster).sort(newestFirst)
-  const counted = ranked.filter(({ counter }) => counter !== undefined)
-  const last = [...ranked.slice(0, 3), ...counted.slice(0, 3)]
-  // Neither one clock that is ahead nor a time without backups lets anything expire.
-  const present = Math.min(now, ...[ranked[0], counted[0]].map((each) => each?.at ?? now))
-  const past = ranked.filter(({ at }) => at <= present)
-  const newestOfEach = (period: Millis, count: number): Snapshot[] =>
-    [...Map.groupBy(past, ({ at }) => Math.floor((at - firstMonday) / period)).values()]
-      .slice(0, count)
-      .map(([newest]) => newest as Snapshot)
-  // The data may have been replaced by mistake, so newer backups must not displace the backups of the former data.
-  const [, ...former] = Map.groupBy(ranked, ({ epoch, data }) => JSON.stringify([epoch, data])).values()
-  const kept = new Set([
-    ...last,
-    ...ranked.filter(({ at }) => present - at < day),
-    ...newestOfEach(day, 7),
-    ...newestOfEach(7 * day, 4),
+  const arrivals = timelineOf(ranked, arrivalOf)
+  const dates = timelineOf(ranked, ({ at }) => at).filter(({ time }) => ageOf(time) >= 0)
+  const arrived = arrivals.map(({ snapshot }) => snapshot)
+  const lasting = new Set([
+    ...ranked.slice(0, newestCount),
+    ...ranked.filter(({ counter }) => counter !== undefined).slice(0, newestCount),
+    ...arrived.slice(-newestCount),
+    ...ranked.filter(({ id }) => id === verifiedId),
     ...ranked.filter(({ isBeforeUpdate }) => isBeforeUpdate).slice(0, keptRevisionsMax),
-    ...recentGroups(former, present).flat(),
+    ...lastOfFormerData(ranked, arrived, facts),
+    ...dailyAndOlder(arrivals, facts),
+    ...dailyAndOlder(dates, facts),
   ])
-  return ranked.filter((each) => !kept.has(each))
-}
-
-/** A new mode of a mount divides the backups of the same data into two groups, and the older group then stays as long as the newer group. */
-function recentGroups(groups: readonly Snapshot[][], present: Millis): Snapshot[][] {
-  const recent: Snapshot[][] = []
-  for (const [position, group] of groups.entries()) {
-    const newer = groups[position - 1]
-    const continues = newer && newer === recent.at(-1) && hasOtherModes(newer[0] as Snapshot, group[0] as Snapshot)
-    if (continues || group.some(({ at }) => present - at < formerDataAge)) recent.push(group)
+  const hourly = new Set(
+    [arrivals, dates]
+      .flatMap((timeline) => firstOfEach(hours, timeline, facts))
+      .flatMap(({ snapshot, time }) => (ageOf(time) < day + hour ? snapshot : [])),
+  )
+  const others = arrived.filter((each) => !lasting.has(each) && !hourly.has(each))
+  const isRecent = (snapshot: Snapshot): boolean => ageOf(arrivalOf(snapshot)) < hour
+  return {
+    expired: others.filter((each) => !isRecent(each)),
+    dense: [...others.filter(isRecent), ...arrived.filter((each) => hourly.has(each) && !lasting.has(each))],
   }
-  return recent
 }
 
-/** A snapshot has no directory for shared data. */
-function hasOtherModes(newer: Snapshot, older: Snapshot): boolean {
-  const contentOf = ({ sizes, disposable }: Snapshot): string => JSON.stringify([Object.keys(sizes).sort(), disposable])
-  return !newer.isNew && contentOf(newer) !== contentOf(older)
+/** A further target does not tell the time of arrival. */
+export const arrivalOf = ({ arrivedAt, at }: Snapshot): Millis => arrivedAt ?? at
+
+const timelineOf = (ranked: readonly Snapshot[], timeOf: (snapshot: Snapshot) => Millis): Timeline =>
+  ranked
+    .toReversed()
+    .map((snapshot) => ({ snapshot, time: timeOf(snapshot) }))
+    .sort((one, other) => one.time - other.time)
+
+function dailyAndOlder(timeline: Timeline, facts: RetentionFacts): Snapshot[] {
+  const { keepFor } = facts
+  return [
+    ...reachingBack(Math.min(keepFor, week), days, timeline, facts),
+    ...(keepFor > week ? reachingBack(Math.min(keepFor, defaultKeepFor), weeks, timeline, facts) : []),
+    ...(keepFor > defaultKeepFor ? reachingBack(keepFor, months, timeline, facts) : []),
+  ]
+}
+
+/** Includes a backup with at least the age `span`. After a time without backups, as many periods stay as fit into the span. */
+function reachingBack(span: Millis, period: Period, timeline: Timeline, facts: RetentionFacts): Snapshot[] {
+  const { ageOf } = facts
+  const firsts = firstOfEach(period, timeline, facts)
+  const past = firsts.filter(({ time }) => ageOf(time) >= 0)
+  const latestPeriods = [...new Set(past.map(({ time }) => period.nameOf(time)))]
+    .reverse()
+    .slice(0, Math.floor(span / period.length))
+  const beyondSpan = past.findLast(({ time }) => ageOf(time) >= span)
+  return firsts
+    .filter(
+      (each) =>
+        ageOf(each.time) < span + period.length ||
+        each === beyondSpan ||
+        latestPeriods.includes(period.nameOf(each.time)),
+    )
+    .map(({ snapshot }) => snapshot)
+}
+
+function firstOfEach(period: Period, timeline: Timeline, { imports = [] }: RetentionFacts): Timeline {
+  const importNumbers = new Map(imports.flatMap((ids, number) => ids.map((id) => [id, number])))
+  const groups = Map.groupBy(
+    timeline,
+    ({ snapshot, time }) => `${importNumbers.get(snapshot.id)} ${period.nameOf(time)}`,
+  )
+  return [...groups.values()].flatMap((group) => group.slice(0, 1))
+}
+
+/**
+ * The data may have been replaced by mistake, so its last backup never expires. Data that has only passed to another host lives on in the later backups.
+ * A sender can add to the backups of former data, so the backup after which other data first arrived stays too.
+ */
+function lastOfFormerData(
+  ranked: readonly Snapshot[],
+  arrived: readonly Snapshot[],
+  { ageOf, keepFor }: RetentionFacts,
+): Snapshot[] {
+  const keyOf = ({ epoch, data }: Snapshot): string => JSON.stringify([epoch, data])
+  const beforeOtherData = new Map<string, Snapshot>()
+  for (const [position, snapshot] of arrived.entries()) {
+    const next = arrived[position + 1]
+    const key = keyOf(snapshot)
+    if (next && keyOf(next) !== key && !beforeOtherData.has(key)) beforeOtherData.set(key, snapshot)
+  }
+  const lasts = [...Map.groupBy(ranked, keyOf).values()].flatMap((group) => group.slice(0, 1))
+  return lasts.flatMap((last, position) => {
+    const successor = lasts[position - 1]
+    if (successor && hasPassedOn(last, successor) && ageOf(arrivalOf(last)) >= keepFor) return []
+    return [last, beforeOtherData.get(keyOf(last)) ?? last]
+  })
+}
+
+function hasPassedOn(last: Snapshot, successor: Snapshot): boolean {
+  const idsOf = ({ data = {} }: Snapshot): string[] => Object.values(data).flatMap(({ id }) => id || [])
+  const ids = idsOf(last)
+  return last.host !== successor.host && ids.length > 0 && ids.every((id) => idsOf(successor).includes(id))
 }

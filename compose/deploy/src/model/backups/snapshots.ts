@@ -49,6 +49,10 @@ export interface SnapshotFacts extends Partial<MomentFacts> {
 
 export interface Snapshot extends SnapshotFacts {
   id: string
+  /** When the snapshot first reached a host, by a clock that the sender does not control. Only the host with the repository knows this time. */
+  arrivedAt?: Millis | undefined
+  /** The bytes that the upload has added to its repository. */
+  addedBytes?: number | undefined
 }
 
 /** An entry of `restic snapshots --json`. */
@@ -56,6 +60,10 @@ export interface ResticSnapshot {
   id: string
   time: string
   tags?: string[] | null
+  /** The ID of the first snapshot, if `restic copy` has made this snapshot. */
+  original?: string
+  /** restic adds the summary since version 0.17. */
+  summary?: { backup_end: string; data_added_packed?: number }
 }
 
 const ownTag = 'rollcall=1'
@@ -89,7 +97,7 @@ export function tagsOf(facts: SnapshotFacts): string[] {
 }
 
 /** Undefined for a snapshot of another program or format. */
-export function snapshotOf({ id, time, tags }: ResticSnapshot): Snapshot | undefined {
+export function snapshotOf({ id, time, tags, summary }: ResticSnapshot): Snapshot | undefined {
   if (!tags?.includes(ownTag)) return undefined
   const pairs = tags.map((tag) => tag.split('=') as [string, string?])
   const values: Record<string, string | undefined> = Object.fromEntries(pairs)
@@ -114,6 +122,7 @@ export function snapshotOf({ id, time, tags }: ResticSnapshot): Snapshot | undef
     revision: Number(values.revision),
     rootOwner: values.root ?? '0.0',
     sizes: byDirectory('size:', Number),
+    ...(summary?.data_added_packed !== undefined && { addedBytes: summary.data_added_packed }),
     ...(values.manifests === 'true' && { hasManifests: true }),
     ...(values.disposable && { disposable: values.disposable.split('+') }),
     ...(Number.isSafeInteger(moment.counter) && moment),

@@ -260,7 +260,8 @@ export class ProjectBackups {
       receiver?.name === host.name ? { project, service, dataHost, epoch } : [],
     )
     const services = union(Object.values(record.backups ?? {}).map(({ service }) => service)).sort()
-    return { jobs, received, services, adoptedDirectory: record.adoptedDirectories[host.name] }
+    const adoptedDirectory = record.adoptedDirectories[host.name]
+    return { jobs, received, services, adoptedDirectory, keepFor: record.keepBackups }
   }
 
   /** Adds what only the senders know. */

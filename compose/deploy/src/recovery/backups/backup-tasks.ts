@@ -1,4 +1,4 @@
-/** The uploads and verifications that follow from the plans of this host. */
+/** The uploads that follow from the plans of this host. */
 import type { BackupReport } from 'registry/backup-reports'
 import type { Millis } from 'registry/model'
 import { type BackupJob, type DataSet, repositoryNameOf } from '../../model/backups/recovery-plan.ts'
@@ -25,10 +25,8 @@ export interface UploadTask extends Task {
   repositoryKey: string
 }
 
-const day: Millis = 86_400_000
 /** A database needs some time to create its files, or to recover after a restore. */
 const firstBackupDelay: Millis = 50_000
-const firstVerificationDelay: Millis = 600_000
 
 export function uploadsOf(context: RecoveryContext, job: BackupJob): UploadTask[] {
   const { project, service, dataHost, epoch, interval, receiver } = job
@@ -60,14 +58,3 @@ export function uploadsOf(context: RecoveryContext, job: BackupJob): UploadTask[
     ]
   }
 }
-
-export const verificationKeyOf = (set: DataSet, target: string): string =>
-  `verification ${repositoryNameOf(set)} ${target}`
-
-export const verificationOf = (subject: Omit<Task, 'kind' | 'key' | 'interval' | 'firstDelay'>): Task => ({
-  ...subject,
-  kind: 'verification',
-  key: verificationKeyOf(subject, subject.target),
-  interval: day,
-  firstDelay: firstVerificationDelay,
-})

@@ -1,45 +1,37 @@
-/** Runs the backups and verifications of this host's plans when they are due. Needs neither the agent nor a quorum. */
+/** Runs the backups of this host's plans, and the upkeep of their repositories, when they are due. Needs neither the agent nor a quorum. */
 
-import { existsSync, readdirSync } from 'node:fs'
 import { isDeepStrictEqual } from 'node:util'
 import type { BackupNotice, BackupReport } from 'registry/backup-reports'
 import type { Millis } from 'registry/model'
-import type { BackupChange, BackupJob, DataSet, ReceivedBackup } from '../../model/backups/recovery-plan.ts'
+import type { BackupChange, BackupJob, DataSet } from '../../model/backups/recovery-plan.ts'
 import { repositoryNameOf } from '../../model/backups/recovery-plan.ts'
 import { messageOf } from '../../model/errors.ts'
 import { union } from '../../model/lists.ts'
-import { SerialQueues } from '../../model/serial-queues.ts'
 import type { RecoveryContext } from '../context.ts'
-import { Receiver } from '../receiver.ts'
-import { localRepository } from '../repositories.ts'
 import type { Stagings } from '../staging.ts'
+import { Upkeep } from '../upkeep/upkeep.ts'
 import { repositoryNotices } from './backup-notices.ts'
 import { type BackupOutcome, BackupRuns } from './backup-runs.ts'
-import { type Task, type UploadTask, uploadsOf, verificationKeyOf, verificationOf } from './backup-tasks.ts'
+import { type Task, type UploadTask, uploadsOf } from './backup-tasks.ts'
 import { TaskHistory } from './task-history.ts'
-import { verifyAndPrune } from './verification.ts'
+import { reportOf } from './task-reports.ts'
 
 const probeInterval: Millis = 30_000
 const recentUpload: Millis = 120_000
 
 export class Scheduler {
+  readonly upkeep: Upkeep
   readonly #context: RecoveryContext
   readonly #history: TaskHistory
-  readonly #receiver: Receiver
   readonly #runs: BackupRuns
-  readonly #queues = new SerialQueues()
-  /** The targets with a running verification. */
-  readonly #verifiedTargets = new Set<string>()
   #uploads: UploadTask[] = []
-  #verifications: Task[] = []
-  #received: ReceivedBackup[] = []
   #changes: readonly BackupChange[] = []
   #probedAt: Millis = 0
 
   constructor(context: RecoveryContext, stagings: Stagings) {
     this.#context = context
     this.#history = new TaskHistory(context)
-    this.#receiver = new Receiver(context)
+    this.upkeep = new Upkeep(context, this.#history)
     this.#runs = new BackupRuns(context, this.#history, stagings)
   }
 
@@ -58,40 +50,30 @@ export class Scheduler {
    */
   async reload(changes = this.#changes): Promise<void> {
     const context = this.#context
-    const { files, host, log } = context
+    const { files, log } = context
     this.#changes = changes
     const plans = files.projects().flatMap((project) => {
       try {
-        const { jobs = [], received = [] } = files.plan(project) ?? {}
+        const { jobs = [], received = [], held = [] } = files.plan(project) ?? {}
         const own = changes.filter((each) => each.project === project)
         const isKept = ({ service }: DataSet): boolean => !own.some((each) => each.service === service)
-        return [{ jobs: jobs.filter(isKept), received: received.filter(isKept) }, ...own]
+        return [{ jobs: jobs.filter(isKept), received: received.filter(isKept), held: held.filter(isKept) }, ...own]
       } catch (error) {
         log('error', messageOf(error))
         return []
       }
     })
-    this.#received = plans.flatMap(({ received }) => received)
     this.#uploads = plans.flatMap(({ jobs }) => jobs.flatMap((job) => uploadsOf(context, job)))
-    this.#verifications = [
-      ...this.#uploads.filter(({ isFurtherTarget }) => isFurtherTarget),
-      ...this.#received.map((set) => ({
-        ...set,
-        target: host,
-        isFurtherTarget: false,
-        repository: () => localRepository(context, set),
-      })),
-    ].map(verificationOf)
+    this.upkeep.reload({
+      received: plans.flatMap(({ received }) => received),
+      held: plans.flatMap(({ jobs, held = [] }) => [...jobs, ...held]),
+      furtherUploads: this.#uploads.filter(({ isFurtherTarget }) => isFurtherTarget),
+    })
     this.#history.keep([
       ...this.#uploads.flatMap(({ key, repositoryKey }) => [key, repositoryKey]),
-      ...this.#verifications.map(({ key }) => key),
+      ...this.upkeep.keys,
     ])
-    await this.serve()
-  }
-
-  /** Call every second, because an upload can fill the disk quickly. */
-  serve(): Promise<void> {
-    return this.#queues.run('receiver', () => this.#receiver.serve(this.#received))
+    await this.upkeep.serve()
   }
 
   /** Starts what is due, the most overdue first. Calls may overlap. @returns when those tasks have ended */
@@ -115,13 +97,7 @@ export class Scheduler {
       const tasks = own.filter((task) => soon.some((other) => haveOneSchedule(task, other)))
       started.push(this.#runs.start(tasks, { due }).ended)
     }
-    for (const task of dueOf(this.#verifications)) {
-      if (this.#verifiedTargets.has(task.target)) continue
-      this.#verifiedTargets.add(task.target)
-      started.push(
-        verifyAndPrune(this.#context, this.#history, task).finally(() => this.#verifiedTargets.delete(task.target)),
-      )
-    }
+    started.push(this.upkeep.startDue())
     await Promise.all(started)
   }
 
@@ -169,49 +145,10 @@ export class Scheduler {
     return this.#runs.settled((task) => task.project === project && isMainUpload(task))
   }
 
-  /** Why the last verification of a received repository has failed; '' if the repository counts as intact. */
-  damageOf(set: DataSet): string {
-    const { isDamaged, failure } = this.#history.stateOf(verificationKeyOf(set, this.#context.host))
-    return isDamaged ? failure : ''
-  }
-
-  /** A process that was killed while it pruned would block uploads for half an hour. */
-  async removeStaleLocks(): Promise<void> {
-    const { files, restic, log } = this.#context
-    for (const set of this.#received) {
-      const locks = `${files.repositories}/${repositoryNameOf(set)}/locks`
-      try {
-        if (existsSync(locks) && readdirSync(locks).length > 0) await restic.unlock(localRepository(this.#context, set))
-      } catch (error) {
-        log('warn', `cannot remove the locks of ${repositoryNameOf(set)}: ${messageOf(error)}`)
-      }
-    }
-  }
-
   reports(): BackupReport[] {
-    const reportOf = (
-      { kind, project, service, dataHost, target, epoch, interval, key }: Task,
-      notices: BackupNotice[] = [],
-    ): BackupReport => {
-      const { at, since, failure, lossWindow } = this.#history.stateOf(key)
-      return {
-        kind,
-        project,
-        service,
-        dataHost,
-        target,
-        epoch,
-        interval,
-        at,
-        since,
-        failure,
-        ...(notices.length > 0 && { notices }),
-        ...(lossWindow !== undefined && { lossWindow }),
-      }
-    }
     return [
-      ...this.#uploads.map((task) => reportOf(task, this.#noticesOf(task))),
-      ...this.#verifications.map((task) => reportOf(task)),
+      ...this.#uploads.map((task) => reportOf(task, this.#history.stateOf(task.key), this.#noticesOf(task))),
+      ...this.upkeep.reports(),
     ]
   }
 

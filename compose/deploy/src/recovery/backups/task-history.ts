@@ -20,6 +20,10 @@ export interface TaskState {
   lossWindow?: Millis
   /** For a verification: whether restic's check has failed. */
   isDamaged?: boolean
+  /** For a verification: the newest snapshot that has passed. */
+  verifiedId?: string | undefined
+  /** For a verification: see `BackupReport`. */
+  oldestAt?: Millis | undefined
   /** The remaining fields describe a repository to which this host uploads. */
   repositoryId?: string
   hasVanished?: boolean

@@ -1,9 +1,9 @@
 /** Keeps rest-server running while other hosts send backups to this host. Uploads never take the last free space of the disk. */
 import { existsSync, mkdirSync } from 'node:fs'
-import type { ReceivedBackup } from '../model/backups/recovery-plan.ts'
-import { repositoryNameOf } from '../model/backups/recovery-plan.ts'
-import type { RecoveryContext } from './context.ts'
-import { type RestServer, restServerPort } from './rest-server.ts'
+import type { ReceivedBackup } from '../../model/backups/recovery-plan.ts'
+import { repositoryNameOf } from '../../model/backups/recovery-plan.ts'
+import type { RecoveryContext } from '../context.ts'
+import { type RestServer, restServerPort } from '../rest-server.ts'
 
 /** A full disk accepts uploads again with this many bytes to spare, so that the server does not restart all the time. */
 const resumeSpace = 5e6
