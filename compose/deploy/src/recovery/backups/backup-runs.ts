@@ -7,7 +7,7 @@ import { messageOf } from '../../model/errors.ts'
 import { union } from '../../model/lists.ts'
 import { SerialQueues } from '../../model/serial-queues.ts'
 import type { RecoveryContext } from '../context.ts'
-import { addToIndex, snapshotsIn } from '../repositories.ts'
+import { addToIndex, hasLocalRepository, localRepository, snapshotsIn } from '../repositories.ts'
 import { NoRoomForCopy, type Stagings } from '../staging.ts'
 import { BackupCounter } from './backup-counter.ts'
 import { uploadNotices } from './backup-notices.ts'
@@ -145,7 +145,10 @@ export class BackupRuns {
   async #open(task: UploadTask): Promise<UploadTask> {
     const { restic, log } = this.#context
     const { repositoryKey, target, isFurtherTarget } = task
-    const repositoryId = await this.#queues.run(`open ${target}`, () => restic.prepare(task.repository()))
+    // After a handover, this host has the history, which takes less room on the receiver if both repositories divide files alike.
+    const hasModel = !isFurtherTarget && hasLocalRepository(this.#context, task)
+    const model = hasModel ? localRepository(this.#context, task) : undefined
+    const repositoryId = await this.#queues.run(`open ${target}`, () => restic.prepare(task.repository(), model))
     const { repositoryId: knownId = repositoryId } = this.#history.stateOf(repositoryKey)
     this.#history.note(repositoryKey, {
       repositoryId,
