@@ -112,11 +112,11 @@ function restRepository({ name, url, user, secret, password }: BackupSource & { 
 /** @param knownHostsFile lets ssh accept the server's key, and add the key to this file */
 export function furtherRepository(
   files: RecoveryFiles,
-  { url, password, environment, ssh }: FurtherTarget,
+  { url, password, environment, ssh, isAppendOnly }: FurtherTarget,
   name: string,
   knownHostsFile?: string,
 ): Repository {
-  const repository = { title: url, url: `${url}/${name}`, password, environment }
+  const repository = { title: url, url: `${url}/${name}`, password, environment, isAppendOnly }
   if (ssh === undefined) return repository
   const fileWith = (content: string): string => {
     const path = `ssh/${hash('sha256', content).slice(0, 16)}`

@@ -14,6 +14,8 @@ export interface Repository {
   password: string
   environment?: Record<string, string>
   options?: string[]
+  /** Whether the user has asked that nothing is deleted there, except for locks. */
+  isAppendOnly?: boolean | undefined
 }
 
 export interface Patience {

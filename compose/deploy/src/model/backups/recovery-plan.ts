@@ -55,6 +55,10 @@ export interface FurtherTarget {
   environment: Record<string, string>
   /** The private key and the server's public keys, for SFTP. */
   ssh?: { identity: string; knownHosts: string }
+  /** The hosts delete only locks there. Release 0.8.0 keeps this field, but ignores it. */
+  isAppendOnly?: boolean | undefined
+  /** Applies to the services with a shorter interval. Release 0.8.0 keeps this field, but ignores it. */
+  interval?: Millis | undefined
 }
 
 /** The data that one repository holds. */
