@@ -42,6 +42,8 @@ type FailureKind = 'incomplete' | 'missing' | 'locked' | 'wrongPassword' | 'full
 const kindsByStatus: Record<number, FailureKind> = { 3: 'incomplete', 10: 'missing', 11: 'locked', 12: 'wrongPassword' }
 const lineCountMax = 20
 const diskFull = /no space left|quota exceeded|\(507\)|insufficient storage/i
+/** restic does not repeat a request that the server has denied. An SFTP server may say that the file does not exist. */
+const deniedRemoval = /Remove\(<(\w+)\/\w+>\) failed: /
 const rejected =
   /\(40[13]\)|40[13] (unauthorized|forbidden)|access denied|access key|signature we calculated|permission denied \(/i
 
@@ -82,7 +84,8 @@ export function startRestic(repository: Repository, args: readonly string[], opt
       firstFailures.set(request, since)
       if (diskFull.test(failure) || performance.now() - since >= patience.retries) giveUp(failureOf(title, failure))
     } else if (recovered !== undefined) firstFailures.delete(recovered)
-    else if (isFatal?.(line)) giveUp(failureOf(title, line))
+    // restic would exit with status 0, and a prune would then write a second copy of the data that it cannot delete.
+    else if (isFatal?.(line) || (undeletableKindIn(line) ?? 'lock') !== 'lock') giveUp(failureOf(title, line))
     else if (lines.length < lineCountMax && line.trim() !== '') lines.push(plainTextOf(line))
   })
   const success = once(child, 'close').then(([status, ending]) => {
@@ -97,6 +100,9 @@ export function startRestic(repository: Repository, args: readonly string[], opt
 }
 
 export const isLocal = ({ url }: Repository): boolean => url.startsWith('/')
+
+/** The kind of file, such as `lock` or `snapshot`, that restic was not allowed to delete. */
+export const undeletableKindIn = (output: string): string | undefined => deniedRemoval.exec(output)?.[1]
 
 /** A handler for `catch`, which passes on all other failures. */
 export const onFailure =
@@ -135,6 +141,12 @@ function explanationOf(title: string, kind: FailureKind, output: string): string
   if (kind === 'full' && /^ignoring error/.test(output))
     return 'the disk for the restored data is full. Free some space'
   if (kind === 'full') return `the disk of ${title} is full. Free some space there`
+  // Only a further target has a URL as its title.
+  const undeletable = title.includes(':') ? undeletableKindIn(output) : undefined
+  if (undeletable === 'lock')
+    return `${title} does not let the hosts delete restic's locks, so each backup leaves a lock and gets slower. Allow deletion in the directories "*/locks/", which is enough for "docker rollcall backup target --append-only"`
+  if (undeletable !== undefined)
+    return `${title} does not let the hosts delete old backups. Allow that, or keep all backups there with "docker rollcall backup target --append-only ${title}"`
   if (rejected.test(output)) return `${title} rejects the credentials: ${detail}`
   // restic can exit before it has passed on the message of ssh.
   if (/unable to start the sftp session/.test(output) && !/subprocess /.test(output))
