@@ -85,7 +85,7 @@ async function create(
   if (!isOneOff) await deployment.history.attempt(service, imageName, imageId, host.name)
   if (!isOneOff) deployment.revisions.noteCreation(service, read)
   if (!isOneOff && read) await deployment.backups.noteModel(service, read)
-  if (!isOneOff && read) noteModes(context, deployment, read, service)
+  if (!isOneOff && read) noteDataSettings(context, deployment, read, service)
   await provideMounts(context, deployment, host, model, service, request)
   if (!isOneOff && identity.project !== '') await addLogRotation(deployment, host, request)
   if (predecessor !== undefined) warnOfChangedPaths(deployment, service, predecessor, request)
@@ -123,9 +123,16 @@ async function create(
 }
 
 /** Without an announced command, nothing tells that Compose has succeeded, so a new container counts as deployed. */
-function noteModes({ deployments }: ProxyContext, deployment: Deployment, model: ProjectModel, service: string): void {
+function noteDataSettings(
+  { deployments }: ProxyContext,
+  deployment: Deployment,
+  model: ProjectModel,
+  service: string,
+): void {
   const isAnnounced = deployments.announcement?.project.name === model.project.name
-  deployment.modes.note(model, { services: [service], phase: isAnnounced ? 'creating' : 'deployed' })
+  const phase = isAnnounced ? 'creating' : 'deployed'
+  deployment.modes.note(model, { services: [service], phase })
+  deployment.retention.note(model, phase)
   if (!isAnnounced) for (const warning of sharedDataWarnings(model, [service])) deployment.warn(warning)
 }
 

@@ -168,6 +168,7 @@ export async function changeProject(
     deployments.change(local.project.name, async (deployment) => {
       await deployment.observe()
       recordModes(deployment, local)
+      deployment.retention.note(local, 'deployed')
       warnOfUncoveredData(deployment, local)
       await warnOfFormerData(context, deployment, local, before)
     })

@@ -23,6 +23,7 @@ import { pendingSteps } from '../../operations/projects/pending-work.ts'
 import { ProjectPlanner } from '../../operations/projects/project-planner.ts'
 import type { ProjectState } from '../../operations/projects/project-state.ts'
 import { observeProject } from '../../operations/projects/project-state.ts'
+import { retentionWarnings } from '../../operations/projects/recorded-retention.ts'
 import { previewChanges } from '../../operations/revisions/preview.ts'
 import { readConfigHashes } from '../../proxy/docker-cli.ts'
 import { RecoveryHosts } from '../../resources/backups/recovery-hosts.ts'
@@ -134,6 +135,7 @@ export async function previewProject(resources: Resources, local: LocalProject):
   const dataWarnings = [
     ...(await modeWarnings(recovery, local, selected(services), standbys)),
     ...postponedModeWarnings(modes),
+    ...(await retentionWarnings(recovery, state.record, local)),
   ]
   const errors = [
     ...unsupportedKeys({ ...local.project, services: selected(local.project.services) }),

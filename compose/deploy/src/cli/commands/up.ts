@@ -127,6 +127,7 @@ async function recordContainers(
   }
   for (const service of local.services) await deployment.backups.noteModel(service, local)
   recordModes(deployment, local)
+  deployment.retention.note(local, 'deployed')
   await context.volumes.confirmAdoption(
     state.containers.filter(
       ({ container: { Labels } }) =>

@@ -3,6 +3,7 @@ import type { Millis } from 'registry/model'
 import { nearestWord } from 'registry/nearest-word'
 import { typedTruth } from 'registry/typed-values'
 import { durationIn, intervalAdvice, intervalIn, intervalText } from '../backups/backup-policy.ts'
+import { keepForAdvice, keepForIn } from '../backups/keep-backups.ts'
 import type { ComposeProject } from '../placement/compose-project.ts'
 import { lossAdvice, lossRange } from './failover-policy.ts'
 
@@ -20,6 +21,8 @@ interface ProjectSettings {
   failover: FailoverSettings | undefined
   /** An interval, or `off`. Undefined leaves the choice to `failoverBackups`, or without failover to ROLLCALL_BACKUP. */
   backup: string | undefined
+  /** Set by `keep-backups`: how far back the backups reach. */
+  keepFor?: Millis | undefined
   /** Set by `prune-images`: the bytes of build cache that `up` leaves. */
   cleanup?: { buildCacheMax: number } | undefined
   /** A mistake would leave the project without protection. */
@@ -36,6 +39,7 @@ const keys = [
   'failover',
   'takeover-after',
   'backup',
+  'keep-backups',
   'max-data-loss',
   'mirror-interval',
   'data',
@@ -70,6 +74,7 @@ export function settingsOf(project: ComposeProject): ProjectSettings {
   }
   const isOn = read('failover', (text) => typedTruth(text).value, 'expected true or false')
   const backup = read('backup', (text) => (intervalIn(text) === undefined ? undefined : text), intervalAdvice)
+  const keepFor = read('keep-backups', keepForIn, keepForAdvice(`${values.get('keep-backups')}`))
   const takeoverAfter =
     read(
       'takeover-after',
@@ -100,6 +105,7 @@ export function settingsOf(project: ComposeProject): ProjectSettings {
     ...(prunesImages && { cleanup: { buildCacheMax } }),
     failover: isOn ? { takeoverAfter, lossMax, ...(mirrorInterval && { mirrorInterval }) } : undefined,
     backup,
+    ...(keepFor && { keepFor }),
     faults,
   }
 }

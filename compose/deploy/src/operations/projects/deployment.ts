@@ -22,6 +22,7 @@ import { DeployedFiles } from './deployed-files.ts'
 import { LockedProject } from './locked-project.ts'
 import { containersOf, observeProject, type ProjectState, refreshProject } from './project-state.ts'
 import { RecordedModes } from './recorded-modes.ts'
+import { RecordedRetention } from './recorded-retention.ts'
 import { unprotectedServices } from './requested-protection.ts'
 
 /** Takes the lock, and records the containers and data that the project has already. */
@@ -66,6 +67,7 @@ export class Deployment extends LockedProject {
   readonly backups: ProjectBackups
   readonly jobs: ProjectJobs
   readonly modes: RecordedModes
+  readonly retention: RecordedRetention
   /** The services of which a client has stopped a container. */
   readonly stoppedServices = new Set<string>()
   /** After `end`: the services that may lack their backups or their standby, unless a warning has said so. */
@@ -88,6 +90,7 @@ export class Deployment extends LockedProject {
     this.backups = new ProjectBackups(resources, this)
     this.jobs = new ProjectJobs(resources, this)
     this.modes = new RecordedModes(resources, this)
+    this.retention = new RecordedRetention(this)
   }
 
   /** Records the result, removes the copies that no container needs any more, and releases the lock. Never fails. */
@@ -104,6 +107,7 @@ export class Deployment extends LockedProject {
       const backups = await during('Updating the backup schedules', () => this.backups.conclude(standbys))
       await during('Updating the standbys', () => this.failover.conclude(backups))
       await during('Updating the scheduled jobs', () => this.jobs.conclude())
+      await this.retention.conclude()
       awaitsHosts = standbys.awaitsHosts
       isSetUp = true
       const observed = (await this.#resources.hosts.reachable()).filter(

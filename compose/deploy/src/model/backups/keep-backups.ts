@@ -1,0 +1,48 @@
+/** The values of `x-rollcall.keep-backups`. Months and years are rounded up to whole days, so that the backups reach back far enough. Pure. */
+import type { Millis } from 'registry/model'
+import { typedText } from 'registry/typed-values'
+import { intervalText } from './backup-policy.ts'
+
+const day: Millis = 86_400_000
+const daysInYear = 365.25
+const daysInMonth = daysInYear / 12
+const yearsMax = 10
+const units: readonly [spelling: RegExp, days: number][] = [
+  [/^(h|hrs?|hours?)$/, 1 / 24],
+  [/^(d|days?)$/, 1],
+  [/^(w|wks?|weeks?)$/, 7],
+  [/^(mos?|mons?|months?)$/, daysInMonth],
+  [/^(y|yrs?|years?)$/, daysInYear],
+]
+
+function partsOf(text: string): { number: number; unit: string | undefined } {
+  const [, number, unit] = /^(\d+(?:\.\d+)?)\s*([a-z]*)$/.exec(typedText(text).toLowerCase()) ?? []
+  return { number: Number(number), unit }
+}
+
+/** Undefined for an invalid text. */
+export function keepForIn(text: string): Millis | undefined {
+  const { number, unit = '' } = partsOf(text)
+  const days = number * (units.find(([spelling]) => spelling.test(unit))?.[1] ?? Number.NaN)
+  return days >= 1 && Math.ceil(days) <= Math.ceil(yearsMax * daysInYear) ? Math.ceil(days) * day : undefined
+}
+
+/** What to write in place of an invalid text. */
+export function keepForAdvice(text: string): string {
+  const { number, unit } = partsOf(text)
+  const range = `expected a duration from 1d to ${yearsMax}y, such as 90d, 12w, 6 months or 1y`
+  if (unit === 'm' && keepForIn(monthsText(number)))
+    return `"m" could mean minutes or months. Write "${monthsText(number)}"`
+  if (unit === '' && keepForIn(`${number}d`))
+    return `expected a duration with a unit, such as ${number}d, and not a number of backups`
+  return range
+}
+
+/** Such as `90d`, `6 months` or `1y`. */
+export function keepForText(keepFor: Millis): string {
+  const months = Math.round(keepFor / day / daysInMonth)
+  if (keepForIn(monthsText(months)) !== keepFor) return intervalText(keepFor)
+  return months % 12 === 0 ? `${months / 12}y` : monthsText(months)
+}
+
+const monthsText = (number: number): string => `${number} ${number === 1 ? 'month' : 'months'}`

@@ -1,0 +1,108 @@
+/**
+ * Writes `x-rollcall.keep-backups` into the project's record, from which the hosts get the value with their plans. Only a Compose file
+ * changes the value, so a rollback, a restore and a move keep it.
+ */
+import type { Millis } from 'registry/model'
+import { backupPolicyOf } from '../../model/backups/backup-policy.ts'
+import { keepForText } from '../../model/backups/keep-backups.ts'
+import { defaultKeepFor } from '../../model/backups/retention.ts'
+import { settingsKey, settingsOf } from '../../model/failover/project-settings.ts'
+import { highestEpochOf, type ProjectRecord } from '../../model/project-record.ts'
+import type { RecoveryHosts } from '../../resources/backups/recovery-hosts.ts'
+import type { LockedProject } from './locked-project.ts'
+import type { DeploymentProgress } from './mode-changes.ts'
+import type { ProjectModel } from './project-planner.ts'
+
+const key = `${settingsKey}.keep-backups`
+
+export class RecordedRetention {
+  readonly #project: LockedProject
+  readonly #formerValue: Millis
+  /** The Compose file that this deployment has applied. */
+  #model: ProjectModel | undefined
+
+  constructor(project: LockedProject) {
+    this.#project = project
+    this.#formerValue = project.state.record.keepBackups ?? defaultKeepFor
+  }
+
+  /** A shorter value deletes backups, so it waits until the deployment has succeeded. */
+  note(model: ProjectModel, phase: DeploymentProgress['phase']): void {
+    const { record } = this.#project.state
+    const { faults, keepFor = defaultKeepFor } = settingsOf(model.project)
+    if (faults.length > 0) return
+    const shortening = shorteningWarning(record, model)
+    if (shortening && phase !== 'deployed') return
+    if (shortening) this.#project.warn(shortening)
+    if (hasBackups(record, model)) record.keepBackups = keepFor
+    this.#model = model
+  }
+
+  /** Call when the hosts have got their plans. */
+  async conclude(): Promise<void> {
+    const { state, recovery } = this.#project
+    const { record } = state
+    // The value would keep the record of a removed project alive.
+    if (record.containers.length === 0 && highestEpochOf(record) === 0) delete record.keepBackups
+    if (this.#model === undefined) return
+    const involved = Object.keys(record.recoveryHosts ?? {})
+    const unused = unusedWarning(record, this.#model)
+    if (unused) this.#project.warnEachTime(unused)
+    for (const warning of await releaseWarnings(recovery, this.#model, involved)) this.#project.warn(warning)
+    if ((record.keepBackups ?? defaultKeepFor) === this.#formerValue) return
+    for (const host of involved.filter((name) => state.unobservedHosts.includes(name)))
+      this.#project.warn(
+        `${host} is unreachable, so it lacks the new value of ${key}. When ${host} is back, run "docker rollcall compose up -d".`,
+      )
+  }
+}
+
+/** What `up` would say about the setting. */
+export async function retentionWarnings(
+  recovery: RecoveryHosts,
+  record: ProjectRecord,
+  model: ProjectModel,
+): Promise<string[]> {
+  if (settingsOf(model.project).faults.length > 0) return []
+  const unused = unusedWarning(record, model)
+  if (unused) return [unused]
+  // Before the first backups, any host can become the receiver.
+  const involved = record.recoveryHosts && Object.keys(record.recoveryHosts)
+  const shortening = shorteningWarning(record, model)
+  return [...(shortening ? [shortening] : []), ...(await releaseWarnings(recovery, model, involved))]
+}
+
+/** The model lacks the services of inactive profiles. */
+const hasBackups = ({ backups = {} }: ProjectRecord, { project, defaultBackup }: ProjectModel): boolean =>
+  Object.values(project.services).some(({ labels }) => backupPolicyOf(labels, defaultBackup)) ||
+  Object.values(backups).some(({ service }) => !Object.hasOwn(project.services, service))
+
+function shorteningWarning(record: ProjectRecord, model: ProjectModel): string | undefined {
+  const former = record.keepBackups ?? defaultKeepFor
+  const { keepFor: given } = settingsOf(model.project)
+  const next = given ?? defaultKeepFor
+  if (next >= former || highestEpochOf(record) === 0 || !hasBackups(record, model)) return undefined
+  const change = `from ${keepForText(former)} to ${given ? '' : 'its default of '}${keepForText(next)}`
+  return `${key} gets shorter, ${change}, so the hosts will delete the older backups of project ${model.project.name}. To keep those backups, deploy with "keep-backups: ${keepForText(former)}".`
+}
+
+function unusedWarning(record: ProjectRecord, model: ProjectModel): string | undefined {
+  if (settingsOf(model.project).keepFor === undefined || hasBackups(record, model)) return undefined
+  return `${key} has no effect, because project ${model.project.name} has no backups. Add "backup: 1h" to ${settingsKey}.`
+}
+
+/** @param involved the hosts that send or receive the project's backups; undefined for all hosts */
+async function releaseWarnings(
+  recovery: RecoveryHosts,
+  { project }: ProjectModel,
+  involved: readonly string[] | undefined,
+): Promise<string[]> {
+  if (settingsOf(project).keepFor === undefined) return []
+  const knowing = await recovery.knowingMirrors()
+  return (await recovery.capable())
+    .filter((host) => !knowing.includes(host) && (involved?.includes(host.name) ?? true))
+    .map(
+      ({ name }) =>
+        `${name} runs an older release, which ignores ${key}. The backups that ${name} receives, or sends to a further target, reach back only two to three weeks. Upgrade the host with "docker rollcall upgrade", and run "docker rollcall compose up -d".`,
+    )
+}
